@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type Docker from 'dockerode';
 import type { Container } from 'dockerode';
+import type { ClusterSettings } from '../cluster-settings.ts';
 import { MachineError, type Machine, type MachineDriver } from '../machine.ts';
 import { apiPort, machineSpecs, machinesOf, nodeImage, type MachineSpec } from '../topology.ts';
 import { DockerMachine } from './docker-machine.ts';
@@ -20,6 +21,8 @@ export interface DockerDriverOptions {
   readonly machines?: readonly MachineSpec[] | undefined;
   /** Where the image of a node is built when Docker has none of this build. */
   readonly buildIn?: BuildPlace | undefined;
+  /** Applied when the cluster is created. Without them, a new cluster gets the defaults. */
+  readonly settings?: ClusterSettings | undefined;
 }
 
 const clusterLabel = 'io.coxswain.cluster';

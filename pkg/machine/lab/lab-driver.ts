@@ -4,6 +4,7 @@ import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import { copyFile, link, mkdir, readdir, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { createServer, type Server } from 'node:net';
 import path from 'node:path';
+import type { ClusterSettings } from '../cluster-settings.ts';
 import { MachineError, type ForwardedPort, type Machine, type MachineDriver } from '../machine.ts';
 import { claimFolders, isOwnKubeconfig, kubectlCache, removeEmpty, removeOwn } from '../own-folders.ts';
 import { mustRun, runCommand } from '../run-command.ts';
@@ -40,6 +41,8 @@ export interface LabDriverOptions {
   readonly quick?: readonly string[] | undefined;
   /** Flags of `up` with which a new cluster begins. They are kept for `reset`. */
   readonly begunWith?: readonly string[];
+  /** Applied when the cluster boots. Without them, an existing cluster keeps its own and a new one gets the defaults. */
+  readonly settings?: ClusterSettings | undefined;
 }
 
 /** Where pulled images stay, beside the layout of those that were built. */

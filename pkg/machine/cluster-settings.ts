@@ -1,0 +1,38 @@
+/** A host directory that every node sees. Changes are visible in both directions while the cluster runs. */
+export interface HostMount {
+  /** Absolute. */
+  readonly hostPath: string;
+  /** Absolute. */
+  readonly nodePath: string;
+  readonly readOnly: boolean;
+}
+
+/** Nodes ask `url` for the images of `registry` first. */
+export interface RegistryMirror {
+  /** The registry as image names spell it, such as docker.io or localhost:5001. */
+  readonly registry: string;
+  readonly url: string;
+}
+
+/** How nodes reach registries and the rest of the network. */
+export interface NetworkSettings {
+  /** Nodes and pods have no outbound access, and only built-in and loaded images exist. */
+  readonly offline: boolean;
+  readonly mirrors: readonly RegistryMirror[];
+  /** Absolute paths of PEM files with CAs that nodes trust in addition to the host's. */
+  readonly caFiles: readonly string[];
+  /** Serves a registry that accepts pushes at this port of localhost. */
+  readonly localRegistryPort?: number;
+}
+
+/** The settings of a cluster that its driver implements. A driver rejects a setting that it cannot honor. */
+export interface ClusterSettings {
+  readonly network: NetworkSettings;
+  readonly mounts: readonly HostMount[];
+}
+
+/** The settings of a cluster for which the user chose none. */
+export function defaultSettings(env: Readonly<Record<string, string | undefined>>): ClusterSettings {
+  const offline = !['', '0', 'false'].includes(env['COXSWAIN_OFFLINE'] ?? '');
+  return { network: { offline, mirrors: [], caFiles: [] }, mounts: [] };
+}
