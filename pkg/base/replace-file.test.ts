@@ -1,0 +1,43 @@
+import * as fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { isTemporaryName, replaceFile, replaceFileSync } from './replace-file';
+
+let directory: string;
+let file: string;
+beforeEach(() => {
+  directory = fs.mkdtempSync(path.join(tmpdir(), 'replace-file-'));
+  file = path.join(directory, 'state');
+});
+afterEach(() => fs.rmSync(directory, { recursive: true }));
+
+describe.each([replaceFile, replaceFileSync])('%p', (replace) => {
+  test('replaces a symbolic link without following it, with the exact mode', async () => {
+    fs.writeFileSync(path.join(directory, 'other'), 'other');
+    fs.symlinkSync('other', file);
+    await replace(file, 'new', { mode: 0o666 });
+    expect(fs.readFileSync(file, 'utf8')).toBe('new');
+    expect(fs.lstatSync(file).mode & 0o777).toBe(0o666);
+    expect(fs.readFileSync(path.join(directory, 'other'), 'utf8')).toBe('other');
+  });
+
+  test('leaves no temporary file when the rename fails', async () => {
+    fs.mkdirSync(file);
+    await expect(async () => replace(file, 'new')).rejects.toMatchObject({ code: 'EISDIR' });
+    expect(fs.readdirSync(directory)).toEqual(['state']);
+  });
+});
+
+test('writes under a hidden name, and keeps the old content when writing fails', async () => {
+  fs.writeFileSync(file, 'old');
+  let others: string[] = [];
+  const replaced = replaceFile(file, async (handle) => {
+    await handle.writeFile('half');
+    others = fs.readdirSync(directory).filter((name) => name !== 'state');
+    throw new Error('disk full');
+  });
+  await expect(replaced).rejects.toThrow('disk full');
+  expect(others.map(isTemporaryName)).toEqual([true]);
+  expect(fs.readdirSync(directory)).toEqual(['state']);
+  expect(fs.readFileSync(file, 'utf8')).toBe('old');
+});
