@@ -1,12 +1,13 @@
 import path from 'node:path';
 import { OptionError, parseOptions, type Options } from '../../pkg/base/options.ts';
 import { shellWord } from '../../pkg/base/program-shell.ts';
-import { bringUp, buildImages, notices, printStatus, type BringUpOptions } from '../../pkg/machine/bring-up.ts';
+import { bringUp, buildImages, type BringUpOptions } from '../../pkg/machine/bring-up.ts';
 import { runDemo } from '../../pkg/machine/demo.ts';
 import { buildNodeArchive } from '../../pkg/machine/docker/node-image.ts';
 import { handOverPorts } from '../../pkg/machine/lab/forward-listen.ts';
 import { LabDriver } from '../../pkg/machine/lab/lab-driver.ts';
 import { MachineError, type Machine, type MachineDriver } from '../../pkg/machine/machine.ts';
+import { notices, printStatus } from '../../pkg/machine/print-status.ts';
 import { bringUpQuick, isQuick, keepState } from '../../pkg/machine/quick/quick-cluster.ts';
 import { removeWorkers } from '../../pkg/machine/remove-workers.ts';
 import { isControlPlane } from '../../pkg/machine/topology.ts';

@@ -9,35 +9,27 @@ import type { ApiClient } from '../client/api-client.ts';
 import { connectClient } from '../client/connect-client.ts';
 import { hasCode } from '../client/client-error.ts';
 import { loadKubeconfig } from '../client/kubeconfig.ts';
-import { MachineError, type Cluster, type ForwardedPort, type Machine, type MachineDriver } from './machine.ts';
-import { claimFolders, isOwnKubeconfig, kubectlEnvironment } from './own-folders.ts';
+import { MachineError, type Cluster, type Machine } from './machine.ts';
+import { claimFolders, isOwnKubeconfig } from './own-folders.ts';
 import { refreshedKubeconfig, withServer } from './own-kubeconfig.ts';
-import { mustRun, runCommand } from './run-command.ts';
+import { mustRun } from './run-command.ts';
 import { type PodRow, waitForPods } from './pods-again.ts';
-import { joinControlPlanes, missingQuorum, permitPods, socketFlag } from './control-planes.ts';
+import { joinControlPlanes, permitPods } from './control-planes.ts';
 import { releaseLeases } from './released-leases.ts';
-import { renewInTime } from './renew-certificates.ts';
-import { apiPort, balancerPool, isControlPlane, joinToken, podNetworkCidr } from './topology.ts';
+import { again, hasFile, initialise, join, kubeadm, type KubeadmOptions } from './run-kubeadm.ts';
+import { apiPort, balancerPool, isControlPlane } from './topology.ts';
 import type { Progress } from './progress.ts';
-import { sharedDiskFlags } from './shared-disk.ts';
 import { JoiningWorkers } from './workers.ts';
 
-export interface BringUpOptions {
+export interface BringUpOptions extends KubeadmOptions {
   /** Holds the kubeconfig, and the caches of packages and images. */
   readonly stateDirectory: string;
   readonly deployDirectory: string;
   readonly bundle: string;
-  readonly driver: MachineDriver;
   readonly progress: Progress;
   readonly clock: Clock;
-  /** Runs the control plane in few processes: less memory and a sooner start, but they fail together. */
-  readonly allInOne?: boolean;
-  /** Phases that `kubeadm init` leaves out. Without addon/node-network, nodes need not be Ready: a pod network comes later. */
-  readonly skipPhases?: readonly string[];
   /** Takes the images that are there, without a look at whether they are up to date. */
   readonly hasImages?: boolean;
-  /** The addresses of pods, if not the course's. */
-  readonly podNetworkCidr?: string | undefined;
 }
 
 /** Whether nodes get a pod network by themselves. */
@@ -199,68 +191,6 @@ export async function runningCluster(
   };
 }
 
-/** An advice never begins with the loss of what the cluster holds. */
-const again = '"make up" goes on where this ended, and "make down" deletes the cluster, so that the next one is new';
-
-async function kubeadm(
-  machine: Machine,
-  args: readonly string[],
-  detail?: (text: string) => void,
-  wrap: readonly string[] = [],
-): Promise<void> {
-  const result = await machine.exec([...wrap, 'kubeadm', ...args], detail === undefined ? {} : { onLine: detail });
-  if (result.code === 0) return;
-  const words = (result.stderr.trim() || result.stdout.trim()).split('\n').slice(-8).join('\n');
-  throw new MachineError(
-    'boot-failed',
-    `kubeadm ${args[0]} on ${machine.name} ended with code ${result.code}: ${words}`,
-    `${machine.kubeletLog}; ${again}`,
-  );
-}
-
-function hasFile(machine: Machine, file: string): Promise<boolean> {
-  return machine.readFile(file).then(
-    () => true,
-    () => false,
-  );
-}
-
-/** kubeadm keeps it until an init or join is over. */
-const progressFile = '/etc/kubernetes/tmp/kubeadm-progress.json';
-
-/** Returns whether the machine had a control plane already. */
-async function initialise(
-  control: Machine,
-  options: Pick<BringUpOptions, 'driver' | 'allInOne' | 'skipPhases' | 'podNetworkCidr'>,
-  detail: (text: string) => void,
-): Promise<boolean> {
-  if ((await hasFile(control, '/etc/kubernetes/admin.conf')) && !(await hasFile(control, progressFile))) {
-    await renewInTime(control);
-    return true;
-  }
-  const { allInOne = false, skipPhases = [] } = options;
-  const { sharedAddress } = options.driver;
-  await kubeadm(
-    control,
-    [
-      'init',
-      `--apiserver-advertise-address=${control.ip}`,
-      `--pod-network-cidr=${options.podNetworkCidr ?? podNetworkCidr}`,
-      `--token=${joinToken}`,
-      '--token-ttl=0',
-      '--apiserver-cert-extra-sans=127.0.0.1,localhost',
-      `--node-name=${control.name}`,
-      ...(sharedAddress === undefined ? [] : [`--control-plane-endpoint=${sharedAddress}:${apiPort}`]),
-      ...(allInOne ? ['--feature-gates=AllInOne=true'] : []),
-      ...(skipPhases.length === 0 ? [] : [`--skip-phases=${skipPhases.join(',')}`]),
-      ...socketFlag(control),
-      ...(await sharedDiskFlags(control)),
-    ],
-    detail,
-  );
-  return false;
-}
-
 /** On the first control-plane machine, until `kubeadm reset`: the cluster has had all that only a new one gets. */
 const poolMark = '/var/lib/kubelet/load-balancer-addresses';
 
@@ -291,24 +221,6 @@ async function waitForApi(control: Machine, ask: Ask, clock: Clock): Promise<voi
       );
     await pause(clock, 200);
   }
-}
-
-async function join(worker: Machine, endpoint: string, wrap: readonly string[]): Promise<void> {
-  if ((await hasFile(worker, '/var/lib/kubelet/config.yaml')) && !(await hasFile(worker, progressFile))) return;
-  await kubeadm(
-    worker,
-    [
-      'join',
-      endpoint,
-      `--token=${joinToken}`,
-      '--discovery-token-unsafe-skip-ca-verification',
-      `--node-name=${worker.name}`,
-      ...socketFlag(worker),
-      ...(await sharedDiskFlags(worker)),
-    ],
-    undefined,
-    wrap,
-  );
 }
 
 /** Writes the administrator's kubeconfig for this machine, and returns its path. */
@@ -378,51 +290,4 @@ function pause(clock: Clock, ms: number): Promise<void> {
   return new Promise((resolve) => {
     clock.after(ms, resolve);
   });
-}
-
-function portLine({ service, servicePort, protocol, kind, port, wanted }: ForwardedPort): string {
-  const taken = port === wanted ? '' : `  (${wanted} is taken on this machine)`;
-  const scheme = protocol === 'UDP' ? 'udp' : servicePort === 443 ? 'https' : 'http';
-  const url = port === undefined ? 'no free port' : `${scheme}://localhost:${port}`;
-  return `${url.padEnd(26)} ${kind.padEnd(12)} ${service}:${servicePort}${taken}\n`;
-}
-
-/** A line for each machine that has something to say. */
-export function notices(machines: readonly Machine[]): string {
-  return machines.map(({ name, notice }) => (notice === undefined ? '' : `${name} ${notice}\n`)).join('');
-}
-
-/** What `make status` prints; false when no cluster is up. */
-export async function printStatus(
-  driver: MachineDriver,
-  stateDirectory: string,
-  write: (text: string) => void,
-): Promise<boolean> {
-  const machines = await driver.machines();
-  if (machines.length === 0) {
-    write(
-      driver.isHalted === true
-        ? 'the machines are off; "make up" boots them, with all that they hold\n'
-        : 'no cluster is up; "make up" starts one\n',
-    );
-    return false;
-  }
-  for (const machine of machines)
-    write(`${machine.name.padEnd(8)} ${machine.ip.padEnd(15)} ${machine.isUp ? 'on' : 'off'}\n`);
-  write(notices(machines));
-  const ports = driver.hostPorts?.() ?? [];
-  if (driver.pageAddress !== undefined) write(`\nThe cluster in a browser: ${driver.pageAddress}\n`);
-  if (ports.length > 0) write('\nAt 127.0.0.1 of this machine:\n');
-  for (const row of ports) write(portLine(row));
-  write(missingQuorum(machines));
-  const env = kubectlEnvironment(stateDirectory);
-  for (const args of [
-    ['get', 'nodes', '-o', 'wide'],
-    ['get', 'pods', '-A', '-o', 'wide'],
-  ]) {
-    const result = await runCommand('kubectl', [...args, '--request-timeout=10s'], { env });
-    write(`\n$ kubectl ${args.join(' ')}\n${result.stdout}${result.stderr}`);
-    if (result.code !== 0) return false;
-  }
-  return true;
 }

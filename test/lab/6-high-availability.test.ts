@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { printStatus } from '../../pkg/machine/bring-up.ts';
+import { printStatus } from '../../pkg/machine/print-status.ts';
 import {
   curl,
   driver,
