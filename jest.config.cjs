@@ -2,6 +2,7 @@
  * Unit, contract and tidy tests. The lab and the other suites of real processes have configurations of their own beside
  * them.
  */
+require('./test/runner/isolate.cjs').isolate();
 // Each test file that bundles something would leave an esbuild with its memory until the last test has run.
 process.env.ESBUILD_WORKER_THREADS = '0';
 

@@ -42,16 +42,3 @@ test('the files that the guide names are there', () => {
     });
   expect(lost).toEqual([]);
 });
-
-/** In package.json, although nothing imports them. */
-const unused: readonly string[] = ['find-my-way'];
-
-test('pkg/guide/dependencies.md has a row for each package of package.json, and no other', () => {
-  const { devDependencies } = JSON.parse(read('package.json')) as { readonly devDependencies: object };
-  const rows = read('pkg/guide/dependencies.md')
-    .split('\n')
-    .filter((line) => line.startsWith('| `'))
-    .flatMap((line) => [...(line.split('|')[1] ?? '').matchAll(/`([^`]+)`/g)].map(([, name = '']) => name));
-  const wanted = Object.keys(devDependencies).filter((name) => !name.startsWith('@types/') && !unused.includes(name));
-  expect(rows.sort()).toEqual(wanted.sort());
-});

@@ -67,7 +67,7 @@ test('what pages say of "make" and of tests is there', () => {
       : new RegExp(`\\b${name}\\b`).test(scripts);
   };
   const findings = pages
-    .filter((page) => !/^test\/(BUGS|ADVISORIES)\.md$/.test(page))
+    .filter((page) => page !== 'test/ADVISORIES.md')
     .flatMap((page) => {
       const text = read(page);
       const created = [...text.matchAll(newFile)].map(([, file = '']) => file);

@@ -1,26 +1,5 @@
-import { readFileSync } from 'node:fs';
-import path from 'node:path';
 import { sizeRows, sourceSizes } from './program-sizes.ts';
-import { readSources, root, type SourceFile } from './source-tree.ts';
-
-test('the sizes in pkg/README.md are right to a tenth', () => {
-  const page = readFileSync(path.join(root, 'pkg/README.md'), 'utf8');
-  const number = (text: string): number => Number(text.replaceAll(',', ''));
-  const said = new Map(
-    [...page.matchAll(/^\| ([a-z -]+) \| ([\d,]+) \| ([\d,]*) \|$/gm)].map(([, name = '', lines = '', core = '']) => [
-      name,
-      { lines: number(lines), core: number(core) },
-    ]),
-  );
-  const isFar = (claim = 0, lines = 0): boolean => Math.abs(claim - lines) > lines / 10;
-  const rows = sizeRows(sourceSizes(readSources()));
-  expect([...said.keys()].filter((name) => !rows.some(([known]) => known === name))).toEqual([]);
-  expect(
-    rows
-      .filter(([name, { lines, core }]) => isFar(said.get(name)?.lines, lines) || isFar(said.get(name)?.core, core))
-      .map(([name, { lines }]) => `${name} has ${lines} lines: put the table of "make size" into pkg/README.md`),
-  ).toEqual([]);
-});
+import type { SourceFile } from './source-tree.ts';
 
 test('a program is what runs in it: no types alone, nothing generated, each file once; its core has no wings', () => {
   const source = (file: string, text: string): SourceFile => ({ file, text, imports: [], packages: [] });

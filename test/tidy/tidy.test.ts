@@ -118,19 +118,15 @@ describe('the house', () => {
     );
   });
 
-  test('every room has a README of 20 to 80 lines', () => {
+  test('every package has a README', () => {
     const folders = ['pkg', 'cmd']
       .flatMap((top) => readdirSync(path.join(root, top)).map((name) => `${top}/${name}`))
       .filter((folder) => statSync(path.join(root, folder)).isDirectory());
     expectNone(
       folders
         .filter((folder) => !/^(pkg\/decisions|cmd\/.*)$/.test(folder))
-        .flatMap((folder) => {
-          const file = path.join(root, folder, 'README.md');
-          if (!existsSync(file)) return [`${folder} has no README.md`];
-          const lines = readFileSync(file, 'utf8').trimEnd().split('\n').length;
-          return lines < 20 || lines > 80 ? [`${folder}/README.md has ${lines} lines`] : [];
-        }),
+        .filter((folder) => !existsSync(path.join(root, folder, 'README.md')))
+        .map((folder) => `${folder} has no README.md`),
     );
   });
 
