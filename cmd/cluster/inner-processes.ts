@@ -11,7 +11,7 @@ import { SystemRandom } from '../../pkg/base/random.ts';
 import { hostNetworkFd, openHostPorts } from '../../pkg/machine/lab/forward-listen.ts';
 import { ServiceForwarder } from '../../pkg/machine/lab/forward-services.ts';
 import { SocketForwarder } from '../../pkg/machine/lab/forward.ts';
-import { pulledLayout } from '../../pkg/machine/lab/lab-driver.ts';
+import { pulledLayout } from '../../pkg/machine/lab/lab-network.ts';
 import type { PageState } from '../../pkg/machine/lab/page-port.ts';
 import { LayoutRegistry } from '../../pkg/machine/lab/registry.ts';
 import { Uplink } from '../../pkg/machine/lab/uplink.ts';

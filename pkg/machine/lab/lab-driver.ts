@@ -1,8 +1,5 @@
-import { spawn } from 'node:child_process';
-import { randomBytes } from 'node:crypto';
-import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { copyFile, link, mkdir, readdir, rename, rm, symlink, writeFile } from 'node:fs/promises';
-import { createServer, type Server } from 'node:net';
 import path from 'node:path';
 import type { ClusterSettings } from '../cluster-settings.ts';
 import { MachineError, type ForwardedPort, type Machine, type MachineDriver } from '../machine.ts';
@@ -12,10 +9,9 @@ import { apiPort, isControlPlane, machineSpecs, sharedAddress, type MachineSpec 
 import { requireControllers } from './cgroup-support.ts';
 import { DockerEngine, dockerCriSocket, dockerServices } from './docker-engine.ts';
 import { ImageStore } from './image-store.ts';
-import { isListening } from './is-listening.ts';
-import { enter, LabMachine, type LabPaths } from './lab-machine.ts';
-import { labPid, uplinkPid } from './lab-process.ts';
-import { PagePort } from './page-port.ts';
+import { LabMachine, type LabPaths } from './lab-machine.ts';
+import { LabNetwork } from './lab-network.ts';
+import { labPid } from './lab-process.ts';
 import { containerd, prepareBoot } from './services.ts';
 import { startScript } from './start-script.ts';
 import { adminFile, keepQuickFlags, labAdminFile, quickFlags, singleNode } from '../quick/quick-lab.ts';
@@ -45,14 +41,6 @@ export interface LabDriverOptions {
   readonly settings?: ClusterSettings | undefined;
 }
 
-/** Where pulled images stay, beside the layout of those that were built. */
-export function pulledLayout(layout: string): string {
-  return path.join(path.dirname(layout), 'pulled');
-}
-
-/** In a folder that the lab's own processes have, and neither its machines nor their pods. */
-const uplinkSocket = '/run/uplink.sock';
-
 const sweep = `set -e; . "$0/cgroups.sh"; . "$0/bridge-filter.sh"
 sweep_cgroups "$(cat "$1/cgroup" 2>/dev/null)"; unload_bridge_filter`;
 
@@ -69,6 +57,7 @@ export class LabDriver implements MachineDriver {
   readonly #paths: LabPaths;
   readonly #images: ImageStore;
   readonly #docker: DockerEngine;
+  readonly #network: LabNetwork;
   constructor(options: LabDriverOptions) {
     this.#options = options;
     this.#paths = {
@@ -79,6 +68,15 @@ export class LabDriver implements MachineDriver {
     const cache = path.join(options.stateDirectory, 'cache');
     this.#images = new ImageStore(path.join(cache, 'containerd'));
     this.#docker = new DockerEngine({ deployDirectory: options.deployDirectory, cache, bin: this.#paths.bin });
+    this.#network = new LabNetwork({
+      paths: this.#paths,
+      settings: options.settings?.network,
+      uplink: options.uplink,
+      cluster: () => {
+        const { sharedAddress, runtime, hostPort } = this;
+        return { specs: this.#specs, sharedAddress, runtime, hostPort, adminFile: this.#adminFile };
+      },
+    });
   }
 
   get #labPid(): number | undefined {
@@ -103,40 +101,12 @@ export class LabDriver implements MachineDriver {
     return `https://127.0.0.1:${this.hostPort}`;
   }
 
-  get #uplinkFile(): string {
-    return path.join(this.#paths.root, 'uplink.pid');
-  }
-
-  get #hasUplink(): boolean {
-    return existsSync(this.#uplinkFile);
-  }
-
-  /** The images that came with the cluster, when it is from a file. */
-  get #savedLayout(): string | undefined {
-    const layout = path.join(this.#paths.root, savedFolder, 'images');
-    return existsSync(layout) ? layout : undefined;
-  }
-
-  /** Made where containerd pulls what is not for pods: a Docker Engine cannot send it. */
-  get #keyFile(): string {
-    return path.join(this.#paths.root, 'registry.key');
-  }
-
-  get #portsFile(): string {
-    return path.join(this.#paths.root, 'ports.json');
-  }
-
   hostPorts(): readonly ForwardedPort[] {
-    if (this.#labPid === undefined || !existsSync(this.#portsFile)) return [];
-    return JSON.parse(readFileSync(this.#portsFile, 'utf8')) as readonly ForwardedPort[];
-  }
-
-  get #page(): PagePort {
-    return new PagePort(path.join(this.#paths.root, 'page.json'));
+    return this.#network.hostPorts();
   }
 
   get pageAddress(): string | undefined {
-    return this.#labPid === undefined ? undefined : this.#page.address;
+    return this.#network.pageAddress;
   }
 
   get #specsFile(): string {
@@ -161,7 +131,7 @@ export class LabDriver implements MachineDriver {
 
   /** Machines that are on would have to boot again to get the uplink that is asked for. */
   get lacksUplink(): boolean {
-    return this.#labPid !== undefined && this.#options.uplink === true && uplinkPid(this.#paths.root) === undefined;
+    return this.#network.needsRestart;
   }
 
   get isHalted(): boolean {
@@ -175,15 +145,14 @@ export class LabDriver implements MachineDriver {
     const options = {
       scripts: this.#paths.scripts,
       sharedAddress: this.sharedAddress,
-      hasUplink: this.#hasUplink,
-      registryKey: existsSync(this.#keyFile) ? readFileSync(this.#keyFile, 'utf8') : undefined,
-      runtime: isDocker ? dockerServices : [containerd],
+      runtime: this.#network.runtimeServices(isDocker ? dockerServices : [containerd]),
       ...socket,
     };
     const { quick } = this;
-    const prepare = (disk: string, spec: MachineSpec): Promise<void> => {
+    const prepare = async (disk: string, spec: MachineSpec): Promise<void> => {
       const cluster = quick === undefined ? undefined : singleNode(quick, spec);
-      return prepareBoot(disk, spec, { ...options, cluster });
+      await prepareBoot(disk, spec, { ...options, cluster });
+      await this.#network.configureNode(path.join(disk, 'etc/upper'));
     };
     return this.#specs.map(
       (spec) => new LabMachine({ ...spec, ...socket }, this.#paths, (disk) => prepare(disk, spec)),
@@ -256,7 +225,7 @@ export class LabDriver implements MachineDriver {
     // What machines let their pods see depends on it, so that they boot again, with the disks that they have.
     if (this.lacksUplink) await this.#powerOff();
     if (this.#labPid === undefined) await this.#bootLab(images, progress);
-    else await this.#mendForwarder(images, progress);
+    else await this.#network.repair(images, progress);
     const specs = this.#wantedSpecs;
     if (specs.length > this.#specs.length) await writeFile(this.#specsFile, JSON.stringify(specs));
     const hosts = this.#specs.map(({ ip, name }) => `${ip} ${name}\n`).join('');
@@ -306,61 +275,26 @@ export class LabDriver implements MachineDriver {
   async #bootLab(images: string, progress: (detail: string) => void): Promise<void> {
     progress('booting the lab');
     await mkdir(this.#paths.root, { recursive: true });
-    const port = this.hostPort;
-    const listener = await this.#listen(port);
-    const page = await this.#page.listen();
-    await writeFile(path.join(this.#paths.root, 'host-port'), String(port));
+    try {
+      await this.#network.start(images, () => this.#createNamespaces());
+    } catch (err) {
+      // The next call must not take it for one that is whole.
+      await this.#powerOff();
+      throw err;
+    }
+  }
+
+  async #createNamespaces(): Promise<void> {
+    await writeFile(path.join(this.#paths.root, 'host-port'), String(this.hostPort));
     const specs = this.#specs;
     if (this.quick !== undefined) await keepQuickFlags(this.#paths.root, this.quick);
     if (!existsSync(this.#specsFile))
       await writeFile(path.join(this.#paths.root, begunFile), JSON.stringify(this.#options.begunWith ?? []));
     await writeFile(this.#specsFile, JSON.stringify(specs));
     await writeFile(path.join(this.#paths.root, 'runtime'), this.runtime);
-    try {
-      await mustRun(path.join(this.#paths.scripts, 'lab-up.sh'), [this.#paths.root], {
-        fix: 'see that this user may make namespaces (root), and that iproute2, tini and util-linux are installed ("make deps")',
-      });
-      if (this.#options.uplink === true) {
-        await mustRun(path.join(this.#paths.scripts, 'uplink.sh'), [this.#paths.root, String(this.#labPid)], {
-          fix: 'see that slirp4netns is installed ("make deps"), then run "UPLINK=1 make up" again',
-        });
-        this.#startUplink(images);
-      }
-      if (this.runtime === 'containerd' && (this.#hasUplink || this.#savedLayout !== undefined))
-        await writeFile(this.#keyFile, randomBytes(16).toString('hex'), { mode: 0o600 });
-      this.#startForwarder(images, listener, page);
-    } catch (err) {
-      // The next call must not take it for one that is whole.
-      await this.#powerOff();
-      throw err;
-    } finally {
-      listener.close();
-      page.close();
-    }
-  }
-
-  /** Its end leaves the cluster well, but unreachable from this machine. */
-  async #mendForwarder(images: string, progress: (detail: string) => void): Promise<void> {
-    if (await isListening(this.hostPort)) return this.#mendPage();
-    progress('starting the forwarder of ports again');
-    const listener = await this.#listen(this.hostPort);
-    const page = await this.#page.listen();
-    try {
-      this.#startForwarder(images, listener, page);
-    } finally {
-      listener.close();
-      page.close();
-    }
-  }
-
-  /** A lab that an earlier release has booted has a forwarder without a page. */
-  async #mendPage(): Promise<void> {
-    const { port, file } = this.#page;
-    if (port !== undefined && (await isListening(port))) return;
-    const page = await this.#page.listen();
-    const flags = ['--kubeconfig', this.#adminFile, '--page-file', file];
-    this.#spawnInside('page', ['cluster', 'page', ...flags], [fileDescriptor(page)]);
-    page.close();
+    await mustRun(path.join(this.#paths.scripts, 'lab-up.sh'), [this.#paths.root], {
+      fix: 'see that this user may make namespaces (root), and that iproute2, tini and util-linux are installed ("make deps")',
+    });
   }
 
   /** The administrator's kubeconfig on the control-plane machine, which a process inside the lab can use. */
@@ -368,68 +302,6 @@ export class LabDriver implements MachineDriver {
     const control = this.#specs.find(isControlPlane);
     const file = path.relative('/etc', this.quick === undefined ? adminFile : labAdminFile);
     return path.join(this.#paths.root, 'nodes', control?.name ?? '', 'etc/upper', file);
-  }
-
-  /** Serves the lab's registry and its page, and brings this machine's ports to the API and to services. */
-  #startForwarder(images: string, listener: Server, page: Server): void {
-    const specs = this.#specs;
-    const control = specs.find(isControlPlane);
-    const hostNetwork = openSync('/proc/self/ns/net', 'r');
-    const uplink = this.#hasUplink ? ['--uplink-socket', uplinkSocket] : [];
-    const key = existsSync(this.#keyFile) ? ['--registry-key', this.#keyFile] : [];
-    const saved = this.#savedLayout === undefined ? [] : ['--saved-layout', this.#savedLayout];
-    this.#spawnInside(
-      'forward',
-      [
-        ...['cluster', 'forward', '--target', `${this.sharedAddress ?? control?.ip}:${apiPort}`],
-        ...['--kubeconfig', this.#adminFile, '--state-file', this.#portsFile, '--page-file', this.#page.file],
-        ...['--machines', specs.map(({ ip }) => ip).join(',')],
-        ...['--layout', images, '--listen', '192.168.1.1:5000', ...uplink, ...key, ...saved],
-      ],
-      [fileDescriptor(listener), hostNetwork, fileDescriptor(page)],
-    );
-    closeSync(hostNetwork);
-  }
-
-  /** The socket on which this machine's own kubectl reaches the API; a process inside the lab inherits it. */
-  #listen(port: number): Promise<Server> {
-    return new Promise((resolve, reject) => {
-      const server = createServer();
-      server.once('error', (cause) => {
-        reject(
-          new MachineError(
-            'port-taken',
-            `127.0.0.1:${port} cannot be listened on: ${cause.message}`,
-            `take another port ("make up PORT=7443"), or end what listens there ("ss -ltnp | grep ${port}" names it)`,
-            { cause },
-          ),
-        );
-      });
-      server.listen(port, '127.0.0.1', () => resolve(server));
-    });
-  }
-
-  /** On this machine's network, but among the processes of the lab: it ends with them. */
-  #startUplink(images: string): void {
-    const log = openSync(path.join(this.#paths.root, 'uplink.log'), 'a');
-    const program = [path.join(this.#paths.bin, 'coxswain'), 'cluster', 'uplink'];
-    const flags = ['--layout', pulledLayout(images), '--listen', `/proc/${this.#labPid}/root${uplinkSocket}`];
-    spawn('nsenter', ['-t', String(this.#labPid), '-p', '--', ...program, ...flags], {
-      detached: true,
-      stdio: ['ignore', log, log],
-    }).unref();
-    closeSync(log);
-  }
-
-  #spawnInside(name: string, args: readonly string[], fds: readonly number[] = []): void {
-    const log = openSync(path.join(this.#paths.root, `${name}.log`), 'a');
-    const command = enter(this.#paths.scripts, [this.#labPid ?? 0], [path.join(this.#paths.bin, 'coxswain'), ...args]);
-    const child = spawn('nsenter', command, {
-      detached: true,
-      stdio: ['ignore', log, log, ...fds],
-    });
-    child.unref();
-    closeSync(log);
   }
 
   async halt(): Promise<void> {
@@ -454,8 +326,8 @@ export class LabDriver implements MachineDriver {
 
   /** Ends every process of the lab; disks stay. */
   async #powerOff(): Promise<void> {
-    const [pid, uplink] = [this.#labPid, uplinkPid(this.#paths.root)];
-    if (uplink !== undefined) process.kill(uplink, 'SIGTERM');
+    const pid = this.#labPid;
+    this.#network.stop();
     if (pid !== undefined) process.kill(pid, 'SIGKILL');
     const deadline = Date.now() + 15_000;
     while (pid !== undefined && existsSync(`/proc/${pid}`) && Date.now() < deadline)
@@ -482,9 +354,4 @@ async function requireKeepalived(): Promise<void> {
 
 async function linkOrCopy(from: string, to: string): Promise<void> {
   await link(from, to).catch(() => copyFile(from, to));
-}
-
-function fileDescriptor(server: Server): number {
-  const handle = (server as unknown as { readonly _handle: { readonly fd: number } })._handle;
-  return handle.fd;
 }

@@ -6,15 +6,6 @@ import { containerdConfig, installedOciRuntime } from '../containerd-config.ts';
 import { keepalivedConfig } from '../keepalived-config.ts';
 import { isControlPlane, type MachineSpec } from '../topology.ts';
 
-/** Every name is pulled from the lab's own registry. containerd 1.6 ignores a file that has a server and no host. */
-const registryHosts = (key: string | undefined): string =>
-  `server = "http://192.168.1.1:5000"
-[host."http://192.168.1.1:5000"]
-  capabilities = ["pull", "resolve"]
-${key === undefined ? '' : `  [host."http://192.168.1.1:5000".header]\n    x-coxswain-machine = "${key}"\n`}`;
-/** Passes questions on to this machine's resolvers (see uplink.sh). */
-const uplinkResolver = 'nameserver 10.0.2.3\n';
-
 const kubeletCommand =
   'exec kubelet --config=/var/lib/kubelet/config.yaml --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf --kubeconfig=/etc/kubernetes/kubelet.conf $(. /var/lib/kubelet/kubeadm-flags.env; echo "$KUBELET_KUBEADM_ARGS")';
 
@@ -46,14 +37,11 @@ export interface BootOptions {
   readonly scripts: string;
   /** Absent where one machine is the whole control plane. */
   readonly sharedAddress: string | undefined;
-  readonly hasUplink: boolean;
   /** What runs the containers. */
   readonly runtime: readonly MachineService[];
   /** The cluster, where it is one process of this machine; absent where kubeadm makes it. */
   readonly cluster?: MachineService | undefined;
   readonly criSocket?: string;
-  /** Tells the registry that a machine asks, and not a pod that shares its network. */
-  readonly registryKey?: string | undefined;
 }
 
 /** Machines of earlier releases have no thresholds: their host's full disk would evict their pods. */
@@ -70,14 +58,12 @@ async function keepPods(kubeletConfig: string): Promise<void> {
  * /etc lies there in etc/upper, and /var/lib in var-lib.
  */
 export async function prepareBoot(disk: string, machine: MachineSpec, options: BootOptions): Promise<void> {
-  const { scripts, sharedAddress, hasUplink, runtime, criSocket } = options;
+  const { scripts, sharedAddress, runtime, criSocket } = options;
   const shares = sharedAddress !== undefined && isControlPlane(machine);
   const settings: Readonly<Record<string, string | false>> = {
     'containerd/config.toml':
       criSocket === undefined && containerdConfig({ restrictOomScoreAdjust: true, ociRuntime: installedOciRuntime() }),
-    'containerd/certs.d/_default/hosts.toml': criSocket === undefined && registryHosts(options.registryKey),
     'crictl.yaml': criSocket !== undefined && `runtime-endpoint: ${criSocket}\n`,
-    'resolv.conf': hasUplink && uplinkResolver,
     'keepalived/keepalived.conf':
       shares && keepalivedConfig({ name: machine.name, address: sharedAddress, device: 'eth0' }),
   };
@@ -87,7 +73,7 @@ export async function prepareBoot(disk: string, machine: MachineSpec, options: B
     await mkdir(path.dirname(file), { recursive: true });
     // It may be a link, which would lead to a file of this machine.
     await rm(file, { force: true });
-    await writeFile(file, text, { mode: name.endsWith('hosts.toml') ? 0o600 : 0o644 });
+    await writeFile(file, text, { mode: 0o644 });
   }
   await keepPods(path.join(disk, 'var-lib/kubelet/config.yaml'));
   const programs = options.cluster === undefined ? [kubelet, ...(shares ? [keepalived] : [])] : [options.cluster];
