@@ -1,4 +1,4 @@
-/** The npm packages that the programs and the page contain. bundled-packages.test.ts compares them with what esbuild puts there. */
+/** The npm packages that the programs and the page contain. bundled-packages.integration.test.ts compares them with what esbuild puts there. */
 export const bundledPackages = [
   '@grpc/grpc-js',
   '@grpc/proto-loader',

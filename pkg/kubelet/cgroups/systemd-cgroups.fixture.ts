@@ -8,7 +8,7 @@ import { SystemdCgroups } from './systemd-cgroups.ts';
 import { SystemdUnits } from './systemd-units.ts';
 
 /**
- * Runs on the machine of `systemd-cgroups.test.ts`: makes, changes and removes the cgroup of a pod, and writes down what
+ * Runs on the machine of `systemd-cgroups.integration.test.ts`: makes, changes and removes the cgroup of a pod, and writes down what
  * systemd says.
  */
 const log = process.argv[2] as string;

@@ -3,7 +3,7 @@ import { appendFileSync, readFileSync } from 'node:fs';
 import { SystemClock } from '../../base/clock.ts';
 import { LogindWatch } from './logind-watch.ts';
 
-/** Runs on the machine of `logind-watch.test.ts`: switches it off twice, and writes down what happens in which order. */
+/** Runs on the machine of `logind-watch.integration.test.ts`: switches it off twice, and writes down what happens in which order. */
 const log = process.argv[2] as string;
 const write = (line: string): void => appendFileSync(log, `${line}\n`);
 const manager = ['org.freedesktop.login1', '/org/freedesktop/login1', 'org.freedesktop.login1.Manager'];
