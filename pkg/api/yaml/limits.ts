@@ -1,0 +1,20 @@
+export interface YamlLimits {
+  /** Size of the input; of a string, in UTF-16 units. */
+  readonly bytesMax: number;
+  /** Lexical tokens in one YAML document. The syntax tree takes about 200 bytes for each. */
+  readonly tokensMax: number;
+  /** Levels of nested maps and lists in YAML, also through aliases. JSON has the limit of `decode/json-text.ts`. */
+  readonly depthMax: number;
+  /** Keys and values in all YAML documents of the input, after aliases are expanded. */
+  readonly valuesMax: number;
+  /** Text that aliases add to all documents of the input. */
+  readonly aliasBytesMax: number;
+}
+
+export const defaultYamlLimits: YamlLimits = {
+  bytesMax: 64 * 2 ** 20,
+  tokensMax: 2_000_000,
+  depthMax: 500,
+  valuesMax: 4_000_000,
+  aliasBytesMax: 16 * 2 ** 20,
+};

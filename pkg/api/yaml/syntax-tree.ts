@@ -1,0 +1,92 @@
+import { Composer, CST, Lexer, LineCounter, type ParsedNode, Parser } from 'yaml';
+import { errorAtLine, YamlError } from './errors.ts';
+import type { YamlLimits } from './limits.ts';
+import { upstreamSyntaxError } from './syntax-messages.ts';
+
+export interface SyntaxTree {
+  readonly root: ParsedNode | null;
+  readonly text: string;
+  /** Returns the line of an offset, from 1. */
+  lineOf(offset: number): number;
+}
+
+type LexerState = (this: LexerInternals) => Generator<string, unknown>;
+/** Private members of the package's lexer. read-yaml.test.ts fails if a new version changes them. */
+interface LexerInternals {
+  indentNext: number;
+  parseFlowCollection: LexerState;
+  parseQuotedScalar: LexerState;
+}
+
+/** go-yaml ignores indentation between brackets and between quotes, where YAML 1.2 requires it. */
+class LenientLexer extends Lexer {}
+for (const name of ['parseFlowCollection', 'parseQuotedScalar'] as const) {
+  const strict = (Lexer.prototype as unknown as LexerInternals)[name];
+  (LenientLexer.prototype as unknown as LexerInternals)[name] = function* () {
+    const { indentNext } = this;
+    this.indentNext = 0;
+    const next = yield* strict.call(this);
+    this.indentNext = indentNext;
+    return next;
+  };
+}
+
+const tokensPerStep = 2000;
+/** The characters that YAML does not allow anywhere. */
+const controlCharacter = /[^\t\n\r\x20-\x7e\x85\xa0-\ufffd]/;
+
+/** Runs the package's lexer and parser to the end of the first document, and checks the limits after each token. */
+function* parseFirstDocument(text: string, lines: LineCounter, limits: YamlLimits): Generator<void, CST.Token[]> {
+  const parser = new Parser(lines.addNewLine);
+  lines.addNewLine(0);
+  const found: CST.Token[] = [];
+  let count = 0;
+  let isPlain = false;
+  for (const lexeme of new LenientLexer().lex(text)) {
+    if (++count > limits.tokensMax)
+      throw new YamlError('limit', `yaml: document has more than ${String(limits.tokensMax)} tokens`);
+    // go-yaml also knows the escape \'.
+    const hasQuoteEscape = !isPlain && lexeme.startsWith('"') && lexeme.includes("\\'");
+    isPlain = lexeme === CST.SCALAR;
+    for (const token of parser.next(hasQuoteEscape ? lexeme.replace(/\\(')|(\\\\)/g, '$1$2') : lexeme)) {
+      if (token.type === 'document' || token.type === 'error') return [...found, token];
+      if (token.type === 'directive') found.push(token);
+    }
+    // The stack also holds the document and the current scalar.
+    if (parser.stack.length > limits.depthMax + 2) throw tooDeep(limits);
+    if (count % tokensPerStep === 0) yield;
+  }
+  return [...found, ...parser.end()];
+}
+
+export function tooDeep({ depthMax }: YamlLimits): YamlError {
+  return new YamlError('limit', `yaml: exceeded max depth of ${String(depthMax)}`);
+}
+
+/** Parses the first document of a text with LF line ends. All scalars stay text, and aliases stay unresolved. */
+export function* syntaxTree(text: string, limits: YamlLimits, linesBefore: number): Generator<void, SyntaxTree> {
+  if (controlCharacter.test(text)) throw new YamlError('syntax', 'yaml: control characters are not allowed');
+  const lines = new LineCounter();
+  const lineOf = (offset: number): number => lines.linePos(offset).line;
+  const tokens = yield* parseFirstDocument(text, lines, limits);
+  const composer = new Composer({ schema: 'failsafe', resolveKnownTags: false, strict: false, uniqueKeys: false });
+  let first: YamlError | undefined;
+  const fail = (code: string, message: string, offset: number): never => {
+    if (first === undefined) {
+      const { reason, line } = upstreamSyntaxError({ code, message, offset }, text);
+      first = code === 'RESOURCE_EXHAUSTION' ? tooDeep(limits) : errorAtLine('syntax', reason, line, linesBefore);
+    }
+    throw first;
+  };
+  // The composer's own handler builds an Error for every problem and goes on, which takes seconds on a broken file.
+  Object.assign(composer, {
+    onError(where: number | number[] | { offset: number }, code: string, message: string, isWarning?: boolean) {
+      if (isWarning === true) return;
+      fail(code, message, typeof where === 'number' ? where : Array.isArray(where) ? (where[0] ?? 0) : where.offset);
+    },
+  });
+  const [document] = composer.compose(tokens);
+  const stray = tokens.find((token) => token.type === 'error');
+  if (stray !== undefined) fail('UNEXPECTED_TOKEN', stray.message, stray.offset);
+  return { root: document?.contents ?? null, text, lineOf };
+}
