@@ -8,7 +8,7 @@ import type { Logger } from '../../pkg/base/log.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import type { Options } from '../../pkg/base/options.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
-import { hostNetworkFd, openHostPorts } from '../../pkg/machine/lab/forward-listen.ts';
+import { handOverPorts, hostNetworkFd, openHostPorts } from '../../pkg/machine/lab/forward-listen.ts';
 import { ServiceForwarder } from '../../pkg/machine/lab/forward-services.ts';
 import { SocketForwarder } from '../../pkg/machine/lab/forward.ts';
 import { pulledLayout } from '../../pkg/machine/lab/lab-network.ts';
@@ -23,8 +23,16 @@ import { PageServer } from '../../pkg/page/proxy/page-server.ts';
 export const otherImages =
   '"make image LOAD=NAME" brings one of your Docker, and "make up UPLINK=1" boots the machines again, with all that they hold, and lets them pull from everywhere';
 
-/** Runs one of the processes that a cluster starts itself. */
-export function serve(options: Options): Promise<void> {
+/** The hidden subcommands of `coxswain cluster`: the processes that a cluster starts itself. */
+export const innerCommands: Readonly<Record<string, (options: Options) => Promise<void>>> = {
+  forward: serve,
+  page: serve,
+  listen: (options) => handOverPorts(options.args.slice(1)),
+  registry: serve,
+  uplink: serve,
+};
+
+function serve(options: Options): Promise<void> {
   const name = options.args[0] ?? '';
   const logger = createLogger(name);
   return runMain(logger, (signal) => runServices(servicesOf(name, options, logger), signal));

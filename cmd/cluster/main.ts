@@ -4,7 +4,6 @@ import { shellWord } from '../../pkg/base/program-shell.ts';
 import { bringUp, buildImages, type BringUpOptions } from '../../pkg/machine/bring-up.ts';
 import { runDemo } from '../../pkg/machine/demo.ts';
 import { buildNodeArchive } from '../../pkg/machine/docker/node-image.ts';
-import { handOverPorts } from '../../pkg/machine/lab/forward-listen.ts';
 import { LabDriver } from '../../pkg/machine/lab/lab-driver.ts';
 import { MachineError, type Machine, type MachineDriver } from '../../pkg/machine/machine.ts';
 import { notices, printStatus } from '../../pkg/machine/print-status.ts';
@@ -13,8 +12,9 @@ import { removeWorkers } from '../../pkg/machine/remove-workers.ts';
 import { isControlPlane } from '../../pkg/machine/topology.ts';
 import { isOtherRelease, upgradeCluster } from '../../pkg/machine/upgrade.ts';
 import { clusterOf } from './cluster-of-flags.ts';
-import { clusterFlags, innerFlags } from './flags.ts';
-import { otherImages, serve } from './inner-processes.ts';
+import { clusterFlags } from './flags.ts';
+import { innerFlags } from './inner-flags.ts';
+import { innerCommands, otherImages } from './inner-processes.ts';
 import { forkCluster, openFile, resetCluster, saveToFile } from './saved.ts';
 
 const write = (text: string): void => {
@@ -210,11 +210,7 @@ const commands: Readonly<Record<string, ClusterCommand>> = {
     prose: 'makes an archive of the image of a node, for "docker load"',
     run: nodeArchive,
   },
-  forward: { run: serve },
-  page: { run: serve },
-  listen: { run: (options) => handOverPorts(options.args.slice(1)) },
-  registry: { run: serve },
-  uplink: { run: serve },
+  ...Object.fromEntries(Object.entries(innerCommands).map(([name, run]) => [name, { run }])),
 };
 
 /** Those that people call, each with a word on what it does. */

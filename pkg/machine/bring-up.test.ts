@@ -36,7 +36,11 @@ class FakeMachine implements Machine {
         this.files.set('/etc/kubernetes/admin.conf', 'clusters:\n- cluster:\n    server: https://192.168.1.10:6443\n');
       if (text.startsWith('kubeadm join')) this.files.set('/var/lib/kubelet/config.yaml', '');
     }
-    return Promise.resolve({ ...result, ...answer });
+    const outcome = { ...result, ...answer };
+    // A real init ends later than the line that it prints.
+    return text.startsWith('kubeadm init')
+      ? new Promise((resolve) => void setImmediate(resolve, outcome))
+      : Promise.resolve(outcome);
   }
   writeFile(file: string, content: string): Promise<void> {
     this.files.set(file, content);

@@ -126,7 +126,7 @@ export async function bringUp(options: BringUpOptions, parts = realParts): Promi
   if (control === undefined)
     throw new MachineError('boot-failed', 'there is no control-plane machine', 'run "make down", then "make up"');
   let isOld = false;
-  const joining = new JoiningWorkers(workers, (worker, wrap) => join(worker, endpoint, wrap));
+  const joining = new JoiningWorkers(workers, (worker, wrap) => join(worker, endpoint, options, wrap));
   const client = await progress.phase('control plane (kubeadm init)', async (detail) => {
     const hear = (line: string): void => {
       detail(line);
@@ -151,7 +151,7 @@ export async function bringUp(options: BringUpOptions, parts = realParts): Promi
     const released = offMs === 0 ? undefined : releaseLeases(client, offMs).catch(() => undefined);
     if (others.length > 0)
       await progress.phase('more control planes (kubeadm join --control-plane)', (detail) =>
-        joinControlPlanes(others, control, endpoint, (machine, args) => kubeadm(machine, args, detail)),
+        joinControlPlanes(others, control, endpoint, (machine, args) => kubeadm(machine, args, detail), options),
       );
     if (workers.length > 0) await progress.phase('workers (kubeadm join)', () => joining.finish());
     // Once: somebody may have given the taint back.

@@ -33,7 +33,7 @@ test('machines that are not whole join one after the other, with the certificate
   const key = /--certificate-key=([0-9a-f]{64})$/.exec(said[0] ?? '')?.[1];
   expect(said).toEqual([
     `m-k8s init phase upload-certs --upload-certs --certificate-key=${key}`,
-    expect.stringMatching(new RegExp(`^m3-k8s join 192.168.1.100:6443 .* --control-plane .*${key}$`)),
+    expect.stringMatching(new RegExp(`^m3-k8s join 192.168.1.100:6443 .* --control-plane .*${key} `)),
   ]);
 });
 

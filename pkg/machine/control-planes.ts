@@ -1,15 +1,10 @@
 import { randomBytes } from 'node:crypto';
+import { joinArguments, type KubeadmSettings } from './kubeadm-arguments.ts';
 import { MachineError, type Machine } from './machine.ts';
 import { renewInTime } from './renew-certificates.ts';
-import { sharedDiskFlags } from './shared-disk.ts';
-import { isControlPlane, joinToken } from './topology.ts';
+import { isControlPlane } from './topology.ts';
 
 type Kubeadm = (machine: Machine, args: readonly string[]) => Promise<void>;
-
-/** Tells `kubeadm init` and `join` which container runtime the machine has, if that is not containerd. */
-export function socketFlag({ criSocket }: Machine): readonly string[] {
-  return criSocket === undefined ? [] : [`--cri-socket=${criSocket}`];
-}
 
 /**
  * Makes machines part of the control plane, one after the other: etcd takes one new member at a time. `first` hands out
@@ -20,6 +15,7 @@ export async function joinControlPlanes(
   first: Machine,
   endpoint: string,
   kubeadm: Kubeadm,
+  settings: KubeadmSettings = {},
 ): Promise<void> {
   const missing: Machine[] = [];
   for (const machine of machines)
@@ -28,19 +24,7 @@ export async function joinControlPlanes(
   if (missing.length === 0) return;
   const key = randomBytes(32).toString('hex');
   await kubeadm(first, ['init', 'phase', 'upload-certs', '--upload-certs', `--certificate-key=${key}`]);
-  for (const machine of missing)
-    await kubeadm(machine, [
-      'join',
-      endpoint,
-      `--token=${joinToken}`,
-      '--discovery-token-unsafe-skip-ca-verification',
-      `--node-name=${machine.name}`,
-      ...socketFlag(machine),
-      '--control-plane',
-      `--apiserver-advertise-address=${machine.ip}`,
-      `--certificate-key=${key}`,
-      ...(await sharedDiskFlags(machine)),
-    ]);
+  for (const machine of missing) await kubeadm(machine, await joinArguments(machine, endpoint, settings, key));
 }
 
 /** kubeadm keeps a list of the phases that it has done until all are. */
@@ -56,7 +40,7 @@ export function missingQuorum(machines: readonly Machine[]): string {
   const needed = Math.floor(members.length / 2) + 1;
   return members.length - off.length >= needed
     ? ''
-    : `no write is possible: etcd needs ${needed} of its ${members.length} members, and ${off.join(', ')} ${off.length === 1 ? 'is' : 'are'} off; "make up" starts what is off\n`;
+    : `no write is possible: etcd needs ${needed} of its ${members.length} members, and ${off.join(', ')} ${off.length === 1 ? 'is' : 'are'} off; "coxswain start" starts the stopped nodes\n`;
 }
 
 const taint = 'node-role.kubernetes.io/control-plane';

@@ -1,0 +1,32 @@
+import type { OptionRow } from '../../pkg/base/options.ts';
+
+/** Of the processes that a cluster starts itself. */
+export const innerFlags: readonly OptionRow[] = [
+  {
+    name: 'target',
+    type: 'string',
+    prose: 'forward: host:port to which connections accepted on file descriptor 3 are forwarded.',
+  },
+  {
+    name: 'kubeconfig',
+    type: 'string',
+    prose: 'forward: kubeconfig of the cluster whose Services get ports on the host; it may appear later.',
+  },
+  { name: 'state-file', type: 'string', prose: 'forward: file to write these ports to.' },
+  { name: 'page-file', type: 'string', prose: 'forward, page: file with the token of the page.' },
+  { name: 'machines', type: 'list', prose: 'forward: addresses of the machines, to which node ports lead.' },
+  { name: 'layout', type: 'string', prose: 'registry, forward: OCI layout directory to serve.' },
+  { name: 'listen', type: 'string', prose: 'registry, forward: address:port to listen on. uplink: path of a socket.' },
+  {
+    name: 'uplink-socket',
+    type: 'string',
+    prose: 'registry: socket of the uplink, which is asked for what is missing.',
+  },
+  {
+    name: 'registry-key',
+    type: 'string',
+    prose:
+      'registry: file with the key that clients must send to get images of a saved cluster, or through the uplink.',
+  },
+  { name: 'saved-layout', type: 'string', prose: 'registry: OCI layout directory that came with a saved cluster.' },
+];

@@ -1,0 +1,55 @@
+import type { HostMount } from './cluster-settings.ts';
+
+export const componentNames = [
+  'etcd',
+  'kube-apiserver',
+  'kube-controller-manager',
+  'kube-scheduler',
+  'kubelet',
+  'kube-proxy',
+] as const;
+export type ComponentName = (typeof componentNames)[number];
+
+/** An extra command-line flag of a component. */
+export interface ComponentArg {
+  readonly component: ComponentName;
+  /** Without dashes. */
+  readonly name: string;
+  readonly value: string;
+  /** Limits a flag of the kubelet to one node. */
+  readonly node?: string;
+}
+
+/** How the Kubernetes components of a new cluster differ from their defaults. */
+export interface ComponentSettings {
+  readonly featureGates?: Readonly<Record<string, boolean>> | undefined;
+  readonly extraArgs?: readonly ComponentArg[] | undefined;
+}
+
+/** The components that have switchable features. The kubelet and kube-proxy have none. */
+const withGates: readonly ComponentName[] = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
+
+/** All extra flags of a component, including its feature gates. */
+export function argsOf(
+  { featureGates = {}, extraArgs = [] }: ComponentSettings,
+  component: ComponentName,
+  node?: string,
+): readonly Pick<ComponentArg, 'name' | 'value'>[] {
+  const gates = Object.entries(featureGates);
+  return [
+    ...(gates.length > 0 && withGates.includes(component)
+      ? [{ name: 'feature-gates', value: gates.map(([name, isOn]) => `${name}=${isOn}`).join(',') }]
+      : []),
+    ...extraArgs
+      .filter((arg) => arg.component === component && (arg.node === undefined || arg.node === node))
+      .map(({ name, value }) => ({ name, value })),
+  ];
+}
+
+/** The mounts that hold a file named by one of these flags. A static pod needs them as volumes. */
+export function mountsNamedBy(
+  args: readonly Pick<ComponentArg, 'value'>[],
+  mounts: readonly HostMount[],
+): readonly HostMount[] {
+  return mounts.filter(({ nodePath }) => args.some(({ value }) => `${value}/`.startsWith(`${nodePath}/`)));
+}
