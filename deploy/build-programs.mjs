@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
 import { buildPage } from './build-page.mjs';
+import { etcd3Protos } from './etcd3-protos.mjs';
 import { finishBundle } from './finish-bundle.mjs';
 import { withoutObjectSpread } from './object-spread.mjs';
 import { chmodSync, mkdirSync, writeFileSync, readdirSync, rmSync } from 'node:fs';
@@ -28,6 +29,7 @@ const programs = [
   'kubectl',
   'what-if',
   'crictl',
+  'etcdctl',
   'cluster',
   'single-node',
   'all-in-one',
@@ -69,7 +71,7 @@ export async function buildPrograms() {
       { in: 'cmd/coxswain/compile.ts', out: 'coxswain/compile' },
       { in: 'cmd/cluster/listen.ts', out: 'coxswain/listen' },
     ],
-    plugins: [entries],
+    plugins: [entries, etcd3Protos],
     outdir: 'dist',
     outExtension: { '.js': '.cjs' },
     bundle: true,

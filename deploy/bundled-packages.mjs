@@ -7,6 +7,7 @@ export const bundledPackages = [
   'commander',
   'dns-packet',
   'dockerode',
+  'etcd3',
   'ip-address',
   'jose',
   'pino',

@@ -8,6 +8,7 @@ interface Program {
 /** All programs of the cluster and its tools. Each is loaded only when it is started. */
 const programs: Readonly<Record<string, Program>> = {
   etcd: { prose: 'the replicated store', load: () => import('../etcd/main.ts') },
+  etcdctl: { prose: 'read, write and back up etcd', load: () => import('../etcdctl/main.ts') },
   etcdutl: { prose: 'offline snapshot and data tools for the store', load: () => import('../etcdutl/main.ts') },
   'kube-apiserver': { prose: 'serves the Kubernetes API', load: () => import('../kube-apiserver/main.ts') },
   'kube-controller-manager': {

@@ -40,17 +40,3 @@ function centered(text: string, width: number): string {
   const left = Math.floor((width - text.length) / 2);
   return text.padStart(text.length + left).padEnd(width);
 }
-
-/** Formats a size in units of 1000, with one decimal below ten. Halves are rounded to even, as in Go. */
-export function humanBytes(bytes: number): string {
-  if (bytes < 10) return `${bytes} B`;
-  const units = ['B', 'kB', 'MB', 'GB', 'TB', 'PB', 'EB'];
-  const power = Math.min(units.length - 1, Math.floor(Math.log10(bytes) / 3));
-  const value = Math.floor((bytes / 1000 ** power) * 10 + 0.5) / 10;
-  return `${value < 10 ? value.toFixed(1) : halfToEven(value)} ${units[power]}`;
-}
-
-function halfToEven(value: number): number {
-  const floor = Math.floor(value);
-  return value - floor === 0.5 ? floor + (floor % 2) : Math.round(value);
-}

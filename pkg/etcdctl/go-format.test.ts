@@ -1,4 +1,4 @@
-import { humanBytes } from './print.ts';
+import { humanBytes } from './go-format.ts';
 
 test.each([
   [0, '0 B'],
