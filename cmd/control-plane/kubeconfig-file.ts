@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { parse } from 'yaml';
+import { readYaml } from '../../pkg/api/yaml/read-yaml.ts';
 import { errorMessage } from '../../pkg/base/errors.ts';
 import { isJsonObject } from '../../pkg/base/json.ts';
 import { OptionError } from '../../pkg/base/options.ts';
@@ -30,7 +30,7 @@ export function checkKubeconfigFile(file: string | undefined): void {
 function isOwn(text: string): boolean {
   if (text.trim() === '') return true;
   try {
-    const config: unknown = parse(text);
+    const config: unknown = readYaml(text);
     const clusters = isJsonObject(config) ? config['clusters'] : undefined;
     return Array.isArray(clusters) && clusters.every((row) => isJsonObject(row) && row['name'] === ownCluster);
   } catch {

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
-import { parse } from 'yaml';
+import { readYaml } from '../../pkg/api/yaml/read-yaml.ts';
 
 interface Config {
   readonly clusters: readonly [{ readonly cluster: Readonly<Record<string, string>> }];
@@ -17,7 +17,7 @@ export function apiOf(
   path: string,
   body?: object | Buffer,
 ) => Promise<{ readonly status: number; readonly body: Buffer }> {
-  const { clusters, users } = parse(kubeconfig) as Config;
+  const { clusters, users } = readYaml(kubeconfig) as unknown as Config;
   const [{ cluster }, { user }] = [clusters[0], users[0]];
   const pem = (text = ''): Buffer => Buffer.from(text, 'base64');
   const tls = {

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { parse } from 'yaml';
+import { readYaml } from '../../pkg/api/yaml/read-yaml.ts';
 import { type Clock, SystemClock } from '../../pkg/base/clock.ts';
 import { OptionError, type Options } from '../../pkg/base/options.ts';
 import { CriChannel, criServices } from '../../pkg/cri/cri-channel.ts';
@@ -42,7 +42,7 @@ function findEndpoint(options: Options): string {
   if (given !== undefined && given !== '') return given;
   const file = options.string('config');
   if (!existsSync(file)) return defaultEndpoint;
-  const settings: unknown = parse(readFileSync(file, 'utf8'));
+  const settings: unknown = readYaml(readFileSync(file));
   const configured = (settings as Readonly<Record<string, unknown>> | null)?.['runtime-endpoint'];
   return typeof configured === 'string' && configured !== '' ? configured : defaultEndpoint;
 }

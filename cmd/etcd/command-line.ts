@@ -1,6 +1,6 @@
-import { parse } from 'yaml';
+import { readFileSync } from 'node:fs';
+import { readYaml } from '../../pkg/api/yaml/read-yaml.ts';
 import { OptionError, type OptionRow } from '../../pkg/base/options.ts';
-import { readTextFile } from '../../pkg/base/text-file.ts';
 
 /** The sections of a configuration file, with the flag for each key. */
 const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
@@ -89,7 +89,7 @@ function valueOf(flags: readonly string[], name: string): string | undefined {
 function flagsOfFile(file: string, names: ReadonlyMap<string, OptionRow>): string[] {
   let content: unknown;
   try {
-    content = parse(readTextFile(file));
+    content = readYaml(readFileSync(file));
   } catch (cause) {
     throw new OptionError(`--config-file: ${file} cannot be read as YAML (${(cause as Error).message})`, { cause });
   }

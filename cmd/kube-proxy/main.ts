@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { availableParallelism, hostname, networkInterfaces } from 'node:os';
 import type { IpFamily } from '../../pkg/api/addresses.ts';
@@ -11,7 +12,6 @@ import { createLogger } from '../../pkg/base/create-logger.ts';
 import { createRegistry } from '../../pkg/base/metrics.ts';
 import { OptionError, parseOptions, type Options } from '../../pkg/base/options.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
-import { readTextFile } from '../../pkg/base/text-file.ts';
 import { connectClient } from '../../pkg/client/connect-client.ts';
 import { StepSender } from '../../pkg/client/step-sender.ts';
 import { Informer, keepLabels } from '../../pkg/client/informer.ts';
@@ -30,7 +30,7 @@ function readSettings(options: Options): ReturnType<typeof proxySettings> {
   const file = options.optional('config');
   try {
     const { settings, warnings } = proxySettings(
-      withFlags(file === undefined ? {} : parseConfiguration(readTextFile(file)), options),
+      withFlags(file === undefined ? {} : parseConfiguration(readFileSync(file)), options),
     );
     if (!['', 'iptables', 'nftables', 'ipvs'].includes(settings.mode))
       throw new OptionError(`mode: "${settings.mode}" is none of iptables, nftables, ipvs`);

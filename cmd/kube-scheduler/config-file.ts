@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { parse } from 'yaml';
+import { readYaml } from '../../pkg/api/yaml/read-yaml.ts';
 import { errorMessage } from '../../pkg/base/errors.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../pkg/base/json.ts';
 import { OptionError } from '../../pkg/base/options.ts';
@@ -41,7 +41,7 @@ const fixed: Readonly<Record<string, JsonValue>> = {
 export function readSchedulerConfig(file: string): SchedulerConfig {
   let value: unknown;
   try {
-    value = parse(readFileSync(file, 'utf8'));
+    value = readYaml(readFileSync(file));
   } catch (cause) {
     throw new OptionError(`--config: cannot read ${file}: ${errorMessage(cause)}`, { cause });
   }

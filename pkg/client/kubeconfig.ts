@@ -1,8 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { parse } from 'yaml';
-import { withoutQuote } from '../base/errors.ts';
-import { readTextFile } from '../base/text-file.ts';
+import { readYaml } from '../api/yaml/read-yaml.ts';
 
 /** The source of a PEM text or a token. Files are read again when they change. */
 export type TextSource =
@@ -72,24 +70,24 @@ interface Kubeconfig {
  * Throws KubeconfigError.
  */
 export function loadKubeconfig(file: string, options: { readonly context?: string } = {}): ClientConfig {
-  let text: string;
+  let content: Uint8Array;
   try {
-    text = readTextFile(file);
+    content = readFileSync(file);
   } catch (cause) {
     throw new KubeconfigError('unreadable', `cannot read kubeconfig ${file}`, { cause });
   }
-  return parseKubeconfig(text, { file, ...options });
+  return parseKubeconfig(content, { file, ...options });
 }
 
 export function parseKubeconfig(
-  text: string,
+  content: Uint8Array | string,
   { file, context }: { readonly file: string; readonly context?: string },
 ): ClientConfig {
   let config: Kubeconfig | null;
   try {
-    config = parse(text) as Kubeconfig | null;
+    config = readYaml(content) as Kubeconfig | null;
   } catch (err) {
-    throw new KubeconfigError('malformed', `kubeconfig ${file} is not YAML`, { cause: withoutQuote(err) });
+    throw new KubeconfigError('malformed', `kubeconfig ${file} is not YAML`, { cause: err });
   }
   if (typeof config !== 'object' || config === null)
     throw new KubeconfigError('malformed', `kubeconfig ${file} is empty`);

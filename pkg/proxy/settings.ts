@@ -1,6 +1,6 @@
-import { parse } from 'yaml';
 import { ipFamily, parseCidr } from '../api/addresses.ts';
 import { proxyFields, type FieldType } from '../api/componentconfig/proxy-fields.ts';
+import { readYaml } from '../api/yaml/read-yaml.ts';
 import { isJsonObject, type JsonObject } from '../base/json.ts';
 import { parseDurationMs } from '../base/duration.ts';
 import { OptionError } from '../base/options.ts';
@@ -148,8 +148,8 @@ function checkSettings(settings: ProxySettings): void {
     );
 }
 
-export function parseConfiguration(text: string): JsonObject {
-  const source: unknown = parse(text);
+export function parseConfiguration(content: Uint8Array | string): JsonObject {
+  const source: unknown = readYaml(content);
   if (!isJsonObject(source) || source['kind'] !== 'KubeProxyConfiguration')
     throw new OptionError('the file does not contain a KubeProxyConfiguration');
   const version = source['apiVersion'];

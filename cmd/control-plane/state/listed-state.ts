@@ -1,35 +1,25 @@
-import { parseAllDocuments } from 'yaml';
-import { readJson } from '../../../pkg/api/decode/json-text.ts';
+import { YamlError } from '../../../pkg/api/yaml/errors.ts';
+import { readYamlDocuments } from '../../../pkg/api/yaml/read-yaml.ts';
 import { isJsonObject, jsonObjects, type JsonObject } from '../../../pkg/base/json.ts';
 import type { SavedState } from '../../../pkg/embedded/state/saved-state.ts';
 import { stateOfObjects } from '../../../pkg/embedded/state/state-of-objects.ts';
 
-export interface TextFile {
+/** The size of one file after decompression. */
+export const stateBytesMax = 500 * 2 ** 20;
+
+export interface StateFile {
   readonly name: string;
-  readonly text: string;
+  readonly bytes: Uint8Array;
 }
 
-/** The documents of a file. Throws when it is neither JSON nor YAML. */
-function documentsOf({ name, text }: TextFile): readonly unknown[] {
-  if (/^\s*\{/.test(text)) {
-    try {
-      return [readJson(text)];
-    } catch {
-      // Flow-style YAML, or several documents of JSON.
-    }
-  }
-  return parseAllDocuments(text).map((document) => {
-    const [fault] = document.errors;
-    if (fault !== undefined) throw new Error(`${name} is neither JSON nor YAML: ${fault.message.split('\n')[0] ?? ''}`);
-    return document.toJS() as unknown;
-  });
-}
+/** A dump of a whole cluster is one document, and far larger than a manifest. */
+const limits = { bytesMax: stateBytesMax, tokensMax: 10_000_000, valuesMax: 20_000_000 };
 
 /** Objects in lists, at any depth. The items of `kubectl cluster-info dump` have their kind from their list alone. */
 function* objectsIn(value: unknown, inherited: JsonObject = {}): Generator<JsonObject> {
   if (!isJsonObject(value)) return;
   const { kind = '', items, apiVersion } = value;
-  if (!String(kind).endsWith('List') || !Array.isArray(items)) {
+  if (!String(kind).endsWith('List') || !(Array.isArray(items) || items === null)) {
     yield { ...inherited, ...value };
     return;
   }
@@ -38,8 +28,26 @@ function* objectsIn(value: unknown, inherited: JsonObject = {}): Generator<JsonO
   for (const item of jsonObjects(items)) yield* objectsIn(item, own);
 }
 
-/** Reads the output of `kubectl get -o yaml` or `-o json`: objects, lists, several documents. */
-export function readListedState(files: readonly TextFile[], nowMs: number): SavedState {
-  const objects = files.flatMap((file) => documentsOf(file).flatMap((document) => [...objectsIn(document)]));
-  return stateOfObjects(objects, nowMs);
+/**
+ * Reads the output of `kubectl get -o yaml` or `-o json`: objects, lists, several documents. Of several files, one that
+ * cannot be read is left out as a whole. Throws if the only file cannot be read.
+ */
+export function readListedState(files: readonly StateFile[], nowMs: number): SavedState {
+  const unread: string[] = [];
+  const objects = files.flatMap(({ name, bytes }) => {
+    try {
+      let repeated: string | undefined;
+      const documents = [...readYamlDocuments(bytes, { limits, onRepeatedKey: (message) => (repeated ??= message) })];
+      if (repeated !== undefined) unread.push(`${name}: earlier values of repeated keys (${repeated})`);
+      return documents.flatMap((document) => [...objectsIn(document)]);
+    } catch (err) {
+      if (!(err instanceof YamlError)) throw err;
+      const problem = `${name} ${err.code === 'syntax' ? 'is neither JSON nor YAML' : 'cannot be read'}: ${err.message}`;
+      if (files.length === 1) throw new Error(problem);
+      unread.push(problem);
+      return [];
+    }
+  });
+  const state = stateOfObjects(objects, nowMs);
+  return { ...state, leftOut: [...unread, ...state.leftOut] };
 }

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { gunzipSync } from 'node:zlib';
+import { gunzipSync, gzipSync } from 'node:zlib';
 import { AppsV1Api, CoreV1Api, KubeConfig } from '@kubernetes/client-node';
 import { stringify } from 'yaml';
 import { databaseStatus } from '../../../pkg/etcd/snapshot/database-status.ts';
@@ -143,4 +143,47 @@ test('a file of another kind, and a damaged one, are refused with the reason', a
     400,
     expect.stringContaining('the body is damaged') as string,
   ]);
+});
+
+describe('files as other tools write them', () => {
+  const configMap = (name: string): string =>
+    JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, namespace: 'default' } });
+  const count = ({ snapshot }: SavedState): number => snapshot.get('/registry/configmaps')?.items.size ?? 0;
+
+  test.each([
+    ['UTF-16', Buffer.from(`\ufeff${configMap('a')}\r\n---\r\n${configMap('b')}`, 'utf16le')],
+    ['a JSON stream', Buffer.from(configMap('a') + configMap('b'))],
+    ['gzip', gzipSync(configMap('a') + configMap('b'))],
+    ['a list without items', Buffer.from(`${configMap('a')}${configMap('b')}{"kind":"PodList","items":null}`)],
+  ])('opens %s', (_, bytes) => {
+    const state = readStateBytes('dump', bytes, nowMs);
+    expect([count(state), state.leftOut]).toEqual([2, []]);
+  });
+
+  test('reads numbers and booleans as YAML 1.1', () => {
+    const { snapshot } = read(`{apiVersion: v1, kind: Pod, metadata: {name: p, namespace: default}, spec: {
+      hostNetwork: yes, volumes: [{name: v, secret: {secretName: s, defaultMode: 0440}}], containers: [{name: c}]}}`);
+    expect([...(snapshot.get('/registry/pods')?.items.values() ?? [])].map(({ object }) => object)).toMatchObject([
+      { spec: { hostNetwork: true, volumes: [{ secret: { defaultMode: 288 } }] } },
+    ]);
+  });
+
+  test('names a broken file of a directory and opens the others', () => {
+    const bundle = path.join(folder, 'bundle');
+    mkdirSync(bundle);
+    writeFileSync(path.join(bundle, 'a.json'), configMap('a'));
+    writeFileSync(path.join(bundle, 'b.yaml'), 'a: ***HIDDEN***');
+    writeFileSync(path.join(bundle, 'c.yaml'), `${configMap('c').slice(0, -1)}, data: {hidden: a, hidden: b}}`);
+    const state = readSavedState(bundle, nowMs);
+    expect(count(state)).toBe(2);
+    expect(state.leftOut).toEqual([
+      expect.stringContaining('b.yaml is neither JSON nor YAML'),
+      'c.yaml: earlier values of repeated keys (line 1: key "hidden" already set in map)',
+    ]);
+  });
+
+  test('names an archive that must be unpacked first', () => {
+    const tar = Buffer.alloc(1024).fill('ustar', 257, 262);
+    expect(() => readStateBytes('bundle.tgz', gzipSync(tar), nowMs)).toThrow('bundle.tgz is a tar archive');
+  });
 });

@@ -1,4 +1,4 @@
-import { parse } from 'yaml';
+import { readYaml } from '../../../pkg/api/yaml/read-yaml.ts';
 import type { JsonObject } from '../../../pkg/base/json.ts';
 import { parseDurationMs } from '../../../pkg/base/duration.ts';
 import { ClusterSession } from '../../../pkg/kubeadm/cluster/session.ts';
@@ -69,7 +69,7 @@ async function open(action: Action, asked: string | undefined, invocation: Invoc
       endpoint: endpoint ?? { advertiseAddress: '', bindPort: 0 },
       startTimeout: configuration.timeouts.controlPlaneComponentHealthCheck,
     },
-    kubelet: parse(await session.configMap('kubelet-config', 'kubelet')) as JsonObject,
+    kubelet: readYaml(await session.configMap('kubelet-config', 'kubelet')) as JsonObject,
     isControlPlane: endpoint !== undefined,
     ignoredChecks: ignoredChecks(options.list('ignore-preflight-errors'), section.ignorePreflightErrors),
     renewsCertificates: invocation.given.includes('certificate-renewal')

@@ -88,7 +88,7 @@ test.each([
 
 test('names the line of a value in a code page', () => {
   expect(() => documents(Buffer.from('a: 1\n---\nb: 2\nc: Zürich\n', 'latin1'))).toThrow(
-    'line 4: the text is not UTF-8',
+    'line 4: the file is not UTF-8',
   );
 });
 

@@ -179,4 +179,4 @@ export class TreeToJson {
   }
 }
 
-export const notUtf8 = 'the text is not UTF-8; save the file with the encoding UTF-8';
+export const notUtf8 = 'the file is not UTF-8; save it with the encoding UTF-8';

@@ -113,7 +113,7 @@ export function kubeProxyObjects(node: ControlPlaneNode, given: JsonObject = {})
     labels: { 'k8s-app': 'kube-proxy' },
     command: ['coxswain', 'kube-proxy', '--config=/var/lib/kube-proxy/config.conf', '--hostname-override=$(NODE_NAME)'],
     config: {
-      'config.conf': stringify(kubeProxyConfiguration(node, given)),
+      'config.conf': stringify(kubeProxyConfiguration(node, given), { compat: 'yaml-1.1' }),
       'kubeconfig.conf': podKubeconfig(node),
     },
     rules: 'system:node-proxier',

@@ -27,7 +27,7 @@ describe('a file is read as editors save it', () => {
   });
 
   test('another encoding is refused, not guessed', () => {
-    expect(() => read(Buffer.from([0x61, 0xe9, 0x0a]))).toThrow('unable to read config from "a.yaml"');
+    expect(() => read(Buffer.from([0x61, 0xe9, 0x0a]))).toThrow('line 1: the file is not UTF-8');
   });
 });
 
@@ -78,7 +78,7 @@ describe('what is wrong is refused', () => {
     ],
     ['no kind', 'apiVersion: v1\n', 'kind and apiVersion is mandatory information that must be specified'],
     ['a kind twice', `${cluster('')}---\n${cluster('')}`, 'is specified twice in YAML file'],
-    ['a key twice', cluster('clusterName: a\nclusterName: b\n'), 'Map keys must be unique'],
+    ['a key twice', cluster('clusterName: a\nclusterName: b\n'), 'key "clusterName" already set in map'],
     ['no YAML', 'a: [', 'a.yaml: error converting YAML to JSON'],
     ['no object', '- a\n', 'not an object with a kind'],
     [

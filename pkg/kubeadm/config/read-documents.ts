@@ -1,11 +1,10 @@
-import { parseAllDocuments, visit } from 'yaml';
 import { configFieldTypes } from '../../api/componentconfig/kubelet-fields.ts';
 import { proxyFields, type FieldType } from '../../api/componentconfig/proxy-fields.ts';
 import { durationFault } from '../../api/codec/time.ts';
+import { readYamlDocuments, rejectRepeatedKeys } from '../../api/yaml/read-yaml.ts';
+import { errorMessage } from '../../base/errors.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
-import { decodeText } from '../../base/text-file.ts';
 import { KubeadmError } from './kubeadm-error.ts';
-import { tokenPattern } from './token-pattern.ts';
 import { newInV1beta4, v1beta3, v1beta4, type FieldTable } from './field-types.ts';
 
 export interface ConfigDocument {
@@ -36,28 +35,19 @@ function bad(message: string): KubeadmError {
 }
 
 /**
- * The documents of a configuration file, YAML or JSON, in UTF-8 or marked UTF-16. A document of an unknown kind, an
+ * The documents of a configuration file, YAML or JSON. A document of an unknown kind, an
  * unknown field and a value of the wrong type are refused.
  */
 export function readDocuments(bytes: Uint8Array, file: string): readonly ConfigDocument[] {
-  let text: string;
+  let values: readonly JsonValue[];
   try {
-    text = decodeText(bytes);
+    // A token of digits alone looks like a number, and would lose its last digits.
+    values = [...readYamlDocuments(bytes, { ...rejectRepeatedKeys, textKeys: ['token', 'tlsBootstrapToken'] })];
   } catch (cause) {
-    throw new KubeadmError('bad-input', `unable to read config from "${file}"`, { cause });
+    throw bad(`${file}: error converting YAML to JSON: ${errorMessage(cause)}`);
   }
   const found: ConfigDocument[] = [];
-  for (const parsed of parseAllDocuments(text, { uniqueKeys: true })) {
-    const [fault] = parsed.errors;
-    if (fault !== undefined) throw bad(`${file}: error converting YAML to JSON: yaml: ${fault.message.trimEnd()}`);
-    // A token of digits alone, as the course has it, reads as a number that loses its last digits.
-    visit(parsed, {
-      Scalar: (_, scalar) => {
-        if (typeof scalar.value === 'number' && tokenPattern.test(scalar.source ?? '')) scalar.value = scalar.source;
-      },
-    });
-    const value: unknown = parsed.toJS({ maxAliasCount: 100 });
-    if (value === null || value === undefined) continue;
+  for (const value of values) {
     if (!isJsonObject(value)) throw bad(`${file}: a document holds ${typeof value}, not an object with a kind`);
     const document = documentOf(value);
     if (found.some(({ apiVersion, kind }) => apiVersion === document.apiVersion && kind === document.kind))

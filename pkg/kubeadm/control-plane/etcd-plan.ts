@@ -1,4 +1,4 @@
-import { parse } from 'yaml';
+import { readYaml } from '../../api/yaml/read-yaml.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { places } from '../config/places.ts';
 import type { ControlPlaneNode } from '../plan/control-plane-node.ts';
@@ -64,7 +64,7 @@ export function newEtcdPlan(node: ControlPlaneNode): EtcdPlan {
 
 /** The plan that a machine's manifest follows: its data belongs to these members and no others. */
 export function readEtcdPlan(manifest: string): EtcdPlan {
-  const pod = parse(manifest) as Pod;
+  const pod = readYaml(manifest) as unknown as Pod;
   const commands = (pod.spec?.containers ?? []).map(({ command = [] }) => command);
   const value = (command: readonly string[], flag: string): string =>
     command.find((word) => word.startsWith(`--${flag}=`))?.slice(flag.length + 3) ?? '';

@@ -254,5 +254,5 @@ export function componentPod(
 }
 
 export function manifestText(pod: object): string {
-  return stringify(pod, { lineWidth: 0 });
+  return stringify(pod, { lineWidth: 0, compat: 'yaml-1.1' });
 }

@@ -1,5 +1,5 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
-import { parse } from 'yaml';
+import { readYaml } from '../../api/yaml/read-yaml.ts';
 import { ask } from '../connections/ask.ts';
 import type { ConfigMap } from '../../generated/types/core-v1.ts';
 import type { TokenDiscovery } from '../config/kinds.ts';
@@ -21,7 +21,7 @@ interface InfoKubeconfig {
 }
 
 export function clusterOf(text: string, source: string): ClusterInfo {
-  const cluster = (parse(text) as InfoKubeconfig | null)?.clusters?.[0]?.cluster;
+  const cluster = (readYaml(text) as InfoKubeconfig | null)?.clusters?.[0]?.cluster;
   const authority = cluster?.['certificate-authority-data'];
   if (cluster?.server === undefined || authority === undefined)
     throw new KubeadmError('discovery', `${source} names no cluster with a server and certificate-authority-data`);

@@ -1,7 +1,8 @@
+import { readYaml } from '../../api/yaml/read-yaml.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { parseDurationMs } from '../../base/duration.ts';
-import { parse, stringify } from 'yaml';
+import { stringify } from 'yaml';
 import type { ApiClient } from '../../client/api-client.ts';
 import { hasCode } from '../../client/client-error.ts';
 import { parseKubeconfig } from '../../client/kubeconfig.ts';
@@ -96,7 +97,7 @@ export class Discovery {
       readConfigMap(client, 'kubeadm-config', 'ClusterConfiguration', options),
       readConfigMap(client, 'kubelet-config', 'kubelet', options),
     ]);
-    return { ...found, cluster: parseCluster(cluster), kubelet: parse(kubelet) as JsonObject };
+    return { ...found, cluster: parseCluster(cluster), kubelet: readYaml(kubelet) as JsonObject };
   }
 
   async #cluster(): Promise<ClusterInfo & Pick<DiscoveredCluster, 'bootstrapKubeconfig'>> {
@@ -144,12 +145,15 @@ export class Discovery {
     const info = clusterOf(text, source);
     if ((this.#join.discovery.tlsBootstrapToken ?? '') !== '')
       return { ...info, bootstrapKubeconfig: this.#withToken(info) };
-    const config = parse(text) as { readonly users?: readonly unknown[] | null; readonly 'current-context'?: string };
+    const config = readYaml(text) as {
+      readonly users?: readonly unknown[] | null;
+      readonly 'current-context'?: string;
+    };
     if ((config.users ?? []).length === 0 || (config['current-context'] ?? '') === '')
       throw new KubeadmError(
         'bad-input',
         `${source} holds no credentials: give --tls-bootstrap-token with a token of the cluster ("kubeadm token create" makes one)`,
       );
-    return { ...info, bootstrapKubeconfig: stringify(config, { lineWidth: 0 }) };
+    return { ...info, bootstrapKubeconfig: stringify(config, { lineWidth: 0, compat: 'yaml-1.1' }) };
   }
 }

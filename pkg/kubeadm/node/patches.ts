@@ -1,9 +1,9 @@
-import { parseAllDocuments } from 'yaml';
 import { applyJsonPatch } from '../../api/patch/json-patch.ts';
 import { applyMergePatch } from '../../api/patch/merge-patch.ts';
 import { applyStrategicMergePatch } from '../../api/patch/strategic-merge.ts';
+import { readYamlDocuments } from '../../api/yaml/read-yaml.ts';
+import { errorMessage } from '../../base/errors.ts';
 import type { JsonObject, JsonValue } from '../../base/json.ts';
-import { decodeText } from '../../base/text-file.ts';
 import { explain, KubeadmError } from '../config/kubeadm-error.ts';
 import type { NodeFiles } from './files.ts';
 
@@ -99,11 +99,10 @@ function parseName(name: string): Pick<Patch, 'target' | 'kind'> | undefined {
 }
 
 function bodies(file: string, files: NodeFiles): readonly JsonValue[] {
-  const documents = parseAllDocuments(decodeText(files.readBytes(file)));
-  return documents.flatMap((document) => {
-    const [fault] = document.errors;
-    if (fault !== undefined) throw new KubeadmError('bad-input', `${file}: ${fault.message.trimEnd()}`);
-    const value = document.toJS() as JsonValue | undefined;
-    return value === null || value === undefined ? [] : [value];
-  });
+  const bytes = files.readBytes(file);
+  try {
+    return [...readYamlDocuments(bytes)];
+  } catch (cause) {
+    throw new KubeadmError('bad-input', `${file}: ${errorMessage(cause)}`);
+  }
 }

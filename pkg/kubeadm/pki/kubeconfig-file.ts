@@ -1,4 +1,5 @@
-import { parse, stringify } from 'yaml';
+import { stringify } from 'yaml';
+import { readYaml } from '../../api/yaml/read-yaml.ts';
 import { KubeadmError } from '../config/kubeadm-error.ts';
 
 type Fields = Readonly<Record<string, string | undefined>>;
@@ -40,7 +41,7 @@ function find(config: KubeconfigFile | null, file: string): Found {
 
 /** The server and the user of a kubeconfig's current context. Other clusters in the file are the user's own. */
 export function contextInUse(text: string, file: string): CurrentContext {
-  return find(parse(text) as KubeconfigFile | null, file);
+  return find(readYaml(text) as KubeconfigFile | null, file);
 }
 
 /** Returns the text with other fields for its own cluster and user; undefined takes a field away. */
@@ -49,7 +50,7 @@ export function withCurrentContext(
   file: string,
   changes: { readonly cluster?: Fields; readonly user?: Fields },
 ): string {
-  const config = parse(text) as KubeconfigFile;
+  const config = readYaml(text) as KubeconfigFile;
   const { clusterName, userName } = find(config, file);
   return stringify(
     {
@@ -61,6 +62,6 @@ export function withCurrentContext(
         row.name === userName ? { ...row, user: { ...row.user, ...changes.user } } : row,
       ),
     },
-    { lineWidth: 0 },
+    { lineWidth: 0, compat: 'yaml-1.1' },
   );
 }

@@ -35,7 +35,7 @@ export function kubeconfig(
       preferences: {},
       users: credential === undefined ? null : [{ name: user, user: userEntry(credential) }],
     },
-    { lineWidth: 0 },
+    { lineWidth: 0, compat: 'yaml-1.1' },
   );
 }
 

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { parse } from 'yaml';
+import { readYaml } from '../../api/yaml/read-yaml.ts';
 import { type Clock, SystemClock, type Timer } from '../../base/clock.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { SeededRandom } from '../../base/random.ts';
@@ -220,7 +220,7 @@ export class LivingMachine {
     const hash = createHash('sha256').update(manifest).digest('hex').slice(0, 32);
     const shown = this.server.get(pods, key);
     if (shown?.metadata.annotations?.['kubernetes.io/config.hash'] === hash) return;
-    const { metadata, spec } = parse(manifest) as Pod;
+    const { metadata, spec } = readYaml(manifest) as unknown as Pod;
     if (shown !== undefined) this.server.remove(pods, key);
     this.server.seed(pods, {
       metadata: {

@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto';
-import { parse, stringify } from 'yaml';
+import { stringify } from 'yaml';
+import { readYaml } from '../../api/yaml/read-yaml.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { ApiObject, Resource } from '../../client/resource.ts';
 import { createAuthority, createCertificate, type KeyPair } from '../../pki/certificates.ts';
@@ -22,9 +23,9 @@ export function editYaml<T extends object>(
   edit: (object: T) => void,
 ): Promise<void> {
   return editFile(machine, file, (text) => {
-    const object = parse(text) as T;
+    const object = readYaml(text) as T;
     edit(object);
-    return stringify(object, { lineWidth: 0 });
+    return stringify(object, { lineWidth: 0, compat: 'yaml-1.1' });
   });
 }
 

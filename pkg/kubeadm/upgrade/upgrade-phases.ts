@@ -1,4 +1,4 @@
-import { parse } from 'yaml';
+import { readYaml } from '../../api/yaml/read-yaml.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { daemonSets, deployments, nodes, pods } from '../../client/resources.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
@@ -89,7 +89,7 @@ const kubeletConfig: UpgradePhase = {
   prose: "Write this node's kubelet configuration from the cluster's",
   run: async (context) => {
     const { files, node, kubelet, isControlPlane } = context;
-    const present = parse((await files.readIfThere(places.kubeletConfig)) ?? '{}') as JsonObject;
+    const present = readYaml((await files.readIfThere(places.kubeletConfig)) ?? '{}') as JsonObject;
     const criSocket = String(present['containerRuntimeEndpoint'] ?? 'unix:///run/containerd/containerd.sock');
     const shared = isControlPlane ? kubeletConfiguration(node.cluster, kubelet) : kubelet;
     await startKubelet(context, {
@@ -146,7 +146,7 @@ const addon: UpgradePhase = {
       run: async (context) => {
         const { session, node, say } = context;
         if (node.cluster.proxy.disabled === true || !(await mayUpgradeAddOns(context))) return;
-        const present = parse(await session.configMap('kube-proxy', 'config.conf')) as JsonObject;
+        const present = readYaml(await session.configMap('kube-proxy', 'config.conf')) as JsonObject;
         await session.apply(kubeProxyObjects(node, present));
         say('[addons] Applied essential addon: kube-proxy');
       },

@@ -1,4 +1,4 @@
-import { parse } from 'yaml';
+import { readYaml } from '../../api/yaml/read-yaml.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { parseDurationMs } from '../../base/duration.ts';
 import { hasCode } from '../../client/client-error.ts';
@@ -29,7 +29,7 @@ function certificatesFor(component: Component, { cluster }: UpgradeContext['node
 }
 
 export function sameManifest(left: string, right: string): boolean {
-  return left === right || jsonText(parse(left)) === jsonText(parse(right));
+  return left === right || jsonText(readYaml(left)) === jsonText(readYaml(right));
 }
 
 interface RunningPod {

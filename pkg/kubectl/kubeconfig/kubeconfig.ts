@@ -1,4 +1,4 @@
-import { parse } from 'yaml';
+import { readYaml } from '../../api/yaml/read-yaml.ts';
 import { yamlText } from '../../api/yaml/yaml-text.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { Failure } from '../failure.ts';
@@ -27,7 +27,7 @@ export type ListName = keyof typeof entryName;
 export function readKubeconfig(text: string): Kubeconfig {
   let file: Readonly<Record<string, unknown>> | null;
   try {
-    file = parse(text) as typeof file;
+    file = readYaml(text) as typeof file;
   } catch {
     throw new Failure('error: error loading config file: it is not YAML');
   }

@@ -1,6 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
-import { parse } from 'yaml';
+import { readYaml } from '../../api/yaml/read-yaml.ts';
 import { errorMessage, isNotFound } from '../../base/errors.ts';
 
 /** Where vendors describe their devices. A device in the second folder replaces one of the same name in the first. */
@@ -76,7 +76,7 @@ async function filesIn(folder: string, damaged: string[]): Promise<readonly CdiF
   const files: CdiFile[] = [];
   for (const name of names.filter((each) => /\.(json|yaml)$/.test(each)).sort())
     try {
-      const file = parse(await readFile(path.join(folder, name), 'utf8')) as CdiFile | null;
+      const file = readYaml(await readFile(path.join(folder, name))) as CdiFile | null;
       if (file !== null) files.push(file);
     } catch (err) {
       if (!isNotFound(err)) damaged.push(`${path.join(folder, name)}: ${errorMessage(err)}`);

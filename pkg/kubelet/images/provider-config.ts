@@ -1,10 +1,9 @@
-import { accessSync, constants, readdirSync, statSync } from 'node:fs';
+import { accessSync, constants, readFileSync, readdirSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { parse } from 'yaml';
+import { readYaml } from '../../api/yaml/read-yaml.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { parseDurationMs } from '../../base/duration.ts';
-import { readTextFile } from '../../base/text-file.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 
 /** A program that gives credentials for the images of some registries. */
@@ -32,7 +31,7 @@ export function readProviderConfig(file: string, binDir: string): readonly Crede
       new KubeletError('badConfig', `failed to read the credential provider config ${name}: ${problem}`);
     let config: unknown;
     try {
-      config = parse(readTextFile(name));
+      config = readYaml(readFileSync(name));
     } catch (err) {
       throw fail(errorMessage(err));
     }

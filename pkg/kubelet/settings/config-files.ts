@@ -1,11 +1,10 @@
-import { readdirSync } from 'node:fs';
+import { readFileSync, readdirSync } from 'node:fs';
 import path from 'node:path';
-import { parse } from 'yaml';
 import { applyMergePatch } from '../../api/patch/merge-patch.ts';
+import { readYaml } from '../../api/yaml/read-yaml.ts';
 import { compareUtf8 } from '../../base/bytes.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
-import { readTextFile } from '../../base/text-file.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 
 const apiVersion = 'kubelet.config.k8s.io/v1beta1';
@@ -55,7 +54,7 @@ function filesBelow(folder: string): readonly string[] {
 function readObject(kindOfFile: 'config' | 'dropin', file: string): JsonObject {
   let parsed: unknown;
   try {
-    parsed = parse(readTextFile(file));
+    parsed = readYaml(readFileSync(file));
   } catch (cause) {
     throw failure(kindOfFile, file, errorMessage(cause), cause);
   }

@@ -2,15 +2,14 @@ import { createHash } from 'node:crypto';
 import { watch, type FSWatcher } from 'node:fs';
 import { readdir, readFile, stat } from 'node:fs/promises';
 import path from 'node:path';
-import { parseAllDocuments } from 'yaml';
 import { apiReference } from '../../api/api-references.ts';
+import { readYamlDocuments } from '../../api/yaml/read-yaml.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { relaxed } from '../../base/shared-beats.ts';
-import { errorMessage, isNotFound, withoutQuote } from '../../base/errors.ts';
+import { errorMessage, isNotFound } from '../../base/errors.ts';
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
-import { decodeText } from '../../base/text-file.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 import { configHashAnnotation, configSeenAnnotation, configSourceAnnotation } from '../contracts/labels.ts';
@@ -133,11 +132,12 @@ export class StaticPods implements Runnable {
       return isNotFound(err) || known !== undefined;
     }
     try {
-      const text = decodeText(content);
+      // One character for each byte: the text only shows whether the file has changed.
+      const text = content.toString('latin1');
       if (known?.text === text) return true;
       if (text.length > manifestBytesMax)
         throw new KubeletError('badManifest', `manifest is longer than ${manifestBytesMax} bytes`);
-      const pods = parseManifest(text).map((pod) => this.#complete(pod, file));
+      const pods = parseManifest(content).map((pod) => this.#complete(pod, file));
       this.#files.set(name, { text, pods });
     } catch (err) {
       this.#logger.error({ file, cause: errorMessage(err) }, 'static pod manifest cannot be used');
@@ -159,14 +159,15 @@ export class StaticPods implements Runnable {
 }
 
 /** Parses the pods of one manifest file: YAML or JSON, one or more documents, or a list of pods. */
-export function parseManifest(text: string): readonly JsonObject[] {
-  const documents = parseAllDocuments(text);
+export function parseManifest(content: Uint8Array | string): readonly JsonObject[] {
+  let documents: readonly unknown[];
+  try {
+    documents = [...readYamlDocuments(content)];
+  } catch (err) {
+    throw new KubeletError('badManifest', errorMessage(err));
+  }
   const found: JsonObject[] = [];
-  for (const document of 'empty' in documents ? [] : documents) {
-    if (document.errors[0] !== undefined)
-      throw new KubeletError('badManifest', withoutQuote(document.errors[0]).message);
-    const value: unknown = document.toJS();
-    if (value === null || value === undefined) continue;
+  for (const value of documents) {
     if (!isJsonObject(value)) throw new KubeletError('badManifest', 'a manifest must be an object');
     const items = value['kind'] === 'PodList' || value['kind'] === 'List' ? value['items'] : [value];
     for (const item of Array.isArray(items) ? (items as readonly unknown[]) : []) found.push(assertPod(item));
