@@ -11,6 +11,16 @@ export interface LayoutImage {
 /** The annotation with the full name, such as docker.io/library/nginx:1.26. */
 export const nameAnnotation = 'io.containerd.image.name';
 
+/** Marks an image that the user loaded. */
+export const loadedAnnotation = 'io.coxswain.image.loaded';
+
+/** The digests of the indexes above a loaded image's manifest, the outermost first. Their content is in indexes/. */
+export const indexesAnnotation = 'io.coxswain.image.indexes';
+
+export function indexesOf({ annotations }: LayoutImage): readonly string[] {
+  return annotations?.[indexesAnnotation]?.split(',') ?? [];
+}
+
 export function imageName({ annotations }: LayoutImage): string {
   return annotations?.[nameAnnotation] ?? '';
 }
@@ -23,8 +33,8 @@ export function layoutImages(layout: string): readonly LayoutImage[] {
 }
 
 /**
- * Names of the images that somebody has brought ("make image"); the others are built by every installation. Undefined if
- * nobody has, empty if an earlier release wrote the layout: then all may be somebody's own.
+ * Returns the names of the images that the user loaded; the others are built in. The result is undefined if none were
+ * loaded. It is empty if an earlier release wrote the layout, in which case any image may be the user's.
  */
 export function loadedNames(layout: string): ReadonlySet<string> | undefined {
   const file = path.join(layout, 'loaded');

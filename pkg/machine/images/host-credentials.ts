@@ -1,0 +1,115 @@
+import { execFile } from 'node:child_process';
+import { readFile } from 'node:fs/promises';
+import path from 'node:path';
+import { isJsonObject, type JsonObject } from '../../base/json.ts';
+import type { HostUser } from './host-user.ts';
+
+/** One entry of `auths` in Docker's config.json. */
+export interface RegistryLogin {
+  readonly username: string;
+  readonly password: string;
+  /** An OAuth refresh token, as Azure's registries issue. */
+  readonly identitytoken?: string;
+}
+
+/** Docker stores Docker Hub's login under this key. */
+const hubServer = 'https://index.docker.io/v1/';
+/** Long enough to unlock a keyring. */
+const helperMsMax = 30_000;
+
+function parseObject(text: string): JsonObject {
+  try {
+    const value: unknown = JSON.parse(text.replace(/^\uFEFF/, ''));
+    return isJsonObject(value) ? value : {};
+  } catch {
+    return {};
+  }
+}
+
+/** Docker's configuration, then Podman's. */
+function readConfigs({ home, env }: HostUser): Promise<readonly JsonObject[]> {
+  const runtime = env['XDG_RUNTIME_DIR'];
+  const files = [
+    path.join(env['DOCKER_CONFIG'] || path.join(home, '.docker'), 'config.json'),
+    env['REGISTRY_AUTH_FILE'],
+    runtime === undefined ? undefined : path.join(runtime, 'containers/auth.json'),
+    path.join(home, '.config/containers/auth.json'),
+  ].filter((file) => file !== undefined);
+  return Promise.all(files.map((file) => readFile(file, 'utf8').then(parseObject, () => ({}))));
+}
+
+/** Returns the registry of a key such as https://index.docker.io/v1/, as image names spell it. */
+function registryOf(server: string): string {
+  const [host = ''] = server.replace(/^https?:\/\//, '').split('/');
+  return /^(index|registry-1)\.docker\.io$/.test(host) ? 'docker.io' : host;
+}
+
+function tableOf(config: JsonObject, name: string): JsonObject {
+  const value = config[name];
+  return isJsonObject(value) ? value : {};
+}
+
+/** Returns the key for a registry in a table. The exact spelling wins. */
+function keyIn(table: JsonObject, registry: string): string | undefined {
+  return Object.hasOwn(table, registry) ? registry : Object.keys(table).find((key) => registryOf(key) === registry);
+}
+
+const textOf = (entry: JsonObject, name: string): string => (typeof entry[name] === 'string' ? entry[name] : '');
+
+function storedLogin(entry: JsonObject): RegistryLogin | undefined {
+  const [user = '', ...rest] = Buffer.from(textOf(entry, 'auth'), 'base64').toString().split(':');
+  const [username, password] =
+    user === '' ? [textOf(entry, 'username'), textOf(entry, 'password')] : [user, rest.join(':')];
+  const identitytoken = textOf(entry, 'identitytoken');
+  // containerd uses the token only when there is no user name.
+  if (identitytoken !== '') return { username: '', password: '', identitytoken };
+  return username === '' ? undefined : { username, password };
+}
+
+function askHelper(name: string, server: string, user: HostUser): Promise<RegistryLogin | undefined> {
+  return new Promise((resolve) => {
+    const options = { ...user.ids, env: user.env, timeout: helperMsMax, killSignal: 'SIGKILL' as const };
+    const child = execFile(`docker-credential-${name}`, ['get'], options, (err, stdout) => {
+      const answer = err === null ? parseObject(stdout) : {};
+      const [username, password] = [textOf(answer, 'Username'), textOf(answer, 'Secret')];
+      if (password === '') resolve(undefined);
+      else resolve(username === '<token>' ? storedLogin({ identitytoken: password }) : { username, password });
+    });
+    child.stdin?.on('error', () => undefined).end(server);
+  });
+}
+
+async function loginIn(config: JsonObject, registry: string, user: HostUser): Promise<RegistryLogin | undefined> {
+  const [auths, helpers] = [tableOf(config, 'auths'), tableOf(config, 'credHelpers')];
+  const [authKey, helperKey] = [keyIn(auths, registry), keyIn(helpers, registry)];
+  const helper = helperKey === undefined ? config['credsStore'] : helpers[helperKey];
+  const server = authKey ?? (registry === 'docker.io' ? hubServer : registry);
+  const stored = typeof helper === 'string' && helper !== '' ? await askHelper(helper, server, user) : undefined;
+  return stored ?? (authKey === undefined ? undefined : storedLogin(tableOf(auths, authKey)));
+}
+
+/** Returns what `docker login` or `podman login` stored for a registry, from the file or from its credential helper. */
+export async function hostCredentials(registry: string, user: HostUser): Promise<RegistryLogin | undefined> {
+  for (const config of await readConfigs(user)) {
+    const login = await loginIn(config, registry, user);
+    if (login !== undefined) return login;
+  }
+  return undefined;
+}
+
+/**
+ * Returns all of the user's logins as the text of a config.json without helpers, which a kubelet reads from
+ * /var/lib/kubelet/config.json. This is for nodes that cannot ask the host at each pull.
+ */
+export async function hostDockerConfig(user: HostUser): Promise<string> {
+  const servers = (await readConfigs(user)).flatMap((config) =>
+    ['auths', 'credHelpers'].flatMap((name) => Object.keys(tableOf(config, name))),
+  );
+  const auths: Record<string, RegistryLogin> = {};
+  // One at a time, so that a locked keyring prompts once.
+  for (const registry of new Set(servers.map(registryOf))) {
+    const login = await hostCredentials(registry, user);
+    if (login !== undefined) auths[registry] = login;
+  }
+  return JSON.stringify({ auths });
+}

@@ -1,0 +1,61 @@
+import { readFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import path from 'node:path';
+
+export type Environment = Readonly<Record<string, string | undefined>>;
+
+/** The user who ran the command. Under sudo, that is not the user of this process. */
+export interface HostUser {
+  readonly home: string;
+  /** Set only when this process runs as another user. */
+  readonly ids?: { readonly uid: number; readonly gid: number };
+  /** The environment in which this user's credential helpers run. */
+  readonly env: Environment;
+}
+
+function readOrEmpty(file: string): string {
+  try {
+    return readFileSync(file, 'utf8');
+  } catch {
+    return '';
+  }
+}
+
+/** Whether this process is the host's root, and not only root of a user namespace. */
+function isHostRoot(): boolean {
+  const map = readOrEmpty('/proc/self/uid_map').trim();
+  return process.getuid?.() === 0 && (map === '' || /^0\s+0\s/.test(map));
+}
+
+/** Returns the user's cache directory. deploy/share.sh follows the same rules. */
+export function cacheDirectory(env: Environment): string {
+  const base = env['XDG_CACHE_HOME'] ?? '';
+  if (base !== '') return path.join(base, 'coxswain');
+  return isHostRoot() ? '/var/cache/coxswain' : path.join(env['HOME'] ?? homedir(), '.cache', 'coxswain');
+}
+
+export function invokingUser(env: Environment, isRoot = isHostRoot(), passwdFile = '/etc/passwd'): HostUser {
+  const [uid, gid, name] = [Number(env['SUDO_UID']), Number(env['SUDO_GID']), env['SUDO_USER']];
+  if (!isRoot || name === undefined || !(uid > 0) || !(gid >= 0)) return { home: env['HOME'] ?? homedir(), env };
+  const entry = readOrEmpty(passwdFile)
+    .split('\n')
+    .map((line) => line.split(':'))
+    .find((fields) => fields[0] === name);
+  // Users of a directory service are not in that file.
+  const home = env['SUDO_HOME'] ?? entry?.[5] ?? path.join(process.platform === 'darwin' ? '/Users' : '/home', name);
+  const runtime = `/run/user/${uid}`;
+  return {
+    home,
+    ids: { uid, gid },
+    // sudo removes what helpers need to find themselves and the user's keyring.
+    env: {
+      XDG_RUNTIME_DIR: runtime,
+      DBUS_SESSION_BUS_ADDRESS: `unix:path=${runtime}/bus`,
+      ...env,
+      HOME: home,
+      USER: name,
+      LOGNAME: name,
+      PATH: [env['PATH'] ?? '/usr/bin:/bin', path.join(home, '.local/bin'), path.join(home, 'bin')].join(':'),
+    },
+  };
+}

@@ -1,0 +1,116 @@
+import { spawn } from 'node:child_process';
+import { createReadStream, existsSync, statSync } from 'node:fs';
+import { open } from 'node:fs/promises';
+import path from 'node:path';
+import type { Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { Parser, type ReadEntry } from 'tar';
+import { errorMessage } from '../../base/errors.ts';
+import { MachineError } from '../machine.ts';
+import { writeBlob } from './blob-writer.ts';
+import type { Environment } from './host-user.ts';
+import { blobFile } from './oci.ts';
+
+/** Returns the file that holds a member of an archive or a layout, or undefined when there is no such member. */
+export type SourceFiles = (name: string) => string | undefined;
+
+export function sourceError(problem: string, cause?: unknown): MachineError {
+  const fix = 'name an image of Docker or Podman, a file from "docker save", or an OCI layout';
+  return new MachineError('bad-file', problem, fix, { cause });
+}
+
+const memberName = (name: string): string => path.posix.normalize(`/${name}`).slice(1);
+
+/** Stores each file of a tar archive in `blobs` under its digest, so names and links in the archive reach no path. */
+async function readArchive(archive: Readable, blobs: string): Promise<SourceFiles> {
+  const [files, links] = [new Map<string, string>(), new Map<string, string>()];
+  const writes: Promise<unknown>[] = [];
+  await new Promise<void>((resolve, reject) => {
+    const onReadEntry = (entry: ReadEntry): void => {
+      const [name, target] = [memberName(entry.path), entry.linkpath ?? ''];
+      // "docker save" stores a repeated layer as a link.
+      if (entry.type === 'SymbolicLink') links.set(name, memberName(path.posix.join(name, '..', target)));
+      if (entry.type === 'Link') links.set(name, memberName(target));
+      if (!entry.type.endsWith('File')) entry.resume();
+      else writes.push(writeBlob(blobs, entry).then(({ digest }) => files.set(name, blobFile(blobs, digest)), reject));
+    };
+    const parser = new Parser({ strict: true, onReadEntry, maxDecompressionRatio: Infinity });
+    parser.on('error', reject).on('end', resolve);
+    archive.on('error', reject).pipe(parser as unknown as NodeJS.WritableStream);
+  });
+  await Promise.all(writes);
+  return (name) => files.get(memberName(name)) ?? files.get(links.get(memberName(name)) ?? '');
+}
+
+/** Runs a program and gives its output to `read`. Throws with the program's last line when it fails. */
+export async function readOutput<Result>(
+  [program = '', ...args]: readonly string[],
+  env: Environment,
+  read: (output: Readable) => Promise<Result>,
+): Promise<Result> {
+  const child = spawn(program, args, { env, stdio: ['ignore', 'pipe', 'pipe'] });
+  const exit = new Promise<number | null>((resolve, reject) => {
+    child.on('error', reject).on('close', resolve);
+  });
+  const reading = read(child.stdout).finally(() => child.stdout.resume());
+  const [result, code, said] = await Promise.allSettled([reading, exit, text(child.stderr)]);
+  if (code.status === 'rejected') throw new Error(`${program} is not installed`, { cause: code.reason });
+  const lastLine = said.status === 'fulfilled' ? said.value.trim().split('\n').at(-1) : '';
+  if (code.value !== 0) throw new Error(`${program}: ${lastLine || `exit code ${code.value}`}`);
+  if (result.status === 'rejected') throw result.reason;
+  return result.value;
+}
+
+/** Returns the compression of a file, by its first bytes. The name is also that of its program. */
+export async function compressionOf(file: string): Promise<'gzip' | 'zstd' | 'xz' | 'bzip2' | undefined> {
+  const handle = await open(file);
+  const { buffer } = await handle.read(Buffer.alloc(4), 0, 4, 0).finally(() => handle.close());
+  const magics = { gzip: '1f8b', zstd: '28b52ffd', xz: 'fd377a58', bzip2: '425a68' } as const;
+  return (['gzip', 'zstd', 'xz', 'bzip2'] as const).find((name) => buffer.toString('hex').startsWith(magics[name]));
+}
+
+async function readArchiveFile(file: string, blobs: string, env: Environment): Promise<SourceFiles> {
+  try {
+    // A pipe, such as /dev/stdin, can be read only once.
+    const compression = statSync(file).isFile() ? await compressionOf(file) : undefined;
+    if (compression === undefined || compression === 'gzip') return await readArchive(createReadStream(file), blobs);
+    return await readOutput([compression, '-dc', '--', file], env, (output) => readArchive(output, blobs));
+  } catch (cause) {
+    if ((cause as NodeJS.ErrnoException).code === 'ENOSPC') throw cause;
+    throw sourceError(`${file} is not a valid tar archive: ${errorMessage(cause)}`, cause);
+  }
+}
+
+async function readFromEngine(image: string, blobs: string, env: Environment): Promise<SourceFiles> {
+  const problems: string[] = [];
+  // Without a tag, "docker save" writes every tag of the repository.
+  const name = /[:@][^/]*$/.test(image) ? image : `${image}:latest`;
+  for (const engine of ['docker', 'podman'])
+    try {
+      return await readOutput([engine, 'save', name], env, (output) => readArchive(output, blobs));
+    } catch (err) {
+      problems.push(errorMessage(err));
+    }
+  throw sourceError(`${image} is neither a file nor an image on this host (${problems.join('; ')})`);
+}
+
+/** Opens an archive, an OCI layout directory, or an image of Docker or Podman. `blobs` receives temporary files. */
+export async function openSource(source: string, blobs: string, env: Environment): Promise<SourceFiles> {
+  if (!existsSync(source)) {
+    if (/^[/.-]|^$|\.(tar(\.\w+)?|tgz)$/.test(source)) throw sourceError(`${source} does not exist`);
+    return readFromEngine(source, blobs, env);
+  }
+  if (!statSync(source).isDirectory()) return readArchiveFile(source, blobs, env);
+  if (!existsSync(path.join(source, 'index.json'))) {
+    // A project's directory often has the name of its image.
+    const notLayout = `${source} has no index.json: it is not an OCI layout`;
+    if (/^[/.-]/.test(source)) throw sourceError(notLayout);
+    return readFromEngine(source, blobs, env).catch((cause: unknown) => {
+      throw sourceError(`${notLayout}, and ${errorMessage(cause)}`, cause);
+    });
+  }
+  return (name) => {
+    const file = path.join(source, memberName(name));
+    return existsSync(file) ? file : undefined;
+  };
+}

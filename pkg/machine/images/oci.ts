@@ -1,0 +1,65 @@
+import { createHash } from 'node:crypto';
+import path from 'node:path';
+import { isJsonObject } from '../../base/json.ts';
+
+export interface Descriptor {
+  readonly mediaType?: string;
+  readonly digest: string;
+  readonly size?: number;
+  readonly platform?: { readonly architecture?: string; readonly os?: string };
+  readonly annotations?: Readonly<Record<string, string>>;
+  /** Set for a layer that registries do not store. */
+  readonly urls?: readonly string[];
+}
+
+/** An image manifest, or an index of manifests. */
+export interface Manifest {
+  readonly schemaVersion?: number;
+  readonly mediaType?: string;
+  readonly manifests?: readonly Descriptor[];
+  readonly config?: Descriptor;
+  readonly layers?: readonly Descriptor[];
+}
+
+export const manifestType = 'application/vnd.oci.image.manifest.v1+json';
+export const indexType = 'application/vnd.oci.image.index.v1+json';
+/** The limit of containerd and of the reference registry. */
+export const manifestBytesMax = 4 * 1024 * 1024;
+
+export function isDigest(text: unknown): text is string {
+  return typeof text === 'string' && /^sha256:[0-9a-f]{64}$/.test(text);
+}
+
+export function digestOf(content: string | Uint8Array): string {
+  return `sha256:${createHash('sha256').update(content).digest('hex')}`;
+}
+
+/** Returns the file of a digest in a directory of blobs. */
+export function blobFile(directory: string, digest: string): string {
+  return path.join(directory, path.basename(digest.replace(/^sha256:/, '')));
+}
+
+/** Returns undefined unless the text is a manifest or an index whose descriptors all have a SHA-256 digest. */
+export function parseManifest(text: string): Manifest | undefined {
+  let value: unknown;
+  try {
+    value = JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+  if (!isJsonObject(value)) return undefined;
+  const { manifests, config, layers = [] } = value;
+  const parts = manifests ?? (Array.isArray(layers) ? [config, ...(layers as readonly unknown[])] : undefined);
+  const isValid = Array.isArray(parts) && parts.every((part) => isJsonObject(part) && isDigest(part['digest']));
+  return isValid ? (value as Manifest) : undefined;
+}
+
+/** Returns what a manifest or an index refers to. */
+export function childrenOf({ manifests, config, layers = [] }: Manifest): readonly Descriptor[] {
+  return manifests ?? [...(config === undefined ? [] : [config]), ...layers];
+}
+
+/** A manifest need not state its media type. */
+export function mediaTypeOf(manifest: Manifest): string {
+  return manifest.mediaType ?? (manifest.manifests === undefined ? manifestType : indexType);
+}
