@@ -3,8 +3,8 @@ import { BriefMap } from '../base/brief-map.ts';
 import type { ClientStream } from './client-stream.ts';
 import { errorCodes, Http2Error, type ErrorCode } from './errors.ts';
 import { FrameReader } from './frame-reader.ts';
-import { clientPreface, defaults, flags, frameTypes, settingIds, FrameWriter } from './frames.ts';
-import { HeaderDecoder } from './header-decoder.ts';
+import { clientPreface, defaults, flags, frameHeaderBytes, frameTypes, settingIds, FrameWriter } from './frames.ts';
+import { HeaderDecoder, headerBytesMaxDefault } from './header-decoder.ts';
 import { tableSizeZero } from './header-encoder.ts';
 import { settingsOf } from './settings.ts';
 
@@ -38,7 +38,7 @@ export class ClientConnection {
     return !this.#closed;
   });
   /** Headers whose CONTINUATION frames have not all come; undefined between headers. */
-  #block: { readonly stream: number; readonly endStream: boolean; readonly parts: Buffer[] } | undefined;
+  #block: { readonly stream: number; readonly endStream: boolean; readonly parts: Buffer[]; bytes: number } | undefined;
   #nextStream = 1;
   /** The server's limit; undefined until its first SETTINGS, and if it has none. */
   #streamsMax: number | undefined;
@@ -205,7 +205,7 @@ export class ClientConnection {
         this.#data(flag, id, payload);
         break;
       case frameTypes.headers:
-        this.#block = { stream: id, endStream: (flag & flags.endStream) !== 0, parts: [] };
+        this.#block = { stream: id, endStream: (flag & flags.endStream) !== 0, parts: [], bytes: 0 };
         this.#continueHeaders(flag, withoutPadding(flag, payload, (flag & flags.priority) === 0 ? 0 : 5));
         break;
       case frameTypes.continuation:
@@ -250,6 +250,10 @@ export class ClientConnection {
   #continueHeaders(flag: number, part: Buffer): void {
     const block = this.#block;
     if (block === undefined) throw new Http2Error('protocolError', 'CONTINUATION without HEADERS');
+    // The frame headers count too, so that empty frames reach the limit.
+    block.bytes += frameHeaderBytes + part.length;
+    if (block.bytes > headerBytesMaxDefault)
+      throw new Http2Error('enhanceYourCalm', `more than ${headerBytesMaxDefault} bytes of headers`);
     block.parts.push(part);
     if ((flag & flags.endHeaders) === 0) return;
     this.#block = undefined;

@@ -1,3 +1,5 @@
+import { SpdyError } from './spdy-error.ts';
+
 /**
  * The SPDY/3.1 frames that remote commands use. A control frame is 1|version(15) type(16) flags(8) length(24); a data
  * frame is 0|stream(31) flags(8) length(24). Numbers are big-endian.
@@ -14,7 +16,9 @@ export type SpdyFrame =
 
 const version = 3;
 const finFlag = 1;
-const frameBytesMax = 16 * 1024 * 1024;
+const frameHeaderBytes = 8;
+/** The shortest payload of each control frame that is parsed: SYN_STREAM, SYN_REPLY, RST_STREAM and PING. */
+const controlBytesMin: Readonly<Record<number, number>> = { 1: 10, 2: 4, 3: 8, 6: 4 };
 
 export const maxDataBytes = 32 * 1024;
 
@@ -96,21 +100,28 @@ function uint32(value: number): Buffer {
 }
 
 /**
- * Splits a byte stream into frames and keeps incomplete data for the next call. Throws on frames larger than 16 MiB.
+ * Splits a byte stream into frames and keeps an incomplete one, of at most 16 MiB, for the next call. Throws SpdyError.
  */
 export class SpdyFrameReader {
-  #rest: Buffer = Buffer.alloc(0);
+  #parts: Buffer[] = [];
+  #bytes = 0;
+  /** The parts are joined only when this many bytes are there, so a long frame is copied once. */
+  #wantedBytes = frameHeaderBytes;
 
   read(chunk: Buffer): readonly SpdyFrame[] {
-    this.#rest = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk]);
+    this.#parts.push(chunk);
+    this.#bytes += chunk.length;
+    if (this.#bytes < this.#wantedBytes) return [];
+    let rest = this.#parts.length === 1 ? chunk : Buffer.concat(this.#parts);
     const frames: SpdyFrame[] = [];
-    while (this.#rest.length >= 8) {
-      const length = this.#rest.readUInt32BE(4) & 0xffffff;
-      if (length > frameBytesMax) throw new Error(`SPDY frame of ${length} bytes exceeds the limit`);
-      if (this.#rest.length < 8 + length) break;
-      frames.push(parse(this.#rest.subarray(0, 8), this.#rest.subarray(8, 8 + length)));
-      this.#rest = this.#rest.subarray(8 + length);
+    for (;;) {
+      this.#wantedBytes = frameHeaderBytes + (rest.length < frameHeaderBytes ? 0 : rest.readUIntBE(5, 3));
+      if (rest.length < this.#wantedBytes) break;
+      frames.push(parse(rest.subarray(0, frameHeaderBytes), rest.subarray(frameHeaderBytes, this.#wantedBytes)));
+      rest = rest.subarray(this.#wantedBytes);
     }
+    this.#parts = rest.length === 0 ? [] : [rest];
+    this.#bytes = rest.length;
     return frames;
   }
 }
@@ -120,6 +131,8 @@ function parse(head: Buffer, payload: Buffer): SpdyFrame {
   const fin = ((head[4] as number) & finFlag) !== 0;
   if (first < 0x80000000) return { type: 'data', stream: first, fin, payload: Buffer.from(payload) };
   const control = first & 0xffff;
+  if (payload.length < (controlBytesMin[control] ?? 0))
+    throw new SpdyError(`a control frame of type ${control} has only ${payload.length} bytes`);
   switch (control) {
     case 1:
       return {

@@ -1,4 +1,5 @@
 import { createInflate, type Inflate } from 'node:zlib';
+import { SpdyError } from './spdy-error.ts';
 
 /** Words of the preset dictionary, each preceded by its length (draft-mbelshe-httpbis-spdy-00, section 2.6.10.1). */
 const words =
@@ -20,34 +21,50 @@ function dictionary(): Buffer {
   ]);
 }
 
-const headersMax = 100;
+/** The limit for one decompressed header block. */
+export const headerBlockBytesMax = 64 * 1024;
 
 /** Reads the header blocks of one connection, in their order: they share one zlib stream. */
 export class HeaderBlockReader {
   readonly #inflate: Inflate = createInflate({ dictionary: dictionary() });
 
-  /** Names are in lower case. Rejects if the block is malformed; the connection is of no use then. */
+  /** Names are in lower case. Rejects with SpdyError if the block is malformed or too large. */
   async read(block: Buffer): Promise<ReadonlyMap<string, string>> {
-    await new Promise<void>((resolve, reject) => {
-      this.#inflate.once('error', reject);
-      this.#inflate.write(block, () => {
-        this.#inflate.removeListener('error', reject);
-        resolve();
-      });
-    });
-    const bytes = (this.#inflate.read() as Buffer | null) ?? Buffer.alloc(0);
-    const headers = new Map<string, string>();
-    let offset = 4;
-    const next = (): string => {
-      const start = offset + 4;
-      offset = start + bytes.readUInt32BE(offset);
-      return bytes.toString('utf8', start, offset);
-    };
-    for (let left = Math.min(bytes.readUInt32BE(0), headersMax); left > 0; left--) headers.set(next(), next());
-    return headers;
+    return parseHeaders(await this.#decompress(block));
   }
 
   close(): void {
     this.#inflate.destroy();
   }
+
+  #decompress(block: Buffer): Promise<Buffer> {
+    const inflate = this.#inflate;
+    const parts: Buffer[] = [];
+    let bytes = 0;
+    return new Promise<Buffer>((resolve, reject) => {
+      inflate.on('error', (cause) => reject(new SpdyError('a header block cannot be decompressed', { cause })));
+      inflate.on('data', (part: Buffer) => {
+        parts.push(part);
+        bytes += part.length;
+        if (bytes <= headerBlockBytesMax) return;
+        reject(new SpdyError(`a header block exceeds ${headerBlockBytesMax} bytes`));
+        inflate.destroy();
+      });
+      inflate.write(block, () => resolve(Buffer.concat(parts)));
+    }).finally(() => inflate.removeAllListeners('data').removeAllListeners('error'));
+  }
+}
+
+/** A block is the number of headers, then each name and value preceded by its length. */
+function parseHeaders(block: Buffer): ReadonlyMap<string, string> {
+  let offset = 0;
+  const take = (length: number): Buffer => {
+    if (offset + length > block.length) throw new SpdyError('a header block is truncated');
+    offset += length;
+    return block.subarray(offset - length, offset);
+  };
+  const text = (): string => take(take(4).readUInt32BE()).toString();
+  const headers = new Map<string, string>();
+  for (let left = take(4).readUInt32BE(); left > 0; left--) headers.set(text(), text());
+  return headers;
 }

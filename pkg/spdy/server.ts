@@ -10,6 +10,7 @@ import {
   type SpdyFrame,
 } from './frames.ts';
 import { HeaderBlockReader } from './header-block-reader.ts';
+import { SpdyError } from './spdy-error.ts';
 
 const streamsMax = 1000;
 const cancelled = 5;
@@ -68,7 +69,7 @@ export class SpdyServer {
     if (frames.length === 0) return;
     this.#work = this.#work
       .then(async () => {
-        for (const frame of frames) await this.#take(frame);
+        for (const frame of frames) if (!this.#socket.destroyed) await this.#take(frame);
       })
       .catch((err: unknown) => {
         this.#socket.destroy(err as Error);
@@ -79,6 +80,8 @@ export class SpdyServer {
     switch (frame.type) {
       case 'syn-stream': {
         const headers = await this.#headers.read(frame.headerBlock);
+        if (this.#socket.destroyed) return;
+        if (this.#streams.has(frame.stream)) throw new SpdyError(`stream ${frame.stream} is already open`);
         if (this.#streams.size >= streamsMax) this.#socket.write(encodeRstStream(frame.stream, refused));
         else this.#open(frame.stream, headers, frame.fin);
         return;
