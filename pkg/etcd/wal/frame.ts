@@ -120,12 +120,12 @@ function confMembers(conf: ConfState): bigint[] {
 
 function decodeConf(body: Buffer): ConfState {
   let at = 33;
-  const take = (count: number): bigint[] =>
-    Array.from({ length: count }, () => {
-      const member = body.readBigUInt64LE(at);
-      at += 8;
-      return member;
-    });
+  const take = (count: number): bigint[] => {
+    const start = at;
+    at += 8 * count;
+    if (at > body.length) throw malformed('its list of members is truncated');
+    return Array.from({ length: count }, (_, i) => body.readBigUInt64LE(start + 8 * i));
+  };
   const voters = take(body.readUInt32LE(16));
   const learners = take(body.readUInt32LE(20));
   const votersOutgoing = take(body.readUInt32LE(24));
@@ -212,14 +212,34 @@ export function isZero(bytes: Buffer, from: number, to: number): boolean {
   return true;
 }
 
+/** The size of the fixed fields of each kind of record. */
+const bodyBytesMin: Readonly<Record<number, number>> = {
+  [kindNumbers.metadata]: 16,
+  [kindNumbers.entry]: entryHeaderBytes,
+  [kindNumbers.hardState]: 24,
+  [kindNumbers.snapshot]: 33,
+};
+
+function malformed(why: string): WalError {
+  return new WalError('corrupt', `a record has a valid checksum, but ${why}; restore this member from the others`);
+}
+
+/** Reads a term or an index. */
+function readCounter(body: Buffer, at: number): number {
+  const value = body.readDoubleLE(at);
+  if (!Number.isSafeInteger(value) || value < 0) throw malformed(`${value} is not a term or an index`);
+  return value;
+}
+
 function decodeRecords(payload: Buffer): WalRecord[] {
   const records: WalRecord[] = [];
   for (let at = 0; at < payload.length; ) {
+    const start = at + recordHeaderBytes;
+    const end = start > payload.length ? Infinity : start + payload.readUInt32LE(at + 1);
     const kind = payload.readUInt8(at);
-    const length = payload.readUInt32LE(at + 1);
-    const body = payload.subarray(at + recordHeaderBytes, at + recordHeaderBytes + length);
-    records.push(decodeRecord(kind, body));
-    at += recordHeaderBytes + length;
+    if (end > payload.length || end - start < (bodyBytesMin[kind] ?? 0)) throw malformed('it is truncated');
+    records.push(decodeRecord(kind, payload.subarray(start, end)));
+    at = end;
   }
   return records;
 }
@@ -234,18 +254,18 @@ function decodeRecord(kind: number, body: Buffer): WalRecord {
         // A copy: the entry outlives the segment it was read from.
         entry: {
           type: entryTypeOf(body.readUInt8(0)),
-          term: body.readDoubleLE(1),
-          index: body.readDoubleLE(9),
+          term: readCounter(body, 1),
+          index: readCounter(body, 9),
           data: Buffer.from(body.subarray(entryHeaderBytes)),
         },
       };
     case kindNumbers.hardState:
       return {
         kind: 'hardState',
-        hardState: { term: body.readDoubleLE(0), commit: body.readDoubleLE(8), vote: body.readBigUInt64LE(16) },
+        hardState: { term: readCounter(body, 0), commit: readCounter(body, 8), vote: body.readBigUInt64LE(16) },
       };
     case kindNumbers.snapshot:
-      return { kind: 'snapshot', index: body.readDoubleLE(0), term: body.readDoubleLE(8), conf: decodeConf(body) };
+      return { kind: 'snapshot', index: readCounter(body, 0), term: readCounter(body, 8), conf: decodeConf(body) };
     default:
       throw new WalError('corrupt', `unknown record kind ${kind}; was this log written by a later version?`);
   }
