@@ -25,6 +25,9 @@ export interface ReadingOptions {
 }
 
 const importsMax = 100;
+/** The limit for the tokens that all imports add together. */
+export const importedTokensMax = 100_000;
+const nestingMax = 16;
 
 /** Parses a Corefile into server blocks, with snippets and imports expanded. Throws CorefileError. */
 export function readBlocks(source: CorefileSource, options: ReadingOptions): readonly Block[] {
@@ -37,6 +40,7 @@ class Reader {
   #tokens: readonly Token[];
   #at = 0;
   #imports = 0;
+  #importedTokens = 0;
   constructor({ text, file }: CorefileSource, options: ReadingOptions) {
     this.#options = options;
     this.#tokens = tokenize(text, file, options.environment);
@@ -79,7 +83,7 @@ class Reader {
           token,
           `"${token.text}" needs a space before its brace: "${token.text.slice(0, -1)} {"`,
         );
-      keys.push(...token.text.split(',').filter((key) => key !== ''));
+      for (const key of token.text.split(',')) if (key !== '') keys.push(key);
       this.#at++;
       goesOn = token.text.endsWith(',');
     }
@@ -104,7 +108,8 @@ class Reader {
   }
 
   /** Reads lines up to the closing brace, or to the end of the file when the only block has no braces. */
-  #lines(opened: FilePosition, braced: boolean): readonly Line[] {
+  #lines(opened: FilePosition, braced: boolean, depth = 1): readonly Line[] {
+    if (depth > nestingMax) throw new CorefileError(opened, `blocks are nested more than ${nestingMax} levels deep`);
     const lines: Line[] = [];
     for (let first = this.#peek(); ; first = this.#peek()) {
       if (first === undefined) {
@@ -130,7 +135,7 @@ class Reader {
         line: first.line,
         name: first.text,
         args: tokens.slice(1).map((token) => token.text),
-        lines: opens ? this.#lines(first, true) : [],
+        lines: opens ? this.#lines(first, true, depth + 1) : [],
       });
     }
   }
@@ -151,11 +156,12 @@ class Reader {
         token,
         `import of "${pattern.text}": no snippet of this name is defined above, and no such file exists or it is empty`,
       );
-    this.#tokens = [
-      ...this.#tokens.slice(0, this.#at),
-      ...tokens.map((row, index) => (index === 0 ? { ...row, first: true } : row)),
-      ...this.#tokens.slice(this.#at),
-    ];
+    this.#importedTokens += tokens.length;
+    if (this.#importedTokens > importedTokensMax)
+      throw new CorefileError(token, `imports add more than ${importedTokensMax} words; check for an import cycle`);
+    const imported = tokens.map((row, index) => (index === 0 ? { ...row, first: true } : row));
+    this.#tokens = imported.concat(this.#tokens.slice(this.#at));
+    this.#at = 0;
   }
 }
 

@@ -70,3 +70,8 @@ describe('encodings and white space', () => {
     expect(lines(saved[how] ?? '')).toEqual(lines(plain));
   });
 });
+
+test('deep nesting and large import cycles are rejected', () => {
+  expect(() => configs('a {\n'.repeat(20_000))).toThrow('blocks are nested more than 16 levels deep');
+  expect(() => configs(`(s) {\n${'import s\n'.repeat(10_000)}}\nimport s\n`)).toThrow('imports add more than 100000');
+});
