@@ -5,7 +5,7 @@ import { formatDouble } from '../../cel/value/text.ts';
 import type { Cell, KindBehavior, TableColumn } from '../behavior.ts';
 import { columnsOf, nameOf } from '../columns.ts';
 import { humanDuration, parseTime } from '../meta/time.ts';
-import { JsonPathError, parseJsonPath, type JsonPath } from './json-path.ts';
+import { JsonPathError, parseJsonPath, pathStepsMax, type JsonPath } from './json-path.ts';
 import { textOrEmpty } from './schema.ts';
 
 interface CustomColumn extends TableColumn {
@@ -26,7 +26,12 @@ export function customTable(definitions: readonly JsonObject[]): Required<Pick<K
       ...columnsOf('Name'),
       ...own.map(({ name, type, format, description, priority }) => ({ name, type, format, description, priority })),
     ],
-    row: (object, nowMs) => ({ cells: [nameOf(object), ...own.map((column) => cellOf(column, object, nowMs))] }),
+    row: (object, nowMs) => {
+      const budget = { left: pathStepsMax };
+      return {
+        cells: [nameOf(object), ...own.map(({ type, path }) => cellOf(type, path.find(object, budget)[0], nowMs))],
+      };
+    },
   };
 }
 
@@ -60,8 +65,7 @@ function pathOf(text: string): JsonPath | undefined {
   }
 }
 
-function cellOf({ type, path }: CustomColumn, object: JsonObject, nowMs: number): Cell {
-  const value = path.find(object)[0];
+function cellOf(type: string, value: JsonValue | undefined, nowMs: number): Cell {
   if (value === undefined) return null;
   if (value === null) return type === 'string' ? '<no value>' : null;
   switch (type) {

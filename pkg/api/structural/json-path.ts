@@ -35,18 +35,37 @@ export class JsonPath {
     this.#steps = steps;
   }
 
-  /** Returns every value that the path matches. */
-  find(value: JsonValue): readonly JsonValue[] {
+  /** Returns every value that the path matches, or none if that takes more steps than the budget has left. */
+  find(value: JsonValue, budget: StepBudget = { left: pathStepsMax }): readonly JsonValue[] {
     let found: readonly JsonValue[] = [value];
-    for (const step of this.#steps) found = found.flatMap((one) => follow(one, step));
+    for (const step of this.#steps) {
+      const next: JsonValue[] = [];
+      for (const one of found) {
+        const values = follow(one, step, budget);
+        budget.left -= 1 + values.length;
+        if (budget.left < 0) return [];
+        for (const item of values) next.push(item);
+      }
+      if (next.length === 0) return next;
+      found = next;
+    }
     return found;
   }
 }
 
+/** The number of values that evaluation may still visit. Repeated `..` multiplies them. */
+export interface StepBudget {
+  left: number;
+}
+
+export const pathStepsMax = 200_000;
+/** Also bounds how deeply filters nest. */
+export const pathCharsMax = 4096;
 const depthMax = 1000;
 
 /** Parses a path. Throws JsonPathError. */
 export function parseJsonPath(text: string): JsonPath {
+  if (text.length > pathCharsMax) throw new JsonPathError('the path is too long');
   return new JsonPath(new PathReader(text).steps());
 }
 
@@ -156,7 +175,7 @@ function operandOf(text: string): JsonPath | JsonValue {
   throw new JsonPathError(`unrecognized operand ${text}`);
 }
 
-function follow(value: JsonValue, step: Step): readonly JsonValue[] {
+function follow(value: JsonValue, step: Step, budget: StepBudget): readonly JsonValue[] {
   switch (step.kind) {
     case 'field': {
       const member = isJsonObject(value) && Object.hasOwn(value, step.name) ? value[step.name] : undefined;
@@ -177,7 +196,9 @@ function follow(value: JsonValue, step: Step): readonly JsonValue[] {
     case 'recursive':
       return withDescendants(value);
     case 'filter':
-      return Array.isArray(value) ? (value as readonly JsonValue[]).filter((item) => passes(item, step)) : [];
+      return Array.isArray(value)
+        ? (value as readonly JsonValue[]).filter((item) => budget.left-- > 0 && passes(item, step, budget))
+        : [];
   }
 }
 
@@ -187,12 +208,22 @@ function childrenOf(value: JsonValue): readonly JsonValue[] {
 }
 
 function withDescendants(value: JsonValue): readonly JsonValue[] {
-  return [value, ...childrenOf(value).flatMap(withDescendants)];
+  const found: JsonValue[] = [];
+  const visit = (one: JsonValue): void => {
+    found.push(one);
+    childrenOf(one).forEach(visit);
+  };
+  visit(value);
+  return found;
 }
 
-function passes(item: JsonValue, { left, operator, right }: Extract<Step, { readonly kind: 'filter' }>): boolean {
-  if (operator === 'exists') return left instanceof JsonPath && left.find(item).length > 0;
-  const [a, b] = [left, right].map((side) => (side instanceof JsonPath ? side.find(item)[0] : side));
+function passes(
+  item: JsonValue,
+  { left, operator, right }: Extract<Step, { readonly kind: 'filter' }>,
+  budget: StepBudget,
+): boolean {
+  if (operator === 'exists') return left instanceof JsonPath && left.find(item, budget).length > 0;
+  const [a, b] = [left, right].map((side) => (side instanceof JsonPath ? side.find(item, budget)[0] : side));
   if (a === undefined || b === undefined) return false;
   switch (operator) {
     case '==':

@@ -25,3 +25,7 @@ test.each([
 test('a template that is no template', () => {
   expect(() => new JsonPathTemplate('{.a')).toThrow('unclosed action');
 });
+
+test('deeply nested ranges are rejected', () => {
+  expect(() => new JsonPathTemplate('{range .a}'.repeat(20_000)).text({})).toThrow('nested more than 100 levels');
+});

@@ -7,6 +7,8 @@ export class PathError extends Error {
   override readonly name = 'PathError';
 }
 
+const rangeDepthMax = 100;
+
 export type Results = readonly (readonly JsonValue[])[];
 
 /** `{range .items[*]}{.metadata.name}{"\n"}{end}`, as kubectl's -o jsonpath takes it. A missing field gives nothing. */
@@ -20,7 +22,7 @@ export class JsonPathTemplate {
   /** The values of each action. Throws PathError. */
   find(value: JsonValue): Results {
     const found: (readonly JsonValue[])[] = [];
-    this.#run(0, value, found, false);
+    this.#run(0, value, found, 0);
     return found;
   }
 
@@ -31,18 +33,19 @@ export class JsonPathTemplate {
   }
 
   /** Runs up to the end of the template or of its range, and returns the place behind it. */
-  #run(from: number, value: JsonValue | undefined, found: (readonly JsonValue[])[], inRange: boolean): number {
+  #run(from: number, value: JsonValue | undefined, found: (readonly JsonValue[])[], depth: number): number {
+    if (depth > rangeDepthMax) throw new PathError(`ranges are nested more than ${rangeDepthMax} levels deep`);
     for (let at = from; at < this.#actions.length; at++) {
       const [first, ...path] = this.#actions[at] ?? [];
       if (first?.kind === 'end') {
-        if (!inRange) throw new PathError('not in range, nothing to end');
+        if (depth === 0) throw new PathError('not in range, nothing to end');
         return at;
       }
       if (first?.kind === 'range') {
         const items = value === undefined ? [] : walk([value], path);
         let end = this.#actions.length;
-        if (items.length === 0) end = this.#run(at + 1, undefined, [], true);
-        for (const item of items) end = this.#run(at + 1, item, found, true);
+        if (items.length === 0) end = this.#run(at + 1, undefined, [], depth + 1);
+        for (const item of items) end = this.#run(at + 1, item, found, depth + 1);
         at = end;
       } else if (value !== undefined) found.push(walk([value], this.#actions[at] ?? []));
     }

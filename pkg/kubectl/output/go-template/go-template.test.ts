@@ -76,3 +76,7 @@ test.each([
 test('without --allow-missing-template-keys a missing key is an error', () => {
   expect(() => new GoTemplate('{{.x}}', { allowsMissing: false }).fill(list)).toThrow('map has no entry for key "x"');
 });
+
+test.each([`{{${'('.repeat(20_000)}`, '{{if 1}}'.repeat(20_000)])('deep nesting is a syntax error', (text) => {
+  expect(() => new GoTemplate(text)).toThrow('max expression depth exceeded');
+});

@@ -32,6 +32,9 @@ export function parseGoTemplate(text: string, functions: ReadonlySet<string>): T
   return parser.templates;
 }
 
+/** How deeply actions and parentheses may nest. */
+const nestingMax = 200;
+
 class Parser {
   readonly templates = new Map<string, readonly Node[]>();
   readonly #text: string;
@@ -40,6 +43,7 @@ class Parser {
   #at = 0;
   #variables: string[] = ['$'];
   #ranges = 0;
+  #depth = 0;
   constructor(text: string, functions: ReadonlySet<string>) {
     this.#text = text;
     this.#functions = functions;
@@ -110,7 +114,7 @@ class Parser {
       case 'if':
       case 'with':
       case 'range':
-        return this.#control(text);
+        return this.#nested(() => this.#control(text));
       case 'end':
         this.#expect('right', 'end');
         return 'end';
@@ -126,7 +130,7 @@ class Parser {
       case 'template':
         return this.#template();
       case 'block':
-        return this.#block();
+        return this.#nested(() => this.#block());
       default:
         if (!onTop) throw this.#fault('unexpected {{define}}');
         this.#definition(this.#name('define clause'), 'define clause', true);
@@ -145,6 +149,13 @@ class Parser {
     throw this.#fault('unexpected EOF');
   }
 
+  #nested<T>(parse: () => T): T {
+    if (++this.#depth > nestingMax) throw this.#fault('max expression depth exceeded');
+    const parsed = parse();
+    this.#depth--;
+    return parsed;
+  }
+
   #control(kind: Control): Node {
     const known = this.#variables.length;
     const pipe = this.#pipe(kind);
@@ -157,7 +168,7 @@ class Parser {
       if (next.kind === 'keyword' && next.text === kind && kind !== 'range') {
         this.#next();
         // One {{end}} closes both.
-        otherwise = [this.#control(kind)];
+        otherwise = [this.#nested(() => this.#control(kind))];
       } else if (next.kind === 'keyword') throw this.#unexpected(this.#next(), 'else');
       else {
         const [nodes, last] = this.#list();
@@ -307,7 +318,7 @@ class Parser {
       case 'string':
         return { kind: 'constant', place, text, value: this.#unquoted(text) };
       case '(': {
-        const pipe = this.#pipe('parenthesized pipeline');
+        const pipe = this.#nested(() => this.#pipe('parenthesized pipeline'));
         const end = this.#next();
         if (end.kind !== ')') throw this.#fault(`unclosed right paren: unexpected ${shown(end)}`);
         return pipe;
