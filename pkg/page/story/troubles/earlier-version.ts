@@ -1,6 +1,7 @@
 import type { Text } from '../language.ts';
 import type { Workload } from '../workloads.ts';
-import { inNamespace, target, type PodOfWorkload } from './trouble.ts';
+import { kubectlCommand } from './kubectl-command.ts';
+import { target, type PodOfWorkload } from './trouble.ts';
 
 /** The newest version before a pod's own that has ready pods: what worked until somebody changed it. */
 function workedBefore({ kind, pods }: Workload, { version }: PodOfWorkload): number | undefined {
@@ -13,8 +14,13 @@ function workedBefore({ kind, pods }: Workload, { version }: PodOfWorkload): num
 export function wayBack(workload: Workload, pod: PodOfWorkload): string | undefined {
   const version = workedBefore(workload, pod);
   if (version === undefined) return undefined;
-  const exact = version === pod.version - 1 ? '' : ` --to-revision=${version}`;
-  return inNamespace(`kubectl rollout undo ${target(workload)}${exact}`, workload.namespace);
+  const revision = version === pod.version - 1 ? undefined : String(version);
+  return kubectlCommand({
+    verb: 'rollout undo',
+    operands: [target(workload)],
+    flags: { 'to-revision': revision },
+    namespace: workload.namespace,
+  });
 }
 
 /** Whether anybody notices: how many pods still answer, and of which version they are. */

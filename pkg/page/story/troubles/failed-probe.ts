@@ -4,7 +4,8 @@ import { eventsAbout } from '../events-about.ts';
 import type { Text } from '../language.ts';
 import type { Workload } from '../workloads.ts';
 import { joined, wayBack, whoStillAnswers } from './earlier-version.ts';
-import { inNamespace, shownBy, target, timeOf, type Cause, type PodOfWorkload } from './trouble.ts';
+import { kubectlCommand } from './kubectl-command.ts';
+import { shownBy, target, timeOf, type Cause, type PodOfWorkload } from './trouble.ts';
 
 /** Kubernetes' default of `failureThreshold`: less often, and a kubelet does nothing. Programs may need a while. */
 const failuresMin = 3;
@@ -63,7 +64,12 @@ function rightPort(workload: Workload, { kind, container, probe }: FailedProbe):
   if (!['Deployment', 'StatefulSet', 'DaemonSet'].includes(workload.kind)) return undefined;
   const containers = [{ name: container.name, [`${kind}Probe`]: { [way]: { port: only.containerPort } } }];
   const patch = JSON.stringify({ spec: { template: { spec: { containers } } } });
-  return inNamespace(`kubectl patch ${target(workload)} --patch='${patch}'`, workload.namespace);
+  return kubectlCommand({
+    verb: 'patch',
+    operands: [target(workload)],
+    flags: { patch },
+    namespace: workload.namespace,
+  });
 }
 
 const koreanNames: Readonly<Record<Kind, string>> = { readiness: '준비성', liveness: '활성', startup: '스타트업' };

@@ -3,7 +3,8 @@ import type { ServicePort } from '../../../generated/types/core-v1.ts';
 import { sameItems } from '../kept.ts';
 import { servicesFor, type Model, type ServiceSeen } from '../model.ts';
 import type { Workload } from '../workloads.ts';
-import { inNamespace, timeOf, type Trouble } from './trouble.ts';
+import { kubectlCommand } from './kubectl-command.ts';
+import { timeOf, type Trouble } from './trouble.ts';
 
 const sameLabels = (selector: Readonly<Record<string, string>>, { labels }: Workload): number =>
   Object.entries(selector).filter(([key, value]) => labels[key] === value).length;
@@ -50,7 +51,7 @@ function wrongSelector(seen: ServiceSeen, model: Model): Trouble {
     sentence: { en: `The Service ${name} leads to no pod`, ko: `${name} 서비스가 연결되는 파드가 없습니다` },
     reasoning: { en: asked.en + (instead?.en ?? ''), ko: asked.ko + (instead?.ko ?? '') },
     ...(workload !== undefined && {
-      command: inNamespace(`kubectl set selector service ${name} ${pairs(labels)}`, namespace),
+      command: kubectlCommand({ verb: 'set selector service', operands: [name, pairs(labels)], namespace }),
     }),
     message: `selector: ${pairs(selector)}`,
     since: timeOf(service.metadata.creationTimestamp),
@@ -101,7 +102,12 @@ function wrongPort({ id, service }: ServiceSeen, workload: Workload): Trouble | 
             ko: `컨테이너가 밝힌 포트: ${opened}.${named ? '' : ' 적어 두지 않은 포트에서 듣고 있다면 문제가 아닙니다.'}`,
           },
     ...(open.length === 1 && {
-      command: inNamespace(`kubectl patch service ${name} --patch='${JSON.stringify(patch)}'`, namespace),
+      command: kubectlCommand({
+        verb: 'patch service',
+        operands: [name],
+        flags: { patch: JSON.stringify(patch) },
+        namespace,
+      }),
     }),
     message: `targetPort: ${targetPort}`,
     since: timeOf(service.metadata.creationTimestamp),

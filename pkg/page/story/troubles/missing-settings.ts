@@ -1,8 +1,11 @@
+import { checkDns1123Subdomain } from '../../../api/names.ts';
 import type { Pod } from '../../../generated/types/core-v1.ts';
 import type { World } from '../../history/world.ts';
 import { eventsAbout } from '../events-about.ts';
+import type { Text } from '../language.ts';
 import { joined, whoStillAnswers } from './earlier-version.ts';
-import { inNamespace, shownBy, timeOf, type Cause, type PodOfWorkload } from './trouble.ts';
+import { kubectlCommand } from './kubectl-command.ts';
+import { shownBy, timeOf, type Cause, type PodOfWorkload } from './trouble.ts';
 
 interface Missing {
   readonly kind: 'ConfigMap' | 'Secret';
@@ -47,7 +50,9 @@ function missingOf({ pod, state }: PodOfWorkload, world: World): Missing | undef
 }
 
 /** Makes what is missing. A key gets an empty value, since only people know the right one. */
-function makeIt({ kind, name, key }: Missing, { spec }: Pod): string {
+function makeIt({ kind, name, key }: Missing, { metadata, spec }: Pod): string | undefined {
+  if (checkDns1123Subdomain(name).length > 0) return undefined;
+  const { namespace = '' } = metadata;
   const all = [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])].flatMap(({ env }) => env ?? []);
   const keys = all.flatMap(({ valueFrom }) => {
     const reference = kind === 'Secret' ? valueFrom?.secretKeyRef : valueFrom?.configMapKeyRef;
@@ -56,11 +61,26 @@ function makeIt({ kind, name, key }: Missing, { spec }: Pod): string {
   const word = kind === 'Secret' ? 'secret' : 'configmap';
   if (key !== undefined) {
     const part = kind === 'Secret' ? 'stringData' : 'data';
-    return `kubectl patch ${word} ${name} --patch='${JSON.stringify({ [part]: { [key]: '' } })}'`;
+    return kubectlCommand({
+      verb: `patch ${word}`,
+      operands: [name],
+      flags: { patch: JSON.stringify({ [part]: { [key]: '' } }) },
+      namespace,
+    });
   }
-  const values = [...new Set(keys)].map((own) => ` --from-literal=${own}=`).join('');
-  return `kubectl create ${kind === 'Secret' ? 'secret generic' : word} ${name}${values}`;
+  const values = [...new Set(keys)].map((own) => `${own}=`);
+  return kubectlCommand({
+    verb: kind === 'Secret' ? 'create secret generic' : 'create configmap',
+    operands: [name],
+    flags: { 'from-literal': values },
+    namespace,
+  });
 }
+
+const emptyValues: Text = {
+  en: 'The command makes it without values: write in what belongs there.',
+  ko: '아래 명령은 빈 값으로 만드니 알맞은 값을 넣으세요.',
+};
 
 /** A container wants a ConfigMap or a Secret that nobody has made, or that lacks a key. */
 export const missingSettings: Cause = (workload, { world }) => {
@@ -84,12 +104,13 @@ export const missingSettings: Cause = (workload, { world }) => {
             },
       reasoning: joined(
         {
-          en: `\`${workload.name}\` takes settings from it, and cannot start without them. The command makes it without values: write in what belongs there.`,
-          ko: `\`${workload.name}\` 컨테이너는 여기서 설정을 읽으므로, 없으면 시작할 수 없습니다. 아래 명령은 빈 값으로 만드니 알맞은 값을 넣으세요.`,
+          en: `\`${workload.name}\` takes settings from it, and cannot start without them.`,
+          ko: `\`${workload.name}\` 컨테이너는 여기서 설정을 읽으므로, 없으면 시작할 수 없습니다.`,
         },
+        command === undefined ? undefined : emptyValues,
         workload.ready > 0 ? whoStillAnswers(workload, pod) : undefined,
       ),
-      command: inNamespace(command, workload.namespace),
+      command,
       message,
       since: timeOf(pod.pod.status?.startTime ?? pod.pod.metadata.creationTimestamp),
     };

@@ -8,7 +8,8 @@ import { smallerRequest } from '../placement/smaller-request.ts';
 import type { Workload } from '../workloads.ts';
 import { joined, whoStillAnswers } from './earlier-version.ts';
 import { waitsForVolume } from './unbound-volume.ts';
-import { inNamespace, shownBy, target, timeOf, type Cause, type PodOfWorkload } from './trouble.ts';
+import { kubectlCommand } from './kubectl-command.ts';
+import { shownBy, target, timeOf, type Cause, type PodOfWorkload } from './trouble.ts';
 
 /** The machine that comes closest to taking a pod, and what keeps the pod away from it. */
 interface Closest {
@@ -61,7 +62,12 @@ function noRoom({ workload, pod, model, machine }: Closest): Answer {
     ),
     ...(amount !== undefined &&
       canChange && {
-        command: inNamespace(`kubectl set resources ${target(workload)} --requests=${resource}=${amount}`, namespace),
+        command: kubectlCommand({
+          verb: 'set resources',
+          operands: [target(workload)],
+          flags: { requests: `${resource}=${amount}` },
+          namespace,
+        }),
       }),
   };
 }
@@ -80,7 +86,10 @@ function noLabel({ pod, machine }: Closest): Answer {
       en: `Its pods run only where the machine has the label \`${text}\`, and none has. If \`${machine.name}\` is such a machine, say so:`,
       ko: `이 파드는 \`${text}\` 레이블이 있는 노드에서만 실행되는데, 그런 노드가 없습니다. \`${machine.name}\` 노드가 맞다면 레이블을 붙이세요:`,
     },
-    command: plain && !byName ? `kubectl label node ${machine.name} ${labels.join(' ')} --overwrite` : undefined,
+    command:
+      plain && !byName
+        ? kubectlCommand({ verb: 'label node', operands: [machine.name, ...labels], flags: { overwrite: true } })
+        : undefined,
   };
 }
 
@@ -124,8 +133,8 @@ function closed({ workload, pod, machine, model }: Closest): Answer {
       ko: `\`${machine.name}\` 노드에는 \`${text}\` 테인트가 있어 이를 용인하는 파드만 받는데, 이 파드는 그렇지 않습니다.`,
     },
     command: canChange
-      ? inNamespace(`kubectl patch ${target(workload)} --patch='${patch}'`, workload.namespace)
-      : `kubectl taint node ${machine.name} ${text}-`,
+      ? kubectlCommand({ verb: 'patch', operands: [target(workload)], flags: { patch }, namespace: workload.namespace })
+      : kubectlCommand({ verb: 'taint node', operands: [machine.name, `${text}-`] }),
   };
 }
 
@@ -139,7 +148,7 @@ function cordoned({ machine }: Closest): Answer {
       en: `Somebody closed \`${machine.name}\` to new pods (cordon), as one does before work on a machine.`,
       ko: `누군가 \`${machine.name}\` 노드에 새 파드 배치를 중지했습니다(cordon). 노드 작업 전에 하는 일입니다.`,
     },
-    command: `kubectl uncordon ${machine.name}`,
+    command: kubectlCommand({ verb: 'uncordon', operands: [machine.name] }),
   };
 }
 

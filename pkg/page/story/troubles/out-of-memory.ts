@@ -1,7 +1,8 @@
 import { quantityOfInteger, quantityToNumber } from '../../../api/quantity.ts';
 import { crashesOf, crashTrouble } from './crash.ts';
 import { joined, whoStillAnswers } from './earlier-version.ts';
-import { inNamespace, target, type Cause } from './trouble.ts';
+import { kubectlCommand } from './kubectl-command.ts';
+import { target, type Cause } from './trouble.ts';
 
 /** A container was killed because it wanted more memory than its limit. */
 export const outOfMemory: Cause = (workload) => {
@@ -12,7 +13,7 @@ export const outOfMemory: Cause = (workload) => {
   const limit = own?.resources?.limits?.['memory'];
   const twice = limit === undefined ? undefined : quantityOfInteger(Math.ceil(quantityToNumber(limit) * 2), 'BinarySI');
   const resizable = ['Deployment', 'StatefulSet', 'DaemonSet'].includes(workload.kind);
-  const several = (pod.pod.spec?.containers.length ?? 0) > 1 ? ` --containers=${container}` : '';
+  const containers = (pod.pod.spec?.containers.length ?? 0) > 1 ? container : undefined;
   return {
     ...crashTrouble(workload, found),
     key: `memory/${workload.id}`,
@@ -34,10 +35,12 @@ export const outOfMemory: Cause = (workload) => {
     ),
     ...(twice !== undefined &&
       resizable && {
-        command: inNamespace(
-          `kubectl set resources ${target(workload)}${several} --limits=memory=${twice}`,
-          workload.namespace,
-        ),
+        command: kubectlCommand({
+          verb: 'set resources',
+          operands: [target(workload)],
+          flags: { containers, limits: `memory=${twice}` },
+          namespace: workload.namespace,
+        }),
       }),
   };
 };

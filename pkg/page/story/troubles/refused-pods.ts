@@ -1,3 +1,4 @@
+import { checkDns1123Subdomain } from '../../../api/names.ts';
 import { addQuantities, compareQuantities } from '../../../api/quantity.ts';
 import type { ApiObject } from '../../../client/resource.ts';
 import type { ResourceQuota } from '../../../generated/types/core-v1.ts';
@@ -7,7 +8,8 @@ import { eventsAbout } from '../events-about.ts';
 import type { Text } from '../language.ts';
 import type { Workload } from '../workloads.ts';
 import { joined } from './earlier-version.ts';
-import { inNamespace, target, timeOf, type Cause } from './trouble.ts';
+import { kubectlCommand } from './kubectl-command.ts';
+import { target, timeOf, type Cause } from './trouble.ts';
 
 interface Refusal {
   readonly message: string;
@@ -37,7 +39,7 @@ interface Answer {
   readonly cause: string;
   readonly sentence: Text;
   readonly reasoning: Text;
-  readonly command?: string;
+  readonly command?: string | undefined;
 }
 
 /** `requests.cpu=2,pods=1` */
@@ -70,10 +72,12 @@ function byQuota(message: string, { name, namespace, wanted, pods }: Workload): 
       en: `\`${name}\` should have ${wanted} pods, and \`${quota}\` stops it: all of ${limits} is in use.`,
       ko: `\`${name}\` 파드는 ${wanted}개여야 하지만 \`${quota}\` 쿼터에 막혔습니다. 한도(${limits})를 모두 쓰고 있습니다.`,
     },
-    command: inNamespace(
-      `kubectl patch resourcequota ${quota} --patch='${JSON.stringify({ spec: { hard } })}'`,
+    command: kubectlCommand({
+      verb: 'patch resourcequota',
+      operands: [quota],
+      flags: { patch: JSON.stringify({ spec: { hard } }) },
       namespace,
-    ),
+    }),
   };
 }
 
@@ -87,7 +91,9 @@ function byMissingAmounts(message: string, workload: Workload): Answer | undefin
     const own = names
       .filter(([, given]) => (given ?? 'requests') === part)
       .map(([, , resource, plain]) => resource ?? plain ?? '');
-    return own.length === 0 ? [] : `--${part}=${[...new Set(own)].map((name) => `${name}=${amounts[name]}`).join(',')}`;
+    return own.length === 0
+      ? []
+      : [[part, [...new Set(own)].map((name) => `${name}=${amounts[name]}`).join(',')] as const];
   });
   return {
     cause: 'quota',
@@ -100,14 +106,19 @@ function byMissingAmounts(message: string, workload: Workload): Answer | undefin
       ko: `\`${found[1]}\` 쿼터가 이를 집계하므로 모든 파드가 밝혀야 합니다.`,
     },
     ...(flags.length > 0 && {
-      command: inNamespace(`kubectl set resources ${target(workload)} ${flags.join(' ')}`, workload.namespace),
+      command: kubectlCommand({
+        verb: 'set resources',
+        operands: [target(workload)],
+        flags: Object.fromEntries(flags),
+        namespace: workload.namespace,
+      }),
     }),
   };
 }
 
 function byAccount(message: string, { namespace }: Workload): Answer | undefined {
   const account = /serviceaccount "([^"]+)" not found/.exec(message)?.[1];
-  if (account === undefined) return undefined;
+  if (account === undefined || checkDns1123Subdomain(account).length > 0) return undefined;
   return {
     cause: 'account',
     sentence: {
@@ -118,7 +129,7 @@ function byAccount(message: string, { namespace }: Workload): Answer | undefined
       en: `There is no service account \`${account}\`.`,
       ko: `\`${account}\` 서비스 어카운트를 만들어야 합니다.`,
     },
-    command: inNamespace(`kubectl create serviceaccount ${account}`, namespace),
+    command: kubectlCommand({ verb: 'create serviceaccount', operands: [account], namespace }),
   };
 }
 

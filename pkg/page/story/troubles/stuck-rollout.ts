@@ -1,5 +1,6 @@
 import type { Deployment } from '../../../generated/types/apps-v1.ts';
-import { inNamespace, target, timeOf, type Cause } from './trouble.ts';
+import { kubectlCommand } from './kubectl-command.ts';
+import { target, timeOf, type Cause } from './trouble.ts';
 
 /** A Deployment has made no progress for longer than it allows itself. The cause may be one that no rule knows. */
 export const stuckRollout: Cause = (workload) => {
@@ -18,7 +19,9 @@ export const stuckRollout: Cause = (workload) => {
       en: `For ${spec?.progressDeadlineSeconds ?? 600} seconds no further pod became ready. ${ready} of ${wanted} run.`,
       ko: `${spec?.progressDeadlineSeconds ?? 600}초 동안 새로 준비된 파드가 없습니다. ${wanted}개 중 ${ready}개가 실행 중입니다.`,
     },
-    ...(old && { command: inNamespace(`kubectl rollout undo ${target(workload)}`, workload.namespace) }),
+    ...(old && {
+      command: kubectlCommand({ verb: 'rollout undo', operands: [target(workload)], namespace: workload.namespace }),
+    }),
     message: condition.message ?? '',
     since: timeOf(condition.lastTransitionTime),
   };

@@ -15,8 +15,8 @@ export interface Trouble {
   readonly sentence: Text;
   /** What follows from it, and how one sees that. */
   readonly reasoning: Text;
-  /** What mends it, as one types it. Absent if that depends on what was meant. */
-  readonly command?: string;
+  /** The fix, built by `kubectlCommand`. Absent if the fix depends on what the user intended. */
+  readonly command?: string | undefined;
   /** The server's own words. */
   readonly message: string;
   /** Objects whose changes and events show it. */
@@ -37,10 +37,6 @@ export type PodOfWorkload = Workload['pods'][number];
 
 /** `deployment/api`, as kubectl's commands take it. */
 export const target = ({ kind, name }: Pick<Workload, 'kind' | 'name'>): string => `${kind.toLowerCase()}/${name}`;
-
-/** A command on something in this namespace. */
-export const inNamespace = (command: string, namespace: string): string =>
-  namespace === 'default' || namespace === '' ? command : `${command} --namespace=${namespace}`;
 
 export const timeOf = (text: string | undefined | null): number | undefined => {
   const time = Date.parse(text ?? '');

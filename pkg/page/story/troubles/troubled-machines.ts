@@ -4,6 +4,7 @@ import type { Text } from '../language.ts';
 import { objectsOf, type Machine, type Model } from '../model.ts';
 import { joined } from './earlier-version.ts';
 import type { Workload } from '../workloads.ts';
+import { kubectlCommand } from './kubectl-command.ts';
 import { timeOf, type PodOfWorkload, type Trouble } from './trouble.ts';
 
 const idOf = ({ name }: Machine): string => `nodes//${name}`;
@@ -134,7 +135,7 @@ function cordoned(machine: Machine, podsOn: PodsOn, model: Model): Trouble | und
       en: 'Somebody closed it (cordon), as one does before work on a machine. If that is done, open it again:',
       ko: '누군가 노드 작업을 위해 배치를 중지했습니다(cordon). 작업이 끝났다면 다시 허용하세요:',
     },
-    command: `kubectl uncordon ${name}`,
+    command: kubectlCommand({ verb: 'uncordon', operands: [name] }),
     message: 'spec.unschedulable: true',
     since: timeOf(since),
   };

@@ -39,7 +39,8 @@ export function LabCommands({ page, story }: { readonly page: Page; readonly sto
   const copy = (line: string): void => {
     void navigator.clipboard?.writeText(line).then(() => setCopied(line));
   };
-  const commands = commandsFor(story);
+  // Member names come from the cluster, and may be any text.
+  const commands = commandsFor(story).filter(({ line }) => /^[\w .=-]+$/.test(line));
   if (commands.length === 0) return null;
   return (
     <div class="lab">
