@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { createServer, type AddressInfo, type Server } from 'node:net';
 import { homedir } from 'node:os';
 import path from 'node:path';
@@ -73,7 +73,8 @@ export async function main(argv: readonly string[]): Promise<void> {
     argv,
   );
   const [file] = options.args;
-  if (file !== undefined && !existsSync(file)) throw new OptionError(`there is no file ${file}`);
+  if (file !== undefined && statSync(file, { throwIfNoEntry: false })?.isFile() !== true)
+    throw new OptionError(`there is no file ${file}`);
   const page = findPageFiles(__dirname);
   if (page === undefined) throw new Error(`this installation has no page beside ${__dirname}: run "make build"`);
   const recorded = file === undefined ? undefined : new RecordedCluster(path.resolve(file));

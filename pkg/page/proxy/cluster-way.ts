@@ -3,9 +3,10 @@ import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream';
 import type { Clock } from '../../base/clock.ts';
+import { errorMessage } from '../../base/errors.ts';
 import { serverChecks } from '../../base/server-checks.ts';
 import { CredentialFiles } from '../../client/credentials.ts';
-import type { ClientConfig } from '../../client/kubeconfig.ts';
+import { KubeconfigError, type ClientConfig } from '../../client/kubeconfig.ts';
 import { isTokenProtocol, protocolsOf } from './visitor.ts';
 
 /** What the cluster gets of a browser's headers. None of them tells who asks: the kubeconfig does. */
@@ -31,9 +32,16 @@ export class ClusterWay {
   #agent: HttpsAgent | undefined;
   #stamp = '';
 
+  /** Throws KubeconfigError if a file with credentials cannot be read. */
   constructor(config: ClientConfig, clock: Clock) {
     this.#config = config;
     this.#credentials = new CredentialFiles(config, clock);
+    try {
+      this.#credentials.token();
+      this.#credentials.tls();
+    } catch (cause) {
+      throw new KubeconfigError('unreadable', errorMessage(cause), { cause });
+    }
   }
 
   /** While the server does not answer, connections end without a word, as its own would. */

@@ -1,6 +1,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Server as SocketServer } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { errorMessage } from '../../base/errors.ts';
 import { endStalledClients, httpLimits } from '../../base/http-limits.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import { aborted } from '../../base/signals.ts';
@@ -43,7 +44,15 @@ export class PageServer implements Runnable {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const server = createServer(httpLimits, (request, response) => void this.#answer(request, response));
+    const server = createServer(httpLimits, (request, response) => {
+      this.#answer(request, response).catch((err: unknown) => {
+        if (response.headersSent) response.destroy();
+        else
+          response
+            .writeHead(502, json)
+            .end(statusText({ status: 502, reason: 'BadGateway', message: errorMessage(err) }));
+      });
+    });
     const upgraded = this.#takeUpgrades(server);
     endStalledClients(server);
     await new Promise<void>((resolve, reject) => {
@@ -67,8 +76,12 @@ export class PageServer implements Runnable {
       open.add(socket);
       socket.on('close', () => open.delete(socket)).on('error', () => socket.destroy());
       const refusal = refusalOf(request.headers, token);
-      if (refusal === undefined) subject.upgrade(request, socket, head);
-      else socket.end(`HTTP/1.1 ${refusal.status} ${refusal.reason}\r\nconnection: close\r\n\r\n`);
+      try {
+        if (refusal === undefined) subject.upgrade(request, socket, head);
+        else socket.end(`HTTP/1.1 ${refusal.status} ${refusal.reason}\r\nconnection: close\r\n\r\n`);
+      } catch {
+        socket.end('HTTP/1.1 502 Bad Gateway\r\nconnection: close\r\n\r\n');
+      }
     });
     return open;
   }

@@ -23,7 +23,9 @@ export class RecordedCluster implements Subject {
     }
     // Read at each request: somebody may have recorded again.
     const content = createReadStream(this.#file);
-    content.once('error', (err) => response.writeHead(404, { 'content-type': 'text/plain' }).end(err.message));
+    content.once('error', (err) => {
+      if (!response.headersSent) response.writeHead(404, { 'content-type': 'text/plain' }).end(err.message);
+    });
     content.once('open', () => {
       response.writeHead(200, { 'content-type': 'application/octet-stream', 'cache-control': 'no-store' });
       pipeline(content, response, () => undefined);

@@ -1,4 +1,4 @@
-import { ClientError } from '../../client/client-error.ts';
+import { ClientError, hasCode } from '../../client/client-error.ts';
 import { apiVersionOf, collectionPath, type ApiObject, type Resource } from '../../client/resource.ts';
 import type { WatchEvent } from '../../client/watch-stream.ts';
 import { idOf, resourceName, type ObjectId } from '../history/change.ts';
@@ -107,7 +107,14 @@ export class LiveCluster {
   async #follow(resource: Resource, oldest: number, latest: number, signal: AbortSignal): Promise<void> {
     const name = resourceName(resource);
     const exact = oldest > 0 ? `?resourceVersion=${oldest}&resourceVersionMatch=Exact` : '';
-    const first = await this.#persistently(signal, () => this.#list(resource, exact));
+    const first = await this.#persistently(signal, () =>
+      this.#list(resource, exact).catch((err: unknown) => {
+        if (!hasCode(err, 'gone')) throw err;
+        // The store was compacted after the search for its oldest revision.
+        this.#note({ isCompacted: true });
+        return this.#list(resource, '');
+      }),
+    );
     if (first === undefined) {
       this.#note({ hidden: new Set([...this.connection.hidden, name]) });
       return;
@@ -186,7 +193,8 @@ export class LiveCluster {
     );
     if (status === 200) return body;
     if (status === 403 || status === 404) return undefined;
-    throw new ClientError('unavailable', body.message ?? `the server answered ${status}`, { status, reason: '' });
+    const code = status === 410 ? 'gone' : 'unavailable';
+    throw new ClientError(code, body.message ?? `the server answered ${status}`, { status, reason: '' });
   }
 
   /** Repeats what fails until it works, and tells meanwhile that there is no connection. */
