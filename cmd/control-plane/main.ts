@@ -1,5 +1,4 @@
-import { existsSync } from 'node:fs';
-import { rename, writeFile } from 'node:fs/promises';
+import { accessSync, constants, existsSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { parseTime } from '../../pkg/api/meta/time.ts';
 import { VirtualClock } from '../../pkg/base/clock.ts';
@@ -9,6 +8,7 @@ import type { Logger } from '../../pkg/base/log.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { OptionError, parseOptions, type Options } from '../../pkg/base/options.ts';
 import { shellWord } from '../../pkg/base/program-shell.ts';
+import { replaceFile } from '../../pkg/base/replace-file.ts';
 import { aborted } from '../../pkg/base/signals.ts';
 import { UnknownController } from '../../pkg/controller/registry.ts';
 import type { Snapshot } from '../../pkg/embedded/control-plane.ts';
@@ -64,15 +64,27 @@ function savedState(options: Options, nowMs: number): Snapshot | undefined {
   }
 }
 
-/** A process that is killed meanwhile leaves the old file, whole. */
-async function replaceFile(file: string, bytes: Buffer): Promise<void> {
-  const whole = `${file}.${process.pid}`;
+/** Rejects at the start what would otherwise lose the state at the end. */
+function checkSaveFile(file: string): void {
+  const directory = path.dirname(path.resolve(file));
+  if (!existsSync(directory)) throw new OptionError(`--save: there is no folder ${directory}`);
   try {
-    await writeFile(whole, bytes, { mode: 0o600 });
-    await rename(whole, file);
+    if (file.endsWith('/') || statSync(file, { throwIfNoEntry: false })?.isFile() === false)
+      throw new Error('it is not a regular file');
+    accessSync(directory, constants.W_OK);
   } catch (err) {
-    throw new OptionError(`--save: ${file} cannot be written: ${errorMessage(err)}`);
+    throw cannotSave(file, err);
   }
+}
+
+function cannotSave(file: string, cause: unknown): OptionError {
+  return new OptionError(`--save: ${file} cannot be written: ${errorMessage(cause)}`);
+}
+
+async function save(file: string, plane: ServedPlane): Promise<void> {
+  await replaceFile(file, await plane.save(), { mode: 0o600 }).catch((err: unknown) => {
+    throw cannotSave(file, err);
+  });
 }
 
 async function run(options: Options, logger: Logger, signal: AbortSignal): Promise<void> {
@@ -81,8 +93,7 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
   const wanted = options.optional('kubeconfig');
   checkKubeconfigFile(wanted);
   const saved = options.optional('save');
-  if (saved !== undefined && !existsSync(path.dirname(path.resolve(saved))))
-    throw new OptionError(`--save: there is no folder ${path.dirname(path.resolve(saved))}`);
+  if (saved !== undefined) checkSaveFile(saved);
   const end = endOf(options, signal);
   const clock = clockOf(options);
   const from = savedState(options, clock?.nowMs() ?? Date.now());
@@ -106,7 +117,7 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
         output === 'json' ? `${JSON.stringify(ready)}\n` : `export KUBECONFIG=${shellWord(file.path)}\n`,
       );
       await aborted(end);
-      if (saved !== undefined) await replaceFile(saved, await plane.save());
+      if (saved !== undefined) await save(saved, plane);
     } finally {
       file.remove();
     }

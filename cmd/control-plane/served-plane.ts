@@ -161,10 +161,10 @@ export class ServedPlane implements PlaneActions {
     return fork !== undefined;
   }
 
-  advance(ms: number): Promise<number> {
+  advance(ms: number, signal: AbortSignal): Promise<number> {
     if (!(this.#clock instanceof VirtualClock)) throw badRequest('start the control plane with --virtual-time');
     return this.#inTurn(async () => {
-      await this.controlPlane.advance(ms);
+      await this.controlPlane.advance(ms, { signal });
       return this.#clock.nowMs();
     });
   }

@@ -16,6 +16,7 @@ export function apiOf(
   method: string,
   path: string,
   body?: object | Buffer,
+  signal?: AbortSignal,
 ) => Promise<{ readonly status: number; readonly body: Buffer }> {
   const { clusters, users } = readYaml(kubeconfig) as unknown as Config;
   const [{ cluster }, { user }] = [clusters[0], users[0]];
@@ -27,8 +28,8 @@ export function apiOf(
       : { headers: { authorization: `Bearer ${token}` } }),
     agent: false as const,
   };
-  return async (method, path, body) => {
-    const outgoing = request(`${cluster['server'] ?? ''}/coxswain/v1${path}`, { method, ...tls });
+  return async (method, path, body, signal) => {
+    const outgoing = request(`${cluster['server'] ?? ''}/coxswain/v1${path}`, { method, signal, ...tls });
     outgoing.end(body === undefined || Buffer.isBuffer(body) ? body : JSON.stringify(body));
     const [response] = (await once(outgoing, 'response')) as [IncomingMessage];
     const chunks: Buffer[] = [];

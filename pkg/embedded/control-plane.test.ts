@@ -186,3 +186,13 @@ test('objects and pages name the port at which the server answers', async () => 
   expect((await api.readNamespacedService(place)).spec?.ports?.[0]?.targetPort).toBe(port);
   expect((await api.readNamespacedEndpoints(place)).subsets?.[0]?.ports?.[0]?.port).toBe(port);
 });
+
+test('a reset ends an advance that a test has left running', async () => {
+  const clock = new VirtualClock(0);
+  const controlPlane = await start({ clock });
+  const centuryMs = 100 * 365 * 24 * 3_600_000;
+  const advancing = controlPlane.advance(centuryMs);
+  await controlPlane.reset();
+  await advancing;
+  expect(clock.nowMs()).toBeLessThan(centuryMs);
+});

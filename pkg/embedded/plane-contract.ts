@@ -45,9 +45,10 @@ export interface Plane {
   readonly faults: Faults;
   /**
    * Moves a VirtualClock forward and waits after each step until the controllers have done what they do then. A step is a
-   * minute; time in which nothing changes is passed over, up to the next CronJob. Rejects with another clock.
+   * minute; time in which nothing changes is passed over, up to the next CronJob. Rejects with another clock, and
+   * when `signal` aborts. `restore`, `reset` and `stop` end it early.
    */
-  advance(ms: number): Promise<void>;
+  advance(ms: number, options?: { readonly signal?: AbortSignal }): Promise<void>;
   snapshot(): Snapshot;
   currentRevision(): Promise<number>;
   /** Brings the state of a snapshot back: what came since is gone, and watchers see each difference as a change. */

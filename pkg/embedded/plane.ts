@@ -101,7 +101,10 @@ export async function startPlane(options: PlaneOptions, around: Surroundings): P
   );
   loops.start();
   const initial = memory.snapshot();
+  /** Counts restores and the stop: time must not run on in the next test after one has timed out. */
+  let epoch = 0;
   const restore = async (snapshot: Snapshot): Promise<void> => {
+    epoch++;
     await loops.stop();
     memory.restore(snapshot);
     loops.start();
@@ -109,14 +112,17 @@ export async function startPlane(options: PlaneOptions, around: Surroundings): P
   return {
     transport,
     faults,
-    advance: async (ms) => {
+    advance: async (ms, { signal } = {}) => {
       if (!(clock instanceof VirtualClock)) throw new Error('advance: start the control plane with a VirtualClock');
+      const began = epoch;
       await advanceTime(clock, ms, {
+        isCancelled: () => epoch !== began || signal?.aborted === true,
         inFlight: () => server.inFlight(),
         writes: () => faults.writes,
         snapshot: (resources) => memory.snapshot(resources),
         ...(withContainers !== undefined && { nextDueMs: () => withContainers.nextDueMs() }),
       });
+      signal?.throwIfAborted();
     },
     snapshot: () => memory.snapshot(),
     currentRevision: () => memory.currentRevision(),
@@ -124,6 +130,7 @@ export async function startPlane(options: PlaneOptions, around: Surroundings): P
     reset: () => restore(initial),
     crashControllersAfter: (writes) => loops.crashAfter(writes),
     stop: async () => {
+      epoch++;
       await loops.stop();
       stopping.abort(new Error('the control plane was stopped'));
       await serving;

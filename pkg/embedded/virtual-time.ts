@@ -27,6 +27,8 @@ export interface Activity {
   writes(): number;
   /** The objects of these resources. */
   snapshot(resources: readonly string[]): MemorySnapshot;
+  /** Whether to return before the time has passed. */
+  isCancelled(): boolean;
   /** When a played container does something next. */
   nextDueMs?(): number;
 }
@@ -48,7 +50,7 @@ export async function advanceTime(clock: VirtualClock, ms: number, activity: Act
   const endMs = startMs + ms;
   let writes = -1;
   await settled();
-  while (clock.nowMs() < endMs) {
+  while (clock.nowMs() < endMs && !activity.isCancelled()) {
     const isIdle = writes === activity.writes();
     writes = activity.writes();
     const minute = nextMinute(clock.nowMs());

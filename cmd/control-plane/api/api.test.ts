@@ -101,6 +101,20 @@ test('time moves on request only, further than any request may take', async () =
   expect(await other('POST', '/advance', { duration: '2h' })).toBe('400 start the control plane with --virtual-time');
 });
 
+test('/advance ends when its client disconnects, so that /reset is answered', async () => {
+  const { call, kubeconfig } = await start({ clock: new VirtualClock(0) }, 1);
+  const batch = configOf(kubeconfig).makeApiClient(BatchV1Api);
+  const template = { spec: { restartPolicy: 'Never', containers: [{ name: 'c', image: 'busybox' }] } };
+  const spec = { schedule: '* * * * *', jobTemplate: { spec: { template } } };
+  await batch.createNamespacedCronJob({ namespace: 'default', body: { metadata: { name: 'often' }, spec } });
+  const client = new AbortController();
+  const advancing = apiOf(kubeconfig)('POST', '/advance', { duration: '87600h' }, client.signal);
+  while ((await batch.listNamespacedJob({ namespace: 'default' })).items.length === 0);
+  client.abort();
+  await expect(advancing).rejects.toThrow('aborted');
+  expect(await call('POST', '/reset')).toEqual({});
+});
+
 test('faults: refused writes, held and dropped watches, a crash', async () => {
   const { call, core } = await start({}, 1);
   const refused = { operation: 'CREATE', resource: 'configmaps', name: 'a', status: 503 };

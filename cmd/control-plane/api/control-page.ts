@@ -46,7 +46,10 @@ const json = (status: number, body: string): Answer => ({
   body: `${body}\n`,
 });
 
-async function answer({ info, request }: Exchange, plane: PlaneActions | undefined): Promise<Answer | undefined> {
+async function answer(
+  { info, request, cancellation }: Exchange,
+  plane: PlaneActions | undefined,
+): Promise<Answer | undefined> {
   const path = info.path.slice(base.length).replace(/\/+$/, '');
   if (path === '/openapi.json' && info.method === 'GET') return json(200, document);
   const found = routes.flatMap((route) => {
@@ -60,7 +63,13 @@ async function answer({ info, request }: Exchange, plane: PlaneActions | undefin
   const bytes = await readWhole(request);
   const takesFile = route.takes === 'file';
   const body = route.takes === 'file' ? {} : readFields(route.takes ?? {}, bytes);
-  const result = await route.run({ plane, name, body, file: takesFile ? bytes : Buffer.alloc(0) });
+  const result = await route.run({
+    plane,
+    name,
+    body,
+    signal: cancellation.signal,
+    file: takesFile ? bytes : Buffer.alloc(0),
+  });
   return Buffer.isBuffer(result)
     ? { kind: 'bytes', status: 200, contentType: 'application/octet-stream', body: result }
     : json(statusOfSuccess(route), JSON.stringify(result ?? {}));

@@ -16,7 +16,7 @@ export interface PlaneActions {
   fork(): Promise<{ readonly name: string; readonly controlPlane: Pick<ControlPlane, 'url' | 'kubeconfig'> }>;
   endFork(name: string): Promise<boolean>;
   /** Resolves to the new time. Throws 400 without virtual time. */
-  advance(ms: number): Promise<number>;
+  advance(ms: number, signal: AbortSignal): Promise<number>;
   holdWatches(resource: string): void;
   releaseWatches(resource: string): boolean;
   /** Does not wait for the crash. */

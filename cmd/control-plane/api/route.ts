@@ -10,6 +10,8 @@ export interface RouteCall {
   readonly body: JsonObject;
   /** The body of a route that takes a file. */
   readonly file: Buffer;
+  /** Aborts when the client disconnects. */
+  readonly signal: AbortSignal;
 }
 
 /** One call of the HTTP API. The OpenAPI document is made of these rows. */

@@ -51,8 +51,11 @@ class Placement {
 
   #define(object: JsonObject): void {
     const resource = customResource(object);
-    const { conversion } = definitionOf(object);
-    this.#custom.set(`${resource.group}/${resource.kind}`, {
+    const { conversion, accepted } = definitionOf(object);
+    const key = `${resource.group}/${resource.kind}`;
+    // Of several definitions that request one kind, only one is accepted. Without a status, it will be the first.
+    if (this.#custom.has(key) && accepted.kind === '') return;
+    this.#custom.set(key, {
       resource,
       converts: conversion?.['strategy'] === 'Webhook',
     });
