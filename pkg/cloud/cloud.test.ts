@@ -130,7 +130,7 @@ test('a Service loses the addresses that its load balancer no longer has', async
   const stop = new AbortController();
   const done = runServices([context.informers, controller], stop.signal);
   await play(clock, 5);
-  expect(server.get(services, 'default/web')?.status).toEqual({ loadBalancer: {} });
+  expect(server.get(services, 'default/web')?.status?.loadBalancer).toEqual({});
   stop.abort();
   await done;
 });
@@ -194,6 +194,22 @@ test('a Service gets an address, which moves when its machine no longer answers,
   expect(addressOf(server, 'late')).toBeUndefined();
   expect(server.get(services, 'default/late')?.metadata.finalizers ?? []).toEqual([]);
   expect(announcers(server)).toEqual({});
+  stop.abort(new Error('test over'));
+  await done;
+});
+
+test('a Service gets a finalizer and a status, and no annotation that its manifest lacks', async () => {
+  const { clock, server, context } = rig();
+  const metadata = { name: poolName, namespace: 'kube-system' };
+  server.seed(configMaps, { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { addresses: '10.0.0.200' } });
+  server.seed(services, balancer('web'));
+  const provider = new LocalProvider(context.informers.informer(services), silentLogger);
+  provider.follow(context.informers.informer(configMaps, { namespace: 'kube-system' }));
+  const stop = new AbortController();
+  const done = runServices([context.informers, new ServiceController(context, provider)], stop.signal);
+  await play(clock, 30);
+  expect(addressOf(server, 'web')).toBe('10.0.0.200');
+  expect(server.get(services, 'default/web')?.metadata.annotations).toBeUndefined();
   stop.abort(new Error('test over'));
   await done;
 });

@@ -1,3 +1,4 @@
+import { formatTime } from '../api/meta/time.ts';
 import { errorMessage } from '../base/errors.ts';
 import type { Runnable } from '../base/lifecycle.ts';
 import { sameJson } from '../base/same-json.ts';
@@ -6,12 +7,22 @@ import { hasCode } from '../client/client-error.ts';
 import { services } from '../client/resources.ts';
 import { keyOf } from '../client/resource.ts';
 import type { LoadBalancerStatus, Service } from '../generated/types/core-v1.ts';
+import type { Condition } from '../generated/types/meta-v1.ts';
 import type { CloudContext } from './contracts.ts';
 import type { Balancers } from './provider.ts';
 
 const finalizer = 'service.kubernetes.io/load-balancer-cleanup';
-/** Names the provider: the finalizer is the same for all programs that make load balancers. */
+/**
+ * Its message names the provider, because all load balancer controllers use the same finalizer. It is in the status so
+ * that tools which compare metadata with a manifest, such as Terraform, see no difference.
+ */
+const providerCondition = 'coxswain.io/LoadBalancerProvider';
+/** Earlier releases named the provider here. It is read and removed, and never written. */
 const providerAnnotation = 'coxswain.io/load-balancer-provider';
+
+function otherConditions({ status }: Service): readonly Condition[] {
+  return (status?.conditions ?? []).filter(({ type }) => type !== providerCondition);
+}
 
 /** Gives each Service of type LoadBalancer its load balancer, and writes into the status where it listens. */
 export class ServiceController implements Runnable {
@@ -55,11 +66,11 @@ export class ServiceController implements Runnable {
   }
 
   /** Also when the provider no longer serves it: nobody else would remove the finalizer. */
-  #wasOurs({ metadata }: Service): boolean {
-    return (
-      metadata.finalizers?.includes(finalizer) === true &&
-      metadata.annotations?.[providerAnnotation] === this.#balancers.name
-    );
+  #wasOurs({ metadata, status }: Service): boolean {
+    const provider =
+      status?.conditions?.find(({ type }) => type === providerCondition)?.message ??
+      metadata.annotations?.[providerAnnotation];
+    return metadata.finalizers?.includes(finalizer) === true && provider === this.#balancers.name;
   }
 
   async #ensure(service: Service): Promise<void> {
@@ -67,8 +78,17 @@ export class ServiceController implements Runnable {
     const isNew = (service.status?.loadBalancer?.ingress ?? []).length === 0;
     const had = service.metadata.finalizers ?? [];
     if (!this.#wasOurs(service)) {
-      const annotations = { [providerAnnotation]: this.#balancers.name };
-      await this.#patch(service, { metadata: { finalizers: [...new Set([...had, finalizer])], annotations } });
+      const condition = {
+        type: providerCondition,
+        status: 'True',
+        reason: 'Managed',
+        message: this.#balancers.name,
+        lastTransitionTime: formatTime(this.#context.clock.nowMs()),
+      };
+      await this.#patch(service, {
+        metadata: { finalizers: [...new Set([...had, finalizer])] },
+        status: { conditions: [...otherConditions(service), condition] },
+      });
     }
     if (isNew)
       events.record(service, { type: 'Normal', reason: 'EnsuringLoadBalancer', message: 'Ensuring load balancer' });
@@ -95,7 +115,7 @@ export class ServiceController implements Runnable {
         finalizers: (service.metadata.finalizers ?? []).filter((name) => name !== finalizer),
         annotations: { [providerAnnotation]: null },
       },
-      status: { loadBalancer: null },
+      status: { loadBalancer: null, conditions: otherConditions(service) },
     });
     events.record(service, { type: 'Normal', reason: 'DeletedLoadBalancer', message: 'Deleted load balancer' });
   }
