@@ -13,7 +13,7 @@ import { inClusterConfig, loadKubeconfig } from '../../pkg/client/kubeconfig.ts'
 import { ClusterState } from '../../pkg/ingress/cluster/cluster-state.ts';
 import { leaveStartAlone } from '../../pkg/ingress/cluster/leave-start-alone.ts';
 import { GatewayApi, withoutGateways } from '../../pkg/ingress/gateway/gateway-api.ts';
-import { installGatewayApi } from '../../pkg/ingress/gateway/install.ts';
+import { disownGatewayApi, installGatewayApi } from '../../pkg/ingress/gateway/install.ts';
 import { askSocket } from '../../pkg/ingress/haproxy/ask-socket.ts';
 import { Proxy } from '../../pkg/ingress/haproxy/proxy.ts';
 import { IngressController } from '../../pkg/ingress/ingress-controller.ts';
@@ -75,7 +75,12 @@ export async function main(argv: readonly string[]): Promise<void> {
     const namespace = options.required('namespace');
     const proxyPods = { namespace, selector: { 'k8s-app': 'ingress' }, firstPort: options.int('gateway-port-min') };
     const isServed = options.bool('gateway-api');
-    if (isServed) await installGatewayApi(client, { ...deps, signal });
+    if (isServed) {
+      await installGatewayApi(client, { ...deps, signal });
+      await disownGatewayApi(client, signal).catch((err: unknown) => {
+        logger.warn({ err }, 'server-side apply of the Gateway API CRDs will need --force-conflicts');
+      });
+    }
     const gateways = isServed ? new GatewayApi(client, proxyPods, deps) : withoutGateways(client);
     const state = new ClusterState(client, gateways.watches, deps);
     const proxy = new Proxy(

@@ -2,8 +2,11 @@ import { sleep, type Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { Logger } from '../../base/log.ts';
+import { sameJson } from '../../base/same-json.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { hasCode } from '../../client/client-error.ts';
+import type { ApiObject } from '../../client/resource.ts';
+import type { ObjectMeta } from '../../generated/types/meta-v1.ts';
 import { gatewayControllerName } from './attach-routes.ts';
 import { bundleVersion, channelAnnotation, gatewayDefinitions, versionAnnotation } from './crds/definitions.ts';
 import { gatewayClasses } from './types.ts';
@@ -46,6 +49,27 @@ export async function installGatewayApi(client: ApiClient, deps: InstallDependen
         logger.warn({ cause: errorMessage(err) }, 'the Gateway API could not be installed yet');
       await sleep(clock, againMs / (hasCode(err, 'notFound') ? 10 : 1), { signal });
     }
+  }
+}
+
+/**
+ * Gives up this controller's ownership of the definitions' fields, so that `kubectl apply --server-side` of another
+ * release has no conflicts. One field that never differs stays owned: in an object without any manager, the first apply
+ * would treat all fields as owned by `before-first-apply`.
+ */
+export async function disownGatewayApi(client: ApiClient, signal: AbortSignal): Promise<void> {
+  const manager = client.config.userAgent;
+  const fieldsV1 = { 'f:spec': { 'f:group': {} } };
+  for (const definition of gatewayDefinitions()) {
+    const path = `${collection}/${(definition['metadata'] as ObjectMeta).name}`;
+    const { metadata } = await client.raw<ApiObject>('GET', path, undefined, { signal });
+    const at = metadata.managedFields?.findIndex((entry) => entry.manager === manager) ?? -1;
+    if (at < 0 || sameJson(metadata.managedFields?.[at]?.fieldsV1, fieldsV1)) continue;
+    const patch = [
+      { op: 'test', path: `/metadata/managedFields/${at}/manager`, value: manager },
+      { op: 'replace', path: `/metadata/managedFields/${at}/fieldsV1`, value: fieldsV1 },
+    ];
+    await client.raw('PATCH', path, patch, { signal, contentType: 'application/json-patch+json' });
   }
 }
 
