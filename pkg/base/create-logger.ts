@@ -3,6 +3,16 @@ import type { Logger } from './log.ts';
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error' | 'silent';
 
+/** The keys of every line. A field of the same name would repeat the key, and parsers keep only the second. */
+const ownKeys = ['name', 'level', 'time', 'msg'];
+
+function withoutOwnKeys(fields: Record<string, unknown>): Record<string, unknown> {
+  if (!ownKeys.some((key) => key in fields)) return fields;
+  return Object.fromEntries(
+    Object.entries(fields).map(([key, value]) => [ownKeys.includes(key) ? `fields.${key}` : key, value]),
+  );
+}
+
 /** Writes JSON lines to stderr, or readable lines when stderr is a terminal. */
 export function createLogger(name: string, level: LogLevel = 'info'): Logger {
   const options: pino.LoggerOptions = {
@@ -10,7 +20,7 @@ export function createLogger(name: string, level: LogLevel = 'info'): Logger {
     level,
     base: { name },
     timestamp: pino.stdTimeFunctions.isoTime,
-    formatters: { level: (label) => ({ level: label }) },
+    formatters: { level: (label) => ({ level: label }), log: withoutOwnKeys },
     serializers: { err: pino.stdSerializers.err },
   };
   if (!process.stderr.isTTY) return pino(options, pino.destination({ dest: 2, sync: true }));

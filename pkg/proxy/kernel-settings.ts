@@ -69,7 +69,7 @@ export function applyKernelValues(
     try {
       if (readFileSync(`${root}/${name}`, 'utf8').trim() !== value) writeFileSync(`${root}/${name}`, value);
     } catch (err) {
-      logger.info({ name, value, cause: errorMessage(err) }, 'cannot change a kernel setting');
+      logger.info({ setting: name, value, cause: errorMessage(err) }, 'cannot change a kernel setting');
     }
   }
 }

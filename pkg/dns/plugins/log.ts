@@ -27,7 +27,7 @@ export function logPlugin({ zones, classes }: LogOptions, clock: Clock, logger: 
             client: query.client,
             proto: query.transport,
             type,
-            name: `${name}.`,
+            question: `${name}.`,
             rcode: reply.rcode,
             answers: reply.answers.length,
             seconds: (clock.monotonicMs() - startMs) / 1000,
@@ -66,7 +66,7 @@ export class ErrorLog {
     this.#causes.set(cause, { loggedMs: nowMs, times: 0 });
     this.#logger.warn(
       {
-        name: `${question.name}.`,
+        question: `${question.name}.`,
         type: question.type,
         cause,
         ...(known !== undefined && known.times > 0 && { suppressed: known.times }),

@@ -22,7 +22,7 @@ export async function publishMember(
           member_attributes: { name, client_urls: [...clientUrls] },
         },
       });
-      server.options.logger.info({ name, clientUrls }, 'published this member to the cluster');
+      server.options.logger.info({ member: name, clientUrls }, 'published this member to the cluster');
       return;
     } catch (cause) {
       if (!warned && !signal.aborted)
