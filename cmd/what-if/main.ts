@@ -5,7 +5,7 @@ import { SystemClock } from '../../pkg/base/clock.ts';
 import { errorMessage } from '../../pkg/base/errors.ts';
 import { OptionError } from '../../pkg/base/options.ts';
 import { errorText } from '../../pkg/kubectl/error-text.ts';
-import { CopyError } from '../../pkg/what-if/copy/copy-cluster.ts';
+import { CopyError } from '../../pkg/what-if/copy/copy-error.ts';
 import { CommandRefused } from '../../pkg/what-if/foretell.ts';
 import { isClean } from '../../pkg/what-if/outcome/outcome.ts';
 import { printOutcome } from '../../pkg/what-if/outcome/print-outcome.ts';

@@ -1,6 +1,6 @@
 import { ClientError } from '../../pkg/client/client-error.ts';
 import { errorText } from '../../pkg/kubectl/error-text.ts';
-import { CopyError } from '../../pkg/what-if/copy/copy-cluster.ts';
+import { CopyError } from '../../pkg/what-if/copy/copy-error.ts';
 import { defaultServer } from '../kubectl/connection.ts';
 
 const nowhere = `there is no cluster to ask: no kubeconfig names one, and nobody answers at ${defaultServer}

@@ -1,3 +1,7 @@
+import { commands } from '../kubectl/commands.ts';
+import { findCommand } from '../kubectl/find-command.ts';
+import type { ClusterCopy } from './copy/copy-cluster.ts';
+import { CopyError } from './copy/copy-error.ts';
 import { ClusterView, newlyWaiting } from './outcome/cluster-view.ts';
 import { comparePods, refusedPods } from './outcome/compare.ts';
 import { drainFlags, neededDrainFlags } from './outcome/drain-flags.ts';
@@ -5,6 +9,7 @@ import { heldUpPods } from './outcome/held-up.ts';
 import { notesOn } from './outcome/notes.ts';
 import type { Outcome } from './outcome/outcome.ts';
 import { type CommandWorld, longPatienceMs, type Simulation } from './simulation/simulation.ts';
+import { UncopiedObjects } from './simulation/uncopied-objects.ts';
 
 /** The command cannot be carried out, in the real cluster neither. Its message is kubectl's. */
 export class CommandRefused extends Error {
@@ -22,20 +27,27 @@ export async function foretell(
   simulation: Simulation,
   words: readonly string[],
   world: CommandWorld,
-  webhooks: readonly string[],
+  { webhooks, resources }: ClusterCopy,
 ): Promise<Outcome> {
   await simulation.settle(longPatienceMs);
   simulation.gaps.begin();
   const before = new ClusterView(simulation.snapshot());
-  const isDrain = words.includes('drain');
+  const earlierTimers = simulation.timers;
+  const uncopied = new UncopiedObjects(resources);
+  const isDrain = findCommand(words, commands).words[0] === 'drain';
   world.progress?.('making the change in the copy, and following it');
   const { exitCode, errors, evictions } = await simulation.run(
     isDrain ? withFlags(words, drainFlags) : words,
     world,
     longPatienceMs,
+    uncopied,
   );
-  if (exitCode !== undefined && exitCode !== 0 && evictions.refused.size === 0)
+  const absent = [...uncopied.resources].sort().join(', ');
+  if (exitCode !== undefined && exitCode !== 0 && evictions.refused.size === 0) {
+    if (absent !== '') throw new CopyError(`there is no answer: the command needs ${absent}, which are not copied`);
     throw new CommandRefused(errors.trim() || `the command ended with ${exitCode}`);
+  }
+  const isFinal = await simulation.followTimers(earlierTimers);
   const after = new ClusterView(simulation.snapshot());
   const pods = comparePods(before, after);
   const waiting = newlyWaiting(before, after);
@@ -55,6 +67,8 @@ export async function foretell(
     services: { cutOff: lasting.filter((name) => services.has(name)), interrupted: passing },
     notes: [
       ...(isOpen ? ['The command would wait on and on: nothing changes any more.'] : []),
+      ...(isFinal ? [] : ['Pods would go on changing after this: the result is not final.']),
+      ...(absent === '' ? [] : [`The copy has no ${absent}: the command's effect on them is not checked.`]),
       ...(isDrain && flags.length > 0 ? [`kubectl drain needs ${flags.join(' ')} for this.`] : []),
       ...notesOn({ ...pods, waiting }, before, webhooks),
     ],

@@ -1,6 +1,6 @@
 import type { Node } from '../generated/types/core-v1.ts';
 import { ClusterView, newlyWaiting } from './outcome/cluster-view.ts';
-import { comparePods } from './outcome/compare.ts';
+import { comparePods, refusedPods } from './outcome/compare.ts';
 import { drainFlags } from './outcome/drain-flags.ts';
 import { heldUpPods } from './outcome/held-up.ts';
 import { notesOn } from './outcome/notes.ts';
@@ -64,7 +64,7 @@ export async function foretellUpgrade(
     change: 'upgrade',
     ...pods,
     waiting,
-    refused: [],
+    refused: refusedPods(before, after, simulation.refusals),
     heldUp: nodes.flatMap(({ heldUp }) => heldUp),
     services: { cutOff: [...new Set(cutOff)], interrupted: [...interrupted].sort() },
     nodes,

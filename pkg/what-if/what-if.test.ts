@@ -235,3 +235,66 @@ spec:
   expect(scaled.added.map(({ pod }) => pod)).toEqual(['db-0', 'db-1']);
   expect(scaled.notes).toEqual(['Webhooks are not called, whatever they would refuse or change: guard.']);
 });
+
+test('a list that fails is repeated; if it keeps failing there is no answer', async () => {
+  const cluster = await start(['a'], deployment('api', 1, '100m'), budget('api', 1));
+  await cluster.kubectl('rollout status deployment');
+  cluster.failures.set('poddisruptionbudgets', 1);
+  expect((await cluster.whatIf('drain a')).heldUp).toHaveLength(1);
+  cluster.failures.set('poddisruptionbudgets', Infinity);
+  await expect(cluster.whatIf('drain a')).rejects.toThrow('cannot list poddisruptionbudgets, so there is no answer');
+});
+
+test('admission policies apply with their parameters; one that needs Secrets is ignored, with a note', async () => {
+  const rules = '{resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}]}';
+  const object = (kind: string, name: string, spec: string): string =>
+    `{apiVersion: admissionregistration.k8s.io/v1, kind: ${kind}, metadata: {name: ${name}}, spec: {${spec}}}\n`;
+  const common = (kind: string): string => `matchConstraints: ${rules}, paramKind: {apiVersion: v1, kind: ${kind}}`;
+  const reference = 'paramRef: {name: p, namespace: default, parameterNotFoundAction: Deny}';
+  const patch = '[JSONPatch{op: "add", path: "/spec/nodeSelector", value: {"pool": params.data.pool}}]';
+  const mutation = `reinvocationPolicy: Never, mutations: [{patchType: JSONPatch, jsonPatch: {expression: '${patch}'}}]`;
+  const cluster = await start(
+    ['a'],
+    deployment('web', 0, '100m'),
+    '{apiVersion: v1, kind: ConfigMap, metadata: {name: p}, data: {pool: gpu}}\n',
+    object('MutatingAdmissionPolicy', 'pool', `${common('ConfigMap')}, ${mutation}`),
+    object('MutatingAdmissionPolicyBinding', 'pool', `policyName: pool, ${reference}`),
+    object('ValidatingAdmissionPolicy', 'key', `${common('Secret')}, validations: [{expression: 'true'}]`),
+    object('ValidatingAdmissionPolicyBinding', 'key', `policyName: key, validationActions: [Deny], ${reference}`),
+  );
+  const { waiting, refused, notes } = await cluster.whatIf('scale deployment/web --replicas=1');
+  expect(refused).toEqual([]);
+  expect(waiting).toMatchObject([{ reason: expect.stringContaining("didn't match Pod's node affinity/selector") }]);
+  expect(notes).toEqual(['ValidatingAdmissionPolicyBinding key is ignored: its parameters (secrets) were not read']);
+});
+
+test('objects that are not copied can be deleted, and a command that reads them has no answer', async () => {
+  const manifests = [deployment('drain', 1, '100m'), '{apiVersion: v1, kind: ConfigMap, metadata: {name: c}}\n'];
+  const cluster = await start(['a'], ...manifests);
+  await cluster.kubectl('rollout status deployment');
+  const { ended, notes } = await cluster.whatIf('delete -f -', { input: manifests.join('---\n') });
+  expect(ended).toHaveLength(1);
+  expect(notes).toEqual(["The copy has no configmaps: the command's effect on them is not checked."]);
+  await expect(cluster.whatIf('label configmap c a=b')).rejects.toThrow('needs configmaps, which are not copied');
+  expect((await cluster.whatIf('scale deployment drain --replicas=2')).added).toHaveLength(1);
+});
+
+test('tolerations that expire and minReadySeconds are followed', async () => {
+  const tolerations = (key: string, seconds: number): string =>
+    `{key: ${key}, operator: Exists, effect: NoExecute, tolerationSeconds: ${seconds}}`;
+  const more = `, tolerations: [${tolerations('hour', 3600)}, ${tolerations('year', 31_536_000)}]`;
+  const cluster = await start(['a'], deployment('web', 3, '100m', more));
+  await cluster.kubectl('rollout status deployment');
+  await cluster.addNode('b');
+  expect((await cluster.whatIf('taint node a hour=1:NoExecute')).moved).toHaveLength(3);
+  expect(await cluster.whatIf('taint node a year=1:NoExecute')).toMatchObject({
+    moved: [],
+    notes: ['Pods would go on changing after this: the result is not final.'],
+  });
+  const change = '{"spec":{"minReadySeconds":600,"progressDeadlineSeconds":900,"template":{"spec":{"hostname":"h"}}}}';
+  expect(await cluster.whatIf(`patch deployment web -p ${change}`)).toMatchObject({
+    moved: [{}, {}, {}],
+    added: [],
+    notes: [],
+  });
+});

@@ -26,15 +26,15 @@ export async function whatIf(
     { clock },
   );
   world.progress?.('reading the cluster');
-  const { snapshot, gaps, webhooks } = await copyCluster(reader, clock.nowMs(), signal);
+  const copy = await copyCluster(reader, clock, signal);
   world.progress?.('starting the copy');
-  const simulation = await Simulation.start(snapshot, words, clock.nowMs(), signal);
+  const simulation = await Simulation.start(copy.snapshot, words, clock.nowMs(), signal);
   try {
     const outcome =
       words[0] === 'upgrade'
-        ? await foretellUpgrade(simulation, world, webhooks)
-        : await foretell(simulation, words, world, webhooks);
-    return { ...outcome, notes: [...outcome.notes, ...gaps] };
+        ? await foretellUpgrade(simulation, world, copy.webhooks)
+        : await foretell(simulation, words, world, copy);
+    return { ...outcome, notes: [...outcome.notes, ...copy.gaps] };
   } finally {
     await simulation.stop();
   }

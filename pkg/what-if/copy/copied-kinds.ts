@@ -42,6 +42,8 @@ export const copiedKinds: readonly CopiedKind[] = [
   { name: 'deviceclasses.resource.k8s.io', without: 'pods with devices stay without a machine' },
   { name: 'validatingadmissionpolicies.admissionregistration.k8s.io', without: 'they refuse no pod' },
   { name: 'validatingadmissionpolicybindings.admissionregistration.k8s.io', without: 'they refuse no pod' },
+  { name: 'mutatingadmissionpolicies.admissionregistration.k8s.io', without: 'they change no pod' },
+  { name: 'mutatingadmissionpolicybindings.admissionregistration.k8s.io', without: 'they change no pod' },
   { name: 'customresourcedefinitions.apiextensions.k8s.io', without: 'custom resources are not known' },
 ];
 

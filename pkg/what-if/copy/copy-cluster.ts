@@ -1,4 +1,5 @@
 import { definitionOf } from '../../api/kinds/apiextensions/definition.ts';
+import type { Clock } from '../../base/clock.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { discoverResources, type ListedResource } from '../../client/discovery.ts';
@@ -8,7 +9,9 @@ import { builtInResources } from '../../embedded/state/saved-state.ts';
 import { stateOfObjects } from '../../embedded/state/state-of-objects.ts';
 import type { Snapshot } from '../../embedded/plane-contract.ts';
 import { copiedKinds, webhookKinds } from './copied-kinds.ts';
+import { CopyError } from './copy-error.ts';
 import { type Listed, listObjects } from './list-objects.ts';
+import { parameterizedBindings } from './policy-parameters.ts';
 
 /** How many custom kinds are listed at once: a cluster may have hundreds. */
 const customAtOnce = 16;
@@ -17,13 +20,10 @@ export interface ClusterCopy {
   readonly snapshot: Snapshot;
   /** What could not be read, and what the answer lacks for it: a sentence each. */
   readonly gaps: readonly string[];
+  /** The resources whose objects are in the copy, such as deployments.apps. */
+  readonly resources: ReadonlySet<string>;
   /** Names of webhooks that the real cluster would call. */
   readonly webhooks: readonly string[];
-}
-
-export class CopyError extends Error {
-  override readonly name = 'CopyError';
-  readonly code = 'UNREADABLE';
 }
 
 /** No server has an API like this: garbage collection keeps what names such an owner. */
@@ -47,19 +47,26 @@ function prepared(object: ApiObject, uids: ReadonlySet<string>): JsonObject {
 }
 
 class Copier {
-  readonly #client: ApiClient;
+  readonly listed = new Set<string>();
+  readonly #source: { readonly client: ApiClient; readonly clock: Clock };
   readonly #signal: AbortSignal;
   readonly #served: readonly ListedResource[];
   readonly #known = builtInResources();
   readonly #gaps: string[] = [];
-  constructor(client: ApiClient, served: readonly ListedResource[], signal: AbortSignal) {
-    this.#client = client;
+  constructor(client: ApiClient, clock: Clock, served: readonly ListedResource[], signal: AbortSignal) {
+    this.#source = { client, clock };
     this.#served = served;
     this.#signal = signal;
   }
 
   get gaps(): readonly string[] {
     return this.#gaps;
+  }
+
+  async #list(resource: ListedResource): Promise<Listed> {
+    const list = await listObjects(this.#source, resource, this.#signal);
+    if (list.kind === 'listed') this.listed.add(qualifiedResource(resource.group, resource.plural));
+    return list;
   }
 
   /** The version that both servers know; undefined when the cluster has no such kind. */
@@ -77,7 +84,7 @@ class Copier {
         copiedKinds.map(async ({ name }): Promise<readonly [string, Listed]> => {
           const resource = this.#resource(name);
           if (resource === undefined) return [name, { kind: 'listed', objects: [] }];
-          return [name, await listObjects(this.#client, resource, this.#signal)];
+          return [name, await this.#list(resource)];
         }),
       ),
     );
@@ -106,7 +113,7 @@ class Copier {
     const left = resources.values();
     const work = async (): Promise<void> => {
       for (const resource of left) {
-        const list = await listObjects(this.#client, resource, this.#signal);
+        const list = await this.#list(resource);
         if (list.kind === 'listed') objects.push(...list.objects);
         else this.#gaps.push(`${qualifiedResource(resource.group, resource.plural)} cannot be read: ${list.why}`);
       }
@@ -115,11 +122,31 @@ class Copier {
     return objects;
   }
 
+  /** Adds the parameters of admission policies, and leaves out the bindings whose parameters cannot be read. */
+  async withParameters(objects: readonly ApiObject[]): Promise<readonly ApiObject[]> {
+    const all = new Set(objects);
+    for (const [binding, { apiVersion, kind }] of parameterizedBindings(objects)) {
+      const resource = this.#served.find((row) => apiVersionOf(row) === apiVersion && row.kind === kind);
+      // The policy fails in the same way in the cluster.
+      if (resource === undefined) continue;
+      const name = qualifiedResource(resource.group, resource.plural);
+      if (this.listed.has(name)) continue;
+      const list = resource.plural === 'secrets' ? undefined : await this.#list(resource);
+      if (list?.kind === 'listed') for (const parameter of list.objects) all.add(parameter);
+      else {
+        all.delete(binding);
+        this.#gaps.push(`${binding.kind} ${binding.metadata.name} is ignored: its parameters (${name}) were not read`);
+      }
+    }
+    return [...all];
+  }
+
   async webhooks(): Promise<readonly string[]> {
     const lists = await Promise.all(
       webhookKinds.map(async (name) => {
         const resource = this.#resource(name);
-        const list = resource === undefined ? undefined : await listObjects(this.#client, resource, this.#signal);
+        const list = resource === undefined ? undefined : await this.#list(resource);
+        if (list?.kind === 'refused') this.#gaps.push(`${name} cannot be read: webhooks may reject or change pods`);
         return list?.kind === 'listed' ? list.objects : [];
       }),
     );
@@ -128,16 +155,24 @@ class Copier {
 }
 
 /** Reads what decides where pods run. Rejects with CopyError when that cannot be known. */
-export async function copyCluster(client: ApiClient, nowMs: number, signal: AbortSignal): Promise<ClusterCopy> {
-  const { resources } = await discoverResources(client, { signal });
-  const copier = new Copier(client, resources, signal);
+export async function copyCluster(client: ApiClient, clock: Clock, signal: AbortSignal): Promise<ClusterCopy> {
+  const { resources, failed } = await discoverResources(client, { signal });
+  const known = builtInResources();
+  const missing = failed.find((apiVersion) => known.ofVersion(apiVersion) !== undefined);
+  if (missing !== undefined) throw new CopyError(`discovery of ${missing} failed, so there is no answer`);
+  const copier = new Copier(client, clock, resources, signal);
   const [builtIn, webhooks] = await Promise.all([copier.builtIn(), copier.webhooks()]);
   const custom = await copier.custom(builtIn.filter(({ kind }) => kind === 'CustomResourceDefinition'));
-  const objects = [...builtIn, ...custom];
+  const objects = await copier.withParameters([...builtIn, ...custom]);
   const uids = new Set(objects.map(({ metadata }) => metadata.uid ?? ''));
   const { snapshot, leftOut } = stateOfObjects(
     objects.map((object) => prepared(object, uids)),
-    nowMs,
+    clock.nowMs(),
   );
-  return { snapshot, gaps: [...copier.gaps, ...leftOut.map((line) => `left out: ${line}`)], webhooks };
+  return {
+    snapshot,
+    resources: copier.listed,
+    gaps: [...copier.gaps, ...leftOut.map((line) => `left out: ${line}`)],
+    webhooks,
+  };
 }

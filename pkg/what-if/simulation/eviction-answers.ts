@@ -1,13 +1,8 @@
-import type { Transport, TransportResponse } from '../../client/transport.ts';
+import type { Transport } from '../../client/transport.ts';
 import type { Status } from '../../generated/types/meta-v1.ts';
+import { chunks, readText } from './responses.ts';
 
 const evictionPath = /\/namespaces\/([^/]+)\/pods\/([^/]+)\/eviction(?:\?|$)/;
-
-async function readAll({ body }: TransportResponse): Promise<string> {
-  let text = '';
-  for await (const chunk of body) text += chunk;
-  return text;
-}
 
 /** The budget's own sentence, where there is one: the message only says that there is a budget. */
 function reasonIn(text: string): string {
@@ -36,7 +31,7 @@ export class EvictionAnswers {
         const response = await transport.send(request);
         const [, namespace, name] = (request.method === 'POST' && evictionPath.exec(request.path)) || [];
         if (namespace === undefined || name === undefined) return response;
-        const text = await readAll(response);
+        const text = await readText(response);
         this.#note(`${namespace}/${name}`, response.status, text);
         return {
           status: response.status,
@@ -57,8 +52,4 @@ export class EvictionAnswers {
       this.#evicted.add(pod);
     }
   }
-}
-
-async function* chunks(text: string): AsyncGenerator<string> {
-  yield text;
 }

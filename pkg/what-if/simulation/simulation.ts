@@ -12,10 +12,12 @@ import { runKubectl } from '../../kubectl/run.ts';
 import { ClusterView } from '../outcome/cluster-view.ts';
 import { EvictionAnswers } from './eviction-answers.ts';
 import { idleControllers } from './idle-controllers.ts';
+import { pendingTimers } from './pending-timers.ts';
 import { ServiceGaps } from './service-gaps.ts';
 import { StandInKubelets } from './stand-in-kubelets.ts';
 import { StandInProvisioner } from './stand-in-provisioner.ts';
 import { startClosedPlane } from './start-plane.ts';
+import type { UncopiedObjects } from './uncopied-objects.ts';
 
 /** Of `kubectl drain` between two requests for the same eviction. */
 const stepMs = 5_000;
@@ -24,6 +26,8 @@ const minuteMs = 60_000;
 const fineMs = 30_000;
 /** Some clusters never rest: an operator that is missing, pods that displace one another. */
 const restlessMs = 60 * minuteMs;
+/** How far ahead timers are followed. */
+const horizonMs = 7 * 24 * 60 * minuteMs;
 /** Longer than pods stay on a node that is gone (five minutes) and than the scheduler lets them wait. */
 export const longPatienceMs = 7 * minuteMs;
 /** Enough for an eviction to be asked for again, and for a new pod to be ready. */
@@ -64,6 +68,7 @@ export class Simulation {
   readonly #signal: AbortSignal;
   #reading: Promise<unknown> = Promise.resolve();
   #changes = 0;
+  #isSettled = true;
   private constructor(plane: Plane, clock: VirtualClock, signal: AbortSignal) {
     this.#signal = signal;
     this.#plane = plane;
@@ -108,10 +113,35 @@ export class Simulation {
     return this.#refusals.list();
   }
 
+  /** The pods, by uid, that wait for a toleration to expire or for minReadySeconds, with the time that is left. */
+  get timers(): ReadonlyMap<string, number> {
+    return pendingTimers(new ClusterView(this.snapshot()), this.#clock.nowMs());
+  }
+
+  /**
+   * Lets the timers of a settled cluster expire, except the `earlier` ones, and what follows from them happen. Returns
+   * false if the cluster has not come to rest within the horizon.
+   */
+  async followTimers(earlier: ReadonlyMap<string, number>): Promise<boolean> {
+    const endMs = this.#clock.nowMs() + horizonMs;
+    while (this.#isSettled) {
+      const nextMs = [...this.timers].reduce(
+        (ms, [uid, left]) => (earlier.has(uid) ? ms : Math.min(ms, left)),
+        Infinity,
+      );
+      if (nextMs === Infinity) return true;
+      if (this.#clock.nowMs() + nextMs > endMs) break;
+      await this.#plane.advance(nextMs, { signal: this.#signal });
+      await this.settle(fineMs);
+    }
+    return false;
+  }
+
   /** Lets time pass until no pod has changed for so long. */
   async settle(patienceMs: number): Promise<void> {
     const endMs = this.#clock.nowMs() + restlessMs;
-    for (let quietMs = 0; quietMs < patienceMs && this.#clock.nowMs() < endMs; ) {
+    let quietMs = 0;
+    while (quietMs < patienceMs && this.#clock.nowMs() < endMs) {
       this.#signal.throwIfAborted();
       await this.#reading;
       const before = this.#changes;
@@ -120,17 +150,24 @@ export class Simulation {
       this.gaps.look();
       quietMs = this.#changes === before ? quietMs + passedMs : 0;
     }
+    this.#isSettled = quietMs >= patienceMs;
   }
 
   /** Runs a command of kubectl as an administrator, while time passes. */
-  async run(args: readonly string[], world: CommandWorld, patienceMs: number): Promise<CommandEnd> {
+  async run(
+    args: readonly string[],
+    world: CommandWorld,
+    patienceMs: number,
+    uncopied?: UncopiedObjects,
+  ): Promise<CommandEnd> {
+    const transport = this.#plane.transport('kubernetes-admin', masters);
     const evictions = new EvictionAnswers();
     const ending = new AbortController();
     let [errors, exitCode]: [string, number | undefined] = ['', undefined];
     const terminal = {
       ...world,
       readFile: (path: string) => this.#read(world.readFile(path)),
-      transport: evictions.over(this.#plane.transport('kubernetes-admin', masters)),
+      transport: evictions.over(uncopied?.over(transport) ?? transport),
       clock: this.#clock,
       out: () => undefined,
       err: (text: string) => void (errors += text),

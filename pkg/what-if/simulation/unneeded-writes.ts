@@ -1,4 +1,5 @@
 import type { Transport, TransportRequest, TransportResponse } from '../../client/transport.ts';
+import { jsonResponse } from './responses.ts';
 
 const eventPath = /^\/apis?\/(?:events\.k8s\.io\/)?v1\/namespaces\/[^/]+\/events(?:\?|$)/;
 const replicaSetStatus = /^\/apis\/apps\/v1\/namespaces\/[^/]+\/replicasets\/[^/]+\/status(?:\?|$)/;
@@ -21,15 +22,5 @@ export function withoutUnneededWrites(server: Transport, deploymentsRest: boolea
 
 /** As if the server had taken the object as it is. */
 function echo({ method, body = '' }: TransportRequest): TransportResponse {
-  const header = (name: string): string | undefined => (name === 'content-type' ? 'application/json' : undefined);
-  return {
-    status: method === 'POST' ? 201 : 200,
-    header,
-    headers: (name) => [header(name) ?? []].flat(),
-    body: once(body),
-  };
-}
-
-async function* once(text: string): AsyncGenerator<string> {
-  yield text;
+  return jsonResponse(method === 'POST' ? 201 : 200, body);
 }

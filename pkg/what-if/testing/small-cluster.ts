@@ -4,6 +4,7 @@ import { type ControlPlane, startControlPlane } from '../../embedded/control-pla
 import { madeUpLabel, madeUpNode } from '../../embedded/made-up-node.ts';
 import { runKubectl } from '../../kubectl/run.ts';
 import type { Outcome } from '../outcome/outcome.ts';
+import { jsonResponse } from '../simulation/responses.ts';
 import type { CommandWorld } from '../simulation/simulation.ts';
 import { whatIf } from '../what-if.ts';
 
@@ -17,6 +18,8 @@ export class SmallCluster {
   /** What was asked of the cluster by `whatIf`. */
   readonly asked: TransportRequest[] = [];
   readonly controlPlane: ControlPlane;
+  /** The number of further lists of a resource that fail with status 500. */
+  readonly failures = new Map<string, number>();
   #nodes = 0;
   private constructor(controlPlane: ControlPlane) {
     this.controlPlane = controlPlane;
@@ -62,7 +65,12 @@ export class SmallCluster {
       close: () => inner.close(),
       send: (request) => {
         this.asked.push(request);
-        return inner.send(request);
+        const resource = request.path.replace(/^.*\/|\?.*$/g, '');
+        const failures = this.failures.get(resource) ?? 0;
+        if (failures === 0) return inner.send(request);
+        this.failures.set(resource, failures - 1);
+        const status = { kind: 'Status', status: 'Failure', code: 500, message: 'etcdserver: leader changed' };
+        return Promise.resolve(jsonResponse(500, JSON.stringify(status)));
       },
     };
     return whatIf(line.split(' '), { transport, clock }, this.#world(input), signal);
