@@ -10,7 +10,7 @@ MAKEFLAGS += --no-builtin-rules
 export PATH := $(PATH):/usr/local/sbin:/usr/sbin:/sbin
 export HOME := $(or $(HOME),$(shell getent passwd "$$(id -u)" | cut -d: -f6))
 
-SOURCES := $(shell find cmd pkg \( -name '*.ts' -o -name '*.tsx' -o -name '*.css' -o -name '*.html' \) ! -name '*.test.ts' 2>/dev/null) package.json deploy/build-programs.mjs deploy/build-page.mjs
+SOURCES := $(shell find cmd pkg \( -name '*.ts' -o -name '*.tsx' -o -name '*.css' -o -name '*.html' \) ! -name '*.test.ts' 2>/dev/null) package.json $(wildcard deploy/*.mjs)
 COXSWAIN := node dist/coxswain/start.cjs
 # Flags of "coxswain cluster" for variables that are set. MACHINES: lab (the default), docker or vagrant.
 CLUSTER := $(if $(MACHINES),--driver=$(MACHINES)) $(if $(CONTROL_PLANES),--control-planes=$(CONTROL_PLANES)) $(if $(WORKERS),--workers=$(WORKERS)) $(if $(NETWORK),--network=$(NETWORK)) $(if $(PORT),--api-port=$(PORT)) $(if $(RUNTIME),--runtime=$(RUNTIME)) $(if $(UPLINK),--uplink) $(if $(ALL_IN_ONE),--all-in-one) $(if $(QUICK),--quick) $(if $(SKIP_PHASES),--skip-phases=$(SKIP_PHASES)) $(if $(POD_NETWORK_CIDR),--pod-network-cidr=$(POD_NETWORK_CIDR)) $(if $(BUILD),--build=$(BUILD))
@@ -23,10 +23,11 @@ help: ## list the targets
 deps: ## install what everything else needs: npm packages, and apt packages (as root)
 	@deploy/install-dependencies.sh
 
-# npm writes this file when it has installed everything. The programs are made of a sixth of that.
-node_modules: node_modules/.package-lock.json
-node_modules/.package-lock.json: package.json package-lock.json
-	@deploy/step.sh 'npm packages' node deploy/install-packages.mjs all
+# npm writes .package-lock.json last. A build installs only the runtime dependencies, which leaves out Jest.
+.PHONY: node_modules
+node_modules:
+	@if [ package-lock.json -nt node_modules/.package-lock.json ] || [ ! -e node_modules/jest ]; then \
+	  deploy/step.sh 'Installing npm packages' npm ci --include=dev --ignore-scripts --loglevel=error; fi
 
 dist/coxswain.cjs: package-lock.json $(SOURCES)
 	@deploy/programs.sh
@@ -96,14 +97,26 @@ image: ## bring an image of your own into the cluster: make image LOAD=name (of 
 	@[ -n '$(LOAD)' ] || { echo 'say which: make image LOAD=name-or-file' >&2; exit 2; }
 	@$(if $(filter docker,$(MACHINES)),deploy/docker/load-image.sh "$$(pwd -P)/.coxswain",deploy/images/load-image.sh .coxswain/cache/layout) '$(LOAD)'$(if $(filter docker,$(MACHINES)),, | deploy/lab/hand-out-images.sh .coxswain/lab)
 
-test: deps build ## everything that CI runs
-	@node test/run-all.mjs
+.PHONY: test-all test-rest line-coverage
+RUN_TESTS := npx tsx test/runner/main.ts
 
-unit: node_modules ## unit, contract and simulation tests
-	@npx jest --maxWorkers=2
+test: build ## run what CI runs; STAGE="unit oracle" runs some stages, FILE=path some test files
+	@$(RUN_TESTS) --install $(or $(strip $(STAGE) $(FILE)),test)
+
+test-all: build ## run "make test" and all slow stages, as root
+	@$(RUN_TESTS) --install all
+
+test-rest: build ## run only the stages that "make test" leaves out, as root
+	@$(RUN_TESTS) --install rest
+
+line-coverage: node_modules ## print the unit tests' line coverage by package
+	@npm run --silent coverage
+
+unit: node_modules ## run the in-process tests
+	@npm test
 
 lab: node_modules dist/coxswain.cjs ## real kubectl, containers and iptables on three nodes, and the kill tests
-	@npx jest --config test/lab/jest.config.cjs --runInBand
+	@npx jest --selectProjects lab
 
 costs: node_modules ## counts what the hot paths cost and compares it with the last release: COST=scheduler for one program, FUNCTIONS=20 for where, WRITE=1 to accept
 	@node --no-opt --no-sparkplug --min-semi-space-size=512 --max-semi-space-size=512 --expose-gc --import tsx test/cost/run.ts $(if $(WRITE),--write)
@@ -124,13 +137,13 @@ hosts: ## README's first commands on Debian and Ubuntu as their installers leave
 	@test/hosts/run.sh $(or $(HOSTS),trixie trixie-24 bookworm-22 ubuntu-24 testing)
 
 contract: node_modules dist/coxswain.cjs ## what real controllers, schedulers and kubelets ask, in JSON and protobuf; stores that a real API server wrote
-	@npx jest --config test/contract/jest.config.cjs --runInBand
+	@npx jest test/contract/
 
 runtimes: node_modules dist/coxswain.cjs ## one contract against containerd and against a Docker Engine with cri-docker, as root
 	@test/cri/run.sh
 
 clients: node_modules dist/coxswain.cjs ## clients that others wrote against real processes on loopback: kubectl, helm, JavaScript, Python, Java, curl, a browser
-	@npx jest --config test/clients/jest.config.cjs --runInBand
+	@npx jest --selectProjects clients
 
 site: node_modules ## a static site into dist/site, for any web server: the page, with a cluster in the visitor's browser
 	@npx tsx deploy/build-site.ts
@@ -139,7 +152,7 @@ play: dist/coxswain.cjs site ## that site on this machine, at a port of 127.0.0.
 	@$(COXSWAIN) play
 
 page-test: node_modules dist/coxswain.cjs ## the page in a real Chromium, beside what kubectl says of the same revision: CHROMIUM=path for another one than Debian's
-	@npx jest --config test/page/jest.config.cjs --runInBand
+	@npx jest --selectProjects page
 
 page-shots: node_modules dist/coxswain.cjs ## take the pictures of README.md anew
 	@npx tsx test/page/shots.ts
@@ -148,7 +161,7 @@ page-bench: node_modules dist/coxswain.cjs ## how soon the page shows 2,000 pods
 	@npx tsx test/page/bench.ts
 
 examples: build ## the tests of README.md in a project of their own, with Jest and Vitest; CONTROL_PLANES=200 in parallel workers
-	@CONTROL_PLANES=$(or $(CONTROL_PLANES),24) npx jest --config test/examples/jest.config.cjs --runInBand
+	@CONTROL_PLANES=$(or $(CONTROL_PLANES),24) npx jest --selectProjects examples
 
 containers: build ## a cluster in a container, beside a real etcd and a Prometheus; starts a Docker Engine where none runs
 	@test/containers/run.sh
@@ -157,22 +170,25 @@ sim: node_modules ## simulate etcd clusters on virtual time: make sim SEED=first
 	@npx esbuild test/sim/main.ts --bundle --platform=node --format=esm --target=node20 --sourcemap=inline --log-level=warning --banner:js='import { createRequire } from "node:module"; const require = createRequire(import.meta.url);' --outfile=.cache/sim/main.mjs
 	@node --enable-source-maps .cache/sim/main.mjs $(or $(SEED),1) $(or $(SEEDS),1)
 
+.PHONY: fuzz
+fuzz: node_modules ## fuzz the parsers: MINUTES=10 SEED=n ONLY=targets REPLAY=file
+	@npx tsx test/fuzz/main.ts --minutes=$(or $(MINUTES),10) --seed=$(or $(SEED),$(shell date +%s)) $(if $(ONLY),--only=$(ONLY)) $(if $(REPLAY),--replay=$(REPLAY))
+
 tidy: node_modules ## layers, cycles, names, sizes
-	@npx jest test/tidy --maxWorkers=1
+	@npx jest --selectProjects tidy
 
 size: node_modules ## lines of each program, for the table in pkg/README.md
 	@npx tsx test/tidy/print-sizes.ts
 
 types: node_modules ## strict type check
-	@npx tsc -p tsconfig.json --pretty false
-	@npx tsc -p pkg/page/tsconfig.json --pretty false
+	@npm run --silent typecheck
 
-lint: node_modules ## layout of the sources, and type-aware lint
-	@npx biome format pkg cmd test deploy vagrant *.cjs *.mjs
-	@npx eslint --cache --cache-location .cache/eslint --max-warnings 0 pkg cmd test deploy
+lint: node_modules ## check formatting and run the linter
+	@npx biome format .
+	@npm run --silent lint
 
-fix-lint: node_modules ## lay out the sources, and mend what eslint can by itself
-	@npx eslint --fix pkg cmd test deploy
+fix-lint: node_modules ## format the sources and apply the linter's fixes
+	@npx oxlint --fix pkg cmd test deploy
 	@npx biome format --write .
 
 generate: node_modules ## types, tables, codecs and descriptors from proto/
@@ -181,7 +197,8 @@ generate: node_modules ## types, tables, codecs and descriptors from proto/
 verify-generate: node_modules ## fail when generated files are stale
 	@npx tsx pkg/generator/main.ts --check
 
-verify: tidy types lint verify-generate unit ## all checks that write nothing and start no cluster
+verify: node_modules ## run the static checks and the in-process tests
+	@$(RUN_TESTS) verify unit
 
 oracle: node_modules dist/coxswain.cjs ## replay recorded answers of a real API server: make oracle ORACLE_DIRS="dir ..." ONLY=glob
 	@npx tsx test/oracle/run.ts
@@ -231,4 +248,4 @@ bench-nodes: node_modules dist/coxswain.cjs ## a control plane with nodes that a
 	@npx tsx test/bench/nodes/main.ts
 
 clean: ## remove what was built (not the cluster: make down)
-	@rm -rf dist .cache; deploy/share.sh forget programs packages || true
+	@rm -rf dist .cache

@@ -1,45 +1,79 @@
-/**
- * Unit, contract and tidy tests. The lab and the other suites of real processes have configurations of their own beside
- * them.
- */
+// The Jest projects. A test file's name or directory selects its project: see test/README.md.
 require('./test/runner/isolate.cjs').isolate();
-// Each test file that bundles something would leave an esbuild with its memory until the last test has run.
+// Otherwise each test file that bundles something leaves an esbuild process behind until the last test has run.
 process.env.ESBUILD_WORKER_THREADS = '0';
 
+const esmPackages = '@kubernetes|openid-client|oauth4webapi|jsonpath-plus|jose|@peculiar|re2js|@noble|@hexagon';
+const swc = { jsc: { parser: { syntax: 'typescript' }, target: 'es2022' }, module: { type: 'commonjs' } };
+
+/** `testMatch` is relative to the repository. The timeout only ends tests that hang. */
+function project(displayName, testMatch, { timeoutMs = 120_000, exclude = [], ...settings } = {}) {
+  return {
+    displayName,
+    rootDir: __dirname,
+    roots: ['<rootDir>/pkg', '<rootDir>/cmd', '<rootDir>/test', '<rootDir>/deploy'],
+    testMatch: testMatch.map((pattern) => `<rootDir>/${pattern}`),
+    testPathIgnorePatterns: ['/node_modules/', ...exclude],
+    testEnvironment: '<rootDir>/test/runner/environment.cjs',
+    globals: { testTimeoutMs: timeoutMs },
+    transform: { '^.+\\.(ts|js|mjs)$': ['@swc/jest', swc] },
+    transformIgnorePatterns: [`/node_modules/(?!(${esmPackages}|pvtsutils|pvutils|asn1js|tsyringe)/)`],
+    moduleFileExtensions: ['ts', 'js', 'mjs', 'cjs', 'json'],
+    cacheDirectory: '<rootDir>/.cache/jest',
+    ...settings,
+    setupFilesAfterEnv: ['<rootDir>/test/runner/set-timeout.cjs', ...(settings.setupFilesAfterEnv ?? [])],
+  };
+}
+
+const directory = (name) => `test/${name}/**/*.test.ts`;
+const suffix = (name) => `**/*.${name}.test.ts`;
+const hasSuffix = '\\.(integration|smoke|e2e)\\.test\\.ts$';
+const ownProject = '<rootDir>/test/(bench|clients|containers|contract|cri|examples|hostile|lab|page|tidy)/';
+const documentation = 'test/docs/page*.test.ts';
+
+const parallel = [
+  project('unit', ['**/*.test.ts'], { exclude: [hasSuffix, ownProject, '<rootDir>/test/docs/page'] }),
+  project('tidy', [directory('tidy'), documentation], { exclude: [hasSuffix] }),
+  project('integration', [suffix('integration'), directory('contract'), directory('hostile')], {
+    exclude: ['\\.(smoke|e2e)\\.test\\.ts$'],
+  }),
+];
+
+const serial = [
+  project('smoke', [suffix('smoke')], { timeoutMs: 180_000 }),
+  project('e2e', [suffix('e2e')], { timeoutMs: 300_000 }),
+  project('clients', [directory('clients')], {
+    timeoutMs: 180_000,
+    exclude: [hasSuffix],
+    globalSetup: '<rootDir>/test/clients/fetch-clients.cjs',
+  }),
+  project('examples', [directory('examples')], { timeoutMs: 600_000, exclude: [hasSuffix] }),
+  project('page', [directory('page')], { exclude: [hasSuffix] }),
+  // test/containers/run.sh provides Docker. The walks need a node on loopback.
+  project('containers', [directory('containers'), directory('clients')], {
+    timeoutMs: 300_000,
+    exclude: [hasSuffix, '<rootDir>/test/clients/walks/'],
+  }),
+  // test/cri/run.sh provides the node.
+  project('cri', [directory('cri')], { timeoutMs: 90_000, exclude: [hasSuffix] }),
+  project('lab', [directory('lab')], {
+    timeoutMs: 180_000,
+    exclude: [hasSuffix],
+    globalSetup: '<rootDir>/test/lab/set-up.ts',
+    globalTeardown: '<rootDir>/test/lab/tear-down.ts',
+  }),
+];
+
+// A serial project starts clusters, browsers or installers. It runs only if an argument names it or one of its files.
+const named = serial.filter(({ displayName }) =>
+  process.argv.slice(2).some((arg) => new RegExp(`(^|=|test/|\\.)${displayName}($|/|\\.test)`).test(arg)),
+);
+
 module.exports = {
-  roots: ['<rootDir>/pkg', '<rootDir>/cmd', '<rootDir>/test', '<rootDir>/deploy'],
-  testMatch: ['**/*.test.ts'],
-  testPathIgnorePatterns: [
-    '/node_modules/',
-    '<rootDir>/test/lab/',
-    '<rootDir>/test/clients/',
-    '<rootDir>/test/containers/',
-    '<rootDir>/test/examples/',
-    '<rootDir>/test/hostile/',
-    '<rootDir>/test/contract/',
-    '<rootDir>/test/page/',
-    '<rootDir>/test/cri/',
-    '<rootDir>/test/bench/',
-  ],
-  testEnvironment: 'node',
-  // Jest keeps a part of what each file has loaded. With gigabytes of it a worker mostly collects garbage: a file that takes half a
-  // minute alone took nine.
-  workerIdleMemoryLimit: '500MB',
-  // Ends a test that hangs. Slow machines need a part of it.
-  testTimeout: 120_000,
-  transform: {
-    '^.+\\.(ts|js|mjs)$': [
-      '@swc/jest',
-      {
-        jsc: { parser: { syntax: 'typescript' }, target: 'es2022' },
-        module: { type: 'commonjs' },
-        sourceMaps: 'inline',
-      },
-    ],
-  },
-  transformIgnorePatterns: [
-    '/node_modules/(?!(@kubernetes|openid-client|oauth4webapi|jsonpath-plus|jose|@peculiar|re2js|@noble|@hexagon|pvtsutils|pvutils|asn1js|tsyringe)/)',
-  ],
-  moduleFileExtensions: ['ts', 'js', 'mjs', 'cjs', 'json'],
-  cacheDirectory: '<rootDir>/.cache/jest',
+  projects: [...parallel, ...named],
+  // Jest's default leaves one core idle, which is half of a small CI runner.
+  maxWorkers: named.length > 0 ? 1 : Math.min(require('node:os').availableParallelism(), 8),
+  // Jest retains part of what each file loads. A worker with gigabytes of that mostly collects garbage.
+  ...(named.length === 0 && { workerIdleMemoryLimit: '500MB' }),
+  ...(named.some(({ displayName }) => displayName === 'lab') && { testSequencer: '<rootDir>/test/lab/by-name.cjs' }),
 };

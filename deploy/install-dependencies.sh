@@ -1,6 +1,7 @@
 #!/bin/bash
 # install-dependencies.sh            Installs the npm packages and the Debian (or Ubuntu) packages that the Makefile targets need. Does nothing if all are
 #                                    installed. On macOS and Windows it installs the npm packages alone: clusters run in Docker there.
+# install-dependencies.sh --test     Installs what "make test" needs besides npm packages: no Java and no browsers.
 # install-dependencies.sh --run      Leaves out what only tests need.
 # install-dependencies.sh --images   Installs the Debian packages of which images are built.
 set -euo pipefail
@@ -27,17 +28,15 @@ optional=(
 # For machines with an uplink and for several control planes.
 machines=(slirp4netns=slirp4netns keepalived=/usr/sbin/keepalived procps=ps unzip=unzip)
 tests=(
-  dnsperf=dnsperf etcd-client=etcdctl etcd-server=/usr/bin/etcd
-  debootstrap=/usr/sbin/debootstrap
-  libfaketime="$libraries/faketime/libfaketimeMT.so.1" python3-kubernetes=/usr/lib/python3/dist-packages/kubernetes/__init__.py
-  python3-httpx=/usr/lib/python3/dist-packages/httpx/__init__.py
-  python3-h2=/usr/lib/python3/dist-packages/h2/__init__.py
-  default-jre-headless=java
-  ecj=ecj
-  libokhttp-java=/usr/share/java/okhttp.jar
-  libgoogle-gson-java=/usr/share/java/gson.jar
-  chromium-headless-shell=chromium-headless-shell
-  firefox-esr=firefox-esr
+  etcd-client=etcdctl etcd-server=/usr/bin/etcd shellcheck=shellcheck
+  python3-kubernetes=/usr/lib/python3/dist-packages/kubernetes/__init__.py
+)
+# What only "make test-all" and the benchmarks need.
+[ "${1:-}" = --test ] || tests+=(
+  dnsperf=dnsperf debootstrap=/usr/sbin/debootstrap libfaketime="$libraries/faketime/libfaketimeMT.so.1"
+  python3-httpx=/usr/lib/python3/dist-packages/httpx/__init__.py python3-h2=/usr/lib/python3/dist-packages/h2/__init__.py
+  default-jre-headless=java ecj=ecj libokhttp-java=/usr/share/java/okhttp.jar libgoogle-gson-java=/usr/share/java/gson.jar
+  chromium-headless-shell=chromium-headless-shell firefox-esr=firefox-esr
 )
 absent() { # absent ROW...: those of which the program is not there
   local row
@@ -103,7 +102,7 @@ if [ "${1:-}" = --run ]; then
   STEP_BEGAN=$began STEP_LOG=/dev/null step 'npm packages and programs' sh -c 'tail --pid="$1" -f /dev/null; [ -e "$2.ok" ]' - "$programs" "$words" ||
     { cat "$words" >&2; exit 1; }
   programs=
-else step 'npm packages' node deploy/install-packages.mjs all; fi
+elif [ "${1:-}" != --test ]; then make --no-print-directory node_modules; fi
 if [ "$(uname -s)" = Linux ]; then
   if [ "${1:-}" != --run ] || ! command -v kubectl >/dev/null; then deploy/fetch-clients.sh; fi
   # Ubuntu has no package of kubectl.

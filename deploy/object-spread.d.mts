@@ -1,2 +1,3 @@
-export const withoutObjectSpread: Readonly<Record<string, boolean>>;
-export function spreadByAssign(text: string): string;
+import type { CommonOptions } from 'esbuild';
+
+export const fastObjectSpread: Pick<CommonOptions, 'supported'> & { readonly footer: { readonly js: string } };

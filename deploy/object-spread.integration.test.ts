@@ -1,20 +1,17 @@
 import { transformSync } from 'esbuild';
 import { runInNewContext } from 'node:vm';
-import { spreadByAssign, withoutObjectSpread } from './object-spread.mjs';
+import { fastObjectSpread } from './object-spread.mjs';
 
-/** Compiles an expression as the bundles are compiled, and returns its value. */
+/** Compiles an expression as the bundles are compiled, and returns its value once the bundle has loaded. */
 function valueOf(expression: string, given: object): unknown {
-  const { code } = transformSync(`result = ${expression}`, {
+  const { code } = transformSync(`evaluate = () => ${expression}`, {
     target: 'node20',
-    supported: withoutObjectSpread,
+    supported: fastObjectSpread.supported ?? {},
+    footer: fastObjectSpread.footer.js,
     minifySyntax: true,
     minifyWhitespace: true,
   });
-  const fast = spreadByAssign(code);
-  expect(fast).toContain('Object.assign(a,b)');
-  const context = { result: undefined, ...given };
-  runInNewContext(fast, context);
-  return context.result;
+  return runInNewContext(`${code}; evaluate()`, { ...given });
 }
 
 test('objects come out as the syntax would make them', () => {
@@ -31,6 +28,12 @@ test('a member __proto__ of an object that somebody sent stays a member', () => 
   expect(copy['polluted']).toBeUndefined();
 });
 
-test('a bundle whose functions are not known is refused', () => {
-  expect(() => spreadByAssign('x=__spreadValues({},y)')).toThrow('esbuild writes object spreads in a new way');
+test("the footer replaces both of esbuild's helpers", () => {
+  const counted = `(() => {
+    const { assign } = Object;
+    let calls = 0;
+    Object.assign = (target, source) => (calls++, assign(target, source));
+    return [{ ...x, b: 3 }, calls];
+  })()`;
+  expect(valueOf(counted, { x: { a: 1 } })).toEqual([{ a: 1, b: 3 }, 2]);
 });

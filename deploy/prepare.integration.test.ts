@@ -1,43 +1,44 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 
-const repository = path.resolve(__dirname, '..');
+/** Runs prepare.mjs between scripts that print their names, and returns what ran. */
+function prepare(installed: readonly string[], environment: (checkout: string) => NodeJS.ProcessEnv): string[] {
+  const checkout = realpathSync(mkdtempSync(path.join(tmpdir(), 'coxswain-prepare-')));
+  const inCheckout = (file: string): string => path.join(checkout, file);
+  try {
+    for (const directory of ['deploy/package', ...installed.map((name) => `node_modules/${name}`)])
+      mkdirSync(inCheckout(directory), { recursive: true });
+    copyFileSync(path.join(__dirname, 'prepare.mjs'), inCheckout('deploy/prepare.mjs'));
+    writeFileSync(inCheckout('npm.cjs'), "console.log('npm', ...process.argv.slice(2, 6))");
+    writeFileSync(inCheckout('deploy/build.mjs'), "console.log('build')");
+    writeFileSync(
+      inCheckout('deploy/build-programs.mjs'),
+      "export const buildPrograms = () => console.log('programs')",
+    );
+    writeFileSync(inCheckout('deploy/package/pack-programs.mjs'), "console.log('pack')");
+    const env = { npm_execpath: inCheckout('npm.cjs'), ...environment(checkout) };
+    const args = ['-c', '"$0" deploy/prepare.mjs 2>&1', process.execPath];
+    return execFileSync('/bin/sh', args, { cwd: checkout, env, encoding: 'utf8' }).trim().split('\n');
+  } finally {
+    rmSync(checkout, { recursive: true, force: true });
+  }
+}
 
 test.each([
   ['without packages', []],
-  ['after "make demo", which installs a part of them', ['esbuild']],
-])(
-  'a checkout %s is built, although npm installs globally',
-  (_, present) => {
-    const folder = mkdtempSync(path.join(tmpdir(), 'coxswain-prepare-'));
-    const checkout = path.join(folder, 'checkout');
-    try {
-      execFileSync('git', ['clone', '-q', '--depth=1', `file://${repository}`, checkout]);
-      for (const name of present) mkdirSync(path.join(checkout, 'node_modules', name), { recursive: true });
-      const npm = `#!/bin/sh
-echo "$@" > ${folder}/asked
-for word; do case $word in --prefix=*) to=\${word#--prefix=}/node_modules ;; esac; done
-mkdir -p "$to"; ln -s ${repository}/node_modules/* "$to"; touch "$to/.package-lock.json"
-`;
-      writeFileSync(path.join(folder, 'npm'), npm, { mode: 0o755 });
-      const { MAKELEVEL: _, ...env } = process.env;
-      execFileSync(process.execPath, ['deploy/prepare.mjs'], {
-        cwd: checkout,
-        env: {
-          ...env,
-          XDG_CACHE_HOME: path.join(folder, 'shared'),
-          PATH: `${folder}:${process.env['PATH'] ?? ''}`,
-          npm_config_global: 'true',
-        },
-      });
-      expect(readFileSync(path.join(folder, 'asked'), 'utf8')).toContain('--no-global');
-      expect(existsSync(path.join(checkout, 'dist/coxswain/start.cjs'))).toBe(true);
-      expect(existsSync(path.join(checkout, 'dist/testing.cjs'))).toBe(true);
-    } finally {
-      rmSync(folder, { recursive: true, force: true });
-    }
-  },
-  120_000,
-);
+  ['with only its runtime dependencies', ['esbuild']],
+])('a checkout %s installs its tools locally when npm installs it globally', (_, installed) => {
+  expect(prepare(installed, () => ({ INIT_CWD: '/', npm_command: 'install', npm_config_global: 'true' }))).toEqual([
+    'npm ci --include=dev --ignore-scripts --no-global',
+    'build',
+    'pack',
+  ]);
+});
+
+test('"npm ci" builds everything, and "npm ci --omit=dev" only the commands', () => {
+  const inCheckout = (checkout: string): NodeJS.ProcessEnv => ({ INIT_CWD: checkout, npm_command: 'ci' });
+  expect(prepare(['esbuild', '@typescript/native'], inCheckout)).toEqual(['build', 'pack']);
+  expect(prepare(['esbuild'], inCheckout)).toEqual(['programs']);
+});

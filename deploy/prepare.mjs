@@ -1,14 +1,18 @@
-// What npm runs before it packs this checkout, or installs it from a git address: node deploy/prepare.mjs
-import { spawnSync } from 'node:child_process';
+// npm runs this after "npm ci", before it packs this checkout, and when another project installs it.
+import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 
-// make builds by itself.
-if (process.env.MAKELEVEL === undefined) {
-  // "make demo" installs what the programs need, and the library needs more.
-  if (!['esbuild', 'typescript'].every((name) => existsSync(`node_modules/${name}`))) {
-    const { status } = spawnSync(process.execPath, ['deploy/install-packages.mjs', 'library'], { stdio: 'inherit' });
-    if (status !== 0) process.exit(status ?? 1);
-  }
+const { INIT_CWD, npm_command: command, npm_execpath: npm } = process.env;
+const hasCompiler = existsSync('node_modules/@typescript/native');
+
+if (!hasCompiler && command !== 'pack' && INIT_CWD === process.cwd() && existsSync('node_modules/esbuild')) {
+  // "npm ci --omit=dev" in this checkout.
+  await (await import('./build-programs.mjs')).buildPrograms();
+} else {
+  // npm installs no dependencies into a directory that another project installs. Under "npm install -g", the npm that
+  // is started here would inherit the global setting.
+  const flags = ['--include=dev', '--ignore-scripts', '--no-global', '--location=project', `--prefix=${process.cwd()}`];
+  if (!hasCompiler) execFileSync(process.execPath, [npm, 'ci', ...flags], { stdio: ['ignore', 2, 2] });
   await import('./build.mjs');
   await import('./package/pack-programs.mjs');
 }

@@ -1,3 +1,4 @@
+import { isAscii } from 'node:buffer';
 import { closeSync, existsSync, fstatSync, openSync, readFileSync, readSync, writeFileSync } from 'node:fs';
 import Module, { createRequire } from 'node:module';
 import path from 'node:path';
@@ -35,11 +36,11 @@ export interface CompiledProgram {
 export function compileProgram(file: string): CompiledProgram {
   const cache = file.replace(/\.cjs$/, '.cache');
   const cachedData = existsSync(cache) ? readFileSync(cache) : undefined;
-  // The build leaves nothing but ASCII in these files, which node keeps outside of V8's heap when it is read as Latin-1.
+  // Node.js keeps an ASCII file outside V8's heap when it is read as Latin-1.
   // A comment takes the place of the first line's "#!", which is none inside of a function.
   const text = readWrapped(file);
   if (text.toString('latin1', head.length, head.length + 2) === '#!') text.write('//', head.length, 'latin1');
-  const script = new Script(text.toString('latin1'), {
+  const script = new Script(text.toString(isAscii(text) ? 'latin1' : 'utf8'), {
     filename: file,
     ...(cachedData === undefined ? {} : { cachedData }),
   });

@@ -20,7 +20,8 @@ try {
 }
 // "coxswain cluster" gives this file to the machines.
 process.argv[1] = bundle;
-if (existsSync(program.replace(/\.cjs$/, '.cache'))) compileProgram(program).run();
+// Only the complete bundle has a source map.
+if (!process.sourceMapsEnabled && existsSync(program.replace(/\.cjs$/, '.cache'))) compileProgram(program).run();
 else createRequire(__filename)(bundle);
 restoreHeapFlags();
 optimiseLater(process.argv[2]);

@@ -22,7 +22,7 @@ function contentOf(name) {
   return name === 'coxswain/node-version' ? Buffer.from('none\n') : readFileSync(path.join(dist, name));
 }
 
-const names = ['coxswain.cjs', 'coxswain', 'site'].flatMap((name) => {
+const names = ['coxswain.cjs', 'coxswain.cjs.map', 'coxswain', 'site'].flatMap((name) => {
   const place = path.join(dist, name);
   if (!existsSync(place)) return [];
   return statSync(place).isDirectory() ? readdirSync(place).map((file) => `${name}/${file}`) : [name];

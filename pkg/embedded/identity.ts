@@ -1,6 +1,7 @@
 import { createPublicKey, generateKeyPairSync } from 'node:crypto';
 import { isIP } from 'node:net';
-import { createAuthority, createCertificate, type KeyPair } from '../pki/certificates.ts';
+import { createAuthority, createCertificate } from '../pki/certificates.ts';
+import type { KeyPair } from '../pki/pem-pair.ts';
 
 /** The certificates of a control plane: all in memory. */
 export interface Identity {

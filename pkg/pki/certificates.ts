@@ -20,13 +20,10 @@ import {
   writeSubject,
   type Extension,
 } from './syntax.ts';
+import type { KeyPair } from './pem-pair.ts';
 import { usageExtensions, type KeyUsage } from './usages.ts';
 
-/** A certificate with its private key, both PEM. */
-export interface KeyPair {
-  readonly certPem: string;
-  readonly keyPem: string;
-}
+export type { KeyPair };
 
 export interface CertificateRequest extends CertificateIdentity {
   readonly usages: readonly KeyUsage[];

@@ -10,7 +10,7 @@ if [ ! -x "$programs/prometheus" ]; then
 fi
 # Beside the engine there is no network to fetch packages from.
 node dist/coxswain/start.cjs cluster images > /dev/null
-jest=(npx jest --config test/containers/jest.config.cjs --runInBand "$@")
+jest=(npx jest --selectProjects containers --runInBand "$@")
 # No image can be pulled for testcontainers' own cleaner; the tests stop what they start.
 export TESTCONTAINERS_RYUK_DISABLED=true CLIENTS_SERVER=container
 socket=${DOCKER_HOST:-unix:///var/run/docker.sock}

@@ -24,4 +24,4 @@ inside "$PWD/deploy/lab/node-up.sh" "$work" cri 192.168.1.50
 node=$(cat "$work/nodes/cri/pid")
 # On the machine's own disk: a runtime lays overlays over its files.
 CRI_WORK=/var/lib/cri PATH=${programs:+$programs:}$PATH inside nsenter -t "$node" -m -n -p -u -i -- "$PWD/deploy/lab/join.sh" \
-  bash -c 'mkdir -p "$CRI_WORK" && cd "$0" && exec npx jest --config test/cri/jest.config.cjs --runInBand "$@"' "$PWD" "$@"
+  bash -c 'mkdir -p "$CRI_WORK" && cd "$0" && exec npx jest --selectProjects cri --reporters default ./test/cri/progress-reporter.cjs --runInBand "$@"' "$PWD" "$@"

@@ -15,7 +15,17 @@ import path from 'node:path';
 import { repository } from './page-blocks.ts';
 
 /** All that the sources and their unit tests need. */
-const parts = ['cmd', 'deploy', 'pkg', 'proto', 'test/recorded', 'Makefile', 'jest.config.cjs', 'tsconfig.json'];
+const parts = [
+  'cmd',
+  'deploy',
+  'pkg',
+  'proto',
+  'test/recorded',
+  'test/runner',
+  'Makefile',
+  'jest.config.cjs',
+  'tsconfig.json',
+];
 const packages = ['package.json', 'package-lock.json'];
 
 export interface Output {

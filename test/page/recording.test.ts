@@ -141,7 +141,7 @@ describe('recordings', () => {
     // The views load while nobody waits.
     await page.waitForLoadState('networkidle');
     await context.setOffline(true);
-    await page.locator('input[type=file]').setInputFiles(path.join(__dirname, 'jest.config.cjs'));
+    await page.locator('input[type=file]').setInputFiles(path.join(__dirname, 'browser.ts'));
     expect(await page.getByRole('alert').textContent()).toContain('no recording of a cluster');
     await page.locator('input[type=file]').setInputFiles(saved);
     await page.getByRole('alert').waitFor({ state: 'detached' });

@@ -19,7 +19,11 @@ writeFileSync(
     include: rooms.map((room) => path.posix.join('../..', room)),
   }),
 );
-const result = spawnSync(process.execPath, ['node_modules/typescript/bin/tsc', '-p', config, '--pretty', 'false'], {
-  stdio: 'inherit',
-});
+const result = spawnSync(
+  process.execPath,
+  ['node_modules/@typescript/native/bin/tsc', '-p', config, '--pretty', 'false'],
+  {
+    stdio: 'inherit',
+  },
+);
 process.exit(result.status ?? 1);

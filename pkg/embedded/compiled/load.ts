@@ -1,4 +1,15 @@
-import { closeSync, fstatSync, openSync, readFileSync, readSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { isAscii } from 'node:buffer';
+import {
+  closeSync,
+  existsSync,
+  fstatSync,
+  openSync,
+  readFileSync,
+  readSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import path from 'node:path';
 import { Script } from 'node:vm';
 import { brotliDecompressSync } from 'node:zlib';
@@ -48,14 +59,20 @@ function readCache(room: Buffer): Buffer | undefined {
  * Runs library.cjs with what V8 kept of its last compilation, which is most of the time of an import. The cache of another
  * node, or none, costs time only; the process then leaves its own behind, where it may write here.
  *
- * The build leaves nothing but ASCII in the text: V8 then needs one byte for each character. And since the text is joined
+ * For an ASCII text, V8 needs one byte per character. Since the text is joined
  * here, V8 copies it into its own heap: the first start of a control plane takes a fifth longer when it stays outside.
  */
-const bytes = readLibrary();
-const text = `(function(exports,require,module,__filename,__dirname,expect){${bytes.toString('latin1')}\n})`;
-const cachedData = readCache(bytes);
-const script = new Script(text, { filename: file, ...(cachedData === undefined ? {} : { cachedData }) });
-const run = script.runInThisContext() as (...module: readonly unknown[]) => void;
-run(module.exports, require, module, file, __dirname, (globalThis as { readonly expect?: unknown }).expect);
+function runWithCodeCache(bytes: Buffer): void {
+  const source = bytes.toString(isAscii(bytes) ? 'latin1' : 'utf8');
+  const text = `(function(exports,require,module,__filename,__dirname,expect){${source}\n})`;
+  const cachedData = readCache(bytes);
+  const script = new Script(text, { filename: file, ...(cachedData === undefined ? {} : { cachedData }) });
+  const run = script.runInThisContext() as (...module: readonly unknown[]) => void;
+  run(module.exports, require, module, file, __dirname, (globalThis as { readonly expect?: unknown }).expect);
+  if (script.cachedDataRejected !== false) process.once('exit', () => leave(cacheFile, script.createCachedData()));
+}
 
-if (script.cachedDataRejected !== false) process.once('exit', () => leave(cacheFile, script.createCachedData()));
+const library = readLibrary();
+// Node.js applies a source map only to a file that it loads itself.
+if (process.sourceMapsEnabled && existsSync(file)) module.exports = require(file);
+else runWithCodeCache(library);

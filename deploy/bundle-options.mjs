@@ -1,0 +1,27 @@
+import { etcd3Protos } from './etcd3-protos.mjs';
+import { createRequire } from 'node:module';
+import { readFileSync } from 'node:fs';
+
+/** The esbuild options of every bundle that runs in Node.js. */
+export const nodeBundle = {
+  outdir: 'dist',
+  outExtension: { '.js': '.cjs' },
+  bundle: true,
+  platform: 'node',
+  target: 'node20',
+  format: 'cjs',
+  // THIRD-PARTY-NOTICES.txt has the licenses.
+  legalComments: 'none',
+  logLevel: 'warning',
+  // Optional parts of packages that run without them.
+  external: ['supports-color', 'cpu-features', 'bufferutil', 'utf-8-validate', '*.node'],
+  plugins: [etcd3Protos],
+  // The source of the worker thread in pkg/etcd/token/bcrypt-worker.ts.
+  define: { bcryptSource: JSON.stringify(readFileSync(createRequire(import.meta.url).resolve('bcryptjs'), 'utf8')) },
+};
+
+/** Maps to files and lines. The sources themselves would triple the size of the package. */
+export const sourceMap = { sourcemap: 'linked', sourcesContent: false };
+
+/** Identifiers keep their names, so stack traces are readable without a source map. */
+export const minified = { minifySyntax: true, minifyWhitespace: true };

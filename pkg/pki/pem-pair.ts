@@ -1,0 +1,5 @@
+/** A certificate with its private key, both PEM. It has its own file so that public types do not need asn1js. */
+export interface KeyPair {
+  readonly certPem: string;
+  readonly keyPem: string;
+}

@@ -1,0 +1,2 @@
+// Jest ignores `testTimeout` in a project.
+jest.setTimeout(testTimeoutMs);

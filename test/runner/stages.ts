@@ -1,0 +1,90 @@
+/** `verify` is part of `test`. `make test-all` runs `test` and `rest`. */
+export type Tier = 'verify' | 'test' | 'rest';
+
+export interface Stage {
+  readonly name: string;
+  readonly tier: Tier;
+  readonly command: readonly [program: string, ...args: string[]];
+  /** The command accepts Jest's flags, so its tests are counted. Any other stage counts as one test. */
+  readonly isJest?: true;
+  /** A skipped test counts as failed. */
+  readonly forbidsSkips?: true;
+}
+
+const node = process.execPath;
+const script = (file: string, ...args: string[]): Stage['command'] => [node, '--import', 'tsx', file, ...args];
+const make = (...args: string[]): Stage['command'] => ['make', '--no-print-directory', ...args];
+const tsc = (project: string): Stage['command'] => [node, 'node_modules/@typescript/native/bin/tsc', '-p', project];
+
+/** Runs Jest with these arguments. */
+export function jestStage(name: string, tier: Tier, args = ['--selectProjects', name]): Stage {
+  return { name, tier, command: [node, 'node_modules/jest/bin/jest.js', ...args], isJest: true };
+}
+
+/** New on each day, and the same for all runs of that day. A failure prints its seed. */
+const seedOfToday = Math.floor(Date.now() / 86_400_000) * 1000;
+
+export const stages: readonly Stage[] = [
+  { name: 'types', tier: 'verify', command: tsc('tsconfig.json') },
+  { name: 'dashboard-types', tier: 'verify', command: tsc('pkg/page/tsconfig.json') },
+  { name: 'lint', tier: 'verify', command: [node, 'node_modules/oxlint/bin/oxlint', 'pkg', 'cmd', 'test', 'deploy'] },
+  { name: 'format', tier: 'verify', command: [node, 'node_modules/@biomejs/biome/bin/biome', 'format', '.'] },
+  { name: 'shellcheck', tier: 'verify', command: script('test/runner/shellcheck.ts') },
+  { name: 'generated', tier: 'verify', command: script('pkg/generator/main.ts', '--check') },
+  jestStage('tidy', 'verify'),
+
+  { ...jestStage('unit', 'test'), forbidsSkips: true },
+  jestStage('integration', 'test'),
+  { name: 'oracle', tier: 'test', command: script('test/oracle/run.ts', '--gate') },
+  { name: 'judge', tier: 'test', command: script('test/judge/main.ts') },
+  { name: 'api-coverage', tier: 'test', command: script('test/coverage/run.ts', '--check') },
+  { name: 'fuzz', tier: 'test', command: script('test/fuzz/main.ts') },
+  jestStage('smoke', 'test'),
+
+  { name: 'simulation', tier: 'rest', command: make('sim', 'SEED=26', 'SEEDS=275') },
+  { name: 'new-seeds', tier: 'rest', command: make('sim', `SEED=${seedOfToday}`, 'SEEDS=100') },
+  { name: 'costs', tier: 'rest', command: make('costs') },
+  jestStage('clients', 'rest'),
+  jestStage('examples', 'rest'),
+  jestStage('page', 'rest'),
+  jestStage('e2e', 'rest'),
+  { name: 'containers', tier: 'rest', command: ['test/containers/run.sh'], isJest: true },
+  { name: 'cri', tier: 'rest', command: ['test/cri/run.sh'], isJest: true },
+  jestStage('lab', 'rest'),
+  // Last, because it reuses what the other stages have downloaded.
+  { name: 'hosts', tier: 'rest', command: ['test/hosts/run.sh', 'quick'] },
+];
+
+const groups: Readonly<Record<string, readonly Tier[]>> = {
+  verify: ['verify'],
+  test: ['verify', 'test'],
+  rest: ['rest'],
+  all: ['verify', 'test', 'rest'],
+};
+
+export class UnknownStageError extends Error {}
+
+/** Returns the stages that the names select. A name is a group, a stage, or the path of test files. */
+export function selectStages(names: readonly string[]): readonly Stage[] {
+  const paths = names.filter((name) => name.includes('/'));
+  const known = [...Object.keys(groups), ...stages.map(({ name }) => name)];
+  const unknown = names.find((name) => !paths.includes(name) && !known.includes(name));
+  if (unknown !== undefined)
+    throw new UnknownStageError(`unknown stage "${unknown}": use a path, or one of ${known.join(', ')}`);
+  const tiers = names.flatMap((name) => groups[name] ?? []);
+  const selected = stages.filter(({ name, tier }) => names.includes(name) || tiers.includes(tier));
+  return paths.length === 0 ? selected : [...selected, ...fileStages(paths)];
+}
+
+/** Files of a stage with a wrapper script run through that script, which provides Docker or a node. */
+function fileStages(paths: readonly string[]): readonly Stage[] {
+  const wrapped = stages.filter(({ isJest, command }) => isJest && command[0] !== node);
+  const pathsOf = ({ name }: Stage): string[] => paths.filter((file) => file.includes(`test/${name}/`));
+  const plain = paths.filter((file) => !wrapped.some((stage) => pathsOf(stage).includes(file)));
+  return [
+    ...(plain.length > 0 ? [jestStage('files', 'test', plain)] : []),
+    ...wrapped
+      .filter((stage) => pathsOf(stage).length > 0)
+      .map((stage): Stage => ({ ...stage, command: [...stage.command, ...pathsOf(stage)] })),
+  ];
+}
