@@ -1,12 +1,13 @@
 import { spawn, spawnSync } from 'node:child_process';
 import {
+  appendFileSync,
+  chmodSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
   readFileSync,
   readdirSync,
   rmSync,
-  statSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -38,7 +39,7 @@ const wordsIn = (name: string): readonly string[] => {
   return [...new Set(readdirSync(deep).map((file) => readFileSync(path.join(deep, file), 'utf8')))];
 };
 
-test('a clone gets links to what another one has built last, until it is forgotten', () => {
+test('a clone gets a copy of what another one has built last, until it is forgotten', () => {
   expect(share(['take', 'images', 'second'])).toBe(1);
   build('first', 'old');
   expect(share(['keep', 'images', 'first'])).toBe(0);
@@ -46,10 +47,29 @@ test('a clone gets links to what another one has built last, until it is forgott
   expect(share(['keep', 'images', 'first.2', 'deep/0'])).toBe(0);
   expect(share(['take', 'images', 'second'])).toBe(0);
   expect(wordsIn('second')).toEqual(['new']);
-  expect(statSync(path.join(folder, 'second/deep/0')).ino).toBe(statSync(path.join(folder, 'first.2/deep/0')).ino);
   expect(share(['forget', 'images'])).toBe(0);
   expect(share(['take', 'images', 'third'])).toBe(1);
   expect(wordsIn('second')).toEqual(['new']);
+});
+
+test('a write in one clone changes neither another clone nor the cache', () => {
+  build('first', 'original');
+  expect(share(['keep', 'images', 'first'])).toBe(0);
+  expect(share(['take', 'images', 'second'])).toBe(0);
+  appendFileSync(path.join(folder, 'first/deep/0'), ' changed');
+  expect(wordsIn('second')).toEqual(['original']);
+  appendFileSync(path.join(folder, 'second/deep/0'), ' changed');
+  expect(share(['take', 'images', 'third'])).toBe(0);
+  expect(wordsIn('third')).toEqual(['original']);
+});
+
+test.each(['777', '770', '702', '1777'])('a cache with mode %s is not used', (mode) => {
+  build('first', 'words');
+  expect(share(['keep', 'images', 'first'])).toBe(0);
+  chmodSync(path.join(folder, 'cache/coxswain'), mode);
+  expect(share(['take', 'images', 'second'])).toBe(1);
+  expect(share(['keep', 'images', 'first'])).toBe(1);
+  expect(existsSync(path.join(folder, 'second'))).toBe(false);
 });
 
 test('clones that come at once, and some that are killed, leave a whole folder', async () => {
