@@ -14,10 +14,9 @@ import type {
   AuthUserRevokeRoleRequest,
   AuthUserRevokeRoleResponse,
 } from '../../generated/grpc/etcd.ts';
-import { passwordBytesMax } from '../auth/bcrypt.ts';
 import type { Caller } from '../server/access-rules.ts';
 import { EtcdError } from '../wire/errors.ts';
-import { hashPassword } from '../token/passwords.ts';
+import { hashPassword, passwordBytesMax } from '../token/passwords.ts';
 import { usersOf } from './replicated-users.ts';
 import type { RpcMember } from '../rpc/member.ts';
 
