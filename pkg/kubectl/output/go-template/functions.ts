@@ -131,7 +131,7 @@ function scriptText(text: string): string {
 function base64decode([text]: readonly Value[]): string {
   const encoded = (text as string).replace(/[\r\n]/g, '');
   const fault =
-    /[^A-Za-z0-9+/=]/.exec(encoded)?.index ??
+    /[^A-Za-z0-9+/=]|=(?!=?$)/.exec(encoded)?.index ??
     (encoded.length % 4 === 0 ? undefined : encoded.length - (encoded.length % 4));
   if (fault !== undefined) throw new FunctionError(`base64 decode failed: illegal base64 data at input byte ${fault}`);
   return new TextDecoder().decode(fromBase64(encoded));

@@ -80,3 +80,19 @@ test('without --allow-missing-template-keys a missing key is an error', () => {
 test.each([`{{${'('.repeat(20_000)}`, '{{if 1}}'.repeat(20_000)])('deep nesting is a syntax error', (text) => {
   expect(() => new GoTemplate(text)).toThrow('max expression depth exceeded');
 });
+
+test.each([
+  ['{{"=AAA" | base64decode}}', 'illegal base64 data at input byte 0'],
+  [
+    '{{define "t"}}{{if 1}}{{if 1}}{{if 1}}{{template "t"}}{{end}}{{end}}{{end}}{{end}}{{template "t"}}',
+    'template depth',
+  ],
+])('%s is a template error', (text, message) => {
+  expect(() => new GoTemplate(text).fill({})).toThrow(
+    expect.objectContaining({ name: 'TemplateError', message: expect.stringContaining(message) }),
+  );
+});
+
+test('a huge width allocates nothing', () => {
+  expect(new GoTemplate('{{printf "%99999999999d" 1}}').fill({})).toContain('%!(NOVERB)');
+});

@@ -16,7 +16,7 @@ export class TemplateError extends Error {
   }
 }
 
-/** A template that calls itself has to end. */
+/** The limit for nested template calls and actions together. */
 const depthMax = 1000;
 
 /** Go's text/template with the functions of kubectl, for values that came as JSON. */
@@ -79,21 +79,22 @@ class Run {
   template(name: string, dot: Slot): void {
     const nodes = this.#templates.get(name);
     if (nodes === undefined) throw this.#fault(`template ${quoteAsGo(name)} not defined`);
-    if (this.#depth === depthMax) throw this.#fault(`exceeded maximum template depth (${depthMax})`);
     const [variables, template] = [this.#variables, this.#template];
     [this.#variables, this.#template] = [[{ name: '$', slot: dot }], name];
-    this.#depth++;
     this.#walk(dot, nodes);
-    this.#depth--;
     [this.#variables, this.#template] = [variables, template];
   }
 
   #walk(dot: Slot, nodes: readonly Node[]): Jump {
+    if (this.#depth === depthMax) throw this.#fault(`exceeded maximum template depth (${depthMax})`);
+    this.#depth++;
+    let jump: Jump;
     for (const node of nodes) {
-      const jump = this.#visit(dot, node);
-      if (jump !== undefined) return jump;
+      jump = this.#visit(dot, node);
+      if (jump !== undefined) break;
     }
-    return undefined;
+    this.#depth--;
+    return jump;
   }
 
   #visit(dot: Slot, node: Node): Jump {

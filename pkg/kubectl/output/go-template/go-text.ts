@@ -47,6 +47,8 @@ export function sprint(values: readonly Value[]): string {
     .join('');
 }
 
+/** Go gives up on a format with a larger width or precision. */
+const widthMax = 1e6;
 const directive = /%([-+# 0]*)(\d+)?(?:\.(\d*))?([^])/gu;
 
 /** As fmt.Sprintf, without the forms that take a width from an argument or count arguments themselves. */
@@ -58,6 +60,7 @@ export function sprintf(format: string, values: readonly Value[]): string {
     directive,
     (_, flags: string, width = '', precision: string | undefined, verb: string) => {
       if (verb === '%') return '%';
+      if (Math.max(Number(width), Number(precision ?? 0)) > widthMax) return '%!(NOVERB)';
       if (used >= values.length) return `%!${verb}(MISSING)`;
       const value = values[used++];
       const shown = withVerb(value, verb, flags, precision === undefined ? undefined : Number(precision));
