@@ -47,6 +47,7 @@ async function held(): Promise<string> {
 test.each([
   ['a06d570', '610 7ffad8519d2213ae'],
   ['9c4cfd53', '745 1ec71f9c02bbc845'],
+  ['29933703', '471 5fffb1b216ef6a4a'],
 ])(
   'the snapshot of %s',
   async (release, keys) => {
@@ -68,6 +69,7 @@ test.each([
 test.each([
   ['a06d570', '610 d0d8eb4e12dd6fae'],
   ['9c4cfd53', '745 fad79be20bfa4bae'],
+  ['29933703', '471 07f39ddabee44641'],
 ])(
   'the data of a member of %s',
   async (release, keys) => {
