@@ -1,3 +1,5 @@
+import { logCharsMax, logLinesMax } from './limits.ts';
+
 /** One line that a container wrote. */
 interface LogLine {
   readonly atMs: number;
@@ -14,20 +16,18 @@ export interface LogWish {
   readonly sinceMs?: number | undefined;
 }
 
-/** Lines that are kept of one container. The oldest go first. */
-const linesMax = 10_000;
-
 /** What a container has written, line by line: one that is not complete is told at the container's end, as by runtimes. */
 export class ContainerLog {
   #lines: LogLine[] = [];
   #count = 0;
+  #chars = 0;
   #open = { stdout: '', stderr: '' };
   #isEnded = false;
   readonly #readers = new Set<() => void>();
 
   write(text: string, stream: 'stdout' | 'stderr', nowMs: number): void {
     const parts = (this.#open[stream] + text).split('\n');
-    this.#open[stream] = parts.pop() ?? '';
+    this.#open[stream] = (parts.pop() ?? '').slice(-logCharsMax);
     for (const part of parts) this.#add(`${part}\n`, nowMs);
     this.#wake();
   }
@@ -40,8 +40,18 @@ export class ContainerLog {
   }
 
   #add(text: string, atMs: number): void {
-    this.#lines.push({ atMs, text, order: this.#count++ });
-    if (this.#lines.length > linesMax * 1.1) this.#lines = this.#lines.slice(-linesMax);
+    const line = { atMs, text: text.slice(-logCharsMax), order: this.#count++ };
+    this.#lines.push(line);
+    this.#chars += line.text.length;
+    // The margin keeps the array from being copied for every line.
+    if (this.#lines.length <= logLinesMax * 1.1 && this.#chars <= logCharsMax * 1.1) return;
+    let dropped = 0;
+    for (const { text: old } of this.#lines) {
+      if (this.#lines.length - dropped <= logLinesMax && this.#chars <= logCharsMax) break;
+      this.#chars -= old.length;
+      dropped++;
+    }
+    this.#lines = this.#lines.slice(dropped);
   }
 
   #wake(): void {

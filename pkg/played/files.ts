@@ -1,3 +1,5 @@
+import { textCharsMax } from './limits.ts';
+
 /** The files of one volume, or of an image, by their paths without a slash in front. A folder has the name `NAME/`. */
 export type Volume = Map<string, string>;
 
@@ -81,6 +83,7 @@ export function mountedFiles(mounts: readonly Mount[]): Files {
       if (mount.isReadOnly) throw new FileFault('Read-only file system');
       if (files.isFolder(path)) throw new FileFault('Is a directory');
       if (!files.isFolder(fullPath(path, '..'))) throw new FileFault('No such file or directory');
+      if (text.length > textCharsMax) throw new FileFault('No space left on device');
       mount.volume.set(key, text);
     },
     makeFolder: (path) => {
@@ -91,7 +94,8 @@ export function mountedFiles(mounts: readonly Mount[]): Files {
     remove: (path) => {
       const { mount, key } = placeOf(path);
       if (mount.isReadOnly) throw new FileFault('Read-only file system');
-      for (const name of mount.volume.keys()) if (name === key || name.startsWith(`${key}/`)) mount.volume.delete(name);
+      for (const name of mount.volume.keys())
+        if (key === '' || name === key || name.startsWith(`${key}/`)) mount.volume.delete(name);
     },
   };
   return files;

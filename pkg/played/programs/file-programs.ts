@@ -74,6 +74,8 @@ const rm: Program = ({ words, folder, err, around: { files } }) => {
 function copy({ folder, around: { files } }: Process, from: string, to: string): void {
   const [source, wanted] = [fullPath(folder, from), fullPath(folder, to)];
   const target = files.isFolder(wanted) ? fullPath(wanted, source.split('/').at(-1) ?? '') : wanted;
+  if (target === source || target.startsWith(source === '/' ? source : `${source}/`))
+    throw new FileFault(`can't copy or move '${from}' into itself`);
   const all = (path: string, into: string): void => {
     const text = files.read(path);
     if (text !== undefined) {

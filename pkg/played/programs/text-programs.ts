@@ -61,9 +61,16 @@ const echo: Program = ({ words, out }) => {
   return 0;
 };
 
-const printf: Program = ({ words: [, format = '', ...values], out }) => {
+const printf: Program = ({ words: [, format = '', ...values], out, err }) => {
+  const unknown = [...format.matchAll(/%(?:-?0?\d{0,6}[sdic%]|(.?))/gs)].find(([, other]) => other !== undefined);
+  if (unknown !== undefined) {
+    err(`printf: ${format.slice(unknown.index).trimEnd()}: only %s, %d, %i and %c are simulated\n`);
+    return 1;
+  }
   const left = [...values];
+  let before: number;
   do {
+    before = left.length;
     out(
       unescaped(format).replace(
         /%(-?)(0?)(\d*)([sdic%])/g,
@@ -74,7 +81,7 @@ const printf: Program = ({ words: [, format = '', ...values], out }) => {
         },
       ),
     );
-  } while (left.length > 0 && /%[^%]/.test(format));
+  } while (left.length > 0 && left.length < before);
   return 0;
 };
 
@@ -245,18 +252,18 @@ const sed: Program = (process) => {
   );
 };
 
-const seq: Program = ({ words, out }) => {
+const seqLengthMax = 100_000;
+
+const seq: Program = ({ words, out, err }) => {
   const numbers = words.slice(1).map(Number);
   const [first, step, last] =
     numbers.length === 1 ? [1, 1, numbers[0]] : numbers.length === 2 ? [numbers[0], 1, numbers[1]] : numbers;
   const length = Math.floor(((last ?? 0) - (first ?? 0)) / (step ?? 1)) + 1;
-  out(
-    printed(
-      Array.from({ length: Math.min(Math.max(0, length), 100_000) }, (_, at) =>
-        String((first ?? 0) + at * (step ?? 1)),
-      ),
-    ),
-  );
+  if (!(length <= seqLengthMax)) {
+    err(`seq: only sequences of up to ${seqLengthMax} numbers are simulated\n`);
+    return 1;
+  }
+  out(printed(Array.from({ length: Math.max(0, length) }, (_, at) => String((first ?? 0) + at * (step ?? 1)))));
   return 0;
 };
 

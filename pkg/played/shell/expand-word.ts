@@ -1,4 +1,5 @@
 import { fullPath, type Files } from '../files.ts';
+import { withinLimit } from '../limits.ts';
 import { evaluate } from './arithmetic.ts';
 import type { Command, ValueChange, Word, WordPart } from './syntax.ts';
 
@@ -88,7 +89,7 @@ export function patternShape(pattern: string): RegExp {
 /** Returns a word as one text, as in an assignment. */
 export async function wordText(word: Word, values: Values): Promise<string> {
   let text = '';
-  for (const part of word) text += await partText(part, values);
+  for (const part of word) text = withinLimit(text + (await partText(part, values)));
   return text;
 }
 
@@ -124,7 +125,7 @@ function split(pieces: readonly Piece[]): readonly string[] {
   let open: string | undefined;
   for (const { text, isQuoted } of pieces) {
     if (isQuoted) {
-      open = (open ?? '') + text;
+      open = withinLimit((open ?? '') + text);
       continue;
     }
     for (const part of text.split(/([ \t\n]+)/))

@@ -1,3 +1,4 @@
+import { withinLimit } from '../limits.ts';
 import { BrokenPipe, type Input } from '../process.ts';
 
 export interface Pipe extends Input {
@@ -11,13 +12,13 @@ export interface Pipe extends Input {
 
 /** Joins the output of one process with the input of another. */
 export function openPipe(): Pipe {
-  const pieces: string[] = [];
+  let unread = '';
   let [isEnded, isLeft] = [false, false];
   let wake: () => void = () => undefined;
   return {
     write: (text) => {
       if (isLeft) throw new BrokenPipe();
-      if (text !== '') pieces.push(text);
+      unread = withinLimit(unread + text);
       wake();
     },
     end: () => {
@@ -26,23 +27,26 @@ export function openPipe(): Pipe {
     },
     leave: () => {
       isLeft = true;
-      pieces.length = 0;
+      unread = '';
     },
     read: async () => {
-      while (pieces.length === 0 && !isEnded)
+      while (unread === '' && !isEnded)
         await new Promise<void>((resolve) => {
           wake = resolve;
         });
-      return pieces.length === 0 ? undefined : pieces.splice(0).join('');
+      const text = unread;
+      unread = '';
+      return text === '' ? undefined : text;
     },
   };
 }
 
 /** Reads all that comes. */
 export async function readAll(input: Input): Promise<string> {
-  const pieces: string[] = [];
-  for (let piece = await input.read(); piece !== undefined; piece = await input.read()) pieces.push(piece);
-  return pieces.join('');
+  let text = '';
+  for (let piece = await input.read(); piece !== undefined; piece = await input.read())
+    text = withinLimit(text + piece);
+  return text;
 }
 
 /** Reads line by line: each `next` returns one without its end, and undefined after the last. */
@@ -59,7 +63,7 @@ export function lineReader(input: Input): { next(): Promise<string | undefined> 
         }
         const piece = await input.read();
         if (piece !== undefined) {
-          rest += piece;
+          rest = withinLimit(rest + piece);
           continue;
         }
         const last = rest;

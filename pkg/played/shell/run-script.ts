@@ -1,8 +1,10 @@
 import { sleep } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { FileFault, fullPath } from '../files.ts';
+import { withinLimit } from '../limits.ts';
 import { BrokenPipe, Exit, findProgram, type Input, noInput } from '../process.ts';
 import { builtins } from './builtins.ts';
+import { withinBudget } from './command-budget.ts';
 import { expandWords, patternShape, type Values, wordText } from './expand-word.ts';
 import { openPipe } from './pipe.ts';
 import { Leave, type ShellState, type Streams, subshell } from './shell-state.ts';
@@ -183,7 +185,9 @@ async function runSimple(
   if (state.options.has('x') && name !== undefined) streams.err(`+ ${expanded.join(' ')}\n`);
   if (name === undefined) for (const [key, value] of given) state.values.set(key, value);
   return withRedirects(redirects, state, streams, (changed) =>
-    name === undefined ? Promise.resolve(last.status) : runWords(expanded, given, state, changed),
+    name === undefined
+      ? Promise.resolve(last.status)
+      : withinBudget(state, changed, () => runWords(expanded, given, state, changed)),
   );
 }
 
@@ -298,7 +302,10 @@ function valuesOf(state: ShellState, streams: Streams, last = { status: 0 }): Va
     files: state.around.files,
     output: async (script) => {
       let text = '';
-      last.status = await runApart(script, subshell(state), { ...streams, out: (more) => void (text += more) });
+      last.status = await runApart(script, subshell(state), {
+        ...streams,
+        out: (more) => void (text = withinLimit(text + more)),
+      });
       return text;
     },
   };
