@@ -12,8 +12,17 @@ export HOME := $(or $(HOME),$(shell getent passwd "$$(id -u)" | cut -d: -f6))
 
 SOURCES := $(shell find cmd pkg \( -name '*.ts' -o -name '*.tsx' -o -name '*.css' -o -name '*.html' \) ! -name '*.test.ts' 2>/dev/null) package.json $(wildcard deploy/*.mjs)
 COXSWAIN := node dist/coxswain/start.cjs
-# Flags of "coxswain cluster" for variables that are set. MACHINES: lab (the default), docker or vagrant.
-CLUSTER := $(if $(MACHINES),--driver=$(MACHINES)) $(if $(CONTROL_PLANES),--control-planes=$(CONTROL_PLANES)) $(if $(WORKERS),--workers=$(WORKERS)) $(if $(NETWORK),--network=$(NETWORK)) $(if $(PORT),--api-port=$(PORT)) $(if $(RUNTIME),--runtime=$(RUNTIME)) $(if $(UPLINK),--uplink) $(if $(ALL_IN_ONE),--all-in-one) $(if $(QUICK),--quick) $(if $(SKIP_PHASES),--skip-phases=$(SKIP_PHASES)) $(if $(POD_NETWORK_CIDR),--pod-network-cidr=$(POD_NETWORK_CIDR)) $(if $(BUILD),--build=$(BUILD))
+# The cluster targets call "coxswain cluster", which keeps its cluster in .coxswain. docs/clusters.md lists their variables.
+MACHINES := $(or $(DRIVER),$(MACHINES))
+value_flag = $(if $($(1)),--$(2)=$($(1)))
+switch_flag = $(if $(filter-out 0 false,$($(1))),--$(2))
+CLUSTER := $(strip \
+  $(call value_flag,MACHINES,driver) $(call value_flag,CONTROL_PLANES,control-planes) \
+  $(call value_flag,WORKERS,workers) $(call value_flag,NETWORK,network) $(call value_flag,PORT,api-port) \
+  $(call value_flag,RUNTIME,runtime) $(call value_flag,SKIP_PHASES,skip-phases) $(call value_flag,BUILD,build) \
+  $(call value_flag,POD_NETWORK_CIDR,pod-network-cidr) $(call switch_flag,OFFLINE,offline) \
+  $(call switch_flag,UPLINK,uplink) $(call switch_flag,ALL_IN_ONE,all-in-one) $(call switch_flag,QUICK,quick))
+OWN_CLUSTER := --state-dir=.coxswain $(call value_flag,MACHINES,driver)
 # Clones of one user share images.
 with_shared_images = $(if $(MACHINES),$(1),deploy/images/share-images.sh take .coxswain/cache; $(1); deploy/images/share-images.sh keep .coxswain/cache)
 
@@ -51,49 +60,49 @@ check-host:
 needs: check-host
 	@deploy/install-dependencies.sh --run
 
-demo: $(if $(filter docker,$(MACHINES)),,needs) dist/coxswain.cjs ## three nodes, the course's nginx Deployment, and its page through the Service
+demo: $(if $(filter docker,$(MACHINES)),,needs) dist/coxswain.cjs ## start a cluster, deploy nginx, and fetch its page through a Service
 	@$(call with_shared_images,$(COXSWAIN) cluster demo $(CLUSTER))
 
-up: check-host dist/coxswain.cjs ## start the cluster (again); kubeconfig in .coxswain/kubeconfig; PORT=7443 for another port than 6443; QUICK=1 for one machine and one process, in two seconds; FROM=FILE for the cluster in a file; CONTROL_PLANES=3; WORKERS=3; UPLINK=1 for the host's network; ALL_IN_ONE=1 for few processes; SKIP_PHASES=addon/node-network without the pod network; RUNTIME=docker; MACHINES=docker or vagrant
+up: check-host dist/coxswain.cjs ## create or start the cluster in .coxswain: QUICK=1, WORKERS=3, PORT=7443, DRIVER=docker, OFFLINE=1, ...
 	@$(call with_shared_images,$(COXSWAIN) cluster up $(CLUSTER) $(if $(FROM),--from='$(FROM)'))
 
-upgrade: dist/coxswain.cjs ## bring the running cluster to this release, while its pods run on
+upgrade: dist/coxswain.cjs ## upgrade the running cluster to this release
 	@$(COXSWAIN) cluster upgrade $(CLUSTER)
 
-save: dist/coxswain.cjs ## write the running cluster to a file, with all that it holds: make save FILE=app.tar; "make up FROM=app.tar" brings it back, also elsewhere
+save: dist/coxswain.cjs ## write the running cluster to FILE=app.tar, which "make up FROM=app.tar" restores
 	@$(COXSWAIN) cluster save $(if $(FILE),'$(FILE)') $(CLUSTER)
 
-reset: dist/coxswain.cjs ## bring back the state with which the cluster began: that of its file, or a new one
+reset: dist/coxswain.cjs ## return the cluster to the state it was created with
 	@$(COXSWAIN) cluster reset $(CLUSTER)
 
-fork: dist/coxswain.cjs ## start a copy of the running cluster beside it: make fork TO=DIR; PORT=7443 for a port that you choose
+fork: dist/coxswain.cjs ## start a copy of the running cluster in the directory TO=DIR
 	@$(COXSWAIN) cluster fork $(if $(TO),'$(TO)') $(CLUSTER)
 
-stop: dist/coxswain.cjs ## switch the machines off; "make up" boots them again, with all that they hold
+stop: dist/coxswain.cjs ## stop the cluster and keep its data
 	@$(COXSWAIN) cluster stop $(CLUSTER)
 
-down: dist/coxswain.cjs ## remove the cluster and all that is in it; PURGE=1 removes the built images, too
+down: dist/coxswain.cjs ## delete the cluster; PURGE=1 removes the built images too
 	@$(COXSWAIN) cluster down $(CLUSTER) $(if $(PURGE),--purge; deploy/share.sh forget images || true)
 
-status: dist/coxswain.cjs ## machines, nodes, pods, and what answers at 127.0.0.1
+status: dist/coxswain.cjs ## show nodes, pods and published ports
 	@$(COXSWAIN) cluster status $(CLUSTER)
 
-page: dist/coxswain.cjs ## any cluster in a browser, at a port of 127.0.0.1: make page KUBECONFIG=file CONTEXT=name; or a recording: make page RECORDING=file
+page: dist/coxswain.cjs ## serve the dashboard for any cluster (KUBECONFIG=file CONTEXT=name) or for RECORDING=file
 	@$(COXSWAIN) page $(if $(RECORDING),'$(RECORDING)',--kubeconfig='$(or $(KUBECONFIG),.coxswain/kubeconfig)' $(if $(CONTEXT),--context='$(CONTEXT)'))
 
-shell: ## a shell on a machine: make shell NODE=w1-k8s
+shell: ## open a shell on NODE=w1-k8s
 	@$(if $(filter vagrant,$(MACHINES)),cd vagrant && vagrant ssh $(or $(NODE),m-k8s) -- -t 'bash -l; exit 0',$(if $(filter docker,$(MACHINES)),docker exec -it $$(docker ps -qf "label=io.coxswain.cluster=$$(pwd -P)/.coxswain" -f label=io.coxswain.machine=$(or $(NODE),m-k8s)) bash -c 'bash; exit 0',deploy/lab/shell.sh .coxswain/lab $(or $(NODE),m-k8s)))
 
-cut: dist/coxswain.cjs ## take the network from a machine, while all on it runs on: make cut NODE=m-k8s
+cut: dist/coxswain.cjs ## disconnect NODE=m-k8s from the network
 	@$(COXSWAIN) cluster cut $(NODE) $(CLUSTER)
 
-connect: dist/coxswain.cjs ## give it back: make connect NODE=m-k8s
+connect: dist/coxswain.cjs ## reconnect NODE=m-k8s
 	@$(COXSWAIN) cluster connect $(NODE) $(CLUSTER)
 
 images: dist/coxswain.cjs ## build the images without starting anything, and, once, busybox for them by an optimising compiler, if there is one: two minutes
 	@$(call with_shared_images,COXSWAIN_BUSYBOX=source $(COXSWAIN) cluster images)
 
-image: ## bring an image of your own into the cluster: make image LOAD=name (of your Docker), FILE.tar or an OCI layout
+image: ## copy LOAD=name, an archive or an OCI layout to all nodes
 	@[ -n '$(LOAD)' ] || { echo 'say which: make image LOAD=name-or-file' >&2; exit 2; }
 	@$(if $(filter docker,$(MACHINES)),deploy/docker/load-image.sh "$$(pwd -P)/.coxswain",deploy/images/load-image.sh .coxswain/cache/layout) '$(LOAD)'$(if $(filter docker,$(MACHINES)),, | deploy/lab/hand-out-images.sh .coxswain/lab)
 
@@ -148,7 +157,7 @@ clients: node_modules dist/coxswain.cjs ## clients that others wrote against rea
 site: node_modules ## a static site into dist/site, for any web server: the page, with a cluster in the visitor's browser
 	@npx tsx deploy/build-site.ts
 
-play: dist/coxswain.cjs site ## that site on this machine, at a port of 127.0.0.1
+play: dist/coxswain.cjs site ## serve the playground at a port of 127.0.0.1
 	@$(COXSWAIN) play
 
 page-test: node_modules dist/coxswain.cjs ## the page in a real Chromium, beside what kubectl says of the same revision: CHROMIUM=path for another one than Debian's

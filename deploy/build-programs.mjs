@@ -24,7 +24,7 @@ const entries = {
       contents: `import { main } from '../${path}/main.ts';
 import { runProgram } from './run-program.ts';
 const [name, ...argv] = process.argv.slice(2);
-runProgram('${path}', async () => {
+runProgram('${path === 'cli' ? 'coxswain' : path}', async () => {
   if (name !== '${path}') throw new Error('this file holds ${path} only, not ' + name);
   await main(argv);
 });`,

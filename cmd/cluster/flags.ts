@@ -4,89 +4,49 @@ export const clusterFlags: readonly OptionRow[] = [
   {
     name: 'driver',
     type: 'string',
-    default: 'lab',
     prose:
-      'How machines are made: lab (namespaces of this machine), docker (containers) or vagrant (virtual machines).',
+      "Run nodes as lab (Linux namespaces), docker or vagrant. Default: the cluster's, or the best one that works.",
   },
   {
     name: 'workers',
     type: 'int',
-    prose: 'How many workers; two, or none beside several control-plane machines and in a quick cluster.',
+    prose: 'Set the number of workers. Default: 2; 0 with --quick or several control planes.',
   },
-  {
-    name: 'control-planes',
-    type: 'int',
-    default: '1',
-    prose: 'lab: how many control-plane machines. Three go on when any one of them is lost.',
-  },
+  { name: 'control-planes', type: 'int', prose: 'Run 1, 3 or 5 control-plane nodes.' },
   {
     name: 'all-in-one',
     type: 'bool',
-    default: 'false',
-    prose:
-      'up: run the control plane in two processes, etcd and all others: less memory, a sooner start; set when the cluster starts.',
+    prose: 'Run the control plane of a new cluster in two processes, to save memory.',
   },
   {
     name: 'quick',
     type: 'bool',
-    default: 'false',
-    prose:
-      'lab: up: one process on each machine in place of what kubeadm makes, for tests: there in two seconds; one machine, unless --workers says more.',
+    prose: 'Run each node as one process, without kubeadm. Starts faster; intended for tests.',
   },
-  {
-    name: 'skip-phases',
-    type: 'list',
-    prose:
-      'up: add-ons to leave out, named as for kubeadm init, such as addon/node-network for a pod network of your own; set when the cluster starts.',
-  },
-  {
-    name: 'pod-network-cidr',
-    type: 'string',
-    prose: 'up: addresses of pods, such as 10.244.0.0/16; default: 172.16.0.0/16; set when the cluster starts.',
-  },
-  {
-    name: 'runtime',
-    type: 'string',
-    default: 'containerd',
-    prose: 'lab: what runs the containers of machines that are made: containerd or docker.',
-  },
+  { name: 'skip-phases', type: 'list', prose: 'Leave add-ons out of a new cluster, for example addon/node-network.' },
+  { name: 'pod-network-cidr', type: 'string', prose: 'Set the address range of pods. Default: 172.16.0.0/16.' },
+  { name: 'runtime', type: 'string', prose: 'Run the pods of a new cluster with containerd (default) or docker.' },
   {
     name: 'network',
     type: 'string',
-    default: '192.168.1',
-    prose: "vagrant: the first three numbers of the machines' addresses.",
+    prose: 'Set the first three numbers of the addresses of Vagrant nodes. Default: 192.168.1.',
   },
   {
     name: 'state-dir',
     type: 'string',
-    default: '.coxswain',
-    prose: 'Where disks, images, logs and the kubeconfig lie.',
+    prose: 'Keep node disks, images, logs and the kubeconfig here. Default: .coxswain.',
   },
-  { name: 'deploy-dir', type: 'string', prose: 'deploy/ of this project; default: the one of this installation.' },
-  { name: 'bundle', type: 'string', prose: 'The bundle that the machines run; default: this one.' },
+  { name: 'deploy-dir', type: 'string', prose: 'Use deploy/ of another installation.' },
+  { name: 'bundle', type: 'string', prose: 'Run another build of coxswain.cjs on the nodes.' },
   {
     name: 'api-port',
     type: 'int',
-    prose:
-      'Port on 127.0.0.1 at which the API is reachable from this machine, set when the cluster starts; default: the one that it had, or 6443.',
+    prose: 'Publish the API server at this port of 127.0.0.1. Default: its last one, or 6443.',
   },
-  {
-    name: 'uplink',
-    type: 'bool',
-    default: 'false',
-    prose: "up: pods and nodes can use this machine's network; set when the cluster starts.",
-  },
-  {
-    name: 'from',
-    type: 'string',
-    prose: 'lab: up: begin with the cluster in this file, which "save" has written.',
-  },
-  {
-    name: 'build',
-    type: 'string',
-    prose:
-      'docker: where the image of a node is built: host (Debian or Ubuntu, as root) or container; default: host if possible.',
-  },
-  { name: 'purge', type: 'bool', default: 'false', prose: 'down: also remove built images and downloaded packages.' },
-  { name: 'has-images', type: 'bool', default: 'false', hidden: true, prose: 'up: use the images as they are.' },
+  { name: 'offline', type: 'bool', prose: 'Give nodes and pods no outbound access.' },
+  { name: 'uplink', type: 'bool', prose: 'Give nodes and pods outbound access; the opposite of --offline.' },
+  { name: 'from', type: 'string', prose: 'Restore a file that "save" wrote.' },
+  { name: 'build', type: 'string', prose: 'Build the node image of the driver docker on the host or in a container.' },
+  { name: 'purge', type: 'bool', prose: 'With "down", remove built images and downloaded packages too.' },
+  { name: 'has-images', type: 'bool', hidden: true, prose: 'Use the images of the state directory as they are.' },
 ];

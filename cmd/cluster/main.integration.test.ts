@@ -20,11 +20,11 @@ test('--help has a word on each command, and nothing that only a cluster itself 
 });
 
 test('cutting a machine off asks which one, and refuses where it cannot be done', () => {
-  expect(cluster('cut')).toContain('cut: say which machine, such as "cut m-k8s"');
+  expect(cluster('cut')).toContain('cut: name a node, for example "cut m-k8s"');
   const empty = mkdtempSync(path.join(tmpdir(), 'cluster-cut-'));
   try {
     const places = ['--state-dir', empty, '--deploy-dir', path.join(__dirname, '../../deploy')];
-    expect(cluster('cut', 'm-k8s', ...places)).toContain('no machine m-k8s is up');
+    expect(cluster('cut', 'm-k8s', ...places)).toContain('the node m-k8s is not running');
   } finally {
     rmSync(empty, { recursive: true });
   }

@@ -1,153 +1,121 @@
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { OptionError, parseOptions, type Options } from '../../pkg/base/options.ts';
-import { shellWord } from '../../pkg/base/program-shell.ts';
-import { bringUp, buildImages, type BringUpOptions } from '../../pkg/machine/bring-up.ts';
+import { buildImages } from '../../pkg/machine/bring-up.ts';
+import { shellArgument } from '../../pkg/machine/clusters/advice.ts';
+import { chooseDriver } from '../../pkg/machine/clusters/drivers.ts';
+import { freePort } from '../../pkg/machine/clusters/free-port.ts';
+import { LocalCluster, type ClusterHost, type RunningCluster } from '../../pkg/machine/clusters/local-cluster.ts';
+import { runningNode, setNodeLink } from '../../pkg/machine/clusters/running-node.ts';
 import { runDemo } from '../../pkg/machine/demo.ts';
 import { buildNodeArchive } from '../../pkg/machine/docker/node-image.ts';
-import { LabDriver } from '../../pkg/machine/lab/lab-driver.ts';
-import { MachineError, type Machine, type MachineDriver } from '../../pkg/machine/machine.ts';
-import { notices, printStatus } from '../../pkg/machine/print-status.ts';
-import { bringUpQuick, isQuick, keepState } from '../../pkg/machine/quick/quick-cluster.ts';
-import { removeWorkers } from '../../pkg/machine/remove-workers.ts';
-import { isControlPlane } from '../../pkg/machine/topology.ts';
-import { isOtherRelease, upgradeCluster } from '../../pkg/machine/upgrade.ts';
-import { clusterOf } from './cluster-of-flags.ts';
+import { MachineError } from '../../pkg/machine/machine.ts';
+import { printStatus } from '../../pkg/machine/print-status.ts';
+import { giveToUser, reportDriver, reportNotices, saveAndReport } from '../cli/reports.ts';
+import { Session } from '../cli/session.ts';
+import { specOfOptions, stateDirectoryOf } from './cluster-of-flags.ts';
 import { clusterFlags } from './flags.ts';
 import { innerFlags } from './inner-flags.ts';
-import { innerCommands, otherImages } from './inner-processes.ts';
-import { forkCluster, openFile, resetCluster, saveToFile } from './saved.ts';
+import { innerCommands } from './inner-processes.ts';
 
-const write = (text: string): void => {
-  process.stdout.write(text);
-};
-
-const context = (options: Options): BringUpOptions => clusterOf(options, write);
-
-const imageHint = `images that are there: nginx, busybox; others:\n${otherImages}. "make status" shows where services answer\n`;
-
-/** For another command of the same installation. */
-function placeFlags({ stateDirectory, deployDirectory, bundle }: BringUpOptions): readonly string[] {
-  return [`--state-dir=${stateDirectory}`, `--deploy-dir=${deployDirectory}`, `--bundle=${bundle}`];
+interface Invocation {
+  readonly options: Options;
+  readonly session: Session;
+  readonly host: ClusterHost;
+  readonly cluster: LocalCluster;
 }
 
-function uplinkFlag(options: Options): readonly string[] {
-  return options.bool('uplink') ? ['--uplink'] : [];
-}
-
-/** Workers that are no longer asked for leave a cluster that runs. */
-async function removeSurplus({ driver, progress }: BringUpOptions, machines: readonly Machine[]): Promise<void> {
-  const [control] = machines.filter(isControlPlane);
-  if (!(driver instanceof LabDriver) || control === undefined) return;
-  const workers = driver.surplus;
-  const left = machines.length - machines.filter(isControlPlane).length - workers.length;
-  await removeWorkers({ control, workers, left, remove: (machine) => driver.remove(machine), progress });
-}
-
-/** What a person does next, and so the last line. */
-function tellPage({ driver, stateDirectory }: BringUpOptions): void {
-  const kubeconfig = shellWord(path.join(stateDirectory, 'kubeconfig'));
-  const { pageAddress = `run "make page", or: coxswain page --kubeconfig=${kubeconfig}` } = driver;
-  write(`the cluster in a browser: ${pageAddress}\n`);
-}
-
-async function bringUpByKubeadm(cluster: BringUpOptions): Promise<readonly Machine[]> {
-  const wasUp = (await cluster.driver.machines()).some(({ isUp }) => isUp);
-  const machines = await bringUp(cluster);
-  if (wasUp && cluster.driver.name === 'lab' && (await isOtherRelease(machines)))
-    write('the cluster runs another release than this one: "make upgrade" upgrades it, "make down up" starts afresh\n');
-  return machines;
-}
-
-async function start(options: Options): Promise<BringUpOptions> {
-  const cluster = context(options);
-  const file = options.optional('from');
-  if (file !== undefined) await openFile(cluster, file, write);
-  const machines = isQuick(cluster) ? await bringUpQuick(cluster) : await bringUpByKubeadm(cluster);
-  await removeSurplus(cluster, machines);
-  write(notices(machines));
-  const kubeconfig = path.join(cluster.stateDirectory, 'kubeconfig');
-  const word = /^[\w./-]+$/.test(kubeconfig) ? kubeconfig : shellWord(kubeconfig);
-  write(`up in ${cluster.progress.totalSeconds.toFixed(1)} s; try: export KUBECONFIG=${word}; kubectl get pods -A\n`);
-  if (cluster.driver.name === 'lab' && !options.bool('uplink')) write(imageHint);
-  return cluster;
-}
-
-async function up(options: Options): Promise<void> {
-  tellPage(await start(options));
-}
-
-async function demo(options: Options): Promise<void> {
-  const cluster = await start(options);
-  await runDemo({ ...context(options), write });
-  tellPage(cluster);
-}
-
-async function upgrade(options: Options): Promise<void> {
-  const cluster = context(options);
-  if (isQuick(cluster))
-    throw new MachineError(
-      'command-failed',
-      'a quick cluster is one process, which cannot be replaced while it runs',
-      'run "make stop up": it goes on with this release, and its pods start again',
-    );
-  await upgradeCluster(cluster);
-  write(`upgraded in ${cluster.progress.totalSeconds.toFixed(1)} s\n`);
-}
-
-async function stop(options: Options): Promise<void> {
-  const cluster = context(options);
-  const { driver, progress } = cluster;
-  if (isQuick(cluster) && (await driver.machines()).length > 0)
-    await progress.phase('state written', () => keepState(cluster));
-  await progress.phase('machines off', () => driver.halt());
-  write('"make up" boots them again, with all that they hold\n');
-}
-
-async function down(options: Options): Promise<void> {
-  const { driver, progress } = context(options);
-  await progress.phase('down', () => driver.down({ purge: options.bool('purge') }));
-}
-
-async function status(options: Options): Promise<void> {
-  const { driver, stateDirectory } = context(options);
-  if (!(await printStatus(driver, stateDirectory, write))) process.exitCode = 1;
-}
-
-async function machineNamed(name: string, driver: MachineDriver): Promise<Machine> {
-  const machine = (await driver.machines()).find((candidate) => candidate.name === name);
-  if (machine !== undefined) return machine;
-  throw new MachineError(
-    'not-up',
-    `no machine ${name} is up`,
-    'run "make up"; the machines are m-k8s, w1-k8s and w2-k8s',
+/** Scripts read this line and the next one, so their wording stays. */
+function reportUp(session: Session, running: RunningCluster): void {
+  const { stateDirectory, progress } = running.options;
+  const kubeconfig = path.join(stateDirectory, 'kubeconfig');
+  giveToUser(kubeconfig);
+  reportNotices(session, running);
+  session.say(
+    `up in ${progress.totalSeconds.toFixed(1)} s; try: export KUBECONFIG=${shellArgument(kubeconfig)}; kubectl get pods -A`,
   );
 }
 
-/** Takes a machine's network cable out, or puts it back. */
-async function setLink(options: Options, isUp: boolean): Promise<void> {
-  const [command = '', name] = options.args;
-  if (name === undefined) throw new OptionError(`${command}: say which machine, such as "${command} m-k8s"`);
-  const { driver } = context(options);
-  const machine = await machineNamed(name, driver);
-  if (machine.setLink === undefined)
-    throw new OptionError(`${command}: machines of the driver ${driver.name} cannot be cut off; use the driver lab`);
-  await machine.setLink(isUp);
-  write(isUp ? `${name} is connected again\n` : `${name} is cut off; "make connect NODE=${name}" connects it again\n`);
+function reportDashboard(session: Session, { options }: RunningCluster): void {
+  session.say(`the cluster in a browser: ${options.driver.pageAddress ?? 'run "coxswain dashboard"'}`);
 }
 
-async function shell(options: Options): Promise<void> {
-  const { driver } = context(options);
+async function start({ options, session, cluster }: Invocation): Promise<RunningCluster> {
+  const file = options.optional('from');
+  const from = file === undefined ? undefined : path.resolve(file);
+  const asked = specOfOptions(options);
+  const choice =
+    cluster.record?.isComplete === true
+      ? undefined
+      : await chooseDriver(from === undefined ? asked : { ...asked, driver: asked.driver ?? 'lab' });
+  if (choice !== undefined) reportDriver(session, choice);
+  const running = await cluster.start({ from, hasImages: options.bool('has-images') }, { driver: choice?.driver });
+  reportUp(session, running);
+  return running;
+}
+
+async function demo(invocation: Invocation): Promise<void> {
+  const running = await start(invocation);
+  await runDemo({ ...running.options, write: invocation.session.write });
+  reportDashboard(invocation.session, running);
+}
+
+async function save({ options, session, cluster }: Invocation): Promise<void> {
+  const [, file] = options.args;
+  if (file === undefined) throw new OptionError('save: name the file, for example "save cluster.tar"');
+  await saveAndReport(session, cluster, file);
+  session.say(`"coxswain cluster up --from ${file}" restores it, also on another host`);
+}
+
+async function reset({ session, cluster }: Invocation): Promise<void> {
+  const running = await cluster.reset();
+  reportUp(session, running);
+  reportDashboard(session, running);
+}
+
+async function fork({ options, session, host, cluster }: Invocation): Promise<void> {
+  const [, name] = options.args;
+  if (name === undefined) throw new OptionError('fork: name a directory for the copy, for example "fork second"');
+  const copy = new LocalCluster(path.resolve(name), host);
+  if (existsSync(path.join(copy.stateDirectory, 'lab')))
+    throw new MachineError(
+      'boot-failed',
+      `there is a cluster in ${name} already`,
+      `name another directory, or remove that one: "coxswain cluster down --state-dir=${name}"`,
+    );
+  const asked = specOfOptions(options);
+  const running = await cluster.fork(copy.stateDirectory, async (spec, saved) => {
+    session.selector = { stateDirectory: name };
+    const [apiPort, offline] = [asked.apiPort ?? (await freePort()), asked.offline ?? spec.offline];
+    return copy.start(saved, { ...spec, apiPort, offline });
+  });
+  reportUp(session, running);
+  reportDashboard(session, running);
+}
+
+async function setLink({ options, session, cluster }: Invocation, isUp: boolean): Promise<void> {
+  const [command = '', name] = options.args;
+  if (name === undefined) throw new OptionError(`${command}: name a node, for example "${command} m-k8s"`);
+  session.say(await setNodeLink(cluster.open().driver, name, isUp));
+}
+
+async function exec({ options, session, cluster }: Invocation): Promise<void> {
   const [, name = 'm-k8s', ...command] = options.args;
-  const machine = await machineNamed(name, driver);
+  const machine = await runningNode(cluster.open().driver, name);
   const result = await machine.exec(command.length === 0 ? ['true'] : command);
-  write(result.stdout);
+  session.write(result.stdout);
   process.stderr.write(result.stderr);
   process.exitCode = result.code;
 }
 
-/** Makes an archive of the image that machines of the driver docker start from. */
-async function nodeArchive(options: Options): Promise<void> {
-  const parts = context(options);
+async function images({ cluster }: Invocation): Promise<void> {
+  const target = cluster.open();
+  const layout = await buildImages(target);
+  await target.progress.phase('images unpacked', async (detail) => target.driver.prepare?.(layout, detail));
+}
+
+async function nodeArchive({ session, cluster }: Invocation): Promise<void> {
+  const parts = cluster.open();
   const layout = await buildImages(parts);
   const file = await parts.progress.phase('image of a node', (detail) =>
     buildNodeArchive(
@@ -155,92 +123,93 @@ async function nodeArchive(options: Options): Promise<void> {
       detail,
     ),
   );
-  write(`for "docker load": ${file}\n`);
+  session.say(`for "docker load": ${file}`);
 }
 
 interface ClusterCommand {
-  /** Absent for processes that a cluster starts itself. */
-  readonly prose?: string;
-  readonly run: (options: Options) => Promise<void>;
+  readonly prose: string;
+  readonly run: (invocation: Invocation) => Promise<void>;
 }
 
 const commands: Readonly<Record<string, ClusterCommand>> = {
-  up: { prose: 'starts the cluster, or brings back what of it has ended', run: up },
-  upgrade: { prose: 'brings a running cluster to this release, while its pods run on', run: upgrade },
-  demo: { prose: 'up, then an nginx Deployment, and its page through the Service', run: demo },
-  save: {
-    prose: 'writes the running cluster to a file, with all that it holds, for "up --from FILE": save FILE',
-    run: (options) => saveToFile(context(options), options.args[1], write),
+  up: {
+    prose: 'Create the cluster, start it, or repair it',
+    run: async (invocation) => reportDashboard(invocation.session, await start(invocation)),
   },
-  reset: {
-    prose: 'brings back the state with which the cluster began: that of its file, or a new one',
-    run: async (options) => {
-      const cluster = context(options);
-      await main(['up', ...(await resetCluster(cluster)), ...placeFlags(cluster), ...uplinkFlag(options)]);
+  upgrade: {
+    prose: 'Upgrade the running cluster to this release; pods keep running',
+    run: async ({ session, host, cluster }) => {
+      await cluster.upgrade();
+      session.say(`upgraded in ${host.progress.totalSeconds.toFixed(1)} s`);
     },
   },
-  fork: {
-    prose: 'starts a copy of the running cluster beside it, in a directory of its own: fork DIR',
-    run: async (options) => {
-      const cluster = context(options);
-      const port = options.optional('api-port') === undefined ? undefined : options.int('api-port');
-      await forkCluster(cluster, options.args[1], port, (flags, places) =>
-        main(['up', ...flags, ...placeFlags({ ...cluster, ...places }), ...uplinkFlag(options)]),
-      );
+  demo: { prose: 'Run "up", deploy nginx, and fetch its page through a Service', run: demo },
+  save: { prose: 'Write the running cluster to a file, for "up --from FILE": save FILE', run: save },
+  reset: { prose: 'Return the cluster to the state it was created with', run: reset },
+  fork: { prose: 'Start a copy of the running cluster in another directory: fork DIR', run: fork },
+  stop: {
+    prose: 'Stop the cluster and keep its data',
+    run: async ({ session, cluster }) => {
+      await cluster.stop();
+      session.say('"coxswain start" starts the cluster again, with its data');
     },
   },
-  stop: { prose: 'switches the machines off; "up" boots them again, with all that they hold', run: stop },
-  down: { prose: 'removes the cluster and all that is in it, but not the built images', run: down },
-  cut: {
-    prose: 'takes the network from a machine, while all on it runs on: cut m-k8s',
-    run: (options) => setLink(options, false),
+  down: {
+    prose: 'Delete the cluster and its data, but not the built images',
+    run: ({ options, cluster }) => cluster.delete({ purge: options.bool('purge') }),
   },
-  connect: { prose: 'gives it back: connect m-k8s', run: (options) => setLink(options, true) },
-  status: { prose: 'shows machines, nodes, pods, and what answers at 127.0.0.1', run: status },
-  exec: { prose: 'runs a command on a machine: exec m-k8s crictl ps', run: shell },
-  images: {
-    prose: 'builds the images without starting anything',
-    run: async (options) => {
-      const target = context(options);
-      const layout = await buildImages(target);
-      await target.progress.phase('images unpacked', async (detail) => target.driver.prepare?.(layout, detail));
+  cut: { prose: 'Disconnect a node from the network: cut m-k8s', run: (invocation) => setLink(invocation, false) },
+  connect: { prose: 'Reconnect a node: connect m-k8s', run: (invocation) => setLink(invocation, true) },
+  status: {
+    prose: 'Show nodes, pods and published ports',
+    run: async ({ session, cluster }) => {
+      if (!(await printStatus(cluster.open(), (text) => session.say(text.replace(/\n$/, ''))))) process.exitCode = 1;
     },
   },
-  'node-image': {
-    prose: 'makes an archive of the image of a node, for "docker load"',
-    run: nodeArchive,
-  },
-  ...Object.fromEntries(Object.entries(innerCommands).map(([name, run]) => [name, { run }])),
+  exec: { prose: 'Run a command on a node: exec m-k8s -- crictl ps -q', run: exec },
+  images: { prose: 'Build the images without starting a cluster', run: images },
+  'node-image': { prose: 'Write the node image to an archive for "docker load"', run: nodeArchive },
 };
 
-/** Those that people call, each with a word on what it does. */
 function listing(): string {
-  const told = Object.entries(commands).filter(([, { prose }]) => prose !== undefined);
-  const width = Math.max(...told.map(([name]) => name.length)) + 2;
-  return told.map(([name, { prose }]) => `  ${name.padEnd(width)}${prose}`).join('\n');
+  return Object.entries(commands)
+    .map(([name, { prose }]) => `  ${name.padEnd(12)}${prose}`)
+    .join('\n');
+}
+
+/** In `exec NODE COMMAND...`, the first flag after COMMAND that is not ours starts the flags of COMMAND. */
+function withCommandSeparated(argv: readonly string[]): readonly string[] {
+  const isOwn = (word: string): boolean => clusterFlags.some(({ name }) => word.split('=')[0] === `--${name}`);
+  const first = argv.findIndex((word, index) => index > 2 && word.startsWith('-') && !isOwn(word));
+  if (argv[0] !== 'exec' || first < 0 || argv.includes('--')) return argv;
+  return [...argv.slice(0, first), '--', ...argv.slice(first)];
 }
 
 export async function main(argv: readonly string[]): Promise<void> {
-  // Images and machines have programs that are not root. What is secret is written with a mode of its own.
-  process.umask(0o022);
   const options = parseOptions(
     {
       name: 'coxswain cluster',
       version: '1.36.0',
-      prose: `Runs a complete cluster on this machine.\n\nCommands:\n${listing()}`,
+      prose: `Manages the cluster of a state directory. For named clusters, see "coxswain --help".\n\nCommands:\n${listing()}`,
       usage: 'COMMAND [flags]',
       rows: [...clusterFlags, ...innerFlags.map((row) => ({ ...row, hidden: true }))],
     },
-    argv,
+    withCommandSeparated(argv),
   );
-  const name = options.args[0] ?? '';
+  const [name = ''] = options.args;
+  const inner = Object.hasOwn(innerCommands, name) ? innerCommands[name] : undefined;
+  const session = new Session();
+  if (inner !== undefined) {
+    process.umask(0o022);
+    return session.reporting(() => inner(options));
+  }
   const command = Object.hasOwn(commands, name) ? commands[name] : undefined;
   if (command === undefined) throw new OptionError(`unknown command "${name}"; there are:\n${listing()}`);
-  try {
-    await command.run(options);
-  } catch (err) {
-    if (!(err instanceof MachineError)) throw err;
-    process.stderr.write(`\nfailed: ${err.message}\nfix:    ${err.fix}\n`);
-    process.exitCode = 1;
-  }
+  await session.reporting(async () => {
+    const stateDirectory = stateDirectoryOf(options, name === 'status' || name === 'exec');
+    session.selector = { stateDirectory };
+    const host = session.host({ bundle: options.optional('bundle'), deployDirectory: options.optional('deploy-dir') });
+    const cluster = new LocalCluster(path.resolve(stateDirectory), host, specOfOptions(options));
+    await command.run({ options, session, host, cluster });
+  });
 }

@@ -1,6 +1,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
+import { withProgram } from '../cli/command-names.ts';
 import { compileProgram } from './compiled-program.ts';
 import { setHeapFlagsAside } from './heap-flags.ts';
 import { optimiseLater } from './start-up-flags.ts';
@@ -10,11 +11,12 @@ import { optimiseLater } from './start-up-flags.ts';
  * bundle of all programs.
  */
 const restoreHeapFlags = setHeapFlagsAside();
+process.argv.push(...withProgram(process.argv.splice(2)));
 const bundle = path.join(__dirname, '../coxswain.cjs');
 const program = path.join(__dirname, `${path.basename(process.argv[2] ?? '')}.cjs`);
 // "pgrep kubelet" and "top" go by this name; the command line stays as it is.
 try {
-  writeFileSync('/proc/self/comm', path.basename(process.argv[2] ?? 'coxswain'));
+  writeFileSync('/proc/self/comm', process.argv[2] === 'cli' ? 'coxswain' : path.basename(process.argv[2] ?? ''));
 } catch {
   // Another system than Linux.
 }

@@ -9,7 +9,7 @@ import { createLogger } from '../../pkg/base/create-logger.ts';
 import { createRegistry } from '../../pkg/base/metrics.ts';
 import { Registry } from '../../pkg/base/registry.ts';
 import { parseDurationMs } from '../../pkg/base/duration.ts';
-import { parseOptions, type OptionRow, type Options } from '../../pkg/base/options.ts';
+import { parseOptions, type Options } from '../../pkg/base/options.ts';
 import { createSelfSigned } from '../../pkg/pki/certificates.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
 import { connectClient } from '../../pkg/client/connect-client.ts';
@@ -20,60 +20,9 @@ import { podResourceMetrics } from '../../pkg/scheduler/pod-resources.ts';
 import { buildScheduler } from '../../pkg/scheduler/scheduler-parts.ts';
 import type { Scheduler } from '../../pkg/scheduler/scheduler.ts';
 import { readFeatureGates } from '../kube-apiserver/feature-gates.ts';
-import { accessRows, delegatedAccess } from '../kube-controller-manager/access.ts';
+import { delegatedAccess } from '../kube-controller-manager/access.ts';
 import { readSchedulerConfig, type SchedulerConfig } from './config-file.ts';
-
-const rows: readonly OptionRow[] = [
-  {
-    name: 'kubeconfig',
-    type: 'string',
-    prose: 'Kubeconfig for the API server; by default the service account of its pod.',
-  },
-  {
-    name: 'config',
-    type: 'string',
-    prose:
-      'KubeSchedulerConfiguration file: profiles, back-off, kubeconfig and leader election. What would have no effect is rejected.',
-  },
-  { name: 'bind-address', type: 'string', default: '0.0.0.0', prose: 'Address of the HTTPS port.' },
-  {
-    name: 'secure-port',
-    type: 'int',
-    default: '10259',
-    prose: 'HTTPS port of /healthz, /metrics and /debug/why?pod=NAMESPACE/NAME.',
-  },
-  { name: 'tls-cert-file', type: 'string', prose: 'Serving certificate; default: a self-signed one.' },
-  { name: 'tls-private-key-file', type: 'string', prose: 'Private key of the serving certificate.' },
-  { name: 'leader-elect', type: 'bool', default: 'true', prose: 'Schedule only while holding the Lease.' },
-  {
-    name: 'leader-elect-lease-duration',
-    type: 'duration',
-    default: '15s',
-    prose: 'Time after the last renewal before another instance may take over.',
-  },
-  {
-    name: 'leader-elect-renew-deadline',
-    type: 'duration',
-    default: '10s',
-    prose: 'Time after which a leader that cannot renew the Lease gives up.',
-  },
-  {
-    name: 'leader-elect-retry-period',
-    type: 'duration',
-    default: '2s',
-    prose: 'Time between attempts to take the Lease, or to renew it after one that failed.',
-  },
-  { name: 'leader-elect-resource-name', type: 'string', default: 'kube-scheduler', prose: 'Name of the Lease.' },
-  { name: 'leader-elect-resource-namespace', type: 'string', default: 'kube-system', prose: 'Namespace of the Lease.' },
-  {
-    name: 'feature-gates',
-    type: 'map',
-    prose:
-      'Feature gates of v1.36. DRADeviceTaintRules heeds DeviceTaintRules, if the API server serves them; all others keep their defaults.',
-  },
-  { name: 'v', type: 'int', default: '0', short: 'v', prose: 'Log level; 4 or more for debugging.' },
-  ...accessRows,
-];
+import { optionRows } from './options.ts';
 
 async function servingCertificate(
   options: Options,
@@ -158,7 +107,7 @@ async function run(options: Options, signal: AbortSignal): Promise<void> {
 
 export async function main(argv: readonly string[]): Promise<void> {
   const options = parseOptions(
-    { name: 'kube-scheduler', version: 'v1.36.2', prose: 'Assigns unscheduled pods to nodes.', rows },
+    { name: 'kube-scheduler', version: 'v1.36.2', prose: 'Assigns unscheduled pods to nodes.', rows: optionRows },
     argv,
   );
   await runMain(createLogger('kube-scheduler'), (signal) => run(options, signal));

@@ -1,35 +1,36 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { builtInKubectl } from './built-in-kubectl.ts';
 import { MachineError, type MachineDriver } from './machine.ts';
-import { kubectlEnvironment } from './own-folders.ts';
-import { mustRun, runCommand } from './run-command.ts';
 import type { Progress } from './progress.ts';
 
 export interface DemoOptions {
   readonly driver: MachineDriver;
   readonly stateDirectory: string;
   readonly deployDirectory: string;
+  readonly bundle: string;
   readonly progress: Progress;
   readonly write: (text: string) => void;
 }
 
 /** Deploys the course's nginx Deployment, exposes it, and fetches its page from a worker through the Service. */
-export async function runDemo({
-  driver,
-  stateDirectory,
-  deployDirectory,
-  progress,
-  write,
-}: DemoOptions): Promise<void> {
-  const env = kubectlEnvironment(stateDirectory);
-  const kubectl = (...args: string[]): Promise<string> => mustRun('kubectl', args, { env });
+export async function runDemo(options: DemoOptions): Promise<void> {
+  const { driver, deployDirectory, progress, write } = options;
+  const run = builtInKubectl(options);
+  const mustRun = async (args: readonly string[], input?: string): Promise<string> => {
+    const { code, stdout, stderr } = await run(args, input === undefined ? {} : { input });
+    if (code === 0) return stdout;
+    const cause = `kubectl ${args.join(' ')} ended with code ${code}: ${stderr.trim()}`;
+    throw new MachineError('command-failed', cause, '"coxswain status" shows the nodes and pods');
+  };
+  const kubectl = (...args: string[]): Promise<string> => mustRun(args);
   // By its content: kubectl takes a path with a comma for two files.
   const input = readFileSync(path.join(deployDirectory, 'demo', 'nginx-deployment.yaml'), 'utf8');
   await progress.phase('kubectl apply -f deploy/demo/nginx-deployment.yaml', () =>
-    mustRun('kubectl', ['apply', '-f', '-'], { env, input }),
+    mustRun(['apply', '-f', '-'], input),
   );
   await progress.phase('kubectl expose deployment nginx-deployment', async () => {
-    const there = await runCommand('kubectl', ['get', 'service', 'nginx-deployment'], { env });
+    const there = await run(['get', 'service', 'nginx-deployment']);
     if (there.code !== 0) await kubectl('expose', 'deployment', 'nginx-deployment', '--port=80', '--type=NodePort');
   });
   await progress.phase('nginx is running (kubectl rollout status)', () =>
@@ -39,7 +40,7 @@ export async function runDemo({
   const title = await progress.phase(`page title through the Service (${ip})`, () => fetchTitle(driver, ip));
   write(`\n$ kubectl get nodes -o wide\n${await kubectl('get', 'nodes', '-o', 'wide')}`);
   write(`\n$ kubectl get pods -A -o wide\n${await kubectl('get', 'pods', '-A', '-o', 'wide')}`);
-  write(`\n${(await localPage(driver, title)) ?? `http://${ip}/, on its machines,`} says: ${title}\n`);
+  write(`\n${(await localPage(driver, title)) ?? `http://${ip}/, on its nodes,`} says: ${title}\n`);
 }
 
 /** Where this machine's own clients find the page; undefined where they do not. */
@@ -65,8 +66,8 @@ async function localPage(driver: MachineDriver, title: string): Promise<string |
 }
 
 async function fetchTitle(driver: MachineDriver, ip: string): Promise<string> {
-  const worker = (await driver.machines()).find((machine) => machine.name !== 'm-k8s');
-  if (worker === undefined) throw new MachineError('not-up', 'no worker is up', 'run "make up"');
+  const worker = (await driver.machines()).at(-1);
+  if (worker === undefined) throw new MachineError('not-up', 'no node is running', 'run "coxswain start"');
   const deadline = Date.now() + 20_000;
   for (;;) {
     const page = await worker.exec(['curl', '-sS', '--max-time', '3', `http://${ip}/`]);
@@ -76,7 +77,7 @@ async function fetchTitle(driver: MachineDriver, ip: string): Promise<string> {
       throw new MachineError(
         'timeout',
         `http://${ip}/ does not answer from ${worker.name}: ${page.stderr.trim()}`,
-        '"make status" shows the pods; kube-proxy\'s log names failed rules',
+        '"coxswain status" shows the pods; kube-proxy\'s log names failed rules',
       );
     await new Promise((resolve) => {
       setTimeout(resolve, 100);

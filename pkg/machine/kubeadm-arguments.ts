@@ -1,4 +1,5 @@
-import { stringify } from 'yaml';
+import { yamlText } from '../api/yaml/yaml-text.ts';
+import type { JsonValue } from '../base/json.ts';
 import type { HostMount } from './cluster-settings.ts';
 import { argsOf, mountsNamedBy, type ComponentName, type ComponentSettings } from './component-settings.ts';
 import type { Machine } from './machine.ts';
@@ -26,7 +27,9 @@ function needsConfigFile({ featureGates = {}, extraArgs = [] }: ComponentSetting
 }
 
 async function configFlag(machine: Machine, documents: readonly object[]): Promise<string> {
-  const text = documents.map((document) => stringify({ apiVersion, ...document }, { version: '1.1' })).join('---\n');
+  // Through JSON, which drops undefined fields.
+  const plain = (document: object): JsonValue => JSON.parse(JSON.stringify({ apiVersion, ...document })) as JsonValue;
+  const text = documents.map((document) => yamlText(plain(document))).join('---\n');
   await machine.writeFile(configFile, text, 0o600);
   return `--config=${configFile}`;
 }

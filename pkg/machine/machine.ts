@@ -31,6 +31,8 @@ export interface Machine {
   readonly readyTimeoutMs: number;
   /** Runs to the end; a non-zero exit is a result, not an error. */
   exec(command: readonly string[], options?: CommandOptions): Promise<CommandResult>;
+  /** Runs a command, or else an interactive shell, with the standard streams of this process. Returns its exit code. */
+  shell?(command?: readonly string[]): Promise<number>;
   writeFile(path: string, content: string, mode?: number): Promise<void>;
   readFile(path: string): Promise<string>;
   /** Names of all files below a folder, from there on. Absent where that takes a process on the machine. */

@@ -104,7 +104,9 @@ export async function removeEmpty(folder: string): Promise<void> {
 export function isOwnKubeconfig(text: string, server?: string): boolean {
   const found = /^ *server: *(\S+)/m.exec(text)?.[1];
   if (found === undefined) return text.trim() === '';
-  return found === server || (/^https:\/\/127\.0\.0\.1:\d+$/.test(found) && text.includes('kubernetes-admin'));
+  return (
+    found === server || (/^https:\/\/127\.0\.0\.1:\d+$/.test(found) && /kubernetes-admin|admin@embedded/.test(text))
+  );
 }
 
 /** For kubectl on this machine: the cluster's own kubeconfig, and what it remembers of the API, which lies in ~/.kube otherwise. */

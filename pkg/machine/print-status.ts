@@ -1,49 +1,51 @@
+import type { BringUpOptions } from './bring-up.ts';
+import { builtInKubectl } from './built-in-kubectl.ts';
 import { missingQuorum } from './control-planes.ts';
-import type { ForwardedPort, Machine, MachineDriver } from './machine.ts';
-import { kubectlEnvironment } from './own-folders.ts';
-import { runCommand } from './run-command.ts';
+import type { ForwardedPort, Machine } from './machine.ts';
 
 function portLine({ service, servicePort, protocol, kind, port, wanted }: ForwardedPort): string {
-  const taken = port === wanted ? '' : `  (${wanted} is taken on this machine)`;
+  const taken = port === wanted ? '' : `  (${wanted} is not available on this host)`;
   const scheme = protocol === 'UDP' ? 'udp' : servicePort === 443 ? 'https' : 'http';
   const url = port === undefined ? 'no free port' : `${scheme}://localhost:${port}`;
   return `${url.padEnd(26)} ${kind.padEnd(12)} ${service}:${servicePort}${taken}\n`;
 }
 
-/** A line for each machine that has something to say. */
+/** One line for each node that lacks a feature. */
 export function notices(machines: readonly Machine[]): string {
   return machines.map(({ name, notice }) => (notice === undefined ? '' : `${name} ${notice}\n`)).join('');
 }
 
-/** What `make status` prints; false when no cluster is up. */
+/** Prints the nodes, the published ports and the pods. Returns false unless the API server responds. */
 export async function printStatus(
-  driver: MachineDriver,
-  stateDirectory: string,
+  cluster: Pick<BringUpOptions, 'driver' | 'stateDirectory' | 'bundle'>,
   write: (text: string) => void,
 ): Promise<boolean> {
+  const { driver } = cluster;
   const machines = await driver.machines();
-  if (machines.length === 0) {
+  if (!machines.some(({ isUp }) => isUp)) {
     write(
-      driver.isHalted === true
-        ? 'the machines are off; "make up" boots them, with all that they hold\n'
-        : 'no cluster is up; "make up" starts one\n',
+      machines.length > 0 || driver.isHalted === true
+        ? 'the cluster is stopped; "coxswain start" starts it, with its data\n'
+        : 'no cluster is up; "coxswain create" creates one\n',
     );
     return false;
   }
-  for (const machine of machines)
-    write(`${machine.name.padEnd(8)} ${machine.ip.padEnd(15)} ${machine.isUp ? 'on' : 'off'}\n`);
-  write(notices(machines));
   const ports = driver.hostPorts?.() ?? [];
-  if (driver.pageAddress !== undefined) write(`\nThe cluster in a browser: ${driver.pageAddress}\n`);
-  if (ports.length > 0) write('\nAt 127.0.0.1 of this machine:\n');
-  for (const row of ports) write(portLine(row));
-  write(missingQuorum(machines));
-  const env = kubectlEnvironment(stateDirectory);
+  write(
+    [
+      ...machines.map(({ name, ip, isUp }) => `${name.padEnd(8)} ${ip.padEnd(15)} ${isUp ? 'on' : 'off'}\n`),
+      notices(machines),
+      driver.pageAddress === undefined ? '' : `\nThe cluster in a browser: ${driver.pageAddress}\n`,
+      ports.length === 0 ? '' : '\nPublished at 127.0.0.1:\n',
+      ...ports.map(portLine),
+      missingQuorum(machines),
+    ].join(''),
+  );
   for (const args of [
     ['get', 'nodes', '-o', 'wide'],
     ['get', 'pods', '-A', '-o', 'wide'],
   ]) {
-    const result = await runCommand('kubectl', [...args, '--request-timeout=10s'], { env });
+    const result = await builtInKubectl(cluster)([...args, '--request-timeout=10s']);
     write(`\n$ kubectl ${args.join(' ')}\n${result.stdout}${result.stderr}`);
     if (result.code !== 0) return false;
   }

@@ -1,58 +1,70 @@
 import path from 'node:path';
-import { SystemClock } from '../base/clock.ts';
-import { bringUp, runningCluster } from './bring-up.ts';
-import { LabDriver } from './lab/lab-driver.ts';
+import type { JsonObject } from '../base/json.ts';
+import { runningCluster } from './bring-up.ts';
+import { Fields } from './clusters/config-fields.ts';
+import { specOfFields } from './clusters/config-file.ts';
+import { labOfSpec } from './clusters/lab-of-spec.ts';
+import { LocalCluster } from './clusters/local-cluster.ts';
 import type { Cluster } from './machine.ts';
 import { packageDirectory } from './package-directory.ts';
 import { Progress } from './progress.ts';
-import { bringUpQuick, isQuick } from './quick/quick-cluster.ts';
-import { openCluster } from './saved/open-cluster.ts';
-import { machinesOf } from './topology.ts';
 
+/** Most options are the fields of a config file for `coxswain create`. Relative paths start at the working directory. */
 export interface ClusterOptions {
-  /** Holds the machines' disks, the images and the kubeconfig; default: `.coxswain` in the working directory. */
+  /** Holds the nodes' disks, the images and the kubeconfig. Default: `.coxswain` in the working directory. */
   readonly stateDirectory?: string;
-  /** The port of 127.0.0.1 where this machine reaches the API; default: 6443. Another one for each cluster. */
+  /** The port of 127.0.0.1 at which the API server is published. Default: 6443. Each cluster needs its own. */
   readonly apiPort?: number;
-  /** Runs the control plane in few processes: less memory and a sooner start, but they fail together. */
+  /** Runs the control plane in two processes. It needs less memory and starts faster, but its parts fail together. */
   readonly allInOne?: boolean;
-  /**
-   * One process on each machine in place of the control plane's pods: a cluster for tests, there in two seconds. It has one
-   * machine unless `workers` says more.
-   */
+  /** Runs each node as one process, without kubeadm. It starts faster, and has one node unless `workers` is set. */
   readonly quick?: boolean;
   readonly workers?: number;
-  /** A file of `coxswain cluster save`: the cluster begins with what is in it, pods and volumes included. */
+  readonly controlPlanes?: 1 | 3 | 5;
+  /** A file that `coxswain save` wrote. The cluster starts with its objects, pods and volumes. */
   readonly from?: string;
-  /** Gets a line for each phase of the start, with its seconds. */
+  readonly podNetworkCidr?: string;
+  /** Add-ons to leave out, such as `ingress`. */
+  readonly disable?: readonly string[];
+  readonly featureGates?: Readonly<Record<string, boolean>>;
+  /** Extra flags by component, such as `{ 'kube-apiserver': ['--event-ttl=10m'] }`. */
+  readonly extraArgs?: Readonly<Record<string, readonly string[] | Readonly<Record<string, string>>>>;
+  /** Host directories that all nodes see, as objects or as `HOST:NODE[:ro]`. */
+  readonly mounts?: readonly (
+    | string
+    | { readonly hostPath: string; readonly nodePath: string; readonly readOnly?: boolean }
+  )[];
+  /** Gives nodes and pods no outbound access. Default: whether COXSWAIN_OFFLINE is set. */
+  readonly offline?: boolean;
+  /** The URL of a mirror for each registry, such as `{ 'docker.io': 'https://mirror.example.com' }`. */
+  readonly mirrors?: Readonly<Record<string, string>>;
+  /** PEM files with CAs that nodes trust in addition to the host's. */
+  readonly caFiles?: readonly string[];
+  /** Runs a registry that accepts pushes at this port of localhost, or with `true` at 5001. */
+  readonly registry?: boolean | number;
+  /** Gets a line for each phase of the start, with its duration. */
   readonly onProgress?: (text: string) => void;
 }
 
 /**
- * Starts a cluster of three nodes in network namespaces of this machine, as `make up` does, and returns when every node
- * is Ready. A cluster that is up already is used as it is. Needs Linux and root. Rejects with a MachineError whose `fix`
- * says what to do.
+ * Starts a cluster of three nodes in Linux namespaces, and returns when every node is Ready. A cluster that runs in the
+ * state directory already is used as it is. The user's kubeconfig is not changed. Rejects with a MachineError whose
+ * `fix` says what to do.
  */
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
+  const { stateDirectory = '.coxswain', from, onProgress = (): void => undefined, ...fields } = options;
+  const spec = specOfFields(new Fields(fields as JsonObject, 'any'), process.cwd());
   const root = packageDirectory();
-  const stateDirectory = path.resolve(options.stateDirectory ?? '.coxswain');
-  const deployDirectory = path.join(root, 'deploy');
-  const bundle = path.join(root, 'dist', 'coxswain.cjs');
-  const { apiPort: hostPort, quick = false, workers, from } = options;
-  const places = { stateDirectory, deployDirectory, bundle };
-  const driver = new LabDriver({
-    ...places,
-    ...(hostPort === undefined ? {} : { hostPort }),
-    ...(quick && { quick: [], begunWith: ['--quick'] }),
-    ...(workers !== undefined && { machines: machinesOf(1, workers) }),
-  });
-  const cluster = {
-    ...places,
-    driver,
-    progress: new Progress(options.onProgress ?? ((): void => undefined), () => performance.now(), false),
-    clock: new SystemClock(),
-    allInOne: options.allInOne === true,
+  const host = {
+    deployDirectory: path.join(root, 'deploy'),
+    bundle: path.join(root, 'dist', 'coxswain.cjs'),
+    driverOf: labOfSpec,
+    env: process.env,
+    progress: new Progress(onProgress, () => performance.now(), false),
+    say: (line: string) => onProgress(`${line}\n`),
   };
-  if (from !== undefined) await openCluster(path.resolve(from), stateDirectory, driver.hostPort, cluster.progress);
-  return runningCluster(cluster, await (isQuick(cluster) ? bringUpQuick(cluster) : bringUp(cluster)));
+  const cluster = new LocalCluster(path.resolve(stateDirectory), host, { ...spec, driver: 'lab' });
+  const running = await cluster.start({ from: from === undefined ? undefined : path.resolve(from) });
+  const stop: Cluster['stop'] = ({ purge = false } = {}) => cluster.delete({ purge });
+  return { ...(await runningCluster(running.options, running.machines)), stop, [Symbol.asyncDispose]: stop };
 }

@@ -1,3 +1,4 @@
+import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { printStatus } from '../../pkg/machine/print-status.ts';
 import {
@@ -101,7 +102,7 @@ test('two machines are lost: pods and reads go on, writes say what is missing, a
   expect(write.code).not.toBe(0);
   expect(write.stderr).toMatch(/etcdserver: (request timed out|no leader)|timed? ?out/i);
   let said = '';
-  await printStatus(driver, stateDirectory, (text) => (said += text));
+  await printStatus({ driver, stateDirectory, bundle: path.resolve('dist/coxswain.cjs') }, (text) => (said += text));
   expect(said).toContain('etcd needs 2 of its 3 members, and m-k8s, m2-k8s are off');
 
   for (const name of names) await machine(name).powerOn();

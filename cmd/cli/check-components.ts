@@ -1,0 +1,60 @@
+import { checkAccepted, type AcceptedFlags } from '../../pkg/base/accepted-flags.ts';
+import type { OptionRow, Options } from '../../pkg/base/options.ts';
+import type { ClusterSpec } from '../../pkg/machine/clusters/cluster-spec.ts';
+import { at } from '../../pkg/machine/clusters/spec-values.ts';
+import { componentNames, type ComponentName } from '../../pkg/machine/component-settings.ts';
+import { acceptedFlags as acceptedByEtcd } from '../etcd/accepted-options.ts';
+import { etcdOptions } from '../etcd/options.ts';
+import { acceptedFlags as acceptedByApiserver } from '../kube-apiserver/accepted-options.ts';
+import { readFeatureGates } from '../kube-apiserver/feature-gates.ts';
+import { optionRows as apiserverOptions } from '../kube-apiserver/options.ts';
+import { enabledVersions } from '../kube-apiserver/security-config.ts';
+import { optionRows as managerOptions } from '../kube-controller-manager/options.ts';
+import { acceptedFlags as acceptedByProxy, optionRows as proxyOptions } from '../kube-proxy/options.ts';
+import { optionRows as schedulerOptions } from '../kube-scheduler/options.ts';
+import { kubeletOptions } from '../kubelet/options.ts';
+import { optionsOfArgs } from './component-options.ts';
+
+interface FlagTable {
+  readonly rows: readonly OptionRow[];
+  readonly accepted?: AcceptedFlags;
+  /** Throws for values that the component rejects when it starts. */
+  readonly check?: (options: Options) => unknown;
+}
+
+const tables: Readonly<Record<ComponentName, FlagTable>> = {
+  etcd: { rows: etcdOptions, accepted: acceptedByEtcd },
+  'kube-apiserver': { rows: apiserverOptions, accepted: acceptedByApiserver, check: enabledVersions },
+  'kube-controller-manager': { rows: managerOptions },
+  'kube-scheduler': { rows: schedulerOptions },
+  kubelet: { rows: kubeletOptions.rows },
+  'kube-proxy': { rows: proxyOptions, accepted: acceptedByProxy },
+};
+
+function checkArgs(spec: ClusterSpec, component: ComponentName): readonly string[] {
+  const { rows, accepted, check } = tables[component];
+  const args = (spec.extraArgs ?? []).filter((arg) => arg.component === component);
+  const options = optionsOfArgs(rows, args);
+  check?.(options);
+  const hasGates = component !== 'etcd' && rows.some(({ name, type }) => name === 'feature-gates' && type === 'map');
+  const ignored = rows.filter((row) => row.ignored === true && args.some(({ name }) => name === row.name));
+  return [
+    ...(accepted === undefined ? [] : checkAccepted(accepted, options)),
+    ...(hasGates ? readFeatureGates(options.map('feature-gates')).warnings : []),
+    ...ignored.map(({ name }) => `--${name} has no effect`),
+  ];
+}
+
+/**
+ * Checks feature gates and extra flags against the components' own tables, and returns warnings about those without
+ * effect. Otherwise a typing error would show only as a control plane that does not start.
+ */
+export function checkComponents(spec: ClusterSpec): readonly string[] {
+  const gates = new Map(Object.entries(spec.featureGates ?? {}).map(([name, isOn]) => [name, String(isOn)]));
+  return [
+    ...readFeatureGates(gates).warnings,
+    ...componentNames.flatMap((component) =>
+      at(component, () => checkArgs(spec, component)).map((warning) => `${component}: ${warning}`),
+    ),
+  ];
+}

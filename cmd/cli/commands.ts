@@ -1,0 +1,296 @@
+import { addOnNames, driverNames } from '../../pkg/machine/clusters/cluster-spec.ts';
+import { defaultRegistryPort } from '../../pkg/machine/clusters/spec-values.ts';
+import type { CommandRow, FlagRow } from './command-line.ts';
+
+const name: FlagRow = { name: 'name', short: 'n', value: 'NAME', completes: 'cluster', prose: 'Select the cluster.' };
+
+/** The Makefile and "coxswain cluster" keep a cluster in a directory, without a name. */
+const selection: readonly FlagRow[] = [
+  name,
+  {
+    name: 'state-dir',
+    value: 'DIR',
+    completes: 'file',
+    prose: 'Select the cluster of a directory, such as .coxswain.',
+  },
+  { name: 'driver', value: 'NAME', hidden: true, prose: 'Name the driver of a directory that does not record it.' },
+];
+
+const workers: FlagRow = {
+  name: 'workers',
+  value: 'N',
+  prose: 'Set the number of workers (default 2; 0 with --quick or several control planes).',
+};
+const apiPort: FlagRow = {
+  name: 'api-port',
+  value: 'PORT',
+  prose: 'Publish the API server at this port of 127.0.0.1 (default: a free one).',
+};
+const kubeconfig: FlagRow = {
+  name: 'kubeconfig',
+  value: 'FILE',
+  completes: 'file',
+  prose: 'Add the context to this file instead of $KUBECONFIG or ~/.kube/config.',
+};
+const retain: FlagRow = { name: 'retain', prose: 'Keep the nodes when the creation fails, for debugging.' };
+
+const hostAccess: readonly FlagRow[] = [
+  {
+    name: 'mount',
+    short: 'v',
+    value: 'HOST:NODE[:ro]',
+    repeats: true,
+    completes: 'file',
+    prose: 'Share a directory of the host with all nodes, in both directions.',
+  },
+  { name: 'offline', prose: 'Give nodes and pods no outbound access (default: $COXSWAIN_OFFLINE).' },
+  {
+    name: 'registry',
+    value: 'PORT',
+    bare: String(defaultRegistryPort),
+    prose: `Run a registry for "docker push" at localhost:PORT (default ${defaultRegistryPort}).`,
+  },
+  { name: 'mirror', value: 'REGISTRY=URL', repeats: true, prose: 'Pull the images of a registry from a mirror.' },
+  { name: 'ca', value: 'FILE', repeats: true, completes: 'file', prose: "Trust this CA in addition to the host's." },
+];
+
+const createFlags: readonly FlagRow[] = [
+  { ...name, prose: 'Name the cluster; the same as the argument.' },
+  {
+    name: 'config',
+    short: 'f',
+    value: 'FILE',
+    completes: 'file',
+    prose: 'Read settings from a Coxswain or kind config file, or "-" for stdin. Flags override them.',
+  },
+  workers,
+  { name: 'control-planes', value: 'N', completes: ['1', '3', '5'], prose: 'Run 1, 3 or 5 control-plane nodes.' },
+  { name: 'quick', prose: 'Run each node as one process, without kubeadm. Starts faster; intended for tests.' },
+  { name: 'from', value: 'FILE', completes: 'file', prose: 'Restore a file that "coxswain save" wrote.' },
+  ...hostAccess,
+  {
+    name: 'disable',
+    value: 'ADD-ONS',
+    repeats: true,
+    completes: addOnNames,
+    prose: `Leave out add-ons: ${addOnNames.join(', ')}.`,
+  },
+  { name: 'feature-gates', value: 'NAME=BOOL,...', repeats: true, prose: 'Set feature gates of the control plane.' },
+  {
+    name: 'arg',
+    value: 'COMPONENT:FLAG',
+    repeats: true,
+    prose: 'Pass a flag to a component, for example kube-apiserver:--event-ttl=10m.',
+  },
+  {
+    name: 'driver',
+    value: 'NAME',
+    completes: driverNames,
+    prose: 'Run nodes as lab (Linux namespaces), docker or vagrant (default: lab if it works, else docker).',
+  },
+  apiPort,
+  { name: 'pod-network-cidr', value: 'CIDR', prose: 'Set the address range of pods (default 172.16.0.0/16).' },
+  { name: 'all-in-one', prose: 'Run the control plane in two processes, to save memory.' },
+  {
+    name: 'runtime',
+    value: 'NAME',
+    completes: ['containerd', 'docker'],
+    prose: 'Run pods with containerd (default) or docker.',
+  },
+  kubeconfig,
+  retain,
+];
+
+const output = (...formats: readonly string[]): FlagRow => ({
+  name: 'output',
+  short: 'o',
+  value: 'FORMAT',
+  completes: formats,
+  prose: `Print as ${formats.join(' or ')}.`,
+});
+
+const byName = { usage: '[NAME]', completes: 'cluster', argumentsMax: 1 } as const;
+const [clusters, working, installation] = ['Manage clusters', 'Work with a cluster', 'This installation'];
+
+export const shells = ['bash', 'zsh', 'fish', 'powershell'] as const;
+
+/** Feeds the parser, --help, shell completion and docs/reference/cli.md. */
+export const commands = {
+  create: {
+    group: clusters,
+    summary: 'Create a cluster and select its context',
+    details:
+      'The context coxswain-NAME is added to your kubeconfig. Image pulls use your CAs, proxy variables and "docker login".',
+    usage: '[NAME]',
+    argumentsMax: 1,
+    flags: createFlags,
+  },
+  list: { group: clusters, summary: 'List your clusters', argumentsMax: 0, flags: [output('json', 'name')] },
+  status: {
+    group: clusters,
+    summary: 'Show the nodes, pods and published ports of a cluster',
+    details: 'The exit code is 1 unless the API server responds.',
+    ...byName,
+    flags: selection,
+  },
+  stop: { group: clusters, summary: 'Stop a cluster and keep its data', ...byName, flags: selection },
+  start: {
+    group: clusters,
+    summary: 'Start a stopped cluster, or repair a running one',
+    details: 'The cluster keeps its settings. A flag replaces the setting of its name, which can restart the nodes.',
+    ...byName,
+    flags: [
+      ...selection,
+      { ...workers, prose: 'Add workers, or drain and remove the last ones.' },
+      { ...apiPort, prose: 'Move the API server of a stopped cluster to this port of 127.0.0.1.' },
+      ...hostAccess,
+    ],
+  },
+  delete: {
+    group: clusters,
+    summary: 'Delete clusters, their data and their contexts',
+    details: 'Deleting a cluster that does not exist is not an error.',
+    usage: '[NAME...]',
+    completes: 'cluster',
+    flags: [
+      ...selection,
+      { name: 'all', prose: 'Delete all your clusters.' },
+      { ...kubeconfig, prose: 'Remove the context from this file too.' },
+    ],
+  },
+  save: {
+    group: clusters,
+    summary: 'Write a running cluster to a file',
+    details:
+      'The file has the objects, volumes, loaded images and private keys. "coxswain create --from FILE" restores it.',
+    usage: '[NAME] FILE',
+    completes: 'file',
+    argumentsMax: 2,
+    flags: selection,
+  },
+  fork: {
+    group: clusters,
+    summary: 'Create a copy of a running cluster',
+    usage: '[NAME] NEW-NAME',
+    completes: 'cluster',
+    argumentsMax: 2,
+    flags: [...selection, apiPort, kubeconfig, retain],
+  },
+  reset: {
+    group: clusters,
+    summary: 'Return a cluster to the state it was created with',
+    ...byName,
+    flags: selection,
+  },
+  upgrade: {
+    group: clusters,
+    summary: 'Upgrade a running cluster to this release',
+    details: 'Pods keep running.',
+    ...byName,
+    flags: selection,
+  },
+  load: {
+    group: working,
+    summary: 'Copy images to all nodes',
+    details: 'An IMAGE is a name in Docker or Podman, an archive from "docker save", or an OCI layout.',
+    usage: 'IMAGE...',
+    completes: 'file',
+    flags: selection,
+  },
+  kubeconfig: {
+    group: working,
+    summary: "Print a cluster's kubeconfig",
+    ...byName,
+    flags: [name, { name: 'merge', prose: 'Add the context to your kubeconfig and select it.' }, kubeconfig],
+  },
+  shell: {
+    group: working,
+    summary: 'Open a shell, or run a command, on a node',
+    details: 'NODE is m-k8s unless you name another one. Everything after it belongs to the command.',
+    usage: '[NODE] [--] [COMMAND...]',
+    completes: 'node',
+    passesOn: true,
+    flags: selection,
+  },
+  logs: {
+    group: working,
+    summary: 'Export the logs of all nodes and pods to a directory',
+    details: 'Without DIR, the logs go to a new temporary directory.',
+    usage: '[NAME] [DIR]',
+    completes: 'file',
+    argumentsMax: 2,
+    flags: selection,
+  },
+  dashboard: {
+    group: working,
+    summary: 'Print the URL of the web dashboard',
+    details: 'With --kubeconfig, --context or a recording, it serves that cluster until you press Ctrl+C.',
+    ...byName,
+    usage: '[NAME | RECORDING]',
+    flags: [
+      ...selection,
+      { name: 'open', prose: 'Open the URL in your browser.' },
+      { ...kubeconfig, prose: 'Show any Kubernetes cluster, as the user of this kubeconfig.' },
+      { name: 'context', value: 'NAME', prose: 'Show this context of the kubeconfig.' },
+      { name: 'port', value: 'PORT', prose: 'Serve the dashboard at this port of 127.0.0.1.' },
+    ],
+  },
+  disconnect: {
+    group: working,
+    summary: 'Disconnect a node from the network',
+    details: 'Its processes keep running.',
+    usage: 'NODE',
+    completes: 'node',
+    argumentsMax: 1,
+    flags: selection,
+  },
+  connect: {
+    group: working,
+    summary: 'Reconnect a disconnected node',
+    usage: 'NODE',
+    completes: 'node',
+    argumentsMax: 1,
+    flags: selection,
+  },
+  doctor: {
+    group: installation,
+    summary: 'Check this host, and explain how to fix what is missing',
+    details: 'The exit code is 1 when no driver can create a cluster.',
+    argumentsMax: 0,
+    flags: [
+      { name: 'driver', value: 'NAME', completes: driverNames, prose: 'Check only this driver.' },
+      output('json'),
+    ],
+  },
+  completion: {
+    group: installation,
+    summary: `Print a completion script for ${shells.join(', ')}`,
+    details: 'For example, add "source <(coxswain completion bash)" to ~/.bashrc.',
+    usage: 'SHELL',
+    completes: shells,
+    argumentsMax: 1,
+    flags: [],
+  },
+  version: { group: installation, summary: 'Print the version', argumentsMax: 0, flags: [output('json')] },
+  prune: {
+    group: installation,
+    summary: 'Remove cached images and incomplete clusters',
+    details: 'Existing clusters keep working. The next new cluster downloads and builds its images again.',
+    argumentsMax: 0,
+    flags: [{ name: 'all', prose: 'Delete all your clusters too, for example before you uninstall Coxswain.' }],
+  },
+  help: {
+    group: installation,
+    summary: 'Show the help of a command, or list the components',
+    usage: '[COMMAND | components]',
+    completes: 'command',
+    argumentsMax: 1,
+    flags: [],
+  },
+} as const satisfies Readonly<Record<string, CommandRow>>;
+
+export type CommandName = keyof typeof commands;
+
+export function isCommand(word: string): word is CommandName {
+  return Object.hasOwn(commands, word);
+}

@@ -1,0 +1,87 @@
+import { components, tools } from '../coxswain/program-list.ts';
+import { flagOf, type CommandRow, type Completes } from './command-line.ts';
+import { commands, isCommand, type shells } from './commands.ts';
+import { visibleFlags } from './help.ts';
+
+/** Each script calls `coxswain __complete WORDS...`, and completes file names when that prints nothing. */
+export const completionScripts: Readonly<Record<(typeof shells)[number], string>> = {
+  bash: `_coxswain() {
+  local IFS=$'\\n'
+  COMPREPLY=($("\${COMP_WORDS[0]}" __complete "\${COMP_WORDS[@]:1:COMP_CWORD}" 2> /dev/null))
+}
+complete -o default -F _coxswain coxswain
+`,
+  zsh: `#compdef coxswain
+_coxswain() {
+  local -a found
+  found=(\${(f)"$("\${words[1]}" __complete "\${(@)words[2,CURRENT]}" 2> /dev/null)"})
+  if (( \${#found} )); then compadd -- $found; else _files; fi
+}
+if [ "$funcstack[1]" = _coxswain ]; then _coxswain; else compdef _coxswain coxswain; fi
+`,
+  fish: `function __coxswain_complete
+  set -l words (commandline -opc)
+  set -l current (commandline -ct)
+  set -e words[1]
+  set -l found (coxswain __complete $words "$current" 2> /dev/null)
+  if set -q found[1]
+    printf '%s\\n' $found
+  else
+    __fish_complete_path "$current"
+  end
+end
+complete -c coxswain -f -a '(__coxswain_complete)'
+`,
+  // Windows PowerShell drops an empty argument, so an empty word goes as a space.
+  powershell: `Register-ArgumentCompleter -Native -CommandName coxswain -ScriptBlock {
+  param($word, $ast, $cursor)
+  $words = @($ast.CommandElements | Select-Object -Skip 1 | Where-Object { $_.Extent.EndOffset -le $cursor } | ForEach-Object { "$_" })
+  if ($word -eq '') { $words += ' ' }
+  coxswain __complete @words 2> $null | ForEach-Object { [System.Management.Automation.CompletionResult]::new($_) }
+}
+`,
+};
+
+export interface KnownNames {
+  readonly clusters: () => readonly string[];
+  /** The nodes of a cluster, or of the one that a command without a name means. */
+  readonly nodes: (cluster: string | undefined) => Promise<readonly string[]>;
+}
+
+async function namesOf(
+  kind: Completes | undefined,
+  words: readonly string[],
+  known: KnownNames,
+): Promise<readonly string[]> {
+  if (kind === undefined || kind === 'file') return [];
+  if (kind === 'cluster') return known.clusters();
+  if (kind === 'command') return [...Object.keys(commands), 'components'];
+  if (kind === 'node') return known.nodes(/ (?:--name|-n)(?: = |=| )(\S+)/.exec(words.join(' '))?.[1]);
+  return kind;
+}
+
+/** The candidates for the last of the words after `coxswain`. */
+export async function complete(words: readonly string[], known: KnownNames): Promise<readonly string[]> {
+  const typed = (words.at(-1) ?? '').trim();
+  const matching = (names: readonly string[], start = typed): readonly string[] =>
+    names.filter((name) => name.startsWith(start));
+  const [name = ''] = words;
+  if (words.length <= 1)
+    return matching([
+      ...Object.keys(commands),
+      ...Object.keys(tools),
+      ...(typed === '' ? [] : Object.keys(components)),
+    ]);
+  if (!isCommand(name) || words.slice(0, -1).includes('--')) return [];
+  const command: CommandRow = commands[name];
+  const values = (flag: string): Promise<readonly string[]> => namesOf(flagOf(command, flag)?.completes, words, known);
+  const [before = '', previous = ''] = [words.at(-3), words.at(-2)];
+  // bash makes a word of the "=" in --driver=lab. Other shells do not.
+  if (typed === '=') return values(previous);
+  if (previous === '=') return matching(await values(before));
+  const [, flag] = /^(--[^=]+)=/.exec(typed) ?? [];
+  if (flag !== undefined) return matching((await values(flag)).map((value) => `${flag}=${value}`));
+  if (typed.startsWith('-')) return matching([...visibleFlags(command).map((row) => `--${row.name}`), '--help']);
+  if (flagOf(command, previous)?.value !== undefined) return matching(await values(previous));
+  return matching(await namesOf(command.completes, words, known));
+}

@@ -1,0 +1,65 @@
+import { components, tools } from '../coxswain/program-list.ts';
+import type { CommandRow, FlagRow } from './command-line.ts';
+import { commands } from './commands.ts';
+
+const width = 100;
+
+/** Breaks a text into lines; all but the first start with `indent` spaces. */
+export function wrapped(text: string, indent: number, columns = width): string {
+  const lines = text.match(new RegExp(`\\S.{0,${columns - indent - 1}}(?=\\s|$)|\\S+`, 'g')) ?? [];
+  return lines.join(`\n${' '.repeat(indent)}`);
+}
+
+function twoColumns(rows: readonly (readonly [string, string])[], left = 0): string {
+  const indent = Math.max(left, ...rows.map(([first]) => first.length)) + 4;
+  return rows.map(([first, second]) => `${`  ${first}`.padEnd(indent)}${wrapped(second, indent)}\n`).join('');
+}
+
+export function flagSyntax({ name, short, value, bare }: FlagRow): string {
+  const placeholder = value === undefined ? '' : bare === undefined ? ` ${value}` : `[=${value}]`;
+  return `${short === undefined ? '' : `-${short}, `}--${name}${placeholder}`;
+}
+
+export function flagProse({ prose, repeats }: FlagRow): string {
+  return repeats === true ? `${prose} Repeatable.` : prose;
+}
+
+export function visibleFlags(command: CommandRow): readonly FlagRow[] {
+  return command.flags.filter(({ hidden }) => hidden !== true);
+}
+
+export function usageLine(name: string, { usage, flags }: CommandRow): string {
+  return ['coxswain', name, ...(flags.length === 0 ? [] : ['[flags]']), ...(usage === undefined ? [] : [usage])].join(
+    ' ',
+  );
+}
+
+export function commandHelp(name: string, command: CommandRow): string {
+  const flags = visibleFlags(command).map(
+    (flag) => [`${flag.short === undefined ? '    ' : ''}${flagSyntax(flag)}`, flagProse(flag)] as const,
+  );
+  const about = wrapped(`${command.summary}. ${command.details ?? ''}`.trim(), 0);
+  return `${about}\n\nUsage: ${usageLine(name, command)}\n${flags.length === 0 ? '' : `\nFlags:\n${twoColumns(flags)}`}`;
+}
+
+export const nameRule =
+  'Without a NAME, a command uses $COXSWAIN_CLUSTER, or "default". If you have only one cluster, commands other than create, delete and reset use that one.';
+
+export function overview(): string {
+  const rows: readonly (readonly [string, CommandRow])[] = Object.entries(commands);
+  const groups = [...new Set(rows.map(([, { group }]) => group))].map((group) => {
+    const own = rows.filter(([, row]) => row.group === group).map(([name, row]) => [name, row.summary] as const);
+    return `${group}:\n${twoColumns(own, 14)}`;
+  });
+  return [
+    'Coxswain runs Kubernetes clusters on this host.\n\nUsage: coxswain COMMAND [flags] [NAME]\n',
+    ...groups,
+    `Tools:\n${twoColumns(Object.entries(tools), 14)}`,
+    `Components:\n  ${wrapped(Object.keys(components).join(', '), 2)}\n`,
+    `${wrapped(`Run "coxswain COMMAND --help" for the flags of a command. ${nameRule}`, 0)}\n`,
+  ].join('\n');
+}
+
+export function componentsHelp(): string {
+  return `Usage: coxswain COMPONENT [flags]\n\n${twoColumns(Object.entries(components))}\nRun "coxswain COMPONENT --help" for its flags.\n`;
+}

@@ -1,0 +1,147 @@
+/** The commands that work with a cluster and leave its nodes as they are. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { createInterface } from 'node:readline';
+import { OptionError } from '../../pkg/base/option-error.ts';
+import { builtInCommand, builtInKubectl } from '../../pkg/machine/built-in-kubectl.ts';
+import { exportLogs } from '../../pkg/machine/clusters/export-logs.ts';
+import { entryNames } from '../../pkg/machine/clusters/kubeconfig-text.ts';
+import { loadInto } from '../../pkg/machine/clusters/load-into.ts';
+import { NamedClusters } from '../../pkg/machine/clusters/named-clusters.ts';
+import { isNodeName, runningNode, setNodeLink } from '../../pkg/machine/clusters/running-node.ts';
+import { at, hostPathOf, oneOf } from '../../pkg/machine/clusters/spec-values.ts';
+import { describeLoaded } from '../../pkg/machine/images/load-images.ts';
+import { MachineError } from '../../pkg/machine/machine.ts';
+import { printStatus } from '../../pkg/machine/print-status.ts';
+import type { CommandLine } from './command-line.ts';
+import { selectCluster } from './select-cluster.ts';
+import type { Session } from './session.ts';
+
+export function outputFormat<T extends string>(line: CommandLine, formats: readonly T[]): T | undefined {
+  const text = line.text('output');
+  return text === undefined ? undefined : at('--output', () => oneOf(text, formats));
+}
+
+function table(rows: readonly (readonly string[])[]): string {
+  const padded = (cell: string, column: number): string =>
+    cell.padEnd(Math.max(...rows.map((row) => row[column]?.length ?? 0)));
+  return rows.map((row) => `${row.map(padded).join('   ').trimEnd()}\n`).join('');
+}
+
+export async function list(line: CommandLine, session: Session): Promise<void> {
+  const format = outputFormat(line, ['json', 'name']);
+  const clusters = new NamedClusters(session.host());
+  if (format === 'name') return clusters.names().forEach((name) => session.write(`${name}\n`));
+  const summaries = await clusters.list();
+  if (format === 'json') return session.write(`${JSON.stringify(summaries, undefined, 2)}\n`);
+  if (summaries.length === 0)
+    return void process.stderr.write('You have no clusters. "coxswain create" creates one.\n');
+  const rows = summaries.map(({ name, status, nodes, nodesUp, driver = '-', server = '-' }) => [
+    ...[name, status, nodes === undefined ? '-' : `${nodesUp}/${nodes}`, driver, server],
+  ]);
+  session.write(table([['NAME', 'STATUS', 'NODES', 'DRIVER', 'API SERVER'], ...rows]));
+  for (const { name, error } of summaries) if (error !== undefined) session.warn(`${name}: ${error}`);
+}
+
+export async function status(line: CommandLine, session: Session): Promise<void> {
+  const cluster = selectCluster(line, session, line.args[0]).cluster.open();
+  const write = (text: string): void => session.say(text.replace(/\n$/, ''));
+  if (!(await printStatus(cluster, write))) process.exitCode = 1;
+}
+
+export async function kubeconfig(line: CommandLine, session: Session): Promise<void> {
+  const { name = '', clusters } = selectCluster(line, session, line.args[0]);
+  const file = line.text('kubeconfig');
+  if (line.boolean('merge') !== true && file === undefined) return session.write(clusters.kubeconfig(name));
+  const files = await clusters.mergeKubeconfig(name, file === undefined ? undefined : hostPathOf(file, process.cwd()));
+  session.say(`The current context of ${files.join(' and ')} is ${entryNames(name).context}.`);
+}
+
+export async function load(line: CommandLine, session: Session): Promise<void> {
+  // As kind spells it: "load docker-image app:1".
+  const sources = line.args.slice(/^(docker-image|image-archive)$/.test(line.args[0] ?? '') ? 1 : 0);
+  if (sources.length === 0) throw new OptionError('name an image, for example "coxswain load app:1"');
+  session.write(describeLoaded(await loadInto(selectCluster(line, session).cluster, sources)));
+}
+
+export async function shell(line: CommandLine, session: Session): Promise<void> {
+  const [node = 'm-k8s'] = line.args;
+  if (!isNodeName(node))
+    throw new OptionError(
+      `"${node}" is not a node, such as w1-k8s; select a cluster with --name, and put -- before a command`,
+    );
+  const machine = await runningNode(selectCluster(line, session).cluster.open().driver, node);
+  if (machine.shell !== undefined) {
+    process.exitCode = await machine.shell(line.passed);
+    return;
+  }
+  if (line.passed.length === 0) throw new OptionError('this driver has no interactive shell; name a command');
+  const { code, stdout, stderr } = await machine.exec(line.passed);
+  session.write(stdout);
+  process.stderr.write(stderr);
+  process.exitCode = code;
+}
+
+export async function logs(line: CommandLine, session: Session): Promise<void> {
+  const [first, second] = line.args;
+  const isName = second !== undefined || new NamedClusters(session.host()).names().includes(first ?? '');
+  const [name, target] = isName ? [first, second] : [undefined, first];
+  const cluster = selectCluster(line, session, name).cluster.open();
+  const machines = await cluster.driver.machines();
+  if (!machines.some(({ isUp }) => isUp))
+    throw new MachineError('not-up', 'no node is running', 'run "coxswain start"');
+  const directory = path.resolve(target ?? mkdtempSync(path.join(tmpdir(), 'coxswain-logs-')));
+  const problems = await cluster.progress.phase('logs exported', () =>
+    exportLogs({ machines, kubectl: builtInKubectl(cluster) }, directory),
+  );
+  for (const problem of problems) session.warn(problem);
+  session.say(`The logs are in ${directory}`);
+}
+
+export function setLink(isUp: boolean): (line: CommandLine, session: Session) => Promise<void> {
+  return async (line, session) => {
+    const [node] = line.args;
+    if (node === undefined) throw new OptionError('name a node, such as w1-k8s');
+    session.say(await setNodeLink(selectCluster(line, session).cluster.open().driver, node, isUp));
+  };
+}
+
+function openBrowser(url: string, session: Session): void {
+  const opener = process.platform === 'darwin' ? 'open' : process.platform === 'win32' ? 'explorer.exe' : 'xdg-open';
+  spawn(opener, [url], { detached: true, stdio: 'ignore' })
+    .on('error', () => session.warn(`cannot run ${opener}; open the URL yourself`))
+    .unref();
+}
+
+export async function dashboard(line: CommandLine, session: Session): Promise<void> {
+  const show = (url: string): void => {
+    session.write(`${url}\n`);
+    if (line.boolean('open') === true) openBrowser(url, session);
+  };
+  const [argument] = line.args;
+  const flags = ['kubeconfig', 'context', 'port'].flatMap(
+    (name) => line.all(name)?.map((text) => `--${name}=${text}`) ?? [],
+  );
+  const host = session.host();
+  const isRecording =
+    argument !== undefined &&
+    !new NamedClusters(host).names().includes(argument) &&
+    (argument.includes(path.sep) || (existsSync(argument) && statSync(argument).isFile()));
+  if (isRecording) flags.push(argument);
+  else if (line.text('kubeconfig') === undefined && line.text('context') === undefined) {
+    const { cluster } = selectCluster(line, session, argument);
+    const { driver } = cluster.open();
+    await runningNode(driver);
+    if (driver.pageAddress !== undefined && flags.length === 0) return show(driver.pageAddress);
+    flags.push(`--kubeconfig=${cluster.kubeconfigFile}`);
+  }
+  const [program, ...args] = builtInCommand(host.bundle, ['page', ...flags]);
+  const server = spawn(program, args, { stdio: ['ignore', 'pipe', 'inherit'] });
+  createInterface({ input: server.stdout }).once('line', show);
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => server.kill(signal));
+  const [code] = (await once(server, 'close')) as [number | null];
+  process.exitCode = code ?? 1;
+}

@@ -1,0 +1,60 @@
+/** The commands about this host and this installation. */
+import { version as coxswainVersion } from '../../package.json';
+import { gitVersion } from '../../pkg/apiserver/site/version.ts';
+import { driverNames } from '../../pkg/machine/clusters/cluster-spec.ts';
+import { automaticDrivers, checkDriver } from '../../pkg/machine/clusters/drivers.ts';
+import { NamedClusters } from '../../pkg/machine/clusters/named-clusters.ts';
+import { pruneCache } from '../../pkg/machine/clusters/prune-cache.ts';
+import { at, oneOf } from '../../pkg/machine/clusters/spec-values.ts';
+import { isUsable, type HostCheck } from '../../pkg/machine/host-check.ts';
+import { cacheDirectory } from '../../pkg/machine/images/host-user.ts';
+import type { CommandLine } from './command-line.ts';
+import { outputFormat } from './inspection.ts';
+import { driverTitle } from './reports.ts';
+import type { Session } from './session.ts';
+
+export function version(line: CommandLine, session: Session): void {
+  const platform = `${process.platform}/${process.arch}`;
+  const parts = { coxswain: coxswainVersion, kubernetes: gitVersion, node: process.version, platform };
+  session.say(
+    outputFormat(line, ['json']) === 'json'
+      ? JSON.stringify(parts, undefined, 2)
+      : `coxswain ${coxswainVersion} (Kubernetes ${gitVersion}, Node.js ${process.version}, ${platform})`,
+  );
+}
+
+function checkLines({ name, status, detail, fix }: HostCheck): string {
+  return `  ${status.padEnd(8)}${name}: ${detail}\n${fix === undefined || status === 'ok' ? '' : `          fix: ${fix}\n`}`;
+}
+
+export async function doctor(line: CommandLine, session: Session): Promise<void> {
+  const [asked, format] = [line.text('driver'), outputFormat(line, ['json'])];
+  const names = asked === undefined ? automaticDrivers : [at('--driver', () => oneOf(asked, driverNames))];
+  const drivers = await Promise.all(names.map(async (name) => ({ name, checks: await checkDriver(name) })));
+  const chosen = drivers.find(({ checks }) => isUsable(checks))?.name;
+  if (chosen === undefined) process.exitCode = 1;
+  if (format === 'json') return session.say(JSON.stringify({ driver: chosen ?? null, drivers }, undefined, 2));
+  for (const { name, checks } of drivers)
+    session.say(`Driver ${driverTitle(name)}\n${checks.map(checkLines).join('')}`);
+  const flag = asked === undefined ? '' : ` --driver=${asked}`;
+  session.say(
+    chosen === undefined
+      ? `"coxswain create${flag}" cannot work until you fix the failed checks of one driver.`
+      : `"coxswain create${flag}" will use the driver ${chosen}.`,
+  );
+}
+
+export async function prune(line: CommandLine, session: Session): Promise<void> {
+  const host = session.host();
+  const clusters = new NamedClusters(host);
+  for (const name of clusters.names({ leftovers: true }))
+    if (line.boolean('all') === true ? await clusters.delete(name) : await clusters.deleteIfIncomplete(name))
+      session.say(`Deleted the cluster "${name}".`);
+  const cache = cacheDirectory(process.env);
+  const removed = await host.progress.phase('cache emptied', () =>
+    pruneCache(cache, host.bundle, line.boolean('all') === true),
+  );
+  session.say(
+    removed.length === 0 ? `${cache} has nothing to remove.` : `Removed from ${cache}: ${removed.join(', ')}`,
+  );
+}

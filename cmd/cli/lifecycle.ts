@@ -1,0 +1,150 @@
+/** The commands that create, change and delete clusters. */
+import path from 'node:path';
+import { OptionError } from '../../pkg/base/option-error.ts';
+import { shellArgument } from '../../pkg/machine/clusters/advice.ts';
+import { readRecord } from '../../pkg/machine/clusters/cluster-record.ts';
+import { checkRestorable, checkSpec } from '../../pkg/machine/clusters/cluster-spec.ts';
+import { readConfigFile } from '../../pkg/machine/clusters/config-file.ts';
+import { chooseDriver } from '../../pkg/machine/clusters/drivers.ts';
+import { entryNames } from '../../pkg/machine/clusters/kubeconfig-text.ts';
+import type { RunningCluster } from '../../pkg/machine/clusters/local-cluster.ts';
+import { defaultName, NamedClusters, type CreateOptions } from '../../pkg/machine/clusters/named-clusters.ts';
+import { hostPathOf } from '../../pkg/machine/clusters/spec-values.ts';
+import { MachineError } from '../../pkg/machine/machine.ts';
+import { readManifest } from '../../pkg/machine/saved/open-cluster.ts';
+import type { CommandLine } from './command-line.ts';
+import { deleteUnfinished, onInterruption } from './interruption.ts';
+import { reportDriver, reportNotices, saveAndReport } from './reports.ts';
+import { environmentName, givenName, selectCluster } from './select-cluster.ts';
+import type { Session } from './session.ts';
+import { specOfFlags } from './spec-of-flags.ts';
+
+const pathFlag = (line: CommandLine, flag: string): string | undefined => {
+  const text = line.text(flag);
+  return text === undefined ? undefined : hostPathOf(text, process.cwd());
+};
+
+function reportRunning(session: Session, name: string | undefined, running: RunningCluster): void {
+  const { driver, progress } = running.options;
+  reportNotices(session, running);
+  session.say(`The cluster${name === undefined ? '' : ` "${name}"`} is ready (${progress.totalSeconds.toFixed(1)} s).`);
+  if (driver.pageAddress !== undefined) session.say(`Dashboard: ${driver.pageAddress}`);
+}
+
+/** Runs a creation, and deletes the unfinished cluster when the user interrupts it. */
+async function creating(
+  session: Session,
+  clusters: NamedClusters,
+  name: string,
+  options: CreateOptions,
+  work: (options: CreateOptions) => Promise<RunningCluster>,
+): Promise<void> {
+  let release = (): void => undefined;
+  const onBegin = (): void => {
+    session.selector = { name };
+    release = onInterruption(() => {
+      // Only the kubeconfig is left to write.
+      if (readRecord(clusters.directoryOf(name))?.isComplete === true) return 'ignore';
+      const outcome = options.retain === true ? 'keeping' : 'deleting';
+      process.stderr.write(`\nInterrupted; ${outcome} the incomplete cluster "${name}"\n`);
+      if (options.retain !== true) deleteUnfinished(name);
+      return undefined;
+    });
+  };
+  reportRunning(session, name, await work({ ...options, onBegin }).finally(() => release()));
+  const file = options.kubeconfig === undefined ? '' : ` --kubeconfig=${shellArgument(options.kubeconfig)}`;
+  session.say(`The current context is ${entryNames(name).context}. Try: kubectl${file} get nodes`);
+}
+
+export async function create(line: CommandLine, session: Session): Promise<void> {
+  const file = line.text('config');
+  const config = file === undefined ? undefined : readConfigFile(file);
+  for (const warning of config?.warnings ?? []) session.warn(warning);
+  const asked = specOfFlags(line, process.cwd(), config?.spec);
+  const from = pathFlag(line, 'from') ?? config?.from;
+  const name = givenName(line, line.args[0]) ?? config?.name ?? environmentName() ?? defaultName;
+  checkSpec(asked);
+  if (from !== undefined) checkRestorable(asked);
+  if (asked.featureGates !== undefined || asked.extraArgs !== undefined) {
+    // Loaded only here: it brings the option tables of all components.
+    const { checkComponents } = await import('./check-components.ts');
+    for (const warning of checkComponents(asked)) session.warn(warning);
+  }
+  const clusters = new NamedClusters(session.host());
+  clusters.checkFree(name);
+  if (from !== undefined) await readManifest(from);
+  const choice = await chooseDriver(from === undefined ? asked : { ...asked, driver: asked.driver ?? 'lab' });
+  session.say(`Creating the cluster "${name}"`);
+  reportDriver(session, choice);
+  const kubeconfig = pathFlag(line, 'kubeconfig') ?? config?.kubeconfig;
+  await creating(session, clusters, name, { from, kubeconfig, retain: line.boolean('retain') === true }, (options) =>
+    clusters.create(name, { ...asked, driver: choice.driver }, options),
+  );
+}
+
+export async function fork(line: CommandLine, session: Session): Promise<void> {
+  const target = line.args.at(-1);
+  if (target === undefined) throw new OptionError('name the copy, for example "coxswain fork second"');
+  const { cluster, clusters } = selectCluster(line, session, line.args.at(-2));
+  const port = line.integer('api-port');
+  checkSpec({ apiPort: port });
+  const given = { kubeconfig: pathFlag(line, 'kubeconfig'), retain: line.boolean('retain') === true };
+  await creating(session, clusters, target, given, (options) => clusters.fork(cluster, target, port, options));
+}
+
+export async function start(line: CommandLine, session: Session): Promise<void> {
+  const changes = { ...specOfFlags(line, process.cwd()), driver: undefined };
+  const { name, cluster, clusters } = selectCluster(line, session, line.args[0]);
+  if (name === undefined && cluster.record === undefined && line.text('driver') === undefined)
+    throw new MachineError('not-up', `there is no cluster in ${cluster.stateDirectory}`, 'run "coxswain create"');
+  reportRunning(session, name, await (name === undefined ? cluster.start({}, changes) : clusters.start(name, changes)));
+}
+
+export async function reset(line: CommandLine, session: Session): Promise<void> {
+  const { name, cluster, clusters } = selectCluster(line, session, line.args[0], { losesData: true });
+  reportRunning(session, name, await (name === undefined ? cluster.reset() : clusters.reset(name)));
+}
+
+export async function stop(line: CommandLine, session: Session): Promise<void> {
+  await selectCluster(line, session, line.args[0]).cluster.stop();
+  session.say('The cluster is stopped, and keeps its data. "coxswain start" starts it again.');
+}
+
+export async function upgrade(line: CommandLine, session: Session): Promise<void> {
+  const { cluster, host } = selectCluster(line, session, line.args[0]);
+  await cluster.upgrade();
+  session.say(`The cluster is upgraded (${host.progress.totalSeconds.toFixed(1)} s).`);
+}
+
+export async function save(line: CommandLine, session: Session): Promise<void> {
+  const file = line.args.at(-1);
+  if (file === undefined) throw new OptionError('name the file, for example "coxswain save cluster.tar"');
+  await saveAndReport(session, selectCluster(line, session, line.args.at(-2)).cluster, file);
+  session.write(`"coxswain create NAME --from ${shellArgument(file)}" restores it, also on another host.\n`);
+}
+
+export async function deleteClusters(line: CommandLine, session: Session): Promise<void> {
+  const flag = line.text('name');
+  const named = [...new Set([...line.args, ...(flag === undefined ? [] : [flag])])];
+  const isAll = line.boolean('all') === true;
+  if (isAll && (named.length > 0 || line.text('state-dir') !== undefined))
+    throw new OptionError('--all: selects every cluster, so it takes no name or directory');
+  if (line.text('state-dir') !== undefined) return selectCluster(line, session, named[0]).cluster.delete();
+  const clusters = new NamedClusters(session.host());
+  const names = isAll
+    ? clusters.names({ leftovers: true })
+    : named.length > 0
+      ? named
+      : [environmentName() ?? defaultName];
+  // An invalid name fails before anything is deleted.
+  for (const name of names) clusters.directoryOf(name);
+  const kubeconfig = line.text('kubeconfig');
+  for (const name of names)
+    await session.reporting(async () => {
+      session.selector = { name };
+      const existed = await clusters.delete(name, kubeconfig === undefined ? undefined : path.resolve(kubeconfig));
+      const others = clusters.names().length === 0 ? '' : ` Your clusters: ${clusters.names().join(', ')}`;
+      if (existed) session.say(`Deleted the cluster "${name}".`);
+      else if (!isAll) session.say(`There is no cluster named "${name}".${others}`);
+    });
+}

@@ -1,0 +1,61 @@
+import { OptionError } from '../../pkg/base/option-error.ts';
+import { NamedClusters } from '../../pkg/machine/clusters/named-clusters.ts';
+import { at, oneOf } from '../../pkg/machine/clusters/spec-values.ts';
+import { parseCommandLine, type CommandLine } from './command-line.ts';
+import { commands, isCommand, shells, type CommandName } from './commands.ts';
+import { complete, completionScripts } from './completion.ts';
+import { commandHelp, componentsHelp, overview } from './help.ts';
+import { dashboard, kubeconfig, list, load, logs, setLink, shell, status } from './inspection.ts';
+import { doctor, prune, version } from './installation.ts';
+import { create, deleteClusters, fork, reset, save, start, stop, upgrade } from './lifecycle.ts';
+import { environmentName } from './select-cluster.ts';
+import { Session } from './session.ts';
+
+function help({ args: [topic] }: CommandLine, session: Session): void {
+  if (topic === undefined) return session.write(overview());
+  if (topic === 'components' || topic === 'programs') return session.write(componentsHelp());
+  if (!isCommand(topic)) throw new OptionError(`no help for "${topic}"; try "coxswain ${topic} --help"`);
+  session.write(commandHelp(topic, commands[topic]));
+}
+
+const actions: Readonly<Record<CommandName, (line: CommandLine, session: Session) => Promise<void> | void>> = {
+  ...{ create, list, status, stop, start, delete: deleteClusters, save, fork, reset, upgrade },
+  ...{ load, kubeconfig, shell, logs, dashboard, disconnect: setLink(false), connect: setLink(true) },
+  ...{ doctor, version, prune, help },
+  completion: ({ args: [name = ''] }, session) =>
+    session.write(completionScripts[at('SHELL', () => oneOf(name, shells))]),
+};
+
+async function printCompletions(words: readonly string[], session: Session): Promise<void> {
+  const clusters = new NamedClusters(session.host());
+  const nodes = async (name = environmentName() ?? clusters.impliedName()): Promise<readonly string[]> =>
+    (await clusters.get(name).open().driver.machines()).map((machine) => machine.name);
+  const found = await complete(words, { clusters: () => clusters.names(), nodes }).catch(() => []);
+  for (const word of found) session.write(`${word}\n`);
+}
+
+/** Users of kind type "create cluster" and "delete clusters". A cluster of that name needs --name. */
+function withoutNoun(name: string, words: readonly string[]): readonly string[] {
+  return /^(create|delete|list|start|stop)$/.test(name) && /^clusters?$/.test(words[0] ?? '') ? words.slice(1) : words;
+}
+
+export async function main(argv: readonly string[]): Promise<void> {
+  const session = new Session();
+  const [first, ...words] = argv;
+  if (first === '__complete') return printCompletions(words, session);
+  const name = first === '--version' ? 'version' : first === '--help' || first === '-h' ? 'help' : (first ?? '');
+  if (!isCommand(name)) {
+    process.stderr.write(first === undefined ? overview() : `coxswain: unknown flag ${first}; see "coxswain --help"\n`);
+    process.exitCode = 2;
+    return;
+  }
+  try {
+    const line = parseCommandLine(commands[name], withoutNoun(name, words));
+    if (line === 'help') return session.write(commandHelp(name, commands[name]));
+    await session.reporting(async () => actions[name](line, session));
+  } catch (err) {
+    if (!(err instanceof OptionError)) throw err;
+    process.stderr.write(`coxswain ${name}: ${err.message}\nSee "coxswain ${name} --help".\n`);
+    process.exitCode = 2;
+  }
+}

@@ -1,0 +1,54 @@
+/** Output that `coxswain cluster` shares with the commands for named clusters. */
+import { chownSync } from 'node:fs';
+import path from 'node:path';
+import { settingsOf } from '../../pkg/machine/clusters/cluster-spec.ts';
+import type { DriverChoice } from '../../pkg/machine/clusters/drivers.ts';
+import type { LocalCluster, RunningCluster } from '../../pkg/machine/clusters/local-cluster.ts';
+import { discardSave } from '../../pkg/machine/clusters/snapshots.ts';
+import { invokingUser } from '../../pkg/machine/images/host-user.ts';
+import { notices } from '../../pkg/machine/print-status.ts';
+import { onInterruption } from './interruption.ts';
+import type { Session } from './session.ts';
+
+export function driverTitle(driver: DriverChoice['driver']): string {
+  const lab = process.getuid?.() === 0 ? 'Linux namespaces' : 'Linux namespaces, rootless';
+  return `${driver} (${{ lab, docker: 'containers', vagrant: 'virtual machines' }[driver]})`;
+}
+
+export function reportDriver(session: Session, { driver, checks, skipped }: DriverChoice): void {
+  for (const reason of skipped) session.say(`Skipping the driver ${reason}`);
+  session.say(`Using the driver ${driverTitle(driver)}`);
+  for (const { name, status, detail } of checks)
+    if (status === 'warning') session.warn(`${name}: ${detail} ("coxswain doctor" explains the fix)`);
+}
+
+/** What the user should know about a cluster that has started. */
+export function reportNotices(session: Session, { machines, spec }: RunningCluster): void {
+  session.write(notices(machines));
+  if (settingsOf(spec, process.env).network.offline)
+    session.say(
+      'The cluster is offline: it has nginx, busybox and the images of "coxswain load IMAGE".\n"coxswain start --offline=false" lets it pull from registries.',
+    );
+  if (spec.registryPort !== undefined) session.say(`Registry: localhost:${spec.registryPort}`);
+}
+
+/** Under sudo, gives a file to the user who typed the command. Only its owner can read it. */
+export function giveToUser(file: string): void {
+  const { ids } = invokingUser(process.env);
+  if (ids !== undefined) chownSync(file, ids.uid, ids.gid);
+}
+
+export async function saveAndReport(session: Session, cluster: LocalCluster, name: string): Promise<void> {
+  const file = path.resolve(name);
+  const { bytes, pausedMs } = await cluster.locked(() => {
+    const release = onInterruption(() => {
+      discardSave(cluster.stateDirectory, file);
+      return undefined;
+    });
+    return cluster.save(file).finally(release);
+  });
+  giveToUser(file);
+  session.say(
+    `${name} has ${(bytes / 2 ** 20).toFixed(1)} MB, and the keys of the cluster; it stood still for ${pausedMs} ms`,
+  );
+}

@@ -1,0 +1,51 @@
+import path from 'node:path';
+import { OptionError } from '../../pkg/base/option-error.ts';
+import { driverNames } from '../../pkg/machine/clusters/cluster-spec.ts';
+import { LocalCluster, type ClusterHost } from '../../pkg/machine/clusters/local-cluster.ts';
+import { defaultName, NamedClusters } from '../../pkg/machine/clusters/named-clusters.ts';
+import { at, oneOf } from '../../pkg/machine/clusters/spec-values.ts';
+import type { CommandLine } from './command-line.ts';
+import type { Session } from './session.ts';
+
+export interface Selected {
+  /** Undefined for the cluster of a directory. */
+  readonly name: string | undefined;
+  readonly cluster: LocalCluster;
+  readonly clusters: NamedClusters;
+  readonly host: ClusterHost;
+}
+
+/** The name that the command line gives, as an argument or with --name. */
+export function givenName(line: CommandLine, argument: string | undefined): string | undefined {
+  const flag = line.text('name');
+  if (flag !== undefined && argument !== undefined && flag !== argument)
+    throw new OptionError(`--name=${flag} and the argument "${argument}" name different clusters`);
+  return flag ?? argument;
+}
+
+export function environmentName(): string | undefined {
+  const name = process.env['COXSWAIN_CLUSTER'];
+  return name === '' ? undefined : name;
+}
+
+/** Returns the existing cluster that a command is about. A command that loses data never guesses its name. */
+export function selectCluster(
+  line: CommandLine,
+  session: Session,
+  argument?: string,
+  { losesData = false } = {},
+): Selected {
+  const host = session.host();
+  const clusters = new NamedClusters(host);
+  const [given, directory, driverName] = [givenName(line, argument), line.text('state-dir'), line.text('driver')];
+  if (directory !== undefined) {
+    if (given !== undefined) throw new OptionError('--state-dir: select the cluster either by name or by directory');
+    session.selector = { stateDirectory: directory };
+    const driver = driverName === undefined ? undefined : at('--driver', () => oneOf(driverName, driverNames));
+    return { name: undefined, cluster: new LocalCluster(path.resolve(directory), host, { driver }), clusters, host };
+  }
+  const name = given ?? environmentName() ?? (losesData ? defaultName : clusters.impliedName());
+  const cluster = clusters.get(name);
+  session.selector = { name };
+  return { name, cluster, clusters, host };
+}

@@ -1,0 +1,56 @@
+import { existsSync, realpathSync } from 'node:fs';
+import path from 'node:path';
+import { adviceFor, type ClusterSelector } from '../../pkg/machine/clusters/advice.ts';
+import { driverOfSpec } from '../../pkg/machine/clusters/drivers.ts';
+import type { ClusterHost } from '../../pkg/machine/clusters/local-cluster.ts';
+import { MachineError } from '../../pkg/machine/machine.ts';
+import { Progress } from '../../pkg/machine/progress.ts';
+
+export interface Installation {
+  readonly bundle?: string | undefined;
+  readonly deployDirectory?: string | undefined;
+}
+
+/** The output of one command. Advice in it names the cluster that the command is about. */
+export class Session {
+  selector: ClusterSelector | undefined;
+
+  readonly write = (text: string): void => {
+    process.stdout.write(text);
+  };
+
+  readonly say = (line: string): void => this.write(`${adviceFor(this.selector, line)}\n`);
+
+  readonly warn = (line: string): void => {
+    process.stderr.write(`Warning: ${adviceFor(this.selector, line)}\n`);
+  };
+
+  /** The installation that this process belongs to, unless flags name another one. */
+  host(installation: Installation = {}): ClusterHost {
+    // Images and nodes have files for users other than root. Secrets are written with a mode of their own.
+    process.umask(0o022);
+    const bundle = path.resolve(installation.bundle ?? realpathSync(process.argv[1] ?? ''));
+    const deployDirectory = path.resolve(
+      installation.deployDirectory ?? path.join(path.dirname(bundle), '..', 'deploy'),
+    );
+    if (!existsSync(path.join(deployDirectory, 'images')))
+      throw new MachineError(
+        'missing-program',
+        `${deployDirectory} does not exist: this installation has the components of a node only`,
+        'run the command from a checkout of the project, or install it with "npm install -g"',
+      );
+    const progress = new Progress(this.write, () => performance.now(), process.stdout.isTTY === true);
+    return { bundle, deployDirectory, driverOf: driverOfSpec, env: process.env, progress, say: this.say };
+  }
+
+  /** Prints the cause and the fix of a MachineError, and sets the exit code. */
+  async reporting(work: () => Promise<void>): Promise<void> {
+    try {
+      await work();
+    } catch (err) {
+      if (!(err instanceof MachineError)) throw err;
+      process.stderr.write(adviceFor(this.selector, `\nfailed: ${err.message}\nfix:    ${err.fix}\n`));
+      process.exitCode = 1;
+    }
+  }
+}

@@ -1,0 +1,34 @@
+/** The subcommands for users, besides those of cmd/cli. */
+export const tools = {
+  kubectl: 'Run the built-in kubectl',
+  'what-if': 'Predict the effect of a drain, a resize or an upgrade',
+  playground: 'Serve a simulated cluster that runs in your browser',
+  'control-plane': 'Run a control plane without nodes, for tests in any language',
+  'envtest-assets': 'Provide the binaries for the tests of Go operators (KUBEBUILDER_ASSETS)',
+  cluster: 'Manage the cluster in ./.coxswain, as the Makefile does',
+} as const;
+
+/** What nodes run. */
+export const components = {
+  etcd: 'Run the replicated key-value store',
+  etcdctl: 'Read, write and back up etcd',
+  etcdutl: 'Inspect and restore etcd snapshots offline',
+  'kube-apiserver': 'Serve the Kubernetes API',
+  'kube-controller-manager': 'Run the controllers',
+  'cloud-controller-manager': "Run a cloud provider's controllers, when kube-controller-manager does not",
+  'kube-scheduler': 'Assign pods to nodes',
+  kubelet: 'Run the pods of a node',
+  'cri-docker': 'Serve the Container Runtime Interface with a Docker Engine',
+  'kube-proxy': 'Route Service traffic on a node',
+  'node-network': 'Configure pod addresses and routes on a node',
+  'cluster-dns': 'Resolve the names of Services and pods',
+  'metrics-server': 'Serve resource metrics for kubectl top and autoscalers',
+  'ingress-controller': 'Serve Ingresses and Gateways through HAProxy',
+  vpa: 'Recommend and apply resource requests for VerticalPodAutoscalers',
+  kubeadm: 'Initialize, join, upgrade and reset nodes',
+  crictl: "Inspect a node's container runtime",
+  'all-in-one': 'Run several control-plane components in one process',
+  'single-node': 'Run a node of a quick cluster in one process',
+  page: 'Serve the dashboard for a kubeconfig or a recording',
+  play: 'The same as playground',
+} as const;

@@ -1,0 +1,54 @@
+import type { OptionRow } from '../../pkg/base/options.ts';
+import { accessRows } from '../kube-controller-manager/access.ts';
+
+export const optionRows: readonly OptionRow[] = [
+  {
+    name: 'kubeconfig',
+    type: 'string',
+    prose: 'Kubeconfig for the API server; by default the service account of its pod.',
+  },
+  {
+    name: 'config',
+    type: 'string',
+    prose:
+      'KubeSchedulerConfiguration file: profiles, back-off, kubeconfig and leader election. What would have no effect is rejected.',
+  },
+  { name: 'bind-address', type: 'string', default: '0.0.0.0', prose: 'Address of the HTTPS port.' },
+  {
+    name: 'secure-port',
+    type: 'int',
+    default: '10259',
+    prose: 'HTTPS port of /healthz, /metrics and /debug/why?pod=NAMESPACE/NAME.',
+  },
+  { name: 'tls-cert-file', type: 'string', prose: 'Serving certificate; default: a self-signed one.' },
+  { name: 'tls-private-key-file', type: 'string', prose: 'Private key of the serving certificate.' },
+  { name: 'leader-elect', type: 'bool', default: 'true', prose: 'Schedule only while holding the Lease.' },
+  {
+    name: 'leader-elect-lease-duration',
+    type: 'duration',
+    default: '15s',
+    prose: 'Time after the last renewal before another instance may take over.',
+  },
+  {
+    name: 'leader-elect-renew-deadline',
+    type: 'duration',
+    default: '10s',
+    prose: 'Time after which a leader that cannot renew the Lease gives up.',
+  },
+  {
+    name: 'leader-elect-retry-period',
+    type: 'duration',
+    default: '2s',
+    prose: 'Time between attempts to take the Lease, or to renew it after one that failed.',
+  },
+  { name: 'leader-elect-resource-name', type: 'string', default: 'kube-scheduler', prose: 'Name of the Lease.' },
+  { name: 'leader-elect-resource-namespace', type: 'string', default: 'kube-system', prose: 'Namespace of the Lease.' },
+  {
+    name: 'feature-gates',
+    type: 'map',
+    prose:
+      'Feature gates of v1.36. DRADeviceTaintRules heeds DeviceTaintRules, if the API server serves them; all others keep their defaults.',
+  },
+  { name: 'v', type: 'int', default: '0', short: 'v', prose: 'Log level; 4 or more for debugging.' },
+  ...accessRows,
+];

@@ -1,0 +1,29 @@
+import { shellWord } from '../../base/program-shell.ts';
+
+/** How a command line selects a cluster. */
+export type ClusterSelector = { readonly name: string } | { readonly stateDirectory: string };
+
+const commands = 'create|start|stop|delete|status|reset|shell|logs|load|save|fork|upgrade|dashboard|connect|disconnect';
+
+/** Quotes a word only when a shell needs that. */
+export function shellArgument(word: string): string {
+  return /^[\w./=:@+-]+$/.test(word) ? word : shellWord(word);
+}
+
+/**
+ * Drivers do not know how the user selected their cluster, and suggest commands such as "coxswain delete". Copied as it
+ * is, that would act on the default cluster. This adds the flag that selects the right one.
+ */
+export function adviceFor(selector: ClusterSelector | undefined, text: string): string {
+  if (selector === undefined || ('name' in selector && selector.name === 'default')) return text;
+  return text.replace(
+    new RegExp(`"coxswain (${commands})((?: [^"]*)?)"`, 'g'),
+    (whole, command: string, rest: string) => {
+      const takesNode = /^(shell|logs|load|save|fork|connect|disconnect)$/.test(command);
+      if (/--(name|state-dir)\b/.test(rest) || (!takesNode && /^ [^-]/.test(rest))) return whole;
+      if ('name' in selector) return `"coxswain ${command} --name=${selector.name}${rest}"`;
+      const verb = command === 'create' ? 'cluster up' : command;
+      return `"coxswain ${verb} --state-dir=${shellArgument(selector.stateDirectory)}${rest}"`;
+    },
+  );
+}

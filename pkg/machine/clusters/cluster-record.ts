@@ -1,0 +1,76 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import path from 'node:path';
+import { errorCode, errorMessage } from '../../base/errors.ts';
+import { replaceFile } from '../../base/replace-file.ts';
+import { MachineError } from '../machine.ts';
+import { addOnNames, driverNames, type ClusterSpec } from './cluster-spec.ts';
+
+/** What a state directory says about its cluster. */
+export interface ClusterRecord {
+  /** Raised when an earlier release could no longer use the record. */
+  readonly version: 1;
+  readonly spec: ClusterSpec;
+  /** False until the first start has succeeded. */
+  readonly isComplete: boolean;
+  /** The user did not choose the API port, so it may move when it is taken. */
+  readonly hasAnyPort?: boolean;
+  /** The user's kubeconfig files that got the cluster's context. */
+  readonly kubeconfigs?: readonly string[];
+}
+
+/** A state directory can be any directory, so the name must not collide with a file of the user. */
+const recordFile = (stateDirectory: string): string => path.join(stateDirectory, 'coxswain-cluster.json');
+
+export function hasRecord(stateDirectory: string): boolean {
+  return existsSync(recordFile(stateDirectory));
+}
+
+export function readRecord(stateDirectory: string): ClusterRecord | undefined {
+  const file = recordFile(stateDirectory);
+  let record: { readonly version?: unknown; readonly spec?: ClusterSpec } | null;
+  try {
+    record = JSON.parse(readFileSync(file, 'utf8')) as typeof record;
+  } catch (cause) {
+    if (['ENOENT', 'ENOTDIR'].includes(errorCode(cause) ?? '')) return undefined;
+    const fix = 'restore the file, or remove the cluster with "coxswain delete"';
+    throw new MachineError('bad-file', `cannot read ${file}: ${errorMessage(cause)}`, fix, { cause });
+  }
+  if (record?.version === 1 && driverNames.some((name) => name === record.spec?.driver)) return record as ClusterRecord;
+  throw new MachineError(
+    'bad-file',
+    `${file} is damaged, or a later release of Coxswain wrote it`,
+    'use the release that created the cluster, or remove the cluster with "coxswain delete"',
+  );
+}
+
+export function writeRecord(stateDirectory: string, record: ClusterRecord): Promise<void> {
+  // Flags and the URLs of mirrors can contain credentials.
+  return replaceFile(recordFile(stateDirectory), `${JSON.stringify(record, undefined, 2)}\n`, { mode: 0o600 });
+}
+
+export function removeRecord(stateDirectory: string): Promise<void> {
+  return rm(recordFile(stateDirectory), { force: true });
+}
+
+/** The add-ons that these phases of `kubeadm init` install. */
+export function addOnsOfPhases(phases: readonly string[]): readonly string[] {
+  return phases.flatMap((phase) => (['addon', 'addon/all'].includes(phase) ? addOnNames : phase.replace('addon/', '')));
+}
+
+/** Releases without records kept the flags of a lab's first start in lab/begun.json, and had no outbound access. */
+export function recordOfEarlierRelease(stateDirectory: string): ClusterRecord | undefined {
+  const lab = (name: string): string => path.join(stateDirectory, 'lab', name);
+  if (!existsSync(lab('machines.json'))) return undefined;
+  const flags = existsSync(lab('begun.json')) ? (JSON.parse(readFileSync(lab('begun.json'), 'utf8')) as string[]) : [];
+  const value = (name: string): string | undefined =>
+    flags.find((flag) => flag.startsWith(`--${name}=`))?.split('=')[1];
+  const spec: ClusterSpec = {
+    driver: 'lab',
+    allInOne: value('all-in-one') === 'true',
+    disable: addOnsOfPhases(value('skip-phases')?.split(',') ?? []),
+    podNetworkCidr: value('pod-network-cidr'),
+    offline: !existsSync(lab('uplink.pid')),
+  };
+  return { version: 1, spec, isComplete: true };
+}

@@ -1,0 +1,53 @@
+import { mkdir, writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import { errorMessage } from '../../base/errors.ts';
+import type { CommandResult, Machine } from '../machine.ts';
+
+/** Longer logs lose their beginning. One file is in memory at a time. */
+const logBytesMax = 32 * 2 ** 20;
+
+/** The logs of the node's services, and those of its containers. A lab's nodes have no other files there. */
+const listLogs = 'for file in /var/log/*.log /var/log/pods/*/*/*; do [ ! -f "$file" ] || echo "$file"; done';
+
+const reports: Readonly<Record<string, readonly string[]>> = {
+  'nodes.txt': ['describe', 'nodes'],
+  'pods.txt': ['get', 'pods', '--all-namespaces', '--output=wide'],
+  'events.txt': ['get', 'events', '--all-namespaces'],
+};
+
+export interface LogSources {
+  readonly machines: readonly Machine[];
+  readonly kubectl: (args: readonly string[]) => Promise<CommandResult>;
+}
+
+/**
+ * Writes NODE/SERVICE.log, NODE/pods/NAMESPACE_POD_UID/CONTAINER/N.log and some reports of kubectl to a directory.
+ * A broken cluster is the usual reason to ask, so it collects what it can and returns what it could not.
+ */
+export async function exportLogs({ machines, kubectl }: LogSources, directory: string): Promise<readonly string[]> {
+  const problems: string[] = [];
+  const save = async (name: string, { stdout, stderr }: CommandResult): Promise<void> => {
+    const file = path.join(directory, name);
+    await mkdir(path.dirname(file), { recursive: true });
+    await writeFile(file, stdout + stderr);
+  };
+  const ofNode = async (machine: Machine): Promise<void> => {
+    if (!machine.isUp) throw new Error('the node is stopped');
+    const files = (await machine.exec(['sh', '-c', listLogs])).stdout.split('\n');
+    for (const file of files.filter((name) => name.startsWith('/var/log/') && path.posix.normalize(name) === name))
+      await save(
+        path.join(machine.name, file.slice('/var/log/'.length)),
+        await machine.exec(['tail', '-c', String(logBytesMax), file]),
+      );
+    await save(path.join(machine.name, 'containers.txt'), await machine.exec(['crictl', 'ps', '--all']));
+  };
+  await mkdir(directory, { recursive: true, mode: 0o700 });
+  for (const machine of machines)
+    await ofNode(machine).catch((err: unknown) => problems.push(`${machine.name}: ${errorMessage(err)}`));
+  for (const [name, args] of Object.entries(reports)) {
+    const result = await kubectl([...args, '--request-timeout=10s']);
+    await save(name, result);
+    if (result.code !== 0) return [...problems, `kubectl ${args.join(' ')}: ${result.stderr.trim()}`];
+  }
+  return problems;
+}

@@ -1,0 +1,22 @@
+import { statSync } from 'node:fs';
+import { homedir, userInfo } from 'node:os';
+import path from 'node:path';
+import { invokingUser, type Environment, type HostUser } from '../images/host-user.ts';
+
+/** The user who typed `sudo coxswain`. A shell or a script that sudo started is root's own session. */
+export function sudoUser(env: Environment): HostUser | undefined {
+  const user = invokingUser(env);
+  return user.ids !== undefined && (env['SUDO_COMMAND'] ?? 'coxswain').includes('coxswain') ? user : undefined;
+}
+
+/** `sudo -E` keeps HOME. Files of root in that directory would break the user's own commands. */
+export function ownHome(env: Environment): string {
+  const [home, { ids }] = [env['HOME'] ?? homedir(), invokingUser(env)];
+  return ids !== undefined && statSync(home, { throwIfNoEntry: false })?.uid === ids.uid ? userInfo().homedir : home;
+}
+
+/** Holds one state directory for each named cluster. The XDG specification says to ignore a relative path. */
+export function clustersDirectory(env: Environment): string {
+  const base = env['XDG_STATE_HOME'] ?? '';
+  return path.join(path.isAbsolute(base) ? base : path.join(ownHome(env), '.local', 'state'), 'coxswain', 'clusters');
+}

@@ -1,0 +1,228 @@
+/** Translates kind's v1alpha4 configuration. An unknown field is an error, as in kind; an unsupported one is a warning. */
+import { YamlError } from '../../api/yaml/errors.ts';
+import { readYaml } from '../../api/yaml/read-yaml.ts';
+import type { JsonValue } from '../../base/json.ts';
+import { OptionError } from '../../base/option-error.ts';
+import type { HostMount } from '../cluster-settings.ts';
+import type { ComponentArg, ComponentName } from '../component-settings.ts';
+import { machinesOf } from '../topology.ts';
+import type { ClusterSpec } from './cluster-spec.ts';
+import { Fields, type ClusterConfig } from './config-fields.ts';
+import { at, hostMount, oneOf } from './spec-values.ts';
+
+export const kindApiVersion = 'kind.x-k8s.io/v1alpha4';
+
+const patchFields = ['kubeadmConfigPatches', 'kubeadmConfigPatchesJSON6902'];
+const containerdFields = ['containerdConfigPatches', 'containerdConfigPatchesJSON6902'];
+const known = {
+  cluster: [
+    ...['apiVersion', 'kind', 'name', 'nodes', 'networking', 'featureGates', 'runtimeConfig'],
+    ...patchFields,
+    ...containerdFields,
+  ],
+  node: ['role', 'image', 'labels', 'extraMounts', 'extraPortMappings', 'gpus', ...patchFields],
+  networking: [
+    ...['ipFamily', 'apiServerPort', 'apiServerAddress', 'podSubnet', 'serviceSubnet', 'disableDefaultCNI'],
+    ...['kubeProxyMode', 'dnsSearch'],
+  ],
+  mount: ['containerPath', 'hostPath', 'readOnly', 'selinuxRelabel', 'propagation'],
+  port: ['containerPort', 'hostPort', 'listenAddress', 'protocol'],
+};
+
+const controlPlaneParts: Readonly<Record<string, ComponentName>> = {
+  apiServer: 'kube-apiserver',
+  controllerManager: 'kube-controller-manager',
+  scheduler: 'kube-scheduler',
+};
+
+interface KindNode {
+  readonly name: string;
+  readonly fields: Fields;
+}
+
+/** Collects the settings that several parts of the file add to. */
+class Translation {
+  readonly warnings: string[] = [];
+  readonly extraArgs: ComponentArg[] = [];
+  readonly mounts = new Map<string, HostMount>();
+
+  /** Warns about a field that is set to anything but one of the values that Coxswain has anyway. */
+  ignore(fields: Fields, name: string, reason: string, ...honored: readonly JsonValue[]): void {
+    const value = fields.value(name);
+    if (value === undefined || honored.includes(value) || (Array.isArray(value) && value.length === 0)) return;
+    this.warnings.push(`${fields.pathOf(name)} is ignored: ${reason}`);
+  }
+
+  ignoreOthers(fields: Fields, used: readonly string[], reason: string): void {
+    for (const name of fields.names) if (!used.includes(name)) this.ignore(fields, name, reason);
+  }
+
+  /** kubeadm's v1beta3 has a mapping, and v1beta4 a list of names and values. */
+  addArgs(parent: Fields, field: string, component: ComponentName, nodes?: readonly KindNode[]): void {
+    const listed = (item: JsonValue, place: string): readonly [string, string] => {
+      const arg = new Fields(item, ['name', 'value'], place);
+      return [arg.required('name'), arg.scalar('value')];
+    };
+    const mapped = (flags: Fields) => flags.names.map((name) => [name, flags.scalar(name)] as const);
+    const pairs = Array.isArray(parent.value(field))
+      ? (parent.list(field, listed) ?? [])
+      : mapped(parent.mapping(field));
+    for (const [name, value] of pairs)
+      this.extraArgs.push(
+        ...(nodes?.map((node) => ({ component, name, value, node: node.name })) ?? [{ component, name, value }]),
+      );
+  }
+}
+
+const onlyFlags = 'of a kubeadm patch, only extraArgs and kubeletExtraArgs apply';
+
+function clusterPatch(patch: Fields, result: Translation): void {
+  for (const [field, component] of Object.entries(controlPlaneParts)) {
+    const part = patch.mapping(field);
+    result.addArgs(part, 'extraArgs', component);
+    result.ignore(
+      part,
+      'extraVolumes',
+      'a control-plane pod gets each mount that one of its flags names, at its path on the node',
+    );
+    result.ignoreOthers(part, ['extraArgs', 'extraVolumes'], onlyFlags);
+  }
+  const etcd = patch.mapping('etcd');
+  result.addArgs(etcd.mapping('local'), 'extraArgs', 'etcd');
+  result.ignoreOthers(etcd.mapping('local'), ['extraArgs'], onlyFlags);
+  result.ignoreOthers(etcd, ['local'], onlyFlags);
+  result.ignoreOthers(patch, ['apiVersion', 'kind', 'metadata', 'etcd', ...Object.keys(controlPlaneParts)], onlyFlags);
+}
+
+/** `nodes` are those that the patches are for. As in kind, only the first control-plane node runs `kubeadm init`. */
+function applyPatches(parent: Fields, nodes: readonly KindNode[], result: Translation): void {
+  result.ignore(parent, 'kubeadmConfigPatchesJSON6902', 'set flags in kubeadmConfigPatches, or with --arg');
+  const isFirst = ({ name }: KindNode): boolean => name === 'm-k8s';
+  for (const [text, place] of parent.strings('kubeadmConfigPatches', (...row) => row) ?? []) {
+    const patch = new Fields(readPatch(text, place), 'any', place);
+    const kind = patch.required('kind');
+    const targets = nodes.filter((node) => isFirst(node) === (kind !== 'JoinConfiguration'));
+    if (!/^(Cluster|Init|Join)Configuration$/.test(kind))
+      result.warnings.push(`${place} is ignored: a ${kind} cannot be patched; set the component's flags with --arg`);
+    else if (targets.length === 0) result.warnings.push(`${place} is ignored: no node here uses a ${kind}`);
+    else if (kind === 'ClusterConfiguration') clusterPatch(patch, result);
+    else {
+      result.addArgs(patch.mapping('nodeRegistration'), 'kubeletExtraArgs', 'kubelet', targets);
+      result.ignoreOthers(patch.mapping('nodeRegistration'), ['kubeletExtraArgs'], onlyFlags);
+      result.ignoreOthers(patch, ['apiVersion', 'kind', 'metadata', 'nodeRegistration'], onlyFlags);
+    }
+  }
+}
+
+function readPatch(text: string, place: string): JsonValue {
+  try {
+    return readYaml(text);
+  } catch (cause) {
+    throw cause instanceof YamlError ? new OptionError(`${place}: ${cause.message}`, { cause }) : cause;
+  }
+}
+
+function applyMounts(nodes: readonly KindNode[], directory: string, result: Translation): void {
+  const ofNodes = nodes.flatMap(
+    ({ fields }) =>
+      fields.list('extraMounts', (item, place) => {
+        const mount = new Fields(item, known.mount, place);
+        result.ignore(mount, 'selinuxRelabel', 'mounts keep their SELinux labels', false);
+        result.ignore(mount, 'propagation', 'mount propagation cannot be chosen', 'None');
+        const [hostPath, nodePath] = [mount.required('hostPath'), mount.required('containerPath')];
+        const readOnly = mount.boolean('readOnly') ?? false;
+        return { place, mount: at(place, () => hostMount({ hostPath, nodePath, readOnly }, directory)) };
+      }) ?? [],
+  );
+  for (const { place, mount } of ofNodes) {
+    const first = result.mounts.get(mount.nodePath);
+    if (first === undefined) {
+      result.mounts.set(mount.nodePath, mount);
+      if (ofNodes.filter((row) => row.mount.nodePath === mount.nodePath).length < nodes.length)
+        result.warnings.push(`${place} applies to all nodes: mounts cannot be limited to one node`);
+    } else if (first.hostPath !== mount.hostPath || first.readOnly !== mount.readOnly)
+      result.warnings.push(`${place} is ignored: all nodes have the same mounts, and get ${first.hostPath} there`);
+  }
+}
+
+function applyNode(node: KindNode, result: Translation): void {
+  const { fields, name } = node;
+  result.ignore(fields, 'image', "nodes always run this release's Kubernetes version");
+  result.ignore(fields, 'gpus', 'nodes have no GPUs');
+  fields.list('extraPortMappings', (item, place) => {
+    const port = new Fields(item, known.port, place);
+    const [inside = 0, outside] = [port.number('containerPort'), port.number('hostPort')];
+    const isNodePort = inside >= 30000 && inside <= 32767;
+    if (isNodePort && outside === inside && (port.string('listenAddress') ?? '127.0.0.1') === '127.0.0.1') return;
+    result.warnings.push(
+      isNodePort
+        ? `${place} is ignored: the node port ${inside} is published at 127.0.0.1:${inside} once a Service has it`
+        : `${place} is ignored: host ports of pods are not published; node ports, load balancers and the Ingress controller are, at 127.0.0.1`,
+    );
+  });
+  const labels = fields.mapping('labels');
+  const value = labels.names.map((key) => `${key}=${labels.scalar(key)}`).join(',');
+  if (value !== '') result.extraArgs.push({ component: 'kubelet', name: 'node-labels', value, node: name });
+  applyPatches(fields, [node], result);
+}
+
+function networkingOf(fields: Fields, result: Translation): ClusterSpec {
+  result.ignore(fields, 'ipFamily', 'clusters have IPv4 only', 'ipv4');
+  result.ignore(fields, 'apiServerAddress', 'the API server is published at 127.0.0.1 only', '127.0.0.1');
+  result.ignore(fields, 'serviceSubnet', 'Services get their addresses from 10.96.0.0/12', '10.96.0.0/12');
+  result.ignore(fields, 'dnsSearch', 'the DNS search domains of nodes cannot be set');
+  const subnets = fields.string('podSubnet')?.split(',') ?? [];
+  if (subnets.some((subnet) => subnet.includes(':')))
+    result.warnings.push(`the IPv6 range of ${fields.pathOf('podSubnet')} is ignored: clusters have IPv4 only`);
+  const mode = fields.parsed('kubeProxyMode', (text) => oneOf(text, ['iptables', 'ipvs', 'nftables', 'none']));
+  if (mode === 'ipvs' || mode === 'nftables')
+    result.extraArgs.push({ component: 'kube-proxy', name: 'proxy-mode', value: mode });
+  const disable = [
+    ...(fields.boolean('disableDefaultCNI') === true ? ['node-network'] : []),
+    ...(mode === 'none' ? ['kube-proxy'] : []),
+  ];
+  // For kind, 0 and -1 mean any free port.
+  const port = fields.number('apiServerPort') ?? 0;
+  return {
+    apiPort: port > 0 ? port : undefined,
+    podNetworkCidr: subnets.find((subnet) => !subnet.includes(':')),
+    disable: disable.length === 0 ? undefined : disable,
+  };
+}
+
+/** The nodes of the file under the names that they get, control plane first. Without any, kind creates one. */
+function nodesOf(cluster: Fields): readonly KindNode[] {
+  const listed = cluster.list('nodes', (item, place) => new Fields(item, known.node, place)) ?? [];
+  const all = listed.length === 0 ? [new Fields({}, [], 'nodes[0]')] : listed;
+  const isWorker = (node: Fields): boolean =>
+    node.parsed('role', (role) => oneOf(role, ['control-plane', 'worker'])) === 'worker';
+  const [controls, workers] = [all.filter((node) => !isWorker(node)), all.filter(isWorker)];
+  if (![1, 3, 5].includes(controls.length))
+    throw new OptionError(`nodes: must have 1, 3 or 5 control-plane nodes, not ${controls.length}`);
+  const specs = machinesOf(controls.length, workers.length);
+  return [...controls, ...workers].map((fields, index) => ({ name: specs[index]?.name ?? '', fields }));
+}
+
+export function kindConfig(document: JsonValue | undefined, directory: string): ClusterConfig {
+  const cluster = new Fields(document, known.cluster);
+  const [nodes, result] = [nodesOf(cluster), new Translation()];
+  const networking = networkingOf(cluster.mapping('networking', known.networking), result);
+  const apis = cluster.mapping('runtimeConfig');
+  const value = apis.names.map((name) => `${name}=${apis.scalar(name)}`).join(',');
+  if (value !== '') result.extraArgs.push({ component: 'kube-apiserver', name: 'runtime-config', value });
+  for (const field of containerdFields)
+    result.ignore(cluster, field, 'for registries, use --mirror, --ca or --registry');
+  applyPatches(cluster, nodes, result);
+  for (const node of nodes) applyNode(node, result);
+  applyMounts(nodes, directory, result);
+  const workers = nodes.filter(({ name }) => name.startsWith('w')).length;
+  const spec: ClusterSpec = {
+    ...networking,
+    controlPlanes: nodes.length - workers,
+    workers,
+    featureGates: cluster.switches('featureGates'),
+    extraArgs: result.extraArgs.length === 0 ? undefined : result.extraArgs,
+    mounts: result.mounts.size === 0 ? undefined : [...result.mounts.values()],
+  };
+  return { name: cluster.string('name'), spec, warnings: result.warnings };
+}

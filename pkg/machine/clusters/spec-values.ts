@@ -1,0 +1,105 @@
+/** Parses the values that flags, config files and the library share. Errors name the value; callers add its place. */
+import { X509Certificate } from 'node:crypto';
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { homedir } from 'node:os';
+import path from 'node:path';
+import { OptionError } from '../../base/option-error.ts';
+import type { HostMount, RegistryMirror } from '../cluster-settings.ts';
+import { componentNames, type ComponentArg, type ComponentName } from '../component-settings.ts';
+
+export const defaultRegistryPort = 5001;
+
+/** Runs `parse`, and puts the flag or field in front of its error. */
+export function at<T>(place: string, parse: () => T): T {
+  try {
+    return parse();
+  } catch (cause) {
+    if (!(cause instanceof OptionError)) throw cause;
+    throw new OptionError(`${place}: ${cause.message}`, { cause });
+  }
+}
+
+export function oneOf<T extends string>(value: string, choices: readonly T[]): T {
+  const found = choices.find((choice) => choice === value);
+  if (found === undefined) throw new OptionError(`must be one of ${choices.join(', ')}, not "${value}"`);
+  return found;
+}
+
+/** Shells leave the tilde in `--mount=~/src:/src` alone, and config files have no shell. */
+export function hostPathOf(text: string, directory: string): string {
+  return path.resolve(directory, text.replace(/^~(?=$|[/\\])/, homedir()));
+}
+
+export function hostMount({ hostPath, nodePath, readOnly }: HostMount, directory: string): HostMount {
+  const absolute = hostPathOf(hostPath, directory);
+  if (hostPath === '' || !existsSync(absolute)) throw new OptionError(`"${absolute}" does not exist on this host`);
+  const target = path.posix.normalize(nodePath).replace(/\/$/, '');
+  if (!target.startsWith('/'))
+    throw new OptionError(`the path on the nodes must be absolute and other than /, not "${nodePath}"`);
+  return { hostPath: absolute, nodePath: target, readOnly };
+}
+
+/** HOST[:NODE][:ro|rw]. Without NODE, nodes see the directory under its own path. */
+export function parseMount(text: string, directory: string): HostMount {
+  const [, host, node, mode] = /^((?:[A-Za-z]:\\)?[^:]+)(?::(?!r[ow]$)([^:]+))?(?::(r[ow]))?$/.exec(text) ?? [];
+  if (host === undefined) throw new OptionError(`"${text}" is not HOST:NODE or HOST:NODE:ro`);
+  return hostMount(
+    { hostPath: host, nodePath: node ?? hostPathOf(host, directory), readOnly: mode === 'ro' },
+    directory,
+  );
+}
+
+export function registryMirror(registry: string, url: string): RegistryMirror {
+  if (!/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?(:\d+)?$/i.test(registry))
+    throw new OptionError(`"${registry}" is not the name of a registry, such as docker.io`);
+  if (!URL.canParse(url) || !/^https?:\/\//.test(url))
+    throw new OptionError(`the mirror of ${registry} must be an http:// or https:// URL`);
+  return { registry, url };
+}
+
+/** REGISTRY=URL */
+export function parseMirror(text: string): RegistryMirror {
+  const [, registry, url] = /^([^=]+)=(.+)$/.exec(text) ?? [];
+  if (registry === undefined || url === undefined)
+    throw new OptionError(`"${text}" is not REGISTRY=URL, such as docker.io=https://mirror.example.com`);
+  return registryMirror(registry, url);
+}
+
+export function caFile(name: string, directory: string): string {
+  const file = hostPathOf(name, directory);
+  if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true) throw new OptionError(`${file} is not a file`);
+  try {
+    new X509Certificate(readFileSync(file, 'utf8'));
+  } catch (cause) {
+    throw new OptionError(`${file} is not a readable PEM certificate`, { cause });
+  }
+  return file;
+}
+
+/** `flag` is --NAME=VALUE. The dashes are optional, and so is the value of a boolean flag. */
+export function componentArg(component: string, flag: string): ComponentArg {
+  const short = componentNames.find((name) => name === `kube-${component}`);
+  const known: ComponentName = short ?? at('the component', () => oneOf(component, componentNames));
+  const [, name, value = 'true'] = /^-{0,2}([a-z][a-z0-9_-]*)(?:=(.*))?$/is.exec(flag) ?? [];
+  if (name === undefined) throw new OptionError(`"${flag}" is not a flag such as --v=4`);
+  return { component: known, name, value };
+}
+
+/** COMPONENT:--NAME=VALUE */
+export function parseComponentArg(text: string): ComponentArg {
+  const [, component, flag] = /^([a-z-]+):(.+)$/s.exec(text) ?? [];
+  if (component === undefined || flag === undefined)
+    throw new OptionError(`"${text}" is not COMPONENT:FLAG, such as kube-apiserver:--event-ttl=10m`);
+  return componentArg(component, flag);
+}
+
+/** NAME=true or NAME=false, each. */
+export function parseFeatureGates(pairs: readonly string[]): Readonly<Record<string, boolean>> {
+  return Object.fromEntries(
+    pairs.map((pair) => {
+      const [, name, value] = /^\s*(\w+)\s*=\s*(true|false)\s*$/.exec(pair) ?? [];
+      if (name === undefined) throw new OptionError(`"${pair}" is not NAME=true or NAME=false`);
+      return [name, value === 'true'];
+    }),
+  );
+}

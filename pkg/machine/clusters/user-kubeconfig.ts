@@ -1,0 +1,147 @@
+import * as fs from 'node:fs';
+import { homedir } from 'node:os';
+import path from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { errorCode, errorMessage, isNotFound } from '../../base/errors.ts';
+import { replaceFile } from '../../base/replace-file.ts';
+import { decodeText } from '../../base/text-file.ts';
+import type { Environment, HostUser } from '../images/host-user.ts';
+import { MachineError } from '../machine.ts';
+import { ownHome, sudoUser } from './home-directories.ts';
+import { checkKubeconfig, KubeconfigTextError } from './kubeconfig-text.ts';
+
+/** The files that kubectl reads. Under sudo, those of root and of the user who typed the command. */
+export function kubeconfigFiles(env: Environment): readonly string[] {
+  const listed = (env['KUBECONFIG'] ?? '').split(path.delimiter).filter((file) => file !== '');
+  const homes = [sudoUser(env)?.home ?? env['HOME'] ?? homedir(), ownHome(env)];
+  const files = listed.length > 0 ? listed : homes.map((home) => path.join(home, '.kube', 'config'));
+  return [...new Set(files.map((file) => path.resolve(file)))];
+}
+
+/** The files that get a new context. Of a KUBECONFIG list, kubectl writes to the first that exists, or else the last. */
+export function kubeconfigTargets(env: Environment): readonly string[] {
+  const files = kubeconfigFiles(env);
+  if ((env['KUBECONFIG'] ?? '').replaceAll(path.delimiter, '') === '') return files;
+  const first = files.find((file) => fs.statSync(file, { throwIfNoEntry: false })?.isFile());
+  return first === undefined ? files.slice(-1) : [first];
+}
+
+/** Follows symbolic links, also one whose target does not exist yet. */
+function realFile(file: string): string {
+  try {
+    return fs.realpathSync(file);
+  } catch (err) {
+    if (!isNotFound(err)) throw err;
+  }
+  if (fs.lstatSync(file, { throwIfNoEntry: false })?.isSymbolicLink() !== true) return file;
+  return realFile(path.resolve(fs.realpathSync(path.dirname(file)), fs.readlinkSync(file)));
+}
+
+function readText(file: string): string {
+  const stats = fs.statSync(file, { throwIfNoEntry: false });
+  if (stats === undefined) return '';
+  if (!stats.isFile()) throw new KubeconfigTextError('it is not a regular file');
+  return decodeText(fs.readFileSync(file));
+}
+
+function failure(file: string, cause: unknown): MachineError {
+  if (cause instanceof MachineError) return cause;
+  return new MachineError(
+    'bad-file',
+    `cannot update the kubeconfig ${file}: ${errorMessage(cause)}`,
+    'repair that file, or name another one with --kubeconfig',
+    { cause },
+  );
+}
+
+/** Throws when `updateKubeconfig` would, so that a command can fail before it has created anything. */
+export function checkUpdatable(file: string): void {
+  try {
+    checkKubeconfig(readText(file));
+    let nearest = realFile(file);
+    if (fs.existsSync(nearest)) fs.accessSync(nearest, fs.constants.W_OK);
+    do nearest = path.dirname(nearest);
+    while (!fs.existsSync(nearest));
+    fs.accessSync(nearest, fs.constants.W_OK);
+  } catch (cause) {
+    throw failure(file, cause);
+  }
+}
+
+/** Under sudo, a new file belongs to the user who typed the command, unless it is in root's home directory. */
+function ownerOfNew(file: string, env: Environment): HostUser['ids'] {
+  return file.startsWith(`${ownHome(env)}${path.sep}`) ? undefined : sudoUser(env)?.ids;
+}
+
+function makeDirectory(directory: string, owner: HostUser['ids']): void {
+  const first = fs.mkdirSync(directory, { recursive: true, mode: 0o700 });
+  if (first === undefined || owner === undefined) return;
+  for (let made = directory; made.length >= first.length; made = path.dirname(made))
+    fs.chownSync(made, owner.uid, owner.gid);
+}
+
+/** client-go's protocol: the process that creates FILE.lock may write FILE. */
+async function lock(file: string, timeoutMs: number): Promise<void> {
+  const deadline = performance.now() + timeoutMs;
+  for (;;) {
+    try {
+      return fs.closeSync(fs.openSync(`${file}.lock`, 'wx', 0o000));
+    } catch (err) {
+      if (errorCode(err) !== 'EEXIST') throw err;
+    }
+    if (performance.now() > deadline)
+      throw new MachineError(
+        'timeout',
+        `the kubeconfig ${file} is locked`,
+        `if no other program is changing it, remove ${file}.lock`,
+      );
+    await delay(10 + Math.random() * 40);
+  }
+}
+
+async function writeText(file: string, text: string, newOwner: HostUser['ids']): Promise<void> {
+  const before = fs.statSync(file, { throwIfNoEntry: false });
+  if (before !== undefined) fs.accessSync(file, fs.constants.W_OK);
+  // A rename would separate the file from its other names.
+  if (before !== undefined && before.nlink > 1) return fs.promises.writeFile(file, text);
+  const owner = before ?? newOwner;
+  const write = async (handle: fs.promises.FileHandle): Promise<void> => {
+    const own = await handle.stat();
+    if (owner !== undefined && (owner.uid !== own.uid || owner.gid !== own.gid))
+      await handle.chown(owner.uid, owner.gid);
+    await handle.writeFile(text);
+  };
+  await replaceFile(file, write, { mode: (before?.mode ?? 0o600) & 0o777 }).catch((err: unknown) => {
+    // The file is a mount point, or has an owner that this user cannot give to a new file.
+    if (before === undefined || !['EBUSY', 'EPERM', 'EINVAL'].includes(errorCode(err) ?? '')) throw err;
+    return fs.promises.writeFile(file, text);
+  });
+}
+
+/** Changes a kubeconfig under kubectl's lock. Its mode, its owner and a symbolic link to it stay. */
+export async function updateKubeconfig(
+  file: string,
+  change: (text: string) => string,
+  env: Environment,
+  lockTimeoutMs = 10_000,
+): Promise<void> {
+  const held: string[] = [];
+  try {
+    const present = readText(file);
+    if (change(present) === present) return;
+    makeDirectory(path.dirname(realFile(file)), ownerOfNew(realFile(file), env));
+    // kubectl locks the name that it was given, so a link and its target each have a lock.
+    const inRealDirectory = (name: string): string =>
+      path.join(fs.realpathSync(path.dirname(name)), path.basename(name));
+    const real = inRealDirectory(realFile(file));
+    for (const name of new Set([inRealDirectory(file), real])) {
+      await lock(name, lockTimeoutMs);
+      held.push(name);
+    }
+    await writeText(real, change(readText(real)), ownerOfNew(real, env));
+  } catch (cause) {
+    throw failure(file, cause);
+  } finally {
+    for (const name of held) fs.rmSync(`${name}.lock`, { force: true });
+  }
+}
