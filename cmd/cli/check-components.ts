@@ -1,4 +1,4 @@
-import { checkAccepted, type AcceptedFlags } from '../../pkg/base/accepted-flags.ts';
+import { acceptedRows, checkAccepted, type AcceptedFlags } from '../../pkg/base/accepted-flags.ts';
 import type { OptionRow, Options } from '../../pkg/base/options.ts';
 import type { ClusterSpec } from '../../pkg/machine/clusters/cluster-spec.ts';
 import { at } from '../../pkg/machine/clusters/spec-values.ts';
@@ -28,7 +28,7 @@ const tables: Readonly<Record<ComponentName, FlagTable>> = {
   'kube-controller-manager': { rows: managerOptions },
   'kube-scheduler': { rows: schedulerOptions },
   kubelet: { rows: kubeletOptions.rows },
-  'kube-proxy': { rows: proxyOptions, accepted: acceptedByProxy },
+  'kube-proxy': { rows: [...proxyOptions, ...acceptedRows(acceptedByProxy)], accepted: acceptedByProxy },
 };
 
 function checkArgs(spec: ClusterSpec, component: ComponentName): readonly string[] {

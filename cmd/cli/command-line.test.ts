@@ -1,0 +1,105 @@
+import { addOns } from '../../pkg/kubeadm/cluster/add-ons.ts';
+import { addOnNames } from '../../pkg/machine/clusters/cluster-spec.ts';
+import { checkComponents } from './check-components.ts';
+import { parseCommandLine, type CommandLine } from './command-line.ts';
+import { commandNames, withProgram } from './command-names.ts';
+import { commands, type CommandName } from './commands.ts';
+import { complete } from './completion.ts';
+import { commandHelp, overview } from './help.ts';
+import { specOfFlags } from './spec-of-flags.ts';
+
+const parse = (name: CommandName, text: string) => parseCommandLine(commands[name], text.split(' ')) as CommandLine;
+const specOf = (text: string, file = {}) => specOfFlags(parse('create', text), __dirname, file);
+
+test('the lists that are kept apart agree', () => {
+  expect(commandNames).toEqual(Object.keys(commands));
+  expect(addOnNames).toEqual(['coredns', 'kube-proxy', ...addOns.map(({ name }) => name)]);
+});
+
+test('no line of any help is wider than 100 columns', () => {
+  const texts = [overview(), ...Object.entries(commands).map(([name, command]) => commandHelp(name, command))];
+  expect(texts.flatMap((text) => text.split('\n')).filter((line) => line.length > 100)).toEqual([]);
+});
+
+test.each([
+  ['--version', 'cli --version'],
+  ['create dev', 'cli create dev'],
+  ['playground --port=1', 'play --port=1'],
+  ['kubelet --v=4', 'kubelet --v=4'],
+  ['cluster list', 'cli list'],
+  ['cluster up --name dev', 'cli create --name dev'],
+  ['cluster stop --name=dev', 'cli stop --name=dev'],
+  ['cluster stop', 'cluster stop'],
+  ['cluster up --quick', 'cluster up --quick'],
+  ['cluster exec m-k8s crictl ps --name etcd', 'cluster exec m-k8s crictl ps --name etcd'],
+])('"coxswain %s" is handled as "%s"', (typed, handled) => {
+  expect(withProgram(typed.split(' ')).join(' ')).toBe(handled);
+});
+
+test('flags override the values of a file and add to its lists', () => {
+  const file = { workers: 4, quick: true, disable: ['ingress'], featureGates: { A: true, B: true } };
+  const flags = '--workers 0 --quick=false --disable coredns --feature-gates B=false -v .:/a:ro --arg apiserver:x=a,b';
+  expect(specOf(flags, file)).toEqual({
+    workers: 0,
+    quick: false,
+    disable: ['ingress', 'coredns'],
+    featureGates: { A: true, B: false },
+    mounts: [{ hostPath: __dirname, nodePath: '/a', readOnly: true }],
+    extraArgs: [{ component: 'kube-apiserver', name: 'x', value: 'a,b' }],
+  });
+});
+
+test('the port of --registry is optional', () => {
+  const ports = ['--registry', '--registry dev', '--registry 5002', '--registry=5003'].map(
+    (text) => specOf(text).registryPort,
+  );
+  expect(ports).toEqual([5001, 5001, 5002, 5003]);
+  expect(parse('create', '--registry dev').args).toEqual(['dev']);
+});
+
+test.each([
+  ['w1-k8s crictl ps -q --help', ['w1-k8s'], 'crictl ps -q --help'],
+  ['w1-k8s --name dev -- ls -l', ['w1-k8s'], 'ls -l'],
+  ['-- ls', [], 'ls'],
+])('"shell %s" passes the command on', (text, args, passed) => {
+  expect(parse('shell', text)).toMatchObject({ args, passed: passed.split(' ') });
+});
+
+test.each([
+  ['--wrokers=1', 'unknown flag --wrokers'],
+  ['--workers', '--workers needs a value'],
+  ['--kubeconfig --quick', '--kubeconfig needs a value'],
+  ['--workers=many', 'is not a whole number'],
+  ['--quick=maybe', 'neither true nor false'],
+  ['a b', 'unexpected argument "b"'],
+  ['--driver=kvm', '--driver: must be one of lab, docker, vagrant'],
+  ['--mirror=docker.io', 'is not REGISTRY=URL'],
+  ['--feature-gates=A', 'is not NAME=true or NAME=false'],
+  ['--feature-gates=Typo=true', 'unrecognized feature gate: Typo'],
+  ['--arg=coredns:--v', 'the component: must be one of'],
+  ['--arg=kubelet:--max-pod=5', 'kubelet: unknown flag --max-pod'],
+  ['--arg=apiserver:--event-ttl=soon', 'is not a duration'],
+  ['--arg=apiserver:--runtime-config=api/none=true', 'unknown key'],
+])('"create %s" is rejected', (text, message) => {
+  expect(() => checkComponents(specOf(text))).toThrow(message);
+});
+
+test('a feature gate without effect is reported', () => {
+  expect(checkComponents(specOf('--feature-gates=DRADeviceTaintRules=true --arg=scheduler:v=4'))).toEqual([]);
+  expect(checkComponents(specOf('--feature-gates=MemoryQoS=true'))).toEqual([expect.stringContaining('no effect')]);
+});
+
+test.each([
+  ['sta', 'status start'],
+  ['delete ', 'dev test'],
+  ['create --w', '--workers'],
+  ['create --driver d', 'docker'],
+  ['create --driver=d', '--driver=docker'],
+  ['create --driver = d', 'docker'],
+  ['create --config ', ''],
+  ['shell --name test w', 'w1-test'],
+  ['shell -- ', ''],
+])('"%s" is completed with "%s"', async (typed, candidates) => {
+  const known = { clusters: () => ['dev', 'test'], nodes: (name?: string) => Promise.resolve([`w1-${name}`]) };
+  expect((await complete(typed.split(' '), known)).join(' ')).toBe(candidates);
+});

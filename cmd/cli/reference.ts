@@ -1,0 +1,58 @@
+import { clusterFlags } from '../cluster/flags.ts';
+import { components, tools } from '../coxswain/program-list.ts';
+import type { CommandRow } from './command-line.ts';
+import { commands } from './commands.ts';
+import { flagProse, flagSyntax, nameRule, usageLine, visibleFlags, wrapped } from './help.ts';
+
+const variables = {
+  COXSWAIN_CLUSTER: 'Names the cluster for commands that name none.',
+  COXSWAIN_OFFLINE: 'With `1`, makes `--offline` the default.',
+  KUBECONFIG: 'Lists the kubeconfig files. The first one that exists gets the context, or else the last one.',
+  XDG_STATE_HOME: 'Holds the clusters, in `coxswain/clusters`. The default is `~/.local/state`.',
+  XDG_CACHE_HOME:
+    'Holds the images that clusters share, in `coxswain`. The default is `~/.cache`, or `/var/cache` for root.',
+};
+
+/** Quoted commands become code. */
+const markdown = (prose: string): string => prose.replace(/"([^"]{2,})"/g, '`$1`');
+const paragraph = (prose: string): string => wrapped(markdown(prose), 0, 120);
+
+function table(heading: string, rows: readonly (readonly [string, string])[]): readonly string[] {
+  const lines = rows.map(([name, prose]) => `| \`${name}\` | ${markdown(prose)} |`);
+  return rows.length === 0 ? [] : [[`| ${heading} | Description |`, '|---|---|', ...lines].join('\n')];
+}
+
+function section(name: string, command: CommandRow): readonly string[] {
+  return [
+    `## coxswain ${name}`,
+    paragraph(`${command.summary}. ${command.details ?? ''}`.trim()),
+    `Usage: \`${usageLine(name, command)}\``,
+    ...table(
+      'Flag',
+      visibleFlags(command).map((flag) => [flagSyntax(flag), flagProse(flag)]),
+    ),
+  ];
+}
+
+/** The text of docs/reference/cli.md. */
+export function cliReference(): string {
+  const directoryFlags = clusterFlags.filter(({ hidden }) => hidden !== true);
+  const parts = [
+    '# CLI reference',
+    '<!-- Generated from cmd/cli/commands.ts. To update it, run: UPDATE=1 npx jest cmd/cli/reference.test.ts -->',
+    paragraph(`[Clusters](../clusters.md) explains the tasks behind these commands. ${nameRule}`),
+    'The exit code is 0 for success, 1 for a failure, and 2 for an invalid command line or config file.',
+    ...Object.entries(commands).flatMap(([name, command]) => section(name, command)),
+    '## Environment variables',
+    ...table('Variable', Object.entries(variables)),
+    '## Tools and components',
+    'Each of these subcommands prints its own flags with `--help`.',
+    ...table('Subcommand', Object.entries({ ...tools, ...components })),
+    '## Flags of coxswain cluster',
+    ...table(
+      'Flag',
+      directoryFlags.map(({ name, prose }) => [`--${name}`, prose]),
+    ),
+  ];
+  return `${parts.join('\n\n')}\n`;
+}

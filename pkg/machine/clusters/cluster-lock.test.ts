@@ -1,0 +1,33 @@
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { setImmediate as turn } from 'node:timers/promises';
+import { lockHolder, withClusterLock } from './cluster-lock.ts';
+
+let directory = '';
+beforeEach(() => void (directory = mkdtempSync(path.join(tmpdir(), 'cluster-lock-'))));
+afterEach(() => rmSync(directory, { recursive: true }));
+
+test('holders take turns, and a failure releases the lock', async () => {
+  const events: string[] = [];
+  const work = async (): Promise<void> => {
+    events.push('begin');
+    await turn();
+    events.push('end');
+    throw new Error('failed');
+  };
+  await Promise.allSettled([1, 2, 3].map(() => withClusterLock(directory, () => undefined, work)));
+  expect(events).toEqual(['begin', 'end', 'begin', 'end', 'begin', 'end']);
+  expect(readdirSync(directory)).toEqual([]);
+});
+
+test('the lock of a killed process does not count, also when its pid is in use again', async () => {
+  writeFileSync(path.join(directory, `.coxswain-lock-${process.pid}-earlierboot1-0`), '');
+  expect(lockHolder(directory)).toBeUndefined();
+  const holder = await withClusterLock(
+    directory,
+    () => undefined,
+    () => Promise.resolve(lockHolder(directory)),
+  );
+  expect([holder, readdirSync(directory)]).toEqual([process.pid, []]);
+});

@@ -1,0 +1,139 @@
+import path from 'node:path';
+import { checkSpec } from './cluster-spec.ts';
+import { parseConfig } from './config-file.ts';
+
+const parent = path.dirname(__dirname);
+const parse = (text: string) => parseConfig(text, __dirname, parent);
+const kind = (text: string) => parse(`kind: Cluster\napiVersion: kind.x-k8s.io/v1alpha4\n${text}`);
+
+test('our file has the settings of the flags, with paths relative to the file', () => {
+  const { name, spec, kubeconfig } = parse(`
+name: dev
+workers: 1
+kubeconfig: out
+registry: true
+offline: false
+disable: [ingress]
+mirrors: {docker.io: "https://mirror.example.com"}
+mounts: [".:/src:ro", {hostPath: .., nodePath: /up/}]
+featureGates: {DRADeviceTaintRules: true}
+extraArgs:
+  kube-apiserver: ["--enable-admission-plugins=A,B"]
+  kubelet: {max-pods: 50}
+`);
+  expect([name, kubeconfig]).toEqual(['dev', path.join(__dirname, 'out')]);
+  expect(spec).toEqual({
+    workers: 1,
+    registryPort: 5001,
+    offline: false,
+    disable: ['ingress'],
+    mirrors: [{ registry: 'docker.io', url: 'https://mirror.example.com' }],
+    mounts: [
+      { hostPath: __dirname, nodePath: '/src', readOnly: true },
+      { hostPath: parent, nodePath: '/up', readOnly: false },
+    ],
+    featureGates: { DRADeviceTaintRules: true },
+    extraArgs: [
+      { component: 'kube-apiserver', name: 'enable-admission-plugins', value: 'A,B' },
+      { component: 'kubelet', name: 'max-pods', value: '50' },
+    ],
+  });
+});
+
+test.each([
+  ['worker: 2', 'worker: unknown field'],
+  ['workers: two', 'workers: must be a number'],
+  ['workers: 1.5', '--workers: must be 0 to 20'],
+  ['workers: 1\nworkers: 2', 'workers'],
+  ['- a', 'must be a mapping'],
+  ['a: 1\n---\nb: 1', 'only one YAML document'],
+  ['apiVersion: k3d.io/v1alpha5', 'apiVersion: must be'],
+  ['mounts: ["missing:/a"]', 'mounts[0]: "'],
+  ['mounts: [".:relative"]', 'must be absolute'],
+  ['caFiles: [config-file.ts]', 'is not a readable PEM certificate'],
+  ['mirrors: {docker.io: mirror}', 'must be an http:// or https:// URL'],
+  ['extraArgs: {coredns: [--v]}', 'extraArgs.coredns: unknown field'],
+  ['extraArgs: {kubelet: ["--node-labels=a=$(b)"]}', 'cannot contain'],
+  ['disable: [traefik]', 'there is no add-on "traefik"'],
+  ['podNetworkCidr: 10.0.0.0', 'is not an IPv4 range'],
+  ['quick: true\ncontrolPlanes: 3', '--control-planes: a quick cluster'],
+  ['quick: true\ndriver: docker', 'the driver docker does not support'],
+])('%j is rejected', (text, message) => {
+  expect(() => checkSpec(parse(text).spec)).toThrow(message);
+});
+
+test("kind's default is one node", () => {
+  expect(kind('')).toEqual({ spec: { controlPlanes: 1, workers: 0 }, warnings: [] });
+});
+
+test("kind's nodes, networking, labels and flags carry over", () => {
+  const { name, spec, warnings } = kind(`
+name: app
+featureGates: {DRADeviceTaintRules: true}
+runtimeConfig: {api/beta: "true"}
+networking: {apiServerPort: 7443, podSubnet: 10.244.0.0/16, disableDefaultCNI: true, kubeProxyMode: nftables, ipFamily: ipv4}
+kubeadmConfigPatches:
+- |
+  kind: ClusterConfiguration
+  apiServer:
+    extraArgs: [{name: event-ttl, value: 10m}]
+nodes:
+- role: worker
+  labels: {tier: web}
+  extraMounts: [{hostPath: clusters, containerPath: /data}]
+- kubeadmConfigPatches:
+  - |
+    kind: InitConfiguration
+    nodeRegistration:
+      kubeletExtraArgs: {node-labels: ingress-ready=true}
+  extraMounts: [{hostPath: clusters, containerPath: /data}]
+  extraPortMappings: [{containerPort: 30080, hostPort: 30080}]
+`);
+  expect([name, warnings]).toEqual(['app', []]);
+  expect(spec).toEqual({
+    controlPlanes: 1,
+    workers: 1,
+    apiPort: 7443,
+    podNetworkCidr: '10.244.0.0/16',
+    disable: ['node-network'],
+    featureGates: { DRADeviceTaintRules: true },
+    mounts: [{ hostPath: __dirname, nodePath: '/data', readOnly: false }],
+    extraArgs: [
+      { component: 'kube-proxy', name: 'proxy-mode', value: 'nftables' },
+      { component: 'kube-apiserver', name: 'runtime-config', value: 'api/beta=true' },
+      { component: 'kube-apiserver', name: 'event-ttl', value: '10m' },
+      { component: 'kubelet', name: 'node-labels', value: 'ingress-ready=true', node: 'm-k8s' },
+      { component: 'kubelet', name: 'node-labels', value: 'tier=web', node: 'w1-k8s' },
+    ],
+  });
+});
+
+test('each field of kind that has no effect gets a warning', () => {
+  const { warnings } = kind(`
+networking: {ipFamily: dual, apiServerAddress: 0.0.0.0, serviceSubnet: 10.0.0.0/16, dnsSearch: [a]}
+containerdConfigPatches: [a]
+containerdConfigPatchesJSON6902: [a]
+kubeadmConfigPatchesJSON6902: [{kind: a}]
+kubeadmConfigPatches: ["kind: KubeletConfiguration", "{kind: ClusterConfiguration, dns: {a: 1}, scheduler: {extraEnvs: [a]}}"]
+nodes:
+- image: kindest/node:v1.30.0
+  extraPortMappings: [{containerPort: 80, hostPort: 8080}]
+  extraMounts: [{hostPath: ., containerPath: /a, selinuxRelabel: true, propagation: Bidirectional}]
+- role: worker
+`);
+  expect(warnings.map((line) => line.split(' ')[0])).toEqual([
+    ...['ipFamily', 'apiServerAddress', 'serviceSubnet', 'dnsSearch'].map((name) => `networking.${name}`),
+    ...['containerdConfigPatches', 'containerdConfigPatchesJSON6902', 'kubeadmConfigPatchesJSON6902'],
+    ...['[0]', '[1].scheduler.extraEnvs', '[1].dns'].map((name) => `kubeadmConfigPatches${name}`),
+    ...['image', 'extraPortMappings[0]'].map((name) => `nodes[0].${name}`),
+    ...['.selinuxRelabel', '.propagation', ''].map((name) => `nodes[0].extraMounts[0]${name}`),
+  ]);
+});
+
+test.each([
+  ['nodes: [{rol: worker}]', 'nodes[0].rol: unknown field'],
+  ['nodes: [{role: worker}]', 'must have 1, 3 or 5 control-plane nodes, not 0'],
+  ['networking: {kubeProxyMode: userspace}', 'networking.kubeProxyMode: must be one of'],
+])("kind's %j is rejected", (text, message) => {
+  expect(() => kind(text)).toThrow(message);
+});

@@ -1,0 +1,166 @@
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import type { BringUpOptions } from '../bring-up.ts';
+import { MachineError, type Machine, type MachineDriver } from '../machine.ts';
+import { Progress } from '../progress.ts';
+import { adviceFor } from './advice.ts';
+import type { ClusterSpec } from './cluster-spec.ts';
+import { chooseDriver } from './drivers.ts';
+import { withContext } from './kubeconfig-text.ts';
+import { NamedClusters } from './named-clusters.ts';
+
+let home = '';
+beforeEach(() => void (home = mkdtempSync(path.join(tmpdir(), 'named-clusters-'))));
+afterEach(() => rmSync(home, { recursive: true }));
+
+const docker: ClusterSpec = { driver: 'docker' };
+const userFile = (): string => path.join(home, '.kube', 'config');
+
+/** A driver whose nodes are entries of a map, and a bring-up that only writes the kubeconfig. */
+function rig(env: Readonly<Record<string, string>> = {}) {
+  const isUp = new Map<string, boolean>();
+  const state = { boots: [] as ClusterSpec[], failure: undefined as Error | undefined };
+  const driverOf = (spec: ClusterSpec, { stateDirectory }: { readonly stateDirectory: string }): MachineDriver => {
+    const machines = (): Machine[] =>
+      isUp.has(stateDirectory) ? [{ name: 'm-k8s', isUp: isUp.get(stateDirectory) } as Machine] : [];
+    return {
+      name: 'docker',
+      apiServer: `https://127.0.0.1:${spec.apiPort}`,
+      machines,
+      up: () => {
+        state.boots.push(spec);
+        isUp.set(stateDirectory, true);
+        return Promise.resolve(machines());
+      },
+      halt: () => Promise.resolve(void isUp.set(stateDirectory, false)),
+      down: () => Promise.resolve(void isUp.delete(stateDirectory)),
+    };
+  };
+  const bringUp = async ({ driver, stateDirectory }: BringUpOptions): Promise<readonly Machine[]> => {
+    const machines = await driver.up('', () => undefined);
+    if (state.failure !== undefined) throw state.failure;
+    const names = { context: 'admin', cluster: 'kubernetes', user: 'admin' };
+    const entries = { names, cluster: { server: driver.apiServer ?? '' }, user: { token: 't' } };
+    writeFileSync(path.join(stateDirectory, 'kubeconfig'), withContext('', entries, true));
+    return machines;
+  };
+  const quiet = (): void => undefined;
+  const progress = new Progress(quiet, () => 0, false);
+  const host = {
+    deployDirectory: '',
+    bundle: '',
+    driverOf,
+    bringUp,
+    env: { HOME: home, ...env },
+    progress,
+    say: quiet,
+  };
+  return { clusters: new NamedClusters(host), isUp, state };
+}
+
+test('clusters get their own ports and contexts, and deleting them leaves nothing', async () => {
+  const { clusters } = rig();
+  await Promise.all([clusters.create('a', docker), clusters.create('b', docker)]);
+  await clusters.get('b').stop();
+  const [a, b] = await clusters.list();
+  expect([a?.status, b?.status]).toEqual(['Running', 'Stopped']);
+  expect(a?.server).not.toBe(b?.server);
+  for (const server of [a?.server, b?.server])
+    expect(readFileSync(userFile(), 'utf8')).toContain(`server: ${server}\n`);
+  expect([await clusters.delete('a'), await clusters.delete('b'), await clusters.delete('b')]).toEqual([
+    true,
+    true,
+    false,
+  ]);
+  expect(readFileSync(userFile(), 'utf8')).not.toContain('coxswain');
+  expect(readdirSync(path.join(home, '.local/state/coxswain/clusters'))).toEqual([]);
+});
+
+test('of two concurrent creations of one name, the second fails and leaves the cluster alone', async () => {
+  const { clusters, state } = rig();
+  const results = await Promise.allSettled([clusters.create('a', docker), clusters.create('a', docker)]);
+  expect(results.map(({ status }) => status)).toEqual(['fulfilled', 'rejected']);
+  expect([state.boots.length, (await clusters.list())[0]?.status]).toEqual([1, 'Running']);
+});
+
+test('a failed creation is removed, or with retain kept until the next one', async () => {
+  const { clusters, state, isUp } = rig();
+  state.failure = new MachineError('timeout', 'not Ready', 'read the log with "coxswain shell"');
+  await expect(clusters.create('a', docker)).rejects.toMatchObject({
+    fix: expect.stringContaining('--retain') as string,
+  });
+  expect([isUp.size, existsSync(clusters.directoryOf('a')), existsSync(userFile())]).toEqual([0, false, false]);
+  await expect(clusters.create('a', { ...docker, workers: 5 }, { retain: true })).rejects.toBe(state.failure);
+  expect(await clusters.list()).toMatchObject([{ name: 'a', status: 'Incomplete' }]);
+  state.failure = undefined;
+  await clusters.create('a', docker);
+  expect(state.boots.at(-1)?.workers).toBeUndefined();
+  expect(await clusters.deleteIfIncomplete('a')).toBe(false);
+});
+
+test('a start uses the stored settings, stores changes that worked, and keeps the current context', async () => {
+  const { clusters, state } = rig({ COXSWAIN_OFFLINE: '1' });
+  const settings = { ...docker, featureGates: { A: true }, mirrors: [{ registry: 'docker.io', url: 'http://m' }] };
+  await clusters.create('a', settings);
+  await clusters.create('b', docker);
+  await clusters.start('a', { workers: 1 });
+  state.failure = new Error('no such luck');
+  await expect(clusters.start('a', { workers: 9 })).rejects.toBe(state.failure);
+  state.failure = undefined;
+  await clusters.start('a');
+  expect(state.boots.at(-1)).toMatchObject({ ...settings, workers: 1, offline: true });
+  expect(readFileSync(userFile(), 'utf8')).toContain('current-context: coxswain-b');
+});
+
+test('a context in a file of its own is removed from there', async () => {
+  const { clusters } = rig();
+  const kubeconfig = path.join(home, 'ci.yaml');
+  await clusters.create('a', docker, { kubeconfig });
+  expect([readFileSync(kubeconfig, 'utf8'), existsSync(userFile())]).toEqual([clusters.kubeconfig('a'), false]);
+  await clusters.delete('a');
+  expect(readFileSync(kubeconfig, 'utf8')).not.toContain('coxswain');
+});
+
+test('a broken kubeconfig fails the creation before any node exists, and stays as it is', async () => {
+  const { clusters, state } = rig();
+  mkdirSync(path.dirname(userFile()));
+  writeFileSync(userFile(), 'clusters: [');
+  await expect(clusters.create('a', docker)).rejects.toThrow('cannot update the kubeconfig');
+  expect([state.boots, readFileSync(userFile(), 'utf8')]).toEqual([[], 'clusters: [']);
+});
+
+test('a cluster with a damaged record is listed, and can be deleted', async () => {
+  const { clusters } = rig();
+  await clusters.create('a', docker);
+  writeFileSync(path.join(clusters.directoryOf('a'), 'coxswain-cluster.json'), '{');
+  expect(await clusters.list()).toMatchObject([{ name: 'a', status: 'Unknown' }]);
+  expect([await clusters.delete('a'), clusters.names({ leftovers: true })]).toEqual([true, []]);
+});
+
+test.each(['', '..', 'a/b', 'Dev', '-a', 'a'.repeat(51)])('%j is not a cluster name', (name) => {
+  expect(() => rig().clusters.directoryOf(name)).toThrow('not a valid cluster name');
+});
+
+test('the best driver that works and supports the settings is chosen', async () => {
+  const failed = { name: 'user namespaces', status: 'failed', detail: 'disabled', fix: 'enable them' } as const;
+  const noLab = (driver: string) => Promise.resolve(driver === 'lab' ? [failed] : []);
+  expect(await chooseDriver({}, () => Promise.resolve([]))).toMatchObject({ driver: 'lab', skipped: [] });
+  expect(await chooseDriver({}, noLab)).toMatchObject({
+    driver: 'docker',
+    skipped: ['lab: user namespaces: disabled'],
+  });
+  for (const spec of [{ quick: true }, { driver: 'lab' }] as const)
+    await expect(chooseDriver(spec, noLab)).rejects.toMatchObject({
+      fix: expect.stringContaining('enable them') as string,
+    });
+});
+
+test('advice names the cluster that it is about', () => {
+  const advice = '"coxswain start" or "coxswain shell w1-k8s", not "coxswain delete other" or "coxswain doctor"';
+  expect(adviceFor({ name: 'default' }, advice)).toBe(advice);
+  expect(adviceFor({ name: 'dev' }, advice)).toBe(
+    '"coxswain start --name=dev" or "coxswain shell --name=dev w1-k8s", not "coxswain delete other" or "coxswain doctor"',
+  );
+  expect(adviceFor({ stateDirectory: 'a b' }, '"coxswain create"')).toBe(`"coxswain cluster up --state-dir='a b'"`);
+});
