@@ -3,7 +3,7 @@ import { OptionError } from '../../../pkg/base/options.ts';
 import { ClusterSession } from '../../../pkg/kubeadm/cluster/session.ts';
 import { parseDurationMs } from '../../../pkg/base/duration.ts';
 import { apiVersion } from '../../../pkg/kubeadm/config/kinds.ts';
-import { initSettings, type InitSettings } from '../../../pkg/kubeadm/config/load.ts';
+import { initSettings, withSkippedAddOns, type InitSettings } from '../../../pkg/kubeadm/config/load.ts';
 import type { ConfigDocument } from '../../../pkg/kubeadm/config/read-documents.ts';
 import type { InitContext } from '../../../pkg/kubeadm/init/init-context.ts';
 import { initPhases, showDryRun } from '../../../pkg/kubeadm/init/init-phases.ts';
@@ -18,11 +18,17 @@ import type { OptionName } from '../options.ts';
 import { phaseOf } from '../phase-words.ts';
 import { clock, machineDefaults, random, runContext, say } from '../surroundings.ts';
 
+function gateValue(name: string, text: string): boolean {
+  if (/^(1|t|T|true|TRUE|True)$/.test(text)) return true;
+  if (/^(0|f|F|false|FALSE|False)$/.test(text)) return false;
+  throw new OptionError(`invalid value ${text} for feature-gate key: ${name}, use true|false instead`);
+}
+
 /** Flags of `init` as documents with the same settings. */
 export function initDocuments(options: GivenOptions): readonly ConfigDocument[] {
   const extraArgs = (name: OptionName): JsonObject | undefined =>
     given({ extraArgs: [...options.pairs(name)].map(([arg, value]) => ({ name: arg, value })) });
-  const gates = [...options.pairs('feature-gates')].map(([name, value]) => [name, value === 'true'] as const);
+  const gates = [...options.pairs('feature-gates')].map(([name, value]) => [name, gateValue(name, value)] as const);
   const init = given({
     localAPIEndpoint: given({
       advertiseAddress: options.text('apiserver-advertise-address'),
@@ -61,7 +67,12 @@ function comparable({ init, cluster, kubelet, proxy }: InitSettings): JsonObject
   ) as JsonObject;
 }
 
-async function initContext(invocation: Invocation): Promise<InitContext> {
+function skippedPhases(options: GivenOptions, { init }: InitSettings): readonly string[] {
+  return options.list('skip-phases').length > 0 ? options.list('skip-phases') : (init.skipPhases ?? []);
+}
+
+/** `only` is the phase that runs by itself. */
+async function initContext(invocation: Invocation, only?: string): Promise<InitContext> {
   const options = new GivenOptions(invocation);
   const plain = await runContext('init', { dryRun: false });
   const before = await readProgress(plain.files);
@@ -69,7 +80,10 @@ async function initContext(invocation: Invocation): Promise<InitContext> {
     configDocuments(invocation, 'InitConfiguration', initDocuments),
     machineDefaults(before?.secrets.token),
   );
-  const { init, cluster } = settings;
+  const { init } = settings;
+  // An add-on that init skipped can be installed later with the same file.
+  const skipped = only?.startsWith('addon') ? [] : skippedPhases(options, settings);
+  const cluster = withSkippedAddOns(settings.cluster, skipped);
   const dryRun = options.flag('dry-run') || init.dryRun === true;
   const context = await runContext('init', {
     dryRun,
@@ -86,7 +100,7 @@ async function initContext(invocation: Invocation): Promise<InitContext> {
   });
   return {
     ...context,
-    settings,
+    settings: { ...settings, cluster },
     node: {
       cluster,
       nodeName: init.nodeRegistration.name,
@@ -116,12 +130,9 @@ async function initContext(invocation: Invocation): Promise<InitContext> {
 
 async function runInit(invocation: Invocation): Promise<void> {
   const context = await initContext(invocation);
-  const skip = new GivenOptions(invocation).list('skip-phases');
   say(`[init] Using Kubernetes version: ${context.settings.cluster.kubernetesVersion}`);
   try {
-    await runPhases(initPhases, context, {
-      skip: skip.length > 0 ? skip : (context.settings.init.skipPhases ?? []),
-    });
+    await runPhases(initPhases, context, { skip: skippedPhases(new GivenOptions(invocation), context.settings) });
   } finally {
     context.session.close();
   }
@@ -132,7 +143,7 @@ async function runInit(invocation: Invocation): Promise<void> {
 async function runInitPhase(invocation: Invocation): Promise<void> {
   const { path, rest } = phaseOf(initPhases, invocation.args, 'kubeadm init phase');
   if (rest.length > 0) throw new OptionError(`unknown argument "${rest[0]}" for "kubeadm init phase ${path}"`);
-  const context = await initContext(invocation);
+  const context = await initContext(invocation, path);
   try {
     // A phase that is run by itself is no init that a later run continues.
     await runPhases(initPhases, { ...context, begin: () => Promise.resolve() }, { only: [path] });

@@ -4,7 +4,7 @@ import type { ClusterConfiguration } from '../config/kinds.ts';
 import { clusterText } from '../config/print.ts';
 import { commonEndpoint, type ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { kubeconfig } from '../pki/kubeconfigs.ts';
-import { adminGroup, defaultNodeTokenGroup } from '../config/places.ts';
+import { adminGroup, defaultNodeTokenGroup, kubeletClientUser } from '../config/places.ts';
 
 const rbac = 'rbac.authorization.k8s.io';
 const apiGroup = rbac;
@@ -61,6 +61,13 @@ function configMap(namespace: string, name: string, data: Readonly<Record<string
 /** kubernetes-admin becomes an administrator by this binding alone; super-admin makes it. */
 export const adminBinding: JsonObject = clusterRoleBinding(adminGroup, 'cluster-admin', [['Group', adminGroup]]);
 
+/** Allows the API server to call kubelets, for logs, exec and port-forward. Its certificate has no group. */
+export const kubeletClientBinding: JsonObject = clusterRoleBinding(
+  'kubeadm:apiserver-kubelet-client',
+  'system:kubelet-api-admin',
+  [['User', kubeletClientUser]],
+);
+
 export function kubeadmConfigObjects(cluster: ClusterConfiguration): readonly JsonObject[] {
   return [
     configMap('kube-system', 'kubeadm-config', { ClusterConfiguration: clusterText(cluster) }),
@@ -82,9 +89,10 @@ export function clusterInfo(node: ControlPlaneNode, caPem: string): JsonObject {
   });
 }
 
-/** What a machine without a certificate may read and ask for. */
+/** The permissions of joining nodes, and those of the API server on their kubelets. */
 export function bootstrapRights(): readonly JsonObject[] {
   return [
+    kubeletClientBinding,
     ...reader(
       'kube-public',
       'kubeadm:bootstrap-signer-clusterinfo',

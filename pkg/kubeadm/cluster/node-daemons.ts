@@ -1,5 +1,6 @@
 import { stringify } from 'yaml';
 import type { JsonObject } from '../../base/json.ts';
+import { overDefaults } from '../config/defaults.ts';
 import { commonEndpoint, type ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { controlPlaneImage } from '../plan/images.ts';
 import { kubeconfig } from '../pki/kubeconfigs.ts';
@@ -11,14 +12,14 @@ export function kubeProxyConfiguration(
   { cluster }: Pick<ControlPlaneNode, 'cluster'>,
   given: JsonObject = {},
 ): JsonObject {
-  return {
+  const defaults = {
     apiVersion: 'kubeproxy.config.k8s.io/v1alpha1',
     kind: 'KubeProxyConfiguration',
     clientConnection: { kubeconfig: '/var/lib/kube-proxy/kubeconfig.conf' },
     clusterCIDR: cluster.networking.podSubnet,
     mode: 'iptables',
-    ...given,
   };
+  return overDefaults(defaults, given);
 }
 
 /**

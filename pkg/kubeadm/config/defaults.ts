@@ -47,6 +47,20 @@ function filled<T extends object>(defaults: T, given: JsonValue | undefined): T 
   return { ...defaults, ...Object.fromEntries(kept) };
 }
 
+/**
+ * Merges the user's fields of a component's configuration over kubeadm's, at every depth. As in Go, null, an empty string
+ * and an empty list do not replace a default.
+ */
+export function overDefaults(defaults: JsonObject, given: JsonObject): JsonObject {
+  const merged = Object.entries(given).map(([name, value]) => {
+    const fallback = Object.hasOwn(defaults, name) ? defaults[name] : undefined;
+    if (isJsonObject(fallback) && isJsonObject(value)) return [name, overDefaults(fallback, value)] as const;
+    const isEmpty = value === null || value === '' || (Array.isArray(value) && value.length === 0);
+    return [name, isEmpty && fallback !== undefined ? fallback : value] as const;
+  });
+  return { ...defaults, ...Object.fromEntries(merged) };
+}
+
 export function withScheme(socket: string): string {
   return socket.includes('://') ? socket : `unix://${socket}`;
 }
@@ -134,9 +148,8 @@ export function completeJoin(given: JsonObject, machine: MachineDefaults): JoinC
   const discovery = objectAt(given['discovery']) as JoinConfiguration['discovery'];
   const controlPlane = given['controlPlane'];
   return {
-    ...filled<object>({}, given),
+    ...filled({ caCertPath: `${places.pki}/ca.crt` }, given),
     nodeRegistration: nodeRegistration(given['nodeRegistration'], machine),
-    caCertPath: (given['caCertPath'] as string | undefined) ?? `${places.pki}/ca.crt`,
     discovery:
       discovery.bootstrapToken === undefined || (discovery.tlsBootstrapToken ?? '') !== ''
         ? discovery

@@ -5,7 +5,7 @@ export const apiVersion = 'kubeadm.k8s.io/v1beta4';
 
 export interface Arg {
   readonly name: string;
-  readonly value: string;
+  readonly value?: string;
 }
 
 export type HostPathType =
@@ -156,6 +156,7 @@ interface UpgradeRun {
   readonly certificateRenewal?: boolean;
   readonly dryRun?: boolean;
   readonly etcdUpgrade?: boolean;
+  readonly imagePullPolicy?: string;
   readonly ignorePreflightErrors?: readonly string[];
   readonly patches?: { readonly directory?: string };
   readonly skipPhases?: readonly string[];

@@ -1,7 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
-import { machine, settingsOf } from '../testing/rig.ts';
-import { joinSettings, resolveVersion } from './load.ts';
+import { kubeProxyConfiguration } from '../cluster/node-daemons.ts';
+import { componentPod } from '../control-plane/static-pods.ts';
+import { kubeletConfiguration } from '../kubelet/kubelet-files.ts';
+import { machine, nodeOf, settingsOf } from '../testing/rig.ts';
+import { joinSettings, resolveVersion, upgradeSettings, withSkippedAddOns } from './load.ts';
 import { clusterText, initText } from './print.ts';
 import { readDocuments } from './read-documents.ts';
 
@@ -143,4 +146,53 @@ test('a kubeadm deploys its own version', () => {
     expect(resolveVersion(asked)).toBe('v1.36.2');
   expect(() => resolveVersion('v1.35.0')).toThrow('no other minor version than 1.36: not v1.35.0');
   expect(() => resolveVersion('newest')).toThrow(`doesn't match patterns`);
+});
+
+test.each([
+  [['addon/CoreDNS'], true, undefined],
+  [['preflight', 'addon/kube-proxy'], undefined, true],
+  [['addon'], true, true],
+  [['addon/ingress'], undefined, undefined],
+])('skipping %j is recorded in the configuration', (skipped, dns, proxy) => {
+  const cluster = withSkippedAddOns(settingsOf().cluster, skipped);
+  expect([cluster.dns.disabled, cluster.proxy.disabled]).toEqual([dns, proxy]);
+});
+
+test("a partial component configuration keeps kubeadm's other values", () => {
+  const { cluster } = settingsOf();
+  expect(kubeProxyConfiguration({ cluster }, { clientConnection: { qps: 10 }, clusterCIDR: '' })).toMatchObject({
+    clientConnection: { kubeconfig: '/var/lib/kube-proxy/kubeconfig.conf', qps: 10 },
+    clusterCIDR: '172.16.0.0/16',
+  });
+  expect(kubeletConfiguration(cluster, { clusterDNS: [], staticPodPath: '', resolvConf: '' })).toMatchObject({
+    clusterDNS: ['10.96.0.10'],
+    staticPodPath: '/etc/kubernetes/manifests',
+    resolvConf: '',
+  });
+});
+
+test("an extra volume replaces kubeadm's of the same name, and an argument needs no value", () => {
+  const text = `${header}kind: ClusterConfiguration
+scheduler:
+  extraArgs: [{name: config}]
+  extraVolumes: [{name: kubeconfig, hostPath: /a, mountPath: /b}]`;
+  const container = componentPod('kube-scheduler', nodeOf(settingsOf(text)), undefined)?.spec?.containers[0];
+  expect(container?.command).toContain('--config=');
+  expect(container?.volumeMounts?.filter(({ name }) => name === 'kubeconfig')).toEqual([
+    { name: 'kubeconfig', mountPath: '/b' },
+  ]);
+});
+
+test.each([
+  ['ClusterConfiguration', 'imageRepository: https://registry.example', 'invalid image repository format'],
+  ['ClusterConfiguration', 'dns: {imageRepository: registry.example/Team}', 'dns.imageRepository'],
+  ['ClusterConfiguration', 'constructor: 1', 'unknown field "constructor"'],
+  ['InitConfiguration', 'bootstrapTokens: [{expires: tomorrow}]', 'bootstrapTokens.0.expires'],
+])('a %s with %s is rejected', (kind, fields, message) => {
+  expect(() => settingsOf(`${header}kind: ${kind}\n${fields}\n`)).toThrow(message);
+});
+
+test('an UpgradeConfiguration is validated', () => {
+  const text = `${header}kind: UpgradeConfiguration\napply: {patches: {directory: patches}}\n`;
+  expect(() => upgradeSettings(readDocuments(Buffer.from(text), 'x'))).toThrow('path is not absolute');
 });

@@ -19,7 +19,7 @@ import type {
   UpgradeConfiguration,
 } from './kinds.ts';
 import type { ConfigDocument } from './read-documents.ts';
-import { checkCluster, checkInit, checkJoin, checkReset, throwFieldErrors } from './validate.ts';
+import { checkCluster, checkInit, checkJoin, checkReset, checkUpgrade, throwFieldErrors } from './validate.ts';
 
 /** The whole configuration of `init`, complete and valid. */
 export interface InitSettings {
@@ -90,7 +90,9 @@ export function resetSettings(documents: readonly ConfigDocument[]): ResetConfig
 export function upgradeSettings(documents: readonly ConfigDocument[]): UpgradeConfiguration {
   const fields = fieldsOf(documents, 'UpgradeConfiguration');
   if (fields === undefined) throw new KubeadmError('bad-input', 'no UpgradeConfiguration found in the supplied config');
-  return completeUpgrade(fields);
+  const upgrade = completeUpgrade(fields);
+  throwFieldErrors(checkUpgrade(upgrade));
+  return upgrade;
 }
 
 /** ClusterConfiguration as the ConfigMap kubeadm-config holds it, of this release or an older one. */
@@ -99,4 +101,15 @@ export function storedCluster(documents: readonly ConfigDocument[]): ClusterConf
   if (fields === undefined)
     throw new KubeadmError('api', 'the ConfigMap kubeadm-config in kube-system holds no ClusterConfiguration');
   return completeCluster(fields);
+}
+
+/** Marks the add-ons of skipped phases as disabled, so that an upgrade does not install them. */
+export function withSkippedAddOns(cluster: ClusterConfiguration, skipPhases: readonly string[]): ClusterConfiguration {
+  const isSkipped = (name: string): boolean =>
+    skipPhases.some((phase) => ['addon', `addon/${name}`].includes(phase.toLowerCase()));
+  return {
+    ...cluster,
+    ...(isSkipped('coredns') && { dns: { ...cluster.dns, disabled: true } }),
+    ...(isSkipped('kube-proxy') && { proxy: { ...cluster.proxy, disabled: true } }),
+  };
 }

@@ -46,3 +46,5 @@ export const pauseImage = 'registry.k8s.io/pause:3.10.1';
 export const defaultNodeTokenGroup = 'system:bootstrappers:kubeadm:default-node-token';
 export const adminGroup = 'kubeadm:cluster-admins';
 export const controlPlaneLabel = 'node-role.kubernetes.io/control-plane';
+/** The user as whom the API server calls kubelets. */
+export const kubeletClientUser = 'kube-apiserver-kubelet-client';

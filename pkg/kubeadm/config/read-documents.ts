@@ -134,7 +134,7 @@ function checkFields(
   faults: Faults,
 ): void {
   for (const [name, inner] of Object.entries(value)) {
-    const expected = table[type]?.[name];
+    const expected = Object.hasOwn(table[type] ?? {}, name) ? table[type]?.[name] : undefined;
     const at = path === '' ? name : `${path}.${name}`;
     if (expected === undefined) faults.unknown.push(at);
     else if (inner !== undefined && inner !== null) checkValue(table, expected, root, at, inner, faults);

@@ -15,6 +15,7 @@ import {
   type JoinConfiguration,
   type NodeRegistration,
   type ResetConfiguration,
+  type UpgradeConfiguration,
 } from './kinds.ts';
 
 type Errors = readonly FieldError[];
@@ -79,6 +80,22 @@ function checkSocket(field: string, socket: string): Errors {
   return scheme === 'unix' ? [] : [invalid(field, socket, `only URL scheme "unix" is supported, got "${scheme}"`)];
 }
 
+function checkPullPolicy(field: string, policy = ''): Errors {
+  return ['', 'Always', 'IfNotPresent', 'Never'].includes(policy)
+    ? []
+    : [invalid(field, policy, 'invalid pull policy')];
+}
+
+/** The part of an image name before its last slash: an optional registry, and path components in lower case. */
+function checkRepository(field: string, repository = ''): Errors {
+  const [first = '', ...rest] = repository.split('/');
+  const isComponent = (text: string): boolean => /^[a-z0-9]+((\.|__?|-+)[a-z0-9]+)*$/.test(text);
+  const isRegistry = /^([a-z0-9]+((\.|-+)[a-z0-9]+)*|\[[0-9a-f:]+\])(:\d+)?$/i.test(first);
+  return repository === '' || ((isRegistry || isComponent(first)) && rest.every(isComponent))
+    ? []
+    : [invalid(field, repository, 'invalid image repository format')];
+}
+
 function checkNode(node: NodeRegistration): Errors {
   const field = 'nodeRegistration';
   return [
@@ -87,9 +104,7 @@ function checkNode(node: NodeRegistration): Errors {
       : invalidAll(`${field}.name`, node.name, checkDns1123Subdomain(node.name))),
     ...checkSocket(`${field}.criSocket`, node.criSocket),
     ...checkArgs(`${field}.kubeletExtraArgs`, node.kubeletExtraArgs),
-    ...(['Always', 'IfNotPresent', 'Never'].includes(node.imagePullPolicy)
-      ? []
-      : [invalid(`${field}.imagePullPolicy`, node.imagePullPolicy, 'invalid pull policy')]),
+    ...checkPullPolicy(`${field}.imagePullPolicy`, node.imagePullPolicy),
   ];
 }
 
@@ -123,6 +138,10 @@ export function checkBootstrapToken(field: string, token: BootstrapToken): Error
         `bootstrap group "${group}" is invalid (must match \\Asystem:bootstrappers:[a-z0-9:-]{0,255}[a-z0-9]\\z)`,
       ),
     ),
+    ...(token.expires === undefined ||
+    (/^\d{4}-\d\d-\d\dT/.test(token.expires) && !Number.isNaN(Date.parse(token.expires)))
+      ? []
+      : [invalid(`${field}.expires`, token.expires, 'must be a time such as 2030-01-02T15:04:05Z')]),
     ...(token.expires !== undefined && token.ttl !== undefined
       ? [invalid(field, '', 'the BootstrapToken .TTL and .Expires fields are mutually exclusive')]
       : []),
@@ -222,9 +241,9 @@ export function checkCluster(cluster: ClusterConfiguration): Errors {
       Number(port) <= 65_535)
       ? []
       : [invalid('controlPlaneEndpoint', endpoint, 'endpoint is not valid')]),
-    ...(/^[a-z0-9]([a-z0-9._:/-]*[a-z0-9])?$/i.test(cluster.imageRepository)
-      ? []
-      : [invalid('imageRepository', cluster.imageRepository, 'invalid image repository format')]),
+    ...checkRepository('imageRepository', cluster.imageRepository),
+    ...checkRepository('dns.imageRepository', cluster.dns.imageRepository),
+    ...checkRepository('etcd.local.imageRepository', cluster.etcd.local?.imageRepository),
     ...checkEtcd(cluster),
     ...((keyAlgorithms as readonly string[]).includes(cluster.encryptionAlgorithm)
       ? []
@@ -323,4 +342,14 @@ export function checkReset(reset: ResetConfiguration): Errors {
           ],
     ),
   ];
+}
+
+export function checkUpgrade(upgrade: UpgradeConfiguration): Errors {
+  return (['apply', 'node'] as const).flatMap((action) => {
+    const { patches, imagePullPolicy } = upgrade[action];
+    return [
+      ...(patches === undefined ? [] : checkAbsolute(`${action}.patches.directory`, patches.directory ?? '')),
+      ...checkPullPolicy(`${action}.imagePullPolicy`, imagePullPolicy),
+    ];
+  });
 }

@@ -1,4 +1,5 @@
 import { createHash, X509Certificate } from 'node:crypto';
+import { certificatesIn } from '../pki/certificates.ts';
 
 /**
  * sha256:<hex> of an authority's public key (SubjectPublicKeyInfo), as `kubeadm token create --print-join-command`
@@ -8,6 +9,11 @@ export function publicKeyHash(caPem: string): string {
   return `sha256:${createHash('sha256')
     .update(new X509Certificate(caPem).publicKey.export({ type: 'spki', format: 'der' }))
     .digest('hex')}`;
+}
+
+/** The hashes of all CAs in a bundle, which has two while the CA is rotated. */
+export function publicKeyHashes(bundlePem: string): readonly string[] {
+  return [...new Set(certificatesIn(bundlePem).map((certificate) => publicKeyHash(certificate.toString())))];
 }
 
 export interface JoinCommand {
@@ -23,7 +29,7 @@ export interface JoinCommand {
 function parts({ endpoint, token, caPem, certificateKey }: JoinCommand): readonly string[] {
   return [
     `kubeadm join ${endpoint} --token ${token}`,
-    `--discovery-token-ca-cert-hash ${publicKeyHash(caPem)}`,
+    ...publicKeyHashes(caPem).map((hash) => `--discovery-token-ca-cert-hash ${hash}`),
     ...(certificateKey === undefined
       ? []
       : [`--control-plane${certificateKey === '' ? '' : ` --certificate-key ${certificateKey}`}`]),

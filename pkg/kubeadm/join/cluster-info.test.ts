@@ -6,7 +6,7 @@ import { VirtualClock } from '../../base/clock.ts';
 import { createAuthority, createCertificate, type KeyPair } from '../../pki/certificates.ts';
 import { defaultTimeouts } from '../config/defaults.ts';
 import type { JoinConfiguration, TokenDiscovery } from '../config/kinds.ts';
-import { publicKeyHash } from '../init/join-command.ts';
+import { joinCommandLine, publicKeyHash } from '../init/join-command.ts';
 import { kubeconfig } from '../pki/kubeconfigs.ts';
 import { makeRig } from '../testing/rig.ts';
 import { clusterOf, discoverByToken, verifySignature } from './cluster-info.ts';
@@ -74,6 +74,17 @@ describe('discovery by token', () => {
     );
   });
 
+  test('accepts the hash of either CA during a rotation, and prints both', async () => {
+    const next = await createAuthority('kubernetes', Date.now() - 1000, Date.now() + 3_600_000);
+    const caPem = ca.certPem + next.certPem;
+    const text = kubeconfig('', 'https://192.168.1.10:6443', caPem, '');
+    data = { kubeconfig: text, [`jws-kubeconfig-${id}`]: sign(text, secret) };
+    for (const hash of [ca, next].map(({ certPem }) => publicKeyHash(certPem))) {
+      expect(await discoverByToken(discovery({ caCertHashes: [hash] }))).toMatchObject({ caPem });
+      expect(joinCommandLine({ endpoint: 'a:1', token: 't', caPem })).toContain(`-ca-cert-hash ${hash}`);
+    }
+  });
+
   test('tells a wrong hash, a wrong secret and an ended token apart', async () => {
     data = { kubeconfig: info, [`jws-kubeconfig-${id}`]: sign(info, secret) };
     await expect(discoverByToken(discovery({ caCertHashes: [`sha256:${'0'.repeat(64)}`] }))).rejects.toThrow(
@@ -113,4 +124,17 @@ describe('discovery by token', () => {
 
 test('a discovery file must name a cluster', () => {
   expect(() => clusterOf('a: b', '/x.conf')).toThrow('/x.conf names no cluster with a server');
+});
+
+test('a discovery file names its cluster by the current context, and may name its CA by a path', () => {
+  const text = `current-context: b
+contexts: [{name: b, context: {cluster: second}}]
+clusters:
+- {name: first, cluster: {server: "https://first", certificate-authority-data: QQ==}}
+- {name: second, cluster: {server: "https://second", certificate-authority: ca.crt}}`;
+  expect(clusterOf(text, '/x.conf', (file) => Buffer.from(file))).toEqual({
+    server: 'https://second',
+    caPem: 'ca.crt',
+  });
+  expect(() => clusterOf(text, 'cluster-info')).toThrow('names no cluster');
 });

@@ -4,7 +4,7 @@ import { ask } from '../connections/ask.ts';
 import type { ConfigMap } from '../../generated/types/core-v1.ts';
 import type { TokenDiscovery } from '../config/kinds.ts';
 import { parseToken } from '../plan/control-plane-node.ts';
-import { publicKeyHash } from '../init/join-command.ts';
+import { publicKeyHashes } from '../init/join-command.ts';
 import { KubeadmError } from '../config/kubeadm-error.ts';
 
 /** The address of a cluster and its authority. */
@@ -15,17 +15,27 @@ export interface ClusterInfo {
 }
 
 interface InfoKubeconfig {
-  readonly clusters?: readonly {
-    readonly cluster: { readonly server: string; readonly 'certificate-authority-data'?: string };
-  }[];
+  readonly 'current-context'?: string;
+  readonly contexts?: readonly { readonly name?: string; readonly context?: { readonly cluster?: string } }[] | null;
+  readonly clusters?:
+    | readonly { readonly name?: string; readonly cluster?: Readonly<Record<string, string | undefined>> }[]
+    | null;
 }
 
-export function clusterOf(text: string, source: string): ClusterInfo {
-  const cluster = (readYaml(text) as InfoKubeconfig | null)?.clusters?.[0]?.cluster;
-  const authority = cluster?.['certificate-authority-data'];
-  if (cluster?.server === undefined || authority === undefined)
+/**
+ * Returns the cluster without a name, else that of the current context, else the first. `readFile` reads a CA that the
+ * kubeconfig names by its path; without it, the CA must be embedded.
+ */
+export function clusterOf(text: string, source: string, readFile?: (file: string) => Buffer): ClusterInfo {
+  const config = readYaml(text) as InfoKubeconfig | null;
+  const current = config?.contexts?.find(({ name }) => name === config['current-context'])?.context?.cluster;
+  const named = (wanted?: string) => config?.clusters?.find(({ name = '' }) => name === wanted);
+  const { server, ...cluster } = (named('') ?? named(current) ?? config?.clusters?.[0])?.cluster ?? {};
+  const [data, file] = [cluster['certificate-authority-data'], cluster['certificate-authority']];
+  const ca = data ? Buffer.from(data, 'base64') : file ? readFile?.(file) : undefined;
+  if (server === undefined || ca === undefined)
     throw new KubeadmError('discovery', `${source} names no cluster with a server and certificate-authority-data`);
-  return { server: cluster.server, caPem: Buffer.from(authority, 'base64').toString() };
+  return { server, caPem: ca.toString() };
 }
 
 /** The server answers, and knows no such token. */
@@ -53,11 +63,11 @@ export async function discoverByToken(discovery: TokenDiscovery): Promise<Cluste
     );
   const info = clusterOf(text, 'cluster-info');
   const hashes = discovery.caCertHashes ?? [];
-  const hash = publicKeyHash(info.caPem);
-  if (hashes.length > 0 && !hashes.some((given) => given.toLowerCase() === hash))
+  const present = publicKeyHashes(info.caPem);
+  if (hashes.length > 0 && !hashes.some((given) => present.includes(given.toLowerCase())))
     throw new KubeadmError(
       'discovery',
-      `cluster CA found in cluster-info ConfigMap is invalid: the cluster's authority has the hash ${hash}, which is none of those given; "kubeadm token create --print-join-command" on a control-plane machine prints the right one`,
+      `cluster CA found in cluster-info ConfigMap is invalid: the cluster's authority has the hash ${present.join(' or ')}, which is none of those given; "kubeadm token create --print-join-command" on a control-plane machine prints the right one`,
     );
   return info;
 }

@@ -1,4 +1,5 @@
 import { readYaml } from '../../api/yaml/read-yaml.ts';
+import path from 'node:path';
 import type { Clock } from '../../base/clock.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { parseDurationMs } from '../../base/duration.ts';
@@ -142,7 +143,8 @@ export class Discovery {
     const text = source.startsWith('https://')
       ? await waitFor(`the discovery file at ${source}`, () => fetchText(source), options)
       : await files.read(source);
-    const info = clusterOf(text, source);
+    const readBeside = (file: string): Buffer => files.readBytes(path.resolve(path.dirname(source), file));
+    const info = clusterOf(text, source, source.startsWith('https://') ? undefined : readBeside);
     if ((this.#join.discovery.tlsBootstrapToken ?? '') !== '')
       return { ...info, bootstrapKubeconfig: this.#withToken(info) };
     const config = readYaml(text) as {

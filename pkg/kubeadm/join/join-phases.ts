@@ -24,6 +24,7 @@ import {
 import { contextInUse, withCurrentContext } from '../pki/kubeconfig-file.ts';
 import { ensureKubeconfig, kubeconfigRows } from '../pki/kubeconfigs.ts';
 import { controlPlaneLabel, places } from '../config/places.ts';
+import { kubeletClientBinding } from '../cluster/cluster-objects.ts';
 import { isPrivilegedUser, joinChecks, joinControlPlaneChecks } from '../preflight/checks.ts';
 import { runChecks } from '../preflight/run-checks.ts';
 import type { JoinContext } from './join-context.ts';
@@ -232,12 +233,18 @@ export const joinPhases: readonly JoinPhase[] = [
     name: 'control-plane-join',
     prose: 'Make the machine part of the control plane',
     phases: [
-      forControlPlane('mark-control-plane', 'Label and taint the node as part of the control plane', (node, context) =>
-        context.session.markControlPlane(
-          node.nodeName,
-          context.join.nodeRegistration.taints ?? [{ key: controlPlaneLabel, effect: 'NoSchedule' }],
-          parseDurationMs(context.join.timeouts.kubeletHealthCheck),
-        ),
+      forControlPlane(
+        'mark-control-plane',
+        'Label and taint the node as part of the control plane',
+        async (node, context) => {
+          // A cluster of an earlier release lacks the binding that this node's API server needs.
+          await context.session.apply([kubeletClientBinding]);
+          await context.session.markControlPlane(
+            node.nodeName,
+            context.join.nodeRegistration.taints ?? [{ key: controlPlaneLabel, effect: 'NoSchedule' }],
+            parseDurationMs(context.join.timeouts.kubeletHealthCheck),
+          );
+        },
       ),
     ],
   },

@@ -1,4 +1,5 @@
-import { isJsonObject, type JsonObject } from '../../base/json.ts';
+import type { JsonObject } from '../../base/json.ts';
+import { overDefaults } from '../config/defaults.ts';
 import type { ClusterConfiguration, NodeRegistration } from '../config/kinds.ts';
 import { nthAddress } from '../plan/control-plane-node.ts';
 import { withExtraArgs } from '../plan/pod-parts.ts';
@@ -8,18 +9,9 @@ import type { NodeFiles } from '../node/files.ts';
 /** Where systemd-resolved keeps the servers that it asks; /etc/resolv.conf names only itself, which no pod reaches. */
 const resolvedServers = '/run/systemd/resolve/resolv.conf';
 
-function merged(base: JsonObject, over: JsonObject): JsonObject {
-  const result: Record<string, JsonObject[string]> = { ...base };
-  for (const [name, value] of Object.entries(over)) {
-    const old = result[name];
-    result[name] = isJsonObject(old) && isJsonObject(value) ? merged(old, value) : value;
-  }
-  return result;
-}
-
 /** KubeletConfiguration for every node of the cluster, as kubeadm uploads it. `given` are fields of the user. */
 export function kubeletConfiguration(cluster: ClusterConfiguration, given: JsonObject = {}): JsonObject {
-  return merged(
+  return overDefaults(
     {
       apiVersion: 'kubelet.config.k8s.io/v1beta1',
       kind: 'KubeletConfiguration',

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdtempSync, rmSync, symlinkSync, watch, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { NodeFiles } from './files.ts';
@@ -22,5 +22,26 @@ test('what cannot be read does not count as missing', async () => {
   expect(() => files.exists('/loop')).toThrow('ELOOP');
   await expect(files.readIfThere('/loop')).rejects.toThrow('ELOOP');
   await expect(files.isEmptyDirectory('/loop')).rejects.toThrow('ELOOP');
+  rmSync(root, { recursive: true });
+});
+
+test('a manifest is written under a name that the kubelet skips, and leftovers are removed', async () => {
+  const root = mkdtempSync(path.join(tmpdir(), 'files-'));
+  const files = new NodeFiles(root);
+  const seen = new Set<string>();
+  const watcher = watch(root);
+  const written = new Promise<void>((resolve) => {
+    watcher.on('change', (_, name) => {
+      seen.add(String(name));
+      if (name === 'etcd.yaml') resolve();
+    });
+  });
+  await files.write('/etcd.yaml', 'a');
+  await written;
+  watcher.close();
+  expect([...seen].filter((name) => !name.startsWith('.'))).toEqual(['etcd.yaml']);
+  for (const name of ['etcd.yaml.new', '.etcd.yaml.1-0-0.tmp']) writeFileSync(path.join(root, name), 'half');
+  await files.write('/etcd.yaml', 'b');
+  expect(await files.list('/')).toEqual(['etcd.yaml']);
   rmSync(root, { recursive: true });
 });

@@ -1,7 +1,8 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
-import { mkdir, readdir, readFile, realpath, rename, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdir, readdir, readFile, realpath, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { errorCode } from '../../base/errors.ts';
+import { isTemporaryName, replaceFile } from '../../base/replace-file.ts';
 
 /** Whether there is nothing at a path, or a file in the place of one of its directories. */
 function isMissing(err: unknown): boolean {
@@ -71,13 +72,23 @@ export class NodeFiles {
   mode(file: string): number {
     return statSync(this.resolve(file)).mode & 0o777;
   }
-  /** Whole or not at all: written beside the target and renamed over it. */
+  /** Writes the file atomically and durably. Removes the temporary files that a killed kubeadm left for it. */
   async write(file: string, content: string, mode = 0o600): Promise<void> {
     const target = path.join(this.overlay ?? this.#root, file);
     await mkdir(path.dirname(target), { recursive: true });
-    await writeFile(`${target}.new`, content, { mode });
-    await rename(`${target}.new`, target);
+    const base = path.basename(target);
+    // Earlier releases wrote NAME.new, which the kubelet reads as a second manifest.
+    for (const name of await readdir(path.dirname(target)))
+      if (name === `${base}.new` || (name.startsWith(`.${base}.`) && isTemporaryName(name)))
+        await rm(path.join(path.dirname(target), name), { force: true });
+    await replaceFile(target, content, { mode });
     this.#written.add(file);
+  }
+  /** Copies the content of a directory into another one. `from` may be a symbolic link. */
+  async copyDirectory(from: string, to: string): Promise<void> {
+    const target = path.join(this.overlay ?? this.#root, to);
+    await mkdir(target, { recursive: true, mode: 0o700 });
+    await cp(await realpath(this.resolve(from)), await realpath(target), { recursive: true, verbatimSymlinks: true });
   }
   async remove(file: string): Promise<void> {
     await rm(path.join(this.overlay ?? this.#root, file), { recursive: true, force: true });

@@ -8,7 +8,7 @@ import type { ClusterConfiguration } from '../config/kinds.ts';
 import { nthAddress, type ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { KubeadmError } from '../config/kubeadm-error.ts';
 import type { NodeFiles } from '../node/files.ts';
-import { adminGroup } from '../config/places.ts';
+import { kubeletClientUser } from '../config/places.ts';
 
 /** Certificates begin five minutes early: clocks of joining machines may be behind. */
 const earlyMs = 300_000;
@@ -84,11 +84,7 @@ export const leafCertificates: readonly LeafRow[] = [
     base: 'apiserver-kubelet-client',
     authority: 'ca',
     longName: 'certificate for the API server to connect to kubelet',
-    request: () => ({
-      commonName: 'kube-apiserver-kubelet-client',
-      organizations: [adminGroup],
-      usages: ['client auth'],
-    }),
+    request: () => ({ commonName: kubeletClientUser, usages: ['client auth'] }),
   },
   {
     name: 'front-proxy-client',

@@ -85,11 +85,11 @@ function alternativeNames(certificate: X509Certificate): readonly string[] {
 
 export type RenewalOutcome = 'renewed' | 'missing' | 'external';
 
-/** Replaces a certificate by one for the same subject and names, with a new key and a whole life before it. */
+/** Replaces a certificate by one for the same subject and names, without `withoutGroup`, and with a new key. */
 export async function renewCertificate(
   row: RenewableRow,
   cluster: ClusterConfiguration,
-  { files, nowMs }: { readonly files: NodeFiles; readonly nowMs: number },
+  { files, nowMs, withoutGroup }: { readonly files: NodeFiles; readonly nowMs: number; readonly withoutGroup?: string },
 ): Promise<RenewalOutcome> {
   const old = await presentCertificate(row, cluster, files);
   if (old === undefined) return 'missing';
@@ -99,7 +99,7 @@ export async function renewCertificate(
   const authority = await readAuthority(row.authority, cluster, files);
   const pair = await createCertificate(authority, {
     commonName: name,
-    organizations: groups,
+    organizations: groups.filter((group) => group !== withoutGroup),
     usages: row.usages,
     dnsNames: names.filter((entry) => parseIp(entry) === undefined),
     ipAddresses: names.filter((entry) => parseIp(entry) !== undefined),

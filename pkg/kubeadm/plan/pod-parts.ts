@@ -66,18 +66,19 @@ export function withExtraArgs(flags: readonly string[], extra: readonly Arg[] = 
   const names = new Set(extra.map(({ name }) => name));
   return [
     ...flags.filter((flag) => !names.has(flag.slice(2).split('=')[0] ?? '')),
-    ...extra.map(({ name, value }) => `--${name}=${value}`),
+    ...extra.map(({ name, value }) => `--${name}=${value ?? ''}`),
   ];
 }
 
-/** A volume of the configuration takes the place of kubeadm's own at the same path. */
+/** A volume of the configuration takes the place of kubeadm's own with the same name or path. */
 function withExtraVolumes(
   mounts: readonly HostMount[],
   { extraVolumes = [] }: ComponentSettings = {},
 ): readonly HostMount[] {
   const taken = new Set(extraVolumes.map(({ mountPath }) => mountPath));
+  const names = new Set(extraVolumes.map(({ name }) => name));
   return [
-    ...mounts.filter(({ path, inside = path }) => !taken.has(inside)),
+    ...mounts.filter(({ name, path, inside = path }) => !taken.has(inside) && !names.has(name)),
     ...extraVolumes.map(({ name, hostPath, mountPath, readOnly, pathType }) => ({
       name,
       path: hostPath,

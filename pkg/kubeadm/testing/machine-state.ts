@@ -2,6 +2,7 @@ import { createHash, X509Certificate } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { isJsonObject, type JsonValue } from '../../base/json.ts';
+import { isTemporaryName } from '../../base/replace-file.ts';
 import { places } from '../config/places.ts';
 import type { LivingMachine } from './living-machine.ts';
 
@@ -11,7 +12,7 @@ function textsOf(folder: string): ReadonlyMap<string, string> {
     entries
       .map((entry) => path.join(entry.parentPath, entry.name))
       // A file that was not finished lies beside the one that it was to become.
-      .filter((file) => !file.endsWith('.new'))
+      .filter((file) => !isTemporaryName(path.basename(file)))
       // Copies of what was there before.
       .filter((file) => !file.includes(places.temporary))
       .sort()

@@ -1,6 +1,6 @@
 import { readYaml } from '../../api/yaml/read-yaml.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { daemonSets, deployments, nodes, pods } from '../../client/resources.ts';
+import { configMaps, daemonSets, deployments, nodes, pods } from '../../client/resources.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { addOns } from '../cluster/add-ons.ts';
 import { kubeProxyObjects } from '../cluster/node-daemons.ts';
@@ -13,6 +13,7 @@ import type { Phase } from '../phases/phase.ts';
 import { renewableOf, renewCertificate } from '../pki/renew.ts';
 import { isPrivilegedUser } from '../preflight/checks.ts';
 import { runChecks, type Check } from '../preflight/run-checks.ts';
+import { backupDirectory } from './backups.ts';
 import type { UpgradeContext } from './upgrade-context.ts';
 import { upgradeStaticPods } from './upgrade-static-pods.ts';
 
@@ -93,7 +94,7 @@ const kubeletConfig: UpgradePhase = {
     const criSocket = String(present['containerRuntimeEndpoint'] ?? 'unix:///run/containerd/containerd.sock');
     const shared = isControlPlane ? kubeletConfiguration(node.cluster, kubelet) : kubelet;
     await startKubelet(context, {
-      backup: `${places.temporary}/kubeadm-kubelet-config/config.yaml`,
+      backup: `${backupDirectory('kubeadm-kubelet-config', context)}/config.yaml`,
       configuration: instanceConfiguration(shared, { criSocket }, files),
       flags: await files.read(places.kubeletFlags),
     });
@@ -126,6 +127,13 @@ async function mayUpgradeAddOns({ isControlPlane, session, node, say }: UpgradeC
   return false;
 }
 
+/** Earlier releases did not record the add-ons that init skipped. Such a cluster lacks the add-on's ConfigMap. */
+async function isInstalled(name: string, { session, say }: UpgradeContext): Promise<boolean> {
+  if ((await session.find(configMaps, { namespace: 'kube-system', name })) !== undefined) return true;
+  say(`[upgrade/addon] Skipping ${name}: its ConfigMap in kube-system does not exist, so it is not installed`);
+  return false;
+}
+
 const addon: UpgradePhase = {
   name: 'addon',
   prose: 'Upgrade what every cluster needs',
@@ -135,6 +143,7 @@ const addon: UpgradePhase = {
       prose: 'Upgrade cluster DNS',
       run: async (context) => {
         if (context.node.cluster.dns.disabled === true || !(await mayUpgradeAddOns(context))) return;
+        if (!(await isInstalled('coredns', context))) return;
         const { session, node, patches, say } = context;
         await session.apply(await dnsAddon(session, node.cluster, patches, say));
         context.say('[addons] Applied essential addon: CoreDNS');
@@ -146,6 +155,7 @@ const addon: UpgradePhase = {
       run: async (context) => {
         const { session, node, say } = context;
         if (node.cluster.proxy.disabled === true || !(await mayUpgradeAddOns(context))) return;
+        if (!(await isInstalled('kube-proxy', context))) return;
         const present = readYaml(await session.configMap('kube-proxy', 'config.conf')) as JsonObject;
         await session.apply(kubeProxyObjects(node, present));
         say('[addons] Applied essential addon: kube-proxy');

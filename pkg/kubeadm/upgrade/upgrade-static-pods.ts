@@ -10,7 +10,9 @@ import { isAllInOne } from '../control-plane/one-process.ts';
 import { waitForComponent } from '../control-plane/wait-healthy.ts';
 import { explain, KubeadmError } from '../config/kubeadm-error.ts';
 import { renewableOf, renewCertificate } from '../pki/renew.ts';
-import { places } from '../config/places.ts';
+import { adminGroup } from '../config/places.ts';
+import { kubeletClientBinding } from '../cluster/cluster-objects.ts';
+import { backUpEtcd, backupDirectory, restoreEtcd, type EtcdBackup } from './backups.ts';
 import type { UpgradeContext } from './upgrade-context.ts';
 
 /** Certificates that a component reads when it starts. */
@@ -59,6 +61,7 @@ export async function upgradeStaticPods(context: UpgradeContext): Promise<void> 
   const { files, node, say, dryRun, upgradesEtcd } = context;
   const etcd = await presentEtcdPlan(node, context);
   const replaced = new Map<Component, string>();
+  const backups = backupDirectory('kubeadm-backup-manifests', context);
   for (const component of components) {
     if (component === 'etcd' && !upgradesEtcd) continue;
     const text = await renderManifest(component, node, etcd, context);
@@ -71,7 +74,8 @@ export async function upgradeStaticPods(context: UpgradeContext): Promise<void> 
         `[dryrun] Would write file "${manifestFile(component)}" with content:\n\t${text.trimEnd().replaceAll('\n', '\n\t')}`,
       );
     else {
-      await replacePod(component, { before, text }, context).catch(async (err: unknown) => {
+      const data = component === 'etcd' && etcd !== undefined ? await backUpEtcd(etcd, context) : undefined;
+      await replacePod(component, { before, text, backups, data }, context).catch(async (err: unknown) => {
         await takeBack(replaced, context);
         throw err;
       });
@@ -87,12 +91,36 @@ async function takeBack(replaced: ReadonlyMap<Component, string>, { files }: Upg
     if (component !== 'etcd') await files.write(manifestFile(component), before);
 }
 
+/** Renews the certificates that a component reads when it starts. */
+async function renewCertificates(
+  component: Component,
+  { files, node, session, say, clock }: UpgradeContext,
+): Promise<void> {
+  for (const row of renewableOf(node.cluster).filter(({ name }) => certificatesFor(component, node).includes(name))) {
+    say(`[upgrade/staticpods] Renewing ${row.name} certificate`);
+    // Earlier releases made this certificate a cluster administrator's. The binding takes the place of that group.
+    const isKubeletClient = row.name === 'apiserver-kubelet-client';
+    if (isKubeletClient) await session.apply([kubeletClientBinding]);
+    const options = { files, nowMs: clock.nowMs(), ...(isKubeletClient && { withoutGroup: adminGroup }) };
+    await renewCertificate(row, node.cluster, options);
+  }
+}
+
+interface Replacement {
+  readonly before: string | undefined;
+  readonly text: string;
+  /** The directory for the old manifest. */
+  readonly backups: string;
+  /** Present for etcd. */
+  readonly data: EtcdBackup | undefined;
+}
+
 async function replacePod(
   component: Component,
-  { before, text }: { readonly before: string | undefined; readonly text: string },
+  { before, text, backups, data }: Replacement,
   context: UpgradeContext,
 ): Promise<void> {
-  const { files, node, say, clock, timeouts } = context;
+  const { files, say, clock, timeouts } = context;
   const waiting = {
     timeoutMs: parseDurationMs(timeouts.upgradeManifests),
     intervalMs: 250,
@@ -101,12 +129,8 @@ async function replacePod(
   };
   // Without it, the old pod would be taken for the new one.
   const old = await waitFor(`the API server to show ${component}`, () => runningPod(component, context), waiting);
-  if (context.renewsCertificates)
-    for (const row of renewableOf(node.cluster).filter(({ name }) => certificatesFor(component, node).includes(name))) {
-      say(`[upgrade/staticpods] Renewing ${row.name} certificate`);
-      await renewCertificate(row, node.cluster, { files, nowMs: clock.nowMs() });
-    }
-  const backup = `${places.temporary}/kubeadm-backup-manifests/${component}.yaml`;
+  if (context.renewsCertificates) await renewCertificates(component, context);
+  const backup = `${backups}/${component}.yaml`;
   if (before !== undefined) await files.write(backup, before);
   await files.write(manifestFile(component), text);
   say(
@@ -124,6 +148,14 @@ async function replacePod(
     );
   } catch (cause) {
     if (before !== undefined) await files.write(manifestFile(component), before);
+    // Restoring loses the writes since the backup, so it is only for an old etcd that cannot open what the new one wrote.
+    if (before !== undefined && data !== undefined) {
+      const isBack = async (): Promise<true | undefined> => {
+        const { hash, isReady } = await runningPod(component, context);
+        return (isReady && hash === old.hash) || undefined;
+      };
+      await waitFor('the previous etcd', isBack, waiting).catch(() => restoreEtcd(data, before, context));
+    }
     throw new KubeadmError(
       'failed',
       `couldn't upgrade control plane. kubeadm has tried to recover everything into the earlier state. Errors faced: ${explain(cause)}; /var/log/pods holds the logs of the new ${component}`,

@@ -1,3 +1,4 @@
+import { X509Certificate } from 'node:crypto';
 import { parse } from 'yaml';
 import { yamlText } from '../../api/yaml/yaml-text.ts';
 import type { JsonObject } from '../../base/json.ts';
@@ -5,6 +6,7 @@ import { Life } from '../../base/testing/life.ts';
 import type { ApiObject, Resource } from '../../client/resource.ts';
 import {
   configMaps,
+  clusterRoleBindings,
   clusterRoles,
   daemonSets,
   deployments,
@@ -18,6 +20,8 @@ import { defaultTimeouts } from '../config/defaults.ts';
 import { clusterText } from '../config/print.ts';
 import { manifestFile } from '../control-plane/static-pods.ts';
 import { runPhases } from '../phases/phase.ts';
+import { createCertificate } from '../../pki/certificates.ts';
+import { leafLifetime, readAuthority, writePair } from '../pki/certificates.ts';
 import { places } from '../config/places.ts';
 import { initializedMachine } from '../testing/initialized-machine.ts';
 import type { LivingMachine } from '../testing/living-machine.ts';
@@ -174,7 +178,8 @@ test('what an upgrade sets back in the settings of a kubelet is kept beside them
   const machine = await initializedMachine();
   await editFile(machine, places.kubeletConfig, (config) => `${config}maxPods: 20\n`);
   await runPhases(upgradeNodePhases, await contextOf(machine, new Life(machine.folder)), { only: ['kubelet-config'] });
-  const backup = await machine.files.read('/etc/kubernetes/tmp/kubeadm-kubelet-config/config.yaml');
+  const dated = (await machine.files.list(places.temporary)).find((name) => name.startsWith('kubeadm-kubelet-config-'));
+  const backup = await machine.files.read(`${places.temporary}/${dated}/config.yaml`);
   expect([backup, await machine.files.read(places.kubeletConfig)]).toEqual([
     expect.stringContaining('maxPods: 20'),
     expect.not.stringContaining('maxPods'),
@@ -199,5 +204,52 @@ test('add-ons wait until each machine of the control plane is upgraded', async (
   expect(Object.keys(machine.objects())).toEqual(
     expect.arrayContaining(Object.keys(before).filter((key) => !key.endsWith('-m2'))),
   );
+  machine.end();
+});
+
+test('an upgrade does not install the add-ons that an earlier release skipped without recording it', async () => {
+  const machine = await initializedMachine();
+  for (const [resource, name] of [
+    [configMaps, 'coredns'],
+    [deployments, 'coredns'],
+    [configMaps, 'kube-proxy'],
+    [daemonSets, 'kube-proxy'],
+  ] as const)
+    machine.server.remove(resource, kubeSystem(name));
+  const context = await contextOf(machine, new Life(machine.folder));
+  await runPhases(upgradeApplyPhases, context, { only: ['addon'] });
+  expect(await context.session.find(deployments, { namespace: 'kube-system', name: 'coredns' })).toBeUndefined();
+  expect(await context.session.find(daemonSets, { namespace: 'kube-system', name: 'kube-proxy' })).toBeUndefined();
+  machine.end();
+});
+
+test("the API server's kubelet client certificate has a binding, and loses the administrators' group", async () => {
+  const machine = await initializedMachine();
+  const { files } = machine;
+  const base = `${places.pki}/apiserver-kubelet-client`;
+  const subject = async (): Promise<string> => new X509Certificate(await files.read(`${base}.crt`)).subject;
+  const context = await contextOf(machine, new Life(machine.folder));
+  const name = 'kubeadm:apiserver-kubelet-client';
+  const binding = {
+    roleRef: { name: 'system:kubelet-api-admin' },
+    subjects: [{ name: 'kube-apiserver-kubelet-client' }],
+  };
+  expect(await subject()).toBe('CN=kube-apiserver-kubelet-client');
+  expect(await context.session.find(clusterRoleBindings, { name })).toMatchObject(binding);
+
+  // As an earlier release left it.
+  machine.server.remove(clusterRoleBindings, name);
+  const { cluster } = context.node;
+  const pair = await createCertificate(await readAuthority('ca', cluster, files), {
+    commonName: 'kube-apiserver-kubelet-client',
+    organizations: ['kubeadm:cluster-admins'],
+    usages: ['client auth'],
+    ...leafLifetime(cluster, context.clock.nowMs()),
+  });
+  await writePair(files, base, pair);
+  await editFile(machine, manifestFile('kube-apiserver'), (yaml) => yaml.replace('coxswain:1.36.0', 'coxswain:1.35.0'));
+  await runPhases(upgradeApplyPhases, context, { only: ['control-plane'] });
+  expect(await subject()).toBe('CN=kube-apiserver-kubelet-client');
+  expect(await context.session.find(clusterRoleBindings, { name })).toMatchObject(binding);
   machine.end();
 });

@@ -1,3 +1,4 @@
+import { writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { SystemClock } from '../../base/clock.ts';
 import { SeededRandom } from '../../base/random.ts';
@@ -106,7 +107,30 @@ describe('static pods', () => {
     });
     await upgrade;
     expect(await manifestChanges(context)).toEqual([]);
-    expect(await rig.files.read('/etc/kubernetes/tmp/kubeadm-backup-manifests/kube-scheduler.yaml')).toContain('150m');
+    const [backups = ''] = await rig.files.list('/etc/kubernetes/tmp');
+    expect(backups).toMatch(/^kubeadm-backup-manifests-\d{4}(-\d\d){5}$/);
+    expect(await rig.files.read(`/etc/kubernetes/tmp/${backups}/kube-scheduler.yaml`)).toContain('150m');
+  });
+
+  test.each([
+    ['is restored if the old etcd does not come back', 'False', 'old format'],
+    ['is kept if the old etcd comes back', 'True', 'new format'],
+  ])("etcd's data is backed up, and %s", async (_, isOldReady, expected) => {
+    const [file, data] = [manifestFile('etcd'), '/var/lib/etcd/etcd-0/member/wal/0.wal'];
+    const manifest = (await rig.files.read(file)).replace(/cpu: \d+m/, 'cpu: 150m');
+    await rig.files.write(file, manifest);
+    await rig.files.write(data, 'old format');
+    await mirror('etcd', 'before', isOldReady);
+    const upgrade = upgradeStaticPods({
+      ...context,
+      say: (line) => {
+        if (line.includes('Waiting for the kubelet')) writeFileSync(rig.files.resolve(data), 'new format');
+      },
+    });
+    await expect(upgrade).rejects.toThrow("couldn't upgrade control plane");
+    expect([await rig.files.read(file), await rig.files.read(data)]).toEqual([manifest, expected]);
+    const [backup] = await rig.files.list('/etc/kubernetes/tmp');
+    expect(await rig.files.read(`/etc/kubernetes/tmp/${backup}/etcd-0/member/wal/0.wal`)).toBe('old format');
   });
 
   test('are not replaced as long as the old pod runs, which was not ready before', async () => {
