@@ -47,6 +47,8 @@ import { machineProcessors } from '../../pkg/kubelet/pinning/machine-processors.
 import { PacketRules } from '../../pkg/kubelet/node/packet-rules.ts';
 import { countOpenFiles } from '../../pkg/kubelet/machine/open-files.ts';
 import { SystemCgroups } from '../../pkg/kubelet/machine/system-cgroups.ts';
+import { ProcessGroups } from '../../pkg/kubelet/cgroups/process-groups.ts';
+import { countMappedIds } from '../../pkg/kubelet/pod/unenforced-settings.ts';
 import { podDefaults } from '../../pkg/api/kinds/core/pod-defaults.ts';
 import { subordinateIds } from '../../pkg/kubelet/runtime/id-ranges.ts';
 import { kubeletServices } from '../../pkg/kubelet/kubelet-services.ts';
@@ -67,6 +69,7 @@ type MachineDeps = Pick<
   | 'processors'
   | 'numaNodes'
   | 'cgroups'
+  | 'mappedIds'
   | 'sendSignal'
   | 'subordinateIds'
   | 'mounter'
@@ -131,7 +134,8 @@ function thisMachine(options: Options, config: KubeletSettings, nodeName: string
     },
     processors: () => machineProcessors(),
     numaNodes: () => machineNodes(machine.memoryBytes),
-    cgroups: new CgroupTree({ logger }),
+    cgroups: config.cgroupsPerQos ? new CgroupTree({ logger }) : new ProcessGroups(new SystemClock()),
+    mappedIds: config.inUserNamespace ? countMappedIds(readFileSync('/proc/self/uid_map', 'utf8')) : undefined,
     sendSignal: (pid, signal) => {
       process.kill(pid, signal);
     },

@@ -143,6 +143,13 @@ export const kubeletOptions: ProgramOptions = {
       type: 'bool',
       prose: 'Request a new client certificate before the current one expires.',
     },
+    { name: 'cgroups-per-qos', type: 'bool', prose: 'Create cgroups for pods. Without them, no limit is enforced.' },
+    {
+      name: 'enforce-node-allocatable',
+      type: 'list',
+      prose: 'Limit all pods together to what is allocatable: pods or none.',
+    },
+    { name: 'feature-gates', type: 'map', prose: 'Set feature gates. Only KubeletInUserNamespace has an effect.' },
     { name: 'fail-swap-on', type: 'bool', prose: 'Whether a machine with swap is refused.' },
     {
       name: 'fail-cgroupv1',

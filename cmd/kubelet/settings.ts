@@ -1,5 +1,5 @@
 import type { Logger } from '../../pkg/base/log.ts';
-import type { Options } from '../../pkg/base/options.ts';
+import { OptionError, type Options } from '../../pkg/base/options.ts';
 import { readConfigFiles } from '../../pkg/kubelet/settings/config-files.ts';
 import { settingsFrom, type KubeletSettings } from '../../pkg/kubelet/settings/config.ts';
 
@@ -27,6 +27,15 @@ export function settings(options: Options, logger: Logger): KubeletSettings {
   const flag = (name: string): boolean | undefined => (options.has(name) ? options.bool(name) : undefined);
   if (options.has('rotate-certificates')) given['rotateCertificates'] = options.bool('rotate-certificates');
   if (options.has('fail-swap-on')) given['failSwapOn'] = options.bool('fail-swap-on');
+  if (options.has('cgroups-per-qos')) given['cgroupsPerQOS'] = options.bool('cgroups-per-qos');
+  if (options.has('enforce-node-allocatable'))
+    given['enforceNodeAllocatable'] = options.list('enforce-node-allocatable');
+  const gates = [...options.map('feature-gates')].map(([gate, value]) => {
+    if (value !== 'true' && value !== 'false') throw new OptionError(`--feature-gates: ${gate} must be true or false`);
+    return [gate, value === 'true'] as const;
+  });
+  if (gates.length > 0)
+    given['featureGates'] = { ...(fields['featureGates'] as object | undefined), ...Object.fromEntries(gates) };
   const dns = options.list('cluster-dns');
   if (dns.length > 0) given['clusterDNS'] = dns;
   const sysctls = options.list('allowed-unsafe-sysctls');

@@ -8,10 +8,12 @@ import { completeCluster, defaultCriSocket } from '../../pkg/kubeadm/config/defa
 import { instanceConfiguration, kubeletConfiguration } from '../../pkg/kubeadm/kubelet/kubelet-files.ts';
 import { NodeFiles } from '../../pkg/kubeadm/node/files.ts';
 import { nodeAddresses } from '../../pkg/kubelet/machine/machine.ts';
+import { rootlessKubeletFlags } from '../../pkg/machine/rootless-kubelet.ts';
 import { sharedDiskSettings } from '../../pkg/machine/shared-disk.ts';
 import { main as runProxy } from '../kube-proxy/main.ts';
 import { main as runKubelet } from '../kubelet/main.ts';
 import { main as runNetwork } from '../node-network/main.ts';
+import { ownNode } from './own-node.ts';
 
 const kubeletConfig = '/var/lib/kubelet/config.yaml';
 
@@ -50,7 +52,13 @@ export async function configureNode(authorityPem: string): Promise<void> {
 export function startNode({ kubeconfig, name, address, podNetworkCidr }: NodeOptions): readonly Promise<void>[] {
   const client = `--kubeconfig=${kubeconfig}`;
   return [
-    runKubelet([`--config=${kubeletConfig}`, client, `--hostname-override=${name}`, `--node-ip=${address}`]),
+    runKubelet([
+      `--config=${kubeletConfig}`,
+      ...rootlessKubeletFlags(ownNode()),
+      client,
+      `--hostname-override=${name}`,
+      `--node-ip=${address}`,
+    ]),
     runNetwork([client, `--node-name=${name}`, `--cluster-cidr=${podNetworkCidr}`]),
     runProxy([client, `--hostname-override=${name}`, `--cluster-cidr=${podNetworkCidr}`]),
   ];

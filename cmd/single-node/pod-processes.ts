@@ -6,6 +6,8 @@ import type { Snapshot } from '../../pkg/embedded/control-plane.ts';
 import type { Pod } from '../../pkg/generated/types/core-v1.ts';
 import { parseCgroupMounts } from '../../pkg/kubelet/cgroups/cgroup-tree.ts';
 import { podCgroupName } from '../../pkg/kubelet/cgroups/pod-cgroups.ts';
+import { containerProcesses, podUidOf } from '../../pkg/kubelet/cgroups/process-groups.ts';
+import { ownNode } from './own-node.ts';
 
 /** The processes of pods, found by their cgroups. */
 export interface PodProcesses {
@@ -48,16 +50,26 @@ function processesBelow(folder: string): readonly number[] {
   return [...own, ...children.flatMap(({ name }) => unlessGone(() => processesBelow(path.join(folder, name)), []))];
 }
 
+function processesOfPod(group: string): readonly number[] {
+  return containerProcesses().flatMap(({ podUid, pids }) => (podUid === podUidOf(group) ? pids : []));
+}
+
+const signals: Pick<PodProcesses, 'kill' | 'lives'> = {
+  kill: (pid) => unlessGone(() => void process.kill(pid, 'SIGKILL'), undefined),
+  // PID (NAME) STATE ...
+  lives: (pid) => !/\) [ZX] /.test(unlessGone(() => readFileSync(`/proc/${pid}/stat`, 'utf8'), ') X ')),
+};
+
 /** Reads one hierarchy of the kernel's; the runtime puts each process into all of them. */
 export function systemPodProcesses(): PodProcesses {
+  if (!ownNode().hasCgroups)
+    return { ...signals, list: processesOfPod, exists: (group) => processesOfPod(group).length > 0 };
   const mounts = parseCgroupMounts(readFileSync('/proc/self/mountinfo', 'utf8'));
   const root = mounts.find(({ controllers }) => controllers.includes('memory')) ?? mounts[0];
   if (root === undefined) throw new Error('no cgroup file system is mounted');
   return {
     list: (group) => unlessGone(() => processesBelow(path.join(root.path, group)), []),
     exists: (group) => existsSync(path.join(root.path, group)),
-    kill: (pid) => unlessGone(() => void process.kill(pid, 'SIGKILL'), undefined),
-    // PID (NAME) STATE ...
-    lives: (pid) => !/\) [ZX] /.test(unlessGone(() => readFileSync(`/proc/${pid}/stat`, 'utf8'), ') X ')),
+    ...signals,
   };
 }

@@ -283,6 +283,7 @@ function makeWorkers(deps: KubeletDeps, below: WithFiles): WithWorkers {
     ...below,
     runtime,
     killer,
+    abilities: { enforcesLimits: settings.cgroupsPerQos, mappedIds: deps.mappedIds },
     devices: devices.ofPods,
     removeContainer: async (id) => cri.removeContainer(id),
     removeSandbox: async (id) => cri.removePodSandbox(id),

@@ -52,7 +52,8 @@ export class KubeletUsage {
   }
 
   async now(): Promise<UsageInputs> {
-    return this.#with(this.#runtimeStats());
+    // Without cgroups, the runtime has no figures.
+    return this.#with(this.#kubelet.deps.settings.cgroupsPerQos ? this.#runtimeStats() : this.#cgroupStats());
   }
   /**
    * Returns the processor time and memory of the containers, without their files. The runtime has a process for each
@@ -80,7 +81,8 @@ export class KubeletUsage {
       for (const { id, name } of cache.get(podUid(pod)).containers.filter(isRunning)) {
         const used = await cgroups.usage(pod, id).catch(() => undefined);
         // It has just ended, or this runtime keeps containers elsewhere, such as in virtual machines.
-        if (used === undefined) return this.#runtimeStats();
+        if (used === undefined && this.#kubelet.deps.settings.cgroupsPerQos) return this.#runtimeStats();
+        if (used === undefined) continue;
         rows.push({
           ...used,
           containerId: id,

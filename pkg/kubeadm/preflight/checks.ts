@@ -146,7 +146,10 @@ const controlGroups: Check = {
     const there =
       unified !== undefined ? unified.trim().split(' ') : rows.filter((row) => row[3] === '1').map((row) => row[0]);
     const missing = ['cpu', 'memory', 'pids'].filter((name) => !there.includes(name));
-    return missing.length === 0 ? {} : { errors: [`missing required cgroups: ${missing.join(' ')}`] };
+    if (missing.length === 0) return {};
+    // A kubelet in a user namespace can run without them, with cgroupsPerQOS set to false.
+    const inUserNamespace = (await files.readIfThere('/proc/self/uid_map'))?.includes('4294967295') === false;
+    return { [inUserNamespace ? 'warnings' : 'errors']: [`missing required cgroups: ${missing.join(' ')}`] };
   },
 };
 

@@ -9,9 +9,20 @@ export function assertUsableCgroups(
   {
     failCgroupV1,
     limitedSwap,
+    limitPods,
     source,
-  }: { readonly failCgroupV1: boolean; readonly limitedSwap: boolean; readonly source: JsonObject },
+  }: {
+    readonly failCgroupV1: boolean;
+    readonly limitedSwap: boolean;
+    readonly limitPods?: boolean;
+    readonly source: JsonObject;
+  },
 ): void {
+  if (source['cgroupsPerQOS'] === false && limitPods === true)
+    throw new KubeletError(
+      'badConfig',
+      'invalid kubelet configuration: enforceNodeAllocatable (--enforce-node-allocatable) is not supported unless cgroupsPerQOS (--cgroups-per-qos) is set to true',
+    );
   const problem = !present
     ? 'no cgroup file system is mounted: mount cgroup v1 controllers or cgroup2 below /sys/fs/cgroup'
     : version === 1 && failCgroupV1

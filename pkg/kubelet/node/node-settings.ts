@@ -4,6 +4,8 @@ import type { Threshold } from './thresholds.ts';
 /** The settings that show in the Node. */
 export interface NodeSettings {
   readonly port: number;
+  /** Absent: true. */
+  readonly cgroupsPerQos?: boolean;
   readonly maxPods: number;
   readonly podsPerCore: number;
   readonly nodeStatusMaxImages: number;

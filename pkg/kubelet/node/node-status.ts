@@ -142,10 +142,22 @@ export function nodeStatus(inputs: NodeStatusInputs): NodeStatus {
   };
 }
 
+const limitsCondition = 'LimitsNotEnforced';
+
+/** Only a node that lacks cgroups, or once did, has this condition. */
+function limitsRow({ settings, previous }: NodeStatusInputs): readonly (readonly [string, boolean, string, string])[] {
+  if (settings.cgroupsPerQos === false)
+    return [[limitsCondition, true, 'KubeletHasNoCgroups', 'kubelet does not enforce CPU and memory limits']];
+  return previous?.conditions?.some(({ type }) => type === limitsCondition) === true
+    ? [[limitsCondition, false, 'KubeletHasCgroups', 'kubelet enforces CPU and memory limits']]
+    : [];
+}
+
 function nodeConditions(inputs: NodeStatusInputs): readonly NodeCondition[] {
   const { pressure, previous, nowMs } = inputs;
   const problems = readyProblems(inputs);
   const rows: readonly (readonly [string, boolean, string, string])[] = [
+    ...limitsRow(inputs),
     [
       'MemoryPressure',
       pressure.memory,

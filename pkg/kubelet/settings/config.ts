@@ -95,6 +95,10 @@ export interface KubeletSettings {
   readonly protectKernelDefaults: boolean;
   readonly makeIptablesChains: boolean;
   readonly failCgroupV1: boolean;
+  /** False: the kubelet creates no cgroups, and enforces no limits. */
+  readonly cgroupsPerQos: boolean;
+  /** The feature gate KubeletInUserNamespace. */
+  readonly inUserNamespace: boolean;
   /** Whether the kubelet refuses to start on a machine with swap. */
   readonly failSwapOn: boolean;
   /** Whether containers can have a part of the machine's swap. */
@@ -435,6 +439,8 @@ function build(read: Reader): Omit<KubeletSettings, 'source'> {
     protectKernelDefaults: read.flag('protectKernelDefaults'),
     makeIptablesChains: read.flag('makeIPTablesUtilChains'),
     failCgroupV1: read.flag('failCgroupV1'),
+    cgroupsPerQos: read.flag('cgroupsPerQOS'),
+    inUserNamespace: read.at('featureGates', 'KubeletInUserNamespace') === true,
     failSwapOn: read.flag('failSwapOn'),
     limitedSwap: read.text('memorySwap', 'swapBehavior') === 'LimitedSwap',
     idsPerPod: idsPerPod(read),

@@ -41,6 +41,8 @@ export interface KubeletDeps {
   readonly sendSignal: (pid: number, signal: number) => void;
   /** The user ids for pods with user namespaces, if the node's administrator chose them. */
   readonly subordinateIds: () => Promise<IdRange | undefined>;
+  /** In a user namespace: how many user IDs, from 0 on, exist there. */
+  readonly mappedIds?: number | undefined;
   readonly cri: ContainerRuntime;
   readonly snapshots: Pick<SnapshotClient, 'view' | 'remove' | 'close'>;
   /** Without it, the runtime's state is listed every second. */

@@ -22,6 +22,7 @@ import { hasEnded, type PodRecords, type WorkRecord } from './pod-records.ts';
 import { PodReporter, type PodReporterDeps } from './pod-reporter.ts';
 import { type PodFit, NodeCapacity, type NodeCapacityDeps } from './node-capacity.ts';
 import type { ContainerKiller } from '../runtime/container-killer.ts';
+import { unenforcedSettings, type NodeAbilities } from '../pod/unenforced-settings.ts';
 import type { PodRuntime } from '../runtime/pod-runtime.ts';
 import { removeDeadContainers } from '../runtime/dead-containers.ts';
 import type { ManifestPods } from '../sources/manifest-pods.ts';
@@ -54,6 +55,8 @@ export interface PodWorkerDeps extends PodReporterDeps, NodeCapacityDeps, PodCle
   readonly removeContainer: (id: string) => Promise<void>;
   readonly removeSandbox: (id: string) => Promise<void>;
   readonly node: NodeView;
+  /** Absent: the node applies every setting of a pod. */
+  readonly abilities?: NodeAbilities;
   /** The pods of the present manifests: one may be back before its last containers were gone. */
   readonly manifests: Pick<ManifestPods, 'withUid'>;
   /** Filled by this class alone; others read it. */
@@ -256,6 +259,9 @@ export class PodWorkers implements Runnable, TriggerReceiver {
       return this.#end(record, refusal);
     }
     if (this.#capacity.isWaiting(uid)) return { requeueAfterMs: networkRetryMs };
+    if (!record.admitted && this.#deps.abilities !== undefined)
+      for (const { reason, message } of unenforcedSettings(pod, this.#deps.abilities))
+        this.#deps.events.pod(pod, 'Warning', reason, message);
     record.admitted = true;
     allocations.grant(pod, state);
     if (allocations.isWaiting(pod)) this.#capacity.decideResizes();

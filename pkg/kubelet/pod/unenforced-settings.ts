@@ -1,0 +1,56 @@
+import type { Pod } from '../../generated/types/core-v1.ts';
+
+/** What a node in a user namespace may be unable to do. */
+export interface NodeAbilities {
+  readonly enforcesLimits: boolean;
+  /** IDs from 0 up to this number, exclusive, exist on the node. Absent: all do. */
+  readonly mappedIds?: number | undefined;
+}
+
+export interface PodWarning {
+  readonly reason: string;
+  readonly message: string;
+}
+
+/** Returns how many consecutive IDs from 0 on a /proc/PID/uid_map has. */
+export function countMappedIds(uidMap: string): number {
+  const ranges = [...uidMap.matchAll(/^\s*(\d+)\s+\d+\s+(\d+)/gm)].map(([, first, count]) => ({
+    first: Number(first),
+    count: Number(count),
+  }));
+  return ranges
+    .sort((a, b) => a.first - b.first)
+    .reduce((end, { first, count }) => (first === end ? end + count : end), 0);
+}
+
+/** Returns a warning for each kind of setting that the pod has and the node cannot apply. */
+export function unenforcedSettings({ spec }: Pod, { enforcesLimits, mappedIds }: NodeAbilities): readonly PodWarning[] {
+  const containers = [...(spec.initContainers ?? []), ...spec.containers];
+  const warnings: PodWarning[] = [];
+  const limits = [spec, ...containers].map(({ resources }) => resources?.limits);
+  if (!enforcesLimits && limits.some((each) => each?.['cpu'] !== undefined || each?.['memory'] !== undefined))
+    warnings.push({
+      reason: 'LimitsNotEnforced',
+      message: 'CPU and memory limits are not enforced: the node has no cgroups (cgroupsPerQOS is false)',
+    });
+  if (mappedIds === undefined) return warnings;
+  const { fsGroup, supplementalGroups = [] } = spec.securityContext ?? {};
+  const contexts = [spec, ...containers].map(({ securityContext }) => securityContext);
+  const ids = {
+    runAsUser: contexts.map((context) => context?.runAsUser),
+    runAsGroup: contexts.map((context) => context?.runAsGroup),
+    fsGroup: [fsGroup],
+    supplementalGroups,
+  };
+  const fields = Object.entries(ids)
+    .filter(([, values]) => values.some((id) => id !== undefined && id >= mappedIds))
+    .map(([field]) => field);
+  if (mappedIds === 1 && contexts.some((context) => context?.runAsNonRoot === true)) fields.push('runAsNonRoot');
+  const cause =
+    mappedIds === 1
+      ? "the node's user namespace has no subordinate IDs, so every container runs as its root user"
+      : `the node's user namespace has only the IDs 0 to ${mappedIds - 1}`;
+  if (fields.length > 0)
+    warnings.push({ reason: 'UserIDsNotMapped', message: `Cannot apply ${fields.join(', ')}: ${cause}` });
+  return warnings;
+}
