@@ -23,8 +23,6 @@ CLUSTER := $(strip \
   $(call value_flag,POD_NETWORK_CIDR,pod-network-cidr) $(call switch_flag,OFFLINE,offline) \
   $(call switch_flag,UPLINK,uplink) $(call switch_flag,ALL_IN_ONE,all-in-one) $(call switch_flag,QUICK,quick))
 OWN_CLUSTER := --state-dir=.coxswain $(call value_flag,MACHINES,driver)
-# Clones of one user share images.
-with_shared_images = $(if $(MACHINES),$(1),deploy/images/share-images.sh take .coxswain/cache; $(1); deploy/images/share-images.sh keep .coxswain/cache)
 
 help: ## list the targets
 	@awk -F':.*## ' '/^[a-z0-9-]+:.*## / {printf "  make %-16s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -49,6 +47,7 @@ build: node_modules dist/coxswain.cjs dist/index.cjs ## bundle every process int
 package: build site ## a .deb with all that a machine needs, and an archive for "npm install -g", into dist/package
 	@$(COXSWAIN) cluster images
 	@deploy/package/build-package.sh .coxswain/cache dist/coxswain.cjs dist/package
+	@deploy/package/build-node-package.sh .coxswain/cache dist/coxswain.cjs dist/package
 	@node deploy/package/pack-programs.mjs
 	@npm pack --ignore-scripts --loglevel=error --pack-destination dist/package | sed 's|^|dist/package/|'
 
@@ -57,14 +56,13 @@ package: build site ## a .deb with all that a machine needs, and an archive for 
 check-host:
 	@$(if $(filter docker vagrant,$(MACHINES)),,deploy/check-host.sh .coxswain $(PORT))
 
-needs: check-host
-	@deploy/install-dependencies.sh --run
+needs: check-host dist/coxswain.cjs
 
-demo: $(if $(filter docker,$(MACHINES)),,needs) dist/coxswain.cjs ## start a cluster, deploy nginx, and fetch its page through a Service
-	@$(call with_shared_images,$(COXSWAIN) cluster demo $(CLUSTER))
+demo: check-host dist/coxswain.cjs ## start a cluster, deploy nginx, and fetch its page through a Service
+	@$(COXSWAIN) cluster demo $(CLUSTER)
 
 up: check-host dist/coxswain.cjs ## create or start the cluster in .coxswain: QUICK=1, WORKERS=3, PORT=7443, DRIVER=docker, OFFLINE=1, ...
-	@$(call with_shared_images,$(COXSWAIN) cluster up $(CLUSTER) $(if $(FROM),--from='$(FROM)'))
+	@$(COXSWAIN) cluster up $(CLUSTER) $(if $(FROM),--from='$(FROM)')
 
 upgrade: dist/coxswain.cjs ## upgrade the running cluster to this release
 	@$(COXSWAIN) cluster upgrade $(CLUSTER)
@@ -100,7 +98,7 @@ connect: dist/coxswain.cjs ## reconnect NODE=m-k8s
 	@$(COXSWAIN) cluster connect $(NODE) $(CLUSTER)
 
 images: dist/coxswain.cjs ## build the images without starting anything, and, once, busybox for them by an optimising compiler, if there is one: two minutes
-	@$(call with_shared_images,COXSWAIN_BUSYBOX=source $(COXSWAIN) cluster images)
+	@COXSWAIN_BUSYBOX=source $(COXSWAIN) cluster images
 
 image: ## copy LOAD=name, an archive or an OCI layout to all nodes
 	@[ -n '$(LOAD)' ] || { echo 'say which: make image LOAD=name-or-file' >&2; exit 2; }

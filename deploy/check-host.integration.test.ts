@@ -49,6 +49,6 @@ const isRoot = process.getuid?.() === 0;
   }
 });
 
-test('only root can make machines', () => {
-  expect(check(isRoot ? { uid: 65534 } : {})).toMatch(/^1 failed: .*only root may make\nfix: .*sudo make/s);
+test('an ordinary user passes when the port is free', () => {
+  expect(check(isRoot ? { uid: 65534 } : {}, ['0'])).toBe('0 ');
 });

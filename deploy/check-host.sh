@@ -1,10 +1,15 @@
 #!/bin/bash
-# check-host.sh DIRECTORY [PORT]   Says in a moment what would end "make up" after minutes of installing and building: whether this user may make machines, and
-# whether the port of the API is free. DIRECTORY holds the state of the cluster, if there is one: while it runs, the port is its own.
+# check-host.sh DIRECTORY [PORT]   Reports what would make "make up" fail, before anything is installed or built: an
+# unsupported Node.js, or an API port that is in use. DIRECTORY is the cluster's state directory. While that cluster
+# runs, the port is its own. "coxswain doctor" has the checks that need the build.
 set -euo pipefail
 fail() { printf 'failed: %s\nfix:    %s\n' "$1" "$2" >&2; exit 1; }
-[ "$(uname -s)" = Linux ] || fail "the machines of a cluster are made on Linux, and this is $(uname -s)" 'with Docker, run "make up MACHINES=docker"'
-[ "$(id -u)" = 0 ] || fail 'the machines of a cluster are made of namespaces and mounts, which only root may make' 'run the command as root ("sudo make ..."), or, with Docker, "make up MACHINES=docker"'
+newer='install Node.js 24 (https://nodejs.org), or another version from 20.19 on'
+command -v node > /dev/null || fail 'node is not installed' "$newer"
+IFS=v. read -r _ major minor _ <<< "$(node --version)"
+(( major == 20 && minor >= 19 || major == 22 && minor >= 3 || major > 22 )) || fail "Node.js $major.$minor is not supported" "$newer"
+# Elsewhere, nodes are Docker containers.
+[ "$(uname -s)" = Linux ] || exit 0
 . "${0%/*}/lab/cgroups.sh"
 if lab_pid "$1/lab" > /dev/null; then exit 0; fi
 port=${2:-$(cat "$1/lab/host-port" 2> /dev/null || echo 6443)}

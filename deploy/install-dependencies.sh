@@ -1,12 +1,10 @@
 #!/bin/bash
-# install-dependencies.sh            Installs the npm packages and the Debian (or Ubuntu) packages that the Makefile targets need. Does nothing if all are
-#                                    installed. On macOS and Windows it installs the npm packages alone: clusters run in Docker there.
-# install-dependencies.sh --test     Installs what "make test" needs besides npm packages: no Java and no browsers.
-# install-dependencies.sh --run      Leaves out what only tests need.
-# install-dependencies.sh --images   Installs the Debian packages of which images are built.
+# install-dependencies.sh          Installs the npm packages, and the Debian or Ubuntu packages that the tests need. A
+#                                  cluster needs none of the latter: its nodes have their own root filesystem.
+# install-dependencies.sh --test   Installs what "make test" needs besides npm packages: no Java and no browsers.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-# "su" and cron leave these out, and most programs of a cluster are in them.
+# "su" and cron leave these out, and many of these programs are in them.
 export PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin
 fail() { printf 'failed: %s\nfix:    %s\n' "$1" "$2" >&2; exit 1; }
 newer='install Node.js 24 (https://nodejs.org), or another one from 20.19 on'
@@ -15,18 +13,16 @@ node -e 'const [a, b] = process.versions.node.split(".").map(Number); process.ex
 
 # PACKAGE=PROGRAM, with other names that the package has elsewhere: PACKAGE|NAME=PROGRAM.
 libraries=/usr/lib/$(uname -m)-linux-gnu
-images=(
+needed=(
   containerd=containerd runc=runc iptables=/usr/sbin/xtables-nft-multi nftables=/usr/sbin/nft iproute2=ip conntrack=/usr/sbin/conntrack
   containernetworking-plugins=/usr/lib/cni/bridge 'tini-static|tini=/usr/bin/tini-static' jq=jq curl=curl openssl=openssl haproxy=/usr/sbin/haproxy
   libjemalloc2="$libraries/libjemalloc.so.2" debian-archive-keyring=/usr/share/keyrings/debian-archive-keyring.gpg
 )
-# What a cluster runs without. What needs one of them says so.
+# Tests that need one of these say so when it is missing.
 optional=(
   crun=crun 'kubernetes-client|kubectl=kubectl' ipset=/usr/sbin/ipset ipvsadm=/usr/sbin/ipvsadm
-  tcc=tcc musl-dev="/usr/lib/$(uname -m)-linux-musl/libc.a" linux-libc-dev=/usr/include/linux/version.h make=make bzip2=bzip2
+  slirp4netns=slirp4netns procps=ps unzip=unzip
 )
-# For machines with an uplink and for several control planes.
-machines=(slirp4netns=slirp4netns keepalived=/usr/sbin/keepalived procps=ps unzip=unzip)
 tests=(
   etcd-client=etcdctl etcd-server=/usr/bin/etcd shellcheck=shellcheck
   python3-kubernetes=/usr/lib/python3/dist-packages/kubernetes/__init__.py
@@ -51,13 +47,14 @@ offered() { # offered NAME|NAME...: the first name under which apt has a package
     if has_package "$name"; then echo "$name"; return; fi
   done
 }
-# The image of machines in Docker is built with this script alone.
-step() { if [ -x deploy/step.sh ]; then deploy/step.sh "$@"; else shift; "$@" >"$STEP_LOG" 2>&1; fi; }
-install_packages() { # install_packages ROW...: the required ones among them are in "images"
+install_packages() { # install_packages ROW...: the required ones among them are in "needed"
   local missing required names=() lacking=() row name
-  missing=$(absent "$@"); required=$(absent "${images[@]}")
+  missing=$(absent "$@"); required=$(absent "${needed[@]}")
   [ -n "$missing" ] || return 0
-  command -v apt-get >/dev/null || fail "not installed: ${missing//$'\n'/ }" 'install them with your package manager; this script supports only Debian and Ubuntu'
+  if ! command -v apt-get >/dev/null; then
+    echo "Clusters and \"npm test\" work without more packages. The other tests need what Debian calls: ${missing//$'\n'/ }"
+    return
+  fi
   # Optional packages that apt does not have are no reason to ask for root each time.
   if [ "$(id -u)" != 0 ]; then
     for row in $missing; do name=$(offered "$row"); [ -z "$name" ] || names+=("$name"); done
@@ -67,44 +64,28 @@ install_packages() { # install_packages ROW...: the required ones among them are
   export DEBIAN_FRONTEND=noninteractive
   log=$(mktemp)
   # A source that fails does not matter if the others have the packages.
-  STEP_LOG=$log step "apt's lists" sh -c 'apt-get -q update || true'
+  STEP_LOG=$log deploy/step.sh "apt's lists" sh -c 'apt-get -q update || true'
   for row in $missing; do name=$(offered "$row"); if [ -n "$name" ]; then names+=("$name"); else lacking+=("${row%%|*}"); fi; done
   for name in ${lacking[@]+"${lacking[@]}"}; do
-    ! grep -qE "^$name(\||\$)" <<<"$required" || { grep -m5 -E '^(E|W|Err)' "$log" >&2 || true; fail "apt has no package $name, which a cluster needs" 'enable the sources that have it (on Ubuntu: "add-apt-repository universe"), then run the command again'; }
+    ! grep -qE "^$name(\||\$)" <<<"$required" || { grep -m5 -E '^(E|W|Err)' "$log" >&2 || true; fail "apt has no package $name, which the tests need" 'enable the sources that have it (on Ubuntu: "add-apt-repository universe"), then run the command again'; }
   done
   [ ${#lacking[@]} -eq 0 ] || echo "apt does not have: ${lacking[*]}. What needs them is left out, and says so"
   [ ${#names[@]} -gt 0 ] || return 0
   echo "installing: ${names[*]}"
   # Another program, such as Ubuntu's own updates, may hold apt's lock for a while.
-  STEP_LOG=$log step 'Debian packages' apt-get -q -o DPkg::Lock::Timeout=300 install -y --no-install-recommends "${names[@]}" || { tail -20 "$log" >&2; fail 'apt-get could not install them' 'see the output above'; }
-  required=$(absent "${images[@]}"); [ -z "$required" ] || fail "the packages are installed, but not the programs that a cluster needs of ${required//$'\n'/, }" 'install them by hand; this release of your system has them elsewhere'
+  STEP_LOG=$log deploy/step.sh 'Debian packages' apt-get -q -o DPkg::Lock::Timeout=300 install -y --no-install-recommends "${names[@]}" || { tail -20 "$log" >&2; fail 'apt-get could not install them' 'see the output above'; }
+  required=$(absent "${needed[@]}"); [ -z "$required" ] || fail "the packages are installed, but not the programs that the tests need of ${required//$'\n'/, }" 'install them by hand; this release of your system has them elsewhere'
   # Debian starts the services of its packages, now and at each boot. The cluster starts programs of its own.
   if [ -d /run/systemd/system ]; then
     dpkg -L "${names[@]}" | sed -nE 's|^(/usr)?/lib/systemd/system/([^/@]+\.service)$|\2|p' | sort -u | xargs -r systemctl disable --now --quiet || true
   fi
 }
-log= words= programs=
-trap 'rm -f "$log" "$words" "$words.ok"; [ -z "$programs" ] || kill -- "-$programs" 2>/dev/null || true' EXIT
-if [ "${1:-}" = --images ]; then install_packages "${images[@]}" "${optional[@]}"; exit; fi
-if [ "${1:-}" = --run ]; then
-  tests=() words=$(mktemp) began=$EPOCHREALTIME
-  # Side by side: npm and the build, and what comes from Debian.
-  set -m; (deploy/programs.sh && touch "$words.ok") >"$words" 2>&1 & programs=$!; set +m
-fi
-if [ "$(uname -s)" = Linux ]; then install_packages "${images[@]}" "${optional[@]}" "${machines[@]}" ${tests[@]+"${tests[@]}"}; fi
-if [ "${1:-}" = --run ]; then
-  if [ -z "${MACHINES:-}" ]; then
-    deploy/images/share-images.sh take .coxswain/cache
-    # Without these, the cluster's start makes them, and says what is missing.
-    STEP_LOG=/dev/null step 'packages for the images' deploy/images/fetch-packages.sh .coxswain/cache/debs &&
-      { [ -e .coxswain/cache/layout/index.json ] || STEP_LOG=/dev/null step 'images of Debian packages' deploy/images/build-images.sh .coxswain/cache; } || true
-  fi
-  STEP_BEGAN=$began STEP_LOG=/dev/null step 'npm packages and programs' sh -c 'tail --pid="$1" -f /dev/null; [ -e "$2.ok" ]' - "$programs" "$words" ||
-    { cat "$words" >&2; exit 1; }
-  programs=
-elif [ "${1:-}" != --test ]; then make --no-print-directory node_modules; fi
+log=
+trap 'rm -f "$log"' EXIT
+if [ "$(uname -s)" = Linux ]; then install_packages "${needed[@]}" "${optional[@]}" "${tests[@]}"; fi
+if [ "${1:-}" != --test ]; then make --no-print-directory node_modules; fi
 if [ "$(uname -s)" = Linux ]; then
-  if [ "${1:-}" != --run ] || ! command -v kubectl >/dev/null; then deploy/fetch-clients.sh; fi
+  deploy/fetch-clients.sh
   # Ubuntu has no package of kubectl.
   command -v kubectl >/dev/null || [ ! -x .cache/clients/kubectl ] || {
     [ "$(id -u)" = 0 ] || fail 'kubectl is not installed' 'run "sudo make deps", or install kubectl yourself'

@@ -1,6 +1,7 @@
 #!/bin/bash
 # build-images.sh CACHE BUNDLE   Builds all images of the local cluster from Debian packages into the OCI layout CACHE/layout, without a registry.
 # Skips images that are up to date; prints one line for each image that it builds.
+# It runs in the toolbox (pkg/machine/lab/toolbox.ts), so the programs that it copies are those of the nodes' root filesystem.
 # build-images.sh CACHE          Does what needs no bundle, so that both can be made side by side.
 set -euo pipefail
 umask 022 # the programs in the images are not root's
@@ -18,10 +19,10 @@ tools=(/usr/sbin/xtables-legacy-multi /usr/sbin/xtables-nft-multi /usr/sbin/nft 
 # For kube-proxy's mode ipvs alone, which says when they are missing.
 for program in /usr/sbin/ipset /usr/sbin/ipvsadm; do [ ! -e "$program" ] || tools+=("$program"); done
 # All that the images are made of, and the images. When nothing of it was written since the last run, everything is up to date.
-sources() { echo "$version ${COXSWAIN_BUSYBOX:-}"; seen . "$bundle" "${bundle%.cjs}" "$(command -v node)" "${tools[@]}" /usr/sbin/haproxy "$cache/debs"; }
+sources() { echo "$version ${COXSWAIN_BUSYBOX:-}"; seen . "$bundle" "${bundle%.cjs}" "$(command -v node)" "${tools[@]}" /usr/sbin/haproxy "$cache"/debs/{bullseye,bookworm,trixie,busybox_*}; }
 state() { sources; seen "$cache"/{layout,*.inputs,coxswain-base.tar.gz,busybox-*}; }
 if [ -n "$bundle" ] && [ -s "$cache/state" ] && [ "$(state)" = "$(< "$cache/state")" ]; then exit 0; fi
-rm -f "$cache/state"; before=$(sources)
+rm -f "$cache"/{state,package.inputs}; before=$(sources)
 work=$(mktemp -d); trap 'rm -rf "$work"' EXIT
 is_whole() { # checks that all parts of all images exist in full size
   local manifests parts there
@@ -39,12 +40,7 @@ fresh() { # fresh IMAGE INPUT-DIGEST: succeeds when the image must be built
 done_with() { rm -f "$cache/$1.inputs"; echo "$2" > "$cache/$1.inputs"; echo "image: $1"; }
 is_any() { [ -e "$1" ]; } # is_any GLOB: not by "compgen", for which brackets in the name of a folder are a pattern
 debs=$cache/debs program=$cache/busybox-$(sha256sum build-busybox.sh | cut -c1-12)
-# COXSWAIN_BUSYBOX=source: compiled once, by gcc.
-if [ "${COXSWAIN_BUSYBOX:-}" = source ] && [ ! -e "$program" ] && is_any "$debs"/busybox_*.orig.tar.* && command -v gcc make > /dev/null && [ -e /usr/include/stdio.h ]; then
-  rm -f "$cache"/busybox-????????????{,-1.28}; echo 'compiling busybox'
-  ./build-busybox.sh "$debs"/busybox_*.orig.tar.* "$program" || echo "build-images: the images get Debian's busybox" >&2
-fi
-# Otherwise a quick compiler does it, if there is one, unless COXSWAIN_BUSYBOX=debian.
+# $program is there if the host's gcc has compiled it (COXSWAIN_BUSYBOX=source). Otherwise tcc does, unless COXSWAIN_BUSYBOX=debian.
 if [ ! -e "$program" ] && [ "${COXSWAIN_BUSYBOX:-}" != debian ] && is_any "$debs"/busybox_*.orig.tar.* && command -v tcc make bzip2 > /dev/null && [ -e "/usr/lib/$(uname -m)-linux-musl/libc.a" ]; then
   program=$cache/busybox-tcc-$(sha256sum build-busybox-tcc.sh | cut -c1-12)
   if [ ! -e "$program" ] && [ ! -e "$program.failed" ]; then
@@ -57,7 +53,7 @@ recipe=$( (cat build-images.sh add-image.sh without-symbols.mjs $pause; [ ! -e "
 unpack() { # unpack DIRECTORY DEB...: extracts packages into a merged-usr directory tree
   local to=$1; shift; mkdir -p "$to"/usr/{lib,lib64,bin,sbin}
   for d in lib lib64 bin sbin; do [ -e "$to/$d" ] || ln -s usr/$d "$to/$d"; done
-  for deb in "$@"; do dpkg-deb --fsys-tarfile "$deb" | tar -x --keep-directory-symlink -C "$to"; done
+  for deb in "$@"; do dpkg-deb --fsys-tarfile "$deb" | tar -x --no-same-owner --keep-directory-symlink -C "$to"; done
 }
 busybox() { # busybox ROOT: installs busybox under all names that are free there
   mkdir -p "$1/bin"; install -m755 "$work/busybox/usr/bin/busybox" "$1/bin/busybox"; cp -an "$work/applets/." "$1/bin/"
@@ -120,9 +116,10 @@ own_modules() { # own_modules NODE: files that this build of Node.js reads when 
   local file
   { grep -aohE '/usr/share/nodejs/[[:alnum:]/._-]+\.js' "$1" $(ldd "$1" | grep -o '/[^ ]*libnode\.so[^ ]*') || true; } | sort -u | while read -r file; do [ ! -e "$file" ] || echo "$file"; done
 }
-build_base() { # leaves in "base" what it was made of
-  local node; node=$(readlink -f "$(command -v node)")
-  base=$( (echo "$recipe"; sha256sum "$node" "${tools[@]}") | sha256sum | cut -d' ' -f1)
+node=$(readlink -f "$(command -v node)")
+# The name of a root filesystem identifies its contents.
+base=$(echo "$recipe $(readlink "$cache/rootfs")" | sha256sum | cut -d' ' -f1)
+build_base() {
   if fresh coxswain-base "$base" || [ ! -e "$cache/coxswain-base.tar.gz" ]; then
     local root=$work/coxswain; mkdir -p "$root"/usr/{"lib/$triplet",lib64,bin,sbin,local/bin} "$root"/{tmp,run,root,proc,sys,dev,etc,var}; chmod 1777 "$root/tmp"
     for d in lib lib64 bin sbin; do ln -s usr/$d "$root/$d"; done; ln -s ../run "$root/var/run"
@@ -151,7 +148,7 @@ build_coxswain() {
   if [ ${#programs[@]} -gt 0 ]; then
     install -D -m644 -t "$work/app/usr/local/lib/coxswain/coxswain" "${bundle%.cjs}"/*
     # These run on machines, not in pods. Here the bundle starts them, more slowly, if somebody asks.
-    rm -f "$work/app/usr/local/lib/coxswain/coxswain"/{cluster,cri-docker,crictl,kubeadm,kubelet,page,single-node}.{cjs,cache}
+    rm -f "$work/app/usr/local/lib/coxswain/coxswain"/{cluster,cri-docker,crictl,etcdctl,kubeadm,kubelet,page,single-node}.{cjs,cache}
     compile_again "$work/app/usr/local/lib/coxswain/coxswain"
   fi
   echo '{"Entrypoint":["coxswain"],"Env":["PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"]}' > "$work/config.json"
@@ -170,6 +167,7 @@ build_coxswain() {
 unpack "$work/busybox" "$debs"/trixie/busybox-static*.deb
 [ ! -e "$program" ] || install -m755 "$program" "$work/busybox/usr/bin/busybox"
 mkdir "$work/applets"; for applet in $("$work/busybox/usr/bin/busybox" --list); do [ "$applet" = busybox ] || ln -s busybox "$work/applets/$applet"; done
+build_base & basing=$!
 build_pause
 build_busybox
 # Debian no longer publishes nginx 1.14.2 and the other versions that the course uses: available ones get these tags as well. Where the course compares
@@ -181,11 +179,11 @@ if [ -e "$debs/bullseye/.complete" ]; then build_nginx bullseye "${tags[@]}"; ta
 tags+=(1.16.0 1.16.1)
 if [ -e "$debs/bookworm/.complete" ]; then build_nginx bookworm "${tags[@]}"; tags=(); else tags+=(1.22.1 1.22); fi
 build_nginx trixie "${tags[@]}" latest
-build_base
+wait $basing
 [ -n "$bundle" ] || exit 0
 build_coxswain
 . ./ingress-image.sh; build_ingress
 ./write-index.sh "$layout"
-# What was written meanwhile may be in no image, and a compiler for busybox may come: then the next run looks at everything.
+# What was written meanwhile may be in no image: then the next run looks at everything.
 now=$(state)
-if [[ $now = "$before"* ]] && { [ "${COXSWAIN_BUSYBOX:-}" != source ] || is_any "$cache"/busybox-????????????; }; then echo "$now" > "$cache/state"; fi
+if [[ $now = "$before"* ]]; then echo "$now" > "$cache/state"; fi

@@ -3,11 +3,13 @@
 # the rules of Docker or a firewall. $loaded says that a lab has loaded the module.
 loaded=/run/coxswain-br-netfilter
 settings=/proc/sys/net/bridge
+# The modules and the programs that load them are the host's, also in the toolbox.
+on_host() { if [ -d /.host ]; then chroot /.host "$@"; else "$@"; fi; }
 load_bridge_filter() {
   local file
   if [ -e $settings ] && ! grep -qs loading $loaded; then return; fi
   echo loading > $loaded
-  if modprobe br_netfilter 2> /dev/null; then for file in $settings/bridge-nf-call-*; do echo 0 > "$file"; done; echo > $loaded; else rm $loaded; fi
+  if on_host modprobe br_netfilter 2> /dev/null; then for file in $settings/bridge-nf-call-*; do echo 0 > "$file"; done; echo > $loaded; else rm $loaded; fi
 }
 other_bridges() { # prints the bridges of other network namespaces: their owners, such as another lab, may need the module
   local own link place
@@ -17,8 +19,8 @@ other_bridges() { # prints the bridges of other network namespaces: their owners
   done
 }
 unload_bridge_filter() {
-  if [ ! -e $loaded ] || [ -n "$(other_bridges)" ]; then return; fi
+  if [ ! -e $loaded ] || [ ! -w $loaded ] || [ -n "$(other_bridges)" ]; then return; fi
   # With a 1, somebody else has come to need it, unless its loading was interrupted.
-  if grep -qs loading $loaded || ! grep -qsx 1 $settings/bridge-nf-call-*; then rmmod br_netfilter 2> /dev/null || true; fi
+  if grep -qs loading $loaded || ! grep -qsx 1 $settings/bridge-nf-call-*; then on_host rmmod br_netfilter 2> /dev/null || true; fi
   rm -f $loaded
 }

@@ -2,6 +2,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { linkTestRootfs } from '../../pkg/machine/rootfs/rootfs.fixture.ts';
 
 const isRoot = process.getuid?.() === 0;
 const controller = existsSync('/sys/fs/cgroup')
@@ -53,11 +54,15 @@ cd /sys/fs/cgroup; find . -type d | sort | xargs`;
 
 (isRoot && unified !== undefined ? test : test.skip)(
   'with cgroup2 alone, what runs is in leaves, a machine boots again, and nothing stays (needs root)',
-  () => {
+  async () => {
     const work = mkdtempSync(path.join(tmpdir(), 'cgroups-'));
+    await linkTestRootfs(work);
+    mkdirSync(path.join(work, 'lab'));
     const group = path.join(unified ?? '', path.basename(work));
     try {
-      const { stdout, stderr } = spawnSync('bash', ['-c', unifiedLab, work, __dirname, group], { timeout: 60_000 });
+      const { stdout, stderr } = spawnSync('bash', ['-c', unifiedLab, `${work}/lab`, __dirname, group], {
+        timeout: 60_000,
+      });
       expect([stderr.toString(), ...stdout.toString().trim().split('\n')]).toEqual([
         '',
         '. ./init ./system.slice ./system.slice/hello.service',
@@ -71,5 +76,5 @@ cd /sys/fs/cgroup; find . -type d | sort | xargs`;
       rmSync(work, { recursive: true, force: true });
     }
   },
-  70_000,
+  300_000,
 );

@@ -1,7 +1,11 @@
 # Functions for this machine's cgroups: a hierarchy for each controller of v1 with a cgroup2 tree beside them, or one cgroup2 tree that has all controllers.
 # Sourced by the scripts of the lab and of Docker machines.
-is_unified() { [ -e /sys/fs/cgroup/cgroup.controllers ]; }
+in_user_namespace() { local count; read -r _ _ count < /proc/self/uid_map && [ "$count" != 4294967295 ]; }
+# An ordinary user has cgroups only where systemd has delegated a subtree. Without them, these functions do nothing.
+lacks_cgroups() { in_user_namespace && [ ! -w /sys/fs/cgroup/cgroup.procs ] && [ ! -w /sys/fs/cgroup/memory/tasks ]; }
+is_unified() { [ -e /sys/fs/cgroup/cgroup.controllers ] && ! lacks_cgroups; }
 hierarchies() { # prints their folders
+  if lacks_cgroups; then return; fi
   if is_unified; then echo /sys/fs/cgroup; return; fi
   for c in cpu cpuacct cpuset memory devices freezer blkio pids systemd unified; do [ -d /sys/fs/cgroup/$c ] && echo /sys/fs/cgroup/$c; done; true
 }
@@ -18,6 +22,7 @@ pass_controllers() {
 }
 make_cgroup() {
   local file folder groups=() own=/sys/fs/cgroup/cpuset/$1
+  if lacks_cgroups; then return; fi
   if is_unified; then
     folder=/sys/fs/cgroup
     for file in ${1//\// }; do pass_controllers "$folder"; folder+=/$file; mkdir -p "$folder"; done
@@ -33,6 +38,7 @@ make_cgroup() {
 # Sets the CPU weight of a cgroup relative to its siblings; 1024 is the weight of one normal process. Converted if only cgroup2 has the controller.
 weigh_cgroup() {
   local v1=/sys/fs/cgroup/cpu/$1/cpu.shares v2 weight=$(( $2 * 100 / 1024 ))
+  if lacks_cgroups; then return; fi
   if [ -e "$v1" ]; then echo "$2" > "$v1"; return; fi
   for v2 in /sys/fs/cgroup/{,unified/}"$1/cpu.weight"; do [ ! -e "$v2" ] || echo $(( weight < 10000 ? weight : 10000 )) > "$v2"; done
 }
@@ -78,10 +84,22 @@ in_cgroup() {
 }
 lab_group() { local group; read -r group 2> /dev/null < "$1/cgroup" && [[ $group == coxswain-lab.* && $group != */* ]] && echo "$group"; }
 # lab_pid ROOT, node_pid ROOT NAME: print the number of the first process, a machine's as the lab counts, and fail if no such process lives.
-lab_pid() { local pid group; group=$(lab_group "$1") && read -r pid 2> /dev/null < "$1/pid" && in_cgroup "/proc/$pid" "$group" && echo "$pid"; }
+lab_pid() {
+  local pid group
+  group=$(lab_group "$1") && read -r pid 2> /dev/null < "$1/pid" &&
+    { in_cgroup "/proc/$pid" "$group" || is_init "/proc/$pid" lab "$1"; } && echo "$pid"
+}
 node_pid() {
   local lab pid
-  lab=$(lab_pid "$1") && read -r pid 2> /dev/null < "$1/nodes/$2/pid" && in_cgroup "/proc/$lab/root/proc/$pid" "$(lab_group "$1")/$2" && echo "$pid"
+  lab=$(lab_pid "$1") && read -r pid 2> /dev/null < "$1/nodes/$2/pid" || return
+  in_cgroup "/proc/$lab/root/proc/$pid" "$(lab_group "$1")/$2" || is_init "/proc/$lab/root/proc/$pid" node "$1" "$2" || return
+  echo "$pid"
+}
+# is_init PROCESS lab|node ROOT [NAME]: without cgroups, a first process is recognized by its arguments.
+is_init() {
+  local words; mapfile -d '' words 2> /dev/null < "$1/cmdline" || return
+  while [ ${#words[@]} -gt 0 ] && [[ ${words[0]} != */inside.sh ]]; do words=("${words[@]:1}"); done
+  [ "${words[1]:-}" = "$2" ] && [ "${words[2]:-}" -ef "$3" ] && [ "${words[3]:-}" = "${4:-}" ]
 }
 # Sets $started to the time at which a process began, in ticks since the boot. Together with its number it names a process for good.
 started_at() {
@@ -103,6 +121,7 @@ end_processes() { # end_processes FOLDER: kills what is in a tree of cgroups
 # it booted has no other trace. Names with one dot are of earlier releases,
 # and could come again after a reboot.
 sweep_cgroups() {
+  if lacks_cgroups; then return; fi
   for tree in /sys/fs/cgroup/{,*/}coxswain-lab.*; do
     [ -d "$tree" ] || continue
     # Another lab that is starting now has made its groups and not joined them yet; they bear the pid of its lab-up.sh.

@@ -1,44 +1,51 @@
-# Functions for the disk of a machine: it has all folders of the host, but what it writes stays on it. Sourced by inside.sh, whose "add" puts all below $top.
-add_overlay() { # add_overlay FOLDER [OPTION]: changes lie in $node/disk, mounted at $disk, and survive a power-off
-  local changes=$disk/disk/${1//\//%}
-  folders+=("$node/disk/${1//\//%}"/{upper,work})
-  add overlay "$1" overlay "lowerdir=$1,upperdir=$changes/upper,workdir=$changes/work${2:+,$2}"
+# shellcheck shell=bash disable=SC2154
+# Functions for a node's disk: an overlay over the nodes' root filesystem. Sourced by inside.sh, whose "add" mounts
+# below $top. The node's directory is mounted at $disk and the root filesystem at $lower, because a path in an
+# overlay's options cannot contain a comma or a colon.
+add_overlay() { # add_overlay DIRECTORY LOWER CHANGES [OPTION]: the changes survive a power-off
+  local options=lowerdir=$lower$2,upperdir=$disk/$3/upper,workdir=$disk/$3/work
+  folders+=("$node/$3"/{upper,work})
+  if in_user_namespace; then options+=,userxattr; fi
+  add overlay "$1" overlay "$options${4:+,$4}"
 }
-add_disk() { # add_disk PATTERN: all folders but those that the pattern names, which the caller mounts
-  local folder type options; local -A seen=([/]=)
-  add_overlay / X-mount.mkdir
-  # An overlay shows nothing of what is mounted below its folder.
-  while read -r _ folder type options _; do
-    printf -v folder %b "$folder"
-    if [[ -v seen[$folder] || $folder =~ ^(/proc|/sys|/dev|/run|$1)(/|$) || $type = autofs || ! -d $folder ]]; then continue; fi
-    seen[$folder]=
-    if [[ $type =~ ^(ext[234]|xfs|btrfs|f2fs|zfs|tmpfs)$ && $options, != ro,* && $folder != *[:,\\]* ]]; then add_overlay "$folder"
-    # A folder of a network, for instance, cannot lie under an overlay.
-    else add "$folder" "$folder" none bind,ro; fi
-  done < /proc/self/mounts
-  add /dev /dev none rbind; add proc /proc proc defaults
-}
-lend() { # lend FOLDER...: a machine may read these of the host's folders, and what is mounted in them, but not write
-  local folder place
-  for folder in "$@"; do
-    if [ ! -d "$folder" ]; then continue; fi
-    lent+=("$folder")
-    # One by one: a mount that is read-only leaves those below it writable.
-    while read -r _ place _; do
-      printf -v place %b "$place"
-      if [[ $place == "$folder"/* && -d $place ]]; then lent+=("$place"); fi
-    done < /proc/self/mounts
+# Nodes of release 1.36.0 had an overlay over each of the host's file systems, and their own /home and /root when they
+# had outbound access. What they wrote there stays where it was.
+add_earlier_disks() {
+  local changes folder
+  for changes in "$node"/disk/%?*/upper; do
+    folder=${changes%/upper}; folder=${folder##*/}
+    if [ -d "$changes" ] && [ "$folder" != %usr ] && [ -n "$(ls -A "$changes")" ]; then
+      add "$disk/disk/$folder/upper" "${folder//%//}" none bind,X-mount.mkdir
+    fi
+  done
+  for folder in /home /root; do
+    if [ -d "$node$folder" ] && [ -n "$(ls -A "$node$folder")" ]; then add "$disk$folder" "$folder" none bind; fi
   done
 }
-hide_secrets() { # with a way out of the lab, what a pod reads by a hostPath could leave
-  local folder program
-  own+=(/home /root) pattern+='|/home|/root' folders+=("$node"/{home,root})
-  for folder in /etc/{ssh,docker,wireguard,openvpn,letsencrypt,ssl/private,NetworkManager/system-connections}; do
-    if [ -d "$folder" ]; then own+=("$folder") folders+=("$node$folder"); fi
+# share PATH NODE-PATH rw|ro: notes a path for the node. It waits in the node's /run until mount_shares, so that a
+# symbolic link on the node's disk cannot redirect it into the host's directories.
+share() {
+  local source=$1 options=rbind
+  if [ "$3" = ro ]; then options+=,ro=recursive; fi
+  if [ -d "$source" ]; then options+=,X-mount.mkdir; else files+=("/run/shares/${#shares[@]}"); fi
+  share_table+=("$source" "/run/shares/${#shares[@]}" "$options")
+  shares+=("$2")
+}
+stage_shares() {
+  local index file
+  for file in "${files[@]}"; do mkdir -p "$top${file%/*}"; : > "$top$file"; done
+  for ((index = 0; index < ${#share_table[@]}; index += 3)); do
+    mount -o "${share_table[index + 2]}" -- "${share_table[index]}" "$top${share_table[index + 1]}"
   done
-  # Node.js may be one that a user has installed for himself.
-  program=$(readlink -f "${root%/*}/bin/node" || true)
-  case $program in /home/* | /root/*) lend "${program%/*}" "${program%/*/*}/lib" ;; esac
+}
+mount_shares() {
+  local index target
+  for index in "${!shares[@]}"; do
+    target=${shares[index]}
+    if [ ! -d "/run/shares/$index" ] && [ ! -e "$target" ]; then mkdir -p "${target%/*}/"; : > "$target"; fi
+    if [ -e "$target" ]; then mount --move "/run/shares/$index" "$target"
+    else mount --mkdir --move "/run/shares/$index" "$target"; fi
+  done
 }
 # Makes what is mounted at $top the root of all processes in this mount namespace; nothing of the old one stays.
-enter_disk() { cd "$top" && pivot_root . . && umount -l . && top=; }
+enter_disk() { cd "$top"; pivot_root . .; umount -l .; top=; cd /; hash -r; }

@@ -4,6 +4,7 @@
 set -euo pipefail
 umask 022
 kind=$1 root=$2 name=${3:-lab} table=() top=
+. "${0%/*}/cgroups.sh"
 add() { # add SOURCE FOLDER TYPE OPTIONS: one line of an fstab
   local fields=("$1" "$top$2" "$3" "$4")
   fields=("${fields[@]//\\/\\134}"); fields=("${fields[@]// /\\040}"); fields=("${fields[@]//$'\t'/\\011}")
@@ -11,6 +12,8 @@ add() { # add SOURCE FOLDER TYPE OPTIONS: one line of an fstab
 }
 add_cgroups() { # called before /sys is unmounted
   local folder controller
+  # Runtimes want to find a cgroup file system, even one that they cannot use.
+  if lacks_cgroups; then add "$name" /sys/fs/cgroup cgroup2 ro; return; fi
   if [ -e /sys/fs/cgroup/cgroup.controllers ]; then add cgroup2 /sys/fs/cgroup cgroup2 defaults; return; fi
   add "$name" /sys/fs/cgroup tmpfs mode=755
   for folder in /sys/fs/cgroup/*/; do
@@ -27,7 +30,7 @@ add_cgroups() { # called before /sys is unmounted
 mount_all() { # mount_all FILE: the file becomes the fstab
   local links=() targets=() link
   # "mount -a" skips what is there already, by its name: that of the machine tells its files from those of the lab.
-  add "$name" /run tmpfs mode=755; add sysfs /sys sysfs defaults; add_cgroups
+  add "$name" /run tmpfs mode=755; add "$name" /sys sysfs defaults; add_cgroups
   for link in "${links[@]}"; do targets+=("$(readlink "/sys/fs/cgroup/$link")"); done
   printf '%s\n' "${table[@]}" > "$1"
   [ -n "$top" ] || umount -l /sys
@@ -37,7 +40,7 @@ mount_all() { # mount_all FILE: the file becomes the fstab
 case $kind in
 lab)
   mount_all "$root/fstab"
-  mkdir -p /run/lock /run/netns; echo lab > /proc/sys/kernel/hostname
+  mkdir -p /run/lock /run/netns; hostname lab
   ip -batch - << 'END'
 link set lo up
 link add lab0 type bridge
@@ -50,50 +53,34 @@ END
 node)
   ip=$4 node=$root/nodes/$3; . "${0%/*}/disk.sh"
   hosts=$(< "$root/hosts") services=; if [ -e "$node/services" ]; then services=$(< "$node/services"); fi
-  exec {notice}> "$node/notice"
-  # Where manifests of courses keep the data of hostPath volumes: empty at first, unless what runs the machine lies there. Start scripts name Node's real path.
-  start=; { read -r -d '' start < "${root%/*}/bin/coxswain"; } 2> /dev/null || true
-  own=() pattern='/etc|/var/lib|/var/log' folders=("$node"/{{etc,cni}/{upper,work},var-lib/{kubelet,cni},var-log/pods})
-  for folder in /mnt /srv; do
-    if [[ " $0 $root ${start//\'/ }" == *" $folder/"* ]]; then continue; fi
-    own+=("$folder") pattern+="|$folder" folders+=("$node$folder")
-  done
-  # The programs of this lab are those of the host.
-  lent=(); lend "${0%/deploy/lab/*}" "${root%/*}"/{bin,cache/docker}
-  if [ -e "$root/uplink.pid" ]; then hide_secrets; fi
-  add_folders() {
-    local folder index
-    # Writable in an overlay over the machine's own files; changes survive a power-off.
-    add overlay /etc overlay "lowerdir=/etc,upperdir=$disk/etc/upper,workdir=$disk/etc/work"
-    add "$node/var-lib" /var/lib none bind; add "$node/var-log" /var/log none bind
-    # Pod networks such as Flannel put their plugins there, beside the machine's own.
-    add overlay /opt/cni/bin overlay "lowerdir=/usr/lib/cni,upperdir=$disk/cni/upper,workdir=$disk/cni/work,X-mount.mkdir"
-    for folder in "${own[@]}"; do add "$disk$folder" "$folder" none bind; done
-    for index in "${!lent[@]}"; do add "/run/lent/$index" "${lent[index]}" none bind,ro,X-mount.mkdir; done
-    # One node uses nftables and the others legacy iptables, so that both are always tested.
-    if [[ $name != ?2-k8s ]]; then add /usr/sbin/xtables-legacy-multi /usr/sbin/xtables-nft-multi none bind; fi
-  }
-  # Under these names, folders can be mounted when others already lie over them, and the options of an overlay have no comma of a path.
-  disk=/run/own; add "$node" $disk none bind,X-mount.mkdir
-  for index in "${!lent[@]}"; do add "${lent[index]}" "/run/lent/$index" none bind,X-mount.mkdir; done
-  top=/run/disk; add_disk "$pattern"; add_folders
-  # root's home directory is the machine's own too.
+  folders=("$node"/{mnt,srv,var-lib/{kubelet,cni},var-log/pods}) shares=() share_table=() files=()
+  disk=/run/own lower=/run/rootfs
+  add "$node" $disk none bind,X-mount.mkdir; add "${root%/*}/cache/rootfs/." $lower none bind,ro,X-mount.mkdir
+  top=/run/disk
+  add_overlay / '' disk/% X-mount.mkdir; add_earlier_disks
+  add /dev /dev none rbind; add proc /proc proc defaults
+  add_overlay /etc /etc etc
+  # Pod networks such as Flannel add their plugins here.
+  add_overlay /opt/cni/bin /usr/lib/cni cni
+  # Not overlays, so that the runtime and pods can make their own overlays in them.
+  add $disk/var-lib /var/lib none bind; add $disk/var-log /var/log none bind
+  add $disk/mnt /mnt none bind; add $disk/srv /srv none bind
+  # One node uses nftables and the others legacy iptables, so that both are always tested.
+  if [[ $name != ?2-k8s ]]; then add $lower/usr/sbin/xtables-legacy-multi /usr/sbin/xtables-nft-multi none bind; fi
   mkdir -p "${folders[@]}"; [ -d "$node/var-lib/root" ] || mkdir -m 700 "$node/var-lib/root"
-  if ! { mount_all "$node/fstab" && enter_disk; }; then
-    # The root of the host is itself an overlay over another one, for instance.
-    echo "writes to this host's own folders, except for /etc, /var/lib, /var/log ${own[*]}: no overlay can lie over them" >&"$notice"
-    cd /
-    # "mount -a" skips what is mounted already, although another folder comes to lie over it.
-    for folder in /run/disk "${lent[@]}"; do umount -l "$folder" 2> /dev/null || true; done
-    top='' table=(); add_folders; mount_all "$node/fstab"
+  if [ -e "$root/mounts.json" ]; then
+    mapfile -d '' mounts < <(jq --raw-output0 '.[] | .hostPath, .nodePath, if .readOnly then "ro" else "rw" end' "$root/mounts.json")
+    # The lab's /run and /usr are not the host's.
+    for ((at = 0; at < ${#mounts[@]}; at += 3)); do share "/.host${mounts[at]}" "${mounts[@]:at+1:2}"; done
   fi
-  exec {notice}>&-
+  # Coxswain's own scripts and programs, at the same paths as on the host. Last, so that no mount hides them.
+  for folder in "${0%/deploy/lab/*}" "${root%/*}"/{bin,cache/node-docker}; do
+    if [ -d "$folder" ]; then share "$folder" "$folder" ro; fi
+  done
+  mount_all "$node/fstab"; stage_shares; enter_disk; mount_shares
   mkdir -p /run/lock /run/netns /etc/kubernetes/manifests /etc/cni/net.d
-  echo "$name" > /proc/sys/kernel/hostname; echo "$name" > /etc/hostname
-  users=$(< /etc/passwd)
-  if [[ $'\n'$users =~ ^$'\n'(.*$'\n')?(root:([^:]*:){4})([^:]*)(:.*)$ ]] && [ "${BASH_REMATCH[4]}" != /var/lib/root ]; then
-    echo "${BASH_REMATCH[1]}${BASH_REMATCH[2]}/var/lib/root${BASH_REMATCH[5]}" > /etc/passwd
-  fi
+  hostname "$name"; echo "$name" > /etc/hostname
+  if [ ! -s /etc/machine-id ]; then read -r id < /proc/sys/kernel/random/uuid; echo "${id//-/}" > /etc/machine-id; fi
   while read -r host; do [[ $'\n'$(< /etc/hosts)$'\n' == *$'\n'"$host"$'\n'* ]] || echo "$host" >> /etc/hosts; done <<< "$hosts"
   mount --make-rshared /
   # node-up.sh plugs the cable in meanwhile.
@@ -105,7 +92,11 @@ link set eth0 up
 route add default via 192.168.1.1
 END
   echo 1 > /proc/sys/net/ipv4/ip_forward; echo 1 > /proc/sys/net/ipv4/conf/all/route_localnet
-  if [ -e /proc/sys/net/bridge ]; then echo 1 > /proc/sys/net/bridge/bridge-nf-call-iptables; fi
+  if [ -e /proc/sys/net/bridge ]; then echo 1 > /proc/sys/net/bridge/bridge-nf-call-iptables; else
+    # Without br_netfilter, a pod's answer to a pod on the same node would bypass the Service's address translation.
+    iptables -w -t mangle -A FORWARD -i cni0 -o cni0 -m conntrack --ctstate DNAT -j MARK --or-mark 0x1000
+    iptables -w -t nat -A POSTROUTING -o cni0 -m mark --mark 0x1000/0x1000 -j MASQUERADE
+  fi
   # Images are for machines to ask for: they come with the login of the person who started the lab.
   iptables-restore --noflush -w << 'END'
 *mangle

@@ -5,13 +5,18 @@ set -euo pipefail
 umask 022
 root=$1; here=$(cd "${0%/*}" && pwd)
 . "$here/cgroups.sh"; . "$here/bridge-filter.sh"
+# With --delegated, this process is alone in a scope that systemd has delegated, which becomes the root of its cgroups.
+case ${2:-} in
+  --delegated) exec unshare --cgroup -- "$0" "$root" --in-scope ;;
+  --in-scope) mount -t tmpfs cover /sys/fs/cgroup; mount -t cgroup2 cgroup2 /sys/fs/cgroup ;;
+esac
 # One of this folder that was interrupted while it booted ends here.
 sweep_cgroups "$(lab_group "$root" || true)"
 read -r unique < /proc/sys/kernel/random/uuid
 group=coxswain-lab.${unique%%-*}.$$; make_cgroup "$group"; echo "$group" > "$root/cgroup"
 # The weight of one busy process per processor. With more, the lab would slow down the kubectl that waits for it.
 weigh_cgroup "$group" $(( 1024 * $(nproc) ))
-load_bridge_filter
+if ! in_user_namespace; then load_bridge_filter; fi
 rm -f "$root/pid" "$root/ready" "$root/uplink.pid" "$root/ports.json" "$root"/nodes/*/pid
 ( unshare_in_cgroup "$group" -m -n -p -u -i -f --kill-child=SIGKILL --mount-proc --propagation private -- \
     /usr/bin/tini-static -s -- /bin/bash "$here/inside.sh" lab "$root" ) </dev/null >"$root/lab.log" 2>&1 &

@@ -92,21 +92,6 @@ sudo: which command? "sudo -i" opens a shell
 `);
 });
 
-asRoot("etcdctl means the control plane's etcd unless another one is named (needs root)", () => {
-  const said = run(`mount -t tmpfs t /etc && mkdir -p /etc/kubernetes/pki/etcd /run/host
-ln -s "$(type -P readlink)" /run/host; PATH=${__dirname}/tools:/run/host etcdctl get a
-echo 'echo "$*" \${ETCDCTL_ENDPOINTS:-none}' > /run/host/etcdctl; chmod +x /run/host/etcdctl
-export PATH=${__dirname}/tools:/run/host:$PATH; etcdctl get a
-touch /etc/kubernetes/pki/etcd/server.key; ETCDCTL_API=3 etcdctl snapshot save a
-etcdctl --endpoints=b get a; ETCDCTL_CACERT=c etcdctl get a`);
-  expect(said).toBe(`get a none
-snapshot save a https://127.0.0.1:2379
---endpoints=b get a none
-get a none
-etcdctl: this host has none; on Debian: apt install etcd-client
-`);
-});
-
 asRoot('a service that outlived its supervisor is replaced, not doubled (needs root)', () => {
   const said = run(`read -r supervisor _ < /run/services/kubelet/supervisor; read -r pid _ < /run/services/kubelet/pid
 kill -KILL $supervisor; while [ -d /proc/$supervisor ]; do sleep 0.01; done; kill -0 $pid && systemctl is-active kubelet

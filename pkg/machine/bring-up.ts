@@ -10,13 +10,13 @@ import { connectClient } from '../client/connect-client.ts';
 import { hasCode } from '../client/client-error.ts';
 import { loadKubeconfig } from '../client/kubeconfig.ts';
 import { MachineError, type Cluster, type Machine } from './machine.ts';
-import { claimFolders, isOwnKubeconfig } from './own-folders.ts';
+import { isOwnKubeconfig } from './own-folders.ts';
 import { refreshedKubeconfig, withServer } from './own-kubeconfig.ts';
-import { mustRun } from './run-command.ts';
 import { type PodRow, waitForPods } from './pods-again.ts';
 import { joinControlPlanes, permitPods } from './control-planes.ts';
 import { releaseLeases } from './released-leases.ts';
 import { again, hasFile, initialise, join, kubeadm, type KubeadmOptions } from './run-kubeadm.ts';
+import { buildImages } from './rootfs/build-images.ts';
 import { apiPort, balancerPool, isControlPlane } from './topology.ts';
 import type { Progress } from './progress.ts';
 import { JoiningWorkers } from './workers.ts';
@@ -37,27 +37,7 @@ function bringsNetwork({ skipPhases = [] }: Pick<BringUpOptions, 'skipPhases'>):
   return !skipPhases.includes('addon') && !skipPhases.includes('addon/node-network');
 }
 
-/** Builds the images that are missing; returns the OCI layout that holds them all. */
-export async function buildImages(
-  options: Pick<BringUpOptions, 'stateDirectory' | 'deployDirectory' | 'bundle' | 'progress'>,
-): Promise<string> {
-  const cache = path.join(options.stateDirectory, 'cache');
-  const scripts = path.join(options.deployDirectory, 'images');
-  await claimFolders(options.stateDirectory, 'cache');
-  await mkdir(cache, { recursive: true });
-  await options.progress.phase('packages for the images', () =>
-    mustRun(path.join(scripts, 'fetch-packages.sh'), [path.join(cache, 'debs')], {
-      fix: 'see that apt reaches a Debian mirror, or set DEBIAN_MIRROR',
-    }),
-  );
-  await options.progress.phase('images', (detail) =>
-    mustRun(path.join(scripts, 'build-images.sh'), [cache, options.bundle], {
-      onLine: detail,
-      fix: 'see that "make deps" has been run',
-    }),
-  );
-  return path.join(cache, 'layout');
-}
+export { buildImages };
 
 /** Where a bring-up gets its images, and how it asks the API server; tests bring their own. */
 export interface BringUpParts {

@@ -9,6 +9,8 @@ export interface ContainerdConfigOptions {
   readonly state?: string;
   /** The program that makes containers; runc unless said. */
   readonly ociRuntime?: string;
+  /** For a node that cannot create cgroups. */
+  readonly disableCgroups?: boolean;
 }
 
 /** crun where it is installed: it is smaller than runc, and a start of three machines calls it a hundred times. */
@@ -39,6 +41,7 @@ disabled_plugins = ["io.containerd.snapshotter.v1.aufs", "io.containerd.snapshot
   stream_server_port = "10010"
   stats_collect_period = 30
   disable_apparmor = true
+  disable_cgroup = ${options.disableCgroups === true}
   restrict_oom_score_adj = ${options.restrictOomScoreAdjust}
   netns_mounts_under_state_dir = true
   [plugins."io.containerd.grpc.v1.cri".containerd]

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { readdir, rm, rmdir } from 'node:fs/promises';
+import { readdir, rmdir } from 'node:fs/promises';
 import path from 'node:path';
+import { toolboxFor } from './lab/toolbox.ts';
 import { MachineError } from './machine.ts';
 
 interface OwnFolder {
@@ -19,18 +20,18 @@ interface OwnFolder {
 const folders = {
   bin: {
     names:
-      /^(coxswain\.cjs|programs|node|coxswain|kubeadm|kubelet|etcdutl|crictl|systemctl|service|journalctl|poweroff|halt|shutdown|sudo|etcdctl|dockerd|docker|docker-proxy|docker-init)(\.new)?$/,
+      /^(coxswain\.cjs|programs|node|coxswain|kubeadm|kubelet|etcdutl|crictl|systemctl|service|journalctl|poweroff|halt|shutdown|sudo|etcdctl|crun-rootless|dockerd|docker|docker-proxy|docker-init)(\.new)?$/,
     proof: /^coxswain\.cjs(\.new)?$/,
     leftBehind: /^(sudo|etcdctl)$/,
   },
   cache: {
     names:
-      /^(debs|layout|containerd|pulled|state|.+\.inputs|coxswain-base\.tar(\.gz|\.new)?|busybox-.+|docker|docker-images|node|node\.tar(\.new)?|node-layout|\.(docker|node)\.\w{6})$/,
+      /^(debs|layout|containerd|rootfs(-\w+)?(\.new)?|images\.new|node-docker(\.new)?|pulled|state|.+\.inputs|coxswain-base\.tar(\.gz|\.new)?|busybox-.+|docker|docker-images|node|node\.tar(\.new)?|node-layout|\.(docker|node)\.\w{6})$/,
     proof: /^(debs|layout)$/,
   },
   lab: {
     names:
-      /^(cgroup|pid|ready|fstab|hosts|host-port|(begun|quick|machines)\.json|runtime|registry\.key|nodes(\.new|\.former)?|saved(\.new)?|saving|ports\.json(\.new)?|page\.json|uplink\.(pid|ready|sock)|(lab|forward|page|uplink)\.log)$/,
+      /^(cgroup|pid|mounts\.json|ready|fstab|hosts|host-port|(begun|quick|machines)\.json|runtime|registry\.key|nodes(\.new|\.former)?|saved(\.new)?|saving|ports\.json(\.new)?|page\.json|uplink\.(pid|ready|sock)|(lab|forward|page|uplink)\.log)$/,
     proof: /^(cgroup|host-port)$/,
   },
 } as const satisfies Readonly<Record<string, OwnFolder>>;
@@ -86,10 +87,12 @@ export async function removeOwn(stateDirectory: string, name: FolderName): Promi
       `${folder} is not removed: a file system is mounted at ${mounted}`,
       `run "umount ${mounted}" and the command again`,
     );
-  const own = present.filter((entry) => names.test(entry));
+  // The root filesystem has the tools that remove the others.
+  const isTools = (entry: string): number => Number(entry.startsWith('rootfs'));
+  const own = present.filter((entry) => names.test(entry)).sort((a, b) => isTools(a) - isTools(b));
   // Without its proof, what is left after an interruption would be a stranger's.
   for (const entry of [...own.filter((row) => !proof.test(row)), ...own.filter((row) => proof.test(row))])
-    await rm(path.join(folder, entry), { recursive: true, force: true });
+    await toolboxFor(folder).remove(path.join(folder, entry));
   await removeEmpty(folder);
 }
 

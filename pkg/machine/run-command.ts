@@ -52,13 +52,17 @@ export async function mustRun(
   args: readonly string[],
   options: CommandOptions & { readonly fix?: string } = {},
 ): Promise<string> {
-  const result = await runCommand(program, args, options);
+  return checkResult([program, ...args], await runCommand(program, args, options), options.fix);
+}
+
+/** Returns the output of a command that has succeeded, and throws with the last lines of one that has failed. */
+export function checkResult(command: readonly string[], result: CommandResult, fix?: string): string {
   if (result.code !== 0) {
     const words = (result.stderr.trim() || result.stdout.trim()).split('\n').slice(-6).join('\n');
     throw new MachineError(
       'command-failed',
-      `${program} ${args.join(' ')} ended with code ${result.code}: ${words}`,
-      options.fix ?? 'the message above names the cause',
+      `${command.join(' ')} ended with code ${result.code}: ${words}`,
+      fix ?? 'the message above names the cause',
     );
   }
   return result.stdout;

@@ -138,7 +138,10 @@ test('a program starts a second cluster beside this one', async () => {
   rmSync(own, { recursive: true, force: true });
   mkdirSync(path.join(own, '.coxswain'), { recursive: true });
   try {
-    cpSync(path.join(repository, '.coxswain/cache'), path.join(own, '.coxswain/cache'), { recursive: true });
+    cpSync(path.join(repository, '.coxswain/cache'), path.join(own, '.coxswain/cache'), {
+      recursive: true,
+      verbatimSymlinks: true,
+    });
     const program = blockOf('pkg/machine/README.md', 'startCluster').replace(
       'await cluster.stop',
       'console.log(process.env.KUBECONFIG);\n$&',

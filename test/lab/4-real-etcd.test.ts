@@ -1,5 +1,6 @@
+import { copyFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { eventually, kubectl, readyPods } from './cluster.ts';
+import { eventually, kubectl, machine, readyPods } from './cluster.ts';
 import { etcdctl, onControlPlane } from './control-plane.ts';
 
 const manifests = '/etc/kubernetes/manifests';
@@ -41,11 +42,14 @@ test("a running cluster moves to upstream's etcd and back", async () => {
   await park('kube-apiserver', '^kube-apiserver$');
   await onControlPlane(`${etcdctl} snapshot save ${parked}/move.db`);
   await park('etcd', '^etcd-');
+  // Nodes have none of the host's programs.
+  for (const name of ['etcd', 'etcdctl'])
+    copyFileSync(`/usr/bin/${name}`, machine('m-k8s').pathFromHere(`/usr/bin/${name}`));
   await onControlPlane(`
     address=$(sed -n 's#.*--advertise-client-urls=https://\\(.*\\):2379#\\1#p' ${parked}/etcd.yaml)
     cluster=$(sed -n 's#.*--initial-cluster=##p' ${parked}/etcd.yaml | head -1)
     for i in 0 1 2; do
-      ETCDCTL_API=3 etcdctl snapshot restore ${parked}/move.db --name=etcd-$i --data-dir=${folder}/etcd-$i \\
+      ETCDCTL_API=3 /usr/bin/etcdctl snapshot restore ${parked}/move.db --name=etcd-$i --data-dir=${folder}/etcd-$i \\
         --initial-cluster="$cluster" --initial-advertise-peer-urls="https://$address:$((2380 + 100 * i))"
     done
     # Upstream's program is the machine's own; a real cluster would name an image of it.

@@ -2,6 +2,7 @@ import path from 'node:path';
 import { DockerDriver } from '../docker/docker-driver.ts';
 import { isUsable, type HostCheck } from '../host-check.ts';
 import type { Environment } from '../images/host-user.ts';
+import { labHostChecks } from '../lab/host-checks.ts';
 import { MachineError, type MachineDriver } from '../machine.ts';
 import { apiPort } from '../topology.ts';
 import { VagrantDriver } from '../vagrant/vagrant-driver.ts';
@@ -40,12 +41,7 @@ export const automaticDrivers = ['lab', 'docker'] as const;
 export type DriverChecks = (driver: DriverName) => Promise<readonly HostCheck[]>;
 
 /** Checks whether this host and this user meet the requirements of a driver. */
-export const checkDriver: DriverChecks = (driver) =>
-  Promise.resolve(
-    driver === 'lab' && process.platform !== 'linux'
-      ? [{ name: 'operating system', status: 'failed', detail: 'the nodes are Linux namespaces' }]
-      : [],
-  );
+export const checkDriver: DriverChecks = (driver) => Promise.resolve(driver === 'lab' ? labHostChecks() : []);
 
 export interface DriverChoice {
   readonly driver: DriverName;

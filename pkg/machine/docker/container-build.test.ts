@@ -49,7 +49,7 @@ beforeAll(async () => {
   directory = await mkdtemp(path.join(tmpdir(), 'container-build-'));
   for (const folder of ['docker', 'images', 'lab'])
     await mkdir(path.join(directory, 'deploy', folder), { recursive: true });
-  for (const file of ['deploy/install-dependencies.sh', 'deploy/docker/builder.dockerfile', 'coxswain.cjs', 'node.tar'])
+  for (const file of ['deploy/docker/builder.dockerfile', 'coxswain.cjs', 'node.tar'])
     await writeFile(path.join(directory, file), `content of ${file}`);
   const socketPath = path.join(directory, 'docker.sock');
   engine = createServer((request, response) => void answer(request, response));

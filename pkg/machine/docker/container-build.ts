@@ -85,7 +85,7 @@ async function buildTools(docker: BuildEngine, context: string, progress: (detai
   };
   try {
     const answer = await docker.buildImage(
-      { context, src: ['docker/builder.dockerfile', 'install-dependencies.sh'] },
+      { context, src: ['docker/builder.dockerfile'] },
       { t: builderImage, dockerfile: 'docker/builder.dockerfile', buildargs: proxies() },
     );
     await followEngine(docker, answer, hear);

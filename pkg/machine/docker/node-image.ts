@@ -4,9 +4,10 @@ import { cp, mkdir, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import type Docker from 'dockerode';
 import type { ImageInspectInfo } from 'dockerode';
-import { containerdConfig, installedOciRuntime } from '../containerd-config.ts';
+import { containerdConfig } from '../containerd-config.ts';
 import { ImageStore } from '../lab/image-store.ts';
 import { imageName, type LayoutImage } from '../lab/layout-images.ts';
+import { toolboxFor } from '../lab/toolbox.ts';
 import { MachineError } from '../machine.ts';
 import { mustRun } from '../run-command.ts';
 import { nodeImage } from '../topology.ts';
@@ -83,11 +84,17 @@ export async function buildNodeArchive(
   const store = new ImageStore(path.join(parts.cacheDirectory, 'containerd'));
   await store.prepare(layout, progress);
   progress('building the image of a node');
-  await mustRun(
-    path.join(parts.deployDirectory, 'docker', 'build-node.sh'),
-    [parts.cacheDirectory, parts.bundle, store.template, nodeImage, inputsOf(parts)],
+  await toolboxFor(parts.cacheDirectory).mustRun(
+    [
+      path.join(parts.deployDirectory, 'docker', 'build-node.sh'),
+      parts.cacheDirectory,
+      parts.bundle,
+      store.template,
+      nodeImage,
+      inputsOf(parts),
+    ],
     {
-      input: containerdConfig({ restrictOomScoreAdjust: true, ociRuntime: installedOciRuntime() }),
+      input: containerdConfig({ restrictOomScoreAdjust: true, ociRuntime: 'crun' }),
       fix: 'see that "make deps" has been run, and that the disk has 2 GB free',
     },
   );

@@ -2,10 +2,11 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { mkdir, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { mustRun } from '../run-command.ts';
+import { addPackages } from '../rootfs/build-rootfs.ts';
 import { pauseImage } from '../topology.ts';
 import { seedImages } from './seed-images.ts';
 import type { MachineService } from './services.ts';
+import { standardPath, toolboxFor } from './toolbox.ts';
 
 const registry = '192.168.1.1:5000';
 export const dockerCriSocket = 'unix:///run/cri-dockerd.sock';
@@ -39,18 +40,23 @@ export class DockerEngine {
     return path.join(this.#options.cache, 'docker-images');
   }
 
-  async installPrograms(): Promise<void> {
-    const fetch = path.join(this.#options.deployDirectory, 'lab', 'fetch-docker.sh');
-    const folders = (await mustRun(fetch, [this.#options.cache])).trim();
-    if (folders === '') return;
-    for (const name of ['dockerd', 'docker', 'docker-proxy', 'docker-init']) {
-      const program = folders
-        .split(':')
-        .map((folder) => path.join(folder, name))
-        .find((file) => existsSync(file));
-      const link = path.join(this.#options.bin, name);
-      await rm(link, { force: true });
-      if (program !== undefined) await symlink(program, link);
+  /** Unpacks Debian's Docker Engine, which most clusters do not need and the root filesystem therefore lacks. */
+  async installPrograms(progress: (detail: string) => void): Promise<void> {
+    const { cache, deployDirectory, bin } = this.#options;
+    const programs = path.join(cache, 'node-docker');
+    if (!existsSync(programs)) {
+      await rm(`${programs}.new`, { recursive: true, force: true });
+      await addPackages('docker', `${programs}.new`, { cache, deployDirectory, progress });
+      await rename(`${programs}.new`, programs);
+    }
+    for (const [name, target] of Object.entries({
+      docker: path.join(programs, 'usr/bin/docker'),
+      dockerd: path.join(programs, 'usr/sbin/dockerd'),
+      'docker-proxy': path.join(programs, 'usr/sbin/docker-proxy'),
+      'docker-init': '/usr/bin/tini-static',
+    })) {
+      await rm(path.join(bin, name), { force: true });
+      await symlink(target, path.join(bin, name));
     }
   }
 
@@ -73,13 +79,10 @@ for i in $(seq 1 1000); do docker -H unix:///run/docker.sock version >/dev/null 
 "$1" "$2" | docker -H unix:///run/docker.sock load --quiet || { tail -5 "$0.log" >&2; exit 1; }
 kill $pid; wait $pid; true`;
     const archive = path.join(this.#options.deployDirectory, 'images', 'docker-archive.sh');
-    await mustRun(
-      'unshare',
-      ['-m', '-n', '-p', '-f', '--kill-child', '--mount-proc', '--', 'bash', '-c', script, fresh, archive, layout],
-      {
-        env: { PATH: `${this.#options.bin}:${process.env['PATH'] ?? ''}` },
-        fix: 'see that containerd is installed ("make deps") and that the disk has 2 GB free',
-      },
+    const unshare = ['unshare', '-m', '-n', '-p', '-f', '--kill-child', '--mount-proc', '--'];
+    await toolboxFor(fresh).mustRun(
+      ['env', `PATH=${this.#options.bin}:${standardPath}`, ...unshare, 'bash', '-c', script, fresh, archive, layout],
+      { fix: 'check that the disk has 2 GB free' },
     );
     await rename(fresh, path.join(this.#store, 'root'));
     await writeFile(stamp, digest);

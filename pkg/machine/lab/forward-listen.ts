@@ -1,6 +1,6 @@
-import { spawn } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import { createSocket, type Socket } from 'node:dgram';
-import { existsSync } from 'node:fs';
+import { closeSync, existsSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import path from 'node:path';
 
@@ -39,6 +39,24 @@ function bind(port: number): Promise<Socket> {
  * hands the sockets to the parent process.
  */
 export async function handOverPorts(requests: readonly string[]): Promise<void> {
+  await sendPorts(requests, process);
+  process.disconnect();
+}
+
+/**
+ * Nothing in a user namespace can return to the host's network namespace. So this process stays there, starts the
+ * forwarder with `command` and the first `inherited` descriptors from 3 on, and opens ports for it.
+ */
+export function servePorts(inherited: number, [program = '', ...args]: readonly string[]): void {
+  const fds = Array.from({ length: inherited }, (_, index) => 3 + index);
+  const child = spawn(program, args, { stdio: ['ignore', 'inherit', 'inherit', ...fds, 'ipc'] });
+  for (const fd of fds) closeSync(fd);
+  child.on('message', (requests) => {
+    void sendPorts(requests as readonly string[], child).then(() => child.send('done'));
+  });
+}
+
+async function sendPorts(requests: readonly string[], to: Partial<Pick<ChildProcess, 'send'>>): Promise<void> {
   for (const [index, request] of requests.entries()) {
     const [list = '', protocol = 'TCP'] = request.split('/');
     for (const candidate of list.split(',').map(Number)) {
@@ -47,14 +65,13 @@ export async function handOverPorts(requests: readonly string[]): Promise<void> 
       if (socket === undefined || address === null || typeof address !== 'object') continue;
       const message: Opened = { index, port: address.port };
       await new Promise<void>((resolve, reject) => {
-        process.send?.(message, socket as Server, {}, (err) => (err === null ? resolve() : reject(err)));
+        to.send?.(message, socket as Server, {}, (err) => (err === null ? resolve() : reject(err)));
       });
       // The parent has its own copy; this one would keep the process.
       socket.close();
       break;
     }
   }
-  process.disconnect();
 }
 
 export interface HostListener {
@@ -63,23 +80,44 @@ export interface HostListener {
   readonly server: Server | Socket;
 }
 
+function requestText({ protocol, candidates }: PortRequest): string {
+  return `${candidates.join(',')}/${protocol}`;
+}
+
+/** Answers carry no ID, so the parent gets one request at a time. */
+let lastRequest: Promise<readonly (HostListener | undefined)[]> = Promise.resolve([]);
+
+/** The other side of `servePorts`. */
+function askParent(requests: readonly PortRequest[]): Promise<readonly (HostListener | undefined)[]> {
+  const opened = requests.map((): HostListener | undefined => undefined);
+  return new Promise((resolve) => {
+    const receive = (message: unknown, handle: unknown): void => {
+      if (message === 'done') {
+        process.off('message', receive);
+        resolve(opened);
+        return;
+      }
+      const { index, port } = message as Opened;
+      opened[index] = { port, server: handle as Server | Socket };
+    };
+    process.on('message', receive);
+    process.send?.(requests.map(requestText));
+  });
+}
+
 /**
  * Opens ports on the host's 127.0.0.1 from inside the lab, by a short-lived process. Returns undefined where none of the
  * candidates is free.
  */
 export function openHostPorts(requests: readonly PortRequest[]): Promise<readonly (HostListener | undefined)[]> {
+  if (process.send !== undefined) return (lastRequest = lastRequest.then(() => askParent(requests)));
   // The build leaves a file that does nothing else: the bundle of all programs takes five times as long to start.
   const small = path.join(__dirname, 'listen.cjs');
   const script = existsSync(small) ? [small] : [process.argv[1] ?? '', 'cluster', 'listen'];
   const inherited = Array.from({ length: hostNetworkFd - 3 }, () => 'ignore' as const);
   const child = spawn(
     'nsenter',
-    [
-      `--net=/proc/self/fd/${hostNetworkFd}`,
-      process.execPath,
-      ...script,
-      ...requests.map(({ protocol, candidates }) => `${candidates.join(',')}/${protocol}`),
-    ],
+    [`--net=/proc/self/fd/${hostNetworkFd}`, process.execPath, ...script, ...requests.map(requestText)],
     { stdio: ['ignore', 'inherit', 'inherit', ...inherited, hostNetworkFd, 'ipc'] },
   );
   const opened = requests.map((): HostListener | undefined => undefined);

@@ -4,6 +4,7 @@ import { rename, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { importImages } from './import-images.ts';
 import { seedImages } from './seed-images.ts';
+import { toolboxFor } from './toolbox.ts';
 
 /** Below a containerd root: what it knows of images, written when the first one arrives. */
 const database = 'io.containerd.metadata.v1.bolt/meta.db';
@@ -36,14 +37,15 @@ export class ImageStore {
     if (existsSync(path.join(this.template, database)) && existsSync(stamp) && readFileSync(stamp, 'utf8') === digest)
       return digest;
     progress('unpacking images');
+    const toolbox = toolboxFor(this.#directory);
     const fresh = path.join(this.#directory, 'fresh');
-    await rm(fresh, { recursive: true, force: true });
+    await toolbox.remove(fresh);
     await importImages(fresh, { layout });
     // The stamp goes first and comes last: an interruption in between leaves none.
     await rm(stamp, { force: true });
-    await rm(this.template, { recursive: true, force: true });
+    await toolbox.remove(this.template);
     await rename(path.join(fresh, 'root'), this.template);
-    await rm(fresh, { recursive: true, force: true });
+    await toolbox.remove(fresh);
     await writeFile(stamp, digest);
     return digest;
   }

@@ -1,7 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { containerdConfig } from '../containerd-config.ts';
-import { mustRun } from '../run-command.ts';
+import { toolboxFor } from './toolbox.ts';
 
 /** An image that gets another name. */
 export interface Alias {
@@ -56,15 +56,14 @@ export async function importImages(folder: string, { layout, aliases = [], onlyO
   );
   const blobs = path.join(root, 'io.containerd.content.v1.content/blobs/sha256');
   const names = aliases.flatMap(({ from, to }) => [from, to]);
-  await mustRun(
-    'unshare',
+  await toolboxFor(folder).mustRun(
     [
-      ...['-m', '-n', '-p', '-f', '--kill-child', '--mount-proc', '--', 'bash', '-c', script],
+      ...['unshare', '-m', '-n', '-p', '-f', '--kill-child', '--mount-proc', '--', 'bash', '-c', script],
       ...[config, layout ?? '', path.join(folder, 'containerd.log'), blobs, ...names],
     ],
     {
       env: { PLATFORMS: onlyOwnPlatform === true ? '' : '--all-platforms' },
-      fix: 'see that containerd is installed ("make deps") and that the disk has 2 GB free',
+      fix: 'check that the disk has 2 GB free',
     },
   );
 }

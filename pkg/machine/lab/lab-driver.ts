@@ -1,19 +1,27 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { copyFile, link, mkdir, readdir, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import type { ClusterSettings } from '../cluster-settings.ts';
+import { errorCode } from '../../base/errors.ts';
+import { replaceFile } from '../../base/replace-file.ts';
+import type { ClusterSettings, HostMount } from '../cluster-settings.ts';
 import { MachineError, type ForwardedPort, type Machine, type MachineDriver } from '../machine.ts';
 import { claimFolders, isOwnKubeconfig, kubectlCache, removeEmpty, removeOwn } from '../own-folders.ts';
-import { mustRun, runCommand } from '../run-command.ts';
+import { buildRootfs } from '../rootfs/build-rootfs.ts';
+import { currentRootfs, removeEarlierRootfs } from '../rootfs/rootfs.ts';
+import { keepSharedCache } from '../rootfs/shared-cache.ts';
 import { apiPort, isControlPlane, machineSpecs, sharedAddress, type MachineSpec } from '../topology.ts';
-import { requireControllers } from './cgroup-support.ts';
+import { delegatedScope, whyNotDelegated } from './cgroup-support.ts';
 import { DockerEngine, dockerCriSocket, dockerServices } from './docker-engine.ts';
+import { requireUsableHost } from './host-checks.ts';
+import { checkedMounts, savedMounts, saveMounts } from './host-mounts.ts';
 import { ImageStore } from './image-store.ts';
 import { LabMachine, type LabPaths } from './lab-machine.ts';
 import { LabNetwork } from './lab-network.ts';
-import { labPid } from './lab-process.ts';
+import { bootProcesses, labHasCgroups, labPid } from './lab-process.ts';
 import { containerd, prepareBoot } from './services.ts';
 import { startScript } from './start-script.ts';
+import { Toolbox } from './toolbox.ts';
+import { isRoot } from './user-namespace.ts';
 import { adminFile, keepQuickFlags, labAdminFile, quickFlags, singleNode } from '../quick/quick-lab.ts';
 import { savedFolder } from '../saved/open-cluster.ts';
 import { RestoredImages } from '../saved/restored-images.ts';
@@ -48,13 +56,15 @@ sweep_cgroups "$(cat "$1/cgroup" 2>/dev/null)"; unload_bridge_filter`;
 export const begunFile = 'begun.json';
 
 /** What people type on a machine of their own, and courses in their notes. */
-const systemTools = ['systemctl', 'service', 'journalctl', 'poweroff', 'halt', 'shutdown', 'sudo', 'etcdctl'];
+const systemTools = ['systemctl', 'service', 'journalctl', 'poweroff', 'halt', 'shutdown', 'sudo'];
 
 /** Three nodes on one Linux machine, made of namespaces on a bridge without an uplink. See README.md. */
 export class LabDriver implements MachineDriver {
   readonly name = 'lab';
   readonly #options: LabDriverOptions;
   readonly #paths: LabPaths;
+  readonly #cache: string;
+  readonly #toolbox: Toolbox;
   readonly #images: ImageStore;
   readonly #docker: DockerEngine;
   readonly #network: LabNetwork;
@@ -62,10 +72,12 @@ export class LabDriver implements MachineDriver {
     this.#options = options;
     this.#paths = {
       root: path.join(options.stateDirectory, 'lab'),
-      scripts: path.join(options.deployDirectory, 'lab'),
+      scripts: path.join(realPath(options.deployDirectory), 'lab'),
       bin: path.join(options.stateDirectory, 'bin'),
     };
     const cache = path.join(options.stateDirectory, 'cache');
+    this.#cache = cache;
+    this.#toolbox = new Toolbox(options.stateDirectory);
     this.#images = new ImageStore(path.join(cache, 'containerd'));
     this.#docker = new DockerEngine({ deployDirectory: options.deployDirectory, cache, bin: this.#paths.bin });
     this.#network = new LabNetwork({
@@ -145,6 +157,7 @@ export class LabDriver implements MachineDriver {
     const options = {
       scripts: this.#paths.scripts,
       sharedAddress: this.sharedAddress,
+      hasCgroups: labHasCgroups(this.#paths.root),
       runtime: this.#network.runtimeServices(isDocker ? dockerServices : [containerd]),
       ...socket,
     };
@@ -197,34 +210,32 @@ export class LabDriver implements MachineDriver {
   async remove(machine: Machine): Promise<void> {
     await machine.powerOff();
     await writeFile(this.#specsFile, JSON.stringify(this.#specs.filter(({ name }) => name !== machine.name)));
-    await rm(path.join(this.#paths.root, 'nodes', machine.name), { recursive: true, force: true });
+    await this.#toolbox.remove(path.join(this.#paths.root, 'nodes', machine.name));
   }
 
   /** Unpacks the images for the machines' containerd. */
   async prepare(images: string, progress: (detail: string) => void): Promise<void> {
-    if (this.runtime === 'containerd') await this.#images.prepare(images, progress);
+    if (this.runtime !== 'containerd') return;
+    await this.#images.prepare(images, progress);
+    await keepSharedCache(this.#cache);
   }
 
   async up(images: string, progress: (detail: string) => void): Promise<readonly LabMachine[]> {
-    if (process.getuid?.() !== 0)
-      throw new MachineError(
-        'not-root',
-        'the lab makes namespaces and mounts, which only root may',
-        'run the command as root (sudo make up)',
-      );
-    requireControllers();
+    this.#refuseUnsupported();
+    const mounts = checkedMounts(this.#options.settings?.mounts ?? savedMounts(this.#paths.root), this.#paths);
     await claimFolders(this.#options.stateDirectory, 'lab', 'bin', 'cache');
     this.#refuseOtherKind();
     this.#refuseOtherControlPlane();
-    if (this.sharedAddress !== undefined) await requireKeepalived();
+    await this.#requireRootfs(progress);
     await this.#installPrograms();
     const { runtime } = this;
-    if (runtime === 'docker') await this.#docker.installPrograms();
+    if (runtime === 'docker') await this.#docker.installPrograms(progress);
     const store = runtime === 'docker' ? this.#docker : this.#images;
     const digest = await store.prepare(images, progress);
     // What machines let their pods see depends on it, so that they boot again, with the disks that they have.
-    if (this.lacksUplink) await this.#powerOff();
-    if (this.#labPid === undefined) await this.#bootLab(images, progress);
+    const hasOtherMounts = JSON.stringify(mounts) !== JSON.stringify(savedMounts(this.#paths.root));
+    if (this.lacksUplink || hasOtherMounts) await this.#powerOff();
+    if (this.#labPid === undefined) await this.#bootLab(images, mounts, progress);
     else await this.#network.repair(images, progress);
     const specs = this.#wantedSpecs;
     if (specs.length > this.#specs.length) await writeFile(this.#specsFile, JSON.stringify(specs));
@@ -242,7 +253,24 @@ export class LabDriver implements MachineDriver {
     const machines = this.machines();
     await Promise.all(machines.filter(isControlPlane).map(boot));
     for (const worker of machines.filter((machine) => !isControlPlane(machine))) worker.waitFor(boot(worker));
+    if (runtime === 'containerd') await keepSharedCache(this.#cache);
     return machines;
+  }
+
+  #refuseUnsupported(): void {
+    requireUsableHost();
+    if (!isRoot() && this.runtime === 'docker')
+      throw new MachineError(
+        'not-root',
+        'nodes with a Docker Engine need root',
+        'run the command as root, or use the default runtime, containerd',
+      );
+  }
+
+  /** Callers that bring their own images have not built it. */
+  async #requireRootfs(progress: (detail: string) => void): Promise<void> {
+    if (existsSync(currentRootfs(this.#cache))) return;
+    await buildRootfs({ cache: this.#cache, deployDirectory: this.#options.deployDirectory, progress });
   }
 
   async #installPrograms(): Promise<void> {
@@ -262,21 +290,26 @@ export class LabDriver implements MachineDriver {
       await linkOrCopy(path.join(built, name), path.join(`${programs}.new`, name));
     await rm(programs, { recursive: true, force: true });
     await rename(`${programs}.new`, programs);
-    for (const name of ['coxswain', 'kubeadm', 'kubelet', 'etcdutl', 'crictl'])
-      await writeFile(path.join(this.#paths.bin, name), startScript(this.#paths.bin, name), { mode: 0o755 });
-    const tools = systemTools.map((name) => [name, path.join(this.#paths.scripts, 'tools', name)] as const);
-    for (const [name, target] of [['node', process.execPath] as const, ...tools]) {
+    for (const name of ['coxswain', 'kubeadm', 'kubelet', 'etcdutl', 'etcdctl', 'crictl'])
+      await replaceFile(path.join(this.#paths.bin, name), startScript(this.#paths.bin, name), { mode: 0o755 });
+    // Earlier releases linked the host's Node.js here.
+    await rm(path.join(this.#paths.bin, 'node'), { force: true });
+    const tools = [...systemTools, 'crun-rootless'].map(
+      (name) => [name, path.join(this.#paths.scripts, 'tools', name)] as const,
+    );
+    for (const [name, target] of tools) {
       const tool = path.join(this.#paths.bin, name);
       await rm(tool, { force: true });
       await symlink(target, tool);
     }
   }
 
-  async #bootLab(images: string, progress: (detail: string) => void): Promise<void> {
+  async #bootLab(images: string, mounts: readonly HostMount[], progress: (detail: string) => void): Promise<void> {
     progress('booting the lab');
     await mkdir(this.#paths.root, { recursive: true });
+    await removeEarlierRootfs(this.#cache);
     try {
-      await this.#network.start(images, () => this.#createNamespaces());
+      await this.#network.start(images, () => this.#createNamespaces(mounts));
     } catch (err) {
       // The next call must not take it for one that is whole.
       await this.#powerOff();
@@ -284,7 +317,7 @@ export class LabDriver implements MachineDriver {
     }
   }
 
-  async #createNamespaces(): Promise<void> {
+  async #createNamespaces(mounts: readonly HostMount[]): Promise<void> {
     await writeFile(path.join(this.#paths.root, 'host-port'), String(this.hostPort));
     const specs = this.#specs;
     if (this.quick !== undefined) await keepQuickFlags(this.#paths.root, this.quick);
@@ -292,8 +325,12 @@ export class LabDriver implements MachineDriver {
       await writeFile(path.join(this.#paths.root, begunFile), JSON.stringify(this.#options.begunWith ?? []));
     await writeFile(this.#specsFile, JSON.stringify(specs));
     await writeFile(path.join(this.#paths.root, 'runtime'), this.runtime);
-    await mustRun(path.join(this.#paths.scripts, 'lab-up.sh'), [this.#paths.root], {
-      fix: 'see that this user may make namespaces (root), and that iproute2, tini and util-linux are installed ("make deps")',
+    await saveMounts(this.#paths.root, mounts);
+    const isDelegated = !isRoot() && whyNotDelegated() === undefined;
+    const script = [path.join(this.#paths.scripts, 'lab-up.sh'), this.#paths.root];
+    await this.#toolbox.mustRun(isDelegated ? [...script, '--delegated'] : script, {
+      prefix: isDelegated ? delegatedScope() : [],
+      fix: 'run "coxswain doctor"',
     });
   }
 
@@ -306,7 +343,9 @@ export class LabDriver implements MachineDriver {
 
   async halt(): Promise<void> {
     await this.#powerOff();
-    await mustRun('bash', ['-c', sweep, this.#paths.scripts, this.#paths.root], {
+    // systemd removes an ordinary user's cgroups.
+    if (!isRoot()) return;
+    await this.#toolbox.mustRun(['bash', '-c', sweep, this.#paths.scripts, this.#paths.root], {
       fix: 'see "ps" for processes in state D, which wait for a disk',
     });
   }
@@ -328,7 +367,8 @@ export class LabDriver implements MachineDriver {
   async #powerOff(): Promise<void> {
     const pid = this.#labPid;
     this.#network.stop();
-    if (pid !== undefined) process.kill(pid, 'SIGKILL');
+    // Without cgroups, nothing else finds a lab whose boot was interrupted.
+    for (const each of pid === undefined ? bootProcesses(this.#paths.root) : [pid]) killIfRunning(each);
     const deadline = Date.now() + 15_000;
     while (pid !== undefined && existsSync(`/proc/${pid}`) && Date.now() < deadline)
       await new Promise((resolve) => {
@@ -343,13 +383,17 @@ export class LabDriver implements MachineDriver {
   }
 }
 
-async function requireKeepalived(): Promise<void> {
-  if ((await runCommand('sh', ['-c', 'command -v keepalived'])).code !== 0)
-    throw new MachineError(
-      'missing-program',
-      'keepalived is not installed, which moves the address of a control plane that has several machines',
-      'run "apt-get install keepalived" as root',
-    );
+/** Nodes see the scripts at their real path only. */
+function realPath(directory: string): string {
+  return existsSync(directory) ? realpathSync(directory) : directory;
+}
+
+function killIfRunning(pid: number): void {
+  try {
+    process.kill(pid, 'SIGKILL');
+  } catch (err) {
+    if (errorCode(err) !== 'ESRCH') throw err;
+  }
 }
 
 async function linkOrCopy(from: string, to: string): Promise<void> {

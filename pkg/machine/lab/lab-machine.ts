@@ -1,43 +1,64 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { chmod, lstat, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
+import { constants } from 'node:os';
 import path from 'node:path';
 import { MachineError, type CommandOptions, type CommandResult, type Machine } from '../machine.ts';
-import { mustRun, runCommand } from '../run-command.ts';
+import { checkResult, runCommand } from '../run-command.ts';
 import type { MachineSpec } from '../topology.ts';
-import { labPid, machinePids } from './lab-process.ts';
+import { delegatedScope, isBelowUserManager } from './cgroup-support.ts';
+import { labHasCgroups, labPid, machinePids } from './lab-process.ts';
+import { standardPath, Toolbox, type Command } from './toolbox.ts';
+import { hasSingleId, isRoot, joinUserNamespaceFlags } from './user-namespace.ts';
 
 const namespaces = { mnt: 'mount', net: 'net', pid: 'pid', uts: 'uts', ipc: 'ipc', cgroup: 'cgroup' };
 
 /**
- * Returns the arguments of nsenter for a command in the lab, whose first process is the only one of `pids`, or on a machine
- * of it, whose first process as the lab counts comes second. `join.sh` says why some hosts need it; it takes time on each call.
+ * Returns the arguments of nsenter for a command in the lab, whose first process is the only one of `pids`, or on a
+ * node, whose first process as the lab counts comes second. `join.sh` says why some hosts need it; it takes time.
  */
 export function enter(scripts: string, pids: readonly number[], command: readonly string[]): readonly string[] {
-  const isDelegated = /^\S+ \S+ cgroup2 \S*nsdelegate/m.test(readFileSync('/proc/self/mounts', 'utf8'));
+  const user = joinUserNamespaceFlags(pids[0] ?? 0);
+  const joins = user.length > 0 || /^\S+ \S+ cgroup2 \S*nsdelegate/m.test(readFileSync('/proc/self/mounts', 'utf8'));
   const folder = `/proc/${pids.join('/root/proc/')}/ns`;
   const flags = Object.entries(namespaces).flatMap(([file, flag]) =>
-    isDelegated && flag === 'cgroup' ? [] : [`--${flag}=${folder}/${file}`],
+    joins && flag === 'cgroup' ? [] : [`--${flag}=${folder}/${file}`],
   );
-  return [...flags, '--', ...(isDelegated ? [path.join(scripts, 'join.sh')] : []), ...command];
+  return [...user, ...flags, '--', ...(joins ? [path.join(scripts, 'join.sh')] : []), ...command];
+}
+
+/** Returns the whole command line for `enter`, with an nsenter that the host need not have. */
+export function enterCommand(paths: LabPaths, pids: readonly number[], command: readonly string[]): Command {
+  const nsenter = new Toolbox(path.dirname(paths.root)).nsenter(enter(paths.scripts, pids, command));
+  if (isRoot() || !labHasCgroups(paths.root) || isBelowUserManager()) return nsenter;
+  const [program = '', ...args] = delegatedScope();
+  return [program, ...args, ...nsenter];
 }
 
 /**
- * A machine's own environment. Of this process's, whose proxies, credentials and NODE_OPTIONS are its user's, it gets the
+ * A node's own environment. Of this process's, whose proxies, credentials and NODE_OPTIONS are its user's, it gets the
  * terminal and what is meant for these programs.
  */
 function environment(bin: string): Readonly<Record<string, string | undefined>> {
   const given = Object.entries(process.env).map(([name, value]): [string, string | undefined] => [
     name,
-    /^(TERM|TZ|LANG|LC_\w+|COXSWAIN_\w+)$/.test(name) ? value : undefined,
+    /^(TERM|TZ|COXSWAIN_\w+)$/.test(name) ? value : undefined,
   ]);
   return {
     ...Object.fromEntries(given),
-    PATH: `${bin}:${process.env['PATH'] ?? '/usr/sbin:/usr/bin:/sbin:/bin'}`,
+    PATH: `${bin}:${standardPath}`,
+    // The root filesystem has no other locale.
+    LANG: 'C.UTF-8',
     KUBECONFIG: '/etc/kubernetes/admin.conf',
-    // The host's may hold this project, or somebody's own kubeconfig.
     HOME: '/var/lib/root',
   };
 }
+
+/** kubectl works from the start, and a file that is copied to ~/.kube/config takes precedence. */
+const shellProfile = `cd; unset KUBECONFIG
+[ ! -e /etc/kubernetes/admin.conf ] || export KUBECONFIG=~/.kube/config:/etc/kubernetes/admin.conf
+exec "$@"`;
 
 export interface LabPaths {
   /** .coxswain/lab */
@@ -87,7 +108,7 @@ export class LabMachine implements Machine {
   /** As above, for what needs the machine to be on. */
   get #livingPids(): readonly [lab: number, machine: number] {
     const pids = this.#pids;
-    if (pids === undefined) throw new MachineError('not-up', `${this.name} is not up`, 'run "make up"');
+    if (pids === undefined) throw new MachineError('not-up', `${this.name} is not up`, 'run "coxswain start"');
     return pids;
   }
 
@@ -95,15 +116,18 @@ export class LabMachine implements Machine {
     return this.#pids !== undefined;
   }
 
-  /** Written by deploy/lab/inside.sh at each boot; empty when there is nothing to say. */
   get notice(): string | undefined {
-    const file = path.join(this.#disk, 'notice');
-    const text = existsSync(file) ? readFileSync(file, 'utf8').trim() : '';
-    return text === '' ? undefined : text;
+    const lab = this.#pids?.[0];
+    if (lab === undefined) return undefined;
+    const limits = [
+      ...(labHasCgroups(this.#paths.root) ? [] : ['does not enforce CPU and memory limits']),
+      ...(hasSingleId(lab) ? ['runs all containers as one user (runAsUser and fsGroup have no effect)'] : []),
+    ];
+    return limits.length === 0 ? undefined : `${limits.join(', and ')}; "coxswain doctor" explains why`;
   }
 
   get kubeletLog(): string {
-    return `read /var/log/kubelet.log on ${this.name} ("make shell NODE=${this.name}")`;
+    return `read /var/log/kubelet.log on ${this.name} ("coxswain shell ${this.name}")`;
   }
 
   /** Arguments of nsenter, run from outside the lab, for a command on this node. */
@@ -113,8 +137,25 @@ export class LabMachine implements Machine {
 
   async exec(command: readonly string[], options: CommandOptions = {}): Promise<CommandResult> {
     await this.#booting;
-    const env = { ...environment(this.#paths.bin), ...options.env };
-    return runCommand('nsenter', this.enter(command), { ...options, env });
+    return this.#run(this.#livingPids, command, options);
+  }
+
+  /** Runs a command, by default an interactive shell, on this process's terminal. Returns its exit code. */
+  async shell(command: readonly string[] = []): Promise<number> {
+    const wanted = ['bash', '--norc', '-c', shellProfile, 'bash', ...(command.length > 0 ? command : ['bash', '-i'])];
+    const [program, ...args] = enterCommand(this.#paths, this.#livingPids, wanted);
+    const child = spawn(program, args, { stdio: 'inherit', env: environment(this.#paths.bin) });
+    const [code, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals];
+    return code ?? 128 + constants.signals[signal];
+  }
+
+  #run(pids: readonly number[], command: readonly string[], options: CommandOptions = {}): Promise<CommandResult> {
+    const [program, ...args] = enterCommand(this.#paths, pids, command);
+    return runCommand(program, args, { ...options, env: { ...environment(this.#paths.bin), ...options.env } });
+  }
+
+  async #mustRun(pids: readonly number[], command: readonly string[], options?: CommandOptions): Promise<string> {
+    return checkResult(command, await this.#run(pids, command, options));
   }
 
   /** For files below /run, where nobody else makes links. */
@@ -146,18 +187,18 @@ export class LabMachine implements Machine {
       return;
     }
     const script = 'umask 077; mkdir -p "$(dirname "$0")" && cat > "$0" && chmod "$1" "$0"';
-    await mustRun('nsenter', this.enter(['sh', '-c', script, file, mode.toString(8)]), { input: content });
+    await this.#mustRun(this.#livingPids, ['sh', '-c', script, file, mode.toString(8)], { input: content });
   }
 
   async readFile(file: string): Promise<string> {
     const seen = await this.#seenFromHere(file);
-    return seen === undefined ? mustRun('nsenter', this.enter(['cat', file])) : readFile(seen, 'utf8');
+    return seen === undefined ? this.#mustRun(this.#livingPids, ['cat', file]) : readFile(seen, 'utf8');
   }
 
   async listFiles(folder: string): Promise<readonly string[]> {
     const seen = await this.#seenFromHere(folder);
     if (seen === undefined)
-      return (await mustRun('nsenter', this.enter(['find', folder, '-printf', '%P\n']))).split('\n');
+      return (await this.#mustRun(this.#livingPids, ['find', folder, '-printf', '%P\n'])).split('\n');
     return readdir(seen, { recursive: true });
   }
 
@@ -177,7 +218,7 @@ cd /run/services; for name in *; do [ -e "$name/stopped" ] || systemctl start "$
     const [lab, pid] = pids;
     // Its link goes first: the kernel would close the connections of the dying processes in due form.
     const script = 'ip link set "v-$0" down; kill -KILL "$1"';
-    await runCommand('nsenter', enter(this.#paths.scripts, [lab], ['sh', '-c', script, this.name, String(pid)]));
+    await this.#run([lab], ['sh', '-c', script, this.name, String(pid)]);
     const deadline = Date.now() + 10_000;
     while (this.isUp && Date.now() < deadline)
       await new Promise((resolve) => {
@@ -187,17 +228,17 @@ cd /run/services; for name in *; do [ -e "$name/stopped" ] || systemctl start "$
 
   async setLink(isUp: boolean): Promise<void> {
     const lab = labPid(this.#paths.root);
-    if (lab === undefined) throw new MachineError('not-up', 'the lab is not up', 'run "make up"');
+    if (lab === undefined) throw new MachineError('not-up', 'the lab is not up', 'run "coxswain start"');
     const set = ['ip', 'link', 'set', `v-${this.name}`, isUp ? 'up' : 'down'];
-    await mustRun('nsenter', enter(this.#paths.scripts, [lab], set));
+    await this.#mustRun([lab], set);
   }
 
   async powerOn(): Promise<void> {
     if (this.isUp) return;
     const lab = labPid(this.#paths.root);
-    if (lab === undefined) throw new MachineError('not-up', 'the lab is not up', 'run "make up"');
+    if (lab === undefined) throw new MachineError('not-up', 'the lab is not up', 'run "coxswain start"');
     await this.#prepareBoot(this.#disk);
     const boot = [path.join(this.#paths.scripts, 'node-up.sh'), this.#paths.root, this.name, this.ip];
-    await mustRun('nsenter', enter(this.#paths.scripts, [lab], boot), { env: environment(this.#paths.bin) });
+    await this.#mustRun([lab], boot);
   }
 }

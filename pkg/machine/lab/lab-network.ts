@@ -1,4 +1,3 @@
-import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
@@ -6,14 +5,15 @@ import { createServer, type Server } from 'node:net';
 import path from 'node:path';
 import type { NetworkSettings } from '../cluster-settings.ts';
 import { MachineError, type ForwardedPort } from '../machine.ts';
-import { mustRun } from '../run-command.ts';
 import { savedFolder } from '../saved/open-cluster.ts';
 import { apiPort, isControlPlane, type MachineSpec } from '../topology.ts';
 import { isListening } from './is-listening.ts';
-import { enter, type LabPaths } from './lab-machine.ts';
+import type { LabPaths } from './lab-machine.ts';
 import { labPid, uplinkPid } from './lab-process.ts';
 import { PagePort } from './page-port.ts';
 import type { MachineService } from './services.ts';
+import { spawnInLab, spawnOnHost } from './spawn-service.ts';
+import { toolboxFor } from './toolbox.ts';
 
 /** What the network needs to know about its cluster. */
 export interface NetworkedCluster {
@@ -119,7 +119,8 @@ export class LabNetwork {
     await this.#withListeners(async (listener, page) => {
       await createNamespaces();
       if (this.#options.uplink === true) {
-        await mustRun(path.join(this.#paths.scripts, 'uplink.sh'), [this.#paths.root, String(this.#labPid)], {
+        const script = path.join(this.#paths.scripts, 'uplink.sh');
+        await toolboxFor(this.#paths.root).mustRun([script, this.#paths.root, String(this.#labPid)], {
           fix: 'see that slirp4netns is installed ("make deps"), then run "UPLINK=1 make up" again',
         });
         this.#startUplink(images);
@@ -160,7 +161,7 @@ export class LabNetwork {
     if (port !== undefined && (await isListening(port))) return;
     const page = await this.#page.listen();
     const flags = ['--kubeconfig', this.#options.cluster().adminFile, '--page-file', file];
-    this.#spawnInside('page', ['cluster', 'page', ...flags], [fileDescriptor(page)]);
+    spawnInLab(this.#paths, 'page', ['cluster', 'page', ...flags], [fileDescriptor(page)]);
     page.close();
   }
 
@@ -172,7 +173,8 @@ export class LabNetwork {
     const uplink = this.#hasUplink ? ['--uplink-socket', uplinkSocket] : [];
     const key = existsSync(this.#file('registry.key')) ? ['--registry-key', this.#file('registry.key')] : [];
     const saved = this.#savedLayout === undefined ? [] : ['--saved-layout', this.#savedLayout];
-    this.#spawnInside(
+    spawnInLab(
+      this.#paths,
       'forward',
       [
         ...['cluster', 'forward', '--target', `${sharedAddress ?? control?.ip}:${apiPort}`],
@@ -187,21 +189,8 @@ export class LabNetwork {
 
   /** On the host's network, but in the cluster's PID namespace, so that it ends with the cluster. */
   #startUplink(images: string): void {
-    const log = openSync(this.#file('uplink.log'), 'a');
-    const program = [path.join(this.#paths.bin, 'coxswain'), 'cluster', 'uplink'];
     const flags = ['--layout', pulledLayout(images), '--listen', `/proc/${this.#labPid}/root${uplinkSocket}`];
-    spawn('nsenter', ['-t', String(this.#labPid), '-p', '--', ...program, ...flags], {
-      detached: true,
-      stdio: ['ignore', log, log],
-    }).unref();
-    closeSync(log);
-  }
-
-  #spawnInside(name: string, args: readonly string[], fds: readonly number[] = []): void {
-    const log = openSync(this.#file(`${name}.log`), 'a');
-    const command = enter(this.#paths.scripts, [this.#labPid ?? 0], [path.join(this.#paths.bin, 'coxswain'), ...args]);
-    spawn('nsenter', command, { detached: true, stdio: ['ignore', log, log, ...fds] }).unref();
-    closeSync(log);
+    spawnOnHost(this.#paths, 'uplink', ['cluster', 'uplink', ...flags]);
   }
 }
 

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 
 function firstLine(file: string): string {
@@ -19,13 +19,44 @@ function isInGroup(process: string, group: string): boolean {
     .some((line) => `${line.split(':').slice(2).join(':')}/`.includes(`/${group}/`));
 }
 
+function isSameDirectory(a: string, b: string): boolean {
+  try {
+    return a === b || realpathSync(a) === realpathSync(b);
+  } catch {
+    return false;
+  }
+}
+
+/** Without cgroups, the first process of a lab or a node is recognized by its arguments. */
+function isInit(process: string, kind: 'lab' | 'node', root: string, name = ''): boolean {
+  const words = firstLine(path.join(process, 'cmdline')).split('\0');
+  const script = words.findIndex((word) => word.endsWith('/inside.sh'));
+  if (script < 0 || !words.includes('/usr/bin/tini-static')) return false;
+  const [itsKind, itsRoot = '', itsName = ''] = words.slice(script + 1);
+  return itsKind === kind && itsName === name && isSameDirectory(itsRoot, root);
+}
+
 /**
  * The first process of the lab in this folder, or undefined when it does not run. A number alone proves nothing: the file
  * outlives a reboot, and numbers are used again. The lab's cgroup has a name that no other one ever has.
  */
 export function labPid(root: string): number | undefined {
   const [pid, group] = [Number(firstLine(path.join(root, 'pid'))), firstLine(path.join(root, 'cgroup'))];
-  return pid > 0 && group.startsWith('coxswain-lab.') && isInGroup(`/proc/${pid}`, group) ? pid : undefined;
+  if (!(pid > 0 && group.startsWith('coxswain-lab.'))) return undefined;
+  return isInGroup(`/proc/${pid}`, group) || isInit(`/proc/${pid}`, 'lab', root) ? pid : undefined;
+}
+
+/** Whether the running lab has cgroups of its own, so that its nodes can enforce limits. */
+export function labHasCgroups(root: string): boolean {
+  const pid = labPid(root);
+  return pid !== undefined && isInGroup(`/proc/${pid}`, firstLine(path.join(root, 'cgroup')));
+}
+
+/** The lab's first process and the one that started it, also when the boot was interrupted before its ID was written. */
+export function bootProcesses(root: string): readonly number[] {
+  return (process.platform === 'linux' ? readdirSync('/proc') : [])
+    .filter((name) => /^\d+$/.test(name) && isInit(`/proc/${name}`, 'lab', root))
+    .map(Number);
 }
 
 /** The first process of a machine, as the lab counts, and the lab's; undefined when one of them does not run. */
@@ -33,7 +64,9 @@ export function machinePids(root: string, name: string): readonly [lab: number, 
   const lab = labPid(root);
   const pid = Number(firstLine(path.join(root, 'nodes', name, 'pid')));
   const group = `${firstLine(path.join(root, 'cgroup'))}/${name}`;
-  return lab !== undefined && pid > 0 && isInGroup(`/proc/${lab}/root/proc/${pid}`, group) ? [lab, pid] : undefined;
+  if (lab === undefined || !(pid > 0)) return undefined;
+  const process = `/proc/${lab}/root/proc/${pid}`;
+  return isInGroup(process, group) || isInit(process, 'node', root, name) ? [lab, pid] : undefined;
 }
 
 /** The process that gives a lab its uplink. Podman has one of the same name for each of its networks. */

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { copyFile, mkdir, readdir, rename, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { mustRun } from '../run-command.ts';
+import { toolboxFor } from './toolbox.ts';
 
 /** Below these lie images' own files, thousands of them, and no database of the runtime. */
 const contents = new Set(['snapshots', 'overlay2', 'io.containerd.content.v1.content']);
@@ -29,9 +29,10 @@ export async function seedImages(
   const stamp = `${root}.images`;
   if (existsSync(root) && existsSync(stamp)) return false;
   await rm(stamp, { force: true });
-  await rm(root, { recursive: true, force: true });
+  const toolbox = toolboxFor(root);
+  await toolbox.remove(root);
   await mkdir(path.dirname(root), { recursive: true });
-  await mustRun('cp', ['-al', typeof template === 'string' ? template : await template(), root]);
+  await toolbox.mustRun(['cp', '-al', typeof template === 'string' ? template : await template(), root]);
   for (const file of await databases(root)) {
     await copyFile(file, `${file}.own`);
     await rename(`${file}.own`, file);

@@ -1,10 +1,12 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { appendFile, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { shellWord } from '../../base/program-shell.ts';
-import { containerdConfig, installedOciRuntime } from '../containerd-config.ts';
+import { containerdConfig } from '../containerd-config.ts';
 import { keepalivedConfig } from '../keepalived-config.ts';
+import { rootlessKubeletFlags } from '../rootless-kubelet.ts';
 import { isControlPlane, type MachineSpec } from '../topology.ts';
+import { isRoot } from './user-namespace.ts';
 
 const kubeletCommand =
   'exec kubelet --config=/var/lib/kubelet/config.yaml --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf --kubeconfig=/etc/kubernetes/kubelet.conf $(. /var/lib/kubelet/kubeadm-flags.env; echo "$KUBELET_KUBEADM_ARGS")';
@@ -19,11 +21,14 @@ export interface MachineService {
 
 export const containerd: MachineService = { name: 'containerd', command: ['containerd'] };
 /** Starts once kubeadm has configured it. */
-const kubelet: MachineService = {
-  name: 'kubelet',
-  condition: '/var/lib/kubelet/kubeadm-flags.env',
-  command: ['sh', '-c', kubeletCommand],
-};
+function kubelet({ hasCgroups }: BootOptions): MachineService {
+  const flags = rootlessKubeletFlags({ inUserNamespace: !isRoot(), hasCgroups });
+  return {
+    name: 'kubelet',
+    condition: '/var/lib/kubelet/kubeadm-flags.env',
+    command: ['sh', '-c', [kubeletCommand, ...flags].join(' ')],
+  };
+}
 
 /** Only who has an API server may have the address at which clients look for one. */
 const keepalived: MachineService = {
@@ -42,6 +47,23 @@ export interface BootOptions {
   /** The cluster, where it is one process of this machine; absent where kubeadm makes it. */
   readonly cluster?: MachineService | undefined;
   readonly criSocket?: string;
+  readonly hasCgroups: boolean;
+}
+
+/** Whether a process with this /proc/PID/status has CAP_SYS_RESOURCE, without which no OOM score can be lowered. */
+export function canLowerOomScore(status: string): boolean {
+  const capSysResource = 24n;
+  return ((BigInt(`0x${/^CapEff:\s*(\w+)/m.exec(status)?.[1] ?? 0}`) >> capSysResource) & 1n) === 1n;
+}
+
+function runtimeConfig({ hasCgroups }: BootOptions): string {
+  // Capabilities in a user namespace do not count for this.
+  const isInitialNamespace = readFileSync('/proc/self/uid_map', 'utf8').includes('4294967295');
+  return containerdConfig({
+    restrictOomScoreAdjust: !(isInitialNamespace && canLowerOomScore(readFileSync('/proc/self/status', 'utf8'))),
+    ociRuntime: isRoot() ? 'crun' : 'crun-rootless',
+    disableCgroups: !hasCgroups,
+  });
 }
 
 /** Machines of earlier releases have no thresholds: their host's full disk would evict their pods. */
@@ -61,8 +83,7 @@ export async function prepareBoot(disk: string, machine: MachineSpec, options: B
   const { scripts, sharedAddress, runtime, criSocket } = options;
   const shares = sharedAddress !== undefined && isControlPlane(machine);
   const settings: Readonly<Record<string, string | false>> = {
-    'containerd/config.toml':
-      criSocket === undefined && containerdConfig({ restrictOomScoreAdjust: true, ociRuntime: installedOciRuntime() }),
+    'containerd/config.toml': criSocket === undefined && runtimeConfig(options),
     'crictl.yaml': criSocket !== undefined && `runtime-endpoint: ${criSocket}\n`,
     'keepalived/keepalived.conf':
       shares && keepalivedConfig({ name: machine.name, address: sharedAddress, device: 'eth0' }),
@@ -76,7 +97,8 @@ export async function prepareBoot(disk: string, machine: MachineSpec, options: B
     await writeFile(file, text, { mode: 0o644 });
   }
   await keepPods(path.join(disk, 'var-lib/kubelet/config.yaml'));
-  const programs = options.cluster === undefined ? [kubelet, ...(shares ? [keepalived] : [])] : [options.cluster];
+  const programs =
+    options.cluster === undefined ? [kubelet(options), ...(shares ? [keepalived] : [])] : [options.cluster];
   const services = [...runtime, ...programs].map(({ name, condition = '-', command }) =>
     ['setsid', '-f', path.join(scripts, 'supervise.sh'), `/var/log/${name}.log`, condition, ...command]
       .map(shellWord)

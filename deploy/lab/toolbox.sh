@@ -1,0 +1,36 @@
+# shellcheck shell=dash
+# toolbox.sh ROOTFS PACKAGE STATE COMMAND...   Runs a command with the host's files and the /usr of ROOTFS. The host's
+# own root is at /.host. Called by pkg/machine/lab/toolbox.ts in a new mount namespace, with the static busybox of
+# ROOTFS as its shell: mount, mkdir and the others are its applets, so the host needs none of them.
+set -e
+rootfs=$1 package=$2 state=$3 new=$1/mnt directory=$PWD
+shift 3
+mount -t tmpfs -o mode=755 toolbox "$new"
+# Recursive bind mounts of the directories above it leave it out.
+mount --make-unbindable "$new"
+mkdir "$new/usr" "$new/.host"
+mount --bind "$rootfs/usr" "$new/usr"
+for name in bin sbin lib lib64; do ln -s "usr/$name" "$new/$name"; done
+for entry in /* /.[!.]*; do
+  if [ ! -d "$entry" ] || [ -e "$new$entry" ] || [ -L "$new$entry" ]; then continue; fi
+  if [ -L "$entry" ]; then cp -P "$entry" "$new$entry"; continue; fi
+  mkdir "$new$entry"
+  # A directory that this user cannot enter is of no use to the command either.
+  mount --rbind "$entry" "$new$entry" 2> /dev/null || true
+done
+# A global npm package is below /usr.
+for entry in "$package" "$state"; do
+  case $entry in /usr/*) mkdir -p "$new$entry"; mount --rbind "$entry" "$new$entry" ;; esac
+done
+cd "$new"
+mount --make-private .
+export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C.UTF-8
+unset LD_LIBRARY_PATH LD_PRELOAD NODE_OPTIONS BASH_ENV TAR_OPTIONS
+{ read -r _ _ count; read -r more || true; } < /proc/self/uid_map
+if [ "$count$more" = 1 ]; then set -- setpriv --seccomp-filter /usr/lib/coxswain/single-id.bpf "$@"; fi
+[ -x ".$directory" ] || directory=/
+set -- /usr/bin/env --chdir="$directory" -- "$@"
+if pivot_root . .host 2> /dev/null; then exec "$@"; fi
+# Docker's seccomp profile forbids pivot_root. This is enough to build images, but not to run nodes.
+mount --move . /
+exec chroot . "$@"

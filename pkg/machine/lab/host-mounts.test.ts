@@ -1,0 +1,28 @@
+import { realpathSync } from 'node:fs';
+import { checkedMounts } from './host-mounts.ts';
+
+const hostPath = realpathSync(__dirname);
+const own = { bin: `${hostPath}/state/bin`, scripts: '/opt/coxswain/deploy/lab' };
+const check = (...nodePaths: readonly string[]): readonly string[] =>
+  checkedMounts(
+    nodePaths.map((nodePath) => ({ hostPath, nodePath, readOnly: false })),
+    own,
+  ).map(({ nodePath }) => nodePath);
+
+test('a parent is mounted before what lies below it', () => {
+  expect(check('/src/app/', '/src', '/var/lib/data')).toEqual(['/src', '/src/app', '/var/lib/data']);
+});
+
+test.each(['/', '/usr', '/etc', '/var/lib', '/src/../proc', '/opt/coxswain'])('%s would hide what nodes need', (at) => {
+  expect(() => check(at)).toThrow('which nodes need');
+});
+
+test('a directory that contains the state directory can be mounted at its own path', () => {
+  expect(check(hostPath)).toEqual([hostPath]);
+});
+
+test('a missing directory and a repeated path are rejected', () => {
+  const missing = { hostPath: `${hostPath}/missing`, nodePath: '/src', readOnly: false };
+  expect(() => checkedMounts([missing], own)).toThrow('it does not exist');
+  expect(() => check('/src', '/src/')).toThrow('two mounts use /src');
+});

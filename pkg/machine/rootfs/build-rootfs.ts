@@ -1,0 +1,118 @@
+import { createHash } from 'node:crypto';
+import { constants, statSync } from 'node:fs';
+import { chmod, copyFile, lstat, mkdir, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import { MachineError } from '../machine.ts';
+import { runCommand } from '../run-command.ts';
+import { fetchPackages, packageSources } from './fetch-packages.ts';
+import { groupSuites, hostArchitecture, pinnedPackages, type PackageGroup } from './package-list.ts';
+import { installRootfs, withOwnLibraries } from './rootfs.ts';
+import { singleIdFilter } from './single-id-filter.ts';
+import { excludedFiles, missingUnpackTools, unpackPackages } from './unpack-packages.ts';
+
+export interface RootfsBuild {
+  readonly cache: string;
+  readonly deployDirectory: string;
+  readonly progress: (detail: string) => void;
+}
+
+/** What Debian's installer and the packages' scripts would write. Those scripts need root, so they do not run. */
+const files: Readonly<Record<string, string>> = {
+  'etc/passwd': 'root:x:0:0:root:/var/lib/root:/bin/bash\nnobody:x:65534:65534:nobody:/:/usr/sbin/nologin\n',
+  'etc/group': 'root:x:0:\ntty:x:5:\nnogroup:x:65534:\n',
+  'etc/hosts': '127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n',
+  'etc/nsswitch.conf': 'passwd: files\ngroup: files\nhosts: files dns\nprotocols: files\nservices: files\n',
+  'etc/resolv.conf': 'nameserver 10.0.2.3\n',
+};
+
+const iptablesNames = ['iptables', 'ip6tables'].flatMap((name) => [name, `${name}-save`, `${name}-restore`]);
+const busyboxNames = 'killall less nc netstat nslookup ping traceroute unzip wget which xxd'.split(' ');
+const links: Readonly<Record<string, string>> = {
+  'usr/bin/awk': 'mawk',
+  'usr/bin/vi': 'vim.tiny',
+  'usr/bin/vim': 'vim.tiny',
+  'var/run': '../run',
+  'var/lock': '../run/lock',
+  'etc/mtab': '../proc/self/mounts',
+  ...Object.fromEntries(iptablesNames.map((name) => [`usr/sbin/${name}`, 'xtables-nft-multi'])),
+  ...Object.fromEntries(busyboxNames.map((name) => [`usr/bin/${name}`, 'busybox'])),
+};
+const directories = 'dev proc sys run mnt srv opt/cni/bin home usr/local/bin usr/lib/coxswain etc/ssl/certs'.split(' ');
+
+/** Downloads a group of packages into the cache, and extracts them into `target`. */
+export async function addPackages(group: PackageGroup, target: string, build: RootfsBuild): Promise<void> {
+  const missing = missingUnpackTools();
+  if (missing.length > 0)
+    throw new MachineError(
+      'missing-program',
+      `unpacking Debian packages for the nodes needs ${missing.join(' and ')}`,
+      `install ${missing.join(' and ')}, or install the package coxswain-node-linux-${process.arch} beside coxswain`,
+    );
+  const debs = path.join(build.cache, 'debs', group);
+  const wanted = { suite: groupSuites[group], pinned: pinnedPackages(build.deployDirectory, group) };
+  const sources = packageSources(process.env);
+  if (!(await fetchPackages(debs, wanted, sources, build.progress)))
+    throw new MachineError(
+      'command-failed',
+      `${sources.mirror} does not have Debian ${wanted.suite}`,
+      'set DEBIAN_MIRROR to a mirror that has it',
+    );
+  await mkdir(target, { recursive: true });
+  await unpackPackages(debs, target, build.progress);
+}
+
+/** Whether the running Node.js needs only libraries that the root filesystem has. The builds of nodejs.org do. */
+async function fitsOwnNode(rootfs: string): Promise<boolean> {
+  const [loader] = withOwnLibraries(rootfs, '');
+  const libraries = ['--inhibit-cache', '--library-path', `./usr/lib/${hostArchitecture().triplet}`];
+  const list = ['-c', 'cd "$0" && exec "$@"', rootfs, loader, ...libraries, '--list', process.execPath];
+  const { code, stdout, stderr } = await runCommand('/bin/sh', list, { env: { LD_PRELOAD: undefined } });
+  const found = [...stdout.matchAll(/^\s*[^/\s]\S* => (.*)$/gm)].map(([, file = '']) => file);
+  return code === 0 && stderr === '' && found.every((file) => file.startsWith('./usr/lib/'));
+}
+
+async function addNode(rootfs: string, build: RootfsBuild): Promise<void> {
+  const node = path.join(rootfs, 'usr/local/bin/node');
+  if (await fitsOwnNode(rootfs)) await copyFile(process.execPath, node, constants.COPYFILE_FICLONE);
+  else {
+    await addPackages('nodejs', rootfs, build);
+    await symlink('../../bin/node', node);
+  }
+  await chmod(node, 0o755);
+  await symlink('../../local/bin/node', path.join(rootfs, 'usr/lib/coxswain/node'));
+}
+
+async function configure(rootfs: string): Promise<void> {
+  const inside = (name: string): string => path.join(rootfs, name);
+  const write = async (name: string, content: string | Buffer): Promise<void> => {
+    await writeFile(inside(name), content);
+    await chmod(inside(name), 0o644);
+  };
+  for (const name of ['.', ...directories]) {
+    await mkdir(inside(name), { recursive: true });
+    for (let part = name; part !== '.'; part = path.dirname(part)) await chmod(inside(part), 0o755);
+  }
+  await chmod(rootfs, 0o755);
+  for (const name of ['tmp', 'var/tmp']) await chmod(inside(name), 0o1777);
+  for (const [name, text] of Object.entries(files)) await write(name, text);
+  for (const [name, target] of Object.entries(links)) {
+    if (await lstat(inside(name)).catch(() => false)) await rm(inside(name), { recursive: true });
+    await symlink(target, inside(name));
+  }
+  const authorities = inside('usr/share/ca-certificates/mozilla');
+  const pems = await Promise.all((await readdir(authorities)).map((name) => readFile(path.join(authorities, name))));
+  await write('etc/ssl/certs/ca-certificates.crt', Buffer.concat(pems));
+  await write('usr/lib/coxswain/single-id.bpf', singleIdFilter(process.arch));
+}
+
+/** Builds the nodes' root filesystem from Debian packages and the running Node.js, unless the cache has it. */
+export async function buildRootfs(build: RootfsBuild): Promise<void> {
+  const packages = (['rootfs', 'nodejs'] as const).map((group) => pinnedPackages(build.deployDirectory, group));
+  const inputs = [packages, excludedFiles, files, links, directories, process.version, statSync(process.execPath).size];
+  const id = createHash('sha256').update(JSON.stringify(inputs)).update(singleIdFilter(process.arch)).digest('hex');
+  await installRootfs(build.cache, id.slice(0, 12), async (rootfs) => {
+    await addPackages('rootfs', rootfs, build);
+    await configure(rootfs);
+    await addNode(rootfs, build);
+  });
+}

@@ -1,0 +1,75 @@
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { MachineError } from '../machine.ts';
+
+/** One file of a Debian archive. */
+export interface DebianFile {
+  readonly sha256: string;
+  /** Relative to the archive's root, such as pool/main/b/bash/bash_5.2.37-2_amd64.deb. */
+  readonly path: string;
+}
+
+/** The groups of deploy/images/packages.list, each with the Debian release that it comes from. */
+export const groupSuites = {
+  rootfs: 'trixie',
+  nodejs: 'trixie',
+  docker: 'trixie',
+  trixie: 'trixie',
+  bookworm: 'bookworm',
+  bullseye: 'bullseye',
+} as const;
+export type PackageGroup = keyof typeof groupSuites;
+
+export interface Architecture {
+  readonly debian: string;
+  /** The directory of libraries below /usr/lib. */
+  readonly triplet: string;
+  readonly loader: string;
+}
+
+const architectures: Readonly<Record<string, Architecture>> = {
+  x64: { debian: 'amd64', triplet: 'x86_64-linux-gnu', loader: 'ld-linux-x86-64.so.2' },
+  arm64: { debian: 'arm64', triplet: 'aarch64-linux-gnu', loader: 'ld-linux-aarch64.so.1' },
+};
+
+export function hostArchitecture(): Architecture {
+  const found = architectures[process.arch];
+  if (found === undefined)
+    throw new MachineError('boot-failed', `nodes cannot run on ${process.arch}`, 'use an x86-64 or arm64 host');
+  return found;
+}
+
+/** Returns the pinned packages of a group. Each line of the list is "GROUP ARCHITECTURE SHA256 PATH". */
+export function pinnedPackages(deployDirectory: string, group: PackageGroup): readonly DebianFile[] {
+  const { debian } = hostArchitecture();
+  return readFileSync(path.join(deployDirectory, 'images/packages.list'), 'utf8')
+    .split('\n')
+    .map((line) => line.split(' '))
+    .filter(([name, architecture]) => name === group && architecture === debian)
+    .map(([, , sha256 = '', file = '']) => ({ sha256, path: file }));
+}
+
+export function packageName(file: DebianFile): string {
+  return path.basename(file.path).split('_')[0] ?? '';
+}
+
+export interface IndexedPackage extends DebianFile {
+  /** Of alternatives, the first. */
+  readonly depends: readonly string[];
+}
+
+/** Parses an archive's Packages index. */
+export function parseIndex(text: string): ReadonlyMap<string, IndexedPackage> {
+  const packages = new Map<string, IndexedPackage>();
+  for (const stanza of text.split('\n\n')) {
+    const name = /^Package: (.*)$/m.exec(stanza)?.[1];
+    if (name === undefined) continue;
+    const depends = [...stanza.matchAll(/^(?:Pre-)?Depends: (.*)$/gm)].flatMap(([, list = '']) => list.split(', '));
+    packages.set(name, {
+      path: /^Filename: (.*)$/m.exec(stanza)?.[1] ?? '',
+      sha256: /^SHA256: (.*)$/m.exec(stanza)?.[1] ?? '',
+      depends: depends.map((entry) => entry.split(/[ :]/)[0] ?? ''),
+    });
+  }
+  return packages;
+}

@@ -1,0 +1,75 @@
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { chmod, copyFile, link, mkdir, readdir, readlink, rename, rm, stat, symlink } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import path from 'node:path';
+import { errorCode } from '../../base/errors.ts';
+
+/** What a build leaves in a cluster's cache. Images that a user loaded or pulled are not shared. */
+const built = /^(rootfs(-\w+)?|debs|layout|containerd|state|.+\.inputs|coxswain-base\.tar\.gz|busybox-.+)$/;
+
+/** The same directory as deploy/share.sh uses. */
+function sharedImages(): string {
+  const base = process.env['XDG_CACHE_HOME'] || (process.getuid?.() === 0 ? '/var/cache' : `${homedir()}/.cache`);
+  return path.join(base, 'coxswain/images');
+}
+
+/** Copies a tree as hard links, or as files where it crosses file systems. Both sides replace files and never write. */
+async function linkTree(from: string, to: string, names = /./): Promise<void> {
+  await mkdir(to);
+  const entries = (await readdir(from, { withFileTypes: true })).filter(({ name }) => names.test(name));
+  const results = await Promise.allSettled(
+    entries.map(async (entry) => {
+      const [source, target] = [path.join(from, entry.name), path.join(to, entry.name)];
+      if (entry.isDirectory()) return linkTree(source, target);
+      return link(source, target).catch(async (err: unknown) => {
+        if (errorCode(err) !== 'EXDEV' && errorCode(err) !== 'EMLINK') throw err;
+        return entry.isSymbolicLink() ? symlink(await readlink(source), target) : copyFile(source, target);
+      });
+    }),
+  );
+  for (const result of results) if (result.status === 'rejected') throw result.reason;
+  await chmod(to, (await stat(from)).mode);
+}
+
+/** Replaces `to` with a copy of `from`, or leaves it alone: sharing only saves time, so a failure is not an error. */
+async function replaceWithLinks(from: string, to: string): Promise<void> {
+  const [fresh, former] = [`${to}.new-${process.pid}`, `${to}.former-${process.pid}`];
+  try {
+    await mkdir(path.dirname(to), { recursive: true, mode: 0o700 });
+    const { ino } = await stat(from);
+    await linkTree(from, fresh, built);
+    // Another process may have replaced the source meanwhile.
+    if ((await stat(from)).ino !== ino) return;
+    if (existsSync(to)) await rename(to, former);
+    await rename(fresh, to);
+  } catch (err) {
+    if (errorCode(err) === undefined) throw err;
+  } finally {
+    for (const leftover of [fresh, former]) await rm(leftover, { recursive: true, force: true }).catch(() => undefined);
+  }
+}
+
+/** Programs are run from the shared cache, so no other user may be able to write to it. */
+function isOwn(directory: string): boolean {
+  const found = statSync(directory, { throwIfNoEntry: false });
+  return found !== undefined && found.uid === process.getuid?.() && (found.mode & 0o022) === 0;
+}
+
+/** Starts a new cluster's cache with what this user built last. */
+export async function takeSharedCache(cache: string): Promise<void> {
+  const shared = sharedImages();
+  if (!existsSync(cache) && isOwn(path.dirname(shared))) await replaceWithLinks(shared, cache);
+}
+
+/** Offers what a cluster has built to this user's next clusters. */
+export async function keepSharedCache(cache: string): Promise<void> {
+  const shared = sharedImages();
+  if (existsSync(path.join(cache, 'layout/loaded'))) return;
+  if (existsSync(path.dirname(shared)) && !isOwn(path.dirname(shared))) return;
+  const version = async (directory: string): Promise<string> => {
+    const digest = path.join(directory, 'containerd/digest');
+    const rootfs = await readlink(path.join(directory, 'rootfs')).catch(() => '');
+    return `${rootfs} ${existsSync(digest) ? readFileSync(digest, 'utf8') : ''}`;
+  };
+  if ((await version(cache)) !== (await version(shared))) await replaceWithLinks(cache, shared);
+}

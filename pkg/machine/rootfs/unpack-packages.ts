@@ -1,0 +1,60 @@
+import { open, readdir, stat } from 'node:fs/promises';
+import { availableParallelism } from 'node:os';
+import path from 'node:path';
+import { findProgram } from '../find-program.ts';
+import { MachineError } from '../machine.ts';
+import { mustRun } from '../run-command.ts';
+import { inParallel } from './in-parallel.ts';
+
+/** Nodes need none of these. The copyright files in /usr/share/doc stay, because the result is redistributed. */
+export const excludedFiles = [
+  ...['doc/*/*.gz', 'doc/*/examples', 'man', 'info', 'locale', 'lintian', 'zsh'].map((name) => `share/${name}`),
+  ...['lib/*/perl', 'lib/*/gconv', 'bin/containerd-shim', 'bin/containerd-shim-runc-v1'],
+];
+
+/** Returns where data.tar.xz lies in a .deb, which is an ar archive. */
+async function locateData(file: string): Promise<readonly [offset: number, bytes: number]> {
+  const handle = await open(file);
+  try {
+    const header = Buffer.alloc(60);
+    for (let at = 8; (await handle.read(header, 0, 60, at)).bytesRead === 60; ) {
+      const bytes = Number(header.toString('latin1', 48, 58));
+      if (header.toString('latin1', 0, 11) === 'data.tar.xz') return [at + 60, bytes];
+      at += 60 + bytes + (bytes % 2);
+    }
+    throw new MachineError('bad-file', `${file} is not a Debian package`, 'delete it and run the command again');
+  } finally {
+    await handle.close();
+  }
+}
+
+/** Names what the host lacks to unpack packages. Node.js cannot decompress xz. */
+export function missingUnpackTools(): readonly string[] {
+  const hasXz = findProgram('dpkg-deb') !== undefined || findProgram('xz') !== undefined;
+  return [...(findProgram('tar') === undefined ? ['tar'] : []), ...(hasXz ? [] : ['xz'])];
+}
+
+/** Extracts the files of all packages in `directory`. They belong to the caller, and lose their setuid bits. */
+export async function unpackPackages(
+  directory: string,
+  target: string,
+  progress: (detail: string) => void,
+): Promise<void> {
+  const names = (await readdir(directory)).filter((name) => name.endsWith('.deb'));
+  const files = await Promise.all(
+    names.map(async (name) => ({ file: path.join(directory, name), ...(await stat(path.join(directory, name))) })),
+  );
+  const hasDpkg = findProgram('dpkg-deb') !== undefined;
+  const read = hasDpkg ? 'dpkg-deb --fsys-tarfile "$0"' : 'tail -c "+$(($2 + 1))" "$0" | head -c "$3" | xz -dc';
+  const exclusions = excludedFiles.map((pattern) => `--exclude='./usr/${pattern}'`).join(' ');
+  const script = `umask 022; ${read} | tar -xf - -C "$1" --no-same-owner --no-same-permissions ${exclusions}`;
+  let count = 0;
+  // The largest first, so that no CPU waits for one of them at the end.
+  const ordered = files.sort((a, b) => b.size - a.size).map(({ file }) => file);
+  await inParallel(ordered, availableParallelism(), async (file) => {
+    await mustRun('/bin/sh', ['-c', script, file, target, ...(await locateData(file)).map(String)], {
+      fix: 'check that the disk has 2 GB free',
+    });
+    progress(`unpacked ${++count} of ${ordered.length} packages`);
+  });
+}
