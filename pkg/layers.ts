@@ -168,7 +168,7 @@ const etcdWing = (wing: string, ...others: readonly string[]): Room => ({
 
 export const rooms: Readonly<Record<string, Room>> = {
   'pkg/base': { layer: 0, uses: [] },
-  'pkg/generated': { layer: 0, uses: [] },
+  'pkg/generated': { layer: 0, uses: ['pkg/base'] },
   'pkg/generator': { layer: 0, uses: ['pkg/base', 'pkg/generated'] },
   'pkg/http2': { layer: 1, uses: ['pkg/base'] },
   'pkg/grpc': { layer: 1, uses: ['pkg/base', 'pkg/http2'] },

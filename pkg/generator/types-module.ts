@@ -52,7 +52,7 @@ export function writeTypeModules(tables: KubernetesTables): ReadonlyMap<string, 
     [...modules].map(([module, { imports, body }]) => {
       const importLines = [...imports]
         .sort(([a], [b]) => (a < b ? -1 : 1))
-        .map(([from, names]) => `import type { ${[...names].sort().join(', ')} } from './${from}.ts';\n`)
+        .map(([from, names]) => `import type { ${[...names].sort().join(', ')} } from '${from.startsWith('.') ? '' : './'}${from}.ts';\n`)
         .join('');
       return [`${module}.ts`, `// Generated from proto/. Do not edit.\n${importLines}\n${body.join('\n\n')}\n`];
     }),
@@ -72,7 +72,11 @@ function writeType(
   imports: Map<string, Set<string>>,
 ): string {
   const { name } = moduleOf(typeName);
-  if (row.json) return `export type ${name} = ${jsonForms[row.json] ?? 'unknown'};`;
+  if (row.json) {
+    const form = jsonForms[row.json];
+    if (form === undefined) imports.set('../../base/json', new Set(['JsonValue']));
+    return `export type ${name} = ${form ?? 'JsonValue'};`;
+  }
   const lines: string[] = [];
   if (row.typeMeta) {
     if (Array.isArray(row.gvk)) {
@@ -92,7 +96,8 @@ function writeType(
       `${docComment(tables.docs[`${typeName}.${field.name}`], '  ')}  readonly ${key}${required ? '' : '?'}: ${fieldType(tables, typeName, field, imports)}${required ? '' : ' | undefined'};\n`,
     );
   }
-  return `export interface ${name}${parents.length ? ` extends ${parents.join(', ')}` : ''} {\n${lines.join('')}}`;
+  // An alias, because an interface is not assignable to JsonObject.
+  return `export type ${name} = ${parents.map((parent) => `${parent} & `).join('')}{\n${lines.join('')}};`;
 }
 
 /**

@@ -3,7 +3,7 @@ import type { UserInfo } from './authentication-v1.ts';
 import type { GroupVersionKind, GroupVersionResource, Status } from './meta-v1.ts';
 import type { RawExtension } from './runtime.ts';
 
-export interface AdmissionRequest {
+export type AdmissionRequest = {
   readonly uid?: string | undefined;
   readonly kind?: GroupVersionKind | undefined;
   readonly resource?: GroupVersionResource | undefined;
@@ -19,9 +19,9 @@ export interface AdmissionRequest {
   readonly oldObject?: RawExtension | undefined;
   readonly dryRun?: boolean | undefined;
   readonly options?: RawExtension | undefined;
-}
+};
 
-export interface AdmissionResponse {
+export type AdmissionResponse = {
   readonly uid?: string | undefined;
   readonly allowed?: boolean | undefined;
   readonly status?: Status | undefined;
@@ -29,11 +29,11 @@ export interface AdmissionResponse {
   readonly patchType?: string | undefined;
   readonly auditAnnotations?: Readonly<Record<string, string>> | undefined;
   readonly warnings?: readonly string[] | undefined;
-}
+};
 
-export interface AdmissionReview {
+export type AdmissionReview = {
   readonly apiVersion: 'admission.k8s.io/v1';
   readonly kind: 'AdmissionReview';
   readonly request?: AdmissionRequest | undefined;
   readonly response?: AdmissionResponse | undefined;
-}
+};

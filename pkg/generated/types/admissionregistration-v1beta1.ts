@@ -2,84 +2,84 @@
 import type { RuleWithOperations } from './admissionregistration-v1.ts';
 import type { Condition, LabelSelector, ListMeta, ObjectMeta } from './meta-v1.ts';
 
-export interface ApplyConfiguration {
+export type ApplyConfiguration = {
   readonly expression?: string | undefined;
-}
+};
 
-export interface AuditAnnotation {
+export type AuditAnnotation = {
   readonly key: string;
   readonly valueExpression: string;
-}
+};
 
-export interface ExpressionWarning {
+export type ExpressionWarning = {
   readonly fieldRef: string;
   readonly warning: string;
-}
+};
 
-export interface JSONPatch {
+export type JSONPatch = {
   readonly expression?: string | undefined;
-}
+};
 
-export interface MatchCondition {
+export type MatchCondition = {
   readonly name: string;
   readonly expression: string;
-}
+};
 
-export interface MatchResources {
+export type MatchResources = {
   readonly namespaceSelector?: LabelSelector | undefined;
   readonly objectSelector?: LabelSelector | undefined;
   readonly resourceRules?: readonly NamedRuleWithOperations[] | undefined;
   readonly excludeResourceRules?: readonly NamedRuleWithOperations[] | undefined;
   readonly matchPolicy?: string | undefined;
-}
+};
 
 /** Mutates objects at admission by CEL expressions. */
-export interface MutatingAdmissionPolicy {
+export type MutatingAdmissionPolicy = {
   readonly apiVersion: 'admissionregistration.k8s.io/v1beta1';
   readonly kind: 'MutatingAdmissionPolicy';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
   readonly metadata: ObjectMeta;
   /** Desired state, as users write it. */
   readonly spec: MutatingAdmissionPolicySpec;
-}
+};
 
 /** Binds a MutatingAdmissionPolicy to its parameters and scope. */
-export interface MutatingAdmissionPolicyBinding {
+export type MutatingAdmissionPolicyBinding = {
   readonly apiVersion: 'admissionregistration.k8s.io/v1beta1';
   readonly kind: 'MutatingAdmissionPolicyBinding';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
   readonly metadata: ObjectMeta;
   /** Desired state, as users write it. */
   readonly spec: MutatingAdmissionPolicyBindingSpec;
-}
+};
 
 /** A list of MutatingAdmissionPolicyBinding objects. */
-export interface MutatingAdmissionPolicyBindingList {
+export type MutatingAdmissionPolicyBindingList = {
   readonly apiVersion: 'admissionregistration.k8s.io/v1beta1';
   readonly kind: 'MutatingAdmissionPolicyBindingList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly MutatingAdmissionPolicyBinding[];
-}
+};
 
-export interface MutatingAdmissionPolicyBindingSpec {
+export type MutatingAdmissionPolicyBindingSpec = {
   readonly policyName?: string | undefined;
   readonly paramRef?: ParamRef | undefined;
   readonly matchResources?: MatchResources | undefined;
-}
+};
 
 /** A list of MutatingAdmissionPolicy objects. */
-export interface MutatingAdmissionPolicyList {
+export type MutatingAdmissionPolicyList = {
   readonly apiVersion: 'admissionregistration.k8s.io/v1beta1';
   readonly kind: 'MutatingAdmissionPolicyList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly MutatingAdmissionPolicy[];
-}
+};
 
-export interface MutatingAdmissionPolicySpec {
+export type MutatingAdmissionPolicySpec = {
   readonly paramKind?: ParamKind | undefined;
   readonly matchConstraints?: MatchResources | undefined;
   readonly variables?: readonly Variable[] | undefined;
@@ -87,9 +87,9 @@ export interface MutatingAdmissionPolicySpec {
   readonly failurePolicy?: string | undefined;
   readonly matchConditions?: readonly MatchCondition[] | undefined;
   readonly reinvocationPolicy?: 'IfNeeded' | 'Never' | undefined;
-}
+};
 
-export interface MutatingWebhook {
+export type MutatingWebhook = {
   readonly name: string;
   readonly clientConfig: WebhookClientConfig;
   readonly rules?: readonly RuleWithOperations[] | undefined;
@@ -102,60 +102,60 @@ export interface MutatingWebhook {
   readonly admissionReviewVersions?: readonly string[] | undefined;
   readonly reinvocationPolicy?: 'IfNeeded' | 'Never' | undefined;
   readonly matchConditions?: readonly MatchCondition[] | undefined;
-}
+};
 
-export interface MutatingWebhookConfiguration {
+export type MutatingWebhookConfiguration = {
   readonly apiVersion: 'admissionregistration.k8s.io/v1beta1';
   readonly kind: 'MutatingWebhookConfiguration';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
   readonly metadata: ObjectMeta;
   readonly webhooks?: readonly MutatingWebhook[] | undefined;
-}
+};
 
 /** A list of MutatingWebhookConfiguration objects. */
-export interface MutatingWebhookConfigurationList {
+export type MutatingWebhookConfigurationList = {
   readonly apiVersion: 'admissionregistration.k8s.io/v1beta1';
   readonly kind: 'MutatingWebhookConfigurationList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly MutatingWebhookConfiguration[];
-}
+};
 
-export interface Mutation {
+export type Mutation = {
   readonly patchType: 'ApplyConfiguration' | 'JSONPatch';
   readonly applyConfiguration?: ApplyConfiguration | undefined;
   readonly jsonPatch?: JSONPatch | undefined;
-}
+};
 
-export interface NamedRuleWithOperations extends RuleWithOperations {
+export type NamedRuleWithOperations = RuleWithOperations & {
   readonly resourceNames?: readonly string[] | undefined;
-}
+};
 
-export interface ParamKind {
+export type ParamKind = {
   readonly apiVersion?: string | undefined;
   readonly kind?: string | undefined;
-}
+};
 
-export interface ParamRef {
+export type ParamRef = {
   readonly name?: string | undefined;
   readonly namespace?: string | undefined;
   readonly selector?: LabelSelector | undefined;
   readonly parameterNotFoundAction?: string | undefined;
-}
+};
 
-export interface ServiceReference {
+export type ServiceReference = {
   readonly namespace: string;
   readonly name: string;
   readonly path?: string | undefined;
   readonly port?: number | undefined;
-}
+};
 
-export interface TypeChecking {
+export type TypeChecking = {
   readonly expressionWarnings?: readonly ExpressionWarning[] | undefined;
-}
+};
 
-export interface ValidatingAdmissionPolicy {
+export type ValidatingAdmissionPolicy = {
   readonly apiVersion: 'admissionregistration.k8s.io/v1beta1';
   readonly kind: 'ValidatingAdmissionPolicy';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -164,45 +164,45 @@ export interface ValidatingAdmissionPolicy {
   readonly spec: ValidatingAdmissionPolicySpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: ValidatingAdmissionPolicyStatus;
-}
+};
 
-export interface ValidatingAdmissionPolicyBinding {
+export type ValidatingAdmissionPolicyBinding = {
   readonly apiVersion: 'admissionregistration.k8s.io/v1beta1';
   readonly kind: 'ValidatingAdmissionPolicyBinding';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
   readonly metadata: ObjectMeta;
   /** Desired state, as users write it. */
   readonly spec: ValidatingAdmissionPolicyBindingSpec;
-}
+};
 
 /** A list of ValidatingAdmissionPolicyBinding objects. */
-export interface ValidatingAdmissionPolicyBindingList {
+export type ValidatingAdmissionPolicyBindingList = {
   readonly apiVersion: 'admissionregistration.k8s.io/v1beta1';
   readonly kind: 'ValidatingAdmissionPolicyBindingList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly ValidatingAdmissionPolicyBinding[];
-}
+};
 
-export interface ValidatingAdmissionPolicyBindingSpec {
+export type ValidatingAdmissionPolicyBindingSpec = {
   readonly policyName?: string | undefined;
   readonly paramRef?: ParamRef | undefined;
   readonly matchResources?: MatchResources | undefined;
   readonly validationActions?: readonly ('Audit' | 'Deny' | 'Warn')[] | undefined;
-}
+};
 
 /** A list of ValidatingAdmissionPolicy objects. */
-export interface ValidatingAdmissionPolicyList {
+export type ValidatingAdmissionPolicyList = {
   readonly apiVersion: 'admissionregistration.k8s.io/v1beta1';
   readonly kind: 'ValidatingAdmissionPolicyList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly ValidatingAdmissionPolicy[];
-}
+};
 
-export interface ValidatingAdmissionPolicySpec {
+export type ValidatingAdmissionPolicySpec = {
   readonly paramKind?: ParamKind | undefined;
   readonly matchConstraints?: MatchResources | undefined;
   readonly validations?: readonly Validation[] | undefined;
@@ -210,17 +210,17 @@ export interface ValidatingAdmissionPolicySpec {
   readonly auditAnnotations?: readonly AuditAnnotation[] | undefined;
   readonly matchConditions?: readonly MatchCondition[] | undefined;
   readonly variables?: readonly Variable[] | undefined;
-}
+};
 
-export interface ValidatingAdmissionPolicyStatus {
+export type ValidatingAdmissionPolicyStatus = {
   /** metadata.generation of the spec that this status describes. */
   readonly observedGeneration?: number | undefined;
   readonly typeChecking?: TypeChecking | undefined;
   /** Latest conditions, one entry for each type. */
   readonly conditions?: readonly Condition[] | undefined;
-}
+};
 
-export interface ValidatingWebhook {
+export type ValidatingWebhook = {
   readonly name: string;
   readonly clientConfig: WebhookClientConfig;
   readonly rules?: readonly RuleWithOperations[] | undefined;
@@ -232,40 +232,40 @@ export interface ValidatingWebhook {
   readonly timeoutSeconds?: number | undefined;
   readonly admissionReviewVersions?: readonly string[] | undefined;
   readonly matchConditions?: readonly MatchCondition[] | undefined;
-}
+};
 
-export interface ValidatingWebhookConfiguration {
+export type ValidatingWebhookConfiguration = {
   readonly apiVersion: 'admissionregistration.k8s.io/v1beta1';
   readonly kind: 'ValidatingWebhookConfiguration';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
   readonly metadata: ObjectMeta;
   readonly webhooks?: readonly ValidatingWebhook[] | undefined;
-}
+};
 
 /** A list of ValidatingWebhookConfiguration objects. */
-export interface ValidatingWebhookConfigurationList {
+export type ValidatingWebhookConfigurationList = {
   readonly apiVersion: 'admissionregistration.k8s.io/v1beta1';
   readonly kind: 'ValidatingWebhookConfigurationList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly ValidatingWebhookConfiguration[];
-}
+};
 
-export interface Validation {
+export type Validation = {
   readonly expression: string;
   readonly message?: string | undefined;
   readonly reason?: string | undefined;
   readonly messageExpression?: string | undefined;
-}
+};
 
-export interface Variable {
+export type Variable = {
   readonly name: string;
   readonly expression: string;
-}
+};
 
-export interface WebhookClientConfig {
+export type WebhookClientConfig = {
   readonly url?: string | undefined;
   readonly service?: ServiceReference | undefined;
   readonly caBundle?: string | undefined;
-}
+};

@@ -1,25 +1,25 @@
 // Generated from proto/. Do not edit.
 import type { GroupVersionKind, ListMeta, ObjectMeta } from './meta-v1.ts';
 
-export interface APIGroupDiscovery {
+export type APIGroupDiscovery = {
   readonly apiVersion: 'apidiscovery.k8s.io/v2beta1';
   readonly kind: 'APIGroupDiscovery';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
   readonly metadata: ObjectMeta;
   readonly versions?: readonly APIVersionDiscovery[] | undefined;
-}
+};
 
 /** A list of APIGroupDiscovery objects. */
-export interface APIGroupDiscoveryList {
+export type APIGroupDiscoveryList = {
   readonly apiVersion: 'apidiscovery.k8s.io/v2beta1';
   readonly kind: 'APIGroupDiscoveryList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly APIGroupDiscovery[];
-}
+};
 
-export interface APIResourceDiscovery {
+export type APIResourceDiscovery = {
   readonly resource: string;
   readonly responseKind?: GroupVersionKind | undefined;
   readonly scope: string;
@@ -28,17 +28,17 @@ export interface APIResourceDiscovery {
   readonly shortNames?: readonly string[] | undefined;
   readonly categories?: readonly string[] | undefined;
   readonly subresources?: readonly APISubresourceDiscovery[] | undefined;
-}
+};
 
-export interface APISubresourceDiscovery {
+export type APISubresourceDiscovery = {
   readonly subresource: string;
   readonly responseKind?: GroupVersionKind | undefined;
   readonly acceptedTypes?: readonly GroupVersionKind[] | undefined;
   readonly verbs: readonly string[];
-}
+};
 
-export interface APIVersionDiscovery {
+export type APIVersionDiscovery = {
   readonly version: string;
   readonly resources?: readonly APIResourceDiscovery[] | undefined;
   readonly freshness?: string | undefined;
-}
+};

@@ -1,42 +1,43 @@
 // Generated from proto/. Do not edit.
+import type { JsonValue } from '../../base/json.ts';
 import type { ListMeta, ObjectMeta, Status, Time } from './meta-v1.ts';
 import type { RawExtension } from './runtime.ts';
 
-export interface ConversionRequest {
+export type ConversionRequest = {
   readonly uid: string;
   readonly desiredAPIVersion: string;
   readonly objects: readonly RawExtension[];
-}
+};
 
-export interface ConversionResponse {
+export type ConversionResponse = {
   readonly uid: string;
   readonly convertedObjects: readonly RawExtension[];
   readonly result: Status;
-}
+};
 
-export interface ConversionReview {
+export type ConversionReview = {
   readonly apiVersion: 'apiextensions.k8s.io/v1';
   readonly kind: 'ConversionReview';
   readonly request?: ConversionRequest | undefined;
   readonly response?: ConversionResponse | undefined;
-}
+};
 
-export interface CustomResourceColumnDefinition {
+export type CustomResourceColumnDefinition = {
   readonly name: string;
   readonly type: string;
   readonly format?: string | undefined;
   readonly description?: string | undefined;
   readonly priority?: number | undefined;
   readonly jsonPath: string;
-}
+};
 
-export interface CustomResourceConversion {
+export type CustomResourceConversion = {
   readonly strategy: string;
   readonly webhook?: WebhookConversion | undefined;
-}
+};
 
 /** Definition of a custom resource: its names, versions and schemas. */
-export interface CustomResourceDefinition {
+export type CustomResourceDefinition = {
   readonly apiVersion: 'apiextensions.k8s.io/v1';
   readonly kind: 'CustomResourceDefinition';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -45,9 +46,9 @@ export interface CustomResourceDefinition {
   readonly spec: CustomResourceDefinitionSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: CustomResourceDefinitionStatus;
-}
+};
 
-export interface CustomResourceDefinitionCondition {
+export type CustomResourceDefinitionCondition = {
   /** Type of the condition. */
   readonly type: string;
   /** True, False or Unknown. */
@@ -60,28 +61,28 @@ export interface CustomResourceDefinitionCondition {
   readonly message?: string | undefined;
   /** metadata.generation that this condition was computed from. */
   readonly observedGeneration?: number | undefined;
-}
+};
 
 /** A list of CustomResourceDefinition objects. */
-export interface CustomResourceDefinitionList {
+export type CustomResourceDefinitionList = {
   readonly apiVersion: 'apiextensions.k8s.io/v1';
   readonly kind: 'CustomResourceDefinitionList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly CustomResourceDefinition[];
-}
+};
 
-export interface CustomResourceDefinitionNames {
+export type CustomResourceDefinitionNames = {
   readonly plural: string;
   readonly singular?: string | undefined;
   readonly shortNames?: readonly string[] | undefined;
   readonly kind: string;
   readonly listKind?: string | undefined;
   readonly categories?: readonly string[] | undefined;
-}
+};
 
-export interface CustomResourceDefinitionSpec {
+export type CustomResourceDefinitionSpec = {
   /** API group of the kind. */
   readonly group: string;
   /** How it is called. */
@@ -92,18 +93,18 @@ export interface CustomResourceDefinitionSpec {
   readonly versions: readonly CustomResourceDefinitionVersion[];
   readonly conversion?: CustomResourceConversion | undefined;
   readonly preserveUnknownFields?: boolean | undefined;
-}
+};
 
-export interface CustomResourceDefinitionStatus {
+export type CustomResourceDefinitionStatus = {
   /** Latest conditions, one entry for each type. */
   readonly conditions?: readonly CustomResourceDefinitionCondition[] | undefined;
   readonly acceptedNames?: CustomResourceDefinitionNames | undefined;
   readonly storedVersions?: readonly string[] | undefined;
   /** metadata.generation of the spec that this status describes. */
   readonly observedGeneration?: number | undefined;
-}
+};
 
-export interface CustomResourceDefinitionVersion {
+export type CustomResourceDefinitionVersion = {
   readonly name: string;
   readonly served: boolean;
   readonly storage: boolean;
@@ -113,34 +114,34 @@ export interface CustomResourceDefinitionVersion {
   readonly subresources?: CustomResourceSubresources | undefined;
   readonly additionalPrinterColumns?: readonly CustomResourceColumnDefinition[] | undefined;
   readonly selectableFields?: readonly SelectableField[] | undefined;
-}
+};
 
-export interface CustomResourceSubresourceScale {
+export type CustomResourceSubresourceScale = {
   readonly specReplicasPath: string;
   readonly statusReplicasPath: string;
   readonly labelSelectorPath?: string | undefined;
-}
+};
 
-export interface CustomResourceSubresourceStatus {
-}
+export type CustomResourceSubresourceStatus = {
+};
 
-export interface CustomResourceSubresources {
+export type CustomResourceSubresources = {
   readonly status?: CustomResourceSubresourceStatus | undefined;
   readonly scale?: CustomResourceSubresourceScale | undefined;
-}
+};
 
-export interface CustomResourceValidation {
+export type CustomResourceValidation = {
   readonly openAPIV3Schema?: JSONSchemaProps | undefined;
-}
+};
 
-export interface ExternalDocumentation {
+export type ExternalDocumentation = {
   readonly description?: string | undefined;
   readonly url?: string | undefined;
-}
+};
 
-export type JSON = unknown;
+export type JSON = JsonValue;
 
-export interface JSONSchemaProps {
+export type JSONSchemaProps = {
   readonly id?: string | undefined;
   readonly $schema?: string | undefined;
   readonly $ref?: string | undefined;
@@ -185,41 +186,41 @@ export interface JSONSchemaProps {
   readonly "x-kubernetes-list-type"?: string | undefined;
   readonly "x-kubernetes-map-type"?: string | undefined;
   readonly "x-kubernetes-validations"?: readonly ValidationRule[] | undefined;
-}
+};
 
-export type JSONSchemaPropsOrArray = unknown;
+export type JSONSchemaPropsOrArray = JsonValue;
 
-export type JSONSchemaPropsOrBool = unknown;
+export type JSONSchemaPropsOrBool = JsonValue;
 
-export type JSONSchemaPropsOrStringArray = unknown;
+export type JSONSchemaPropsOrStringArray = JsonValue;
 
-export interface SelectableField {
+export type SelectableField = {
   readonly jsonPath: string;
-}
+};
 
-export interface ServiceReference {
+export type ServiceReference = {
   readonly namespace: string;
   readonly name: string;
   readonly path?: string | undefined;
   readonly port?: number | undefined;
-}
+};
 
-export interface ValidationRule {
+export type ValidationRule = {
   readonly rule: string;
   readonly message?: string | undefined;
   readonly messageExpression?: string | undefined;
   readonly reason?: 'FieldValueDuplicate' | 'FieldValueForbidden' | 'FieldValueInvalid' | 'FieldValueRequired' | undefined;
   readonly fieldPath?: string | undefined;
   readonly optionalOldSelf?: boolean | undefined;
-}
+};
 
-export interface WebhookClientConfig {
+export type WebhookClientConfig = {
   readonly url?: string | undefined;
   readonly service?: ServiceReference | undefined;
   readonly caBundle?: string | undefined;
-}
+};
 
-export interface WebhookConversion {
+export type WebhookConversion = {
   readonly clientConfig?: WebhookClientConfig | undefined;
   readonly conversionReviewVersions: readonly string[];
-}
+};

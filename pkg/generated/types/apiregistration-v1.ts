@@ -2,7 +2,7 @@
 import type { ListMeta, ObjectMeta, Time } from './meta-v1.ts';
 
 /** Sends a group and version to another API server. */
-export interface APIService {
+export type APIService = {
   readonly apiVersion: 'apiregistration.k8s.io/v1';
   readonly kind: 'APIService';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -11,9 +11,9 @@ export interface APIService {
   readonly spec: APIServiceSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: APIServiceStatus;
-}
+};
 
-export interface APIServiceCondition {
+export type APIServiceCondition = {
   /** Type of the condition. */
   readonly type: string;
   /** True, False or Unknown. */
@@ -24,19 +24,19 @@ export interface APIServiceCondition {
   readonly reason?: string | undefined;
   /** Details of the condition in a readable sentence. */
   readonly message?: string | undefined;
-}
+};
 
 /** A list of APIService objects. */
-export interface APIServiceList {
+export type APIServiceList = {
   readonly apiVersion: 'apiregistration.k8s.io/v1';
   readonly kind: 'APIServiceList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly APIService[];
-}
+};
 
-export interface APIServiceSpec {
+export type APIServiceSpec = {
   readonly service?: ServiceReference | undefined;
   readonly group?: string | undefined;
   readonly version?: string | undefined;
@@ -44,15 +44,15 @@ export interface APIServiceSpec {
   readonly caBundle?: string | undefined;
   readonly groupPriorityMinimum: number;
   readonly versionPriority: number;
-}
+};
 
-export interface APIServiceStatus {
+export type APIServiceStatus = {
   /** Latest conditions, one entry for each type. */
   readonly conditions?: readonly APIServiceCondition[] | undefined;
-}
+};
 
-export interface ServiceReference {
+export type ServiceReference = {
   readonly namespace?: string | undefined;
   readonly name?: string | undefined;
   readonly port?: number | undefined;
-}
+};

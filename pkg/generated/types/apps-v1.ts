@@ -5,27 +5,27 @@ import type { LabelSelector, ListMeta, ObjectMeta, Time } from './meta-v1.ts';
 import type { RawExtension } from './runtime.ts';
 
 /** One past state of a StatefulSet or DaemonSet, kept for rollback. */
-export interface ControllerRevision {
+export type ControllerRevision = {
   readonly apiVersion: 'apps/v1';
   readonly kind: 'ControllerRevision';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
   readonly metadata: ObjectMeta;
   readonly data?: RawExtension | undefined;
   readonly revision: number;
-}
+};
 
 /** A list of ControllerRevision objects. */
-export interface ControllerRevisionList {
+export type ControllerRevisionList = {
   readonly apiVersion: 'apps/v1';
   readonly kind: 'ControllerRevisionList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly ControllerRevision[];
-}
+};
 
 /** One pod on every node, or on every node that is selected. */
-export interface DaemonSet {
+export type DaemonSet = {
   readonly apiVersion: 'apps/v1';
   readonly kind: 'DaemonSet';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -34,9 +34,9 @@ export interface DaemonSet {
   readonly spec: DaemonSetSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: DaemonSetStatus;
-}
+};
 
-export interface DaemonSetCondition {
+export type DaemonSetCondition = {
   /** Type of the condition. */
   readonly type: string;
   /** True, False or Unknown. */
@@ -47,19 +47,19 @@ export interface DaemonSetCondition {
   readonly reason?: string | undefined;
   /** Details of the condition in a readable sentence. */
   readonly message?: string | undefined;
-}
+};
 
 /** A list of DaemonSet objects. */
-export interface DaemonSetList {
+export type DaemonSetList = {
   readonly apiVersion: 'apps/v1';
   readonly kind: 'DaemonSetList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly DaemonSet[];
-}
+};
 
-export interface DaemonSetSpec {
+export type DaemonSetSpec = {
   /** Label selector of the pods that it manages. Immutable. */
   readonly selector: LabelSelector;
   /** Template of the pods. Its node selector and tolerations decide which nodes get one. */
@@ -68,9 +68,9 @@ export interface DaemonSetSpec {
   readonly updateStrategy?: DaemonSetUpdateStrategy | undefined;
   readonly minReadySeconds?: number | undefined;
   readonly revisionHistoryLimit?: number | undefined;
-}
+};
 
-export interface DaemonSetStatus {
+export type DaemonSetStatus = {
   readonly currentNumberScheduled: number;
   readonly numberMisscheduled: number;
   readonly desiredNumberScheduled: number;
@@ -83,15 +83,15 @@ export interface DaemonSetStatus {
   readonly collisionCount?: number | undefined;
   /** Latest conditions, one entry for each type. */
   readonly conditions?: readonly DaemonSetCondition[] | undefined;
-}
+};
 
-export interface DaemonSetUpdateStrategy {
+export type DaemonSetUpdateStrategy = {
   readonly type?: 'OnDelete' | 'RollingUpdate' | undefined;
   readonly rollingUpdate?: RollingUpdateDaemonSet | undefined;
-}
+};
 
 /** Keeps identical pods running and replaces them step by step when the template changes. */
-export interface Deployment {
+export type Deployment = {
   readonly apiVersion: 'apps/v1';
   readonly kind: 'Deployment';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -100,9 +100,9 @@ export interface Deployment {
   readonly spec: DeploymentSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: DeploymentStatus;
-}
+};
 
-export interface DeploymentCondition {
+export type DeploymentCondition = {
   /** Type of the condition. */
   readonly type: string;
   /** True, False or Unknown. */
@@ -115,19 +115,19 @@ export interface DeploymentCondition {
   readonly reason?: string | undefined;
   /** Details of the condition in a readable sentence. */
   readonly message?: string | undefined;
-}
+};
 
 /** A list of Deployment objects. */
-export interface DeploymentList {
+export type DeploymentList = {
   readonly apiVersion: 'apps/v1';
   readonly kind: 'DeploymentList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly Deployment[];
-}
+};
 
-export interface DeploymentSpec {
+export type DeploymentSpec = {
   /** Desired number of pods; 1 by default. */
   readonly replicas?: number | undefined;
   /** Label selector of the pods that it manages. It must match the template's labels. Immutable. */
@@ -144,9 +144,9 @@ export interface DeploymentSpec {
   readonly paused?: boolean | undefined;
   /** A rollout without progress for this long is reported as failed; 600 by default. */
   readonly progressDeadlineSeconds?: number | undefined;
-}
+};
 
-export interface DeploymentStatus {
+export type DeploymentStatus = {
   /** metadata.generation of the spec that this status describes. */
   readonly observedGeneration?: number | undefined;
   /** Pods that are not ending. */
@@ -163,17 +163,17 @@ export interface DeploymentStatus {
   /** Latest conditions, one entry for each type. */
   readonly conditions?: readonly DeploymentCondition[] | undefined;
   readonly collisionCount?: number | undefined;
-}
+};
 
-export interface DeploymentStrategy {
+export type DeploymentStrategy = {
   /** RollingUpdate (the default) or Recreate, which ends all old pods first. */
   readonly type?: 'Recreate' | 'RollingUpdate' | undefined;
   /** How fast; only for RollingUpdate. */
   readonly rollingUpdate?: RollingUpdateDeployment | undefined;
-}
+};
 
 /** Keeps a number of identical pods running. Usually created by a Deployment. */
-export interface ReplicaSet {
+export type ReplicaSet = {
   readonly apiVersion: 'apps/v1';
   readonly kind: 'ReplicaSet';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -182,9 +182,9 @@ export interface ReplicaSet {
   readonly spec: ReplicaSetSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: ReplicaSetStatus;
-}
+};
 
-export interface ReplicaSetCondition {
+export type ReplicaSetCondition = {
   /** Type of the condition. */
   readonly type: string;
   /** True, False or Unknown. */
@@ -195,19 +195,19 @@ export interface ReplicaSetCondition {
   readonly reason?: string | undefined;
   /** Details of the condition in a readable sentence. */
   readonly message?: string | undefined;
-}
+};
 
 /** A list of ReplicaSet objects. */
-export interface ReplicaSetList {
+export type ReplicaSetList = {
   readonly apiVersion: 'apps/v1';
   readonly kind: 'ReplicaSetList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly ReplicaSet[];
-}
+};
 
-export interface ReplicaSetSpec {
+export type ReplicaSetSpec = {
   /** Desired number of pods; 1 by default. */
   readonly replicas?: number | undefined;
   readonly minReadySeconds?: number | undefined;
@@ -215,9 +215,9 @@ export interface ReplicaSetSpec {
   readonly selector: LabelSelector;
   /** Template of the pods. */
   readonly template?: PodTemplateSpec | undefined;
-}
+};
 
-export interface ReplicaSetStatus {
+export type ReplicaSetStatus = {
   readonly replicas: number;
   readonly fullyLabeledReplicas?: number | undefined;
   readonly readyReplicas?: number | undefined;
@@ -227,31 +227,31 @@ export interface ReplicaSetStatus {
   readonly observedGeneration?: number | undefined;
   /** Latest conditions, one entry for each type. */
   readonly conditions?: readonly ReplicaSetCondition[] | undefined;
-}
+};
 
-export interface RollingUpdateDaemonSet {
+export type RollingUpdateDaemonSet = {
   /** How many pods may be missing while it updates; a number or a percentage. */
   readonly maxUnavailable?: IntOrString | undefined;
   /** How many nodes may run the old and the new pod together. */
   readonly maxSurge?: IntOrString | undefined;
-}
+};
 
-export interface RollingUpdateDeployment {
+export type RollingUpdateDeployment = {
   /** How many pods fewer than wanted may be available, as a number or percentage; 25% by default. */
   readonly maxUnavailable?: IntOrString | undefined;
   /** How many pods more than wanted may exist, as a number or percentage; 25% by default. */
   readonly maxSurge?: IntOrString | undefined;
-}
+};
 
-export interface RollingUpdateStatefulSetStrategy {
+export type RollingUpdateStatefulSetStrategy = {
   /** Only pods with this number or a higher one are updated. */
   readonly partition?: number | undefined;
   /** How many pods may be missing while it updates. */
   readonly maxUnavailable?: IntOrString | undefined;
-}
+};
 
 /** Pods with a fixed name and storage of their own each, started and stopped in order. */
-export interface StatefulSet {
+export type StatefulSet = {
   readonly apiVersion: 'apps/v1';
   readonly kind: 'StatefulSet';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -260,9 +260,9 @@ export interface StatefulSet {
   readonly spec: StatefulSetSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: StatefulSetStatus;
-}
+};
 
-export interface StatefulSetCondition {
+export type StatefulSetCondition = {
   /** Type of the condition. */
   readonly type: string;
   /** True, False or Unknown. */
@@ -273,31 +273,31 @@ export interface StatefulSetCondition {
   readonly reason?: string | undefined;
   /** Details of the condition in a readable sentence. */
   readonly message?: string | undefined;
-}
+};
 
 /** A list of StatefulSet objects. */
-export interface StatefulSetList {
+export type StatefulSetList = {
   readonly apiVersion: 'apps/v1';
   readonly kind: 'StatefulSetList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly StatefulSet[];
-}
+};
 
-export interface StatefulSetOrdinals {
+export type StatefulSetOrdinals = {
   /** The number of the first pod; 0 by default. */
   readonly start?: number | undefined;
-}
+};
 
-export interface StatefulSetPersistentVolumeClaimRetentionPolicy {
+export type StatefulSetPersistentVolumeClaimRetentionPolicy = {
   /** What becomes of the claims with the set: Retain or Delete. */
   readonly whenDeleted?: string | undefined;
   /** What becomes of the claims of pods that are scaled away: Retain or Delete. */
   readonly whenScaled?: string | undefined;
-}
+};
 
-export interface StatefulSetSpec {
+export type StatefulSetSpec = {
   /** Desired number of pods; 1 by default. */
   readonly replicas?: number | undefined;
   /** Label selector of the pods that it manages. Immutable. */
@@ -317,9 +317,9 @@ export interface StatefulSetSpec {
   readonly minReadySeconds?: number | undefined;
   readonly persistentVolumeClaimRetentionPolicy?: StatefulSetPersistentVolumeClaimRetentionPolicy | undefined;
   readonly ordinals?: StatefulSetOrdinals | undefined;
-}
+};
 
-export interface StatefulSetStatus {
+export type StatefulSetStatus = {
   /** metadata.generation of the spec that this status describes. */
   readonly observedGeneration?: number | undefined;
   readonly replicas: number;
@@ -332,9 +332,9 @@ export interface StatefulSetStatus {
   /** Latest conditions, one entry for each type. */
   readonly conditions?: readonly StatefulSetCondition[] | undefined;
   readonly availableReplicas?: number | undefined;
-}
+};
 
-export interface StatefulSetUpdateStrategy {
+export type StatefulSetUpdateStrategy = {
   readonly type?: 'OnDelete' | 'RollingUpdate' | undefined;
   readonly rollingUpdate?: RollingUpdateStatefulSetStrategy | undefined;
-}
+};

@@ -3,11 +3,11 @@ import type { UserInfo } from './authentication-v1.ts';
 import type { ListMeta, MicroTime, ObjectMeta, Status } from './meta-v1.ts';
 import type { Unknown } from './runtime.ts';
 
-export interface AuthenticationMetadata {
+export type AuthenticationMetadata = {
   readonly impersonationConstraint?: string | undefined;
-}
+};
 
-export interface Event {
+export type Event = {
   readonly apiVersion: 'audit.k8s.io/v1';
   readonly kind: 'Event';
   readonly level: string;
@@ -27,25 +27,25 @@ export interface Event {
   readonly requestReceivedTimestamp?: MicroTime | undefined;
   readonly stageTimestamp?: MicroTime | undefined;
   readonly annotations?: Readonly<Record<string, string>> | undefined;
-}
+};
 
 /** A list of Event objects. */
-export interface EventList {
+export type EventList = {
   readonly apiVersion: 'audit.k8s.io/v1';
   readonly kind: 'EventList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly Event[];
-}
+};
 
-export interface GroupResources {
+export type GroupResources = {
   readonly group?: string | undefined;
   readonly resources?: readonly string[] | undefined;
   readonly resourceNames?: readonly string[] | undefined;
-}
+};
 
-export interface ObjectReference {
+export type ObjectReference = {
   readonly resource?: string | undefined;
   readonly namespace?: string | undefined;
   readonly name?: string | undefined;
@@ -54,9 +54,9 @@ export interface ObjectReference {
   readonly apiVersion?: string | undefined;
   readonly resourceVersion?: string | undefined;
   readonly subresource?: string | undefined;
-}
+};
 
-export interface Policy {
+export type Policy = {
   readonly apiVersion: 'audit.k8s.io/v1';
   readonly kind: 'Policy';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -64,19 +64,19 @@ export interface Policy {
   readonly rules: readonly PolicyRule[];
   readonly omitStages?: readonly string[] | undefined;
   readonly omitManagedFields?: boolean | undefined;
-}
+};
 
 /** A list of Policy objects. */
-export interface PolicyList {
+export type PolicyList = {
   readonly apiVersion: 'audit.k8s.io/v1';
   readonly kind: 'PolicyList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly Policy[];
-}
+};
 
-export interface PolicyRule {
+export type PolicyRule = {
   readonly level: string;
   readonly users?: readonly string[] | undefined;
   readonly userGroups?: readonly string[] | undefined;
@@ -86,4 +86,4 @@ export interface PolicyRule {
   readonly nonResourceURLs?: readonly string[] | undefined;
   readonly omitStages?: readonly string[] | undefined;
   readonly omitManagedFields?: boolean | undefined;
-}
+};

@@ -1,31 +1,32 @@
 // Generated from proto/. Do not edit.
+import type { JsonValue } from '../../base/json.ts';
 import type { ObjectMeta, Time } from './meta-v1.ts';
 
-export interface BoundObjectReference {
+export type BoundObjectReference = {
   readonly kind?: string | undefined;
   readonly apiVersion?: string | undefined;
   readonly name?: string | undefined;
   readonly uid?: string | undefined;
-}
+};
 
-export type ExtraValue = unknown;
+export type ExtraValue = JsonValue;
 
 /** User that the server authenticated the request as. */
-export interface SelfSubjectReview {
+export type SelfSubjectReview = {
   readonly apiVersion: 'authentication.k8s.io/v1';
   readonly kind: 'SelfSubjectReview';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
   readonly metadata: ObjectMeta;
   /** Observed state, written by controllers; users only read it. */
   readonly status: SelfSubjectReviewStatus;
-}
+};
 
-export interface SelfSubjectReviewStatus {
+export type SelfSubjectReviewStatus = {
   readonly userInfo?: UserInfo | undefined;
-}
+};
 
 /** Issues a token for a service account. */
-export interface TokenRequest {
+export type TokenRequest = {
   readonly apiVersion: 'authentication.k8s.io/v1';
   readonly kind: 'TokenRequest';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -34,21 +35,21 @@ export interface TokenRequest {
   readonly spec: TokenRequestSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: TokenRequestStatus;
-}
+};
 
-export interface TokenRequestSpec {
+export type TokenRequestSpec = {
   readonly audiences?: readonly string[] | undefined;
   readonly expirationSeconds?: number | undefined;
   readonly boundObjectRef?: BoundObjectReference | undefined;
-}
+};
 
-export interface TokenRequestStatus {
+export type TokenRequestStatus = {
   readonly token?: string | undefined;
   readonly expirationTimestamp?: Time | undefined;
-}
+};
 
 /** Asks whether a token is valid, and for its user. */
-export interface TokenReview {
+export type TokenReview = {
   readonly apiVersion: 'authentication.k8s.io/v1';
   readonly kind: 'TokenReview';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -57,23 +58,23 @@ export interface TokenReview {
   readonly spec: TokenReviewSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: TokenReviewStatus;
-}
+};
 
-export interface TokenReviewSpec {
+export type TokenReviewSpec = {
   readonly token: string;
   readonly audiences?: readonly string[] | undefined;
-}
+};
 
-export interface TokenReviewStatus {
+export type TokenReviewStatus = {
   readonly authenticated?: boolean | undefined;
   readonly user?: UserInfo | undefined;
   readonly audiences?: readonly string[] | undefined;
   readonly error?: string | undefined;
-}
+};
 
-export interface UserInfo {
+export type UserInfo = {
   readonly username?: string | undefined;
   readonly uid?: string | undefined;
   readonly groups?: readonly string[] | undefined;
   readonly extra?: Readonly<Record<string, ExtraValue>> | undefined;
-}
+};

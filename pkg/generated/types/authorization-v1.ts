@@ -1,20 +1,21 @@
 // Generated from proto/. Do not edit.
+import type { JsonValue } from '../../base/json.ts';
 import type { FieldSelectorRequirement, LabelSelectorRequirement, ObjectMeta } from './meta-v1.ts';
 
-export type ExtraValue = unknown;
+export type ExtraValue = JsonValue;
 
-export interface FieldSelectorAttributes {
+export type FieldSelectorAttributes = {
   readonly rawSelector?: string | undefined;
   readonly requirements?: readonly FieldSelectorRequirement[] | undefined;
-}
+};
 
-export interface LabelSelectorAttributes {
+export type LabelSelectorAttributes = {
   readonly rawSelector?: string | undefined;
   readonly requirements?: readonly LabelSelectorRequirement[] | undefined;
-}
+};
 
 /** Asks whether a user may perform an action in one namespace. */
-export interface LocalSubjectAccessReview {
+export type LocalSubjectAccessReview = {
   readonly apiVersion: 'authorization.k8s.io/v1';
   readonly kind: 'LocalSubjectAccessReview';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -23,19 +24,19 @@ export interface LocalSubjectAccessReview {
   readonly spec: SubjectAccessReviewSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: SubjectAccessReviewStatus;
-}
+};
 
-export interface NonResourceAttributes {
+export type NonResourceAttributes = {
   readonly path?: string | undefined;
   readonly verb?: string | undefined;
-}
+};
 
-export interface NonResourceRule {
+export type NonResourceRule = {
   readonly verbs: readonly string[];
   readonly nonResourceURLs?: readonly string[] | undefined;
-}
+};
 
-export interface ResourceAttributes {
+export type ResourceAttributes = {
   readonly namespace?: string | undefined;
   readonly verb?: string | undefined;
   readonly group?: string | undefined;
@@ -45,17 +46,17 @@ export interface ResourceAttributes {
   readonly name?: string | undefined;
   readonly fieldSelector?: FieldSelectorAttributes | undefined;
   readonly labelSelector?: LabelSelectorAttributes | undefined;
-}
+};
 
-export interface ResourceRule {
+export type ResourceRule = {
   readonly verbs: readonly string[];
   readonly apiGroups?: readonly string[] | undefined;
   readonly resources?: readonly string[] | undefined;
   readonly resourceNames?: readonly string[] | undefined;
-}
+};
 
 /** Asks whether the caller may perform an action. */
-export interface SelfSubjectAccessReview {
+export type SelfSubjectAccessReview = {
   readonly apiVersion: 'authorization.k8s.io/v1';
   readonly kind: 'SelfSubjectAccessReview';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -64,15 +65,15 @@ export interface SelfSubjectAccessReview {
   readonly spec: SelfSubjectAccessReviewSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: SubjectAccessReviewStatus;
-}
+};
 
-export interface SelfSubjectAccessReviewSpec {
+export type SelfSubjectAccessReviewSpec = {
   readonly resourceAttributes?: ResourceAttributes | undefined;
   readonly nonResourceAttributes?: NonResourceAttributes | undefined;
-}
+};
 
 /** Lists what the caller may do in a namespace. */
-export interface SelfSubjectRulesReview {
+export type SelfSubjectRulesReview = {
   readonly apiVersion: 'authorization.k8s.io/v1';
   readonly kind: 'SelfSubjectRulesReview';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -81,14 +82,14 @@ export interface SelfSubjectRulesReview {
   readonly spec: SelfSubjectRulesReviewSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: SubjectRulesReviewStatus;
-}
+};
 
-export interface SelfSubjectRulesReviewSpec {
+export type SelfSubjectRulesReviewSpec = {
   readonly namespace?: string | undefined;
-}
+};
 
 /** Asks whether a user may perform an action. */
-export interface SubjectAccessReview {
+export type SubjectAccessReview = {
   readonly apiVersion: 'authorization.k8s.io/v1';
   readonly kind: 'SubjectAccessReview';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -97,27 +98,27 @@ export interface SubjectAccessReview {
   readonly spec: SubjectAccessReviewSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: SubjectAccessReviewStatus;
-}
+};
 
-export interface SubjectAccessReviewSpec {
+export type SubjectAccessReviewSpec = {
   readonly resourceAttributes?: ResourceAttributes | undefined;
   readonly nonResourceAttributes?: NonResourceAttributes | undefined;
   readonly user?: string | undefined;
   readonly groups?: readonly string[] | undefined;
   readonly extra?: Readonly<Record<string, ExtraValue>> | undefined;
   readonly uid?: string | undefined;
-}
+};
 
-export interface SubjectAccessReviewStatus {
+export type SubjectAccessReviewStatus = {
   readonly allowed: boolean;
   readonly denied?: boolean | undefined;
   readonly reason?: string | undefined;
   readonly evaluationError?: string | undefined;
-}
+};
 
-export interface SubjectRulesReviewStatus {
+export type SubjectRulesReviewStatus = {
   readonly resourceRules: readonly ResourceRule[];
   readonly nonResourceRules: readonly NonResourceRule[];
   readonly incomplete: boolean;
   readonly evaluationError?: string | undefined;
-}
+};

@@ -2,49 +2,49 @@
 import type { LabelSelector, ListMeta, ObjectMeta, Time } from './meta-v1.ts';
 import type { Quantity } from './resource.ts';
 
-export interface ContainerResourceMetricSource {
+export type ContainerResourceMetricSource = {
   /** cpu or memory. */
   readonly name: string;
   /** Target value of the metric. */
   readonly target: MetricTarget;
   /** The container. */
   readonly container: string;
-}
+};
 
-export interface ContainerResourceMetricStatus {
+export type ContainerResourceMetricStatus = {
   readonly name: string;
   readonly current: MetricValueStatus;
   readonly container: string;
-}
+};
 
-export interface CrossVersionObjectReference {
+export type CrossVersionObjectReference = {
   readonly kind: string;
   readonly name: string;
   readonly apiVersion?: string | undefined;
-}
+};
 
-export interface ExternalMetricSource {
+export type ExternalMetricSource = {
   /** The metric. */
   readonly metric: MetricIdentifier;
   /** Target value of the metric. */
   readonly target: MetricTarget;
-}
+};
 
-export interface ExternalMetricStatus {
+export type ExternalMetricStatus = {
   readonly metric: MetricIdentifier;
   readonly current: MetricValueStatus;
-}
+};
 
-export interface HPAScalingPolicy {
+export type HPAScalingPolicy = {
   /** Pods or Percent. */
   readonly type: string;
   /** Count. */
   readonly value: number;
   /** Length of the period. */
   readonly periodSeconds: number;
-}
+};
 
-export interface HPAScalingRules {
+export type HPAScalingRules = {
   /** Window of earlier recommendations that are considered, which prevents flapping. */
   readonly stabilizationWindowSeconds?: number | undefined;
   /** Policy that applies when there are several: Max, Min or Disabled. */
@@ -53,10 +53,10 @@ export interface HPAScalingRules {
   readonly policies?: readonly HPAScalingPolicy[] | undefined;
   /** How far from the target counts as being on it. */
   readonly tolerance?: Quantity | undefined;
-}
+};
 
 /** Scales a workload by the metrics of its pods. */
-export interface HorizontalPodAutoscaler {
+export type HorizontalPodAutoscaler = {
   readonly apiVersion: 'autoscaling/v2';
   readonly kind: 'HorizontalPodAutoscaler';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -65,16 +65,16 @@ export interface HorizontalPodAutoscaler {
   readonly spec: HorizontalPodAutoscalerSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: HorizontalPodAutoscalerStatus;
-}
+};
 
-export interface HorizontalPodAutoscalerBehavior {
+export type HorizontalPodAutoscalerBehavior = {
   /** Policies for scaling up. */
   readonly scaleUp?: HPAScalingRules | undefined;
   /** Policies for scaling down. */
   readonly scaleDown?: HPAScalingRules | undefined;
-}
+};
 
-export interface HorizontalPodAutoscalerCondition {
+export type HorizontalPodAutoscalerCondition = {
   /** Type of the condition. */
   readonly type: string;
   /** True, False or Unknown. */
@@ -85,19 +85,19 @@ export interface HorizontalPodAutoscalerCondition {
   readonly reason?: string | undefined;
   /** Details of the condition in a readable sentence. */
   readonly message?: string | undefined;
-}
+};
 
 /** A list of HorizontalPodAutoscaler objects. */
-export interface HorizontalPodAutoscalerList {
+export type HorizontalPodAutoscalerList = {
   readonly apiVersion: 'autoscaling/v2';
   readonly kind: 'HorizontalPodAutoscalerList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly HorizontalPodAutoscaler[];
-}
+};
 
-export interface HorizontalPodAutoscalerSpec {
+export type HorizontalPodAutoscalerSpec = {
   /** Object whose number of replicas is changed. */
   readonly scaleTargetRef: CrossVersionObjectReference;
   /** Lower limit; 1 by default. */
@@ -108,9 +108,9 @@ export interface HorizontalPodAutoscalerSpec {
   readonly metrics?: readonly MetricSpec[] | undefined;
   /** Policies that limit the rate of scaling. */
   readonly behavior?: HorizontalPodAutoscalerBehavior | undefined;
-}
+};
 
-export interface HorizontalPodAutoscalerStatus {
+export type HorizontalPodAutoscalerStatus = {
   /** metadata.generation of the spec that this status describes. */
   readonly observedGeneration?: number | undefined;
   /** Time of the last scaling. */
@@ -123,16 +123,16 @@ export interface HorizontalPodAutoscalerStatus {
   readonly currentMetrics?: readonly MetricStatus[] | undefined;
   /** Latest conditions, one entry for each type. */
   readonly conditions?: readonly HorizontalPodAutoscalerCondition[] | undefined;
-}
+};
 
-export interface MetricIdentifier {
+export type MetricIdentifier = {
   /** Its name. */
   readonly name: string;
   /** Label selector of the metric's series. */
   readonly selector?: LabelSelector | undefined;
-}
+};
 
-export interface MetricSpec {
+export type MetricSpec = {
   /** Resource, ContainerResource, Pods, Object or External; the field of that name says more. */
   readonly type: string;
   /** A metric of one other object. */
@@ -145,18 +145,18 @@ export interface MetricSpec {
   readonly containerResource?: ContainerResourceMetricSource | undefined;
   /** A metric from outside the cluster. */
   readonly external?: ExternalMetricSource | undefined;
-}
+};
 
-export interface MetricStatus {
+export type MetricStatus = {
   readonly type: string;
   readonly object?: ObjectMetricStatus | undefined;
   readonly pods?: PodsMetricStatus | undefined;
   readonly resource?: ResourceMetricStatus | undefined;
   readonly containerResource?: ContainerResourceMetricStatus | undefined;
   readonly external?: ExternalMetricStatus | undefined;
-}
+};
 
-export interface MetricTarget {
+export type MetricTarget = {
   /** Utilization, Value or AverageValue. */
   readonly type: string;
   /** The value itself. */
@@ -165,49 +165,49 @@ export interface MetricTarget {
   readonly averageValue?: Quantity | undefined;
   /** Percent of what the pods request. */
   readonly averageUtilization?: number | undefined;
-}
+};
 
-export interface MetricValueStatus {
+export type MetricValueStatus = {
   readonly value?: Quantity | undefined;
   readonly averageValue?: Quantity | undefined;
   readonly averageUtilization?: number | undefined;
-}
+};
 
-export interface ObjectMetricSource {
+export type ObjectMetricSource = {
   /** The object that has the metric. */
   readonly describedObject: CrossVersionObjectReference;
   /** Target value of the metric. */
   readonly target: MetricTarget;
   /** The metric. */
   readonly metric: MetricIdentifier;
-}
+};
 
-export interface ObjectMetricStatus {
+export type ObjectMetricStatus = {
   readonly metric: MetricIdentifier;
   readonly current: MetricValueStatus;
   readonly describedObject: CrossVersionObjectReference;
-}
+};
 
-export interface PodsMetricSource {
+export type PodsMetricSource = {
   /** The metric. */
   readonly metric: MetricIdentifier;
   /** Target value of the metric. */
   readonly target: MetricTarget;
-}
+};
 
-export interface PodsMetricStatus {
+export type PodsMetricStatus = {
   readonly metric: MetricIdentifier;
   readonly current: MetricValueStatus;
-}
+};
 
-export interface ResourceMetricSource {
+export type ResourceMetricSource = {
   /** cpu or memory. */
   readonly name: string;
   /** Target value of the metric. */
   readonly target: MetricTarget;
-}
+};
 
-export interface ResourceMetricStatus {
+export type ResourceMetricStatus = {
   readonly name: string;
   readonly current: MetricValueStatus;
-}
+};

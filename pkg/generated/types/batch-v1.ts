@@ -3,7 +3,7 @@ import type { ObjectReference, PodTemplateSpec } from './core-v1.ts';
 import type { LabelSelector, ListMeta, ObjectMeta, Time } from './meta-v1.ts';
 
 /** Creates Jobs on a schedule. */
-export interface CronJob {
+export type CronJob = {
   readonly apiVersion: 'batch/v1';
   readonly kind: 'CronJob';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -12,19 +12,19 @@ export interface CronJob {
   readonly spec: CronJobSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: CronJobStatus;
-}
+};
 
 /** A list of CronJob objects. */
-export interface CronJobList {
+export type CronJobList = {
   readonly apiVersion: 'batch/v1';
   readonly kind: 'CronJobList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly CronJob[];
-}
+};
 
-export interface CronJobSpec {
+export type CronJobSpec = {
   /** When, as five cron fields: minute, hour, day of month, month, day of week. */
   readonly schedule: string;
   /** Name of the time zone; the controller manager's when absent. */
@@ -41,16 +41,16 @@ export interface CronJobSpec {
   readonly successfulJobsHistoryLimit?: number | undefined;
   /** How many failed jobs are kept; 1 by default. */
   readonly failedJobsHistoryLimit?: number | undefined;
-}
+};
 
-export interface CronJobStatus {
+export type CronJobStatus = {
   readonly active?: readonly ObjectReference[] | undefined;
   readonly lastScheduleTime?: Time | undefined;
   readonly lastSuccessfulTime?: Time | undefined;
-}
+};
 
 /** Runs pods until enough of them have succeeded. */
-export interface Job {
+export type Job = {
   readonly apiVersion: 'batch/v1';
   readonly kind: 'Job';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -59,9 +59,9 @@ export interface Job {
   readonly spec: JobSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: JobStatus;
-}
+};
 
-export interface JobCondition {
+export type JobCondition = {
   /** Type of the condition. */
   readonly type: string;
   /** True, False or Unknown. */
@@ -74,19 +74,19 @@ export interface JobCondition {
   readonly reason?: string | undefined;
   /** Details of the condition in a readable sentence. */
   readonly message?: string | undefined;
-}
+};
 
 /** A list of Job objects. */
-export interface JobList {
+export type JobList = {
   readonly apiVersion: 'batch/v1';
   readonly kind: 'JobList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly Job[];
-}
+};
 
-export interface JobSpec {
+export type JobSpec = {
   /** How many pods run at the same time. */
   readonly parallelism?: number | undefined;
   /** How many pods must succeed. */
@@ -111,9 +111,9 @@ export interface JobSpec {
   readonly suspend?: boolean | undefined;
   readonly podReplacementPolicy?: 'Failed' | 'TerminatingOrFailed' | undefined;
   readonly managedBy?: string | undefined;
-}
+};
 
-export interface JobStatus {
+export type JobStatus = {
   /** Latest conditions, one entry for each type. */
   readonly conditions?: readonly JobCondition[] | undefined;
   readonly startTime?: Time | undefined;
@@ -126,55 +126,55 @@ export interface JobStatus {
   readonly failedIndexes?: string | undefined;
   readonly uncountedTerminatedPods?: UncountedTerminatedPods | undefined;
   readonly ready?: number | undefined;
-}
+};
 
-export interface JobTemplateSpec {
+export type JobTemplateSpec = {
   readonly metadata?: ObjectMeta | undefined;
   /** Specification of the jobs. */
   readonly spec?: JobSpec | undefined;
-}
+};
 
-export interface PodFailurePolicy {
+export type PodFailurePolicy = {
   /** The first rule that fits a failed pod decides. */
   readonly rules: readonly PodFailurePolicyRule[];
-}
+};
 
-export interface PodFailurePolicyOnExitCodesRequirement {
+export type PodFailurePolicyOnExitCodesRequirement = {
   /** One container; all when absent. */
   readonly containerName?: string | undefined;
   /** In or NotIn. */
   readonly operator: 'In' | 'NotIn';
   /** The exit codes. */
   readonly values: readonly number[];
-}
+};
 
-export interface PodFailurePolicyOnPodConditionsPattern {
+export type PodFailurePolicyOnPodConditionsPattern = {
   readonly type: string;
   readonly status?: string | undefined;
-}
+};
 
-export interface PodFailurePolicyRule {
+export type PodFailurePolicyRule = {
   /** FailJob, FailIndex, Ignore or Count. */
   readonly action: 'Count' | 'FailIndex' | 'FailJob' | 'Ignore';
   /** Fits by the exit codes of containers. */
   readonly onExitCodes?: PodFailurePolicyOnExitCodesRequirement | undefined;
   /** Fits by conditions of the pod. */
   readonly onPodConditions?: readonly PodFailurePolicyOnPodConditionsPattern[] | undefined;
-}
+};
 
-export interface SuccessPolicy {
+export type SuccessPolicy = {
   /** The job has succeeded as soon as one of these holds. */
   readonly rules: readonly SuccessPolicyRule[];
-}
+};
 
-export interface SuccessPolicyRule {
+export type SuccessPolicyRule = {
   /** Indexes that must have succeeded, as in 0,2-4. */
   readonly succeededIndexes?: string | undefined;
   /** Number of pods that must match. */
   readonly succeededCount?: number | undefined;
-}
+};
 
-export interface UncountedTerminatedPods {
+export type UncountedTerminatedPods = {
   readonly succeeded?: readonly string[] | undefined;
   readonly failed?: readonly string[] | undefined;
-}
+};

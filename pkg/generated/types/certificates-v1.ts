@@ -1,8 +1,9 @@
 // Generated from proto/. Do not edit.
+import type { JsonValue } from '../../base/json.ts';
 import type { ListMeta, ObjectMeta, Time } from './meta-v1.ts';
 
 /** Asks for a certificate; it must be approved and is then signed. */
-export interface CertificateSigningRequest {
+export type CertificateSigningRequest = {
   readonly apiVersion: 'certificates.k8s.io/v1';
   readonly kind: 'CertificateSigningRequest';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -11,9 +12,9 @@ export interface CertificateSigningRequest {
   readonly spec: CertificateSigningRequestSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: CertificateSigningRequestStatus;
-}
+};
 
-export interface CertificateSigningRequestCondition {
+export type CertificateSigningRequestCondition = {
   /** Type of the condition. */
   readonly type: string;
   /** True, False or Unknown. */
@@ -26,19 +27,19 @@ export interface CertificateSigningRequestCondition {
   readonly lastUpdateTime?: Time | undefined;
   /** Time of the last change of status. */
   readonly lastTransitionTime?: Time | undefined;
-}
+};
 
 /** A list of CertificateSigningRequest objects. */
-export interface CertificateSigningRequestList {
+export type CertificateSigningRequestList = {
   readonly apiVersion: 'certificates.k8s.io/v1';
   readonly kind: 'CertificateSigningRequestList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly CertificateSigningRequest[];
-}
+};
 
-export interface CertificateSigningRequestSpec {
+export type CertificateSigningRequestSpec = {
   /** The PKCS #10 request, in PEM. */
   readonly request: string;
   /** Name of the signer, such as kubernetes.io/kube-apiserver-client-kubelet. */
@@ -51,13 +52,13 @@ export interface CertificateSigningRequestSpec {
   readonly uid?: string | undefined;
   readonly groups?: readonly string[] | undefined;
   readonly extra?: Readonly<Record<string, ExtraValue>> | undefined;
-}
+};
 
-export interface CertificateSigningRequestStatus {
+export type CertificateSigningRequestStatus = {
   /** Latest conditions, one entry for each type. */
   readonly conditions?: readonly CertificateSigningRequestCondition[] | undefined;
   /** The certificate, in PEM, once signed. */
   readonly certificate?: string | undefined;
-}
+};
 
-export type ExtraValue = unknown;
+export type ExtraValue = JsonValue;

@@ -1,7 +1,8 @@
 // Generated from proto/. Do not edit.
+import type { JsonValue } from '../../base/json.ts';
 import type { Condition, ListMeta, ObjectMeta, Time } from './meta-v1.ts';
 
-export interface CertificateSigningRequest {
+export type CertificateSigningRequest = {
   readonly apiVersion: 'certificates.k8s.io/v1beta1';
   readonly kind: 'CertificateSigningRequest';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -10,9 +11,9 @@ export interface CertificateSigningRequest {
   readonly spec: CertificateSigningRequestSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: CertificateSigningRequestStatus;
-}
+};
 
-export interface CertificateSigningRequestCondition {
+export type CertificateSigningRequestCondition = {
   /** Type of the condition. */
   readonly type: string;
   /** True, False or Unknown. */
@@ -25,19 +26,19 @@ export interface CertificateSigningRequestCondition {
   readonly lastUpdateTime?: Time | undefined;
   /** Time of the last change of status. */
   readonly lastTransitionTime?: Time | undefined;
-}
+};
 
 /** A list of CertificateSigningRequest objects. */
-export interface CertificateSigningRequestList {
+export type CertificateSigningRequestList = {
   readonly apiVersion: 'certificates.k8s.io/v1beta1';
   readonly kind: 'CertificateSigningRequestList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly CertificateSigningRequest[];
-}
+};
 
-export interface CertificateSigningRequestSpec {
+export type CertificateSigningRequestSpec = {
   readonly request: string;
   readonly signerName?: string | undefined;
   readonly expirationSeconds?: number | undefined;
@@ -46,43 +47,43 @@ export interface CertificateSigningRequestSpec {
   readonly uid?: string | undefined;
   readonly groups?: readonly string[] | undefined;
   readonly extra?: Readonly<Record<string, ExtraValue>> | undefined;
-}
+};
 
-export interface CertificateSigningRequestStatus {
+export type CertificateSigningRequestStatus = {
   /** Latest conditions, one entry for each type. */
   readonly conditions?: readonly CertificateSigningRequestCondition[] | undefined;
   readonly certificate?: string | undefined;
-}
+};
 
 /** Certificates of authorities that workloads may trust. */
-export interface ClusterTrustBundle {
+export type ClusterTrustBundle = {
   readonly apiVersion: 'certificates.k8s.io/v1beta1';
   readonly kind: 'ClusterTrustBundle';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
   readonly metadata: ObjectMeta;
   /** Desired state, as users write it. */
   readonly spec: ClusterTrustBundleSpec;
-}
+};
 
 /** A list of ClusterTrustBundle objects. */
-export interface ClusterTrustBundleList {
+export type ClusterTrustBundleList = {
   readonly apiVersion: 'certificates.k8s.io/v1beta1';
   readonly kind: 'ClusterTrustBundleList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly ClusterTrustBundle[];
-}
+};
 
-export interface ClusterTrustBundleSpec {
+export type ClusterTrustBundleSpec = {
   readonly signerName?: string | undefined;
   readonly trustBundle: string;
-}
+};
 
-export type ExtraValue = unknown;
+export type ExtraValue = JsonValue;
 
 /** Asks for a certificate for one pod. */
-export interface PodCertificateRequest {
+export type PodCertificateRequest = {
   readonly apiVersion: 'certificates.k8s.io/v1beta1';
   readonly kind: 'PodCertificateRequest';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -91,19 +92,19 @@ export interface PodCertificateRequest {
   readonly spec: PodCertificateRequestSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: PodCertificateRequestStatus;
-}
+};
 
 /** A list of PodCertificateRequest objects. */
-export interface PodCertificateRequestList {
+export type PodCertificateRequestList = {
   readonly apiVersion: 'certificates.k8s.io/v1beta1';
   readonly kind: 'PodCertificateRequestList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly PodCertificateRequest[];
-}
+};
 
-export interface PodCertificateRequestSpec {
+export type PodCertificateRequestSpec = {
   readonly signerName: string;
   readonly podName: string;
   readonly podUID: string;
@@ -116,13 +117,13 @@ export interface PodCertificateRequestSpec {
   readonly proofOfPossession?: string | undefined;
   readonly stubPKCS10Request: string;
   readonly unverifiedUserAnnotations?: Readonly<Record<string, string>> | undefined;
-}
+};
 
-export interface PodCertificateRequestStatus {
+export type PodCertificateRequestStatus = {
   /** Latest conditions, one entry for each type. */
   readonly conditions?: readonly Condition[] | undefined;
   readonly certificateChain?: string | undefined;
   readonly notBefore?: Time | undefined;
   readonly beginRefreshAt?: Time | undefined;
   readonly notAfter?: Time | undefined;
-}
+};

@@ -2,26 +2,26 @@
 import type { ListMeta, MicroTime, ObjectMeta } from './meta-v1.ts';
 
 /** Lock that its holder renews: used for leader election and heartbeats of nodes. */
-export interface Lease {
+export type Lease = {
   readonly apiVersion: 'coordination.k8s.io/v1';
   readonly kind: 'Lease';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
   readonly metadata: ObjectMeta;
   /** Desired state, as users write it. */
   readonly spec: LeaseSpec;
-}
+};
 
 /** A list of Lease objects. */
-export interface LeaseList {
+export type LeaseList = {
   readonly apiVersion: 'coordination.k8s.io/v1';
   readonly kind: 'LeaseList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly Lease[];
-}
+};
 
-export interface LeaseSpec {
+export type LeaseSpec = {
   /** Identity of the holder. */
   readonly holderIdentity?: string | undefined;
   /** Time without a renewal after which others may acquire the lease. */
@@ -34,4 +34,4 @@ export interface LeaseSpec {
   readonly leaseTransitions?: number | undefined;
   readonly strategy?: string | undefined;
   readonly preferredHolder?: string | undefined;
-}
+};

@@ -4,70 +4,70 @@ import type { Condition, LabelSelector, ListMeta, MicroTime, ObjectMeta, OwnerRe
 import type { Quantity } from './resource.ts';
 import type { RawExtension } from './runtime.ts';
 
-export interface AWSElasticBlockStoreVolumeSource {
+export type AWSElasticBlockStoreVolumeSource = {
   readonly volumeID: string;
   readonly fsType?: string | undefined;
   readonly partition?: number | undefined;
   readonly readOnly?: boolean | undefined;
-}
+};
 
-export interface Affinity {
+export type Affinity = {
   /** Selector of the nodes. */
   readonly nodeAffinity?: NodeAffinity | undefined;
   /** Pods to be placed near. */
   readonly podAffinity?: PodAffinity | undefined;
   /** Pods to be kept away from. */
   readonly podAntiAffinity?: PodAntiAffinity | undefined;
-}
+};
 
-export interface AppArmorProfile {
+export type AppArmorProfile = {
   /** RuntimeDefault, Localhost or Unconfined. */
   readonly type: 'Localhost' | 'RuntimeDefault' | 'Unconfined';
   /** For Localhost: a profile that is loaded on the node. */
   readonly localhostProfile?: string | undefined;
-}
+};
 
-export interface AttachedVolume {
+export type AttachedVolume = {
   readonly name: string;
   readonly devicePath: string;
-}
+};
 
-export interface AvoidPods {
+export type AvoidPods = {
   readonly preferAvoidPods?: readonly PreferAvoidPodsEntry[] | undefined;
-}
+};
 
-export interface AzureDiskVolumeSource {
+export type AzureDiskVolumeSource = {
   readonly diskName: string;
   readonly diskURI: string;
   readonly cachingMode?: 'None' | 'ReadOnly' | 'ReadWrite' | undefined;
   readonly fsType?: string | undefined;
   readonly readOnly?: boolean | undefined;
   readonly kind?: 'Dedicated' | 'Managed' | 'Shared' | undefined;
-}
+};
 
-export interface AzureFilePersistentVolumeSource {
+export type AzureFilePersistentVolumeSource = {
   readonly secretName: string;
   readonly shareName: string;
   readonly readOnly?: boolean | undefined;
   readonly secretNamespace?: string | undefined;
-}
+};
 
-export interface AzureFileVolumeSource {
+export type AzureFileVolumeSource = {
   readonly secretName: string;
   readonly shareName: string;
   readonly readOnly?: boolean | undefined;
-}
+};
 
 /** Assigns a pod to a node. The scheduler creates it through the binding subresource of the pod. */
-export interface Binding {
+export type Binding = {
   readonly apiVersion: 'v1';
   readonly kind: 'Binding';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
   readonly metadata: ObjectMeta;
   readonly target: ObjectReference;
-}
+};
 
-export interface CSIPersistentVolumeSource {
+export type CSIPersistentVolumeSource = {
   readonly driver: string;
   readonly volumeHandle: string;
   readonly readOnly?: boolean | undefined;
@@ -78,68 +78,68 @@ export interface CSIPersistentVolumeSource {
   readonly nodePublishSecretRef?: SecretReference | undefined;
   readonly controllerExpandSecretRef?: SecretReference | undefined;
   readonly nodeExpandSecretRef?: SecretReference | undefined;
-}
+};
 
-export interface CSIVolumeSource {
+export type CSIVolumeSource = {
   readonly driver: string;
   readonly readOnly?: boolean | undefined;
   readonly fsType?: string | undefined;
   readonly volumeAttributes?: Readonly<Record<string, string>> | undefined;
   readonly nodePublishSecretRef?: LocalObjectReference | undefined;
-}
+};
 
-export interface Capabilities {
+export type Capabilities = {
   /** Capabilities to add, without CAP_ in front. */
   readonly add?: readonly string[] | undefined;
   /** Capabilities to take away; ALL takes away every one. */
   readonly drop?: readonly string[] | undefined;
-}
+};
 
-export interface CephFSPersistentVolumeSource {
+export type CephFSPersistentVolumeSource = {
   readonly monitors: readonly string[];
   readonly path?: string | undefined;
   readonly user?: string | undefined;
   readonly secretFile?: string | undefined;
   readonly secretRef?: SecretReference | undefined;
   readonly readOnly?: boolean | undefined;
-}
+};
 
-export interface CephFSVolumeSource {
+export type CephFSVolumeSource = {
   readonly monitors: readonly string[];
   readonly path?: string | undefined;
   readonly user?: string | undefined;
   readonly secretFile?: string | undefined;
   readonly secretRef?: LocalObjectReference | undefined;
   readonly readOnly?: boolean | undefined;
-}
+};
 
-export interface CinderPersistentVolumeSource {
+export type CinderPersistentVolumeSource = {
   readonly volumeID: string;
   readonly fsType?: string | undefined;
   readonly readOnly?: boolean | undefined;
   readonly secretRef?: SecretReference | undefined;
-}
+};
 
-export interface CinderVolumeSource {
+export type CinderVolumeSource = {
   readonly volumeID: string;
   readonly fsType?: string | undefined;
   readonly readOnly?: boolean | undefined;
   readonly secretRef?: LocalObjectReference | undefined;
-}
+};
 
-export interface ClientIPConfig {
+export type ClientIPConfig = {
   readonly timeoutSeconds?: number | undefined;
-}
+};
 
-export interface ClusterTrustBundleProjection {
+export type ClusterTrustBundleProjection = {
   readonly name?: string | undefined;
   readonly signerName?: string | undefined;
   readonly labelSelector?: LabelSelector | undefined;
   readonly optional?: boolean | undefined;
   readonly path: string;
-}
+};
 
-export interface ComponentCondition {
+export type ComponentCondition = {
   /** Type of the condition. */
   readonly type: string;
   /** True, False or Unknown. */
@@ -147,30 +147,30 @@ export interface ComponentCondition {
   /** Details of the condition in a readable sentence. */
   readonly message?: string | undefined;
   readonly error?: string | undefined;
-}
+};
 
 /** Health of a control-plane component. Deprecated; ask the component's /readyz instead. */
-export interface ComponentStatus {
+export type ComponentStatus = {
   readonly apiVersion: 'v1';
   readonly kind: 'ComponentStatus';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
   readonly metadata: ObjectMeta;
   /** Latest conditions, one entry for each type. */
   readonly conditions?: readonly ComponentCondition[] | undefined;
-}
+};
 
 /** A list of ComponentStatus objects. */
-export interface ComponentStatusList {
+export type ComponentStatusList = {
   readonly apiVersion: 'v1';
   readonly kind: 'ComponentStatusList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly ComponentStatus[];
-}
+};
 
 /** Settings as plain text or bytes, for pods to read as environment variables or files. */
-export interface ConfigMap {
+export type ConfigMap = {
   readonly apiVersion: 'v1';
   readonly kind: 'ConfigMap';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -181,55 +181,55 @@ export interface ConfigMap {
   readonly data?: Readonly<Record<string, string>> | undefined;
   /** Values that are not UTF-8, in base64. A key may not stand in data as well. */
   readonly binaryData?: Readonly<Record<string, string>> | undefined;
-}
+};
 
-export interface ConfigMapEnvSource extends LocalObjectReference {
+export type ConfigMapEnvSource = LocalObjectReference & {
   readonly optional?: boolean | undefined;
-}
+};
 
-export interface ConfigMapKeySelector extends LocalObjectReference {
+export type ConfigMapKeySelector = LocalObjectReference & {
   /** The key to take. */
   readonly key: string;
   /** When true, a missing map or key is no error. */
   readonly optional?: boolean | undefined;
-}
+};
 
 /** A list of ConfigMap objects. */
-export interface ConfigMapList {
+export type ConfigMapList = {
   readonly apiVersion: 'v1';
   readonly kind: 'ConfigMapList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly ConfigMap[];
-}
+};
 
-export interface ConfigMapNodeConfigSource {
+export type ConfigMapNodeConfigSource = {
   readonly namespace: string;
   readonly name: string;
   readonly uid?: string | undefined;
   readonly resourceVersion?: string | undefined;
   readonly kubeletConfigKey: string;
-}
+};
 
-export interface ConfigMapProjection extends LocalObjectReference {
+export type ConfigMapProjection = LocalObjectReference & {
   /** Which keys, and as which files; all when absent. */
   readonly items: readonly KeyToPath[];
   /** Whether the ConfigMap may be missing. */
   readonly optional?: boolean | undefined;
-}
+};
 
-export interface ConfigMapVolumeSource extends LocalObjectReference {
+export type ConfigMapVolumeSource = LocalObjectReference & {
   /** Which keys to write, and where; all of them under their own names when absent. */
   readonly items: readonly KeyToPath[];
   /** Mode of the files, 0644 by default. */
   readonly defaultMode?: number | undefined;
   /** When true, a missing map or key is no error. */
   readonly optional?: boolean | undefined;
-}
+};
 
 /** A container: its image, command, environment, resources and mounts. */
-export interface Container {
+export type Container = {
   /** Its name, unique in the pod. It cannot change. */
   readonly name: string;
   /** The image to run. */
@@ -279,20 +279,20 @@ export interface Container {
   readonly stdinOnce?: boolean | undefined;
   /** Gives it a terminal. */
   readonly tty?: boolean | undefined;
-}
+};
 
-export interface ContainerExtendedResourceRequest {
+export type ContainerExtendedResourceRequest = {
   readonly containerName: string;
   readonly resourceName: string;
   readonly requestName: string;
-}
+};
 
-export interface ContainerImage {
+export type ContainerImage = {
   readonly names?: readonly string[] | undefined;
   readonly sizeBytes?: number | undefined;
-}
+};
 
-export interface ContainerPort {
+export type ContainerPort = {
   /** Name that services and probes can use for it, unique in the pod. */
   readonly name?: string | undefined;
   /** Port of the node that leads here. Most pods do without. */
@@ -303,34 +303,34 @@ export interface ContainerPort {
   readonly protocol?: 'SCTP' | 'TCP' | 'UDP' | undefined;
   /** Address of the node to bind hostPort to. */
   readonly hostIP?: string | undefined;
-}
+};
 
-export interface ContainerResizePolicy {
+export type ContainerResizePolicy = {
   readonly resourceName: string;
   readonly restartPolicy: string;
-}
+};
 
-export interface ContainerRestartRule {
+export type ContainerRestartRule = {
   readonly action: string;
   readonly exitCodes?: ContainerRestartRuleOnExitCodes | undefined;
-}
+};
 
-export interface ContainerRestartRuleOnExitCodes {
+export type ContainerRestartRuleOnExitCodes = {
   readonly operator: string;
   readonly values?: readonly number[] | undefined;
-}
+};
 
-export interface ContainerState {
+export type ContainerState = {
   readonly waiting?: ContainerStateWaiting | undefined;
   readonly running?: ContainerStateRunning | undefined;
   readonly terminated?: ContainerStateTerminated | undefined;
-}
+};
 
-export interface ContainerStateRunning {
+export type ContainerStateRunning = {
   readonly startedAt?: Time | undefined;
-}
+};
 
-export interface ContainerStateTerminated {
+export type ContainerStateTerminated = {
   readonly exitCode: number;
   readonly signal?: number | undefined;
   readonly reason?: string | undefined;
@@ -338,14 +338,14 @@ export interface ContainerStateTerminated {
   readonly startedAt?: Time | undefined;
   readonly finishedAt?: Time | undefined;
   readonly containerID?: string | undefined;
-}
+};
 
-export interface ContainerStateWaiting {
+export type ContainerStateWaiting = {
   readonly reason?: string | undefined;
   readonly message?: string | undefined;
-}
+};
 
-export interface ContainerStatus {
+export type ContainerStatus = {
   readonly name: string;
   /** Waiting, running or terminated, with details. */
   readonly state?: ContainerState | undefined;
@@ -369,22 +369,22 @@ export interface ContainerStatus {
   readonly user?: ContainerUser | undefined;
   readonly allocatedResourcesStatus?: readonly ResourceStatus[] | undefined;
   readonly stopSignal?: 'SIGABRT' | 'SIGALRM' | 'SIGBUS' | 'SIGCHLD' | 'SIGCLD' | 'SIGCONT' | 'SIGFPE' | 'SIGHUP' | 'SIGILL' | 'SIGINT' | 'SIGIO' | 'SIGIOT' | 'SIGKILL' | 'SIGPIPE' | 'SIGPOLL' | 'SIGPROF' | 'SIGPWR' | 'SIGQUIT' | 'SIGRTMAX' | 'SIGRTMAX-1' | 'SIGRTMAX-10' | 'SIGRTMAX-11' | 'SIGRTMAX-12' | 'SIGRTMAX-13' | 'SIGRTMAX-14' | 'SIGRTMAX-2' | 'SIGRTMAX-3' | 'SIGRTMAX-4' | 'SIGRTMAX-5' | 'SIGRTMAX-6' | 'SIGRTMAX-7' | 'SIGRTMAX-8' | 'SIGRTMAX-9' | 'SIGRTMIN' | 'SIGRTMIN+1' | 'SIGRTMIN+10' | 'SIGRTMIN+11' | 'SIGRTMIN+12' | 'SIGRTMIN+13' | 'SIGRTMIN+14' | 'SIGRTMIN+15' | 'SIGRTMIN+2' | 'SIGRTMIN+3' | 'SIGRTMIN+4' | 'SIGRTMIN+5' | 'SIGRTMIN+6' | 'SIGRTMIN+7' | 'SIGRTMIN+8' | 'SIGRTMIN+9' | 'SIGSEGV' | 'SIGSTKFLT' | 'SIGSTOP' | 'SIGSYS' | 'SIGTERM' | 'SIGTRAP' | 'SIGTSTP' | 'SIGTTIN' | 'SIGTTOU' | 'SIGURG' | 'SIGUSR1' | 'SIGUSR2' | 'SIGVTALRM' | 'SIGWINCH' | 'SIGXCPU' | 'SIGXFSZ' | undefined;
-}
+};
 
-export interface ContainerUser {
+export type ContainerUser = {
   readonly linux?: LinuxContainerUser | undefined;
-}
+};
 
-export interface DaemonEndpoint {
+export type DaemonEndpoint = {
   readonly Port: number;
-}
+};
 
-export interface DownwardAPIProjection {
+export type DownwardAPIProjection = {
   /** The files. */
   readonly items: readonly DownwardAPIVolumeFile[];
-}
+};
 
-export interface DownwardAPIVolumeFile {
+export type DownwardAPIVolumeFile = {
   /** The file's name. */
   readonly path: string;
   /** A field of the pod: its name, namespace, labels, annotations. */
@@ -393,79 +393,79 @@ export interface DownwardAPIVolumeFile {
   readonly resourceFieldRef?: ResourceFieldSelector | undefined;
   /** Permissions of this file. */
   readonly mode?: number | undefined;
-}
+};
 
-export interface DownwardAPIVolumeSource {
+export type DownwardAPIVolumeSource = {
   /** The files. */
   readonly items: readonly DownwardAPIVolumeFile[];
   /** Permissions of files that say nothing else; 0644 by default. */
   readonly defaultMode?: number | undefined;
-}
+};
 
-export interface EmptyDirVolumeSource {
+export type EmptyDirVolumeSource = {
   /** Memory for a tmpfs; the node's disk when empty. */
   readonly medium?: string | undefined;
   /** The pod is evicted when it holds more. */
   readonly sizeLimit?: Quantity | undefined;
-}
+};
 
-export interface EndpointAddress {
+export type EndpointAddress = {
   readonly ip: string;
   readonly hostname?: string | undefined;
   readonly nodeName?: string | undefined;
   readonly targetRef?: ObjectReference | undefined;
-}
+};
 
-export interface EndpointPort {
+export type EndpointPort = {
   readonly name?: string | undefined;
   readonly port: number;
   readonly protocol?: 'SCTP' | 'TCP' | 'UDP' | undefined;
   readonly appProtocol?: string | undefined;
-}
+};
 
-export interface EndpointSubset {
+export type EndpointSubset = {
   readonly addresses?: readonly EndpointAddress[] | undefined;
   readonly notReadyAddresses?: readonly EndpointAddress[] | undefined;
   readonly ports?: readonly EndpointPort[] | undefined;
-}
+};
 
 /** Addresses behind a Service, all in one object. EndpointSlice holds the same and scales; prefer it. */
-export interface Endpoints {
+export type Endpoints = {
   readonly apiVersion: 'v1';
   readonly kind: 'Endpoints';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
   readonly metadata: ObjectMeta;
   /** Groups of addresses that share the same ports. */
   readonly subsets?: readonly EndpointSubset[] | undefined;
-}
+};
 
 /** A list of Endpoints objects. */
-export interface EndpointsList {
+export type EndpointsList = {
   readonly apiVersion: 'v1';
   readonly kind: 'EndpointsList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly Endpoints[];
-}
+};
 
-export interface EnvFromSource {
+export type EnvFromSource = {
   /** Prefix of each variable's name. */
   readonly prefix?: string | undefined;
   readonly configMapRef?: ConfigMapEnvSource | undefined;
   readonly secretRef?: SecretEnvSource | undefined;
-}
+};
 
-export interface EnvVar {
+export type EnvVar = {
   /** Name of the variable. */
   readonly name: string;
   /** Its value. $(NAME) is replaced by a variable set before; $$ is a dollar sign. */
   readonly value?: string | undefined;
   /** Takes the value from elsewhere, in place of value. */
   readonly valueFrom?: EnvVarSource | undefined;
-}
+};
 
-export interface EnvVarSource {
+export type EnvVarSource = {
   /** A field of the pod, such as metadata.name, spec.nodeName or status.podIP. */
   readonly fieldRef?: ObjectFieldSelector | undefined;
   /** A request or limit of the container. */
@@ -475,13 +475,13 @@ export interface EnvVarSource {
   /** A key of a Secret. */
   readonly secretKeyRef?: SecretKeySelector | undefined;
   readonly fileKeyRef?: FileKeySelector | undefined;
-}
+};
 
-export interface EphemeralContainer extends EphemeralContainerCommon {
+export type EphemeralContainer = EphemeralContainerCommon & {
   readonly targetContainerName?: string | undefined;
-}
+};
 
-export interface EphemeralContainerCommon {
+export type EphemeralContainerCommon = {
   readonly name: string;
   readonly image?: string | undefined;
   readonly command?: readonly string[] | undefined;
@@ -507,14 +507,14 @@ export interface EphemeralContainerCommon {
   readonly stdin?: boolean | undefined;
   readonly stdinOnce?: boolean | undefined;
   readonly tty?: boolean | undefined;
-}
+};
 
-export interface EphemeralVolumeSource {
+export type EphemeralVolumeSource = {
   readonly volumeClaimTemplate?: PersistentVolumeClaimTemplate | undefined;
-}
+};
 
 /** Report of something that happened to an object. Events expire after an hour. */
-export interface Event {
+export type Event = {
   readonly apiVersion: 'v1';
   readonly kind: 'Event';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -539,103 +539,103 @@ export interface Event {
   readonly related?: ObjectReference | undefined;
   readonly reportingComponent?: string | undefined;
   readonly reportingInstance?: string | undefined;
-}
+};
 
 /** A list of Event objects. */
-export interface EventList {
+export type EventList = {
   readonly apiVersion: 'v1';
   readonly kind: 'EventList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly Event[];
-}
+};
 
-export interface EventSeries {
+export type EventSeries = {
   readonly count?: number | undefined;
   readonly lastObservedTime?: MicroTime | undefined;
-}
+};
 
-export interface EventSource {
+export type EventSource = {
   readonly component?: string | undefined;
   readonly host?: string | undefined;
-}
+};
 
-export interface ExecAction {
+export type ExecAction = {
   /** The command, without a shell. Exit status 0 is success. */
   readonly command?: readonly string[] | undefined;
-}
+};
 
-export interface FCVolumeSource {
+export type FCVolumeSource = {
   readonly targetWWNs?: readonly string[] | undefined;
   readonly lun?: number | undefined;
   readonly fsType?: string | undefined;
   readonly readOnly?: boolean | undefined;
   readonly wwids?: readonly string[] | undefined;
-}
+};
 
-export interface FileKeySelector {
+export type FileKeySelector = {
   readonly volumeName: string;
   readonly path: string;
   readonly key: string;
   readonly optional?: boolean | undefined;
-}
+};
 
-export interface FlexPersistentVolumeSource {
+export type FlexPersistentVolumeSource = {
   readonly driver: string;
   readonly fsType?: string | undefined;
   readonly secretRef?: SecretReference | undefined;
   readonly readOnly?: boolean | undefined;
   readonly options?: Readonly<Record<string, string>> | undefined;
-}
+};
 
-export interface FlexVolumeSource {
+export type FlexVolumeSource = {
   readonly driver: string;
   readonly fsType?: string | undefined;
   readonly secretRef?: LocalObjectReference | undefined;
   readonly readOnly?: boolean | undefined;
   readonly options?: Readonly<Record<string, string>> | undefined;
-}
+};
 
-export interface FlockerVolumeSource {
+export type FlockerVolumeSource = {
   readonly datasetName?: string | undefined;
   readonly datasetUUID?: string | undefined;
-}
+};
 
-export interface GCEPersistentDiskVolumeSource {
+export type GCEPersistentDiskVolumeSource = {
   readonly pdName: string;
   readonly fsType?: string | undefined;
   readonly partition?: number | undefined;
   readonly readOnly?: boolean | undefined;
-}
+};
 
-export interface GRPCAction {
+export type GRPCAction = {
   /** The port. */
   readonly port: number;
   /** The service to ask the health of. */
   readonly service?: string | undefined;
-}
+};
 
-export interface GitRepoVolumeSource {
+export type GitRepoVolumeSource = {
   readonly repository: string;
   readonly revision?: string | undefined;
   readonly directory?: string | undefined;
-}
+};
 
-export interface GlusterfsPersistentVolumeSource {
+export type GlusterfsPersistentVolumeSource = {
   readonly endpoints: string;
   readonly path: string;
   readonly readOnly?: boolean | undefined;
   readonly endpointsNamespace?: string | undefined;
-}
+};
 
-export interface GlusterfsVolumeSource {
+export type GlusterfsVolumeSource = {
   readonly endpoints: string;
   readonly path: string;
   readonly readOnly?: boolean | undefined;
-}
+};
 
-export interface HTTPGetAction {
+export type HTTPGetAction = {
   /** Path of the request. */
   readonly path?: string | undefined;
   /** Port number, or the name of a container port. */
@@ -646,35 +646,35 @@ export interface HTTPGetAction {
   readonly scheme?: 'HTTP' | 'HTTPS' | undefined;
   /** Headers of the request. */
   readonly httpHeaders?: readonly HTTPHeader[] | undefined;
-}
+};
 
-export interface HTTPHeader {
+export type HTTPHeader = {
   /** The header's name. */
   readonly name: string;
   /** Value. */
   readonly value: string;
-}
+};
 
-export interface HostAlias {
+export type HostAlias = {
   /** The address. */
   readonly ip: string;
   /** Names for it in /etc/hosts. */
   readonly hostnames?: readonly string[] | undefined;
-}
+};
 
-export interface HostIP {
+export type HostIP = {
   /** The address. */
   readonly ip: string;
-}
+};
 
-export interface HostPathVolumeSource {
+export type HostPathVolumeSource = {
   /** Path on the node. */
   readonly path: string;
   /** What must be there, or is made: DirectoryOrCreate, Directory, FileOrCreate, File, Socket, CharDevice, BlockDevice. Empty checks nothing. */
   readonly type?: '' | 'BlockDevice' | 'CharDevice' | 'Directory' | 'DirectoryOrCreate' | 'File' | 'FileOrCreate' | 'Socket' | undefined;
-}
+};
 
-export interface ISCSIPersistentVolumeSource {
+export type ISCSIPersistentVolumeSource = {
   readonly targetPortal: string;
   readonly iqn: string;
   readonly lun: number;
@@ -686,9 +686,9 @@ export interface ISCSIPersistentVolumeSource {
   readonly chapAuthSession?: boolean | undefined;
   readonly secretRef?: SecretReference | undefined;
   readonly initiatorName?: string | undefined;
-}
+};
 
-export interface ISCSIVolumeSource {
+export type ISCSIVolumeSource = {
   readonly targetPortal: string;
   readonly iqn: string;
   readonly lun: number;
@@ -700,36 +700,36 @@ export interface ISCSIVolumeSource {
   readonly chapAuthSession?: boolean | undefined;
   readonly secretRef?: LocalObjectReference | undefined;
   readonly initiatorName?: string | undefined;
-}
+};
 
-export interface ImageVolumeSource {
+export type ImageVolumeSource = {
   readonly reference?: string | undefined;
   readonly pullPolicy?: 'Always' | 'IfNotPresent' | 'Never' | undefined;
-}
+};
 
-export interface ImageVolumeStatus {
+export type ImageVolumeStatus = {
   readonly imageRef: string;
-}
+};
 
-export interface KeyToPath {
+export type KeyToPath = {
   /** The key. */
   readonly key: string;
   /** The file, relative to the mount. It may not contain '..'. */
   readonly path: string;
   /** Mode of this file. */
   readonly mode?: number | undefined;
-}
+};
 
-export interface Lifecycle {
+export type Lifecycle = {
   /** Runs right after the start, beside the program. The container is killed when it fails. */
   readonly postStart?: LifecycleHandler | undefined;
   /** Runs before the stop signal, within the grace period. */
   readonly preStop?: LifecycleHandler | undefined;
   /** The signal that asks the container to end. */
   readonly stopSignal?: 'SIGABRT' | 'SIGALRM' | 'SIGBUS' | 'SIGCHLD' | 'SIGCLD' | 'SIGCONT' | 'SIGFPE' | 'SIGHUP' | 'SIGILL' | 'SIGINT' | 'SIGIO' | 'SIGIOT' | 'SIGKILL' | 'SIGPIPE' | 'SIGPOLL' | 'SIGPROF' | 'SIGPWR' | 'SIGQUIT' | 'SIGRTMAX' | 'SIGRTMAX-1' | 'SIGRTMAX-10' | 'SIGRTMAX-11' | 'SIGRTMAX-12' | 'SIGRTMAX-13' | 'SIGRTMAX-14' | 'SIGRTMAX-2' | 'SIGRTMAX-3' | 'SIGRTMAX-4' | 'SIGRTMAX-5' | 'SIGRTMAX-6' | 'SIGRTMAX-7' | 'SIGRTMAX-8' | 'SIGRTMAX-9' | 'SIGRTMIN' | 'SIGRTMIN+1' | 'SIGRTMIN+10' | 'SIGRTMIN+11' | 'SIGRTMIN+12' | 'SIGRTMIN+13' | 'SIGRTMIN+14' | 'SIGRTMIN+15' | 'SIGRTMIN+2' | 'SIGRTMIN+3' | 'SIGRTMIN+4' | 'SIGRTMIN+5' | 'SIGRTMIN+6' | 'SIGRTMIN+7' | 'SIGRTMIN+8' | 'SIGRTMIN+9' | 'SIGSEGV' | 'SIGSTKFLT' | 'SIGSTOP' | 'SIGSYS' | 'SIGTERM' | 'SIGTRAP' | 'SIGTSTP' | 'SIGTTIN' | 'SIGTTOU' | 'SIGURG' | 'SIGUSR1' | 'SIGUSR2' | 'SIGVTALRM' | 'SIGWINCH' | 'SIGXCPU' | 'SIGXFSZ' | undefined;
-}
+};
 
-export interface LifecycleHandler {
+export type LifecycleHandler = {
   /** Runs a command in the container. */
   readonly exec?: ExecAction | undefined;
   /** Sends an HTTP request. */
@@ -738,58 +738,58 @@ export interface LifecycleHandler {
   readonly tcpSocket?: TCPSocketAction | undefined;
   /** The container waits to be started. */
   readonly sleep?: SleepAction | undefined;
-}
+};
 
 /** Limits and defaults for the resources of single containers, pods and claims in a namespace. */
-export interface LimitRange {
+export type LimitRange = {
   readonly apiVersion: 'v1';
   readonly kind: 'LimitRange';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
   readonly metadata: ObjectMeta;
   /** Desired state, as users write it. */
   readonly spec: LimitRangeSpec;
-}
+};
 
-export interface LimitRangeItem {
+export type LimitRangeItem = {
   readonly type: string;
   readonly max?: Readonly<Record<string, Quantity>> | undefined;
   readonly min?: Readonly<Record<string, Quantity>> | undefined;
   readonly default?: Readonly<Record<string, Quantity>> | undefined;
   readonly defaultRequest?: Readonly<Record<string, Quantity>> | undefined;
   readonly maxLimitRequestRatio?: Readonly<Record<string, Quantity>> | undefined;
-}
+};
 
 /** A list of LimitRange objects. */
-export interface LimitRangeList {
+export type LimitRangeList = {
   readonly apiVersion: 'v1';
   readonly kind: 'LimitRangeList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly LimitRange[];
-}
+};
 
-export interface LimitRangeSpec {
+export type LimitRangeSpec = {
   readonly limits: readonly LimitRangeItem[];
-}
+};
 
-export interface LinuxContainerUser {
+export type LinuxContainerUser = {
   readonly uid: number;
   readonly gid: number;
   readonly supplementalGroups?: readonly number[] | undefined;
-}
+};
 
 /** A list of  objects. */
-export interface List {
+export type List = {
   readonly apiVersion: 'v1';
   readonly kind: 'List';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly RawExtension[];
-}
+};
 
-export interface LoadBalancerIngress {
+export type LoadBalancerIngress = {
   /** An address. */
   readonly ip?: string | undefined;
   /** Host name, for load balancers that have no fixed IP address. */
@@ -797,39 +797,39 @@ export interface LoadBalancerIngress {
   readonly ipMode?: string | undefined;
   /** State of each port. */
   readonly ports?: readonly PortStatus[] | undefined;
-}
+};
 
-export interface LoadBalancerStatus {
+export type LoadBalancerStatus = {
   /** Addresses that reach the service from outside. */
   readonly ingress?: readonly LoadBalancerIngress[] | undefined;
-}
+};
 
-export interface LocalObjectReference {
+export type LocalObjectReference = {
   /** Name of an object in the same namespace. */
   readonly name?: string | undefined;
-}
+};
 
-export interface LocalVolumeSource {
+export type LocalVolumeSource = {
   readonly path: string;
   readonly fsType?: string | undefined;
-}
+};
 
-export interface ModifyVolumeStatus {
+export type ModifyVolumeStatus = {
   readonly targetVolumeAttributesClassName?: string | undefined;
   readonly status: 'InProgress' | 'Infeasible' | 'Pending';
-}
+};
 
-export interface NFSVolumeSource {
+export type NFSVolumeSource = {
   /** Name or address of the server. */
   readonly server: string;
   /** The exported directory. */
   readonly path: string;
   /** Mounts it read-only. */
   readonly readOnly?: boolean | undefined;
-}
+};
 
 /** A scope for names, and the unit that quotas, policies and access rules apply to. */
-export interface Namespace {
+export type Namespace = {
   readonly apiVersion: 'v1';
   readonly kind: 'Namespace';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -838,9 +838,9 @@ export interface Namespace {
   readonly spec: NamespaceSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: NamespaceStatus;
-}
+};
 
-export interface NamespaceCondition {
+export type NamespaceCondition = {
   /** Type of the condition. */
   readonly type: string;
   /** True, False or Unknown. */
@@ -851,32 +851,32 @@ export interface NamespaceCondition {
   readonly reason?: string | undefined;
   /** Details of the condition in a readable sentence. */
   readonly message?: string | undefined;
-}
+};
 
 /** A list of Namespace objects. */
-export interface NamespaceList {
+export type NamespaceList = {
   readonly apiVersion: 'v1';
   readonly kind: 'NamespaceList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly Namespace[];
-}
+};
 
-export interface NamespaceSpec {
+export type NamespaceSpec = {
   /** Must be empty before the namespace is gone for good. */
   readonly finalizers?: readonly string[] | undefined;
-}
+};
 
-export interface NamespaceStatus {
+export type NamespaceStatus = {
   /** Active, or Terminating once deletion has begun. */
   readonly phase?: 'Active' | 'Terminating' | undefined;
   /** Latest conditions, one entry for each type. */
   readonly conditions?: readonly NamespaceCondition[] | undefined;
-}
+};
 
 /** A machine that runs pods. */
-export interface Node {
+export type Node = {
   readonly apiVersion: 'v1';
   readonly kind: 'Node';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -885,27 +885,27 @@ export interface Node {
   readonly spec: NodeSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: NodeStatus;
-}
+};
 
-export interface NodeAddress {
+export type NodeAddress = {
   readonly type: string;
   readonly address: string;
-}
+};
 
-export interface NodeAffinity {
+export type NodeAffinity = {
   /** The node must match. Pods that run already stay when it stops matching. */
   readonly requiredDuringSchedulingIgnoredDuringExecution?: NodeSelector | undefined;
   /** Nodes that match are preferred; the weights of all that match are added up. */
   readonly preferredDuringSchedulingIgnoredDuringExecution?: readonly PreferredSchedulingTerm[] | undefined;
-}
+};
 
-export interface NodeAllocatableResourceClaimStatus {
+export type NodeAllocatableResourceClaimStatus = {
   readonly resourceClaimName: string;
   readonly containers?: readonly string[] | undefined;
   readonly resources: Readonly<Record<string, Quantity>>;
-}
+};
 
-export interface NodeCondition {
+export type NodeCondition = {
   /** Type of the condition. */
   readonly type: string;
   /** True, False or Unknown. */
@@ -918,75 +918,75 @@ export interface NodeCondition {
   readonly reason?: string | undefined;
   /** Details of the condition in a readable sentence. */
   readonly message?: string | undefined;
-}
+};
 
-export interface NodeConfigSource {
+export type NodeConfigSource = {
   readonly configMap?: ConfigMapNodeConfigSource | undefined;
-}
+};
 
-export interface NodeConfigStatus {
+export type NodeConfigStatus = {
   readonly assigned?: NodeConfigSource | undefined;
   readonly active?: NodeConfigSource | undefined;
   readonly lastKnownGood?: NodeConfigSource | undefined;
   readonly error?: string | undefined;
-}
+};
 
-export interface NodeDaemonEndpoints {
+export type NodeDaemonEndpoints = {
   readonly kubeletEndpoint?: DaemonEndpoint | undefined;
-}
+};
 
-export interface NodeFeatures {
+export type NodeFeatures = {
   readonly supplementalGroupsPolicy?: boolean | undefined;
-}
+};
 
 /** A list of Node objects. */
-export interface NodeList {
+export type NodeList = {
   readonly apiVersion: 'v1';
   readonly kind: 'NodeList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly Node[];
-}
+};
 
-export interface NodeProxyOptions {
+export type NodeProxyOptions = {
   readonly apiVersion: 'v1';
   readonly kind: 'NodeProxyOptions';
   readonly path?: string | undefined;
-}
+};
 
-export interface NodeRuntimeHandler {
+export type NodeRuntimeHandler = {
   readonly name?: string | undefined;
   readonly features?: NodeRuntimeHandlerFeatures | undefined;
-}
+};
 
-export interface NodeRuntimeHandlerFeatures {
+export type NodeRuntimeHandlerFeatures = {
   readonly recursiveReadOnlyMounts?: boolean | undefined;
   readonly userNamespaces?: boolean | undefined;
-}
+};
 
-export interface NodeSelector {
+export type NodeSelector = {
   /** One of them must match. */
   readonly nodeSelectorTerms: readonly NodeSelectorTerm[];
-}
+};
 
-export interface NodeSelectorRequirement {
+export type NodeSelectorRequirement = {
   /** The label. */
   readonly key: string;
   /** In, NotIn, Exists, DoesNotExist, Gt or Lt. */
   readonly operator: 'DoesNotExist' | 'Exists' | 'Gt' | 'In' | 'Lt' | 'NotIn';
   /** What to compare with; empty for Exists and DoesNotExist, one integer for Gt and Lt. */
   readonly values?: readonly string[] | undefined;
-}
+};
 
-export interface NodeSelectorTerm {
+export type NodeSelectorTerm = {
   /** All of them must hold, for labels of the node. */
   readonly matchExpressions?: readonly NodeSelectorRequirement[] | undefined;
   /** All of them must hold, for fields of the node. */
   readonly matchFields?: readonly NodeSelectorRequirement[] | undefined;
-}
+};
 
-export interface NodeSpec {
+export type NodeSpec = {
   /** Addresses for the pods on this node. */
   readonly podCIDR?: string | undefined;
   /** The same for each address family, the first entry equal to podCIDR. */
@@ -999,9 +999,9 @@ export interface NodeSpec {
   readonly taints?: readonly Taint[] | undefined;
   readonly configSource?: NodeConfigSource | undefined;
   readonly externalID?: string | undefined;
-}
+};
 
-export interface NodeStatus {
+export type NodeStatus = {
   /** All resources of the machine. */
   readonly capacity?: Readonly<Record<string, Quantity>> | undefined;
   /** Part of the capacity that pods may use. */
@@ -1026,13 +1026,13 @@ export interface NodeStatus {
   readonly runtimeHandlers?: readonly NodeRuntimeHandler[] | undefined;
   readonly features?: NodeFeatures | undefined;
   readonly declaredFeatures?: readonly string[] | undefined;
-}
+};
 
-export interface NodeSwapStatus {
+export type NodeSwapStatus = {
   readonly capacity?: number | undefined;
-}
+};
 
-export interface NodeSystemInfo {
+export type NodeSystemInfo = {
   /** The id that the operating system was given. */
   readonly machineID: string;
   /** The id of the hardware. */
@@ -1053,16 +1053,16 @@ export interface NodeSystemInfo {
   /** As in amd64. */
   readonly architecture: string;
   readonly swap?: NodeSwapStatus | undefined;
-}
+};
 
-export interface ObjectFieldSelector {
+export type ObjectFieldSelector = {
   /** The version whose field names are meant; v1 by default. */
   readonly apiVersion?: string | undefined;
   /** The field, as in metadata.name. */
   readonly fieldPath: string;
-}
+};
 
-export interface ObjectReference {
+export type ObjectReference = {
   /** Its kind. */
   readonly kind?: string | undefined;
   /** Its namespace. */
@@ -1077,10 +1077,10 @@ export interface ObjectReference {
   readonly resourceVersion?: string | undefined;
   /** A part of it, as in spec.containers{name}. */
   readonly fieldPath?: string | undefined;
-}
+};
 
 /** A piece of storage in the cluster, made by hand or by a provisioner. */
-export interface PersistentVolume {
+export type PersistentVolume = {
   readonly apiVersion: 'v1';
   readonly kind: 'PersistentVolume';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -1089,10 +1089,10 @@ export interface PersistentVolume {
   readonly spec: PersistentVolumeSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: PersistentVolumeStatus;
-}
+};
 
 /** A request for storage, to be bound to one PersistentVolume. */
-export interface PersistentVolumeClaim {
+export type PersistentVolumeClaim = {
   readonly apiVersion: 'v1';
   readonly kind: 'PersistentVolumeClaim';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -1101,9 +1101,9 @@ export interface PersistentVolumeClaim {
   readonly spec: PersistentVolumeClaimSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: PersistentVolumeClaimStatus;
-}
+};
 
-export interface PersistentVolumeClaimCondition {
+export type PersistentVolumeClaimCondition = {
   /** Type of the condition. */
   readonly type: string;
   /** True, False or Unknown. */
@@ -1116,19 +1116,19 @@ export interface PersistentVolumeClaimCondition {
   readonly reason?: string | undefined;
   /** Details of the condition in a readable sentence. */
   readonly message?: string | undefined;
-}
+};
 
 /** A list of PersistentVolumeClaim objects. */
-export interface PersistentVolumeClaimList {
+export type PersistentVolumeClaimList = {
   readonly apiVersion: 'v1';
   readonly kind: 'PersistentVolumeClaimList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly PersistentVolumeClaim[];
-}
+};
 
-export interface PersistentVolumeClaimSpec {
+export type PersistentVolumeClaimSpec = {
   /** Access modes that the volume must support. */
   readonly accessModes?: readonly ('ReadOnlyMany' | 'ReadWriteMany' | 'ReadWriteOnce' | 'ReadWriteOncePod')[] | undefined;
   /** Keeps the volumes whose labels match. */
@@ -1147,9 +1147,9 @@ export interface PersistentVolumeClaimSpec {
   readonly dataSourceRef?: TypedObjectReference | undefined;
   /** A VolumeAttributesClass: performance and the like, which may change later. */
   readonly volumeAttributesClassName?: string | undefined;
-}
+};
 
-export interface PersistentVolumeClaimStatus {
+export type PersistentVolumeClaimStatus = {
   /** Pending, Bound or Lost. */
   readonly phase?: 'Bound' | 'Lost' | 'Pending' | undefined;
   /** Access modes of the mount. */
@@ -1163,31 +1163,31 @@ export interface PersistentVolumeClaimStatus {
   readonly allocatedResourceStatuses?: Readonly<Record<string, 'ControllerResizeInProgress' | 'ControllerResizeInfeasible' | 'NodeResizeInProgress' | 'NodeResizeInfeasible' | 'NodeResizePending'>> | undefined;
   readonly currentVolumeAttributesClassName?: string | undefined;
   readonly modifyVolumeStatus?: ModifyVolumeStatus | undefined;
-}
+};
 
-export interface PersistentVolumeClaimTemplate {
+export type PersistentVolumeClaimTemplate = {
   readonly metadata?: ObjectMeta | undefined;
   readonly spec: PersistentVolumeClaimSpec;
-}
+};
 
-export interface PersistentVolumeClaimVolumeSource {
+export type PersistentVolumeClaimVolumeSource = {
   /** A claim in the pod's namespace. */
   readonly claimName: string;
   /** Mounts it read-only everywhere in the pod. */
   readonly readOnly?: boolean | undefined;
-}
+};
 
 /** A list of PersistentVolume objects. */
-export interface PersistentVolumeList {
+export type PersistentVolumeList = {
   readonly apiVersion: 'v1';
   readonly kind: 'PersistentVolumeList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly PersistentVolume[];
-}
+};
 
-export interface PersistentVolumeSource {
+export type PersistentVolumeSource = {
   readonly gcePersistentDisk?: GCEPersistentDiskVolumeSource | undefined;
   readonly awsElasticBlockStore?: AWSElasticBlockStoreVolumeSource | undefined;
   /** A directory of the node. For tests on a single node. */
@@ -1214,9 +1214,9 @@ export interface PersistentVolumeSource {
   readonly storageos?: StorageOSPersistentVolumeSource | undefined;
   /** Storage behind a CSI driver. */
   readonly csi?: CSIPersistentVolumeSource | undefined;
-}
+};
 
-export interface PersistentVolumeSpec extends PersistentVolumeSource {
+export type PersistentVolumeSpec = PersistentVolumeSource & {
   /** Capacity. */
   readonly capacity?: Readonly<Record<string, Quantity>> | undefined;
   /** Access modes that the volume supports. */
@@ -1235,9 +1235,9 @@ export interface PersistentVolumeSpec extends PersistentVolumeSource {
   readonly nodeAffinity?: VolumeNodeAffinity | undefined;
   /** The VolumeAttributesClass that the volume follows. */
   readonly volumeAttributesClassName?: string | undefined;
-}
+};
 
-export interface PersistentVolumeStatus {
+export type PersistentVolumeStatus = {
   /** Pending, Available, Bound, Released or Failed. */
   readonly phase?: 'Available' | 'Bound' | 'Failed' | 'Pending' | 'Released' | undefined;
   /** Details of the present state in a readable sentence. */
@@ -1246,15 +1246,15 @@ export interface PersistentVolumeStatus {
   readonly reason?: string | undefined;
   /** Time of the last change of phase. */
   readonly lastPhaseTransitionTime?: Time | undefined;
-}
+};
 
-export interface PhotonPersistentDiskVolumeSource {
+export type PhotonPersistentDiskVolumeSource = {
   readonly pdID: string;
   readonly fsType?: string | undefined;
-}
+};
 
 /** Containers that run together on one node, sharing network and volumes. */
-export interface Pod {
+export type Pod = {
   readonly apiVersion: 'v1';
   readonly kind: 'Pod';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -1263,16 +1263,16 @@ export interface Pod {
   readonly spec: PodSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: PodStatus;
-}
+};
 
-export interface PodAffinity {
+export type PodAffinity = {
   /** The pod is only placed where all of these terms hold. */
   readonly requiredDuringSchedulingIgnoredDuringExecution?: readonly PodAffinityTerm[] | undefined;
   /** Nodes where these terms hold score higher, by their weight. */
   readonly preferredDuringSchedulingIgnoredDuringExecution?: readonly WeightedPodAffinityTerm[] | undefined;
-}
+};
 
-export interface PodAffinityTerm {
+export type PodAffinityTerm = {
   /** Label selector of the pods. */
   readonly labelSelector?: LabelSelector | undefined;
   /** Namespaces to look for them in; by default the pod's own. */
@@ -1285,16 +1285,16 @@ export interface PodAffinityTerm {
   readonly matchLabelKeys?: readonly string[] | undefined;
   /** Labels whose values, taken from the new pod, the others must not have. */
   readonly mismatchLabelKeys?: readonly string[] | undefined;
-}
+};
 
-export interface PodAntiAffinity {
+export type PodAntiAffinity = {
   /** The pod is never placed where one of these terms holds. */
   readonly requiredDuringSchedulingIgnoredDuringExecution?: readonly PodAffinityTerm[] | undefined;
   /** Nodes where these terms hold score lower, by their weight. */
   readonly preferredDuringSchedulingIgnoredDuringExecution?: readonly WeightedPodAffinityTerm[] | undefined;
-}
+};
 
-export interface PodAttachOptions {
+export type PodAttachOptions = {
   readonly apiVersion: 'v1';
   readonly kind: 'PodAttachOptions';
   readonly stdin?: boolean | undefined;
@@ -1302,9 +1302,9 @@ export interface PodAttachOptions {
   readonly stderr?: boolean | undefined;
   readonly tty?: boolean | undefined;
   readonly container?: string | undefined;
-}
+};
 
-export interface PodCertificateProjection {
+export type PodCertificateProjection = {
   readonly signerName: string;
   readonly keyType: string;
   readonly maxExpirationSeconds?: number | undefined;
@@ -1312,9 +1312,9 @@ export interface PodCertificateProjection {
   readonly keyPath?: string | undefined;
   readonly certificateChainPath?: string | undefined;
   readonly userAnnotations?: Readonly<Record<string, string>> | undefined;
-}
+};
 
-export interface PodCondition {
+export type PodCondition = {
   /** Type of the condition. */
   readonly type: string;
   /** metadata.generation that this condition was computed from. */
@@ -1329,25 +1329,25 @@ export interface PodCondition {
   readonly reason?: string | undefined;
   /** Details of the condition in a readable sentence. */
   readonly message?: string | undefined;
-}
+};
 
-export interface PodDNSConfig {
+export type PodDNSConfig = {
   /** Addresses of name servers, before those of the policy. */
   readonly nameservers?: readonly string[] | undefined;
   /** Domains to complete short names with. */
   readonly searches?: readonly string[] | undefined;
   /** Options of the resolver. */
   readonly options?: readonly PodDNSConfigOption[] | undefined;
-}
+};
 
-export interface PodDNSConfigOption {
+export type PodDNSConfigOption = {
   /** As in ndots. */
   readonly name?: string | undefined;
   /** Its value, if it takes one. */
   readonly value?: string | undefined;
-}
+};
 
-export interface PodExecOptions {
+export type PodExecOptions = {
   readonly apiVersion: 'v1';
   readonly kind: 'PodExecOptions';
   readonly stdin?: boolean | undefined;
@@ -1356,29 +1356,29 @@ export interface PodExecOptions {
   readonly tty?: boolean | undefined;
   readonly container?: string | undefined;
   readonly command: readonly string[];
-}
+};
 
-export interface PodExtendedResourceClaimStatus {
+export type PodExtendedResourceClaimStatus = {
   readonly requestMappings: readonly ContainerExtendedResourceRequest[];
   readonly resourceClaimName: string;
-}
+};
 
-export interface PodIP {
+export type PodIP = {
   /** The address. */
   readonly ip: string;
-}
+};
 
 /** A list of Pod objects. */
-export interface PodList {
+export type PodList = {
   readonly apiVersion: 'v1';
   readonly kind: 'PodList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly Pod[];
-}
+};
 
-export interface PodLogOptions {
+export type PodLogOptions = {
   readonly apiVersion: 'v1';
   readonly kind: 'PodLogOptions';
   readonly container?: string | undefined;
@@ -1391,51 +1391,51 @@ export interface PodLogOptions {
   readonly limitBytes?: number | undefined;
   readonly insecureSkipTLSVerifyBackend?: boolean | undefined;
   readonly stream?: string | undefined;
-}
+};
 
-export interface PodOS {
+export type PodOS = {
   /** linux or windows. */
   readonly name: string;
-}
+};
 
-export interface PodPortForwardOptions {
+export type PodPortForwardOptions = {
   readonly apiVersion: 'v1';
   readonly kind: 'PodPortForwardOptions';
   readonly ports?: readonly number[] | undefined;
-}
+};
 
-export interface PodProxyOptions {
+export type PodProxyOptions = {
   readonly apiVersion: 'v1';
   readonly kind: 'PodProxyOptions';
   readonly path?: string | undefined;
-}
+};
 
-export interface PodReadinessGate {
+export type PodReadinessGate = {
   /** A condition of the pod that somebody else sets, and that it needs to be ready. */
   readonly conditionType: string;
-}
+};
 
-export interface PodResourceClaim {
+export type PodResourceClaim = {
   readonly name: string;
   readonly resourceClaimName?: string | undefined;
   readonly resourceClaimTemplateName?: string | undefined;
-}
+};
 
-export interface PodResourceClaimStatus {
+export type PodResourceClaimStatus = {
   readonly name: string;
   readonly resourceClaimName?: string | undefined;
-}
+};
 
-export interface PodSchedulingGate {
+export type PodSchedulingGate = {
   /** What it waits for. The pod is not placed until all gates are removed. */
   readonly name: string;
-}
+};
 
-export interface PodSchedulingGroup {
+export type PodSchedulingGroup = {
   readonly podGroupName?: string | undefined;
-}
+};
 
-export interface PodSecurityContext {
+export type PodSecurityContext = {
   /** The SELinux label of all containers. */
   readonly seLinuxOptions?: SELinuxOptions | undefined;
   /** Settings for Windows containers. */
@@ -1462,13 +1462,13 @@ export interface PodSecurityContext {
   readonly appArmorProfile?: AppArmorProfile | undefined;
   /** How files of volumes get the SELinux label: Recursive or MountOption. */
   readonly seLinuxChangePolicy?: string | undefined;
-}
+};
 
-export interface PodSignature {
+export type PodSignature = {
   readonly podController?: OwnerReference | undefined;
-}
+};
 
-export interface PodSpec {
+export type PodSpec = {
   /** Storage that its containers can mount. */
   readonly volumes?: readonly Volume[] | undefined;
   /** Run to their end one after the other before the containers start. One with restartPolicy Always keeps running beside them. */
@@ -1552,9 +1552,9 @@ export interface PodSpec {
   /** The pod's host name, whatever its own name is. */
   readonly hostnameOverride?: string | undefined;
   readonly schedulingGroup?: PodSchedulingGroup | undefined;
-}
+};
 
-export interface PodStatus {
+export type PodStatus = {
   /** metadata.generation of the spec that this status describes. */
   readonly observedGeneration?: number | undefined;
   /** Pending, Running, Succeeded, Failed or Unknown. */
@@ -1594,74 +1594,74 @@ export interface PodStatus {
   /** Requests and limits of the pod that are in force. */
   readonly resources?: ResourceRequirements | undefined;
   readonly nodeAllocatableResourceClaimStatuses?: readonly NodeAllocatableResourceClaimStatus[] | undefined;
-}
+};
 
-export interface PodStatusResult {
+export type PodStatusResult = {
   readonly apiVersion: 'v1';
   readonly kind: 'PodStatusResult';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
   readonly metadata: ObjectMeta;
   /** Observed state, written by controllers; users only read it. */
   readonly status: PodStatus;
-}
+};
 
 /** A pod to be copied, stored as an object of its own. */
-export interface PodTemplate {
+export type PodTemplate = {
   readonly apiVersion: 'v1';
   readonly kind: 'PodTemplate';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
   readonly metadata: ObjectMeta;
   readonly template?: PodTemplateSpec | undefined;
-}
+};
 
 /** A list of PodTemplate objects. */
-export interface PodTemplateList {
+export type PodTemplateList = {
   readonly apiVersion: 'v1';
   readonly kind: 'PodTemplateList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly PodTemplate[];
-}
+};
 
-export interface PodTemplateSpec {
+export type PodTemplateSpec = {
   /** Labels and annotations of the pods made from it. */
   readonly metadata?: ObjectMeta | undefined;
   /** Specification of the pods. */
   readonly spec?: PodSpec | undefined;
-}
+};
 
-export interface PortStatus {
+export type PortStatus = {
   readonly port: number;
   readonly protocol: 'SCTP' | 'TCP' | 'UDP';
   readonly error?: string | undefined;
-}
+};
 
-export interface PortworxVolumeSource {
+export type PortworxVolumeSource = {
   readonly volumeID: string;
   readonly fsType?: string | undefined;
   readonly readOnly?: boolean | undefined;
-}
+};
 
-export interface Preconditions {
+export type Preconditions = {
   readonly uid?: string | undefined;
-}
+};
 
-export interface PreferAvoidPodsEntry {
+export type PreferAvoidPodsEntry = {
   readonly podSignature: PodSignature;
   readonly evictionTime?: Time | undefined;
   readonly reason?: string | undefined;
   readonly message?: string | undefined;
-}
+};
 
-export interface PreferredSchedulingTerm {
+export type PreferredSchedulingTerm = {
   /** 1 to 100. */
   readonly weight: number;
   /** Terms that the node should match. */
   readonly preference: NodeSelectorTerm;
-}
+};
 
-export interface Probe extends ProbeHandler {
+export type Probe = ProbeHandler & {
   /** Time after the start before the first probe. */
   readonly initialDelaySeconds?: number | undefined;
   /** A probe that takes longer has failed; 1 by default. */
@@ -1674,9 +1674,9 @@ export interface Probe extends ProbeHandler {
   readonly failureThreshold?: number | undefined;
   /** In place of the pod's, when this probe ends the container. */
   readonly terminationGracePeriodSeconds?: number | undefined;
-}
+};
 
-export interface ProbeHandler {
+export type ProbeHandler = {
   /** Runs a command in the container. */
   readonly exec?: ExecAction | undefined;
   /** Sends an HTTP request; 200 to 399 is success. */
@@ -1685,25 +1685,25 @@ export interface ProbeHandler {
   readonly tcpSocket?: TCPSocketAction | undefined;
   /** Calls the gRPC health service. */
   readonly grpc?: GRPCAction | undefined;
-}
+};
 
-export interface ProjectedVolumeSource {
+export type ProjectedVolumeSource = {
   /** Sources whose files are combined. */
   readonly sources?: readonly VolumeProjection[] | undefined;
   /** Permissions of files that say nothing else; 0644 by default. */
   readonly defaultMode?: number | undefined;
-}
+};
 
-export interface QuobyteVolumeSource {
+export type QuobyteVolumeSource = {
   readonly registry: string;
   readonly volume: string;
   readonly readOnly?: boolean | undefined;
   readonly user?: string | undefined;
   readonly group?: string | undefined;
   readonly tenant?: string | undefined;
-}
+};
 
-export interface RBDPersistentVolumeSource {
+export type RBDPersistentVolumeSource = {
   readonly monitors: readonly string[];
   readonly image: string;
   readonly fsType?: string | undefined;
@@ -1712,9 +1712,9 @@ export interface RBDPersistentVolumeSource {
   readonly keyring?: string | undefined;
   readonly secretRef?: SecretReference | undefined;
   readonly readOnly?: boolean | undefined;
-}
+};
 
-export interface RBDVolumeSource {
+export type RBDVolumeSource = {
   readonly monitors: readonly string[];
   readonly image: string;
   readonly fsType?: string | undefined;
@@ -1723,19 +1723,19 @@ export interface RBDVolumeSource {
   readonly keyring?: string | undefined;
   readonly secretRef?: LocalObjectReference | undefined;
   readonly readOnly?: boolean | undefined;
-}
+};
 
-export interface RangeAllocation {
+export type RangeAllocation = {
   readonly apiVersion: 'v1';
   readonly kind: 'RangeAllocation';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
   readonly metadata: ObjectMeta;
   readonly range: string;
   readonly data: string;
-}
+};
 
 /** Keeps a number of identical pods running. A Deployment is preferable. */
-export interface ReplicationController {
+export type ReplicationController = {
   readonly apiVersion: 'v1';
   readonly kind: 'ReplicationController';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -1744,9 +1744,9 @@ export interface ReplicationController {
   readonly spec: ReplicationControllerSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: ReplicationControllerStatus;
-}
+};
 
-export interface ReplicationControllerCondition {
+export type ReplicationControllerCondition = {
   /** Type of the condition. */
   readonly type: string;
   /** True, False or Unknown. */
@@ -1757,19 +1757,19 @@ export interface ReplicationControllerCondition {
   readonly reason?: string | undefined;
   /** Details of the condition in a readable sentence. */
   readonly message?: string | undefined;
-}
+};
 
 /** A list of ReplicationController objects. */
-export interface ReplicationControllerList {
+export type ReplicationControllerList = {
   readonly apiVersion: 'v1';
   readonly kind: 'ReplicationControllerList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly ReplicationController[];
-}
+};
 
-export interface ReplicationControllerSpec {
+export type ReplicationControllerSpec = {
   /** Desired number of pods. */
   readonly replicas?: number | undefined;
   readonly minReadySeconds?: number | undefined;
@@ -1777,9 +1777,9 @@ export interface ReplicationControllerSpec {
   readonly selector?: Readonly<Record<string, string>> | undefined;
   /** Template of the pods. */
   readonly template?: PodTemplateSpec | undefined;
-}
+};
 
-export interface ReplicationControllerStatus {
+export type ReplicationControllerStatus = {
   readonly replicas: number;
   readonly fullyLabeledReplicas?: number | undefined;
   readonly readyReplicas?: number | undefined;
@@ -1788,30 +1788,30 @@ export interface ReplicationControllerStatus {
   readonly observedGeneration?: number | undefined;
   /** Latest conditions, one entry for each type. */
   readonly conditions?: readonly ReplicationControllerCondition[] | undefined;
-}
+};
 
-export interface ResourceClaim {
+export type ResourceClaim = {
   readonly name: string;
   readonly request?: string | undefined;
-}
+};
 
-export interface ResourceFieldSelector {
+export type ResourceFieldSelector = {
   /** Which container; needed in volumes. */
   readonly containerName?: string | undefined;
   /** As in limits.cpu or requests.memory. */
   readonly resource: string;
   /** The unit that the value is written in; 1 by default. */
   readonly divisor?: Quantity | undefined;
-}
+};
 
-export interface ResourceHealth {
+export type ResourceHealth = {
   readonly resourceID: string;
   readonly health?: string | undefined;
   readonly message?: string | undefined;
-}
+};
 
 /** Limits the number of objects and the resources of a namespace. */
-export interface ResourceQuota {
+export type ResourceQuota = {
   readonly apiVersion: 'v1';
   readonly kind: 'ResourceQuota';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -1820,49 +1820,49 @@ export interface ResourceQuota {
   readonly spec: ResourceQuotaSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: ResourceQuotaStatus;
-}
+};
 
 /** A list of ResourceQuota objects. */
-export interface ResourceQuotaList {
+export type ResourceQuotaList = {
   readonly apiVersion: 'v1';
   readonly kind: 'ResourceQuotaList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly ResourceQuota[];
-}
+};
 
-export interface ResourceQuotaSpec {
+export type ResourceQuotaSpec = {
   /** The limit for each resource. */
   readonly hard?: Readonly<Record<string, Quantity>> | undefined;
   /** Only objects that fit all of these are counted: Terminating, BestEffort, ... */
   readonly scopes?: readonly ('BestEffort' | 'CrossNamespacePodAffinity' | 'NotBestEffort' | 'NotTerminating' | 'PriorityClass' | 'Terminating' | 'VolumeAttributesClass')[] | undefined;
   /** The same with operators, as for priority classes. */
   readonly scopeSelector?: ScopeSelector | undefined;
-}
+};
 
-export interface ResourceQuotaStatus {
+export type ResourceQuotaStatus = {
   /** The limits that are in force. */
   readonly hard?: Readonly<Record<string, Quantity>> | undefined;
   /** Part of the quota that is used. */
   readonly used?: Readonly<Record<string, Quantity>> | undefined;
-}
+};
 
-export interface ResourceRequirements {
+export type ResourceRequirements = {
   /** Maximum that it may use. */
   readonly limits?: Readonly<Record<string, Quantity>> | undefined;
   /** What it is promised; the scheduler counts these. Equal to limits where only limits are given. */
   readonly requests?: Readonly<Record<string, Quantity>> | undefined;
   /** Claims of the pod that it uses. */
   readonly claims?: readonly ResourceClaim[] | undefined;
-}
+};
 
-export interface ResourceStatus {
+export type ResourceStatus = {
   readonly name: string;
   readonly resources?: readonly ResourceHealth[] | undefined;
-}
+};
 
-export interface SELinuxOptions {
+export type SELinuxOptions = {
   /** The user part of the label. */
   readonly user?: string | undefined;
   /** The role part of the label. */
@@ -1871,9 +1871,9 @@ export interface SELinuxOptions {
   readonly type?: string | undefined;
   /** The level part of the label. */
   readonly level?: string | undefined;
-}
+};
 
-export interface ScaleIOPersistentVolumeSource {
+export type ScaleIOPersistentVolumeSource = {
   readonly gateway: string;
   readonly system: string;
   readonly secretRef: SecretReference;
@@ -1884,9 +1884,9 @@ export interface ScaleIOPersistentVolumeSource {
   readonly volumeName?: string | undefined;
   readonly fsType?: string | undefined;
   readonly readOnly?: boolean | undefined;
-}
+};
 
-export interface ScaleIOVolumeSource {
+export type ScaleIOVolumeSource = {
   readonly gateway: string;
   readonly system: string;
   readonly secretRef: LocalObjectReference;
@@ -1897,31 +1897,31 @@ export interface ScaleIOVolumeSource {
   readonly volumeName?: string | undefined;
   readonly fsType?: string | undefined;
   readonly readOnly?: boolean | undefined;
-}
+};
 
-export interface ScopeSelector {
+export type ScopeSelector = {
   /** All must hold. */
   readonly matchExpressions?: readonly ScopedResourceSelectorRequirement[] | undefined;
-}
+};
 
-export interface ScopedResourceSelectorRequirement {
+export type ScopedResourceSelectorRequirement = {
   /** The scope. */
   readonly scopeName: 'BestEffort' | 'CrossNamespacePodAffinity' | 'NotBestEffort' | 'NotTerminating' | 'PriorityClass' | 'Terminating' | 'VolumeAttributesClass';
   /** In, NotIn, Exists or DoesNotExist. */
   readonly operator: 'DoesNotExist' | 'Exists' | 'In' | 'NotIn';
   /** What to compare with. */
   readonly values?: readonly string[] | undefined;
-}
+};
 
-export interface SeccompProfile {
+export type SeccompProfile = {
   /** RuntimeDefault, Localhost or Unconfined. */
   readonly type: 'Localhost' | 'RuntimeDefault' | 'Unconfined';
   /** For Localhost: a profile file on the node. */
   readonly localhostProfile?: string | undefined;
-}
+};
 
 /** Passwords, keys and tokens. Base64 is not encryption: whoever may read the object can read them. */
-export interface Secret {
+export type Secret = {
   readonly apiVersion: 'v1';
   readonly kind: 'Secret';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -1934,44 +1934,44 @@ export interface Secret {
   readonly stringData?: Readonly<Record<string, string>> | undefined;
   /** What kind of secret it is, for programs that read it; Opaque by default. */
   readonly type?: string | undefined;
-}
+};
 
-export interface SecretEnvSource extends LocalObjectReference {
+export type SecretEnvSource = LocalObjectReference & {
   readonly optional?: boolean | undefined;
-}
+};
 
-export interface SecretKeySelector extends LocalObjectReference {
+export type SecretKeySelector = LocalObjectReference & {
   /** The key to take. */
   readonly key: string;
   /** When true, a missing secret or key is no error. */
   readonly optional?: boolean | undefined;
-}
+};
 
 /** A list of Secret objects. */
-export interface SecretList {
+export type SecretList = {
   readonly apiVersion: 'v1';
   readonly kind: 'SecretList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly Secret[];
-}
+};
 
-export interface SecretProjection extends LocalObjectReference {
+export type SecretProjection = LocalObjectReference & {
   /** Which keys, and as which files; all when absent. */
   readonly items: readonly KeyToPath[];
   /** Whether the Secret may be missing. */
   readonly optional?: boolean | undefined;
-}
+};
 
-export interface SecretReference {
+export type SecretReference = {
   /** Its name. */
   readonly name?: string | undefined;
   /** Its namespace. */
   readonly namespace?: string | undefined;
-}
+};
 
-export interface SecretVolumeSource {
+export type SecretVolumeSource = {
   /** A secret in the pod's namespace. */
   readonly secretName?: string | undefined;
   /** Which keys to write, and where; all of them under their own names when absent. */
@@ -1980,9 +1980,9 @@ export interface SecretVolumeSource {
   readonly defaultMode?: number | undefined;
   /** When true, a missing secret or key is no error. */
   readonly optional?: boolean | undefined;
-}
+};
 
-export interface SecurityContext {
+export type SecurityContext = {
   /** Linux capabilities to add or take away. */
   readonly capabilities?: Capabilities | undefined;
   /** Runs the container privileged: nearly everything that root on the node may do. */
@@ -2007,16 +2007,16 @@ export interface SecurityContext {
   readonly seccompProfile?: SeccompProfile | undefined;
   /** The AppArmor profile of the container. */
   readonly appArmorProfile?: AppArmorProfile | undefined;
-}
+};
 
-export interface SerializedReference {
+export type SerializedReference = {
   readonly apiVersion: 'v1';
   readonly kind: 'SerializedReference';
   readonly reference?: ObjectReference | undefined;
-}
+};
 
 /** Stable address and name of a changing set of pods. */
-export interface Service {
+export type Service = {
   readonly apiVersion: 'v1';
   readonly kind: 'Service';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -2025,10 +2025,10 @@ export interface Service {
   readonly spec: ServiceSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: ServiceStatus;
-}
+};
 
 /** An identity for the processes of pods. */
-export interface ServiceAccount {
+export type ServiceAccount = {
   readonly apiVersion: 'v1';
   readonly kind: 'ServiceAccount';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -2039,38 +2039,38 @@ export interface ServiceAccount {
   readonly imagePullSecrets?: readonly LocalObjectReference[] | undefined;
   /** Whether its pods get a token; a pod can say otherwise. */
   readonly automountServiceAccountToken?: boolean | undefined;
-}
+};
 
 /** A list of ServiceAccount objects. */
-export interface ServiceAccountList {
+export type ServiceAccountList = {
   readonly apiVersion: 'v1';
   readonly kind: 'ServiceAccountList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly ServiceAccount[];
-}
+};
 
-export interface ServiceAccountTokenProjection {
+export type ServiceAccountTokenProjection = {
   /** Audience of the token; the API server by default. */
   readonly audience?: string | undefined;
   /** How long a token is valid; it is renewed in time. */
   readonly expirationSeconds?: number | undefined;
   /** The file's name. */
   readonly path: string;
-}
+};
 
 /** A list of Service objects. */
-export interface ServiceList {
+export type ServiceList = {
   readonly apiVersion: 'v1';
   readonly kind: 'ServiceList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly Service[];
-}
+};
 
-export interface ServicePort {
+export type ServicePort = {
   /** Name of the port; needed when there are several. */
   readonly name?: string | undefined;
   /** TCP (the default), UDP or SCTP. */
@@ -2083,15 +2083,15 @@ export interface ServicePort {
   readonly targetPort?: IntOrString | undefined;
   /** Port on every node, for NodePort and LoadBalancer; chosen by the server when absent. */
   readonly nodePort?: number | undefined;
-}
+};
 
-export interface ServiceProxyOptions {
+export type ServiceProxyOptions = {
   readonly apiVersion: 'v1';
   readonly kind: 'ServiceProxyOptions';
   readonly path?: string | undefined;
-}
+};
 
-export interface ServiceSpec {
+export type ServiceSpec = {
   /** The ports it offers. */
   readonly ports?: readonly ServicePort[] | undefined;
   /** Labels of the pods behind it. Without one, endpoints are managed by somebody else. */
@@ -2132,56 +2132,56 @@ export interface ServiceSpec {
   readonly internalTrafficPolicy?: 'Cluster' | 'Local' | undefined;
   /** Preference for endpoints that are close to the client. */
   readonly trafficDistribution?: string | undefined;
-}
+};
 
-export interface ServiceStatus {
+export type ServiceStatus = {
   /** State of the load balancer. */
   readonly loadBalancer?: LoadBalancerStatus | undefined;
   /** Latest conditions, one entry for each type. */
   readonly conditions?: readonly Condition[] | undefined;
-}
+};
 
-export interface SessionAffinityConfig {
+export type SessionAffinityConfig = {
   /** For affinity by client address. */
   readonly clientIP?: ClientIPConfig | undefined;
-}
+};
 
-export interface SleepAction {
+export type SleepAction = {
   /** How long. */
   readonly seconds: number;
-}
+};
 
-export interface StorageOSPersistentVolumeSource {
+export type StorageOSPersistentVolumeSource = {
   readonly volumeName?: string | undefined;
   readonly volumeNamespace?: string | undefined;
   readonly fsType?: string | undefined;
   readonly readOnly?: boolean | undefined;
   readonly secretRef?: ObjectReference | undefined;
-}
+};
 
-export interface StorageOSVolumeSource {
+export type StorageOSVolumeSource = {
   readonly volumeName?: string | undefined;
   readonly volumeNamespace?: string | undefined;
   readonly fsType?: string | undefined;
   readonly readOnly?: boolean | undefined;
   readonly secretRef?: LocalObjectReference | undefined;
-}
+};
 
-export interface Sysctl {
+export type Sysctl = {
   /** The setting. */
   readonly name: string;
   /** Value. */
   readonly value: string;
-}
+};
 
-export interface TCPSocketAction {
+export type TCPSocketAction = {
   /** Number or name of the port. */
   readonly port: IntOrString;
   /** Where to connect to; the pod's address by default. */
   readonly host?: string | undefined;
-}
+};
 
-export interface Taint {
+export type Taint = {
   /** Name of the taint. */
   readonly key: string;
   /** Value of the taint. */
@@ -2190,9 +2190,9 @@ export interface Taint {
   readonly effect: 'NoExecute' | 'NoSchedule' | 'PreferNoSchedule';
   /** When it was added; set for NoExecute. */
   readonly timeAdded?: Time | undefined;
-}
+};
 
-export interface Toleration {
+export type Toleration = {
   /** The taint; empty together with Exists means every taint. */
   readonly key?: string | undefined;
   /** Equal (the default) or Exists. */
@@ -2203,18 +2203,18 @@ export interface Toleration {
   readonly effect?: 'NoExecute' | 'NoSchedule' | 'PreferNoSchedule' | undefined;
   /** How long NoExecute is tolerated; for ever when absent. */
   readonly tolerationSeconds?: number | undefined;
-}
+};
 
-export interface TopologySelectorLabelRequirement {
+export type TopologySelectorLabelRequirement = {
   readonly key: string;
   readonly values: readonly string[];
-}
+};
 
-export interface TopologySelectorTerm {
+export type TopologySelectorTerm = {
   readonly matchLabelExpressions?: readonly TopologySelectorLabelRequirement[] | undefined;
-}
+};
 
-export interface TopologySpreadConstraint {
+export type TopologySpreadConstraint = {
   /** Maximum difference in the number of pods between two domains. */
   readonly maxSkew: number;
   /** Node label whose values are the topology domains, such as zones or hosts. */
@@ -2231,18 +2231,18 @@ export interface TopologySpreadConstraint {
   readonly nodeTaintsPolicy?: 'Honor' | 'Ignore' | undefined;
   /** Labels whose values are taken from the new pod and added to the selector. */
   readonly matchLabelKeys?: readonly string[] | undefined;
-}
+};
 
-export interface TypedLocalObjectReference {
+export type TypedLocalObjectReference = {
   /** The kind's group; absent for core kinds. */
   readonly apiGroup?: string | undefined;
   /** Its kind. */
   readonly kind: string;
   /** Its name. */
   readonly name: string;
-}
+};
 
-export interface TypedObjectReference {
+export type TypedObjectReference = {
   /** The kind's group; absent for core kinds. */
   readonly apiGroup?: string | undefined;
   /** Its kind. */
@@ -2251,21 +2251,21 @@ export interface TypedObjectReference {
   readonly name: string;
   /** Its namespace. */
   readonly namespace?: string | undefined;
-}
+};
 
-export interface Volume extends VolumeSource {
+export type Volume = VolumeSource & {
   /** Name for volumeMounts, unique in the pod. */
   readonly name: string;
-}
+};
 
-export interface VolumeDevice {
+export type VolumeDevice = {
   /** The claim volume to use. */
   readonly name: string;
   /** Where the block device appears in the container. */
   readonly devicePath: string;
-}
+};
 
-export interface VolumeMount {
+export type VolumeMount = {
   /** The volume. */
   readonly name: string;
   /** Mounts it read-only. */
@@ -2280,22 +2280,22 @@ export interface VolumeMount {
   readonly mountPropagation?: 'Bidirectional' | 'HostToContainer' | 'None' | undefined;
   /** Like subPath, with $(NAME) replaced. */
   readonly subPathExpr?: string | undefined;
-}
+};
 
-export interface VolumeMountStatus {
+export type VolumeMountStatus = {
   readonly name: string;
   readonly mountPath: string;
   readonly readOnly?: boolean | undefined;
   readonly recursiveReadOnly?: string | undefined;
   readonly volumeStatus?: VolumeStatus | undefined;
-}
+};
 
-export interface VolumeNodeAffinity {
+export type VolumeNodeAffinity = {
   /** Nodes that can reach the volume. */
   readonly required?: NodeSelector | undefined;
-}
+};
 
-export interface VolumeProjection {
+export type VolumeProjection = {
   /** Keys of a Secret. */
   readonly secret?: SecretProjection | undefined;
   /** Fields of the pod. */
@@ -2308,16 +2308,16 @@ export interface VolumeProjection {
   readonly clusterTrustBundle?: ClusterTrustBundleProjection | undefined;
   /** A key and a certificate of the pod's own. */
   readonly podCertificate?: PodCertificateProjection | undefined;
-}
+};
 
-export interface VolumeResourceRequirements {
+export type VolumeResourceRequirements = {
   /** Maximum that is requested. */
   readonly limits?: Readonly<Record<string, Quantity>> | undefined;
   /** The least that is needed, such as storage. */
   readonly requests?: Readonly<Record<string, Quantity>> | undefined;
-}
+};
 
-export interface VolumeSource {
+export type VolumeSource = {
   /** A file or directory of the node. Gives wide access to it; avoid where you can. */
   readonly hostPath?: HostPathVolumeSource | undefined;
   /** An empty directory that lives as long as the pod. */
@@ -2359,29 +2359,29 @@ export interface VolumeSource {
   readonly ephemeral?: EphemeralVolumeSource | undefined;
   /** The files of an image. */
   readonly image?: ImageVolumeSource | undefined;
-}
+};
 
-export interface VolumeStatus {
+export type VolumeStatus = {
   readonly image?: ImageVolumeStatus | undefined;
-}
+};
 
-export interface VsphereVirtualDiskVolumeSource {
+export type VsphereVirtualDiskVolumeSource = {
   readonly volumePath: string;
   readonly fsType?: string | undefined;
   readonly storagePolicyName?: string | undefined;
   readonly storagePolicyID?: string | undefined;
-}
+};
 
-export interface WeightedPodAffinityTerm {
+export type WeightedPodAffinityTerm = {
   /** Weight, 1 to 100. */
   readonly weight: number;
   /** The term that is weighed. */
   readonly podAffinityTerm: PodAffinityTerm;
-}
+};
 
-export interface WindowsSecurityContextOptions {
+export type WindowsSecurityContextOptions = {
   readonly gmsaCredentialSpecName?: string | undefined;
   readonly gmsaCredentialSpec?: string | undefined;
   readonly runAsUserName?: string | undefined;
   readonly hostProcess?: boolean | undefined;
-}
+};

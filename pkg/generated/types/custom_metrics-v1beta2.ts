@@ -3,19 +3,19 @@ import type { ObjectReference } from './core-v1.ts';
 import type { LabelSelector, ListMeta, Time } from './meta-v1.ts';
 import type { Quantity } from './resource.ts';
 
-export interface MetricIdentifier {
+export type MetricIdentifier = {
   readonly name: string;
   readonly selector?: LabelSelector | undefined;
-}
+};
 
-export interface MetricListOptions {
+export type MetricListOptions = {
   readonly apiVersion: 'custom.metrics.k8s.io/v1beta2';
   readonly kind: 'MetricListOptions';
   readonly labelSelector?: string | undefined;
   readonly metricLabelSelector?: string | undefined;
-}
+};
 
-export interface MetricValue {
+export type MetricValue = {
   readonly apiVersion: 'custom.metrics.k8s.io/v1beta2';
   readonly kind: 'MetricValue';
   readonly describedObject: ObjectReference;
@@ -23,14 +23,14 @@ export interface MetricValue {
   readonly timestamp: Time;
   readonly windowSeconds?: number | undefined;
   readonly value: Quantity;
-}
+};
 
 /** A list of MetricValue objects. */
-export interface MetricValueList {
+export type MetricValueList = {
   readonly apiVersion: 'custom.metrics.k8s.io/v1beta2';
   readonly kind: 'MetricValueList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly MetricValue[];
-}
+};

@@ -2,7 +2,7 @@
 import type { ObjectReference } from './core-v1.ts';
 import type { ListMeta, ObjectMeta } from './meta-v1.ts';
 
-export interface Endpoint {
+export type Endpoint = {
   readonly addresses: readonly string[];
   readonly conditions?: EndpointConditions | undefined;
   readonly hostname?: string | undefined;
@@ -11,28 +11,28 @@ export interface Endpoint {
   readonly nodeName?: string | undefined;
   readonly zone?: string | undefined;
   readonly hints?: EndpointHints | undefined;
-}
+};
 
-export interface EndpointConditions {
+export type EndpointConditions = {
   readonly ready?: boolean | undefined;
   readonly serving?: boolean | undefined;
   readonly terminating?: boolean | undefined;
-}
+};
 
-export interface EndpointHints {
+export type EndpointHints = {
   readonly forZones?: readonly ForZone[] | undefined;
   readonly forNodes?: readonly ForNode[] | undefined;
-}
+};
 
-export interface EndpointPort {
+export type EndpointPort = {
   readonly name?: string | undefined;
   readonly protocol?: 'SCTP' | 'TCP' | 'UDP' | undefined;
   readonly port?: number | undefined;
   readonly appProtocol?: string | undefined;
-}
+};
 
 /** Some of the addresses behind a Service, with their readiness. */
-export interface EndpointSlice {
+export type EndpointSlice = {
   readonly apiVersion: 'discovery.k8s.io/v1';
   readonly kind: 'EndpointSlice';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -43,22 +43,22 @@ export interface EndpointSlice {
   readonly endpoints?: readonly Endpoint[] | undefined;
   /** The ports, the same for all of them. */
   readonly ports?: readonly EndpointPort[] | undefined;
-}
+};
 
 /** A list of EndpointSlice objects. */
-export interface EndpointSliceList {
+export type EndpointSliceList = {
   readonly apiVersion: 'discovery.k8s.io/v1';
   readonly kind: 'EndpointSliceList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly EndpointSlice[];
-}
+};
 
-export interface ForNode {
+export type ForNode = {
   readonly name: string;
-}
+};
 
-export interface ForZone {
+export type ForZone = {
   readonly name: string;
-}
+};

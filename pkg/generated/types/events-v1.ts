@@ -3,7 +3,7 @@ import type { EventSource, ObjectReference } from './core-v1.ts';
 import type { ListMeta, MicroTime, ObjectMeta, Time } from './meta-v1.ts';
 
 /** Report of something that happened to an object. Events expire after an hour. */
-export interface Event {
+export type Event = {
   readonly apiVersion: 'events.k8s.io/v1';
   readonly kind: 'Event';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -24,19 +24,19 @@ export interface Event {
   readonly deprecatedFirstTimestamp?: Time | undefined;
   readonly deprecatedLastTimestamp?: Time | undefined;
   readonly deprecatedCount?: number | undefined;
-}
+};
 
 /** A list of Event objects. */
-export interface EventList {
+export type EventList = {
   readonly apiVersion: 'events.k8s.io/v1';
   readonly kind: 'EventList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly Event[];
-}
+};
 
-export interface EventSeries {
+export type EventSeries = {
   readonly count: number;
   readonly lastObservedTime: MicroTime;
-}
+};

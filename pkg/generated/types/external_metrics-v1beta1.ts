@@ -2,7 +2,7 @@
 import type { ListMeta, Time } from './meta-v1.ts';
 import type { Quantity } from './resource.ts';
 
-export interface ExternalMetricValue {
+export type ExternalMetricValue = {
   readonly apiVersion: 'external.metrics.k8s.io/v1beta1';
   readonly kind: 'ExternalMetricValue';
   readonly metricName: string;
@@ -10,14 +10,14 @@ export interface ExternalMetricValue {
   readonly timestamp: Time;
   readonly window?: number | undefined;
   readonly value: Quantity;
-}
+};
 
 /** A list of ExternalMetricValue objects. */
-export interface ExternalMetricValueList {
+export type ExternalMetricValueList = {
   readonly apiVersion: 'external.metrics.k8s.io/v1beta1';
   readonly kind: 'ExternalMetricValueList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly ExternalMetricValue[];
-}
+};

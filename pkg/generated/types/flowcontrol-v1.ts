@@ -1,17 +1,17 @@
 // Generated from proto/. Do not edit.
 import type { ListMeta, ObjectMeta, Time } from './meta-v1.ts';
 
-export interface ExemptPriorityLevelConfiguration {
+export type ExemptPriorityLevelConfiguration = {
   readonly nominalConcurrencyShares?: number | undefined;
   readonly lendablePercent?: number | undefined;
-}
+};
 
-export interface FlowDistinguisherMethod {
+export type FlowDistinguisherMethod = {
   readonly type: string;
-}
+};
 
 /** Puts requests into a priority level. */
-export interface FlowSchema {
+export type FlowSchema = {
   readonly apiVersion: 'flowcontrol.apiserver.k8s.io/v1';
   readonly kind: 'FlowSchema';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -20,9 +20,9 @@ export interface FlowSchema {
   readonly spec: FlowSchemaSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: FlowSchemaStatus;
-}
+};
 
-export interface FlowSchemaCondition {
+export type FlowSchemaCondition = {
   /** Type of the condition. */
   readonly type?: string | undefined;
   /** True, False or Unknown. */
@@ -33,59 +33,59 @@ export interface FlowSchemaCondition {
   readonly reason?: string | undefined;
   /** Details of the condition in a readable sentence. */
   readonly message?: string | undefined;
-}
+};
 
 /** A list of FlowSchema objects. */
-export interface FlowSchemaList {
+export type FlowSchemaList = {
   readonly apiVersion: 'flowcontrol.apiserver.k8s.io/v1';
   readonly kind: 'FlowSchemaList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly FlowSchema[];
-}
+};
 
-export interface FlowSchemaSpec {
+export type FlowSchemaSpec = {
   readonly priorityLevelConfiguration: PriorityLevelConfigurationReference;
   readonly matchingPrecedence?: number | undefined;
   readonly distinguisherMethod?: FlowDistinguisherMethod | undefined;
   readonly rules?: readonly PolicyRulesWithSubjects[] | undefined;
-}
+};
 
-export interface FlowSchemaStatus {
+export type FlowSchemaStatus = {
   /** Latest conditions, one entry for each type. */
   readonly conditions?: readonly FlowSchemaCondition[] | undefined;
-}
+};
 
-export interface GroupSubject {
+export type GroupSubject = {
   readonly name: string;
-}
+};
 
-export interface LimitResponse {
+export type LimitResponse = {
   readonly type: string;
   readonly queuing?: QueuingConfiguration | undefined;
-}
+};
 
-export interface LimitedPriorityLevelConfiguration {
+export type LimitedPriorityLevelConfiguration = {
   readonly nominalConcurrencyShares?: number | undefined;
   readonly limitResponse?: LimitResponse | undefined;
   readonly lendablePercent?: number | undefined;
   readonly borrowingLimitPercent?: number | undefined;
-}
+};
 
-export interface NonResourcePolicyRule {
+export type NonResourcePolicyRule = {
   readonly verbs: readonly string[];
   readonly nonResourceURLs: readonly string[];
-}
+};
 
-export interface PolicyRulesWithSubjects {
+export type PolicyRulesWithSubjects = {
   readonly subjects: readonly Subject[];
   readonly resourceRules?: readonly ResourcePolicyRule[] | undefined;
   readonly nonResourceRules?: readonly NonResourcePolicyRule[] | undefined;
-}
+};
 
 /** How many requests of a level run at the same time, and what happens to more. */
-export interface PriorityLevelConfiguration {
+export type PriorityLevelConfiguration = {
   readonly apiVersion: 'flowcontrol.apiserver.k8s.io/v1';
   readonly kind: 'PriorityLevelConfiguration';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -94,9 +94,9 @@ export interface PriorityLevelConfiguration {
   readonly spec: PriorityLevelConfigurationSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: PriorityLevelConfigurationStatus;
-}
+};
 
-export interface PriorityLevelConfigurationCondition {
+export type PriorityLevelConfigurationCondition = {
   /** Type of the condition. */
   readonly type?: string | undefined;
   /** True, False or Unknown. */
@@ -107,59 +107,59 @@ export interface PriorityLevelConfigurationCondition {
   readonly reason?: string | undefined;
   /** Details of the condition in a readable sentence. */
   readonly message?: string | undefined;
-}
+};
 
 /** A list of PriorityLevelConfiguration objects. */
-export interface PriorityLevelConfigurationList {
+export type PriorityLevelConfigurationList = {
   readonly apiVersion: 'flowcontrol.apiserver.k8s.io/v1';
   readonly kind: 'PriorityLevelConfigurationList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly PriorityLevelConfiguration[];
-}
+};
 
-export interface PriorityLevelConfigurationReference {
+export type PriorityLevelConfigurationReference = {
   readonly name: string;
-}
+};
 
-export interface PriorityLevelConfigurationSpec {
+export type PriorityLevelConfigurationSpec = {
   readonly type: string;
   readonly limited?: LimitedPriorityLevelConfiguration | undefined;
   readonly exempt?: ExemptPriorityLevelConfiguration | undefined;
-}
+};
 
-export interface PriorityLevelConfigurationStatus {
+export type PriorityLevelConfigurationStatus = {
   /** Latest conditions, one entry for each type. */
   readonly conditions?: readonly PriorityLevelConfigurationCondition[] | undefined;
-}
+};
 
-export interface QueuingConfiguration {
+export type QueuingConfiguration = {
   readonly queues?: number | undefined;
   readonly handSize?: number | undefined;
   readonly queueLengthLimit?: number | undefined;
-}
+};
 
-export interface ResourcePolicyRule {
+export type ResourcePolicyRule = {
   readonly verbs: readonly string[];
   readonly apiGroups: readonly string[];
   readonly resources: readonly string[];
   readonly clusterScope?: boolean | undefined;
   readonly namespaces?: readonly string[] | undefined;
-}
+};
 
-export interface ServiceAccountSubject {
+export type ServiceAccountSubject = {
   readonly namespace: string;
   readonly name: string;
-}
+};
 
-export interface Subject {
+export type Subject = {
   readonly kind: string;
   readonly user?: UserSubject | undefined;
   readonly group?: GroupSubject | undefined;
   readonly serviceAccount?: ServiceAccountSubject | undefined;
-}
+};
 
-export interface UserSubject {
+export type UserSubject = {
   readonly name: string;
-}
+};

@@ -1,22 +1,23 @@
 // Generated from proto/. Do not edit.
+import type { JsonValue } from '../../base/json.ts';
 import type { RawExtension } from './runtime.ts';
 
-export interface APIGroup {
+export type APIGroup = {
   readonly apiVersion: 'v1';
   readonly kind: 'APIGroup';
   readonly name: string;
   readonly versions: readonly GroupVersionForDiscovery[];
   readonly preferredVersion?: GroupVersionForDiscovery | undefined;
   readonly serverAddressByClientCIDRs?: readonly ServerAddressByClientCIDR[] | undefined;
-}
+};
 
-export interface APIGroupList {
+export type APIGroupList = {
   readonly apiVersion: 'v1';
   readonly kind: 'APIGroupList';
   readonly groups: readonly APIGroup[];
-}
+};
 
-export interface APIResource {
+export type APIResource = {
   readonly name: string;
   readonly singularName: string;
   readonly namespaced: boolean;
@@ -27,31 +28,31 @@ export interface APIResource {
   readonly shortNames?: readonly string[] | undefined;
   readonly categories?: readonly string[] | undefined;
   readonly storageVersionHash?: string | undefined;
-}
+};
 
-export interface APIResourceList {
+export type APIResourceList = {
   readonly apiVersion: 'v1';
   readonly kind: 'APIResourceList';
   readonly groupVersion: string;
   readonly resources: readonly APIResource[];
-}
+};
 
-export interface APIVersions {
+export type APIVersions = {
   readonly apiVersion: 'v1';
   readonly kind: 'APIVersions';
   readonly versions: readonly string[];
   readonly serverAddressByClientCIDRs: readonly ServerAddressByClientCIDR[];
-}
+};
 
-export interface ApplyOptions {
+export type ApplyOptions = {
   readonly apiVersion?: string | undefined;
   readonly kind?: string | undefined;
   readonly dryRun?: readonly string[] | undefined;
   readonly force: boolean;
   readonly fieldManager: string;
-}
+};
 
-export interface Condition {
+export type Condition = {
   /** Type of the condition. */
   readonly type: string;
   /** True, False or Unknown. */
@@ -64,18 +65,18 @@ export interface Condition {
   readonly reason: string;
   /** Details of the condition in a readable sentence. */
   readonly message: string;
-}
+};
 
-export interface CreateOptions {
+export type CreateOptions = {
   readonly apiVersion?: string | undefined;
   readonly kind?: string | undefined;
   readonly dryRun?: readonly string[] | undefined;
   readonly fieldManager?: string | undefined;
   readonly fieldValidation?: string | undefined;
-}
+};
 
 /** How to delete. */
-export interface DeleteOptions {
+export type DeleteOptions = {
   readonly apiVersion?: string | undefined;
   readonly kind?: string | undefined;
   /** Grace period in seconds; 0 deletes at once. */
@@ -87,85 +88,85 @@ export interface DeleteOptions {
   readonly propagationPolicy?: string | undefined;
   readonly dryRun?: readonly string[] | undefined;
   readonly ignoreStoreReadErrorWithClusterBreakingPotential?: boolean | undefined;
-}
+};
 
 export type Duration = string;
 
-export interface FieldSelectorRequirement {
+export type FieldSelectorRequirement = {
   readonly key: string;
   readonly operator: string;
   readonly values?: readonly string[] | undefined;
-}
+};
 
 /** A set of fields, as nested keys: f:<name>, k:<keys of a list element>, v:<value>. */
-export type FieldsV1 = unknown;
+export type FieldsV1 = JsonValue;
 
-export interface GetOptions {
+export type GetOptions = {
   readonly apiVersion?: string | undefined;
   readonly kind?: string | undefined;
   readonly resourceVersion?: string | undefined;
-}
+};
 
-export interface GroupKind {
+export type GroupKind = {
   readonly group: string;
   readonly kind: string;
-}
+};
 
-export interface GroupResource {
+export type GroupResource = {
   readonly group: string;
   readonly resource: string;
-}
+};
 
-export interface GroupVersion {
+export type GroupVersion = {
   readonly group: string;
   readonly version: string;
-}
+};
 
-export interface GroupVersionForDiscovery {
+export type GroupVersionForDiscovery = {
   readonly groupVersion: string;
   readonly version: string;
-}
+};
 
-export interface GroupVersionKind {
+export type GroupVersionKind = {
   readonly group: string;
   readonly version: string;
   readonly kind: string;
-}
+};
 
-export interface GroupVersionResource {
+export type GroupVersionResource = {
   readonly group: string;
   readonly version: string;
   readonly resource: string;
-}
+};
 
 /** Selects objects by their labels. matchLabels and matchExpressions must both hold; an empty one selects everything. */
-export interface LabelSelector {
+export type LabelSelector = {
   /** Labels that must have these values. */
   readonly matchLabels?: Readonly<Record<string, string>> | undefined;
   /** Further conditions. */
   readonly matchExpressions?: readonly LabelSelectorRequirement[] | undefined;
-}
+};
 
-export interface LabelSelectorRequirement {
+export type LabelSelectorRequirement = {
   /** The label. */
   readonly key: string;
   /** In, NotIn, Exists or DoesNotExist. */
   readonly operator: string;
   /** What to compare with; empty for Exists and DoesNotExist. */
   readonly values?: readonly string[] | undefined;
-}
+};
 
 /** A list of  objects. */
-export interface List {
+export type List = {
   readonly apiVersion: 'v1';
   readonly kind: 'List';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly RawExtension[];
-}
+};
 
-export interface ListMeta {
+export type ListMeta = {
   readonly selfLink?: string | undefined;
   /** State of the whole list; a watch can begin there. */
   readonly resourceVersion?: string | undefined;
@@ -174,9 +175,9 @@ export interface ListMeta {
   /** About how many are left. */
   readonly remainingItemCount?: number | undefined;
   readonly shardInfo?: ShardInfo | undefined;
-}
+};
 
-export interface ListOptions {
+export type ListOptions = {
   readonly apiVersion?: string | undefined;
   readonly kind?: string | undefined;
   readonly labelSelector?: string | undefined;
@@ -190,9 +191,9 @@ export interface ListOptions {
   readonly continue?: string | undefined;
   readonly sendInitialEvents?: boolean | undefined;
   readonly shardSelector?: string | undefined;
-}
+};
 
-export interface ManagedFieldsEntry {
+export type ManagedFieldsEntry = {
   /** Subject of the binding. */
   readonly manager?: string | undefined;
   /** Apply or Update. */
@@ -207,12 +208,12 @@ export interface ManagedFieldsEntry {
   readonly fieldsV1?: FieldsV1 | undefined;
   /** The subresource that it was written through. */
   readonly subresource?: string | undefined;
-}
+};
 
 /** A time in RFC 3339, to the microsecond. */
 export type MicroTime = string;
 
-export interface ObjectMeta {
+export type ObjectMeta = {
   /** Its name, unique for the kind in the namespace. It cannot change. */
   readonly name?: string | undefined;
   /** Beginning of a name that the server completes, where name is absent. */
@@ -242,9 +243,9 @@ export interface ObjectMeta {
   readonly finalizers?: readonly string[] | undefined;
   /** Field managers and the fields that each of them owns, for server-side apply. */
   readonly managedFields?: readonly ManagedFieldsEntry[] | undefined;
-}
+};
 
-export interface OwnerReference {
+export type OwnerReference = {
   /** Group and version of the owner. */
   readonly apiVersion: string;
   /** Kind of the owner. */
@@ -257,57 +258,57 @@ export interface OwnerReference {
   readonly controller?: boolean | undefined;
   /** The owner waits for this object when it is deleted in the foreground. */
   readonly blockOwnerDeletion?: boolean | undefined;
-}
+};
 
-export interface PartialObjectMetadata {
+export type PartialObjectMetadata = {
   readonly apiVersion: 'meta.k8s.io/v1';
   readonly kind: 'PartialObjectMetadata';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
   readonly metadata: ObjectMeta;
-}
+};
 
 /** A list of PartialObjectMetadata objects. */
-export interface PartialObjectMetadataList {
+export type PartialObjectMetadataList = {
   readonly apiVersion: 'meta.k8s.io/v1';
   readonly kind: 'PartialObjectMetadataList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly PartialObjectMetadata[];
-}
+};
 
-export interface Patch {
-}
+export type Patch = {
+};
 
-export interface PatchOptions {
+export type PatchOptions = {
   readonly apiVersion?: string | undefined;
   readonly kind?: string | undefined;
   readonly dryRun?: readonly string[] | undefined;
   readonly force?: boolean | undefined;
   readonly fieldManager?: string | undefined;
   readonly fieldValidation?: string | undefined;
-}
+};
 
-export interface Preconditions {
+export type Preconditions = {
   readonly uid?: string | undefined;
   readonly resourceVersion?: string | undefined;
-}
+};
 
-export interface RootPaths {
+export type RootPaths = {
   readonly paths: readonly string[];
-}
+};
 
-export interface ServerAddressByClientCIDR {
+export type ServerAddressByClientCIDR = {
   readonly clientCIDR: string;
   readonly serverAddress: string;
-}
+};
 
-export interface ShardInfo {
+export type ShardInfo = {
   readonly selector: string;
-}
+};
 
 /** The answer to a request that has no object to return, or that failed. */
-export interface Status {
+export type Status = {
   readonly apiVersion: 'v1';
   readonly kind: 'Status';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
@@ -322,53 +323,53 @@ export interface Status {
   readonly details?: StatusDetails | undefined;
   /** The HTTP status. */
   readonly code?: number | undefined;
-}
+};
 
-export interface StatusCause {
+export type StatusCause = {
   readonly reason?: string | undefined;
   readonly message?: string | undefined;
   readonly field?: string | undefined;
-}
+};
 
-export interface StatusDetails {
+export type StatusDetails = {
   readonly name?: string | undefined;
   readonly group?: string | undefined;
   readonly kind?: string | undefined;
   readonly uid?: string | undefined;
   readonly causes?: readonly StatusCause[] | undefined;
   readonly retryAfterSeconds?: number | undefined;
-}
+};
 
-export interface Table {
+export type Table = {
   readonly apiVersion: 'meta.k8s.io/v1';
   readonly kind: 'Table';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   readonly columnDefinitions: readonly TableColumnDefinition[];
   readonly rows: readonly TableRow[];
-}
+};
 
-export interface TableColumnDefinition {
+export type TableColumnDefinition = {
   readonly name: string;
   readonly type: string;
   readonly format: string;
   readonly description: string;
   readonly priority: number;
-}
+};
 
-export interface TableOptions {
+export type TableOptions = {
   readonly apiVersion: 'meta.k8s.io/v1';
   readonly kind: 'TableOptions';
   readonly includeObject?: string | undefined;
-}
+};
 
-export interface TableRow {
+export type TableRow = {
   readonly cells: readonly unknown[];
   readonly conditions?: readonly TableRowCondition[] | undefined;
   readonly object?: RawExtension | undefined;
-}
+};
 
-export interface TableRowCondition {
+export type TableRowCondition = {
   /** Type of the condition. */
   readonly type: string;
   /** True, False or Unknown. */
@@ -377,33 +378,33 @@ export interface TableRowCondition {
   readonly reason?: string | undefined;
   /** Details of the condition in a readable sentence. */
   readonly message?: string | undefined;
-}
+};
 
 /** A time in RFC 3339, to the second. */
 export type Time = string;
 
-export interface Timestamp {
+export type Timestamp = {
   readonly seconds: number;
   readonly nanos: number;
-}
+};
 
-export interface TypeMeta {
+export type TypeMeta = {
   readonly kind?: string | undefined;
   readonly apiVersion?: string | undefined;
-}
+};
 
-export interface UpdateOptions {
+export type UpdateOptions = {
   readonly apiVersion?: string | undefined;
   readonly kind?: string | undefined;
   readonly dryRun?: readonly string[] | undefined;
   readonly fieldManager?: string | undefined;
   readonly fieldValidation?: string | undefined;
-}
+};
 
-export type Verbs = unknown;
+export type Verbs = JsonValue;
 
 /** One change in a watch. */
-export interface WatchEvent {
+export type WatchEvent = {
   readonly type: string;
   readonly object: RawExtension;
-}
+};

@@ -3,16 +3,16 @@ import type { IntOrString } from './intstr.ts';
 import type { Condition, DeleteOptions, LabelSelector, ListMeta, ObjectMeta, Time } from './meta-v1.ts';
 
 /** Asks for a pod to go, within its disruption budget. */
-export interface Eviction {
+export type Eviction = {
   readonly apiVersion: 'policy/v1';
   readonly kind: 'Eviction';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
   readonly metadata: ObjectMeta;
   readonly deleteOptions?: DeleteOptions | undefined;
-}
+};
 
 /** How many pods of an application may be missing when nodes are emptied on purpose. */
-export interface PodDisruptionBudget {
+export type PodDisruptionBudget = {
   readonly apiVersion: 'policy/v1';
   readonly kind: 'PodDisruptionBudget';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -21,19 +21,19 @@ export interface PodDisruptionBudget {
   readonly spec: PodDisruptionBudgetSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: PodDisruptionBudgetStatus;
-}
+};
 
 /** A list of PodDisruptionBudget objects. */
-export interface PodDisruptionBudgetList {
+export type PodDisruptionBudgetList = {
   readonly apiVersion: 'policy/v1';
   readonly kind: 'PodDisruptionBudgetList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly PodDisruptionBudget[];
-}
+};
 
-export interface PodDisruptionBudgetSpec {
+export type PodDisruptionBudgetSpec = {
   /** How many must stay, as a number or percentage. */
   readonly minAvailable?: IntOrString | undefined;
   /** The pods it protects. */
@@ -42,9 +42,9 @@ export interface PodDisruptionBudgetSpec {
   readonly maxUnavailable?: IntOrString | undefined;
   /** Whether pods that are not ready may always be evicted: IfHealthyBudget or AlwaysAllow. */
   readonly unhealthyPodEvictionPolicy?: 'AlwaysAllow' | 'IfHealthyBudget' | undefined;
-}
+};
 
-export interface PodDisruptionBudgetStatus {
+export type PodDisruptionBudgetStatus = {
   /** metadata.generation of the spec that this status describes. */
   readonly observedGeneration?: number | undefined;
   readonly disruptedPods?: Readonly<Record<string, Time>> | undefined;
@@ -58,4 +58,4 @@ export interface PodDisruptionBudgetStatus {
   readonly expectedPods?: number | undefined;
   /** Latest conditions, one entry for each type. */
   readonly conditions?: readonly Condition[] | undefined;
-}
+};

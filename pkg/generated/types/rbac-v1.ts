@@ -1,13 +1,13 @@
 // Generated from proto/. Do not edit.
 import type { LabelSelector, ListMeta, ObjectMeta } from './meta-v1.ts';
 
-export interface AggregationRule {
+export type AggregationRule = {
   /** ClusterRoles whose rules are gathered here, by their labels. */
   readonly clusterRoleSelectors?: readonly LabelSelector[] | undefined;
-}
+};
 
 /** Permissions in the whole cluster or, when a RoleBinding refers to it, in one namespace. */
-export interface ClusterRole {
+export type ClusterRole = {
   readonly apiVersion: 'rbac.authorization.k8s.io/v1';
   readonly kind: 'ClusterRole';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -16,10 +16,10 @@ export interface ClusterRole {
   readonly rules?: readonly PolicyRule[] | undefined;
   /** Collects the rules of other cluster roles by their labels; rules is then written by a controller. */
   readonly aggregationRule?: AggregationRule | undefined;
-}
+};
 
 /** Gives a cluster role to users, groups and service accounts everywhere. */
-export interface ClusterRoleBinding {
+export type ClusterRoleBinding = {
   readonly apiVersion: 'rbac.authorization.k8s.io/v1';
   readonly kind: 'ClusterRoleBinding';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -28,29 +28,29 @@ export interface ClusterRoleBinding {
   readonly subjects?: readonly Subject[] | undefined;
   /** The cluster role. It cannot change. */
   readonly roleRef: RoleRef;
-}
+};
 
 /** A list of ClusterRoleBinding objects. */
-export interface ClusterRoleBindingList {
+export type ClusterRoleBindingList = {
   readonly apiVersion: 'rbac.authorization.k8s.io/v1';
   readonly kind: 'ClusterRoleBindingList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly ClusterRoleBinding[];
-}
+};
 
 /** A list of ClusterRole objects. */
-export interface ClusterRoleList {
+export type ClusterRoleList = {
   readonly apiVersion: 'rbac.authorization.k8s.io/v1';
   readonly kind: 'ClusterRoleList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly ClusterRole[];
-}
+};
 
-export interface PolicyRule {
+export type PolicyRule = {
   /** get, list, watch, create, update, patch, delete, deletecollection and others; '*' all. */
   readonly verbs: readonly string[];
   /** API groups; "" is the legacy group, '*' all. */
@@ -61,20 +61,20 @@ export interface PolicyRule {
   readonly resourceNames?: readonly string[] | undefined;
   /** Paths that are no resources, such as /healthz; only in cluster roles. */
   readonly nonResourceURLs?: readonly string[] | undefined;
-}
+};
 
 /** Permissions in one namespace. */
-export interface Role {
+export type Role = {
   readonly apiVersion: 'rbac.authorization.k8s.io/v1';
   readonly kind: 'Role';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
   readonly metadata: ObjectMeta;
   /** Permissions. They are additive: no rule denies anything. */
   readonly rules?: readonly PolicyRule[] | undefined;
-}
+};
 
 /** Gives a role to users, groups and service accounts in its namespace. */
-export interface RoleBinding {
+export type RoleBinding = {
   readonly apiVersion: 'rbac.authorization.k8s.io/v1';
   readonly kind: 'RoleBinding';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -83,38 +83,38 @@ export interface RoleBinding {
   readonly subjects?: readonly Subject[] | undefined;
   /** The role. It cannot change. */
   readonly roleRef: RoleRef;
-}
+};
 
 /** A list of RoleBinding objects. */
-export interface RoleBindingList {
+export type RoleBindingList = {
   readonly apiVersion: 'rbac.authorization.k8s.io/v1';
   readonly kind: 'RoleBindingList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly RoleBinding[];
-}
+};
 
 /** A list of Role objects. */
-export interface RoleList {
+export type RoleList = {
   readonly apiVersion: 'rbac.authorization.k8s.io/v1';
   readonly kind: 'RoleList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly Role[];
-}
+};
 
-export interface RoleRef {
+export type RoleRef = {
   /** rbac.authorization.k8s.io. */
   readonly apiGroup?: string | undefined;
   /** Role or ClusterRole. */
   readonly kind: string;
   /** The role. */
   readonly name: string;
-}
+};
 
-export interface Subject {
+export type Subject = {
   /** User, Group or ServiceAccount. */
   readonly kind: string;
   /** "" for service accounts, rbac.authorization.k8s.io for users and groups. */
@@ -123,4 +123,4 @@ export interface Subject {
   readonly name: string;
   /** Namespace of a service account. */
   readonly namespace?: string | undefined;
-}
+};

@@ -4,7 +4,7 @@ import type { Condition, ListMeta, ObjectMeta, Time } from './meta-v1.ts';
 import type { Quantity } from './resource.ts';
 import type { RawExtension } from './runtime.ts';
 
-export interface AllocatedDeviceStatus {
+export type AllocatedDeviceStatus = {
   readonly driver: string;
   readonly pool: string;
   readonly device: string;
@@ -13,44 +13,44 @@ export interface AllocatedDeviceStatus {
   readonly conditions?: readonly Condition[] | undefined;
   readonly data?: RawExtension | undefined;
   readonly networkData?: NetworkDeviceData | undefined;
-}
+};
 
-export interface AllocationResult {
+export type AllocationResult = {
   readonly devices?: DeviceAllocationResult | undefined;
   readonly nodeSelector?: NodeSelector | undefined;
   readonly allocationTimestamp?: Time | undefined;
-}
+};
 
-export interface CELDeviceSelector {
+export type CELDeviceSelector = {
   readonly expression: string;
-}
+};
 
-export interface CapacityRequestPolicy {
+export type CapacityRequestPolicy = {
   readonly default?: Quantity | undefined;
   readonly validValues?: readonly Quantity[] | undefined;
   readonly validRange?: CapacityRequestPolicyRange | undefined;
-}
+};
 
-export interface CapacityRequestPolicyRange {
+export type CapacityRequestPolicyRange = {
   readonly min: Quantity;
   readonly max?: Quantity | undefined;
   readonly step?: Quantity | undefined;
-}
+};
 
-export interface CapacityRequirements {
+export type CapacityRequirements = {
   readonly requests?: Readonly<Record<string, Quantity>> | undefined;
-}
+};
 
-export interface Counter {
+export type Counter = {
   readonly value: Quantity;
-}
+};
 
-export interface CounterSet {
+export type CounterSet = {
   readonly name: string;
   readonly counters: Readonly<Record<string, Counter>>;
-}
+};
 
-export interface Device {
+export type Device = {
   readonly name: string;
   readonly attributes?: Readonly<Record<string, DeviceAttribute>> | undefined;
   readonly capacity?: Readonly<Record<string, DeviceCapacity>> | undefined;
@@ -64,19 +64,19 @@ export interface Device {
   readonly bindingFailureConditions?: readonly string[] | undefined;
   readonly allowMultipleAllocations?: boolean | undefined;
   readonly nodeAllocatableResourceMappings?: Readonly<Record<string, NodeAllocatableResourceMapping>> | undefined;
-}
+};
 
-export interface DeviceAllocationConfiguration extends DeviceConfiguration {
+export type DeviceAllocationConfiguration = DeviceConfiguration & {
   readonly source: 'FromClaim' | 'FromClass';
   readonly requests?: readonly string[] | undefined;
-}
+};
 
-export interface DeviceAllocationResult {
+export type DeviceAllocationResult = {
   readonly results?: readonly DeviceRequestAllocationResult[] | undefined;
   readonly config?: readonly DeviceAllocationConfiguration[] | undefined;
-}
+};
 
-export interface DeviceAttribute {
+export type DeviceAttribute = {
   readonly int?: number | undefined;
   readonly bool?: boolean | undefined;
   readonly string?: string | undefined;
@@ -85,74 +85,74 @@ export interface DeviceAttribute {
   readonly bools?: readonly boolean[] | undefined;
   readonly strings?: readonly string[] | undefined;
   readonly versions?: readonly string[] | undefined;
-}
+};
 
-export interface DeviceCapacity {
+export type DeviceCapacity = {
   readonly value: Quantity;
   readonly requestPolicy?: CapacityRequestPolicy | undefined;
-}
+};
 
-export interface DeviceClaim {
+export type DeviceClaim = {
   readonly requests?: readonly DeviceRequest[] | undefined;
   readonly constraints?: readonly DeviceConstraint[] | undefined;
   readonly config?: readonly DeviceClaimConfiguration[] | undefined;
-}
+};
 
-export interface DeviceClaimConfiguration extends DeviceConfiguration {
+export type DeviceClaimConfiguration = DeviceConfiguration & {
   readonly requests?: readonly string[] | undefined;
-}
+};
 
 /** Class of devices, with selectors and settings of an administrator. */
-export interface DeviceClass {
+export type DeviceClass = {
   readonly apiVersion: 'resource.k8s.io/v1beta2';
   readonly kind: 'DeviceClass';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
   readonly metadata: ObjectMeta;
   /** Desired state, as users write it. */
   readonly spec: DeviceClassSpec;
-}
+};
 
-export interface DeviceClassConfiguration extends DeviceConfiguration {
-}
+export type DeviceClassConfiguration = DeviceConfiguration & {
+};
 
 /** A list of DeviceClass objects. */
-export interface DeviceClassList {
+export type DeviceClassList = {
   readonly apiVersion: 'resource.k8s.io/v1beta2';
   readonly kind: 'DeviceClassList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly DeviceClass[];
-}
+};
 
-export interface DeviceClassSpec {
+export type DeviceClassSpec = {
   readonly selectors?: readonly DeviceSelector[] | undefined;
   readonly config?: readonly DeviceClassConfiguration[] | undefined;
   readonly extendedResourceName?: string | undefined;
-}
+};
 
-export interface DeviceConfiguration {
+export type DeviceConfiguration = {
   readonly opaque?: OpaqueDeviceConfiguration | undefined;
-}
+};
 
-export interface DeviceConstraint {
+export type DeviceConstraint = {
   readonly requests?: readonly string[] | undefined;
   readonly matchAttribute?: string | undefined;
   readonly distinctAttribute?: string | undefined;
-}
+};
 
-export interface DeviceCounterConsumption {
+export type DeviceCounterConsumption = {
   readonly counterSet: string;
   readonly counters: Readonly<Record<string, Counter>>;
-}
+};
 
-export interface DeviceRequest {
+export type DeviceRequest = {
   readonly name: string;
   readonly exactly?: ExactDeviceRequest | undefined;
   readonly firstAvailable?: readonly DeviceSubRequest[] | undefined;
-}
+};
 
-export interface DeviceRequestAllocationResult {
+export type DeviceRequestAllocationResult = {
   readonly request: string;
   readonly driver: string;
   readonly pool: string;
@@ -163,13 +163,13 @@ export interface DeviceRequestAllocationResult {
   readonly bindingFailureConditions?: readonly string[] | undefined;
   readonly shareID?: string | undefined;
   readonly consumedCapacity?: Readonly<Record<string, Quantity>> | undefined;
-}
+};
 
-export interface DeviceSelector {
+export type DeviceSelector = {
   readonly cel?: CELDeviceSelector | undefined;
-}
+};
 
-export interface DeviceSubRequest {
+export type DeviceSubRequest = {
   readonly name: string;
   readonly deviceClassName: string;
   readonly selectors?: readonly DeviceSelector[] | undefined;
@@ -177,17 +177,17 @@ export interface DeviceSubRequest {
   readonly count?: number | undefined;
   readonly tolerations?: readonly DeviceToleration[] | undefined;
   readonly capacity?: CapacityRequirements | undefined;
-}
+};
 
-export interface DeviceTaint {
+export type DeviceTaint = {
   readonly key: string;
   readonly value?: string | undefined;
   readonly effect: 'NoExecute' | 'NoSchedule' | 'None';
   readonly timeAdded?: Time | undefined;
-}
+};
 
 /** Taints devices that match. */
-export interface DeviceTaintRule {
+export type DeviceTaintRule = {
   readonly apiVersion: 'resource.k8s.io/v1beta2';
   readonly kind: 'DeviceTaintRule';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -196,43 +196,43 @@ export interface DeviceTaintRule {
   readonly spec: DeviceTaintRuleSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: DeviceTaintRuleStatus;
-}
+};
 
 /** A list of DeviceTaintRule objects. */
-export interface DeviceTaintRuleList {
+export type DeviceTaintRuleList = {
   readonly apiVersion: 'resource.k8s.io/v1beta2';
   readonly kind: 'DeviceTaintRuleList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly DeviceTaintRule[];
-}
+};
 
-export interface DeviceTaintRuleSpec {
+export type DeviceTaintRuleSpec = {
   readonly deviceSelector?: DeviceTaintSelector | undefined;
   readonly taint: DeviceTaint;
-}
+};
 
-export interface DeviceTaintRuleStatus {
+export type DeviceTaintRuleStatus = {
   /** Latest conditions, one entry for each type. */
   readonly conditions?: readonly Condition[] | undefined;
-}
+};
 
-export interface DeviceTaintSelector {
+export type DeviceTaintSelector = {
   readonly driver?: string | undefined;
   readonly pool?: string | undefined;
   readonly device?: string | undefined;
-}
+};
 
-export interface DeviceToleration {
+export type DeviceToleration = {
   readonly key?: string | undefined;
   readonly operator?: 'Equal' | 'Exists' | undefined;
   readonly value?: string | undefined;
   readonly effect?: 'NoExecute' | 'NoSchedule' | 'None' | undefined;
   readonly tolerationSeconds?: number | undefined;
-}
+};
 
-export interface ExactDeviceRequest {
+export type ExactDeviceRequest = {
   readonly deviceClassName: string;
   readonly selectors?: readonly DeviceSelector[] | undefined;
   readonly allocationMode?: 'All' | 'ExactCount' | undefined;
@@ -240,26 +240,26 @@ export interface ExactDeviceRequest {
   readonly adminAccess?: boolean | undefined;
   readonly tolerations?: readonly DeviceToleration[] | undefined;
   readonly capacity?: CapacityRequirements | undefined;
-}
+};
 
-export interface NetworkDeviceData {
+export type NetworkDeviceData = {
   readonly interfaceName?: string | undefined;
   readonly ips?: readonly string[] | undefined;
   readonly hardwareAddress?: string | undefined;
-}
+};
 
-export interface NodeAllocatableResourceMapping {
+export type NodeAllocatableResourceMapping = {
   readonly capacityKey?: string | undefined;
   readonly allocationMultiplier?: Quantity | undefined;
-}
+};
 
-export interface OpaqueDeviceConfiguration {
+export type OpaqueDeviceConfiguration = {
   readonly driver: string;
   readonly parameters: RawExtension;
-}
+};
 
 /** Asks for devices. */
-export interface ResourceClaim {
+export type ResourceClaim = {
   readonly apiVersion: 'resource.k8s.io/v1beta2';
   readonly kind: 'ResourceClaim';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -268,87 +268,87 @@ export interface ResourceClaim {
   readonly spec: ResourceClaimSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: ResourceClaimStatus;
-}
+};
 
-export interface ResourceClaimConsumerReference {
+export type ResourceClaimConsumerReference = {
   readonly apiGroup?: string | undefined;
   readonly resource: string;
   readonly name: string;
   readonly uid: string;
-}
+};
 
 /** A list of ResourceClaim objects. */
-export interface ResourceClaimList {
+export type ResourceClaimList = {
   readonly apiVersion: 'resource.k8s.io/v1beta2';
   readonly kind: 'ResourceClaimList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly ResourceClaim[];
-}
+};
 
-export interface ResourceClaimSpec {
+export type ResourceClaimSpec = {
   readonly devices?: DeviceClaim | undefined;
-}
+};
 
-export interface ResourceClaimStatus {
+export type ResourceClaimStatus = {
   readonly allocation?: AllocationResult | undefined;
   readonly reservedFor?: readonly ResourceClaimConsumerReference[] | undefined;
   readonly devices?: readonly AllocatedDeviceStatus[] | undefined;
-}
+};
 
 /** Template of a claim that is created for each pod. */
-export interface ResourceClaimTemplate {
+export type ResourceClaimTemplate = {
   readonly apiVersion: 'resource.k8s.io/v1beta2';
   readonly kind: 'ResourceClaimTemplate';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
   readonly metadata: ObjectMeta;
   /** Desired state, as users write it. */
   readonly spec: ResourceClaimTemplateSpec;
-}
+};
 
 /** A list of ResourceClaimTemplate objects. */
-export interface ResourceClaimTemplateList {
+export type ResourceClaimTemplateList = {
   readonly apiVersion: 'resource.k8s.io/v1beta2';
   readonly kind: 'ResourceClaimTemplateList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly ResourceClaimTemplate[];
-}
+};
 
-export interface ResourceClaimTemplateSpec {
+export type ResourceClaimTemplateSpec = {
   readonly metadata?: ObjectMeta | undefined;
   readonly spec: ResourceClaimSpec;
-}
+};
 
-export interface ResourcePool {
+export type ResourcePool = {
   readonly name: string;
   readonly generation: number;
   readonly resourceSliceCount: number;
-}
+};
 
 /** Devices that a driver offers in one pool. */
-export interface ResourceSlice {
+export type ResourceSlice = {
   readonly apiVersion: 'resource.k8s.io/v1beta2';
   readonly kind: 'ResourceSlice';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
   readonly metadata: ObjectMeta;
   /** Desired state, as users write it. */
   readonly spec: ResourceSliceSpec;
-}
+};
 
 /** A list of ResourceSlice objects. */
-export interface ResourceSliceList {
+export type ResourceSliceList = {
   readonly apiVersion: 'resource.k8s.io/v1beta2';
   readonly kind: 'ResourceSliceList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly ResourceSlice[];
-}
+};
 
-export interface ResourceSliceSpec {
+export type ResourceSliceSpec = {
   readonly driver: string;
   readonly pool: ResourcePool;
   readonly nodeName?: string | undefined;
@@ -357,4 +357,4 @@ export interface ResourceSliceSpec {
   readonly devices?: readonly Device[] | undefined;
   readonly perDeviceNodeSelection?: boolean | undefined;
   readonly sharedCounters?: readonly CounterSet[] | undefined;
-}
+};

@@ -1,18 +1,19 @@
 // Generated from proto/. Do not edit.
+import type { JsonValue } from '../../base/json.ts';
 
 /** Any object. */
-export type RawExtension = unknown;
+export type RawExtension = JsonValue;
 
-export interface TypeMeta {
+export type TypeMeta = {
   readonly apiVersion?: string | undefined;
   readonly kind?: string | undefined;
-}
+};
 
-export interface Unknown {
+export type Unknown = {
   readonly apiVersion?: string | undefined;
   readonly kind?: string | undefined;
   readonly typeMeta?: TypeMeta | undefined;
   readonly raw?: string | undefined;
   readonly contentEncoding: string;
   readonly contentType: string;
-}
+};

@@ -2,7 +2,7 @@
 import type { ListMeta, ObjectMeta } from './meta-v1.ts';
 
 /** Named priority for pods. */
-export interface PriorityClass {
+export type PriorityClass = {
   readonly apiVersion: 'scheduling.k8s.io/v1';
   readonly kind: 'PriorityClass';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -15,14 +15,14 @@ export interface PriorityClass {
   readonly description?: string | undefined;
   /** Never, or PreemptLowerPriority (the default). */
   readonly preemptionPolicy?: 'Never' | 'PreemptLowerPriority' | undefined;
-}
+};
 
 /** A list of PriorityClass objects. */
-export interface PriorityClassList {
+export type PriorityClassList = {
   readonly apiVersion: 'scheduling.k8s.io/v1';
   readonly kind: 'PriorityClassList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly PriorityClass[];
-}
+};

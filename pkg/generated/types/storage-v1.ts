@@ -4,26 +4,26 @@ import type { LabelSelector, ListMeta, ObjectMeta, Time } from './meta-v1.ts';
 import type { Quantity } from './resource.ts';
 
 /** CSI driver and its capabilities. */
-export interface CSIDriver {
+export type CSIDriver = {
   readonly apiVersion: 'storage.k8s.io/v1';
   readonly kind: 'CSIDriver';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
   readonly metadata: ObjectMeta;
   /** Desired state, as users write it. */
   readonly spec: CSIDriverSpec;
-}
+};
 
 /** A list of CSIDriver objects. */
-export interface CSIDriverList {
+export type CSIDriverList = {
   readonly apiVersion: 'storage.k8s.io/v1';
   readonly kind: 'CSIDriverList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly CSIDriver[];
-}
+};
 
-export interface CSIDriverSpec {
+export type CSIDriverSpec = {
   /** Whether volumes must be attached before they are mounted. */
   readonly attachRequired?: boolean | undefined;
   /** Whether the driver is told which pod a volume is for. */
@@ -40,42 +40,42 @@ export interface CSIDriverSpec {
   readonly nodeAllocatableUpdatePeriodSeconds?: number | undefined;
   readonly serviceAccountTokenInSecrets?: boolean | undefined;
   readonly preventPodSchedulingIfMissing?: boolean | undefined;
-}
+};
 
 /** The storage drivers on a node. */
-export interface CSINode {
+export type CSINode = {
   readonly apiVersion: 'storage.k8s.io/v1';
   readonly kind: 'CSINode';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
   readonly metadata: ObjectMeta;
   /** Desired state, as users write it. */
   readonly spec: CSINodeSpec;
-}
+};
 
-export interface CSINodeDriver {
+export type CSINodeDriver = {
   readonly name: string;
   readonly nodeID: string;
   readonly topologyKeys?: readonly string[] | undefined;
   readonly allocatable?: VolumeNodeResources | undefined;
-}
+};
 
 /** A list of CSINode objects. */
-export interface CSINodeList {
+export type CSINodeList = {
   readonly apiVersion: 'storage.k8s.io/v1';
   readonly kind: 'CSINodeList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly CSINode[];
-}
+};
 
-export interface CSINodeSpec {
+export type CSINodeSpec = {
   /** Drivers on this node. */
   readonly drivers: readonly CSINodeDriver[];
-}
+};
 
 /** How much a driver can still provide in a part of the cluster. */
-export interface CSIStorageCapacity {
+export type CSIStorageCapacity = {
   readonly apiVersion: 'storage.k8s.io/v1';
   readonly kind: 'CSIStorageCapacity';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -84,20 +84,20 @@ export interface CSIStorageCapacity {
   readonly storageClassName: string;
   readonly capacity?: Quantity | undefined;
   readonly maximumVolumeSize?: Quantity | undefined;
-}
+};
 
 /** A list of CSIStorageCapacity objects. */
-export interface CSIStorageCapacityList {
+export type CSIStorageCapacityList = {
   readonly apiVersion: 'storage.k8s.io/v1';
   readonly kind: 'CSIStorageCapacityList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly CSIStorageCapacity[];
-}
+};
 
 /** Class of storage, with its provisioner and parameters. */
-export interface StorageClass {
+export type StorageClass = {
   readonly apiVersion: 'storage.k8s.io/v1';
   readonly kind: 'StorageClass';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -116,25 +116,25 @@ export interface StorageClass {
   readonly volumeBindingMode?: 'Immediate' | 'WaitForFirstConsumer' | undefined;
   /** Topologies in which volumes may be provisioned. */
   readonly allowedTopologies?: readonly TopologySelectorTerm[] | undefined;
-}
+};
 
 /** A list of StorageClass objects. */
-export interface StorageClassList {
+export type StorageClassList = {
   readonly apiVersion: 'storage.k8s.io/v1';
   readonly kind: 'StorageClassList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly StorageClass[];
-}
+};
 
-export interface TokenRequest {
+export type TokenRequest = {
   readonly audience: string;
   readonly expirationSeconds?: number | undefined;
-}
+};
 
 /** A volume that is, or is to be, attached to a node. */
-export interface VolumeAttachment {
+export type VolumeAttachment = {
   readonly apiVersion: 'storage.k8s.io/v1';
   readonly kind: 'VolumeAttachment';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -143,42 +143,42 @@ export interface VolumeAttachment {
   readonly spec: VolumeAttachmentSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: VolumeAttachmentStatus;
-}
+};
 
 /** A list of VolumeAttachment objects. */
-export interface VolumeAttachmentList {
+export type VolumeAttachmentList = {
   readonly apiVersion: 'storage.k8s.io/v1';
   readonly kind: 'VolumeAttachmentList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly VolumeAttachment[];
-}
+};
 
-export interface VolumeAttachmentSource {
+export type VolumeAttachmentSource = {
   readonly persistentVolumeName?: string | undefined;
   readonly inlineVolumeSpec?: PersistentVolumeSpec | undefined;
-}
+};
 
-export interface VolumeAttachmentSpec {
+export type VolumeAttachmentSpec = {
   /** The driver that attaches it. */
   readonly attacher: string;
   /** The volume. */
   readonly source: VolumeAttachmentSource;
   /** The node. */
   readonly nodeName: string;
-}
+};
 
-export interface VolumeAttachmentStatus {
+export type VolumeAttachmentStatus = {
   /** Whether it is attached. */
   readonly attached: boolean;
   readonly attachmentMetadata?: Readonly<Record<string, string>> | undefined;
   readonly attachError?: VolumeError | undefined;
   readonly detachError?: VolumeError | undefined;
-}
+};
 
 /** Settings of volumes that can be changed later. */
-export interface VolumeAttributesClass {
+export type VolumeAttributesClass = {
   readonly apiVersion: 'storage.k8s.io/v1';
   readonly kind: 'VolumeAttributesClass';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -187,24 +187,24 @@ export interface VolumeAttributesClass {
   readonly driverName: string;
   /** Parameters of the volumes, which the driver defines. */
   readonly parameters?: Readonly<Record<string, string>> | undefined;
-}
+};
 
 /** A list of VolumeAttributesClass objects. */
-export interface VolumeAttributesClassList {
+export type VolumeAttributesClassList = {
   readonly apiVersion: 'storage.k8s.io/v1';
   readonly kind: 'VolumeAttributesClassList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly VolumeAttributesClass[];
-}
+};
 
-export interface VolumeError {
+export type VolumeError = {
   readonly time?: Time | undefined;
   readonly message?: string | undefined;
   readonly errorCode?: number | undefined;
-}
+};
 
-export interface VolumeNodeResources {
+export type VolumeNodeResources = {
   readonly count?: number | undefined;
-}
+};

@@ -3,26 +3,26 @@ import type { PersistentVolumeSpec, TopologySelectorTerm } from './core-v1.ts';
 import type { LabelSelector, ListMeta, ObjectMeta, Time } from './meta-v1.ts';
 import type { Quantity } from './resource.ts';
 
-export interface CSIDriver {
+export type CSIDriver = {
   readonly apiVersion: 'storage.k8s.io/v1beta1';
   readonly kind: 'CSIDriver';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
   readonly metadata: ObjectMeta;
   /** Desired state, as users write it. */
   readonly spec: CSIDriverSpec;
-}
+};
 
 /** A list of CSIDriver objects. */
-export interface CSIDriverList {
+export type CSIDriverList = {
   readonly apiVersion: 'storage.k8s.io/v1beta1';
   readonly kind: 'CSIDriverList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly CSIDriver[];
-}
+};
 
-export interface CSIDriverSpec {
+export type CSIDriverSpec = {
   readonly attachRequired?: boolean | undefined;
   readonly podInfoOnMount?: boolean | undefined;
   readonly volumeLifecycleModes?: readonly string[] | undefined;
@@ -34,39 +34,39 @@ export interface CSIDriverSpec {
   readonly nodeAllocatableUpdatePeriodSeconds?: number | undefined;
   readonly serviceAccountTokenInSecrets?: boolean | undefined;
   readonly preventPodSchedulingIfMissing?: boolean | undefined;
-}
+};
 
-export interface CSINode {
+export type CSINode = {
   readonly apiVersion: 'storage.k8s.io/v1beta1';
   readonly kind: 'CSINode';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
   readonly metadata: ObjectMeta;
   /** Desired state, as users write it. */
   readonly spec: CSINodeSpec;
-}
+};
 
-export interface CSINodeDriver {
+export type CSINodeDriver = {
   readonly name: string;
   readonly nodeID: string;
   readonly topologyKeys?: readonly string[] | undefined;
   readonly allocatable?: VolumeNodeResources | undefined;
-}
+};
 
 /** A list of CSINode objects. */
-export interface CSINodeList {
+export type CSINodeList = {
   readonly apiVersion: 'storage.k8s.io/v1beta1';
   readonly kind: 'CSINodeList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly CSINode[];
-}
+};
 
-export interface CSINodeSpec {
+export type CSINodeSpec = {
   readonly drivers: readonly CSINodeDriver[];
-}
+};
 
-export interface CSIStorageCapacity {
+export type CSIStorageCapacity = {
   readonly apiVersion: 'storage.k8s.io/v1beta1';
   readonly kind: 'CSIStorageCapacity';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -75,19 +75,19 @@ export interface CSIStorageCapacity {
   readonly storageClassName: string;
   readonly capacity?: Quantity | undefined;
   readonly maximumVolumeSize?: Quantity | undefined;
-}
+};
 
 /** A list of CSIStorageCapacity objects. */
-export interface CSIStorageCapacityList {
+export type CSIStorageCapacityList = {
   readonly apiVersion: 'storage.k8s.io/v1beta1';
   readonly kind: 'CSIStorageCapacityList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly CSIStorageCapacity[];
-}
+};
 
-export interface StorageClass {
+export type StorageClass = {
   readonly apiVersion: 'storage.k8s.io/v1beta1';
   readonly kind: 'StorageClass';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -99,24 +99,24 @@ export interface StorageClass {
   readonly allowVolumeExpansion?: boolean | undefined;
   readonly volumeBindingMode?: string | undefined;
   readonly allowedTopologies?: readonly TopologySelectorTerm[] | undefined;
-}
+};
 
 /** A list of StorageClass objects. */
-export interface StorageClassList {
+export type StorageClassList = {
   readonly apiVersion: 'storage.k8s.io/v1beta1';
   readonly kind: 'StorageClassList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly StorageClass[];
-}
+};
 
-export interface TokenRequest {
+export type TokenRequest = {
   readonly audience: string;
   readonly expirationSeconds?: number | undefined;
-}
+};
 
-export interface VolumeAttachment {
+export type VolumeAttachment = {
   readonly apiVersion: 'storage.k8s.io/v1beta1';
   readonly kind: 'VolumeAttachment';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -125,62 +125,62 @@ export interface VolumeAttachment {
   readonly spec: VolumeAttachmentSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: VolumeAttachmentStatus;
-}
+};
 
 /** A list of VolumeAttachment objects. */
-export interface VolumeAttachmentList {
+export type VolumeAttachmentList = {
   readonly apiVersion: 'storage.k8s.io/v1beta1';
   readonly kind: 'VolumeAttachmentList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly VolumeAttachment[];
-}
+};
 
-export interface VolumeAttachmentSource {
+export type VolumeAttachmentSource = {
   readonly persistentVolumeName?: string | undefined;
   readonly inlineVolumeSpec?: PersistentVolumeSpec | undefined;
-}
+};
 
-export interface VolumeAttachmentSpec {
+export type VolumeAttachmentSpec = {
   readonly attacher: string;
   readonly source: VolumeAttachmentSource;
   readonly nodeName: string;
-}
+};
 
-export interface VolumeAttachmentStatus {
+export type VolumeAttachmentStatus = {
   readonly attached: boolean;
   readonly attachmentMetadata?: Readonly<Record<string, string>> | undefined;
   readonly attachError?: VolumeError | undefined;
   readonly detachError?: VolumeError | undefined;
-}
+};
 
 /** Settings of volumes that can be changed later. */
-export interface VolumeAttributesClass {
+export type VolumeAttributesClass = {
   readonly apiVersion: 'storage.k8s.io/v1beta1';
   readonly kind: 'VolumeAttributesClass';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
   readonly metadata: ObjectMeta;
   readonly driverName: string;
   readonly parameters?: Readonly<Record<string, string>> | undefined;
-}
+};
 
 /** A list of VolumeAttributesClass objects. */
-export interface VolumeAttributesClassList {
+export type VolumeAttributesClassList = {
   readonly apiVersion: 'storage.k8s.io/v1beta1';
   readonly kind: 'VolumeAttributesClassList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly VolumeAttributesClass[];
-}
+};
 
-export interface VolumeError {
+export type VolumeError = {
   readonly time?: Time | undefined;
   readonly message?: string | undefined;
   readonly errorCode?: number | undefined;
-}
+};
 
-export interface VolumeNodeResources {
+export type VolumeNodeResources = {
   readonly count?: number | undefined;
-}
+};

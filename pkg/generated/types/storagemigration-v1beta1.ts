@@ -2,7 +2,7 @@
 import type { Condition, GroupResource, ListMeta, ObjectMeta } from './meta-v1.ts';
 
 /** Rewrites all objects of a kind in its newest stored version. */
-export interface StorageVersionMigration {
+export type StorageVersionMigration = {
   readonly apiVersion: 'storagemigration.k8s.io/v1beta1';
   readonly kind: 'StorageVersionMigration';
   /** Standard metadata of an object: name, namespace, labels, annotations. */
@@ -11,24 +11,24 @@ export interface StorageVersionMigration {
   readonly spec: StorageVersionMigrationSpec;
   /** Observed state, written by controllers; users only read it. */
   readonly status: StorageVersionMigrationStatus;
-}
+};
 
 /** A list of StorageVersionMigration objects. */
-export interface StorageVersionMigrationList {
+export type StorageVersionMigrationList = {
   readonly apiVersion: 'storagemigration.k8s.io/v1beta1';
   readonly kind: 'StorageVersionMigrationList';
   /** Metadata of the list: its resourceVersion, and a token when there are more pages. */
   readonly metadata: ListMeta;
   /** The objects of this page of the list. */
   readonly items: readonly StorageVersionMigration[];
-}
+};
 
-export interface StorageVersionMigrationSpec {
+export type StorageVersionMigrationSpec = {
   readonly resource: GroupResource;
-}
+};
 
-export interface StorageVersionMigrationStatus {
+export type StorageVersionMigrationStatus = {
   /** Latest conditions, one entry for each type. */
   readonly conditions?: readonly Condition[] | undefined;
   readonly resourceVersion?: string | undefined;
-}
+};

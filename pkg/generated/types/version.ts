@@ -1,6 +1,6 @@
 // Generated from proto/. Do not edit.
 
-export interface Info {
+export type Info = {
   readonly major: string;
   readonly minor: string;
   readonly emulationMajor?: string | undefined;
@@ -14,4 +14,4 @@ export interface Info {
   readonly goVersion: string;
   readonly compiler: string;
   readonly platform: string;
-}
+};
