@@ -1,5 +1,7 @@
+import { checkPluginNames } from '../../pkg/apiserver/admission/admission.ts';
 import { acceptedRows, checkAccepted, type AcceptedFlags } from '../../pkg/base/accepted-flags.ts';
-import type { OptionRow, Options } from '../../pkg/base/options.ts';
+import { errorMessage } from '../../pkg/base/errors.ts';
+import { OptionError, type OptionRow, type Options } from '../../pkg/base/options.ts';
 import type { ClusterSpec } from '../../pkg/machine/clusters/cluster-spec.ts';
 import { at } from '../../pkg/machine/clusters/spec-values.ts';
 import { componentNames, type ComponentName } from '../../pkg/machine/component-settings.ts';
@@ -8,7 +10,7 @@ import { etcdOptions } from '../etcd/options.ts';
 import { acceptedFlags as acceptedByApiserver } from '../kube-apiserver/accepted-options.ts';
 import { readFeatureGates } from '../kube-apiserver/feature-gates.ts';
 import { optionRows as apiserverOptions } from '../kube-apiserver/options.ts';
-import { enabledVersions } from '../kube-apiserver/security-config.ts';
+import { auditConfig, authenticationConfig, enabledVersions, nodePorts } from '../kube-apiserver/security-config.ts';
 import { optionRows as managerOptions } from '../kube-controller-manager/options.ts';
 import { acceptedFlags as acceptedByProxy, optionRows as proxyOptions } from '../kube-proxy/options.ts';
 import { optionRows as schedulerOptions } from '../kube-scheduler/options.ts';
@@ -22,9 +24,24 @@ interface FlagTable {
   readonly check?: (options: Options) => unknown;
 }
 
+function checkApiserver(options: Options): void {
+  enabledVersions(options);
+  authenticationConfig(options);
+  auditConfig(options);
+  nodePorts(options.string('service-node-port-range'));
+  try {
+    checkPluginNames({
+      enable: options.list('enable-admission-plugins'),
+      disable: options.list('disable-admission-plugins'),
+    });
+  } catch (cause) {
+    throw new OptionError(errorMessage(cause), { cause });
+  }
+}
+
 const tables: Readonly<Record<ComponentName, FlagTable>> = {
   etcd: { rows: etcdOptions, accepted: acceptedByEtcd },
-  'kube-apiserver': { rows: apiserverOptions, accepted: acceptedByApiserver, check: enabledVersions },
+  'kube-apiserver': { rows: apiserverOptions, accepted: acceptedByApiserver, check: checkApiserver },
   'kube-controller-manager': { rows: managerOptions },
   'kube-scheduler': { rows: schedulerOptions },
   kubelet: { rows: kubeletOptions.rows },

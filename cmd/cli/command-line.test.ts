@@ -79,6 +79,7 @@ test.each([
   ['--arg=coredns:--v', 'the component: must be one of'],
   ['--arg=kubelet:--max-pod=5', 'kubelet: unknown flag --max-pod'],
   ['--arg=apiserver:--event-ttl=soon', 'is not a duration'],
+  ['--arg=apiserver:--enable-admission-plugins=Typo', 'plugin "Typo" is unknown'],
   ['--arg=apiserver:--runtime-config=api/none=true', 'unknown key'],
 ])('"create %s" is rejected', (text, message) => {
   expect(() => checkComponents(specOf(text))).toThrow(message);

@@ -53,7 +53,7 @@ export async function status(line: CommandLine, session: Session): Promise<void>
 }
 
 export async function kubeconfig(line: CommandLine, session: Session): Promise<void> {
-  const { name = '', clusters } = selectCluster(line, session, line.args[0]);
+  const { name = '', clusters } = selectCluster(line, session, line.args[0], { needsName: true });
   const file = line.text('kubeconfig');
   if (line.boolean('merge') !== true && file === undefined) return session.write(clusters.kubeconfig(name));
   const files = await clusters.mergeKubeconfig(name, file === undefined ? undefined : hostPathOf(file, process.cwd()));

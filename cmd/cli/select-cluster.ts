@@ -1,6 +1,7 @@
 import path from 'node:path';
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { driverNames } from '../../pkg/machine/clusters/cluster-spec.ts';
+import { nearestStateDirectory } from '../../pkg/machine/clusters/home-directories.ts';
 import { LocalCluster, type ClusterHost } from '../../pkg/machine/clusters/local-cluster.ts';
 import { defaultName, NamedClusters } from '../../pkg/machine/clusters/named-clusters.ts';
 import { at, oneOf } from '../../pkg/machine/clusters/spec-values.ts';
@@ -28,16 +29,24 @@ export function environmentName(): string | undefined {
   return name === '' ? undefined : name;
 }
 
-/** Returns the existing cluster that a command is about. A command that loses data never guesses its name. */
+/**
+ * Returns the existing cluster that a command is about. A user without named clusters may mean that of the Makefile.
+ * A command that loses data never guesses.
+ */
 export function selectCluster(
   line: CommandLine,
   session: Session,
   argument?: string,
-  { losesData = false } = {},
+  { losesData = false, needsName = false } = {},
 ): Selected {
   const host = session.host();
   const clusters = new NamedClusters(host);
-  const [given, directory, driverName] = [givenName(line, argument), line.text('state-dir'), line.text('driver')];
+  const [given, driverName] = [givenName(line, argument), line.text('driver')];
+  const mayGuess =
+    !losesData && !needsName && (given ?? environmentName()) === undefined && clusters.names().length === 0;
+  const nearest = mayGuess ? nearestStateDirectory() : undefined;
+  const hasCluster = nearest !== undefined && new LocalCluster(nearest, host).record !== undefined;
+  const directory = line.text('state-dir') ?? (hasCluster ? nearest : undefined);
   if (directory !== undefined) {
     if (given !== undefined) throw new OptionError('--state-dir: select the cluster either by name or by directory');
     session.selector = { stateDirectory: directory };

@@ -1,11 +1,8 @@
-import { existsSync } from 'node:fs';
-import path from 'node:path';
 import { OptionError, type Options } from '../../pkg/base/options.ts';
 import { addOnsOfPhases } from '../../pkg/machine/clusters/cluster-record.ts';
 import { checkSpec, driverNames, type ClusterSpec } from '../../pkg/machine/clusters/cluster-spec.ts';
+import { defaultStateDirectory, nearestStateDirectory } from '../../pkg/machine/clusters/home-directories.ts';
 import { at, oneOf } from '../../pkg/machine/clusters/spec-values.ts';
-
-const defaultDirectory = '.coxswain';
 
 /** Only add-ons can be skipped: nodes would not join without the other phases. */
 function skippedAddOns(options: Options): readonly string[] | undefined {
@@ -51,11 +48,5 @@ export function specOfOptions(options: Options): ClusterSpec {
 
 /** With `inParents`, the default is the nearest .coxswain, so that the command works in a subdirectory of a project. */
 export function stateDirectoryOf(options: Options, inParents: boolean): string {
-  const given = options.optional('state-dir');
-  if (given !== undefined || !inParents) return given ?? defaultDirectory;
-  for (let directory = process.cwd(); ; directory = path.dirname(directory)) {
-    if (existsSync(path.join(directory, defaultDirectory)))
-      return path.relative('.', path.join(directory, defaultDirectory));
-    if (directory === path.dirname(directory)) return defaultDirectory;
-  }
+  return options.optional('state-dir') ?? (inParents ? nearestStateDirectory() : undefined) ?? defaultStateDirectory;
 }

@@ -30,6 +30,7 @@ import {
   authorizationConfig,
   securityWarnings,
   enabledVersions,
+  nodePorts,
   proxyClient,
   servingConfig,
 } from './security-config.ts';
@@ -46,14 +47,6 @@ function advertised(options: Options): string {
     .flatMap((list) => list ?? [])
     .find((entry) => !entry.internal && entry.family === 'IPv4');
   return own?.address ?? '127.0.0.1';
-}
-
-function nodePorts(text: string): { readonly first: number; readonly last: number } {
-  const match = /^(\d+)-(\d+)$/.exec(text);
-  const [first, last] = [Number(match?.[1]), Number(match?.[2])];
-  if (match === null || first < 1 || last > 65535 || first > last)
-    throw new OptionError(`--service-node-port-range: "${text}" is not a range such as 30000-32767`);
-  return { first, last };
 }
 
 function mediaType(text: string): ApiServerConfig['etcd']['mediaType'] {

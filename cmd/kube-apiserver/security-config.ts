@@ -293,3 +293,11 @@ export async function proxyClient(options: Options): Promise<Pick<ApiServerConfi
   await Promise.all([readFile(certFile), readFile(keyFile)]);
   return { proxyClient: { certFile, keyFile } };
 }
+
+export function nodePorts(text: string): { readonly first: number; readonly last: number } {
+  const match = /^(\d+)-(\d+)$/.exec(text);
+  const [first, last] = [Number(match?.[1]), Number(match?.[2])];
+  if (match === null || first < 1 || last > 65535 || first > last)
+    throw new OptionError(`--service-node-port-range: "${text}" is not a range such as 30000-32767`);
+  return { first, last };
+}

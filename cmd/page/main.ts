@@ -76,7 +76,7 @@ export async function main(argv: readonly string[]): Promise<void> {
   if (file !== undefined && statSync(file, { throwIfNoEntry: false })?.isFile() !== true)
     throw new OptionError(`there is no file ${file}`);
   const page = findPageFiles(__dirname);
-  if (page === undefined) throw new Error(`this installation has no page beside ${__dirname}: run "make build"`);
+  if (page === undefined) throw new Error(`this installation has no dashboard in ${__dirname}; install Coxswain again`);
   const recorded = file === undefined ? undefined : new RecordedCluster(path.resolve(file));
   const subject = recorded ?? clusterOf(options);
   const socket = await listenAt(options.int('port'));

@@ -45,7 +45,10 @@ export async function main(argv: readonly string[]): Promise<void> {
     argv,
   );
   const site = findSite(__dirname);
-  if (site === undefined) throw new Error(`this installation has no site beside ${__dirname}: run "make site"`);
+  if (site === undefined)
+    throw new Error(
+      `this installation has no playground in ${__dirname}; in a clone, build it with "npx tsx deploy/build-site.ts"`,
+    );
   const given = options.optional('port');
   const socket = await listen(given === undefined ? undefined : options.int('port'));
   process.stdout.write(`http://127.0.0.1:${(socket.address() as AddressInfo).port}${siteRoot}\n`);

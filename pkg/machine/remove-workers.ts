@@ -29,7 +29,7 @@ export async function removeWorkers({ control, workers, left, remove, progress }
   for (const worker of [...workers].reverse())
     await progress.phase(`${worker.name} drained and removed`, async (detail) => {
       const { name } = worker;
-      const claims = (await kubectl(['sh', '-c', claimsThere, name], worker, 'run "make up" again')).trim();
+      const claims = (await kubectl(['sh', '-c', claimsThere, name], worker, 'run the command again')).trim();
       if (claims !== '')
         throw new MachineError(
           'command-failed',

@@ -16,7 +16,7 @@ async function mustExec(machine: Machine, command: readonly string[], onLine: (l
   throw new MachineError(
     'command-failed',
     `${command.slice(0, 3).join(' ')} on ${machine.name} ended with code ${code}: ${words}`,
-    'mend what the message names and run "make upgrade" again: it goes on where it was',
+    'fix the error above and run "coxswain upgrade" again; the upgrade resumes',
   );
 }
 
@@ -33,11 +33,7 @@ export async function upgradeCluster(options: BringUpOptions): Promise<void> {
       'install the newer package on each machine, then run "kubeadm upgrade apply" on m-k8s and "kubeadm upgrade node" on the others',
     );
   if ((await driver.machines()).length === 0)
-    throw new MachineError(
-      'not-up',
-      'there is no cluster to upgrade',
-      'run "make up", which starts one of this release',
-    );
+    throw new MachineError('not-up', 'the cluster is not running', 'run "coxswain start" first');
   const machines = await bringUp(options);
   const ordered = [...machines.filter(isControlPlane), ...machines.filter((machine) => !isControlPlane(machine))];
   const nodes = connectedNodes(options);

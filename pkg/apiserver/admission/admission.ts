@@ -119,7 +119,8 @@ export function buildAdmission(
   ];
 }
 
-function checkNames({ enable, disable, settings }: AdmissionConfig, built: ReadonlyMap<string, AdmissionPlugin>): void {
+/** Throws for a plugin that does not exist, or that is both enabled and disabled. */
+export function checkPluginNames({ enable, disable }: Pick<AdmissionConfig, 'enable' | 'disable'>): void {
   for (const [flag, names] of [
     ['enable', enable],
     ['disable', disable],
@@ -132,6 +133,10 @@ function checkNames({ enable, disable, settings }: AdmissionConfig, built: Reado
     throw new Error(
       `[${[...new Set(both)].sort().join(' ')}] in enable-admission-plugins and disable-admission-plugins overlapped`,
     );
+}
+
+function checkNames({ enable, disable, settings }: AdmissionConfig, built: ReadonlyMap<string, AdmissionPlugin>): void {
+  checkPluginNames({ enable, disable });
   for (const name of enable) {
     if (!built.has(name)) throw new Error(`admission plugin ${name} is not built; start without it`);
   }

@@ -1,4 +1,4 @@
-import { statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { homedir, userInfo } from 'node:os';
 import path from 'node:path';
 import { invokingUser, type Environment, type HostUser } from '../images/host-user.ts';
@@ -19,4 +19,16 @@ export function ownHome(env: Environment): string {
 export function clustersDirectory(env: Environment): string {
   const base = env['XDG_STATE_HOME'] ?? '';
   return path.join(path.isAbsolute(base) ? base : path.join(ownHome(env), '.local', 'state'), 'coxswain', 'clusters');
+}
+
+/** Where the Makefile, `coxswain cluster` and `startCluster()` keep their cluster. */
+export const defaultStateDirectory = '.coxswain';
+
+/** The relative path of that directory in the working directory, or in the nearest parent that has one. */
+export function nearestStateDirectory(): string | undefined {
+  for (let directory = process.cwd(); ; directory = path.dirname(directory)) {
+    const candidate = path.join(directory, defaultStateDirectory);
+    if (existsSync(candidate)) return path.relative('.', candidate);
+    if (directory === path.dirname(directory)) return undefined;
+  }
 }

@@ -26,12 +26,12 @@ export const lessonWords = {
     ko: '과거를 보고 있습니다. 실습은 지금 시점에서 진행됩니다.',
   },
   onMachine: {
-    en: 'In a shell of the machine, `make shell NODE={name}`, type first:',
-    ko: '먼저 머신의 셸(`make shell NODE={name}`)에서 입력하세요:',
+    en: 'In a shell on the node, `coxswain shell {name}`, type first:',
+    ko: '먼저 머신의 셸(`coxswain shell {name}`)에서 입력하세요:',
   },
   noMachines: {
-    en: 'Only in a cluster of `make up` with one control plane: these need a shell on its machines.',
-    ko: '컨트롤 플레인이 하나인 `make up` 클러스터에서만 할 수 있습니다. 머신의 셸이 필요합니다.',
+    en: 'Only in a cluster of `coxswain create` with one control plane: these need a shell on its nodes.',
+    ko: '컨트롤 플레인이 하나인 `coxswain create` 클러스터에서만 할 수 있습니다. 머신의 셸이 필요합니다.',
   },
   changesNode: {
     en: 'This lesson changes one node of the cluster, and sets it back when you leave.',

@@ -15,10 +15,10 @@ function commandsFor({ members, leader }: RaftStory): readonly Command[] {
     return [
       {
         text: { en: 'Start one with three', ko: '멤버 셋으로 시작' },
-        line: 'make up CONTROL_PLANES=3',
+        line: 'coxswain create ha --control-planes=3',
         note: {
-          en: 'A cluster keeps its machines: "make down" removes this one first, with all that it holds.',
-          ko: '클러스터의 노드는 바뀌지 않습니다. 먼저 "make down"이 이 클러스터와 그 안의 모든 것을 지웁니다.',
+          en: 'This creates a second cluster, and leaves this one as it is.',
+          ko: '두 번째 클러스터를 만듭니다. 이 클러스터는 그대로 남습니다.',
         },
       },
     ];
@@ -26,11 +26,11 @@ function commandsFor({ members, leader }: RaftStory): readonly Command[] {
   if (silent.length > 0)
     return silent.map(({ member }) => ({
       text: { en: 'Connect it again', ko: '다시 연결' },
-      line: `make connect NODE=${nameOfMember(member)}`,
+      line: `coxswain connect ${nameOfMember(member)}`,
     }));
   return leader === undefined
     ? []
-    : [{ text: { en: 'Cut off the leader', ko: '리더 끊기' }, line: `make cut NODE=${nameOfMember(leader)}` }];
+    : [{ text: { en: 'Cut off the leader', ko: '리더 끊기' }, line: `coxswain disconnect ${nameOfMember(leader)}` }];
 }
 
 /** The page has no power over machines: it shows the command for whoever has. */
@@ -46,8 +46,8 @@ export function LabCommands({ page, story }: { readonly page: Page; readonly sto
     <div class="lab">
       <small>
         {page.say({
-          en: 'Only in the lab (make up), in a shell on its host:',
-          ko: '실험용 클러스터(make up)에서만, 호스트의 셸에서:',
+          en: 'Only for a Coxswain cluster with the driver lab, in a shell on its host:',
+          ko: 'lab 드라이버를 쓰는 Coxswain 클러스터에서만, 호스트의 셸에서:',
         })}
       </small>
       {commands.map(({ text, line, note }) => (
