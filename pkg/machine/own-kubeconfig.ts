@@ -59,5 +59,5 @@ export function refreshedKubeconfig(present: string, fresh: string): string {
     contexts,
     'current-context': current?.context?.cluster === cluster ? current.name : context,
   };
-  return yamlText(result as JsonValue);
+  return yamlText(result as object as JsonValue);
 }
