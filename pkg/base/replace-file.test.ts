@@ -1,7 +1,7 @@
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { isTemporaryName, replaceFile, replaceFileSync } from './replace-file';
+import { isTemporaryName, replaceFile, replaceFileSync } from './replace-file.ts';
 
 let directory: string;
 let file: string;

@@ -2,7 +2,7 @@ import { closeSync, fchmodSync, fsyncSync, openSync, renameSync, rmSync, writeFi
 import { type FileHandle, open, rename, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { threadId } from 'node:worker_threads';
-import { errorCode } from './errors';
+import { errorCode } from './errors.ts';
 
 export interface ReplaceOptions {
   /** The exact mode of the new file, whatever the umask. Without it: 0666 less the umask. */

@@ -44,6 +44,7 @@ everythingTwice('the certificate of the port of the kubelet', {
     return { issuer, subjectAltName, isPair: certificate.checkPrivateKey(key) };
   },
   changes: { 'the pair': putOwnPair },
+  failsEachCall: true,
   end,
 });
 
@@ -91,6 +92,7 @@ everythingTwice('the certificate by which the kubelet reaches the API server', {
     'the certificate for a newer one': async (folder) =>
       storePair(path.join(folder, 'pki'), 'kubelet-client', await clientPair(nowMs - 1e6), nowMs + 1000),
   },
+  failsEachCall: true,
   end,
 });
 

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { savedAtFile } from '../api/restored-node.ts';
 import { isNotFound } from '../base/errors.ts';
 import { PodCgroups } from './cgroups/pod-cgroups.ts';
 import { assertUsableCgroups, assertUsableSwap } from './cgroups/usable-cgroups.ts';
@@ -252,7 +253,9 @@ function makeFiles(deps: KubeletDeps, below: WithGrants): WithFiles {
     objects,
     mounter,
     clock,
+    logger: deps.logger,
     onChange: (inUse) => agent.volumesChanged(inUse),
+    isReported: (name) => agent.reportsInUse(name),
     events,
     reject: (pod, refusal) => triggers.end(podUid(pod), refusal),
   });
@@ -260,6 +263,7 @@ function makeFiles(deps: KubeletDeps, below: WithGrants): WithFiles {
     ...deps,
     objects,
     images: imageVolumes,
+    node: () => agent.node ?? { metadata: { name: nodeName, labels: identity.labels } },
     csi,
     sizes: new LocalSizes({ nodeName, objects, mounter, clock, events }),
     onRemoved: (uid) => userNamespaces.release(uid),
@@ -284,6 +288,7 @@ function makeWorkers(deps: KubeletDeps, below: WithFiles): WithWorkers {
     runtime,
     killer,
     abilities: { enforcesLimits: settings.cgroupsPerQos, mappedIds: deps.mappedIds },
+    savedAtMs: savedAtMs(deps.rootDir),
     devices: devices.ofPods,
     removeContainer: async (id) => cri.removeContainer(id),
     removeSandbox: async (id) => cri.removePodSandbox(id),
@@ -296,6 +301,11 @@ function makeWorkers(deps: KubeletDeps, below: WithFiles): WithWorkers {
   });
   triggers.connect(workers);
   return { ...below, runtime, workers };
+}
+
+function savedAtMs(rootDir: string): number | undefined {
+  const ms = Date.parse(readOrEmpty(path.join(rootDir, savedAtFile)).trim());
+  return Number.isNaN(ms) ? undefined : ms;
 }
 
 function makeRuntime(deps: KubeletDeps, below: WithFiles, killer: ContainerKiller): PodRuntime {

@@ -91,6 +91,7 @@ function serverView(kubelet: Kubelet, { clock, logger }: ServerPlaces, counts: H
     pods: () => workers.pods(),
     find: (namespace, name) => workers.find(namespace, name),
     cache,
+    logsDir: kubelet.deps.settings.podLogsDir,
     configz: kubelet.deps.settings.source,
     health: () => {
       const problem = cache.health();

@@ -286,3 +286,22 @@ test('ten minutes without the container runtime: the node reports it, and is rea
   const changes = rig.events.filter((event) => /^Node(Not)?Ready/.test(event));
   expect(changes).toEqual(['NodeNotReady', 'NodeReady'].map((name) => `${name}: Node w1 status is now: ${name}`));
 });
+
+test('a pod does not get a PersistentVolume whose node affinity excludes its node', async () => {
+  const claim = {
+    metadata: { namespace: 'default', name: 'claim' },
+    spec: { volumeName: 'v' },
+    status: { phase: 'Bound' },
+  };
+  rig.server.seed(persistentVolumeClaims, claim as unknown as PersistentVolumeClaim);
+  const nodeSelectorTerms = [{ matchExpressions: [{ key: 'disk', operator: 'In', values: ['here'] }] }];
+  const spec = { local: { path: rig.folder }, nodeAffinity: { required: { nodeSelectorTerms } } };
+  rig.server.seed(persistentVolumes, { metadata: { name: 'v' }, spec } as unknown as PersistentVolume);
+  rig.startKubelet();
+  rig.run('user', { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'claim' } }] });
+  const event = 'FailedMount: MountVolume.NodeAffinity check failed for volume "v" : no matching NodeSelectorTerms';
+  await rig.until('the event', () => rig.events.includes(event));
+  expect(rig.runtime.named('user')).toEqual([]);
+  rig.label({ disk: 'here' });
+  await rig.until('it runs', () => rig.isReady('user'));
+});

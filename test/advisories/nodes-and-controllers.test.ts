@@ -147,6 +147,7 @@ test('the name of a container in a request leads to no other log', () => {
   const pod = { metadata: { name: 'p', uid: 'u' }, spec: { containers: [{ name: 'c' }] } } as unknown as Pod;
   const log = { name: 'c', logPath: '/logs/c/0.log', state: 'CONTAINER_RUNNING' };
   const cache = { get: () => ({ containers: [log] }) } as unknown as RuntimeCache;
-  expect(chooseLog(pod, 'c', false, cache).file).toBe('/logs/c/0.log');
-  for (const name of ['../other/c', 'c/../../other', '']) expect(() => chooseLog(pod, name, false, cache)).toThrow();
+  expect(chooseLog(pod, 'c', false, { cache, logsDir: '/logs' }).file).toBe('/logs/c/0.log');
+  for (const name of ['../other/c', 'c/../../other', ''])
+    expect(() => chooseLog(pod, name, false, { cache, logsDir: '/logs' })).toThrow();
 });

@@ -19,6 +19,8 @@ export interface SetUp<World> {
   readonly undone?: Readonly<Record<string, (world: World) => unknown>>;
   /** A first run that ends without an error has done everything, also when a read has failed. */
   readonly tellsFailures?: true;
+  /** Also fails each I/O call of the first run once, reads and writes alike. */
+  readonly failsEachCall?: true;
   readonly end?: (world: World) => unknown;
 }
 
@@ -98,6 +100,21 @@ export function everythingTwice<World>(title: string, setUp: SetUp<World>): void
       }
       expect(killedAtWrite).toBeGreaterThan(0);
     });
+
+    if (setUp.failsEachCall === true)
+      test('any I/O call may fail once: the run reports it and succeeds when repeated, or has done everything', async () => {
+        const whole = await made();
+        await run(whole);
+        const expected = await setUp.outcome(whole);
+        for (let failedCall = 0; ; failedCall++) {
+          const world = await made();
+          const life = new Life(setUp.folder(world), { failedCall });
+          await life.live(async () => setUp.run(world, life)).catch(async () => run(world));
+          const { failure } = life;
+          if (failure === undefined) return;
+          expectSame({ failure, outcome: await setUp.outcome(world) }, { failure, outcome: expected });
+        }
+      });
 
     if (setUp.tellsFailures === true)
       test('a first run whose read fails tells it, or has done everything', async () => {

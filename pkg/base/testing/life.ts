@@ -8,6 +8,8 @@ export interface LifeLimits {
   readonly killedAtWrite?: number | undefined;
   /** Its read of this number fails once, as on a disk or a network with a fault. */
   readonly failedRead?: number | undefined;
+  /** Its I/O call of this number, read or write, fails once and has no effect. */
+  readonly failedCall?: number | undefined;
 }
 
 /**
@@ -20,6 +22,9 @@ export class Life {
   readonly #limits: LifeLimits;
   #writes = 0;
   #reads = 0;
+  #calls = 0;
+  /** The call that `failedCall` made fail. */
+  failure: string | undefined;
   #onKill: () => void = () => undefined;
   readonly #killed = new Promise<void>((resolve) => {
     this.#onKill = resolve;
@@ -44,6 +49,13 @@ export class Life {
     return !this.wasKilled;
   }
 
+  /** Throws EIO if this is the call that is to fail. */
+  call(name: string): void {
+    if (this.#calls++ !== this.#limits.failedCall) return;
+    this.failure = name;
+    throw diskFault(name);
+  }
+
   /** Returns whether the read succeeds. */
   read(): boolean {
     return this.#reads++ !== this.#limits.failedRead;
@@ -61,9 +73,13 @@ export class Life {
   }
 
   isAbout(args: readonly unknown[]): boolean {
-    return args.slice(0, 2).some((arg) => typeof arg === 'string' && arg.startsWith(this.#folder));
+    const paths = args.slice(0, 2).filter((arg) => typeof arg === 'string' || Buffer.isBuffer(arg));
+    return paths.some((each) => String(each).startsWith(this.#folder) || isInOpenDirectory(each));
   }
 }
+
+/** Walks of trees reach files through open directories. */
+const isInOpenDirectory = (file: unknown): boolean => String(file).startsWith('/proc/self/fd/');
 
 const lives = new AsyncLocalStorage<Life>();
 
@@ -92,7 +108,7 @@ const writers = [
   'utimes',
   'writeFile',
 ];
-const readers = ['lstat', 'readFile', 'readdir', 'readlink', 'realpath', 'stat', 'statfs'];
+const readers = ['access', 'lstat', 'opendir', 'readFile', 'readdir', 'readlink', 'realpath', 'stat', 'statfs'];
 
 let areWatched = false;
 
@@ -113,10 +129,13 @@ function watchFiles(): void {
 async function calledLater(name: string, call: Call, args: unknown[]): Promise<unknown> {
   const life = lives.getStore();
   if (life === undefined || !life.isAbout(args)) return call(...args);
+  life.call(`${name} ${String(args[0])}`);
   if (isRead(name, args)) {
     if (!life.read()) throw diskFault(name);
   } else if (!life.write()) {
     tear(name, args);
+    // The walk must end, to close its directories.
+    if (isInOpenDirectory(args[0])) throw new Error('killed');
     return never;
   }
   const result = await call(...args);
@@ -128,6 +147,7 @@ function callerAtOnce(name: string, call: Call): Call {
   return (...args) => {
     const life = lives.getStore();
     if (life === undefined || !life.isAbout(args)) return call(...args);
+    life.call(`${name} ${String(args[0])}`);
     if (isRead(name, args)) {
       if (!life.read()) throw diskFault(name);
     } else if (!life.write()) {
@@ -139,7 +159,10 @@ function callerAtOnce(name: string, call: Call): Call {
 }
 
 function isRead(name: string, args: readonly unknown[]): boolean {
-  return readers.includes(name) || (name === 'open' && (args[1] ?? 'r') === 'r');
+  return (
+    readers.includes(name) ||
+    (name === 'open' && (typeof args[1] === 'number' ? args[1] % 4 === 0 : (args[1] ?? 'r') === 'r'))
+  );
 }
 
 function diskFault(name: string): Error {
@@ -158,8 +181,15 @@ function tear(name: string, [path, content]: readonly unknown[]): void {
 }
 
 function watchHandle(handle: Record<string, Call>, life: Life): void {
-  for (const name of ['appendFile', 'chmod', 'truncate', 'write', 'writeFile', 'writev']) {
+  for (const name of ['appendFile', 'chmod', 'sync', 'truncate', 'write', 'writeFile', 'writev']) {
     const call = handle[name]?.bind(handle);
-    if (call !== undefined) handle[name] = async (...args) => (life.write() ? call(...args) : never);
+    if (call === undefined) continue;
+    handle[name] = async (...args) => {
+      life.call(name);
+      if (life.write()) return call(...args);
+      // The kernel closes the files of a killed process.
+      await handle['close']?.();
+      return never;
+    };
   }
 }

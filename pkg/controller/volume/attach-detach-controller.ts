@@ -1,15 +1,16 @@
+import { isPodTerminal } from '../../api/pod.ts';
 import { volumeClaimKeys } from '../../api/volumes.ts';
 import { sameJson } from '../../base/same-json.ts';
 import { hasCode } from '../../client/client-error.ts';
 import type { EventRecorder } from '../../client/event-recorder.ts';
 import type { Informer } from '../../client/informer.ts';
-import { keyOf } from '../../client/resource.ts';
 import { csiDrivers, nodes, persistentVolumes, pods, volumeAttachments } from '../../client/resources.ts';
 import type { Node, PersistentVolume, Pod } from '../../generated/types/core-v1.ts';
 import type { CSIDriver, VolumeAttachment } from '../../generated/types/storage-v1.ts';
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
 import { ControllerLoop } from '../loop.ts';
 import {
+  allowsManyNodes,
   attachmentName,
   planAttachments,
   superfluousAttachments,
@@ -18,6 +19,9 @@ import {
 } from './attachments.ts';
 
 const claimIndex = 'attach-detach: claims';
+const handleIndex = 'attach-detach: driver and handle';
+/** How long an attachment that was just created counts as present although the informer does not have it. */
+const expectedMs = 30_000;
 
 /**
  * Asks storage drivers, by VolumeAttachments, to attach volumes to the nodes of the pods that use them. The driver's own
@@ -33,13 +37,17 @@ class AttachDetach {
   readonly #events: EventRecorder;
   /** When an attachment was first found to be unneeded, by its name. */
   readonly #unneededAtMs = new Map<string, number>();
+  /** Attachments that the informer has yet to report, by name. Until then no other node may get the volume. */
+  readonly #expected = new Map<string, { readonly volume: string; readonly untilMs: number }>();
   readonly informers: readonly Informer<never>[];
   constructor(context: ControllerContext) {
     this.#context = context;
     this.#pods = context.informers.informer(pods, {
       indexes: { [claimIndex]: volumeClaimKeys },
     });
-    this.#volumes = context.informers.informer(persistentVolumes);
+    this.#volumes = context.informers.informer(persistentVolumes, {
+      indexes: { [handleIndex]: (volume) => (volume.spec.csi === undefined ? [] : [uniqueVolumeName(volume)]) },
+    });
     this.#attachments = context.informers.informer(volumeAttachments);
     this.#drivers = context.informers.informer(csiDrivers);
     this.#nodes = context.informers.informer(nodes);
@@ -60,17 +68,35 @@ class AttachDetach {
     return this.#pods.byIndex(claimIndex, `${namespace}/${name}`);
   }
 
-  #attachmentsOf(volume: string): readonly VolumeAttachment[] {
-    return this.#attachments.list().filter(({ spec }) => spec.source.persistentVolumeName === volume);
+  /** An attachment names one of the PersistentVolumes of its volume, which may be gone. */
+  #attachmentsOf(volumes: readonly PersistentVolume[], driver: string, handle: string): readonly VolumeAttachment[] {
+    return this.#attachments.list().filter(({ metadata, spec }) => {
+      const source = spec.source.persistentVolumeName;
+      if (source === undefined) return false;
+      if (this.#volumes.get(source) !== undefined) return volumes.some((volume) => volume.metadata.name === source);
+      return metadata.name === attachmentName(handle, driver, spec.nodeName);
+    });
   }
 
-  /** Returns the milliseconds until the next look; undefined when only a change can make progress. */
+  /**
+   * Syncs the volume with this unique name. Several PersistentVolumes can have the same driver and handle. Returns the
+   * milliseconds until the next sync; undefined when only a change can make progress.
+   */
   async syncVolume(name: string, signal: AbortSignal): Promise<number | undefined> {
-    const volume = this.#volumes.get(name);
-    const driver = volume?.spec.csi?.driver;
-    if (volume === undefined || driver === undefined) return undefined;
-    const attachments = this.#attachmentsOf(name);
-    const users = this.#users(volume);
+    const volumes = this.#volumes.byIndex(handleIndex, name);
+    const used = volumes.filter((each) => this.#users(each).some((pod) => !isPodTerminal(pod)));
+    const volume = used.find((each) => !allowsManyNodes(each)) ?? volumes[0];
+    if (volume?.spec.csi === undefined) return undefined;
+    const { driver, volumeHandle } = volume.spec.csi;
+    for (const [attachment, expected] of this.#expected) {
+      const leftMs = expected.untilMs - this.#context.clock.monotonicMs();
+      if (leftMs <= 0) this.#expected.delete(attachment);
+      else if (expected.volume === name) return leftMs;
+    }
+    const attachments = this.#attachmentsOf(volumes, driver, volumeHandle);
+    const users = volumes.flatMap((each) => this.#users(each));
+    const volumeFor = (node: string): PersistentVolume =>
+      used.find((each) => this.#users(each).some(({ spec }) => spec.nodeName === node)) ?? volume;
     if (this.#drivers.get(driver)?.spec.attachRequired === false) {
       for (const attachment of superfluousAttachments(users, attachments)) await this.#detach(attachment, signal);
       return undefined;
@@ -92,9 +118,9 @@ class AttachDetach {
       if (!plan.waiting.some((each) => each.spec.nodeName === spec.nodeName))
         this.#unneededAtMs.delete(`${name} ${spec.nodeName}`);
     for (const attachment of plan.detach) await this.#detach(attachment, signal);
-    for (const node of plan.attach) await this.#attach(volume, driver, node, signal);
+    for (const node of plan.attach) await this.#attach(volumeFor(node), driver, node, signal);
     for (const node of plan.blocked)
-      this.#tell(users, node, 'Warning', 'FailedAttachVolume', multiAttachError(name, node, users));
+      this.#tell(users, node, 'Warning', 'FailedAttachVolume', multiAttachError(volumeFor(node), node, users));
     return plan.waiting.length > 0 ? unmountWaitMs : undefined;
   }
 
@@ -104,6 +130,9 @@ class AttachDetach {
 
   async #attach(volume: PersistentVolume, attacher: string, nodeName: string, signal: AbortSignal): Promise<void> {
     const name = attachmentName(volume.spec.csi?.volumeHandle ?? '', attacher, nodeName);
+    const untilMs = this.#context.clock.monotonicMs() + expectedMs;
+    if (this.#attachments.get(name) === undefined)
+      this.#expected.set(name, { volume: uniqueVolumeName(volume), untilMs });
     await this.#context.client
       .create(
         volumeAttachments,
@@ -116,7 +145,9 @@ class AttachDetach {
         { signal },
       )
       .catch((err: unknown) => {
-        if (!hasCode(err, 'alreadyExists')) throw err;
+        if (hasCode(err, 'alreadyExists')) return;
+        this.#expected.delete(name);
+        throw err;
       });
   }
 
@@ -169,26 +200,34 @@ class AttachDetach {
       );
   }
 
-  watch(volumeQueue: (name: string) => void, nodeQueue: (name: string) => void): void {
-    const isAttachable = ({ spec }: PersistentVolume): boolean => spec.csi !== undefined;
-    this.#volumes.onChange(({ object }) => {
-      if (isAttachable(object)) volumeQueue(keyOf(object));
-    });
+  watch(queue: (uniqueName: string) => void, nodeQueue: (name: string) => void): void {
+    const volumeQueue = (volume: PersistentVolume | undefined): void => {
+      if (volume?.spec.csi !== undefined) queue(uniqueVolumeName(volume));
+    };
+    const attachmentQueue = ({ metadata, spec }: VolumeAttachment): void => {
+      const source = this.#volumes.get(spec.source.persistentVolumeName ?? '');
+      if (source !== undefined) return volumeQueue(source);
+      for (const volume of this.#volumes.list())
+        if (metadata.name === attachmentName(volume.spec.csi?.volumeHandle ?? '', spec.attacher, spec.nodeName))
+          volumeQueue(volume);
+    };
+    this.#volumes.onChange(({ object }) => volumeQueue(object));
     this.#pods.onChange(({ object }) => {
       const claims = volumeClaimKeys(object);
       if (claims.length === 0 || (object.spec.nodeName ?? '') === '') return;
       for (const volume of this.#volumes.list()) {
         const { namespace = '', name = '' } = volume.spec.claimRef ?? {};
-        if (isAttachable(volume) && claims.includes(`${namespace}/${name}`)) volumeQueue(keyOf(volume));
+        if (claims.includes(`${namespace}/${name}`)) volumeQueue(volume);
       }
     });
     this.#drivers.onChange(({ object, previous }) => {
       if (object.spec.attachRequired === previous?.spec.attachRequired) return;
       for (const volume of this.#volumes.list())
-        if (volume.spec.csi?.driver === object.metadata.name) volumeQueue(keyOf(volume));
+        if (volume.spec.csi?.driver === object.metadata.name) volumeQueue(volume);
     });
     this.#attachments.onChange(({ kind, object, previous }) => {
-      volumeQueue(object.spec.source.persistentVolumeName ?? '');
+      this.#expected.delete(object.metadata.name ?? '');
+      attachmentQueue(object);
       nodeQueue(object.spec.nodeName);
       if (kind !== 'deleted') this.#report(object, previous);
     });
@@ -201,18 +240,26 @@ class AttachDetach {
         )
       )
         return;
-      for (const { spec } of this.#attachments.list())
-        if (spec.nodeName === object.metadata.name) volumeQueue(spec.source.persistentVolumeName ?? '');
+      for (const attachment of this.#attachments.list())
+        if (attachment.spec.nodeName === object.metadata.name) attachmentQueue(attachment);
     });
   }
 }
 
-function multiAttachError(volume: string, node: string, users: readonly Pod[]): string {
-  const others = users.filter(({ spec }) => spec.nodeName !== node).map(({ metadata }) => metadata.name ?? '');
-  return `Multi-Attach error for volume "${volume}" ${
-    others.length === 0
+/** Pods of other namespaces are counted, not named: the event's readers may not be allowed to see them. */
+function multiAttachError({ metadata, spec }: PersistentVolume, node: string, users: readonly Pod[]): string {
+  const others = users.filter((pod) => ![node, ''].includes(pod.spec.nodeName ?? '') && !isPodTerminal(pod));
+  const names = others
+    .filter((pod) => pod.metadata.namespace === spec.claimRef?.namespace)
+    .map((pod) => pod.metadata.name);
+  const parts = [
+    ...(names.length > 0 ? [`pod(s) ${names.join(', ')}`] : []),
+    ...(others.length > names.length ? [`${others.length - names.length} pod(s) in different namespaces`] : []),
+  ];
+  return `Multi-Attach error for volume "${metadata.name ?? ''}" ${
+    parts.length === 0
       ? "Volume is already exclusively attached to one node and can't be attached to another"
-      : `Volume is already used by pod(s) ${others.join(', ')}`
+      : `Volume is already used by ${parts.join(' and ')}`
   }`;
 }
 

@@ -160,3 +160,25 @@ test('what was attached before its driver said that nothing need be is detached 
     await rig.until('none', () => attached().length === 0);
   });
 });
+
+test('two ReadWriteOnce PersistentVolumes with one handle are attached to one node at a time', async () => {
+  await withRig([attachDetachController], async (rig) => {
+    for (const name of ['w1', 'w2']) rig.server.seed(nodes, node(name));
+    rig.server.seed(persistentVolumes, volume);
+    rig.server.seed(pods, user('p', 'w1'));
+    const attached = (): string =>
+      rig.server
+        .all(volumeAttachments)
+        .map(({ spec }) => `${spec.source.persistentVolumeName} ${spec.nodeName}`)
+        .join();
+    await rig.until('the first attachment', () => attached() === 'v w1');
+    const spec = { ...volume.spec, claimRef: { namespace: 'other', name: 'c' } };
+    rig.server.seed(persistentVolumes, { ...volume, metadata: { name: 'twin' }, spec });
+    rig.server.seed(pods, { ...user('q', 'w2'), metadata: { name: 'q', namespace: 'other', uid: 'q' } });
+    const message = 'volume "twin" Volume is already used by 1 pod(s) in different namespaces';
+    await rig.until('the event', () => rig.events().some((event) => event.includes(message)));
+    expect(attached()).toBe('v w1');
+    rig.server.remove(pods, 'ns/p');
+    await rig.until('it has moved', () => attached() === 'twin w2');
+  });
+});

@@ -17,6 +17,10 @@ export function uniqueVolumeName({ spec }: PersistentVolume): string {
   return `kubernetes.io/csi/${spec.csi?.driver ?? ''}^${spec.csi?.volumeHandle ?? ''}`;
 }
 
+export function allowsManyNodes({ spec }: PersistentVolume): boolean {
+  return (spec.accessModes ?? []).some((mode) => mode === 'ReadWriteMany' || mode === 'ReadOnlyMany');
+}
+
 export interface AttachmentInputs {
   readonly volume: PersistentVolume;
   /** The pods that use the volume's claim. */
@@ -55,8 +59,7 @@ export function planAttachments(inputs: AttachmentInputs): AttachmentPlan {
     return !isReady && unusedMs(spec.nodeName) >= unmountWaitMs;
   };
   const missing = wanted.filter((name) => !attachments.some(({ spec }) => spec.nodeName === name));
-  const isShared = (volume.spec.accessModes ?? []).some((mode) => mode === 'ReadWriteMany' || mode === 'ReadOnlyMany');
-  const first = isShared ? missing : attachments.length === 0 ? missing.slice(0, 1) : [];
+  const first = allowsManyNodes(volume) ? missing : attachments.length === 0 ? missing.slice(0, 1) : [];
   return {
     attach: first,
     detach: unneeded.filter((each) => isFree(each) && each.metadata.deletionTimestamp === undefined),

@@ -1,5 +1,5 @@
 import { folderProvisioner, removalAnnotation } from '../../api/claim-folders.ts';
-import { selectedNodeAnnotation } from '../../api/volumes.ts';
+import { bindCompleted, selectedNodeAnnotation } from '../../api/volumes.ts';
 import { nodes, persistentVolumeClaims, persistentVolumes, storageClasses } from '../../client/resources.ts';
 import type { Node, PersistentVolumeClaim } from '../../generated/types/core-v1.ts';
 import type { StorageClass } from '../../generated/types/storage-v1.ts';
@@ -126,5 +126,22 @@ test.each([
     seed(rig, spec, storageClass);
     await rig.until('the event', () => rig.events().some((event) => event.includes(message)));
     expect(rig.server.get(persistentVolumes, name)).toBeUndefined();
+  });
+});
+
+test("a claim that names another claim's volume does not expand it", async () => {
+  await withRig(controllers, async (rig) => {
+    seed(rig);
+    await rig.until('bound', () => isBound(rig));
+    rig.server.seed(persistentVolumeClaims, {
+      metadata: { name: 'foreign', namespace: 'other', annotations: { [bindCompleted]: 'yes' } },
+      spec: { volumeName: name, storageClassName: 'standard', resources: { requests: { storage: '9Pi' } } },
+      status: { phase: 'Bound' },
+    } as unknown as PersistentVolumeClaim);
+    await rig.until(
+      'it is lost',
+      () => rig.server.get(persistentVolumeClaims, 'other/foreign')?.status.phase === 'Lost',
+    );
+    expect(rig.server.get(persistentVolumes, name)?.spec.capacity).toEqual({ storage: '1Gi' });
   });
 });

@@ -148,6 +148,8 @@ class FolderProvisioner {
     const volume = this.#volumes.get(claim.spec.volumeName ?? '');
     const storage = claim.spec.resources?.requests?.['storage'];
     if (volume === undefined || storage === undefined || !isFolderVolume(volume)) return;
+    // Any claim can name any volume, and carry the annotation of a completed binding.
+    if (claim.status.phase !== 'Bound' || volume.spec.claimRef?.uid !== claim.metadata.uid) return;
     const { client } = this.#context;
     if (compareQuantities(String(storage), String(volume.spec.capacity?.['storage'] ?? '0')) > 0) {
       await client.update(

@@ -1,5 +1,5 @@
-import { access, readdir } from 'node:fs/promises';
-import { isNotFound } from '../../base/errors.ts';
+import { access, readdir, rmdir } from 'node:fs/promises';
+import { errorCode, isNotFound } from '../../base/errors.ts';
 
 /**
  * Returns the names in a folder, none if it does not exist. Rejects if the folder cannot be read: callers remove what is
@@ -23,4 +23,11 @@ export async function exists(file: string): Promise<boolean> {
     if (isNotFound(err)) return false;
     throw err;
   }
+}
+
+/** Removes a directory that several pods share, unless it still has entries. */
+export async function removeIfEmpty(folder: string): Promise<void> {
+  await rmdir(folder).catch((err: unknown) => {
+    if (!['ENOENT', 'ENOTEMPTY', 'EEXIST', 'EBUSY'].includes(errorCode(err) ?? '')) throw err;
+  });
 }

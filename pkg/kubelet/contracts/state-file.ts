@@ -1,5 +1,6 @@
-import { readFile, rename, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { isNotFound } from '../../base/errors.ts';
+import { replaceFile } from '../../base/replace-file.ts';
 
 /** Returns the parsed JSON, or undefined if there is no file. */
 export async function readStateFile(file: string): Promise<unknown> {
@@ -7,12 +8,11 @@ export async function readStateFile(file: string): Promise<unknown> {
     return JSON.parse(await readFile(file, 'utf8'));
   } catch (err) {
     if (isNotFound(err)) return undefined;
-    throw err;
+    throw err instanceof SyntaxError ? new SyntaxError(`${file} is damaged: ${err.message}`) : err;
   }
 }
 
-/** Replaces the file as a whole: a kubelet that is killed meanwhile leaves the former one. */
+/** Replaces the file as a whole: a crash or a power loss meanwhile leaves the former one. */
 export async function writeStateFile(file: string, value: object): Promise<void> {
-  await writeFile(`${file}.new`, JSON.stringify(value), { mode: 0o600 });
-  await rename(`${file}.new`, file);
+  await replaceFile(file, JSON.stringify(value), { mode: 0o600 });
 }

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import { clientCertificateLeft, clientRenewalErrors } from '../contracts/instruments.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
@@ -7,6 +7,7 @@ import { errorMessage } from '../../base/errors.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import type { Random } from '../../base/random.ts';
+import { replaceFileSync } from '../../base/replace-file.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { connectClient } from '../../client/connect-client.ts';
 import { hasCode } from '../../client/client-error.ts';
@@ -102,7 +103,7 @@ export function storePair(
   mkdirSync(certDir, { recursive: true, mode: 0o755 });
   const stamp = new Date(nowMs).toISOString().slice(0, 19).replaceAll(':', '-').replace('T', '-');
   const file = path.join(certDir, `${stem}-${stamp}.pem`);
-  writeFileSync(file, `${pair.certPem.trimEnd()}\n${pair.keyPem}`, { mode: 0o600 });
+  replaceFileSync(file, `${pair.certPem.trimEnd()}\n${pair.keyPem}`, { mode: 0o600 });
   const link = path.join(certDir, `${stem}-current.pem`);
   rmSync(`${link}.tmp`, { force: true });
   symlinkSync(file, `${link}.tmp`);
@@ -198,8 +199,7 @@ function writeKubeconfig(file: string, server: string, ca: TextSource | undefine
     users: [{ name: 'default-auth', user: { 'client-certificate': link, 'client-key': link } }],
   };
   mkdirSync(path.dirname(file), { recursive: true });
-  writeFileSync(`${file}.tmp`, `${JSON.stringify(config, null, 2)}\n`, { mode: 0o600 });
-  renameSync(`${file}.tmp`, file);
+  replaceFileSync(file, `${JSON.stringify(config, null, 2)}\n`, { mode: 0o600 });
 }
 
 /**

@@ -55,6 +55,8 @@ export class NodeAgent implements Runnable {
   #images: readonly Image[] = [];
   /** Undefined until the volumes are known: the Node keeps the list of an earlier kubelet until then. */
   #volumesInUse: readonly string[] | undefined;
+  /** The list in the last status that was compared or sent. */
+  #sentInUse: readonly string[] | undefined;
   /** The resources that are devices of plugins. */
   #devices: Pick<NodeStatus, 'capacity' | 'allocatable'> = {};
   /** When the images were listed; -Infinity: list them at the next look. */
@@ -121,6 +123,10 @@ export class NodeAgent implements Runnable {
     this.#volumesInUse = inUse;
     this.reportSoon();
   }
+  /** Whether the API server has the volume in the node's `status.volumesInUse`, and no write can be removing it. */
+  reportsInUse(name: string): boolean {
+    return this.#sentInUse?.includes(name) === true && this.#node?.status.volumesInUse?.includes(name) === true;
+  }
   /** Reports how many devices the node has. */
   devicesChanged(amounts: Pick<NodeStatus, 'capacity' | 'allocatable'>): void {
     this.#devices = amounts;
@@ -137,7 +143,9 @@ export class NodeAgent implements Runnable {
       await this.#checkRuntime();
       if (this.#client !== undefined && this.#node !== undefined && this.#isReportDue())
         await this.#report(this.#client, this.#node, signal);
-      await this.#pause(this.#ready ? this.#deps.settings.nodeStatusUpdateMs : unreadyCheckMs, signal);
+      // A change during the report found no pause to end.
+      const isBehind = this.#changed && this.#client !== undefined;
+      await this.#pause(this.#ready && !isBehind ? this.#deps.settings.nodeStatusUpdateMs : unreadyCheckMs, signal);
     }
   }
 
@@ -237,6 +245,7 @@ export class NodeAgent implements Runnable {
     const patch = (current: Node): JsonObject | undefined => {
       this.#node = current;
       const status = this.status();
+      this.#sentInUse = status.volumesInUse;
       const changes = nodeStatusPatch(current.status, status, due);
       written = changes !== undefined;
       reasons = nodeChanges(current.status, status);

@@ -1,6 +1,5 @@
-import { lstat, opendir } from 'node:fs/promises';
 import path from 'node:path';
-import { errorCode } from '../../base/errors.ts';
+import { measureTree } from '../../base/file-tree.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { PodCgroups } from '../cgroups/pod-cgroups.ts';
 import { containerNameLabel, podUid, podUidLabel } from '../contracts/labels.ts';
@@ -88,15 +87,5 @@ export class PodMeter {
  * meanwhile.
  */
 export async function diskAmount(folder: string): Promise<DiskAmount> {
-  try {
-    const own = await lstat(folder);
-    let sum: DiskAmount = { bytes: own.blocks * 512, inodes: 1 };
-    if (own.isDirectory())
-      for await (const entry of await opendir(folder))
-        sum = addDisk(sum, await diskAmount(path.join(folder, entry.name)));
-    return sum;
-  } catch (err) {
-    if (errorCode(err) === 'ENOENT') return noDisk;
-    throw err;
-  }
+  return measureTree(folder);
 }

@@ -1,6 +1,7 @@
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { isNotFound } from '../../base/errors.ts';
+import { replaceFile } from '../../base/replace-file.ts';
 
 interface Named {
   readonly id: string;
@@ -22,7 +23,7 @@ export class ReplacedContainers {
   async add(uid: string, { id, name }: Named): Promise<void> {
     const file = this.#file(uid, name);
     await mkdir(path.dirname(file), { recursive: true, mode: 0o750 });
-    await writeFile(file, id);
+    await replaceFile(file, id);
   }
 
   async has(uid: string, { id, name }: Named): Promise<boolean> {

@@ -5,7 +5,8 @@ import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import { isCriError } from '../../cri/cri-error.ts';
 import type { Container, Probe } from '../../generated/types/core-v1.ts';
 import { expand } from '../pod/expand.ts';
-import { dialError, httpProbe, httpTarget, type ProbeResult, resolvePort, targetHost } from './http-probe.ts';
+import { dialError } from './http-get.ts';
+import { httpProbe, httpTarget, type ProbeResult, resolvePort, targetHost } from './http-probe.ts';
 
 type Runtime = Pick<ContainerRuntime, 'execSync'>;
 

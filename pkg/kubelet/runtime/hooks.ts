@@ -1,11 +1,9 @@
-import { request as httpRequest } from 'node:http';
-import { request as httpsRequest } from 'node:https';
 import { type Clock, sleep } from '../../base/clock.ts';
-import { errorMessage } from '../../base/errors.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import type { Container, LifecycleHandler } from '../../generated/types/core-v1.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
-import { httpTarget, readStart, resolvePort } from '../probes/http-probe.ts';
+import { httpGet, HttpGetError } from '../probes/http-get.ts';
+import { httpTarget, resolvePort } from '../probes/http-probe.ts';
 
 /** The default timeout of a hook. */
 const hookMsMax = 10 * 60_000;
@@ -43,41 +41,15 @@ export async function runHook(
   if (hook.httpGet !== undefined) {
     const port = resolvePort(hook.httpGet.port, target.container.ports);
     if (port === undefined) throw new KubeletError('configError', `couldn't find port: ${String(hook.httpGet.port)}`);
-    // AbortSignal.timeout takes 32 bits, and a grace period can be longer than 24 days.
-    const deadline = new AbortController();
-    const timer = deps.clock.after(timeoutMs, () => deadline.abort(new DOMException('too late', 'TimeoutError')));
-    try {
-      await callHook(
-        httpTarget(hook.httpGet, target.podIp, port),
-        Object.fromEntries((hook.httpGet.httpHeaders ?? []).map(({ name, value }) => [name, value])),
-        deadline.signal,
-      );
-    } finally {
-      timer.cancel();
-    }
+    const url = httpTarget(hook.httpGet, target.podIp, port);
+    const get = { url, headers: hook.httpGet.httpHeaders ?? [], userAgent: 'kube-lifecycle/1.36', timeoutMs };
+    await httpGet(get, deps.clock).catch(async (err: unknown) => {
+      if (!(err instanceof HttpGetError && err.isPlainServer)) throw err;
+      // Kubelets before 1.26 ignored the scheme, so upstream falls back to HTTP, without the credentials.
+      const headers = get.headers.filter(({ name }) => name.toLowerCase() !== 'authorization');
+      await httpGet({ ...get, url: url.replace('https:', 'http:'), headers }, deps.clock);
+    });
     return;
   }
   throw new KubeletError('unsupported', 'invalid handler: tcpSocket hooks do nothing; use exec, httpGet or sleep');
-}
-
-function callHook(url: string, headers: Record<string, string>, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const send = url.startsWith('https:') ? httpsRequest : httpRequest;
-    const call = send(
-      url,
-      {
-        headers: { 'User-Agent': 'kube-lifecycle/1.36', Accept: '*/*', ...headers },
-        agent: false,
-        rejectUnauthorized: false,
-        signal,
-      },
-      (response) => {
-        readStart(response).then(() => resolve(), reject);
-      },
-    );
-    call.on('error', (err) =>
-      reject(new KubeletError('configError', `Get "${url}": ${errorMessage(err)}`, { cause: err })),
-    );
-    call.end();
-  });
 }

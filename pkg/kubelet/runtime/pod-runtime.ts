@@ -1,6 +1,7 @@
-import { mkdir, rm } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
+import { removeTree } from '../../base/file-tree.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import type { SandboxConfig } from '../../cri/messages.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
@@ -245,7 +246,7 @@ export class PodRuntime {
         }),
       ),
     );
-    if (logFolder !== undefined) await rm(path.join(this.#deps.logsDir, logFolder), { recursive: true, force: true });
+    if (logFolder !== undefined) await removeTree(path.join(this.#deps.logsDir, logFolder));
   }
 
   async #sandboxConfig(inputs: SyncInputs, actions: PodActions): Promise<SandboxConfig> {

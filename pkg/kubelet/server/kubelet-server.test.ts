@@ -98,6 +98,7 @@ test('enableDebuggingHandlers: false leaves no way into containers, and the rest
 test('a container that has ended takes no command, and kubectl hears so in words that it shows', async () => {
   const view = {
     find: () => ({ metadata: { name: 'web', uid: 'u' } }),
+    logsDir: '/var/log/pods',
     cache: { get: () => ({ containers: [{ name: 'a', id: 'c', state: 'CONTAINER_EXITED' }] }) },
   } as unknown as ServerView;
   await serving(

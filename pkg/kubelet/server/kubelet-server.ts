@@ -31,6 +31,8 @@ type Runtime = Pick<ContainerRuntime, 'attach' | 'exec' | 'execSync' | 'portForw
 export interface ServerView extends StatusView {
   find(namespace: string, name: string): Pod | undefined;
   readonly cache: RuntimeCache;
+  /** The directory with the logs of all pods. */
+  readonly logsDir: string;
   readonly configz: object;
 }
 
@@ -247,7 +249,7 @@ export class KubeletServer implements Runnable {
     const pod = this.#pod(parts[0], parts[1]);
     const options = logOptions(query, this.#clock.nowMs());
     const previous = query.get('previous') === 'true' || query.get('previous') === '1';
-    await sendLog(response, chooseLog(pod, parts[2] ?? '', previous, this.#view.cache), options, this.#clock);
+    await sendLog(response, chooseLog(pod, parts[2] ?? '', previous, this.#view), options, this.#clock);
   }
 
   async #nodeLogs(parts: readonly string[], query: URLSearchParams, response: ServerResponse): Promise<void> {

@@ -1,10 +1,12 @@
 import type { ServerResponse } from 'node:http';
+import path from 'node:path';
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage, isNotFound } from '../../base/errors.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { readLog, type LogOptions } from '../logs/log-reader.ts';
 import { podName, podUid } from '../contracts/labels.ts';
 import type { RuntimeCache } from '../observed/runtime-cache.ts';
+import { podLogFolder } from '../pod/sandbox-config.ts';
 
 export class BadRequest extends Error {
   readonly code = 400;
@@ -45,7 +47,7 @@ export function chooseLog(
   pod: Pod,
   name: string,
   previous: boolean,
-  cache: RuntimeCache,
+  { cache, logsDir }: { readonly cache: RuntimeCache; readonly logsDir: string },
 ): { readonly file: string; readonly running: () => boolean } {
   const { containers } = cache.get(podUid(pod));
   const all = [...(pod.spec.initContainers ?? []), ...pod.spec.containers, ...(pod.spec.ephemeralContainers ?? [])];
@@ -61,6 +63,14 @@ export function chooseLog(
   const chosen = previous
     ? own.find(({ reference }) => status?.lastState?.terminated?.containerID === reference)
     : own[0];
+  if (chosen === undefined && status?.state?.terminated !== undefined) {
+    // The log outlives the runtime's record, for example in a restored cluster.
+    const instance = status.restartCount - (previous ? 1 : 0);
+    const file = path.join(logsDir, podLogFolder(pod), name, `${instance}.log`);
+    if ((previous ? status.lastState : status.state)?.terminated?.containerID !== undefined)
+      return { file, running: () => false };
+    if (!previous) throw new BadRequest(`container "${name}" in pod "${podName(pod)}" is terminated`);
+  }
   if (chosen === undefined && previous)
     throw new BadRequest(`previous terminated container "${name}" in pod "${podName(pod)}" not found`);
   if (chosen === undefined) {
@@ -91,13 +101,18 @@ export async function sendLog(
     for await (const { bytes } of readLog(log.file, options, { clock, running: log.running }, gone.signal)) {
       if (!response.write(bytes) && !gone.signal.aborted)
         await new Promise<void>((resolve) => {
-          response.once('drain', resolve);
-          response.once('close', resolve);
+          const done = (): void => {
+            response.off('drain', done).off('close', done);
+            resolve();
+          };
+          response.on('drain', done).on('close', done);
         });
     }
   } catch (err) {
     if (gone.signal.aborted) return;
     if (!isNotFound(err)) response.write(`failed to read the log: ${errorMessage(err)}\n`);
+    else if (!response.headersSent && !log.running())
+      response.write(`unable to retrieve container logs: ${log.file} does not exist\n`);
   }
   response.end();
 }

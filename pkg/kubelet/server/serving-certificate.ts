@@ -1,7 +1,8 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Clock } from '../../base/clock.ts';
+import { replaceFileSync } from '../../base/replace-file.ts';
 import { isValidFor } from '../node/serving-rotation.ts';
 
 export interface ServingPair {
@@ -51,9 +52,8 @@ export async function selfSignedPair(
   });
   mkdirSync(certDir, { recursive: true, mode: 0o755 });
   const cert = `${pair.certPem}${authority.certPem}`;
-  writeFileSync(`${keyFile}.new`, pair.keyPem, { mode: 0o600 });
-  writeFileSync(`${certFile}.new`, cert, { mode: 0o644 });
-  for (const file of [keyFile, certFile]) renameSync(`${file}.new`, file);
+  replaceFileSync(keyFile, pair.keyPem, { mode: 0o600 });
+  replaceFileSync(certFile, cert, { mode: 0o644 });
   return { cert, key: pair.keyPem };
 }
 

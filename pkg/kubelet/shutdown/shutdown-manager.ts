@@ -1,9 +1,10 @@
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { type Clock, sleep } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
+import { replaceFile } from '../../base/replace-file.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { PodRefusal } from '../pod/admission.ts';
 import type { PodEnding } from '../pod/ending.ts';
@@ -145,7 +146,7 @@ export class ShutdownManager implements Runnable {
   async #store(startTime: string, endTime: string): Promise<void> {
     const { rootDir, logger } = this.#deps;
     try {
-      await writeFile(path.join(rootDir, stateFile), JSON.stringify({ startTime, endTime }), { mode: 0o644 });
+      await replaceFile(path.join(rootDir, stateFile), JSON.stringify({ startTime, endTime }), { mode: 0o644 });
     } catch (err) {
       logger.warn({ cause: errorMessage(err) }, 'the times of the shutdown could not be stored');
     }

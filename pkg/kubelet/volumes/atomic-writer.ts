@@ -14,6 +14,7 @@ import {
   writeFile,
 } from 'node:fs/promises';
 import path from 'node:path';
+import { removeTree } from '../../base/file-tree.ts';
 import { isNotFound } from '../../base/errors.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 
@@ -65,10 +66,14 @@ export async function writeAtomically(folder: string, payload: Payload, options:
   return true;
 }
 
-/** Whether the folder contains files written by `writeAtomically`. */
+/** Whether the folder contains a complete set of files written by `writeAtomically`. */
 export async function isWritten(folder: string): Promise<boolean> {
   const current = await currentFolder(folder);
-  return current !== undefined && (await readdir(path.join(folder, current)).catch(() => undefined)) !== undefined;
+  const names = current === undefined ? undefined : await readdir(path.join(folder, current)).catch(() => undefined);
+  if (names === undefined) return false;
+  // Containers find the files through links, which are made last.
+  const linked = new Set(await readdir(folder));
+  return names.every((name) => linked.has(name));
 }
 
 function assertInside(name: string): void {
@@ -156,8 +161,7 @@ function isComplete(entries: readonly string[], current: string, payload: Payloa
 /** Removes former and unfinished folders of files: hidden ones can be read in containers, too. */
 async function removeOthers(folder: string, current: string): Promise<void> {
   for (const name of await readdir(folder))
-    if (name.startsWith('..') && name !== dataLink && name !== current)
-      await rm(path.join(folder, name), { recursive: true, force: true });
+    if (name.startsWith('..') && name !== dataLink && name !== current) await removeTree(path.join(folder, name));
 }
 
 async function linkNames(folder: string, payload: Payload): Promise<void> {

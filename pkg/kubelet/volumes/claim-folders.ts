@@ -1,4 +1,4 @@
-import { rm, stat } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
 import path from 'node:path';
 import {
   claimFoldersRoot,
@@ -9,6 +9,7 @@ import {
 } from '../../api/claim-folders.ts';
 import { copiesOf, copyAnnotation, type CopyState, copyText, isSnapshotFolderName } from '../../api/folder-copies.ts';
 import { errorMessage, isNotFound } from '../../base/errors.ts';
+import { removeTree } from '../../base/file-tree.ts';
 import type { Logger } from '../../base/log.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { nodes } from '../../client/resources.ts';
@@ -70,7 +71,7 @@ export class ClaimFolders {
     if (!isFolderName(name)) return `failed: "${name}" is not the name of a claim's folder`;
     try {
       const folder = path.join(this.#root, name);
-      for (const each of [partOf(folder), folder]) await rm(each, { recursive: true, force: true });
+      for (const each of [partOf(folder), folder]) await removeTree(each);
       return 'done';
     } catch (err) {
       return `failed: ${errorMessage(err)}`;

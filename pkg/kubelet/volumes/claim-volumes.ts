@@ -1,6 +1,7 @@
 import { mkdir, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { isFolderVolume } from '../../api/claim-folders.ts';
+import { matchesNodeSelector, type NamedNode } from '../../api/selectors/node-affinity.ts';
 import { isNotFound } from '../../base/errors.ts';
 import type {
   LocalVolumeSource,
@@ -30,6 +31,8 @@ export interface ClaimVolumesDeps {
   readonly mounter: Mounter;
   readonly csi: CsiVolumes;
   readonly sizes: LocalSizes;
+  /** This node, with its current labels. */
+  readonly node: () => NamedNode;
 }
 
 /** How one pod uses a claim. */
@@ -43,6 +46,9 @@ export interface ClaimUse {
   /** It was set up completely for the same pod before. */
   readonly isSetUp: boolean;
 }
+
+/** The volume cannot be used on this node. The message is that of the event. */
+export class NodeAffinityError extends Error {}
 
 const localPlugin = 'kubernetes.io/local-volume';
 
@@ -64,6 +70,12 @@ export class ClaimVolumes {
     if (volume === undefined) throw new KubeletError('volume', `persistentvolume "${name}" not found`);
     const { hostPath, local, nfs, mountOptions = [], volumeMode = 'Filesystem' } = volume.spec;
     assertMode(pod, use.name, volumeMode);
+    const required = volume.spec.nodeAffinity?.required;
+    // The scheduler never sees a pod with nodeName. A pod that has the volume keeps it when labels change.
+    if (required !== undefined && !use.isSetUp && !matchesNodeSelector(required, this.#deps.node()))
+      throw new NodeAffinityError(
+        `MountVolume.NodeAffinity check failed for volume "${name}" : no matching NodeSelectorTerms`,
+      );
     await this.#singles.take(pod, volume);
     if (hostPath !== undefined) {
       if (mountOptions.length > 0)

@@ -1,7 +1,9 @@
 import { execFile } from 'node:child_process';
-import { chmod, mkdir, open, rename, rm } from 'node:fs/promises';
+import { chmod, mkdir, rename } from 'node:fs/promises';
 import path from 'node:path';
 import { promisify } from 'node:util';
+import { removeTree } from '../../base/file-tree.ts';
+import { syncDirectory } from '../../base/replace-file.ts';
 import { exists } from '../contracts/folder-entries.ts';
 
 const execute = promisify(execFile);
@@ -36,15 +38,14 @@ export const partOf = (target: string): string => path.join(path.dirname(target)
  */
 export async function copyFolder(source: string, target: string, signal: AbortSignal): Promise<void> {
   const part = partOf(target);
-  await rm(part, { recursive: true, force: true });
+  await removeTree(part);
   try {
     await run('cp', ['--archive', '--reflink=auto', '--no-target-directory', source, part], signal);
     await run('sync', ['--file-system', part], signal);
     await rename(part, target);
   } catch (err) {
-    await rm(part, { recursive: true, force: true });
+    await removeTree(part);
     throw err;
   }
-  const parent = await open(path.dirname(target));
-  await parent.sync().finally(() => parent.close());
+  await syncDirectory(path.dirname(target));
 }

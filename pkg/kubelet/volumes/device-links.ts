@@ -1,7 +1,7 @@
-import { mkdir, rm, rmdir, symlink } from 'node:fs/promises';
+import { mkdir, rm, symlink } from 'node:fs/promises';
 import path from 'node:path';
 import { errorCode } from '../../base/errors.ts';
-import { entriesIn } from '../contracts/folder-entries.ts';
+import { entriesIn, removeIfEmpty } from '../contracts/folder-entries.ts';
 
 /** A block volume of one pod. */
 export interface PodDevice {
@@ -54,11 +54,12 @@ export async function linkDevice(volume: PodDevice, device: string): Promise<voi
   }
 }
 
-export async function unlinkDevice(volume: PodDevice): Promise<void> {
+/** `isLast`: no other pod has this volume of a driver, so its record goes too. */
+export async function unlinkDevice(volume: PodDevice, isLast = false): Promise<void> {
   const link = volumeLink(volume);
   await rm(link, { force: true });
-  // Other pods can have the volume too.
-  await rmdir(path.dirname(link)).catch(() => undefined);
+  await removeIfEmpty(path.dirname(link));
+  if (isLast) await forgetDriverDevice(volume.rootDir, volume.name);
   await rm(podDeviceLink(volume), { recursive: true, force: true });
 }
 
@@ -69,10 +70,10 @@ export function isMountedDevice(rootDir: string, uid: string, point: string): bo
 }
 
 /** Removes what is left of a driver's block volume that no pod has any more. */
-export async function forgetDriverDevice(rootDir: string, name: string): Promise<void> {
+async function forgetDriverDevice(rootDir: string, name: string): Promise<void> {
   const folder = driverDeviceFolder(rootDir, name);
   await rm(driverDeviceRecord(rootDir, name), { force: true });
-  for (const each of ['data', 'dev', '']) await rmdir(path.join(folder, each)).catch(() => undefined);
+  for (const each of ['data', 'dev', '']) await removeIfEmpty(path.join(folder, each));
 }
 
 /** Removes the links to all local devices of a pod. */

@@ -1,6 +1,8 @@
-import { lchown, lstat, mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
+import { lchown, lstat, mkdir, mkdtemp, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { removeTree, walkTree } from '../../base/file-tree.ts';
+import { latin1File, makeDeepTree } from '../../base/testing/odd-files.ts';
 import { giveToGroup } from './ownership.ts';
 
 const group = process.getgid?.() ?? 0;
@@ -8,7 +10,7 @@ let work: string;
 beforeEach(async () => {
   work = await mkdtemp(path.join(tmpdir(), 'ownership-'));
 });
-afterEach(async () => rm(work, { recursive: true, force: true }));
+afterEach(async () => removeTree(work));
 
 const modeOf = async (file: string): Promise<string> => ((await lstat(file)).mode & 0o7777).toString(8);
 
@@ -31,3 +33,12 @@ test.each(['folder', 'link'])(
     expect((await lstat(at('folder/file'))).gid).toBe(group);
   },
 );
+
+test('the group gets files whose names are not UTF-8 or lie beyond PATH_MAX', async () => {
+  await writeFile(latin1File(work), '', { mode: 0o600 });
+  makeDeepTree(work);
+  await giveToGroup(work, group, false);
+  const modes: number[] = [];
+  await walkTree(work, { enter: ({ stats }) => void modes.push(stats.mode & 0o060) });
+  expect(modes).toEqual(Array(49).fill(0o060));
+});

@@ -1,5 +1,7 @@
-import { chmod, lchown, lstat, readdir, realpath } from 'node:fs/promises';
-import path from 'node:path';
+import { constants } from 'node:fs';
+import { chmod, lchown, lstat, open, realpath } from 'node:fs/promises';
+import { errorCode } from '../../base/errors.ts';
+import { type TreeEntry, walkTree } from '../../base/file-tree.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { ProjectedFile } from './atomic-writer.ts';
 
@@ -17,17 +19,43 @@ export async function giveToGroup(volume: string, group: number, onlyOnMismatch:
   const folder = await realpath(volume);
   const root = await lstat(folder);
   if (onlyOnMismatch && root.gid === group && (root.mode & 0o2070) === 0o2070) return;
-  for (const entry of await readdir(folder, { recursive: true, withFileTypes: true })) {
-    await giveOne(path.join(entry.parentPath, entry.name), group);
-  }
-  await giveOne(folder, group);
+  // The root comes last: OnRootMismatch takes it as the sign that the rest is done.
+  await walkTree(folder, {
+    enter: async (entry) => (entry.stats.isDirectory() ? undefined : giveOne(entry, group)),
+    leave: async (entry) => giveOne(entry, group),
+  });
 }
 
-async function giveOne(target: string, group: number): Promise<void> {
-  const found = await lstat(target);
-  await lchown(target, found.uid, group);
-  if (found.isSymbolicLink()) return;
-  await chmod(target, (found.mode & 0o7777) | (found.isDirectory() ? 0o2770 : 0o660));
+/**
+ * Errors that no retry fixes: an immutable file, a read-only snapshot directory, an export with root_squash, a file that
+ * another pod has removed. As upstream, the pod starts anyway.
+ */
+const tolerated = new Set(['ENOENT', 'EPERM', 'EACCES', 'EROFS', 'ENOTSUP', 'EINVAL', 'ESTALE', 'EDQUOT']);
+
+function tolerate(err: unknown): void {
+  if (!tolerated.has(errorCode(err) ?? '')) throw err;
+}
+
+async function giveOne({ stats, address }: TreeEntry, group: number): Promise<void> {
+  const mode = (stats.mode & 0o7777) | (stats.isDirectory() ? 0o2770 : 0o660);
+  if (stats.gid !== group) await lchown(address, -1, group).catch(tolerate);
+  // A change of the group clears the setuid and setgid bits.
+  const isRight = mode === (stats.mode & 0o7777) && (stats.gid === group || (mode & 0o6000) === 0);
+  if (!stats.isSymbolicLink() && !isRight) await chmodUnlessLink(address, mode).catch(tolerate);
+}
+
+/** O_PATH: opens any file without reading it or blocking. */
+const pathOnly = 0o10000000;
+
+/** A running pod that shares the volume can replace the file by a link to a file of the node. */
+async function chmodUnlessLink(address: Buffer, mode: number): Promise<void> {
+  if (process.platform !== 'linux') return chmod(address, mode);
+  const handle = await open(address, constants.O_NOFOLLOW | pathOnly);
+  try {
+    if (!(await handle.stat()).isSymbolicLink()) await chmod(`/proc/self/fd/${handle.fd}`, mode);
+  } finally {
+    await handle.close();
+  }
 }
 
 /**

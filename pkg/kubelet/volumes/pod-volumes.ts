@@ -1,24 +1,22 @@
-import { chmod, chown, mkdir, readdir, rm } from 'node:fs/promises';
+import { chmod, chown, mkdir, readdir } from 'node:fs/promises';
 import path from 'node:path';
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage, isNotFound } from '../../base/errors.ts';
+import { removeTree } from '../../base/file-tree.ts';
 import type { Random } from '../../base/random.ts';
 import type { Pod, Volume, VolumeProjection } from '../../generated/types/core-v1.ts';
-import { type ClusterObjects, objectAgeMsMax, objectFreshMs } from '../cluster/cluster-objects.ts';
+import { objectAgeMsMax, objectFreshMs } from '../cluster/cluster-objects.ts';
 import { storageLabels, storageWork, volumePluginName } from '../contracts/instruments.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 import type { NodeFacts } from '../pod/downward.ts';
 import { podName, podNamespace, podUid } from '../contracts/labels.ts';
 import { holdsInMemory, isWritten, type Payload, type ProjectedFile, writeAtomically } from './atomic-writer.ts';
-import { ClaimVolumes } from './claim-volumes.ts';
+import { ClaimVolumes, type ClaimVolumesDeps, NodeAffinityError } from './claim-volumes.ts';
 import { inlineSource } from './csi/csi-source.ts';
-import type { CsiVolumes } from './csi/csi-volumes.ts';
 import { isMountedDevice, unlinkLocalDevices } from './device-links.ts';
 import { setUpEmptyDir } from './empty-dir.ts';
 import { prepareHostPath } from './host-path.ts';
 import { ImageVolumes } from './image-volumes.ts';
-import type { LocalSizes } from './local-sizes.ts';
-import type { Mounter } from './mounts.ts';
 import { tokenOwner } from './ownership.ts';
 import { isOlderThanMarks, isSetUp, markSetUp } from './set-up-marks.ts';
 import { downwardFiles, keyFiles, modeDefault } from './payload.ts';
@@ -26,13 +24,8 @@ import type { MountedClaim, OwnVolume } from './volume-usage.ts';
 
 const tokenSecondsDefault = 3600;
 
-export interface PodVolumesDeps {
-  readonly rootDir: string;
-  readonly objects: ClusterObjects;
-  readonly mounter: Mounter;
+export interface PodVolumesDeps extends ClaimVolumesDeps {
   readonly images: ImageVolumes;
-  readonly csi: CsiVolumes;
-  readonly sizes: LocalSizes;
   readonly clock: Clock;
   readonly random: Random;
   /** Called when nothing is left of a pod's folder. */
@@ -134,7 +127,9 @@ export class PodVolumes {
         work(volume).then(
           () => undefined,
           async (err: unknown) =>
-            `MountVolume.SetUp failed for volume "${await this.#nameOf(pod, volume)}" : ${errorMessage(err)}`,
+            err instanceof NodeAffinityError
+              ? err.message
+              : `MountVolume.SetUp failed for volume "${await this.#nameOf(pod, volume)}" : ${errorMessage(err)}`,
         ),
       ),
     );
@@ -366,7 +361,7 @@ export class PodVolumes {
       throw new KubeletError('volume', `something is still mounted below ${folder}`);
     await this.#deps.images.release(uid, folder);
     await unlinkLocalDevices(this.#deps.rootDir, uid);
-    await rm(folder, { recursive: true, force: true });
+    await removeTree(folder);
     this.#ready.delete(uid);
     this.#deps.sizes.forget(uid);
     this.#deps.onRemoved(uid);

@@ -6,6 +6,7 @@ import { VirtualClock } from '../../base/clock.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { everythingTwice } from '../../base/testing/everything-twice.ts';
 import { Life, never } from '../../base/testing/life.ts';
+import { latin1File, makeDeepTree } from '../../base/testing/odd-files.ts';
 import type { PersistentVolume, Pod, Volume } from '../../generated/types/core-v1.ts';
 import type { CsiDriver } from './csi/csi-driver.ts';
 import { CsiDrivers } from './csi/csi-drivers.ts';
@@ -32,6 +33,7 @@ async function world(): Promise<World> {
 /** Mounts are folders that differ from others only by the list of mounts, as on a node. */
 function mounterOf({ mounts }: World, life: Life): Mounter {
   const mount = async (target: string): Promise<void> => {
+    life.call('mount');
     if (!life.write()) return never;
     expect(mounts).not.toContain(target);
     mkdirSync(target, { recursive: true });
@@ -39,6 +41,7 @@ function mounterOf({ mounts }: World, life: Life): Mounter {
   };
   const look = async <T>(answer: T): Promise<T> => {
     if (life.wasKilled) return never;
+    life.call('list mounts');
     return life.read() ? answer : Promise.reject(new Error('cannot read the list of mounts'));
   };
   return {
@@ -48,16 +51,21 @@ function mounterOf({ mounts }: World, life: Life): Mounter {
     hugePages: mount,
     bind: async (_: string, target: string) => mount(target),
     nfs: async (_: string, target: string) => mount(target),
-    unmount: async (target: string) => (life.write() ? void mounts.delete(target) : never),
+    unmount: async (target: string) => {
+      life.call('unmount');
+      return life.write() ? void mounts.delete(target) : never;
+    },
   } as unknown as Mounter;
 }
 
-const driverOf = ({ mounts }: World, { bind }: Mounter): CsiDriver =>
+const driverOf = ({ mounts }: World, { bind, unmount }: Mounter): CsiDriver =>
   ({
-    capabilities: async () => Promise.resolve(new Set()),
+    capabilities: async () => Promise.resolve(new Set(['STAGE_UNSTAGE_VOLUME'])),
+    stage: async ({ staging_target_path: target = '' }) => (mounts.has(target) ? undefined : bind('', target)),
+    unstage: async (_: string, target: string) => unmount(target),
     publish: async ({ target_path: target = '' }) => (mounts.has(target) ? undefined : bind('', target)),
     unpublish: async (_: string, target: string) => {
-      mounts.delete(target);
+      await unmount(target);
       // What was mounted is no longer seen. Drivers do not mind a second call.
       for (const name of existsSync(target) ? await readdir(target) : [])
         await rm(path.join(target, name), { recursive: true });
@@ -195,6 +203,7 @@ describe.each([...writable, ...written])('%s', (kind, source) => {
     run: async (node, life) => setUp(node, life, source),
     outcome: picture,
     changes: isWritable ? { 'its files and modes': useAsContainer } : {},
+    failsEachCall: true,
     end,
   });
 
@@ -211,8 +220,10 @@ describe.each([...writable, ...written])('%s', (kind, source) => {
       pods: readdirSync(path.join(rootDir, 'pods')),
       // What outlives the pod.
       others: readdirSync(rootDir, { recursive: true }).filter((name) => /^(data|on-host)/.test(String(name))),
+      records: readdirSync(rootDir, { recursive: true }).filter((name) => String(name).endsWith('vol_data.json')),
       mounts: [...mounts],
     }),
+    failsEachCall: true,
     end,
   });
 });
@@ -238,5 +249,16 @@ everythingTwice<World>('the folder of a claim of the default class', {
   },
   outcome: picture,
   changes: { 'its mode': ({ folder }) => chmodSync(folder, 0o700) },
+  failsEachCall: true,
   end,
+});
+
+test('a pod is removed whatever names and depths its containers wrote', async () => {
+  const node = await world();
+  await setUp(node, new Life(node.rootDir), { emptyDir: {} });
+  writeFileSync(latin1File(node.folder), '');
+  makeDeepTree(node.folder);
+  await start(node, new Life(node.rootDir), {}).volumes.tearDown('u');
+  expect(readdirSync(path.join(node.rootDir, 'pods'))).toEqual([]);
+  end(node);
 });

@@ -2,6 +2,7 @@ import { isStaticPod } from '../../api/pod.ts';
 import type { Pod, PodStatus } from '../../generated/types/core-v1.ts';
 import type { PodEnding } from '../pod/ending.ts';
 import { podKey, podNamespace, podUid } from '../contracts/labels.ts';
+import { ContainerHistory } from '../pod/container-history.ts';
 import type { PodProgress, PodStage } from './pod-reporter.ts';
 
 /** What the kubelet knows about a pod of one of its sources, or about one that it still removes. */
@@ -64,6 +65,8 @@ export class PodRecords {
       reported: false,
       verdict: undefined,
       status: undefined,
+      // The status of a static pod's mirror can be that of a predecessor.
+      history: new ContainerHistory(isStaticPod(pod) ? undefined : pod.status),
       ending: new AbortController(),
       volumesDueMs,
     });

@@ -2,6 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { Pod, PodStatus } from '../../generated/types/core-v1.ts';
 import { refusedStatus } from '../pod/admission.ts';
 import { withForeignConditions } from '../pod/conditions.ts';
+import type { ContainerHistory } from '../pod/container-history.ts';
 import type { DeviceProvider } from '../pod/device-provider.ts';
 import type { PodEnding } from '../pod/ending.ts';
 import { configSourceAnnotation } from '../contracts/labels.ts';
@@ -30,6 +31,7 @@ export interface PodProgress {
   readonly verdict: PodEnding | undefined;
   /** The last status that was made. */
   readonly status: PodStatus | undefined;
+  readonly history: ContainerHistory;
 }
 
 export interface PodReporterDeps {
@@ -51,7 +53,9 @@ export class PodReporter {
   }
 
   /** Returns the restart count from the API for a container that the runtime no longer knows. */
-  knownRestarts(pod: Pod, name: string): number {
+  knownRestarts({ pod, history }: PodProgress, name: string): number {
+    const last = history.lastInstance(name);
+    if (last !== undefined) return last.restartCount + 1;
     const previous = pod.status ?? this.#deps.api.statusOf(pod);
     const found = [...(previous?.containerStatuses ?? []), ...(previous?.initContainerStatuses ?? [])].find(
       (status) => status.name === name,
@@ -88,7 +92,7 @@ export class PodReporter {
               pod: allocations.granted(record.pod),
               held: allocations.held(record.uid),
               resizeConditions: record.stage === 'terminated' ? [] : allocations.conditions(record.uid),
-              state,
+              state: record.history.withLost(state),
               previous: known,
               waiting: runtime.waiting(record.uid),
               ready: (id) => prober.ready(id),
@@ -99,6 +103,7 @@ export class PodReporter {
               ...(record.verdict === undefined ? {} : { verdict: record.verdict }),
             }),
           );
+    record.history.note(status);
     statuses.set(record.pod, this.#reported(record, status, apiStatus?.phase));
     return status;
   }

@@ -181,8 +181,8 @@ describe('a crashed container is restarted', () => {
       () => rig.pod('web')?.status?.containerStatuses?.[0]?.state?.waiting?.reason === 'CrashLoopBackOff',
     );
     const pod = rig.kubelet.parts.workers.find('default', 'web') as Pod;
-    expect(chooseLog(pod, 'web', true, rig.kubelet.parts.cache).file).toBe(crashed?.logPath);
-    expect(chooseLog(pod, 'web', false, rig.kubelet.parts.cache).file).toBe(crashed?.logPath);
+    expect(chooseLog(pod, 'web', true, { ...rig.kubelet.parts, logsDir: '' }).file).toBe(crashed?.logPath);
+    expect(chooseLog(pod, 'web', false, { ...rig.kubelet.parts, logsDir: '' }).file).toBe(crashed?.logPath);
   });
 });
 

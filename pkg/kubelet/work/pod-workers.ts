@@ -49,6 +49,8 @@ export interface PodWorkerDeps extends PodReporterDeps, NodeCapacityDeps, PodCle
   readonly logger: Logger;
   /** Absent: pages do not show the steps of this kubelet. */
   readonly steps?: StepNotes | undefined;
+  /** If the node was restored from a saved cluster: when that was saved. */
+  readonly savedAtMs?: number | undefined;
   readonly runtime: PodRuntime;
   readonly killer: ContainerKiller;
   readonly placement: Pick<PodPlacement, 'admit' | 'release'>;
@@ -251,6 +253,7 @@ export class PodWorkers implements Runnable, TriggerReceiver {
     // Nobody else makes sandboxes for a pod: the runtime is not asked about a new one.
     const state = !record.admitted && cache.lacks(uid) ? cache.get(uid) : await cache.refresh(uid);
     allocations.load(pod);
+    record.history.findLost(pod, state, { nowMs: this.#deps.clock.nowMs(), savedAtMs: this.#deps.savedAtMs });
     if (state.sandboxes.length > 0) record.admitted = true;
     const refusal = record.admitted ? undefined : await this.#capacity.admit(record);
     if (refusal !== undefined) {
@@ -333,10 +336,10 @@ export class PodWorkers implements Runnable, TriggerReceiver {
         facts: node.facts,
         podFolder: volumes.podFolder(uid),
         pullSecrets: async (image) => podPullCredentials(pod, image, this.#deps.objects),
-        restartCount: (name) => this.#reporter.knownRestarts(record.pod, name),
+        restartCount: (name) => this.#reporter.knownRestarts(record, name),
         signal: record.ending.signal,
       },
-      state,
+      record.history.withLost(state),
       (current) => this.#publish(record, current),
     );
     this.#publish(record, this.#deps.cache.get(uid));

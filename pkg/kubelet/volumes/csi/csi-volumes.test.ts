@@ -12,7 +12,7 @@ import { ClusterObjects } from '../../cluster/cluster-objects.ts';
 import type { CsiDriver } from './csi-driver.ts';
 import { CsiDrivers } from './csi-drivers.ts';
 import { type CsiSource, inlineSource, persistentSource } from './csi-source.ts';
-import { CsiVolumes } from './csi-volumes.ts';
+import { CsiVolumes, type CsiVolumesDeps } from './csi-volumes.ts';
 
 let rootDir: string;
 let calls: string[];
@@ -111,7 +111,11 @@ class Drivers extends CsiDrivers {
   }
 }
 
-function volumes(clock: Clock = new SystemClock(), objects: ClusterObjects = new Objects(clock)): CsiVolumes {
+function volumes(
+  clock: Clock = new SystemClock(),
+  objects: ClusterObjects = new Objects(clock),
+  more: Partial<CsiVolumesDeps> = {},
+): CsiVolumes {
   return new CsiVolumes({
     rootDir,
     nodeName: 'w1',
@@ -123,6 +127,7 @@ function volumes(clock: Clock = new SystemClock(), objects: ClusterObjects = new
     onChange: () => undefined,
     events: { pod: (_, type, reason, message) => void events.push(`${type} ${reason}: ${message}`) },
     reject: ({ metadata }, { reason }) => void rejected.push(`${metadata.name ?? ''} ${reason}`),
+    ...more,
   });
 }
 
@@ -395,4 +400,42 @@ test('a volume is not unstaged while it cannot be read which pods have it', asyn
   await expect(all.tearDown('a')).rejects.toThrow('ENOTDIR');
   await expect(volumes().start()).rejects.toThrow('ENOTDIR');
   expect(calls).not.toContain('unstage');
+});
+
+test.each(['Filesystem', 'Block'])('a %s volume stays in use until NodeUnstageVolume succeeds', async (volumeMode) => {
+  const first = volumes();
+  await first.setUp(pod('a'), source({ volumeMode }));
+  jest.spyOn(driver, 'unstage').mockRejectedValueOnce(new CriError('failed', 'target is busy'));
+  await expect(first.tearDown('a')).rejects.toThrow('target is busy');
+  const restarted = volumes();
+  await restarted.start();
+  expect([first.inUse(), restarted.inUse()]).toEqual([['kubernetes.io/csi/d^h'], ['kubernetes.io/csi/d^h']]);
+  await restarted.tearDown('a');
+  expect([calls.at(-1), restarted.inUse()]).toEqual(['unstage', []]);
+});
+
+test.each(['', '{"driverName":', 'null', '{}'])(
+  'records that hold %j are reported, and their volume is released',
+  async (text) => {
+    await volumes().setUp(pod('a'), source());
+    for (const name of await readdir(rootDir, { recursive: true }))
+      if (name.endsWith('vol_data.json')) await writeFile(path.join(rootDir, name), text);
+    await writeFile(path.join(rootDir, 'pods/stray-file'), '');
+    const warn = jest.fn();
+    const restarted = volumes(undefined, undefined, { logger: { warn } });
+    await restarted.start();
+    expect(warn.mock.calls).toEqual([[{ file: expect.stringContaining('pods/a/') as string }, expect.any(String)]]);
+    await restarted.tearDown('a');
+    expect(calls.slice(-2)).toEqual(['unpublish', 'unstage']);
+  },
+);
+
+test('an attachable volume is mounted only after the Node lists it as in use', async () => {
+  const callsWhenAsked: number[] = [];
+  const isReported = (): boolean => callsWhenAsked.push(calls.length) > 1;
+  await volumes(undefined, undefined, { isReported }).setUp(pod('a'), source());
+  expect([callsWhenAsked, calls.slice(0, 2)]).toEqual([
+    [0, 0],
+    ['stage', 'publish'],
+  ]);
 });

@@ -1,17 +1,19 @@
-import { mkdir, readFile, rm, rmdir, writeFile } from 'node:fs/promises';
+import { mkdir, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { type Clock, sleep } from '../../../base/clock.ts';
-import { errorCode, errorMessage, isNotFound } from '../../../base/errors.ts';
+import { errorMessage } from '../../../base/errors.ts';
+import type { Logger } from '../../../base/log.ts';
+import { replaceFile } from '../../../base/replace-file.ts';
 import type { NodeServiceCapability_RPC_Type as Capability, VolumeCapability } from '../../../generated/grpc/csi.ts';
-import type { Pod, SecretReference } from '../../../generated/types/core-v1.ts';
+import type { PersistentVolume, Pod, SecretReference } from '../../../generated/types/core-v1.ts';
 import type { CSIDriver } from '../../../generated/types/storage-v1.ts';
 import { type ClusterObjects, objectFreshMs } from '../../cluster/cluster-objects.ts';
-import { entriesIn } from '../../contracts/folder-entries.ts';
+import { removeIfEmpty } from '../../contracts/folder-entries.ts';
 import { KubeletError } from '../../contracts/kubelet-error.ts';
 import type { PodRefusal } from '../../pod/admission.ts';
 import { podUid } from '../../contracts/labels.ts';
 import type { PodEvents } from '../../contracts/events.ts';
-import { driverDeviceRecord, forgetDriverDevice, linkDevice, type PodDevice, unlinkDevice } from '../device-links.ts';
+import { driverDeviceRecord, linkDevice, unlinkDevice } from '../device-links.ts';
 import type { Mounter } from '../mounts.ts';
 import { ownVolume } from '../ownership.ts';
 import { secretContents } from '../payload.ts';
@@ -22,33 +24,16 @@ import { assertLifecycle, type CsiSource, givesToGroup, podContext, volumeCapabi
 import { sha256Hex } from './hash.ts';
 import { expandClaim } from './expand-claim.ts';
 import { recordFile, removeEmptyFolder, stageVolume, unstageVolume } from './staging.ts';
+import { blockTarget, csiPlugin, type FoundVolume, podUids, readVolumes, type VolumeRecord } from './volume-records.ts';
 
-const plugin = 'kubernetes.io~csi';
 const tokensKey = 'csi.storage.k8s.io/serviceAccount.tokens';
 const tokenSecondsDefault = 3600;
 const attachWaitMs = 20_000;
 const attachLookMs = 250;
+const reportLookMs = 50;
 /** The code of gRPC for a node that has no room for another volume. */
 const resourceExhausted = 8;
 const limitReason = 'VolumeAttachmentLimitExceeded';
-
-/** What is needed to unmount a volume later, also by another kubelet: upstream's file, with upstream's keys. */
-interface VolumeRecord {
-  readonly specVolID: string;
-  readonly volumeHandle: string;
-  readonly driverName: string;
-  readonly nodeName: string;
-  readonly attachmentID: string;
-  readonly volumeLifecycleMode: 'Persistent' | 'Ephemeral';
-}
-
-interface Found extends VolumeRecord {
-  /** The pod's folder for the volume; a link for a block volume. */
-  readonly folder: string;
-  /** Of a block volume. */
-  readonly device: PodDevice | undefined;
-  readonly target: string;
-}
 
 interface Mounted {
   readonly source: CsiSource;
@@ -64,6 +49,9 @@ export interface CsiVolumesDeps {
   readonly clock: Clock;
   /** Called with `inUse()` when it changed, for the Node's status. */
   readonly onChange: (inUse: readonly string[]) => void;
+  /** Whether the API server has this name of `inUse()`. Absent: nothing detaches volumes. */
+  readonly isReported?: (name: string) => boolean;
+  readonly logger?: Pick<Logger, 'warn'>;
   readonly events: Pick<PodEvents, 'pod'>;
   /** Ends a pod whose volume this node cannot have, so that its owner makes another one. */
   readonly reject: (pod: Pod, refusal: PodRefusal) => void;
@@ -86,10 +74,13 @@ export class CsiVolumes {
 
   /** Finds what an earlier kubelet mounted. */
   async start(): Promise<void> {
-    const pods = await entriesIn(path.join(this.#deps.rootDir, 'pods'));
-    for (const uid of pods)
-      for (const { driverName, volumeHandle, volumeLifecycleMode } of await this.#recordsOf(uid))
-        if (volumeLifecycleMode === 'Persistent') this.#use(uid, uniqueName(driverName, volumeHandle));
+    const { rootDir, logger } = this.#deps;
+    for (const uid of await podUids(rootDir))
+      for (const { record, file } of await readVolumes(rootDir, uid)) {
+        if (record === undefined) logger?.warn({ file }, 'skipping a CSI volume whose record is damaged');
+        else if (record.volumeLifecycleMode === 'Persistent')
+          this.#use(uid, uniqueName(record.driverName, record.volumeHandle));
+      }
     this.#deps.onChange(this.inUse());
   }
 
@@ -112,7 +103,7 @@ export class CsiVolumes {
   async setUp(pod: Pod, source: CsiSource, isSetUp = false): Promise<string> {
     const { drivers, objects, mounter, rootDir } = this.#deps;
     const folder = this.#folderOf(podUid(pod), source);
-    const target = source.isBlock ? this.#blockTarget(source.name, podUid(pod)) : path.join(folder, 'mount');
+    const target = source.isBlock ? blockTarget(rootDir, source.name, podUid(pod)) : path.join(folder, 'mount');
     // A running pod keeps its volume while the driver is away, or has not registered with this kubelet yet.
     const isMounted = (await mounter.below(target)).includes(target);
     if (drivers.get(source.driver) === undefined && isMounted) {
@@ -180,71 +171,71 @@ export class CsiVolumes {
    */
   async tearDown(uid: string): Promise<void> {
     const problems: unknown[] = [];
-    for (const found of await this.#recordsOf(uid)) {
-      const staging = this.#stagingOf(found.driverName, found.volumeHandle);
-      await this.#turns
-        .take(staging, async () => this.#release(found, staging))
-        .catch((err: unknown) => problems.push(err));
-    }
+    for (const found of await readVolumes(this.#deps.rootDir, uid))
+      await this.#release(found).catch((err: unknown) => problems.push(err));
     if (problems.length > 0) throw problems[0];
     this.#mounted.delete(uid);
     if (this.#used.delete(uid)) this.#deps.onChange(this.inUse());
   }
 
-  async #release(found: Found, staging: string): Promise<void> {
+  /** The pod's record goes last: as long as a step can still fail, the next call must find the volume. */
+  async #release(found: FoundVolume): Promise<void> {
     const { drivers, mounter } = this.#deps;
-    const { driverName, volumeHandle, target, folder } = found;
-    const isMounted = (await mounter.below(target)).length > 0 || (await mounter.below(staging)).length > 0;
-    // After a reboot nothing is mounted: a driver that does not come back must not keep the pod.
-    const driver = isMounted ? drivers.need(driverName) : drivers.get(driverName);
-    await driver?.unpublish(volumeHandle, target);
-    // A device is a file in a folder of its volume.
-    await rm(target, { force: true }).catch(async () => removeEmptyFolder(target));
-    if (path.dirname(target) !== folder) await rmdir(path.dirname(target)).catch(() => undefined);
-    if (found.device === undefined) {
-      await rm(path.join(folder, recordFile), { force: true });
-      await removeEmptyFolder(folder);
-    } else await unlinkDevice(found.device);
-    if (found.volumeLifecycleMode === 'Ephemeral' || (await this.#isUsed(driverName, volumeHandle))) return;
-    if (found.device !== undefined) await forgetDriverDevice(this.#deps.rootDir, found.device.name);
-    await unstageVolume(driver, volumeHandle, staging);
-    this.#sizes.delete(staging);
+    const { target, folder } = found;
+    const record = found.record ?? (await this.#recover(found));
+    if (record === undefined) return;
+    const { driverName, volumeHandle } = record;
+    const staging = this.#stagingOf(driverName, volumeHandle);
+    await this.#turns.take(staging, async () => {
+      const isMounted = (await mounter.below(target)).length > 0 || (await mounter.below(staging)).length > 0;
+      // After a reboot nothing is mounted: a driver that does not come back must not keep the pod.
+      const driver = isMounted ? drivers.need(driverName) : drivers.get(driverName);
+      await driver?.unpublish(volumeHandle, target);
+      // A device is a file in a folder of its volume.
+      await rm(target, { force: true }).catch(async () => removeEmptyFolder(target));
+      if (path.dirname(target) !== folder) await removeIfEmpty(path.dirname(target));
+      const isLast = record.volumeLifecycleMode !== 'Ephemeral' && !(await this.#isUsedElsewhere(record, folder));
+      if (isLast) {
+        await unstageVolume(driver, volumeHandle, staging);
+        this.#sizes.delete(staging);
+      }
+      if (found.device !== undefined) return unlinkDevice(found.device, isLast);
+      await rm(found.file, { force: true });
+      await removeIfEmpty(folder);
+    });
   }
 
-  async #isUsed(driver: string, handle: string): Promise<boolean> {
-    const pods = await entriesIn(path.join(this.#deps.rootDir, 'pods'));
-    for (const uid of pods)
-      if ((await this.#recordsOf(uid)).some((row) => row.driverName === driver && row.volumeHandle === handle))
-        return true;
+  /**
+   * Rebuilds a damaged record from the PersistentVolume. Returns undefined if that is gone and nothing is mounted, as
+   * after the power loss that damaged the record.
+   */
+  async #recover({ folder, target, file }: FoundVolume): Promise<DriverVolume | undefined> {
+    const { objects, mounter } = this.#deps;
+    const isMounted = (await mounter.below(target)).length > 0;
+    const lookUp = async (): Promise<PersistentVolume | undefined> => objects.volume(path.basename(folder));
+    // The node loses access to the PersistentVolume with its last pod.
+    const csi = (await lookUp().catch(() => undefined))?.spec.csi;
+    if (csi !== undefined)
+      return { driverName: csi.driver, volumeHandle: csi.volumeHandle, volumeLifecycleMode: 'Persistent' };
+    if (!isMounted) return undefined;
+    throw new KubeletError('volume', `${file} is damaged, so the volume's driver is unknown; unmount ${target}`);
+  }
+
+  async #isUsedElsewhere({ driverName, volumeHandle }: DriverVolume, ownFolder: string): Promise<boolean> {
+    const { rootDir } = this.#deps;
+    for (const uid of await podUids(rootDir))
+      for (const { record, folder } of await readVolumes(rootDir, uid)) {
+        const isSame =
+          record === undefined
+            ? path.basename(folder) === path.basename(ownFolder)
+            : record.driverName === driverName && record.volumeHandle === volumeHandle;
+        if (isSame && folder !== ownFolder) return true;
+      }
     return false;
   }
 
-  async #recordsOf(uid: string): Promise<readonly Found[]> {
-    const found: Found[] = [];
-    for (const kind of ['volumes', 'volumeDevices']) {
-      const parent = path.join(this.#deps.rootDir, 'pods', uid, kind, plugin);
-      for (const name of await entriesIn(parent)) {
-        const { rootDir } = this.#deps;
-        const folder = path.join(parent, name);
-        const device = kind === 'volumes' ? undefined : ({ rootDir, uid, plugin: 'csi', name } as const);
-        // Earlier versions of this kubelet had a folder with the record in the place of the link.
-        const text =
-          (device === undefined ? undefined : await readIfThere(driverDeviceRecord(rootDir, name))) ??
-          (await readIfThere(path.join(folder, recordFile)));
-        if (text === undefined) continue;
-        const record = JSON.parse(text) as VolumeRecord;
-        const target = kind === 'volumes' ? path.join(folder, 'mount') : this.#blockTarget(record.specVolID, uid);
-        found.push({ ...record, folder, target, device });
-      }
-    }
-    return found;
-  }
-
   #folderOf(uid: string, { isBlock, name }: CsiSource): string {
-    return path.join(this.#deps.rootDir, 'pods', uid, isBlock ? 'volumeDevices' : 'volumes', plugin, name);
-  }
-  #blockTarget(name: string, uid: string): string {
-    return path.join(this.#deps.rootDir, 'plugins/kubernetes.io/csi/volumeDevices/publish', name, uid);
+    return path.join(this.#deps.rootDir, 'pods', uid, isBlock ? 'volumeDevices' : 'volumes', csiPlugin, name);
   }
   #stagingOf(driver: string, handle: string): string {
     return path.join(this.#deps.rootDir, 'plugins/kubernetes.io/csi', driver, sha256Hex(handle), 'globalmount');
@@ -272,7 +263,7 @@ export class CsiVolumes {
       volumeLifecycleMode: source.isInline ? 'Ephemeral' : 'Persistent',
     };
     await mkdir(path.dirname(file), { recursive: true, mode: 0o750 });
-    await writeFile(file, JSON.stringify(record));
+    await replaceFile(file, JSON.stringify(record));
   }
 
   #attachmentName({ handle, driver }: CsiSource): string {
@@ -291,6 +282,15 @@ export class CsiVolumes {
     const { clock, objects } = this.#deps;
     const name = this.#attachmentName(source);
     const endMs = clock.monotonicMs() + attachWaitMs;
+    // Until the Node lists the volume, the attach-detach controller is free to detach it under the mount.
+    while (this.#deps.isReported?.(uniqueName(source.driver, source.handle)) === false) {
+      if (clock.monotonicMs() > endMs)
+        throw new KubeletError(
+          'timeout',
+          "Volume has not been added to the list of VolumesInUse in the node's volume status",
+        );
+      await sleep(clock, reportLookMs);
+    }
     for (;;) {
       const attachment = await objects.attachment(name);
       // It may still be `attached` while the driver takes the volume away from an earlier pod.
@@ -417,13 +417,7 @@ export class CsiVolumes {
   }
 }
 
-async function readIfThere(file: string): Promise<string | undefined> {
-  return readFile(file, 'utf8').catch((err: unknown) => {
-    // ENOTDIR: what should be a folder is a link to a device.
-    if (isNotFound(err) || errorCode(err) === 'ENOTDIR') return undefined;
-    throw err;
-  });
-}
+type DriverVolume = Pick<VolumeRecord, 'driverName' | 'volumeHandle' | 'volumeLifecycleMode'>;
 
 interface MountContext {
   readonly publish_context: Readonly<Record<string, string>>;

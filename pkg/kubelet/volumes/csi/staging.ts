@@ -1,8 +1,10 @@
-import { mkdir, readFile, rm, rmdir, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, rm, rmdir } from 'node:fs/promises';
 import path from 'node:path';
 import { isNotFound } from '../../../base/errors.ts';
+import { isTemporaryName, replaceFile } from '../../../base/replace-file.ts';
 import { CriError } from '../../../cri/cri-error.ts';
 import type { NodeStageVolumeRequest } from '../../../generated/grpc/csi.ts';
+import { entriesIn } from '../../contracts/folder-entries.ts';
 import type { CsiDriver } from './csi-driver.ts';
 
 export const recordFile = 'vol_data.json';
@@ -40,7 +42,8 @@ export async function stageVolume(
   const file = path.join(path.dirname(folder), recordFile);
   const known = await readRecord(file);
   await mkdir(folder, { recursive: true, mode: 0o750 });
-  if (known === undefined) await writeFile(file, JSON.stringify({ driverName, volumeHandle } satisfies StagingRecord));
+  if (known === undefined)
+    await replaceFile(file, JSON.stringify({ driverName, volumeHandle } satisfies StagingRecord));
   try {
     await driver.stage(request);
   } catch (err) {
@@ -48,7 +51,7 @@ export async function stageVolume(
     throw err;
   }
   const record: StagingRecord = { driverName, volumeHandle, isStaged: 'true' };
-  if (known?.isStaged === undefined) await writeFile(file, JSON.stringify(record));
+  if (known?.isStaged === undefined) await replaceFile(file, JSON.stringify(record));
 }
 
 /** Has the driver give back what it may have staged. Without a driver, after a reboot, only the folders go. */
@@ -57,15 +60,23 @@ export async function unstageVolume(driver: CsiDriver | undefined, handle: strin
   if (driver !== undefined && (await readRecord(file)) !== undefined) await driver.unstage(handle, folder);
   await removeEmptyFolder(folder);
   await rm(file, { force: true });
-  await removeEmptyFolder(path.dirname(folder));
+  const parent = path.dirname(folder);
+  for (const name of (await entriesIn(parent)).filter(isTemporaryName)) await rm(path.join(parent, name));
+  await removeEmptyFolder(parent);
 }
 
-async function readRecord(file: string): Promise<StagingRecord | undefined> {
+async function readRecord(file: string): Promise<Pick<StagingRecord, 'isStaged'> | undefined> {
   const text = await readFile(file, 'utf8').catch((err: unknown) => {
     if (isNotFound(err)) return undefined;
     throw err;
   });
-  return text === undefined ? undefined : (JSON.parse(text) as StagingRecord);
+  if (text === undefined) return undefined;
+  try {
+    return (JSON.parse(text) as StagingRecord | null) ?? {};
+  } catch {
+    // Earlier kubelets wrote it in place. The driver may have the volume.
+    return { isStaged: 'true' };
+  }
 }
 
 /** Never removes content: what is still in the folder may be mounted. */

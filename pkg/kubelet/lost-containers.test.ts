@@ -1,0 +1,74 @@
+import { writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import { savedAtFile } from '../api/restored-node.ts';
+import type { ContainerStatus, Pod } from '../generated/types/core-v1.ts';
+import { KubeletRig } from './testing/kubelet-rig.ts';
+
+// Time is virtual, but files are real, and slow on a busy host.
+jest.setTimeout(240_000);
+
+let rig: KubeletRig;
+beforeEach(async () => {
+  rig = new KubeletRig();
+  await rig.start();
+});
+afterEach(async () => rig.end());
+
+const statusOf = (name: string): ContainerStatus | undefined => {
+  const { containerStatuses = [], initContainerStatuses = [] } = rig.pod('p')?.status ?? {};
+  return [...containerStatuses, ...initContainerStatuses].find((status) => status.name === name);
+};
+
+async function run(spec: Partial<Pod['spec']>, name = 'p'): Promise<void> {
+  rig.run('p', spec);
+  await rig.until('it runs', () => statusOf(name)?.state?.running !== undefined);
+}
+
+async function removeContainer(name: string): Promise<void> {
+  rig.runtime.takeCalls();
+  for (const { id } of rig.runtime.named(name)) await rig.runtime.removeContainer(id);
+}
+
+/** Restarts the kubelet on a runtime that has lost everything. */
+async function wipeRuntime(): Promise<void> {
+  await rig.stopKubelet();
+  for (const { id } of await rig.runtime.listContainers()) await rig.runtime.removeContainer(id);
+  for (const { id } of await rig.runtime.listPodSandboxes()) await rig.runtime.removePodSandbox(id);
+  rig.runtime.takeCalls();
+  rig.startKubelet();
+}
+
+const init = { initContainers: [{ name: 'init', image: 'busybox:1' }] };
+
+test.each([
+  ['its container', {}, 'p', () => removeContainer('p')],
+  ['everything', {}, 'p', wipeRuntime],
+  ['its init container', init, 'init', () => removeContainer('init')],
+])('a pod with restartPolicy Never fails when the runtime loses %s', async (_, spec, name, lose) => {
+  await run({ restartPolicy: 'Never', ...spec }, name);
+  await lose();
+  await rig.until('it has failed', () => rig.pod('p')?.status.phase === 'Failed');
+  expect(statusOf(name)?.state?.terminated).toMatchObject({ exitCode: 137, reason: 'ContainerStatusUnknown' });
+  expect(rig.runtime.takeCalls()['createContainer']).toBeUndefined();
+});
+
+test('a completed container that is lost stays completed, and a running one restarts with OnFailure', async () => {
+  const containers = ['done', 'p'].map((name) => ({ name, image: 'busybox:1' }));
+  await run({ restartPolicy: 'OnFailure', containers });
+  rig.runtime.exit('done', 0);
+  await rig.until('it has completed', () => statusOf('done')?.state?.terminated !== undefined);
+  await wipeRuntime();
+  await rig.until('the other has restarted', () => statusOf('p')?.restartCount === 1 && statusOf('p')?.ready === true);
+  expect(rig.runtime.named('done')).toEqual([]);
+  expect(statusOf('done')?.state?.terminated?.exitCode).toBe(0);
+});
+
+test('a pod of a saved cluster starts again once, whatever its restart policy', async () => {
+  await run({ restartPolicy: 'Never' });
+  await writeFile(path.join(rig.folder, savedAtFile), new Date(rig.clock.nowMs()).toISOString());
+  await rig.play(2);
+  await wipeRuntime();
+  await rig.until('it runs again', () => statusOf('p')?.restartCount === 1 && statusOf('p')?.ready === true);
+  await wipeRuntime();
+  await rig.until('it has failed', () => rig.pod('p')?.status.phase === 'Failed');
+});

@@ -1,0 +1,108 @@
+import { afterExit, mayRestartAll } from '../../api/restart-rules.ts';
+import type {
+  Container,
+  ContainerStateTerminated,
+  ContainerStatus,
+  Pod,
+  PodStatus,
+} from '../../generated/types/core-v1.ts';
+import { latestContainer, type PodRuntimeState, readySandbox, type RuntimeContainer } from './runtime-state.ts';
+
+const unknownEnd: ContainerStateTerminated = {
+  exitCode: 137,
+  reason: 'ContainerStatusUnknown',
+  message: 'The container could not be located when the pod was deleted.  The container used to be Running',
+};
+
+/**
+ * Remembers which containers of a pod have run. A container can disappear from the runtime (`crictl rm`, a lost data
+ * directory), and one that must not run twice would then look as if it had never started.
+ */
+export class ContainerHistory {
+  /** By container name: the last status in which it was running or terminated. */
+  readonly #last = new Map<string, ContainerStatus>();
+  /** Exited containers that stand in for lost ones, by container name. */
+  readonly #lost = new Map<string, RuntimeContainer>();
+  constructor(status: PodStatus | undefined) {
+    this.note(status);
+  }
+
+  note(status: PodStatus | undefined): void {
+    const { initContainerStatuses = [], containerStatuses = [], ephemeralContainerStatuses = [] } = status ?? {};
+    for (const one of [...initContainerStatuses, ...containerStatuses, ...ephemeralContainerStatuses]) {
+      if (one.containerID === undefined) continue;
+      // It waits to start again: the kubelet has decided that already.
+      if (one.state?.waiting !== undefined) this.#last.delete(one.name);
+      else this.#last.set(one.name, one);
+    }
+  }
+
+  lastInstance(name: string): ContainerStatus | undefined {
+    return this.#last.get(name);
+  }
+
+  /**
+   * Looks for containers that have run, must not run again, and are missing. `state` must be fresh: a cached one can be
+   * older than a container. Containers that started before `savedAtMs` were left behind by a save, not lost.
+   */
+  findLost(
+    pod: Pod,
+    state: PodRuntimeState,
+    { nowMs, savedAtMs = -Infinity }: { readonly nowMs: number; readonly savedAtMs?: number | undefined },
+  ): void {
+    // The kubelet itself removes the containers of such a pod to restart them.
+    if (mayRestartAll(pod)) return;
+    const { initContainers = [], containers, ephemeralContainers = [] } = pod.spec;
+    const ephemeral = ephemeralContainers as readonly Container[];
+    for (const container of [...initContainers, ...containers, ...ephemeral]) {
+      const { name } = container;
+      const last = this.#last.get(name);
+      if (last === undefined || this.#lost.has(name) || latestContainer(state, name) !== undefined) continue;
+      const end = last.state?.terminated ?? { ...unknownEnd, ...last.state?.running };
+      // An init container that has completed runs again in a new sandbox.
+      if (initContainers.includes(container) && end.exitCode === 0) continue;
+      const stays = ephemeral.includes(container) || afterExit(pod, container, end.exitCode) === 'stay';
+      if (stays && !(Date.parse(end.startedAt ?? '') <= savedAtMs))
+        this.#lost.set(name, standIn(last, end, readySandbox(state)?.id ?? '', nowMs));
+    }
+  }
+
+  /** Returns the state with an exited container in the place of each lost one. */
+  withLost(state: PodRuntimeState): PodRuntimeState {
+    const lost = [...this.#lost.values()].filter(({ name }) => latestContainer(state, name) === undefined);
+    return lost.length === 0 ? state : { ...state, containers: [...state.containers, ...lost] };
+  }
+}
+
+function standIn(
+  last: ContainerStatus,
+  end: ContainerStateTerminated,
+  sandboxId: string,
+  nowMs: number,
+): RuntimeContainer {
+  const nanoseconds = (time: string | undefined): number => (Date.parse(time ?? '') || nowMs) * 1e6;
+  const { name, containerID: reference = '', restartCount, image, imageID: imageRef } = last;
+  return {
+    id: reference.replace(/^.*:\/\//, ''),
+    reference,
+    sandboxId,
+    name,
+    attempt: restartCount,
+    restartCount,
+    state: 'CONTAINER_EXITED',
+    createdAtNs: nanoseconds(end.startedAt),
+    startedAtNs: nanoseconds(end.startedAt),
+    finishedAtNs: nanoseconds(end.finishedAt),
+    exitCode: end.exitCode,
+    reason: end.reason ?? '',
+    message: end.message ?? '',
+    image,
+    imageRef,
+    hash: '',
+    labels: {},
+    annotations: {},
+    logPath: '',
+    mounts: [],
+    stopSignal: '',
+  };
+}

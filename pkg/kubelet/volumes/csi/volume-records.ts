@@ -1,0 +1,87 @@
+import { readdir, readFile } from 'node:fs/promises';
+import path from 'node:path';
+import { errorCode, isNotFound } from '../../../base/errors.ts';
+import { entriesIn } from '../../contracts/folder-entries.ts';
+import { driverDeviceRecord, type PodDevice } from '../device-links.ts';
+import { recordFile } from './staging.ts';
+
+export const csiPlugin = 'kubernetes.io~csi';
+
+/** What is needed to unmount a volume later, also by another kubelet: upstream's file, with upstream's keys. */
+export interface VolumeRecord {
+  readonly specVolID: string;
+  readonly volumeHandle: string;
+  readonly driverName: string;
+  readonly nodeName: string;
+  readonly attachmentID: string;
+  readonly volumeLifecycleMode: 'Persistent' | 'Ephemeral';
+}
+
+/** A CSI volume in a pod's directory. */
+export interface FoundVolume {
+  readonly file: string;
+  /** Undefined if the file is damaged. */
+  readonly record: VolumeRecord | undefined;
+  /** The pod's directory for the volume; a link for a block volume. */
+  readonly folder: string;
+  /** Set for a block volume. */
+  readonly device: PodDevice | undefined;
+  readonly target: string;
+}
+
+export function blockTarget(rootDir: string, name: string, uid: string): string {
+  return path.join(rootDir, 'plugins/kubernetes.io/csi/volumeDevices/publish', name, uid);
+}
+
+/** Returns the uids of the pods that have a directory. */
+export async function podUids(rootDir: string): Promise<readonly string[]> {
+  const entries = await readdir(path.join(rootDir, 'pods'), { withFileTypes: true }).catch((err: unknown) => {
+    if (isNotFound(err)) return [];
+    throw err;
+  });
+  return entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
+}
+
+/** Rejects if a record cannot be read: the volume would count as unused. */
+export async function readVolumes(rootDir: string, uid: string): Promise<readonly FoundVolume[]> {
+  const found: FoundVolume[] = [];
+  for (const kind of ['volumes', 'volumeDevices']) {
+    const parent = path.join(rootDir, 'pods', uid, kind, csiPlugin);
+    for (const name of await entriesIn(parent)) {
+      const folder = path.join(parent, name);
+      const device = kind === 'volumes' ? undefined : ({ rootDir, uid, plugin: 'csi', name } as const);
+      // Earlier versions of this kubelet had a directory with the record in the place of a block volume's link.
+      const files = [
+        ...(device === undefined ? [] : [driverDeviceRecord(rootDir, name)]),
+        path.join(folder, recordFile),
+      ];
+      for (const file of files) {
+        const text = await readIfThere(file);
+        if (text === undefined) continue;
+        const target = device === undefined ? path.join(folder, 'mount') : blockTarget(rootDir, name, uid);
+        found.push({ file, record: parseRecord(text), folder, target, device });
+        break;
+      }
+    }
+  }
+  return found;
+}
+
+function parseRecord(text: string): VolumeRecord | undefined {
+  try {
+    const record = JSON.parse(text) as VolumeRecord;
+    if (typeof record.driverName !== 'string' || typeof record.volumeHandle !== 'string') return undefined;
+    // Upstream's records of block volumes have no lifecycle mode.
+    return { ...record, volumeLifecycleMode: record.volumeLifecycleMode === 'Ephemeral' ? 'Ephemeral' : 'Persistent' };
+  } catch {
+    return undefined;
+  }
+}
+
+async function readIfThere(file: string): Promise<string | undefined> {
+  return readFile(file, 'utf8').catch((err: unknown) => {
+    // ENOTDIR: what should be a directory is a link to a device.
+    if (isNotFound(err) || errorCode(err) === 'ENOTDIR') return undefined;
+    throw err;
+  });
+}
