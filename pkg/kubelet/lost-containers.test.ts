@@ -1,4 +1,4 @@
-import { writeFile } from 'node:fs/promises';
+import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { savedAtFile } from '../api/restored-node.ts';
 import type { ContainerStatus, Pod } from '../generated/types/core-v1.ts';
@@ -71,4 +71,30 @@ test('a pod of a saved cluster starts again once, whatever its restart policy', 
   await rig.until('it runs again', () => statusOf('p')?.restartCount === 1 && statusOf('p')?.ready === true);
   await wipeRuntime();
   await rig.until('it has failed', () => rig.pod('p')?.status.phase === 'Failed');
+});
+
+test('a sandbox whose pause process has died is stopped before its successor starts', async () => {
+  await run({});
+  const [old] = await rig.runtime.listPodSandboxes();
+  const stop = jest.spyOn(rig.runtime, 'stopPodSandbox');
+  rig.runtime.loseSandboxes({ areProcessesLeft: true });
+  await rig.until('it runs again', () => statusOf('p')?.restartCount === 1);
+  expect(stop.mock.calls).toEqual([[old?.id]]);
+});
+
+test('logs go with their containers and pods, and a new instance never appends to an old log', async () => {
+  const logs = path.join(rig.folder, 'logs');
+  await run({});
+  const folder = path.dirname(rig.runtime.named('p')[0]?.logPath ?? '');
+  for (const count of [1, 2, 3]) {
+    rig.runtime.exit('p', 1);
+    await rig.until('it has restarted', () => statusOf('p')?.restartCount === count && statusOf('p')?.ready === true);
+  }
+  expect(await readdir(folder)).toEqual(['2.log', '3.log']);
+  await writeFile(path.join(folder, '7.log.20261120-140000.gz'), '');
+  await mkdir(path.join(logs, 'default_gone_uid'));
+  await wipeRuntime();
+  await rig.until('it runs again', () => statusOf('p')?.restartCount === 8);
+  await rig.play(30);
+  expect(await readdir(logs)).toEqual([path.basename(path.dirname(folder))]);
 });

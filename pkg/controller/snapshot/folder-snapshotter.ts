@@ -148,7 +148,8 @@ class FolderSnapshotter {
 
   /** Clears the node's answer once it is in the content. */
   async #forget(content: VolumeSnapshotContent, signal: AbortSignal): Promise<void> {
-    const place = this.#place(content);
+    // The volume may be gone by now.
+    const place = parseSnapshotHandle(content.status?.snapshotHandle ?? '') ?? this.#place(content);
     if (typeof place !== 'string') await this.syncFolder(place.folder, signal);
   }
 

@@ -42,8 +42,12 @@ export class ServedInformers implements Runnable {
 
   async #untilChanged(signal: AbortSignal): Promise<void> {
     await new Promise<void>((resolve) => {
-      this.#changed = resolve;
-      signal.addEventListener('abort', () => resolve(), { once: true });
+      const done = (): void => {
+        signal.removeEventListener('abort', done);
+        resolve();
+      };
+      this.#changed = done;
+      signal.addEventListener('abort', done);
     });
   }
 }

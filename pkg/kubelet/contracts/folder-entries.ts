@@ -20,7 +20,7 @@ export async function exists(file: string): Promise<boolean> {
     await access(file);
     return true;
   } catch (err) {
-    if (isNotFound(err)) return false;
+    if (isNotFound(err) || errorCode(err) === 'ENOTDIR') return false;
     throw err;
   }
 }

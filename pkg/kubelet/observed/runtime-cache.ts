@@ -364,7 +364,7 @@ export class RuntimeCache implements Runnable {
       const message = status.state === 'CONTAINER_EXITED' ? await terminationMessage(status) : '';
       return {
         ...status,
-        ...(message === '' ? {} : { message }),
+        ...(message === '' ? {} : { message: status.message === '' ? message : `${status.message}: ${message}` }),
         sandboxId: container.sandboxId,
         reference: `${await this.#name()}://${container.id}`,
         hash: annotations[containerHashAnnotation] ?? '',

@@ -15,18 +15,19 @@ const fallbackLines = 80;
 export async function terminationMessage(status: ContainerStatus): Promise<string> {
   const wanted = status.annotations[messagePathAnnotation];
   const mount = status.mounts.find(({ container_path: target }) => target === wanted);
-  const text = mount === undefined ? '' : await readStart(mount.host_path);
+  const text = mount === undefined ? '' : await readEnd(mount.host_path);
   if (text !== '' || status.exitCode === 0 || status.annotations[messagePolicyAnnotation] !== 'FallbackToLogsOnError')
     return text;
   return lastLines(status.logPath, fallbackLines, fallbackBytesMax);
 }
 
-async function readStart(file: string): Promise<string> {
+async function readEnd(file: string): Promise<string> {
   try {
     const handle = await open(file, 'r');
     try {
       const buffer = Buffer.alloc(messageBytesMax);
-      const { bytesRead } = await handle.read(buffer, 0, messageBytesMax, 0);
+      const start = Math.max(0, (await handle.stat()).size - messageBytesMax);
+      const { bytesRead } = await handle.read(buffer, 0, messageBytesMax, start);
       return buffer.toString('utf8', 0, bytesRead);
     } finally {
       await handle.close();

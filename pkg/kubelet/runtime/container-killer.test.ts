@@ -1,10 +1,13 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { sleep, VirtualClock } from '../../base/clock.ts';
 import { play } from '../../client/testing/play.ts';
 import { silentLogger } from '../../base/log.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import type { ContainerState } from '../../cri/messages.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
-import { preStopAnnotation, stopSignalAnnotation } from '../contracts/labels.ts';
+import { portsAnnotation, preStopAnnotation, stopSignalAnnotation } from '../contracts/labels.ts';
 import type { PodRuntimeState, RuntimeContainer } from '../pod/runtime-state.ts';
 import { ContainerKiller } from './container-killer.ts';
 import { PodEvents } from '../contracts/events.ts';
@@ -137,4 +140,17 @@ test('when the grace period is over, all containers have two more seconds, toget
 test('a shorter grace period also applies to hooks that run, and to sidecars that wait', async () => {
   const stops = ['main', 'first', 'second'].map((name) => `5 stop ${name} within 2`);
   expect((await endPod({ hook: 20, exit: 5 }, { shortenAt: 4 })).toSorted()).toEqual([...hooks, ...stops].toSorted());
+});
+
+test('the preStop hook of a pod that is gone from the API finds its named port', async () => {
+  const requests: unknown[] = [];
+  const server = createServer(({ url }, response) => void response.end(String(requests.push(url))));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const annotations = {
+    [preStopAnnotation]: JSON.stringify({ httpGet: { port: 'http', path: '/drain' } }),
+    [portsAnnotation]: JSON.stringify([{ name: 'http', containerPort: (server.address() as AddressInfo).port }]),
+  };
+  await setUp(undefined).killer.kill('u', container({ annotations }), request, '127.0.0.1');
+  server.close();
+  expect(requests).toEqual(['/drain']);
 });

@@ -5,7 +5,7 @@ import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import { isCriError } from '../../cri/cri-error.ts';
 import type { Container, LifecycleHandler, Pod } from '../../generated/types/core-v1.ts';
 import { isSidecar } from '../../api/pod.ts';
-import { podGraceAnnotation, preStopAnnotation, stopSignalAnnotation } from '../contracts/labels.ts';
+import { podGraceAnnotation, portsAnnotation, preStopAnnotation, stopSignalAnnotation } from '../contracts/labels.ts';
 import { type PodRuntimeState, readySandbox, type RuntimeContainer, runningContainers } from '../pod/runtime-state.ts';
 import { signalNumber } from '../pod/stop-signal.ts';
 import type { PodEvents } from '../contracts/events.ts';
@@ -148,6 +148,7 @@ export class ContainerKiller {
     const own = [...(pod?.spec.initContainers ?? []), ...(pod?.spec.containers ?? [])];
     const spec: Pick<Container, 'name' | 'ports'> = own.find(({ name }) => name === container.name) ?? {
       name: container.name,
+      ports: JSON.parse(container.annotations[portsAnnotation] ?? '[]') as Container['ports'],
     };
     const hook = JSON.parse(text) as LifecycleHandler;
     const running = runHook(

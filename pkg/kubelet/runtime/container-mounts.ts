@@ -38,12 +38,14 @@ export interface MountInputs {
   readonly random: Random;
 }
 
-/** Whether the volume is read-only: its files are managed by the kubelet, or the claim is read-only. */
+/** Whether the volume is read-only: its files are managed by the kubelet, or its source says so. */
 function isReadOnly({ spec }: Pod, name: string): boolean {
   const volume = spec.volumes?.find((candidate) => candidate.name === name);
   return (
     volume !== undefined &&
-    (isLive(volume) || volume.image !== undefined || volume.persistentVolumeClaim?.readOnly === true)
+    (isLive(volume) ||
+      volume.image !== undefined ||
+      [volume.persistentVolumeClaim, volume.csi, volume.nfs].some((source) => source?.readOnly === true))
   );
 }
 

@@ -1,4 +1,4 @@
-import type { Container, EnvVar, FileKeySelector, Pod } from '../../generated/types/core-v1.ts';
+import type { ConfigMap, Container, EnvVar, FileKeySelector, Pod } from '../../generated/types/core-v1.ts';
 import { type ClusterObjects, objectFreshMs } from '../cluster/cluster-objects.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 import { podFieldValue, resourceValue, type NodeFacts } from '../pod/downward.ts';
@@ -41,6 +41,9 @@ export async function containerVariables(
   return all;
 }
 
+/** `binaryData` is for volumes only: it can hold NUL bytes, with which no process starts. */
+const textValues = (map: ConfigMap): ReadonlyMap<string, Buffer> => configMapContents({ ...map, binaryData: {} });
+
 async function fromSource(
   namespace: string,
   source: NonNullable<Container['envFrom']>[number],
@@ -52,7 +55,7 @@ async function fromSource(
   if (source.configMapRef !== undefined) {
     const { name = '', optional } = source.configMapRef;
     const found = await objects.configMap(namespace, name, objectFreshMs);
-    if (found !== undefined) return named(configMapContents(found));
+    if (found !== undefined) return named(textValues(found));
     if (optional !== true) throw new KubeletError('configError', `configmap "${name}" not found`);
   }
   if (source.secretRef !== undefined) {
@@ -87,7 +90,7 @@ async function variableValue(
   if (valueFrom.configMapKeyRef !== undefined) {
     const { name = '', key, optional } = valueFrom.configMapKeyRef;
     const found = await context.objects.configMap(namespace, name, objectFreshMs);
-    const content = found === undefined ? undefined : configMapContents(found).get(key);
+    const content = found === undefined ? undefined : textValues(found).get(key);
     if (content !== undefined || optional === true) return content?.toString('utf8');
     throw new KubeletError(
       'configError',

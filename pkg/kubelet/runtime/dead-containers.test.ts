@@ -4,7 +4,13 @@ import type { PodRuntimeState } from '../pod/runtime-state.ts';
 import { removeDeadContainers } from './dead-containers.ts';
 
 test('a container that cannot be removed keeps neither the others nor its pod', async () => {
-  const ended = ['3', '2', '1'].map((id) => ({ id, name: 'a', state: 'CONTAINER_EXITED', sandboxId: 'new' }));
+  const ended = ['3', '2', '1'].map((id) => ({
+    id,
+    name: 'a',
+    state: 'CONTAINER_EXITED',
+    sandboxId: 'new',
+    logPath: '',
+  }));
   const sandboxes = ['new', 'old'].map((id) => ({ id, state: 'SANDBOX_NOTREADY' }));
   const state = { containers: ended, sandboxes } as unknown as PodRuntimeState;
   const removed: string[] = [];

@@ -1,6 +1,7 @@
 import { errorMessage } from '../../base/errors.ts';
 import type { Logger } from '../../base/log.ts';
-import type { PodRuntimeState } from '../pod/runtime-state.ts';
+import { removeLog } from '../logs/log-files.ts';
+import type { PodRuntimeState, RuntimeContainer } from '../pod/runtime-state.ts';
 
 /** Exited instances kept for each container: the last one, for `logs --previous` and lastState. */
 const deadMax = 1;
@@ -44,6 +45,15 @@ export async function removeDeadContainers(
     (id: string) =>
     (err: unknown): void =>
       logger.warn({ id, cause: errorMessage(err) }, 'an ended container or sandbox cannot be removed');
-  for (const id of containers) await removeContainer(id).catch(told(id));
+  const remove = async ({ id, logPath, name }: RuntimeContainer): Promise<void> => {
+    // The log goes first: nothing finds it after the container. Earlier kubelets could give two instances one log.
+    const isShared = state.containers.some(
+      (other) => other.name === name && other.logPath === logPath && !containers.includes(other.id),
+    );
+    if (logPath !== '' && !isShared) await removeLog(logPath);
+    await removeContainer(id);
+  };
+  for (const container of state.containers.filter(({ id }) => containers.includes(id)))
+    await remove(container).catch(told(container.id));
   for (const id of sandboxes) await removeSandbox(id).catch(told(id));
 }

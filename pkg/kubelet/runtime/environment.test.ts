@@ -42,3 +42,13 @@ test('a file or a key that is missing stops the container, unless it is optional
 test('files of the node are not read', async () => {
   for (const file of ['out', '../node.env', '.']) await expect(variables(file, 'PORT')).rejects.toThrow('not found');
 });
+
+test('envFrom leaves out the binaryData of a ConfigMap', async () => {
+  const container = { name: 'c', envFrom: [{ configMapRef: { name: 'm' } }] };
+  const pod = { metadata: { name: 'p' }, spec: { containers: [container] } } as unknown as Pod;
+  const map = { data: { A: 'text' }, binaryData: { B: 'AAE=' } };
+  const objects = { services: () => [], configMap: async () => map } as unknown as ClusterObjects;
+  expect([...(await containerEnvironment(pod, container, objects, {} as NodeFacts, new Map()))]).toEqual([
+    ['A', 'text'],
+  ]);
+});

@@ -27,6 +27,7 @@ import {
 } from '../pod/runtime-state.ts';
 import { podLogFolder, sandboxConfig } from '../pod/sandbox-config.ts';
 import type { WaitingReason } from '../pod/status.ts';
+import { nextInstance } from '../logs/log-files.ts';
 import { linkLog } from '../logs/log-links.ts';
 import { containerLogPath } from './container-config.ts';
 import type { PodResizer } from './pod-resizer.ts';
@@ -112,6 +113,7 @@ export class PodRuntime {
         return { retryAfterMs: undefined };
       }
     }
+    if (actions.createSandbox) await this.#releaseNetwork(pod, state);
     if (actions.restartAll !== undefined) return this.#restartAll(pod, state, actions.restartAll, onProgress);
     const podIp = readySandbox(state)?.ips[0] ?? '127.0.0.1';
     await Promise.all(
@@ -146,6 +148,17 @@ export class PodRuntime {
       cache.relistSoon();
     }
     return { retryAfterMs: retries.length === 0 ? undefined : Math.min(...retries) };
+  }
+
+  /** A sandbox whose pause process has died keeps its address and its host ports until it is stopped. */
+  async #releaseNetwork(pod: Pod, { sandboxes: [last] }: PodRuntimeState): Promise<void> {
+    if (last?.state !== 'SANDBOX_NOTREADY' || last.hostNetwork || last.ips.length === 0) return;
+    const { cri, gate, logger } = this.#deps;
+    await gate
+      .run(pod, async () => cri.stopPodSandbox(last.id))
+      .catch((err: unknown) =>
+        logger.warn({ pod: formatPod(pod), cause: errorMessage(err) }, 'cannot stop the previous sandbox'),
+      );
   }
 
   /**
@@ -365,7 +378,11 @@ export class PodRuntime {
     const last = latestContainer(state, container.name);
     const restartCount =
       last === undefined
-        ? (this.#restarts.get(podUid(pod))?.get(container.name) ?? inputs.restartCount(container.name))
+        ? (this.#restarts.get(podUid(pod))?.get(container.name) ??
+          Math.max(
+            inputs.restartCount(container.name),
+            await nextInstance(path.join(config.log_directory, container.name)),
+          ))
         : last.restartCount + 1;
     const type = containerTypeOf(pod, container.name);
     const id = await createContainer(this.#deps, inputs, container, { sandboxId, config, state, restartCount }).catch(

@@ -1,4 +1,4 @@
-import { mkdir, open, readdir } from 'node:fs/promises';
+import { mkdir, readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
 import type { RuntimeHandler, UserNamespace } from '../../cri/messages.ts';
@@ -55,7 +55,8 @@ export class UserNamespaces {
     const { podsFolder, idsPerPod, podsMax, ids } = this.#deps;
     this.#ids = (await ids()) ?? this.#ids;
     assertUsable(this.#ids, idsPerPod, podsMax);
-    for (const uid of await readdir(podsFolder)) await this.#read(uid);
+    for (const entry of await readdir(podsFolder, { withFileTypes: true }))
+      if (entry.isDirectory()) await this.#read(entry.name);
   }
 
   /** Returns the namespace for the pod's sandbox and containers. Rejects if its handler cannot make one. */
@@ -138,21 +139,10 @@ export class UserNamespaces {
     try {
       await mkdir(folder, { recursive: true, mode: 0o750 });
       await writeStateFile(path.join(folder, fileName), { uidMappings: mappings, gidMappings: mappings });
-      await syncFolder(folder);
     } catch (err) {
       this.#firstIds.delete(uid);
       throw err;
     }
     return first;
-  }
-}
-
-/** After a power failure, the pod's volumes must not be there without the ids that own their files. */
-async function syncFolder(folder: string): Promise<void> {
-  const handle = await open(folder);
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
   }
 }

@@ -54,3 +54,8 @@ test('a link that leads nowhere is refused by the name of the subPath', async ()
   const problem = await bindSubPath(volume, 'link', path.join(root, 'target'), mounter).catch(errorMessage);
   expect(problem).toMatch(/^failed to prepare subPath "link": .*ENOENT/);
 });
+
+test('a volume that is the root directory has subPaths', async () => {
+  await bindSubPath('/', path.relative('/', path.join(volume, 'new')), path.join(root, 'target'), mounter);
+  expect(calls).toEqual(['bind']);
+});

@@ -34,6 +34,13 @@ export async function bindSubPath(
   });
 }
 
+/** The volume can be the hostPath `/`. */
+const isInside = (base: string, file: string): boolean => file === base || file.startsWith(path.join(base, '/'));
+
+function ifMissing(err: unknown): undefined {
+  if (!isNotFound(err) && errorCode(err) !== 'ENOTDIR') throw err;
+}
+
 async function bindInside(volume: string, subPath: string, target: string, mounter: BindMounter): Promise<void> {
   const base = await realpath(volume);
   const wantedPath = path.join(base, subPath);
@@ -41,8 +48,7 @@ async function bindInside(volume: string, subPath: string, target: string, mount
     throw new KubeletError('volume', 'it must be relative and must not contain ".."');
   await makeMissing(base, wantedPath, (await stat(base)).mode & 0o7777);
   const resolved = await realpath(wantedPath);
-  if (resolved !== base && !resolved.startsWith(`${base}/`))
-    throw new KubeletError('volume', 'it is outside of its volume');
+  if (!isInside(base, resolved)) throw new KubeletError('volume', 'it is outside of its volume');
   const handle = await openInside(base, path.relative(base, resolved));
   try {
     const wanted = await handle.stat();
@@ -61,7 +67,7 @@ async function bindInside(volume: string, subPath: string, target: string, mount
 
 /** Creates the file or folder to mount on, replacing an old one of the wrong type. */
 async function makeTarget(target: string, folder: boolean): Promise<void> {
-  const found = await stat(target).catch(() => undefined);
+  const found = await stat(target).catch(ifMissing);
   if (found !== undefined && found.isDirectory() !== folder)
     await (found.isDirectory() ? rmdir(target) : unlink(target));
   await mkdir(folder ? target : path.dirname(target), { recursive: true });
@@ -81,8 +87,7 @@ async function makeMissing(base: string, wanted: string, mode: number): Promise<
     if (wanted === base || parent === wanted) return;
     await makeMissing(base, parent, mode);
     const real = await realpath(parent);
-    if (real !== base && !real.startsWith(`${base}/`))
-      throw new KubeletError('volume', `"${wanted}" is outside of its volume`);
+    if (!isInside(base, real)) throw new KubeletError('volume', `"${wanted}" is outside of its volume`);
     const name = path.basename(wanted);
     const handle = await openInside(base, path.relative(base, real));
     try {
@@ -103,8 +108,8 @@ async function makeMissing(base: string, wanted: string, mode: number): Promise<
  */
 export async function readVolumeFile(volume: string, name: string, bytesMax: number): Promise<string | undefined> {
   const base = await realpath(volume);
-  const resolved = await realpath(path.join(base, name)).catch(() => undefined);
-  if (resolved === undefined || !resolved.startsWith(`${base}/`)) return undefined;
+  const resolved = await realpath(path.join(base, name)).catch(ifMissing);
+  if (resolved === undefined || !isInside(base, resolved)) return undefined;
   const handle = await openInside(base, path.relative(base, resolved));
   try {
     const found = await handle.stat();

@@ -1,10 +1,13 @@
+import path from 'node:path';
 import { type Clock, sleep } from '../../base/clock.ts';
 import { relaxed } from '../../base/shared-beats.ts';
 import { errorMessage } from '../../base/errors.ts';
+import { removeTree } from '../../base/file-tree.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import type { AllocationFiles } from '../placement/allocation-files.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
+import { entriesIn } from '../contracts/folder-entries.ts';
 import type { PodCgroups } from '../cgroups/pod-cgroups.ts';
 import type { KubeletSettings } from '../settings/config.ts';
 import type { ImageCollector } from '../images/image-collector.ts';
@@ -141,5 +144,12 @@ export class Housekeeping implements Runnable {
       await this.#guarded(`folder of pod ${uid}`, async () => volumes.tearDown(uid));
     for (const uid of (await cgroups.uids()).filter(isLeft))
       await this.#guarded(`cgroup of pod ${uid}`, async () => void (await cgroups.remove(uid)));
+    const { podLogsDir } = this.#deps.settings;
+    for (const name of await entriesIn(podLogsDir)) {
+      // NAMESPACE_NAME_UID
+      const uid = /^[^_]+_[^_]+_([^_]+)$/.exec(name)?.[1];
+      if (uid !== undefined && isLeft(uid))
+        await this.#guarded(`logs of pod ${uid}`, async () => removeTree(path.join(podLogsDir, name)));
+    }
   }
 }

@@ -1,0 +1,16 @@
+import { rm } from 'node:fs/promises';
+import path from 'node:path';
+import { entriesIn } from '../contracts/folder-entries.ts';
+
+/** Removes the log of one instance of a container, with its rotated parts. The runtime leaves them. */
+export async function removeLog(file: string): Promise<void> {
+  const [folder, own] = [path.dirname(file), path.basename(file)];
+  for (const name of await entriesIn(folder))
+    if (name === own || name.startsWith(`${own}.`)) await rm(path.join(folder, name), { force: true });
+}
+
+/** Returns the restart count that follows the logs in a container's log directory; 0 if it has none. */
+export async function nextInstance(folder: string): Promise<number> {
+  const counts = (await entriesIn(folder)).map((name) => Number(/^(\d+)\.log/.exec(name)?.[1] ?? -1));
+  return counts.reduce((highest, count) => Math.max(highest, count), -1) + 1;
+}
