@@ -28,6 +28,8 @@ export interface ControlBasis {
 export interface ControlParts {
   readonly states: Pick<States, 'take' | 'restore' | 'forget'>;
   readonly images: Pick<ImageIndex, 'add'>;
+  /** Pods and Services of the saved state that did not become ready again. */
+  readonly notReady?: readonly string[];
   /** Absent without a file to keep the state in. */
   readonly keep?: (() => Promise<void>) | undefined;
   /** Writes the cluster to files in a folder, which the caller removes. */
@@ -44,7 +46,7 @@ function isAdministrator(request: IncomingMessage): boolean {
  * What Kubernetes has no API for, for the administrator's certificate:
  *
  *     POST /nodes/NAME           -> the kubeconfig of a further node
- *     GET /ready                 answers when the cluster is ready, and so do all calls below
+ *     GET /ready                 -> what did not come back, one line each; it and all calls below wait until the cluster is ready
  *     POST /snapshots            -> the name of the state
  *     DELETE /snapshots/NAME
  *     POST /snapshots/NAME/restore    ("initial": as the cluster started)
@@ -129,8 +131,8 @@ export class ControlServer implements Runnable {
     const [, what, name = '', verb] = (request.url ?? '').split('/');
     const call = [request.method, what, name === '' ? '' : 'NAME', verb ?? ''].join(' ').trim();
     if (call === 'POST nodes NAME') return { status: 201, text: await this.#basis.admitNode(name) };
-    const { states, images, keep } = await this.#ready;
-    if (call === 'GET ready') return { status: 200, text: '' };
+    const { states, images, keep, notReady = [] } = await this.#ready;
+    if (call === 'GET ready') return { status: 200, text: notReady.join('\n') };
     const unknownState = { status: 404, text: `there is no state ${name}` };
     if (call === 'POST snapshots') return { status: 201, text: states.take() };
     if (call === 'POST snapshots NAME restore')

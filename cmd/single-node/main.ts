@@ -21,12 +21,13 @@ import { ControlServer, type ControlParts } from './control-server.ts';
 import { dnsCorefile, dnsReadyUrl } from './dns.ts';
 import { firstObjects } from './first-objects.ts';
 import { ImageIndex } from './image-index.ts';
+import { grantNodeNetwork, nodeKubeconfig, splitKubeconfig } from './node-credentials.ts';
 import { configureNode, join, ownAddress, startNode } from './node-programs.ts';
 import { singleNodeOptions } from './options.ts';
 import { systemPodProcesses } from './pod-processes.ts';
 import { waitUntilUsable } from './readiness.ts';
 import { waitForExpected } from './saved/expected.ts';
-import { KeptState } from './saved/kept-state.ts';
+import { KeptState, reserveRevisions } from './saved/kept-state.ts';
 import { fillDisks, openNode } from './saved/open-node.ts';
 import { saveNode } from './saved/save-node.ts';
 import { States } from './states.ts';
@@ -34,9 +35,6 @@ import { States } from './states.ts';
 const corefilePath = '/etc/coredns/Corefile';
 /** As /etc/containerd/certs.d/_default/hosts.toml of the node's image has it. */
 const registryPort = 5000;
-
-/** More than a cluster has between the last state that it wrote and its end. Nobody may see a revision twice. */
-const unseenRevisions = 1_000_000;
 
 /**
  * Control plane, kubelet, kube-proxy, node-network and DNS in this process. The node's programs are the real ones with
@@ -58,16 +56,17 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
   disks?.catch(() => undefined);
   const serviceAccountKeyPem = saved?.keys.serviceAccountKeyPem ?? tokenKeyOf().privateKey;
   const identity = await createIdentity([address, nodeName, ...options.list('tls-san')], saved?.keys.authority);
+  const after = saved === undefined ? undefined : await reserveRevisions(saved.file, stateFile, place);
   const controlPlane = await startControlPlane({
     port: options.int('api-port'),
     access: { address, identity, podNetworkCidr, serviceAccountKeyPem },
     logger,
-    ...(saved !== undefined && { from: saved.snapshot, after: (saved.file.manifest.revision ?? 0) + unseenRevisions }),
+    ...(saved !== undefined && { from: saved.snapshot }),
+    ...(after !== undefined && { after }),
   });
-  // Whoever looks at the cluster sees who did what: each has a name of its own, with all rights.
   const kubeconfigOf = async (user: string): Promise<string> =>
     adminKubeconfig(controlPlane.url, identity.authority.certPem, await identity.issue(user, 'system:masters'));
-  const admitNode = (name: string): Promise<string> => kubeconfigOf(`system:node:${name}`);
+  const admitNode = (name: string): Promise<string> => nodeKubeconfig(identity, controlPlane.url, name);
   let tellReady = (_: ControlParts): void => undefined;
   const ready = new Promise<ControlParts>((resolve) => (tellReady = resolve));
   const controlPlace = options.optional('control-socket') ?? options.int('control-port');
@@ -78,6 +77,20 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
     files.write(places.kubeletConf, await admitNode(nodeName)),
     files.write(corefilePath, dnsCorefile(completeCluster({}).networking.dnsDomain, places.adminConf, address), 0o644),
   ]);
+  const client = connectClient(loadKubeconfig(places.adminConf), { clock, random: new SystemRandom(), logger });
+  const balancerAddresses = options.optional('load-balancer-addresses');
+  // A saved cluster has them.
+  const objects = saved === undefined ? firstObjects({ address, balancerAddresses }) : [];
+  for (const [path, object] of objects) await client.raw('POST', path, object);
+  await grantNodeNetwork(client);
+  const parts = {
+    node: nodeName,
+    keys: { authority: identity.authority, serviceAccountKeyPem },
+    snapshot: () => controlPlane.snapshot(),
+    currentRevision: () => controlPlane.currentRevision(),
+    images,
+  };
+  const kept = stateFile === undefined ? undefined : new KeptState(stateFile, parts, { clock, logger });
   // A pod that starts before its image is there would wait for the next attempt. With --state, all is on this disk.
   if (from !== stateFile) await disks;
   const programs = [
@@ -88,16 +101,14 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
       ],
       signal,
     ),
-    ...startNode({ kubeconfig: places.kubeletConf, name: nodeName, address, podNetworkCidr }),
+    // The API server accepts writes already, and pods can take a minute to come back.
+    ...(kept === undefined ? [] : [runServices([kept], signal)]),
+    ...startNode({ kubeconfigs: await splitKubeconfig(places.kubeletConf), name: nodeName, address, podNetworkCidr }),
     runDns([`-conf=${corefilePath}`]),
   ];
-  const client = connectClient(loadKubeconfig(places.adminConf), { clock, random: new SystemRandom(), logger });
-  // A saved cluster has them.
-  const balancerAddresses = options.optional('load-balancer-addresses');
-  const objects = saved === undefined ? firstObjects({ address, balancerAddresses }) : [];
-  await waitUntilUsable({ client, clock, nodeName, objects, dnsReadyUrl }, signal);
-  if (saved === undefined) await images.start();
-  else await Promise.all([disks, waitForExpected(client, saved.expected, place, signal)]);
+  await waitUntilUsable({ client, clock, nodeName, dnsReadyUrl }, signal);
+  await (disks ?? images.start());
+  const notReady = saved === undefined ? [] : await waitForExpected(client, saved.expected, place, signal);
   client.close();
   if (balancerAddresses !== undefined) {
     await files.write(places.controllerManagerConf, await kubeconfigOf('system:cloud-controller-manager'));
@@ -106,25 +117,18 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
     );
   }
   const states = new States({ controlPlane, processes: systemPodProcesses(), clock });
-  const parts = {
-    node: nodeName,
-    keys: { authority: identity.authority, serviceAccountKeyPem },
-    snapshot: () => controlPlane.snapshot(),
-    currentRevision: () => controlPlane.currentRevision(),
-    images,
-  };
-  const kept = stateFile === undefined ? undefined : new KeptState(stateFile, parts, { clock, logger });
   // With its keys, so that kubeconfigs stay good when the machine loses its power.
   if (saved === undefined) await kept?.write();
   tellReady({
     states,
     images,
+    notReady,
     keep: kept === undefined ? undefined : () => kept.write(),
     save: () => saveNode({ ...parts, bootMs }),
   });
   // testcontainers waits for this line.
   logger.info({ node: nodeName, address }, 'the cluster is ready');
-  await Promise.all([...(kept === undefined ? [] : [runServices([kept], signal)]), ...programs]);
+  await Promise.all(programs);
   await kept?.write();
 }
 

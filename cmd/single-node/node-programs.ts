@@ -13,13 +13,13 @@ import { sharedDiskSettings } from '../../pkg/machine/shared-disk.ts';
 import { main as runProxy } from '../kube-proxy/main.ts';
 import { main as runKubelet } from '../kubelet/main.ts';
 import { main as runNetwork } from '../node-network/main.ts';
+import { type NodeKubeconfigs, splitKubeconfig } from './node-credentials.ts';
 import { ownNode } from './own-node.ts';
 
 const kubeletConfig = '/var/lib/kubelet/config.yaml';
 
 export interface NodeOptions {
-  /** File with the credentials of the node's programs. */
-  readonly kubeconfig: string;
+  readonly kubeconfigs: NodeKubeconfigs;
   readonly name: string;
   readonly address: string;
   readonly podNetworkCidr: string;
@@ -49,18 +49,18 @@ export async function configureNode(authorityPem: string): Promise<void> {
 }
 
 /** Starts the node's programs, which are the real ones with their own flags. Each ends the process when it ends. */
-export function startNode({ kubeconfig, name, address, podNetworkCidr }: NodeOptions): readonly Promise<void>[] {
-  const client = `--kubeconfig=${kubeconfig}`;
+export function startNode({ kubeconfigs, name, address, podNetworkCidr }: NodeOptions): readonly Promise<void>[] {
+  const client = (component: keyof NodeKubeconfigs): string => `--kubeconfig=${kubeconfigs[component]}`;
   return [
     runKubelet([
       `--config=${kubeletConfig}`,
       ...rootlessKubeletFlags(ownNode()),
-      client,
+      client('kubelet'),
       `--hostname-override=${name}`,
       `--node-ip=${address}`,
     ]),
-    runNetwork([client, `--node-name=${name}`, `--cluster-cidr=${podNetworkCidr}`]),
-    runProxy([client, `--hostname-override=${name}`, `--cluster-cidr=${podNetworkCidr}`]),
+    runNetwork([client('node-network'), `--node-name=${name}`, `--cluster-cidr=${podNetworkCidr}`]),
+    runProxy([client('kube-proxy'), `--hostname-override=${name}`, `--cluster-cidr=${podNetworkCidr}`]),
   ];
 }
 
@@ -77,5 +77,6 @@ export async function join(kubeconfig: string, options: Options, signal: AbortSi
   if (ca?.kind !== 'inline') throw new OptionError(`--join: ${kubeconfig} has no certificate-authority-data`);
   await configureNode(ca.text);
   const [name, podNetworkCidr] = [options.string('node-name'), options.string('pod-network-cidr')];
-  await Promise.all(startNode({ kubeconfig, name, address: ownAddress(), podNetworkCidr }));
+  const kubeconfigs = await splitKubeconfig(kubeconfig);
+  await Promise.all(startNode({ kubeconfigs, name, address: ownAddress(), podNetworkCidr }));
 }

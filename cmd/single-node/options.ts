@@ -25,8 +25,7 @@ export const singleNodeOptions: ProgramOptions = {
     {
       name: 'state',
       type: 'string',
-      prose:
-        'File with objects and keys to begin with, if it is there. It is written when something has changed, at most every ten seconds.',
+      prose: 'File with objects and keys to begin with, if it is there. It is written within ten seconds of a change.',
     },
     {
       name: 'control-socket',

@@ -1,4 +1,3 @@
-import type { JsonObject } from '../../pkg/base/json.ts';
 import { sleep, type Clock } from '../../pkg/base/clock.ts';
 import type { ApiClient } from '../../pkg/client/api-client.ts';
 
@@ -6,8 +5,6 @@ export interface Awaited {
   readonly client: ApiClient;
   readonly clock: Clock;
   readonly nodeName: string;
-  /** What is created first: collections and their new objects. */
-  readonly objects: readonly (readonly [path: string, object: JsonObject])[];
   readonly dnsReadyUrl: string;
 }
 
@@ -19,10 +16,9 @@ const askEveryMs = 20;
 
 /** Resolves when a pod that is created now gets a node, a service account, a network and names. */
 export async function waitUntilUsable(
-  { client, clock, nodeName, objects, dnsReadyUrl }: Awaited,
+  { client, clock, nodeName, dnsReadyUrl }: Awaited,
   signal: AbortSignal,
 ): Promise<void> {
-  for (const [path, object] of objects) await client.raw('POST', path, object);
   const exists = (path: string): Promise<boolean> =>
     client.raw('GET', path).then(
       () => true,

@@ -105,7 +105,11 @@ export async function startControlPlane(
       controllerOptions: {
         rootCaPem: authority,
         serviceAccountKeyPem: tokenKey.privateKey,
-        ...(access !== undefined && { allocateNodeCidrs: true, clusterCidrs: [access.podNetworkCidr] }),
+        ...(access !== undefined && {
+          allocateNodeCidrs: true,
+          clusterCidrs: [access.podNetworkCidr],
+          authorities: Object.fromEntries(signers.map((name) => [`kubernetes.io/${name}`, identity.authority])),
+        }),
       },
       entrance: (server) => buildListener(config, server, { clock, logger, random, readText }),
     },
@@ -135,6 +139,9 @@ async function listenAt(address: string, port: number): Promise<Server> {
   return socket;
 }
 
+/** The built-in signers of CertificateSigningRequests. */
+const signers = ['kube-apiserver-client', 'kube-apiserver-client-kubelet', 'kubelet-serving', 'legacy-unknown'];
+
 /** The name by which aggregated API servers know this one. */
 const proxyName = 'front-proxy-client';
 
@@ -142,7 +149,12 @@ function serverConfig(serving: KeyPair, access: NodeAccess | undefined): ApiServ
   const local = localConfig({ cert: serving.certPem, key: serving.keyPem });
   return {
     ...local,
-    ...(access !== undefined && { bindAddress: '0.0.0.0', advertiseAddress: access.address }),
+    ...(access !== undefined && {
+      bindAddress: '0.0.0.0',
+      advertiseAddress: access.address,
+      authorizationModes: ['Node', 'RBAC'],
+      admission: { enabled: ['NodeRestriction'], disabled: [] },
+    }),
     hostname: 'embedded',
     authentication: {
       ...local.authentication,

@@ -1,7 +1,9 @@
+import { X509Certificate } from 'node:crypto';
 import { mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { VirtualClock } from '../base/clock.ts';
+import { createAuthority } from '../pki/certificates.ts';
 import type { CommandOptions, CommandResult, Machine, MachineDriver } from './machine.ts';
 import { Progress } from './progress.ts';
 import { patientAsk, startOn, type BringUpOptions, type BringUpParts } from './bring-up.ts';
@@ -268,4 +270,50 @@ test('certificates that end within a month are renewed when the cluster is start
   await expect(startOn(options, all)).rejects.toMatchObject({
     message: expect.stringMatching(/certificates of m-k8s end within 30 days .*: no authority/) as string,
   });
+});
+
+test('after a boot, neither a Ready status from before it nor another Node counts', async () => {
+  const { options, clock } = rig();
+  await startOn(options, all);
+  clock.advance(60_000);
+  const nodeOf = (name: string, ms: number): object => ({
+    metadata: { name },
+    status: { conditions: [{ type: 'Ready', status: 'True', lastHeartbeatTime: new Date(ms).toISOString() }] },
+  });
+  const items = [
+    nodeOf('w1-k8s', clock.nowMs() - 5000),
+    ...['m-k8s', 'w2-k8s', 'other'].map((name) => nodeOf(name, clock.nowMs())),
+  ];
+  const api = (): ReturnType<BringUpParts['api']> => ({ raw: async <T>() => ({ items }) as T, close: () => undefined });
+  let outcome: unknown;
+  const settle = (result: unknown): void => void (outcome = result);
+  startOn({ ...options, driver: { ...options.driver, isHalted: true } }, { ...all, api }).then(settle, settle);
+  while (outcome === undefined) {
+    await new Promise(setImmediate);
+    await clock.advanceAsync(1_000);
+  }
+  expect(outcome).toMatchObject({ message: 'not Ready: w1-k8s: its kubelet has not reported since the boot' });
+});
+
+test('a kubelet whose certificate has expired gets a new one from the CA, and is restarted', async () => {
+  const { options, machines, clock } = rig();
+  await startOn(options, all);
+  const dayMs = 86_400_000;
+  clock.advance(400 * dayMs);
+  const [expired, valid, control] = machines;
+  const authority = await createAuthority('kubernetes', 0, clock.nowMs() + 3000 * dayMs);
+  control?.files
+    .set('/etc/kubernetes/pki/ca.crt', authority.certPem)
+    .set('/etc/kubernetes/pki/ca.key', authority.keyPem);
+  const link = '/var/lib/kubelet/pki/kubelet-client-current.pem';
+  expired?.files.set(link, (await createAuthority('old', 0, clock.nowMs() - dayMs)).certPem);
+  valid?.files.set(link, authority.certPem);
+  await startOn(options, all);
+  const [, file = ''] =
+    /ln -sfn (\S+) \S+current.pem\nsystemctl restart kubelet/.exec(expired?.commands.join('\n') ?? '') ?? [];
+  const renewed = new X509Certificate(expired?.files.get(file) ?? '');
+  expect(renewed.subject).toBe('O=system:nodes\nCN=system:node:w2-k8s');
+  expect(renewed.verify(new X509Certificate(authority.certPem).publicKey)).toBe(true);
+  expect(Date.parse(renewed.validTo)).toBeGreaterThan(clock.nowMs() + 360 * dayMs);
+  expect(valid?.commands.join()).not.toContain('restart');
 });

@@ -1,10 +1,11 @@
 import { existsSync } from 'node:fs';
-import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { restMs } from '../base/backoff.ts';
 import type { Clock } from '../base/clock.ts';
 import { silentLogger } from '../base/log.ts';
 import { SystemRandom } from '../base/random.ts';
+import { replaceFile } from '../base/replace-file.ts';
 import type { ApiClient } from '../client/api-client.ts';
 import { connectClient } from '../client/connect-client.ts';
 import { hasCode } from '../client/client-error.ts';
@@ -12,13 +13,16 @@ import { loadKubeconfig } from '../client/kubeconfig.ts';
 import { MachineError, type Cluster, type Machine } from './machine.ts';
 import { isOwnKubeconfig } from './own-folders.ts';
 import { refreshedKubeconfig, withServer } from './own-kubeconfig.ts';
-import { type PodRow, waitForPods } from './pods-again.ts';
+import { noteBoots, type BootTimes } from './boot-times.ts';
+import { type PodRow, reportMissing, waitForPods } from './pods-again.ts';
 import { joinControlPlanes, permitPods } from './control-planes.ts';
 import { releaseLeases } from './released-leases.ts';
+import { renewControlPlanes, renewKubelets } from './renew-certificates.ts';
 import { again, hasFile, initialise, join, kubeadm, type KubeadmOptions } from './run-kubeadm.ts';
 import { buildImages } from './rootfs/build-images.ts';
 import { apiPort, balancerPool, isControlPlane } from './topology.ts';
 import type { Progress } from './progress.ts';
+import { type Ask, waitForNodes } from './wait-for-nodes.ts';
 import { JoiningWorkers } from './workers.ts';
 
 export interface BringUpOptions extends KubeadmOptions {
@@ -61,7 +65,6 @@ export async function presentImages(options: BringUpOptions, parts = realParts):
     : parts.images(options);
 }
 
-type Ask = <T>(path: string) => Promise<T | undefined>;
 const answerMs = { first: 2_000, most: 60_000 };
 
 /**
@@ -83,22 +86,26 @@ export function patientAsk(client: Pick<ApiClient, 'raw'>, clock: Clock): Ask {
 
 /** Waits for the nodes of a cluster that is up, as its administrator. */
 export function connectedNodes({ stateDirectory, clock }: BringUpOptions): {
-  readonly ready: (machines: readonly Machine[], detail: (text: string) => void) => Promise<void>;
+  readonly ready: (machines: readonly Machine[], detail: (text: string) => void, boots?: BootTimes) => Promise<void>;
   readonly close: () => void;
 } {
   const client = realParts.api(path.join(stateDirectory, 'kubeconfig'), clock);
   const ask = patientAsk(client, clock);
-  return { ready: (machines, detail) => waitForNodes(machines, ask, clock, detail), close: () => client.close() };
+  return {
+    ready: (machines, detail, boots = new Map()) => waitForNodes(machines, { ask, clock, detail, boots }),
+    close: () => client.close(),
+  };
 }
 
 /**
- * Makes images and machines, runs kubeadm init and join, and returns when every node is Ready. A second call does what
+ * Makes images and machines, runs kubeadm init and join, and returns when every node has reported Ready since its boot. A second call does what
  * is missing.
  */
 export async function bringUp(options: BringUpOptions, parts = realParts): Promise<readonly Machine[]> {
   const { progress, driver, clock } = options;
   const images = await presentImages(options, parts);
   const offMs = driver.isHalted === true ? clock.nowMs() : 0;
+  const bootTimesOf = await noteBoots(driver, clock);
   const machines = await progress.phase('machines', (detail) => driver.up(images, detail));
   const [control, ...others] = machines.filter(isControlPlane);
   const workers = machines.filter((machine) => !isControlPlane(machine));
@@ -119,6 +126,7 @@ export async function bringUp(options: BringUpOptions, parts = realParts): Promi
       await joining.abandon();
       throw err;
     }
+    if (isOld) await Promise.all([renewControlPlanes(others), renewKubelets(machines, control, clock.nowMs())]);
     const connected = parts.api(await writeKubeconfig(control, options), clock);
     await waitForApi(control, patientAsk(connected, clock), clock).catch((err: unknown) => {
       connected.close();
@@ -137,13 +145,13 @@ export async function bringUp(options: BringUpOptions, parts = realParts): Promi
     // Once: somebody may have given the taint back.
     else if (!(await hasFile(control, poolMark))) await permitPods(control);
     await ensureAddressPool(client, control);
-    const isThere = bringsNetwork(options) ? isReady : (): boolean => true;
+    const boots: BootTimes = isOld ? await bootTimesOf(machines) : new Map();
     await progress.phase(bringsNetwork(options) ? 'nodes ready' : 'nodes registered', (detail) =>
-      waitForNodes(machines, ask, clock, detail, isThere),
+      waitForNodes(machines, { ask, clock, detail, boots, needsReady: bringsNetwork(options) }),
     );
-    const pods = async (): Promise<readonly PodRow[]> =>
-      (await ask<{ readonly items: readonly PodRow[] }>('/api/v1/pods'))?.items ?? [];
-    if (isOld) await progress.phase('pods run again', (detail) => waitForPods(pods, clock, detail, offMs));
+    const pods = async (): Promise<readonly PodRow[] | undefined> =>
+      (await ask<{ readonly items: readonly PodRow[] }>('/api/v1/pods'))?.items;
+    if (isOld) await reportMissing(progress, 'pods run again', (detail) => waitForPods(pods, clock, detail, boots));
     await released;
   } finally {
     client.close();
@@ -220,50 +228,9 @@ export async function writeKubeconfig(
       'move it, or keep this cluster in a directory of its own (--state-dir=DIR)',
     );
   await mkdir(stateDirectory, { recursive: true });
-  // A new file: one that others may read would stay so while it is written.
-  await rm(`${file}.new`, { force: true });
   const whole = present === undefined ? text : refreshedKubeconfig(present, text);
-  await writeFile(`${file}.new`, whole, { mode: 0o600 });
-  await rename(`${file}.new`, file);
+  await replaceFile(file, whole, { mode: 0o600 });
   return file;
-}
-
-interface NodeRow {
-  readonly metadata: { readonly name: string };
-  readonly status: {
-    readonly conditions?: readonly { readonly type: string; readonly status: string; readonly message?: string }[];
-  };
-}
-
-function isReady({ status }: NodeRow): boolean {
-  return status.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True') === true;
-}
-
-async function waitForNodes(
-  machines: readonly Machine[],
-  ask: Ask,
-  clock: Clock,
-  detail: (text: string) => void,
-  isThere = isReady,
-): Promise<void> {
-  const deadline = clock.monotonicMs() + Math.max(...machines.map(({ readyTimeoutMs }) => readyTimeoutMs));
-  for (;;) {
-    const nodes = (await ask<{ readonly items: readonly NodeRow[] }>('/api/v1/nodes'))?.items ?? [];
-    const ready = nodes.filter(isThere);
-    if (ready.length >= machines.length) return;
-    detail(`${ready.length} of ${machines.length}`);
-    if (clock.monotonicMs() > deadline) {
-      const late = machines.filter(({ name }) => !ready.some((node) => node.metadata.name === name));
-      const first = nodes.find(({ metadata }) => metadata.name === late[0]?.name);
-      const reason = first?.status.conditions?.find(({ type }) => type === 'Ready')?.message ?? 'it is not registered';
-      throw new MachineError(
-        'timeout',
-        `not Ready: ${late.map(({ name }) => name).join(', ')}: ${reason}`,
-        late[0]?.kubeletLog ?? 'run "make status"',
-      );
-    }
-    await pause(clock, 150);
-  }
 }
 
 function pause(clock: Clock, ms: number): Promise<void> {

@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { joinArguments, type KubeadmSettings } from './kubeadm-arguments.ts';
 import { MachineError, type Machine } from './machine.ts';
-import { renewInTime } from './renew-certificates.ts';
 import { isControlPlane } from './topology.ts';
 
 type Kubeadm = (machine: Machine, args: readonly string[]) => Promise<void>;
@@ -18,9 +17,7 @@ export async function joinControlPlanes(
   settings: KubeadmSettings = {},
 ): Promise<void> {
   const missing: Machine[] = [];
-  for (const machine of machines)
-    if (await isWhole(machine)) await renewInTime(machine);
-    else missing.push(machine);
+  for (const machine of machines) if (!(await isWhole(machine))) missing.push(machine);
   if (missing.length === 0) return;
   const key = randomBytes(32).toString('hex');
   await kubeadm(first, ['init', 'phase', 'upload-certs', '--upload-certs', `--certificate-key=${key}`]);

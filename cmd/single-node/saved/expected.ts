@@ -1,5 +1,5 @@
 import { at } from '../../../pkg/api/behavior.ts';
-import { isPodReady } from '../../../pkg/api/pod.ts';
+import { isPodReady, isPodTerminal } from '../../../pkg/api/pod.ts';
 import { sleep, type Clock } from '../../../pkg/base/clock.ts';
 import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../../pkg/base/json.ts';
 import type { Logger } from '../../../pkg/base/log.ts';
@@ -71,26 +71,28 @@ export function expectedOf(snapshot: Snapshot): Expected {
 }
 
 /**
- * Waits until pods are ready again that were, and webhooks take connections. Says what does not come back within a minute,
- * and goes on.
+ * Waits until pods are ready again that were, and webhooks take connections. Returns what has not come back after a
+ * minute without progress.
  */
 export async function waitForExpected(
   client: Pick<ApiClient, 'raw'>,
   expected: Expected,
   { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
   signal: AbortSignal,
-): Promise<void> {
-  const deadline = clock.monotonicMs() + waitMs;
+): Promise<readonly string[]> {
+  let [deadline, fewest] = [Infinity, Infinity];
   for (;;) {
     const left = await podsToCome(client, expected);
     const missing =
       left.length > 0 ? left : (await Promise.all(expected.services.map((row) => serviceToCome(client, row)))).flat();
-    if (missing.length === 0) return;
+    if (missing.length === 0) return [];
+    if (missing.length < fewest) [deadline, fewest] = [clock.monotonicMs() + waitMs, missing.length];
     if (clock.monotonicMs() > deadline) {
       logger.warn({ missing }, 'not everything of the saved cluster is ready again');
-      return;
+      return missing;
     }
-    await sleep(clock, askEveryMs, { signal });
+    // Listing many pods takes the thread that starts them.
+    await sleep(clock, askEveryMs + expected.pods.size, { signal });
   }
 }
 
@@ -98,7 +100,7 @@ async function podsToCome(client: Pick<ApiClient, 'raw'>, { pods }: Expected): P
   const { items } = await client.raw<{ readonly items: readonly Pod[] }>('GET', '/api/v1/pods');
   return items.flatMap((pod) => {
     const { uid = '', namespace, name, deletionTimestamp } = pod.metadata;
-    const isAwaited = pods.has(uid) && deletionTimestamp === undefined;
+    const isAwaited = pods.has(uid) && deletionTimestamp === undefined && !isPodTerminal(pod);
     return isAwaited && !isPodReady(pod) ? [`pod ${namespace}/${name}`] : [];
   });
 }

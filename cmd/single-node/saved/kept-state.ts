@@ -1,87 +1,119 @@
-import { execFile } from 'node:child_process';
-import { chmod, mkdtemp, rename, rm } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import path from 'node:path';
-import { promisify } from 'node:util';
 import { sleep, type Clock } from '../../../pkg/base/clock.ts';
 import { errorMessage } from '../../../pkg/base/errors.ts';
-import { jsonText } from '../../../pkg/base/json-text.ts';
+import { removeTree } from '../../../pkg/base/file-tree.ts';
 import type { Runnable } from '../../../pkg/base/lifecycle.ts';
 import type { Logger } from '../../../pkg/base/log.ts';
-import type { Snapshot } from '../../../pkg/embedded/control-plane.ts';
-import { writeState, type StateParts } from './save-node.ts';
+import { isTemporaryName, replaceFile } from '../../../pkg/base/replace-file.ts';
+import { memberStream, type NewMember, writeArchive } from '../../../pkg/machine/saved/archive.ts';
+import type { SavedFile } from '../../../pkg/machine/saved/node-file.ts';
+import { ObjectPacker } from './packed-objects.ts';
+import { manifestMember, stateMembers, type StateParts } from './save-node.ts';
 
-const run = promisify(execFile);
+/** Half of the ten seconds within which a change is on disk. The other half is for the write. */
+const checkEveryMs = 5_000;
 
-/** A machine that loses its power forgets what came since the last look. */
-const lookEveryMs = 10_000;
-/** Looking takes the process's only thread: at most this share of its time. */
-const shareOfTime = 0.01;
+interface Deps {
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
 
-/** All but the signs of life, which come every few seconds. */
-const textOf = (snapshot: Snapshot): string =>
-  jsonText(
-    [...snapshot.values()]
-      .filter(({ resource }) => resource.name !== 'leases.coordination.k8s.io')
-      .flatMap(({ items }) => [...items.values()].map(({ object }) => object)),
-  );
+function writeStateFile(file: string, members: readonly NewMember[]): Promise<void> {
+  return replaceFile(file, (handle) => writeArchive(handle, members), { mode: 0o600 });
+}
 
-/** Keeps objects and keys in a file, for the next start: volumes and images are on the machine's disk anyway. */
+/** Keeps objects and keys in a file for the next start. Volumes and images are on the node's disk anyway. */
 export class KeptState implements Runnable {
   readonly name = 'kept state';
-  readonly #folder: string;
   readonly #file: string;
   readonly #parts: StateParts;
-  readonly #deps: { readonly clock: Clock; readonly logger: Logger };
-  #written = '';
-  /** One after the other: each replaces the file. */
+  readonly #deps: Deps;
+  readonly #packer = new ObjectPacker();
+  /** The revision up to which the file is current; undefined before the first write and after a failed one. */
+  #revision: number | undefined;
+  /** One write after the other: each replaces the file. */
   #last: Promise<unknown> = Promise.resolve();
-  constructor(file: string, parts: StateParts, deps: { readonly clock: Clock; readonly logger: Logger }) {
-    this.#folder = path.dirname(file);
+  constructor(file: string, parts: StateParts, deps: Deps) {
     this.#file = file;
     this.#parts = parts;
     this.#deps = deps;
   }
 
-  /** Resolves when the file has what there is now. */
-  async write(): Promise<void> {
-    const snapshot = this.#parts.snapshot();
-    await this.#take(snapshot, textOf(snapshot));
+  /** Resolves when the file has the current state. */
+  write(): Promise<void> {
+    return this.#inTurn(true);
   }
 
   async run(signal: AbortSignal): Promise<void> {
     const { clock, logger } = this.#deps;
-    for (let restMs = lookEveryMs; ; ) {
-      await sleep(clock, restMs, { signal }).catch(() => undefined);
+    for (let tookMs = 0; ; ) {
+      await sleep(clock, Math.max(0, checkEveryMs - tookMs), { signal }).catch(() => undefined);
       if (signal.aborted) return;
       const beganMs = clock.monotonicMs();
-      const snapshot = this.#parts.snapshot();
-      const text = textOf(snapshot);
-      restMs = Math.max(lookEveryMs, (clock.monotonicMs() - beganMs) / shareOfTime);
-      if (text !== this.#written)
-        await this.#take(snapshot, text).catch((err: unknown) =>
-          logger.warn({ cause: errorMessage(err) }, 'the state is not written to the disk'),
-        );
+      await this.#inTurn(false).catch((err: unknown) =>
+        logger.warn({ file: this.#file, cause: errorMessage(err) }, 'cannot write the state to disk'),
+      );
+      tookMs = clock.monotonicMs() - beganMs;
     }
   }
 
-  async #take(snapshot: Snapshot, text: string): Promise<void> {
-    const turn = this.#last.then(() => this.#replace(snapshot, text));
+  #inTurn(isForced: boolean): Promise<void> {
+    const turn = this.#last.then(() => this.#replace(isForced));
     this.#last = turn.catch(() => undefined);
-    await turn;
+    return turn;
   }
 
-  /** The file appears whole, or stays as it was. */
-  async #replace(snapshot: Snapshot, text: string): Promise<void> {
-    const folder = await mkdtemp(path.join(this.#folder, 'keep-'));
-    try {
-      await writeState(folder, this.#parts, snapshot, []);
-      const whole = path.join(folder, 'state.tar');
-      await run('tar', ['-C', folder, '--create', `--file=${whole}`, 'manifest.json', 'objects.json.gz', 'keys.json']);
-      await chmod(whole, 0o600);
-      await rename(whole, this.#file);
-      this.#written = text;
-    } finally {
-      await rm(folder, { recursive: true, force: true });
+  async #replace(isForced: boolean): Promise<void> {
+    const revision = await this.#parts.currentRevision();
+    if (!isForced && revision === this.#revision) return;
+    const snapshot = this.#parts.snapshot();
+    if (isForced || this.#revision === undefined || this.#packer.hasChanged(snapshot)) {
+      this.#revision = undefined;
+      await writeStateFile(this.#file, await stateMembers(this.#parts, await this.#packer.pack(snapshot), []));
     }
+    this.#revision = revision;
   }
+}
+
+/** More than a cluster makes between its last write to disk and its end. */
+const unseenRevisions = 1_000_000;
+/** More than a cluster makes in a millisecond, counted from a fixed day. */
+const revisionsPerMs = 200;
+const epochMs = Date.UTC(2026, 0, 1);
+
+/**
+ * Returns the revision after which a cluster continues from a saved state, so that no client sees a revision twice. The
+ * state file gets it before the API server starts, in case this process is killed before its first write. The clock covers
+ * a file that goes back in time, as in a reset.
+ */
+export async function reserveRevisions(
+  saved: SavedFile,
+  stateFile: string | undefined,
+  { clock, logger }: Deps,
+): Promise<number> {
+  const { file, manifest, parts } = saved;
+  const revision = Math.max(
+    (manifest.revision ?? 0) + unseenRevisions,
+    Math.floor(clock.nowMs() - epochMs) * revisionsPerMs,
+  );
+  if (stateFile !== file) return revision;
+  const others = [...parts.values()]
+    .filter(({ name }) => name !== 'manifest.json')
+    .map((member): NewMember => ({ ...member, content: () => memberStream(file, member) }));
+  try {
+    await removeLeftovers(file);
+    await writeStateFile(file, [manifestMember({ ...manifest, revision }), ...others]);
+  } catch (err) {
+    // A cluster on a full disk must start, so that its user can delete something.
+    logger.warn({ file, cause: errorMessage(err) }, 'cannot write the state to disk');
+  }
+  return revision;
+}
+
+/** Removes the temporary files of processes that were killed while they wrote. */
+async function removeLeftovers(file: string): Promise<void> {
+  const folder = path.dirname(file);
+  for (const name of await readdir(folder))
+    if (isTemporaryName(name) && name.startsWith(`.${path.basename(file)}.`)) await removeTree(path.join(folder, name));
 }

@@ -10,7 +10,8 @@ import type { ApiClient } from '../../../pkg/client/api-client.ts';
 import { until } from '../../../pkg/client/testing/until.ts';
 import { dnsObjects } from '../dns.ts';
 import { expectedOf } from './expected.ts';
-import { isInternal, movedObjects, packObjects, unpackObjects } from './moved-objects.ts';
+import { isInternal, movedObjects } from './moved-objects.ts';
+import { ObjectPacker, unpackObjects } from './packed-objects.ts';
 
 const clock = new SystemClock();
 const place = { address: '172.17.0.3', podNetworkCidr: '172.16.0.0/16' };
@@ -32,8 +33,8 @@ async function begin<T>(work: (client: ApiClient) => Promise<T>, from?: Snapshot
   }
 }
 
-const reopened = (snapshot: Snapshot): Snapshot => {
-  const { snapshot: read, leftOut } = unpackObjects(packObjects(snapshot), 0);
+const reopened = async (snapshot: Snapshot): Promise<Snapshot> => {
+  const { snapshot: read, leftOut } = unpackObjects(Buffer.concat(await new ObjectPacker().pack(snapshot)), 0);
   expect(leftOut).toEqual([]);
   return read;
 };
@@ -57,7 +58,7 @@ test('a control plane that begins with a saved cluster has all of its objects, a
     for (const [path, object] of dnsObjects('172.17.0.2')) await client.raw('POST', path, object);
     await client.raw('POST', hooks, webhook);
   });
-  const read = reopened(first);
+  const read = await reopened(first);
   const objects = (snapshot: Snapshot): ReadonlyMap<string, JsonObject> =>
     new Map(
       [...snapshot.values()]
@@ -122,7 +123,7 @@ test('custom objects stay in the version in which they were stored, for the webh
     const options = { contentType: 'application/merge-patch+json' };
     await client.raw('PATCH', `${definitions}/widgets.example.com`, { spec }, options);
   });
-  const items = reopened(first).get('/registry/example.com/widgets')?.items;
+  const items = (await reopened(first)).get('/registry/example.com/widgets')?.items;
   expect([...(items?.values() ?? [])].map(({ object }) => object)).toMatchObject([
     { apiVersion: 'example.com/v1', metadata: { name: 'old' }, size: 3 },
   ]);

@@ -1,11 +1,6 @@
-import { gunzipSync, gzipSync } from 'node:zlib';
 import { cidrContains, parseCidr } from '../../../pkg/api/addresses.ts';
-import { readJson } from '../../../pkg/api/decode/json-text.ts';
-import { jsonText } from '../../../pkg/base/json-text.ts';
 import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../../pkg/base/json.ts';
 import type { Snapshot } from '../../../pkg/embedded/control-plane.ts';
-import type { SavedState } from '../../../pkg/embedded/state/saved-state.ts';
-import { stateOfObjects } from '../../../pkg/embedded/state/state-of-objects.ts';
 import { dnsServiceName } from '../dns.ts';
 
 const part = (value: JsonValue | undefined): JsonObject => (isJsonObject(value) ? value : {});
@@ -19,21 +14,6 @@ export const objectsOf = <T>(snapshot: Snapshot, name: string): readonly T[] =>
   [...snapshot.values()].flatMap(({ resource, items }) =>
     resource.name === name ? [...items.values()].map(({ object }) => object as T) : [],
   );
-
-/** A list as `kubectl get -o json` writes it, which any release reads. */
-export function packObjects(snapshot: Snapshot): Buffer {
-  const own = [...snapshot.values()].filter(({ resource }) => !isInternal(resource.prefix));
-  const items = own.flatMap(({ resource, items: rows }) =>
-    [...rows.values()].map(({ object }) => ({ apiVersion: resource.storageVersion, kind: resource.kind, ...object })),
-  );
-  return gzipSync(jsonText({ apiVersion: 'v1', kind: 'List', items }));
-}
-
-/** Webhooks and aggregated API servers stay: their pods come with them. */
-export function unpackObjects(packed: Buffer, nowMs: number): SavedState {
-  const list = part(readJson(gunzipSync(packed).toString('utf8')) as JsonValue);
-  return stateOfObjects(jsonObjects(list['items']), nowMs, true);
-}
 
 /** The machine on which a saved cluster begins. */
 export interface NewPlace {

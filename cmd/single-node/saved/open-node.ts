@@ -1,23 +1,27 @@
-import { spawn } from 'node:child_process';
-import { createReadStream } from 'node:fs';
-import { once } from 'node:events';
-import { rm } from 'node:fs/promises';
-import { pipeline } from 'node:stream/promises';
-import { buffer, text } from 'node:stream/consumers';
+import { mkdir } from 'node:fs/promises';
+import path from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import type { Readable } from 'node:stream';
 import { claimFoldersRoot } from '../../../pkg/api/claim-folders.ts';
+import { savedAtFile } from '../../../pkg/api/restored-node.ts';
 import type { Clock } from '../../../pkg/base/clock.ts';
+import { extractTar } from '../../../pkg/base/extract-tar.ts';
+import { removeTree } from '../../../pkg/base/file-tree.ts';
 import type { Logger } from '../../../pkg/base/log.ts';
 import { OptionError } from '../../../pkg/base/option-error.ts';
+import { replaceFile } from '../../../pkg/base/replace-file.ts';
 import type { Snapshot } from '../../../pkg/embedded/control-plane.ts';
+import { memberStream } from '../../../pkg/machine/saved/archive.ts';
 import { otherProcessor } from '../../../pkg/machine/saved/checked-manifest.ts';
 import { standIns } from '../../../pkg/machine/saved/restored-images.ts';
 import type { SavedState } from '../../../pkg/embedded/state/saved-state.ts';
 import { readSavedFile, type SavedFile, type SavedPart } from '../../../pkg/machine/saved/node-file.ts';
 import type { ImageIndex } from '../image-index.ts';
 import { expectedOf, type Expected } from './expected.ts';
-import { movedObjects, unpackObjects, type NewPlace } from './moved-objects.ts';
+import { movedObjects, type NewPlace } from './moved-objects.ts';
+import { unpackObjects } from './packed-objects.ts';
 import type { SavedKeys } from './save-node.ts';
+import { kubeletRoot } from './volume-paths.ts';
 
 /** Where a cluster begins. */
 export interface Place extends NewPlace {
@@ -30,7 +34,7 @@ export interface Place extends NewPlace {
 function partOf({ file, parts }: SavedFile, name: SavedPart): Readable | undefined {
   const member = parts.get(name);
   if (member === undefined || member.bytes === 0) return undefined;
-  return createReadStream(file, { start: member.offset, end: member.offset + member.bytes - 1 });
+  return memberStream(file, member);
 }
 
 async function partBytes(file: SavedFile, name: SavedPart): Promise<Buffer> {
@@ -68,7 +72,9 @@ export async function openNode(name: string, place: Place): Promise<OpenedNode> 
     throw new OptionError(
       `--from: the pods of the saved cluster are on the node ${savedNode}; start with --node-name=${savedNode}`,
     );
-  const { keys, state } = await readState(file, clock.nowMs());
+  const { keys, state } = await readState(file, clock.nowMs()).catch((cause: unknown) => {
+    throw new OptionError(`the saved cluster cannot be opened: ${name} is damaged`, { cause });
+  });
   for (const line of [...leftOut, ...state.leftOut]) logger.warn({ what: line }, 'not in the saved cluster');
   return {
     file,
@@ -84,21 +90,12 @@ export async function fillDisks({ file }: OpenedNode, images: ImageIndex): Promi
     const volumes = partOf(file, 'volumes.tar');
     if (volumes === undefined) return;
     // What came since, if this container has run before.
-    await rm(claimFoldersRoot, { recursive: true, force: true });
-    const flags = [
-      '--preserve-permissions',
-      '--same-owner',
-      '--numeric-owner',
-      '--acls',
-      '--xattrs',
-      '--xattrs-include=*',
-    ];
-    const child = spawn('tar', ['-C', '/', '--extract', ...flags], { stdio: ['pipe', 'ignore', 'pipe'] });
-    const ended = once(child, 'close') as Promise<[number | null]>;
-    // It ends early when something is wrong, and says what.
-    const [said] = await Promise.all([text(child.stderr), pipeline(volumes, child.stdin).catch(() => undefined)]);
-    const [code] = await ended;
-    if (code !== 0) throw new Error(`the volumes of the saved cluster cannot be unpacked: ${said.trim()}`);
+    await removeTree(claimFoldersRoot);
+    await extractTar(volumes, '/').catch((cause: unknown) => {
+      throw new Error('the volumes of the saved cluster cannot be unpacked', { cause });
+    });
+    await mkdir(kubeletRoot, { recursive: true });
+    await replaceFile(path.join(kubeletRoot, savedAtFile), `${file.manifest.savedAt}\n`);
   };
   const bring = async (): Promise<void> => {
     await images.start();

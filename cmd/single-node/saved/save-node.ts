@@ -1,14 +1,16 @@
 import { execFile } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { promisify } from 'node:util';
+import { tarCreateFlags, tarEnvironment } from '../../../pkg/base/extract-tar.ts';
 import type { Snapshot } from '../../../pkg/embedded/control-plane.ts';
+import { exists } from '../../../pkg/kubelet/contracts/folder-entries.ts';
 import type { KeyPair } from '../../../pkg/pki/certificates.ts';
+import { memberOf, type NewMember } from '../../../pkg/machine/saved/archive.ts';
 import { savedFormat, savedVersion, type SavedManifest, type SavedPart } from '../../../pkg/machine/saved/node-file.ts';
 import type { ImageIndex } from '../image-index.ts';
-import { packObjects } from './moved-objects.ts';
-import { volumePaths, writtenSince } from './volume-paths.ts';
+import { ObjectPacker } from './packed-objects.ts';
+import { isTakenWhole, volumePaths, writtenSince } from './volume-paths.ts';
 
 /** What others trust in a cluster. Nobody who has them needs another certificate or token. */
 export interface SavedKeys {
@@ -36,7 +38,11 @@ const podsStand = (verb: 'freeze' | 'thaw'): Promise<unknown> =>
 const changedCode = 1;
 
 /** Without the first slash, each ended by a zero byte. */
-const listed = (paths: readonly string[]): string => paths.map((name) => `${path.join('.', name)}\0`).join('');
+const listed = (paths: readonly (string | Buffer)[]): Buffer =>
+  Buffer.from(
+    [...new Set(paths.map((name) => `${path.join('.', Buffer.from(name).toString('latin1'))}\0`))].join(''),
+    'latin1',
+  );
 
 /** Writes the volumes and returns the objects of the same moment: pods stand still meanwhile. */
 async function copyVolumes(
@@ -47,15 +53,19 @@ async function copyVolumes(
     await podsStand('freeze');
     const objects = snapshot();
     const { whole, ofNode, leftOut } = volumePaths(objects);
-    const written = await Promise.all(ofNode.map((place) => writtenSince(place, bootMs)));
+    const written = (await Promise.all(ofNode.map((place) => writtenSince(place, bootMs)))).flat();
     const [all, each] = [path.join(folder, 'whole'), path.join(folder, 'each')];
-    await writeFile(all, listed(whole.filter((name) => existsSync(name))));
-    await writeFile(each, listed([...new Set(written.flat())]));
-    const copied = run('tar', [
-      ...['-C', '/', '--create', `--file=${path.join(folder, 'volumes.tar')}`, '--format=posix', '--sparse'],
-      ...['--numeric-owner', '--acls', '--xattrs', '--xattrs-include=*', '--warning=no-file-ignored', '--null'],
-      ...['--no-recursion', `--files-from=${each}`, '--recursion', `--files-from=${all}`],
-    ]);
+    const present = await Promise.all(whole.map(async (name) => ((await exists(name)) ? [name] : [])));
+    await writeFile(all, listed([...present.flat(), ...written.filter(isTakenWhole)]));
+    await writeFile(each, listed(written.filter((name) => !isTakenWhole(name))));
+    const copied = run(
+      'tar',
+      [
+        ...['-C', '/', ...tarCreateFlags, `--file=${path.join(folder, 'volumes.tar')}`, '--null'],
+        ...['--no-recursion', `--files-from=${each}`, '--recursion', `--files-from=${all}`],
+      ],
+      { env: tarEnvironment() },
+    );
     await copied.catch((err: unknown) => {
       // The node's own programs do not stand still, and may write to a folder that a pod sees.
       if ((err as { readonly code?: unknown }).code !== changedCode) throw err;
@@ -88,11 +98,12 @@ async function writeParts(folder: string, parts: SavedParts): Promise<readonly s
   // After the objects: an image that a pod had by then is still there.
   const images = path.join(folder, 'images.tar');
   const partial = await parts.images.export(images, await parts.images.own());
-  if (existsSync(images)) files.push('images.tar');
-  await writeState(folder, parts, objects, [
+  if (await exists(images)) files.push('images.tar');
+  const members = await stateMembers(parts, await new ObjectPacker().pack(objects), [
     ...leftOut,
     ...partial.map((name) => `image ${name}: the node has a part of it only, and pulls it again from its registry`),
   ]);
+  for (const { name, content } of members) await writeFile(path.join(folder, name), content());
   return ['manifest.json', ...files];
 }
 
@@ -100,13 +111,12 @@ export type StateParts = Pick<SavedParts, 'node' | 'keys' | 'snapshot' | 'curren
   readonly images: Pick<ImageIndex, 'builtIn'>;
 };
 
-/** Writes what a cluster is beside its volumes and images. */
-export async function writeState(
-  folder: string,
+/** Returns the members of an archive with a cluster's keys and packed objects, without its volumes and images. */
+export async function stateMembers(
   { node, keys, images, currentRevision }: StateParts,
-  objects: Snapshot,
+  objects: readonly Buffer[],
   leftOut: readonly string[],
-): Promise<void> {
+): Promise<readonly NewMember[]> {
   const manifest: SavedManifest = {
     format: savedFormat,
     version: savedVersion,
@@ -117,9 +127,13 @@ export async function writeState(
     builtImages: images.builtIn(),
     leftOut,
   };
-  await Promise.all([
-    writeFile(path.join(folder, 'manifest.json'), `${JSON.stringify(manifest, undefined, 2)}\n`),
-    writeFile(path.join(folder, 'objects.json.gz'), packObjects(objects)),
-    writeFile(path.join(folder, 'keys.json'), JSON.stringify(keys)),
-  ]);
+  return [
+    manifestMember(manifest),
+    memberOf('objects.json.gz', ...objects),
+    memberOf('keys.json', Buffer.from(JSON.stringify(keys))),
+  ];
+}
+
+export function manifestMember(manifest: SavedManifest): NewMember {
+  return memberOf('manifest.json', Buffer.from(`${JSON.stringify(manifest, undefined, 2)}\n`));
 }

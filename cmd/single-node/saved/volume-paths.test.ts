@@ -1,8 +1,10 @@
 import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { removeTree } from '../../../pkg/base/file-tree.ts';
+import { latin1File, makeDeepTree } from '../../../pkg/base/testing/odd-files.ts';
 import type { Snapshot } from '../../../pkg/embedded/control-plane.ts';
-import { volumePaths, writtenSince } from './volume-paths.ts';
+import { isTakenWhole, volumePaths, writtenSince } from './volume-paths.ts';
 
 const snapshotOf = (name: string, ...objects: readonly object[]): Snapshot =>
   new Map([
@@ -64,9 +66,19 @@ test('of a folder, only what was written since is found, each by itself', async 
     mkdirSync(path.join(root, 'new'));
     writeFileSync(path.join(root, 'new/file'), '');
     const found = await writtenSince(root, sinceMs);
-    expect(found.map((name) => path.relative(root, name)).sort()).toEqual(['', 'new', 'new/file']);
+    expect(found.map((name) => path.relative(root, String(name))).sort()).toEqual(['', 'new', 'new/file']);
     expect(await writtenSince(path.join(root, 'absent'), 0)).toEqual([]);
   } finally {
     rmSync(root, { recursive: true });
   }
+});
+
+test('names that are not UTF-8 are found as bytes, and a directory near PATH_MAX as a whole', async () => {
+  const root = mkdtempSync(path.join(tmpdir(), 'written-'));
+  writeFileSync(latin1File(root), '');
+  makeDeepTree(root);
+  const found = await writtenSince(root, 0);
+  await removeTree(root);
+  expect(found).toContainEqual(latin1File(root));
+  expect(found.filter(isTakenWhole)).toHaveLength(1);
 });

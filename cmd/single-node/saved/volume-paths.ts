@@ -1,12 +1,13 @@
-import { lstat, readdir } from 'node:fs/promises';
+import { isUtf8 } from 'node:buffer';
 import path from 'node:path';
 import { claimFoldersRoot } from '../../../pkg/api/claim-folders.ts';
-import { isNotFound } from '../../../pkg/base/errors.ts';
+import { walkTree } from '../../../pkg/base/file-tree.ts';
 import type { Snapshot } from '../../../pkg/embedded/control-plane.ts';
 import type { PersistentVolume, Pod } from '../../../pkg/generated/types/core-v1.ts';
 import { objectsOf } from './moved-objects.ts';
 
-const podsRoot = '/var/lib/kubelet/pods';
+export const kubeletRoot = '/var/lib/kubelet';
+const podsRoot = `${kubeletRoot}/pods`;
 
 /** File systems of the kernel, and of what runs now. */
 const passing = ['/proc', '/sys', '/dev', '/run', '/var/run'];
@@ -61,23 +62,27 @@ export function volumePaths(snapshot: Snapshot): VolumePaths {
   return { whole, ofNode: [...ofNode], leftOut };
 }
 
+/** tar cannot be given a path beyond PATH_MAX, but it can descend to one. It takes a directory this deep as a whole. */
+export const isTakenWhole = (file: string | Buffer): boolean => Buffer.byteLength(file) > 3500;
+
 /**
- * What was written below a path since a time: each file and folder by itself, as the container's own image has the others.
- * Other file systems and what the node's programs write are passed over.
+ * Returns what was written below a path since a time: each file and directory by itself, because the container's image
+ * has the others. Skips other file systems and what the node's components write. A path that is not UTF-8 is a Buffer.
  */
-export async function writtenSince(place: string, sinceMs: number): Promise<readonly string[]> {
-  const found: string[] = [];
-  const look = async (file: string, device?: number): Promise<void> => {
-    if (isBelow(file, [...passing, ...nodes])) return;
-    const stats = await lstat(file).catch((err: unknown) => {
-      if (isNotFound(err)) return undefined;
-      throw err;
-    });
-    if (stats === undefined || (device !== undefined && stats.dev !== device)) return;
-    // A change of the content, the owner or the mode, whatever time the file itself names.
-    if (stats.ctimeMs >= sinceMs) found.push(file);
-    if (stats.isDirectory()) for (const name of await readdir(file)) await look(path.join(file, name), stats.dev);
-  };
-  await look(place);
+export async function writtenSince(place: string, sinceMs: number): Promise<readonly (string | Buffer)[]> {
+  const found: (string | Buffer)[] = [];
+  let device: number | undefined;
+  await walkTree(place, {
+    enter: ({ stats, path: fullPath }) => {
+      const file = fullPath();
+      device ??= stats.dev;
+      // Files of an overlay have the device of their layer.
+      if (isBelow(file.toString(), [...passing, ...nodes]) || (stats.isDirectory() && stats.dev !== device))
+        return false;
+      // ctime shows a change of the content, the owner or the mode, whatever mtime says.
+      if (stats.ctimeMs >= sinceMs || isTakenWhole(file)) found.push(isUtf8(file) ? file.toString() : file);
+      return !isTakenWhole(file);
+    },
+  });
   return found;
 }

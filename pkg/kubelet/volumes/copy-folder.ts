@@ -2,6 +2,8 @@ import { execFile } from 'node:child_process';
 import { chmod, mkdir, rename } from 'node:fs/promises';
 import path from 'node:path';
 import { promisify } from 'node:util';
+import { errorMessage } from '../../base/errors.ts';
+import { extractTar, outputOf, tarCreateFlags, tarEnvironment } from '../../base/extract-tar.ts';
 import { removeTree } from '../../base/file-tree.ts';
 import { syncDirectory } from '../../base/replace-file.ts';
 import { exists } from '../contracts/folder-entries.ts';
@@ -10,7 +12,7 @@ const execute = promisify(execFile);
 
 /** Rejects with the first line that the program wrote about its failure: `cp` may write one for each file. */
 async function run(program: string, args: readonly string[], signal: AbortSignal): Promise<void> {
-  await execute(program, args, { signal }).catch((err: unknown) => {
+  await execute(program, args, { signal, env: tarEnvironment() }).catch((err: unknown) => {
     const { stderr = '' } = err as { readonly stderr?: string };
     throw stderr === '' ? err : new Error(stderr.split('\n', 1)[0]);
   });
@@ -40,12 +42,31 @@ export async function copyFolder(source: string, target: string, signal: AbortSi
   const part = partOf(target);
   await removeTree(part);
   try {
-    await run('cp', ['--archive', '--reflink=auto', '--no-target-directory', source, part], signal);
-    await run('sync', ['--file-system', part], signal);
-    await rename(part, target);
+    const copy = await copyInto(part, source, signal);
+    await run('sync', ['--file-system', copy], signal);
+    await rename(copy, target);
+    await removeTree(part);
   } catch (err) {
     await removeTree(part);
     throw err;
   }
   await syncDirectory(path.dirname(target));
+}
+
+/** Returns the path of the copy: `part`, or a directory in it. */
+async function copyInto(part: string, source: string, signal: AbortSignal): Promise<string> {
+  try {
+    await run('cp', ['--archive', '--reflink=auto', '--no-target-directory', source, part], signal);
+    return part;
+  } catch (err) {
+    if (!errorMessage(err).includes('File name too long')) throw err;
+  }
+  // cp builds whole paths, which end at PATH_MAX.
+  await removeTree(part);
+  await mkdir(part);
+  const name = path.basename(source);
+  await extractTar(outputOf(['tar', '-C', path.dirname(source), ...tarCreateFlags, '--file=-', name]), part, {
+    signal,
+  });
+  return path.join(part, name);
 }

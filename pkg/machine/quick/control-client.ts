@@ -1,11 +1,11 @@
 import { once } from 'node:events';
-import { createWriteStream } from 'node:fs';
-import { rename, rm } from 'node:fs/promises';
+import type { FileHandle } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
 import { Agent, request } from 'node:https';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
+import { replaceFile } from '../../base/replace-file.ts';
 import type { ClientConfig, TextSource } from '../../client/kubeconfig.ts';
 
 const textOf = (source: TextSource | undefined): string | undefined =>
@@ -51,13 +51,10 @@ export class ControlClient {
     const [response] = (await once(sent, 'response')) as [IncomingMessage];
     if (response.statusCode !== 200)
       throw new Error(`the cluster answers GET ${path} with ${response.statusCode}: ${await text(response)}`);
-    const partial = `${file}.partial`;
-    try {
-      await pipeline(response, createWriteStream(partial, { mode: 0o600 }));
-      await rename(partial, file);
-    } finally {
-      await rm(partial, { force: true });
-    }
+    const write = async (handle: FileHandle): Promise<void> => {
+      for await (const chunk of response) await handle.writeFile(chunk as Buffer);
+    };
+    await replaceFile(file, write, { mode: 0o600 }).finally(() => response.destroy());
   }
 
   close(): void {

@@ -2,11 +2,13 @@ import { statSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { takesConnections } from '../../base/takes-connections.ts';
 import { parseKubeconfig } from '../../client/kubeconfig.ts';
+import { noteBoots } from '../boot-times.ts';
 import { connectedNodes, presentImages, writeKubeconfig, type BringUpOptions } from '../bring-up.ts';
 import { LabDriver } from '../lab/lab-driver.ts';
 import type { LabMachine } from '../lab/lab-machine.ts';
 import { MachineError, type Machine, type MachineErrorCode } from '../machine.ts';
 import { withServer } from '../own-kubeconfig.ts';
+import { reportMissing } from '../pods-again.ts';
 import { apiPort } from '../topology.ts';
 import { ControlClient } from './control-client.ts';
 import { lastWords } from './last-words.ts';
@@ -34,7 +36,7 @@ async function failure(code: MachineErrorCode, what: string, machine: LabMachine
   return new MachineError(
     code,
     `the cluster's process ${what}: ${lastWords(await machine.readFile(logFile))}`,
-    `read ${logFile} on ${machine.name} ("make shell"); "make reset" brings back the state with which the cluster began`,
+    `read ${logFile} on ${machine.name} ("coxswain shell"); "coxswain reset" restores the cluster's initial state`,
   );
 }
 
@@ -54,21 +56,22 @@ export async function bringUpQuick(options: QuickOptions): Promise<readonly Mach
   const images = await presentImages(options);
   // The machines boot again, and what their processes have in memory must outlive that.
   if (driver.lacksUplink) await keepState(options);
+  const bootTimesOf = await noteBoots(driver, options.clock);
   const machines = await progress.phase('machines', (detail) => driver.up(images, detail));
   const [control, ...workers] = machines;
   if (control === undefined) throw new Error('a lab has a machine');
-  await progress.phase('cluster', async (detail) => {
+  await reportMissing(progress, 'cluster', async (detail) => {
     detail('control plane');
     const begunMs = Date.now();
     await waitForControl(begunMs, control);
     const outside = (text: string): string => withServer(text, `https://${control.ip}:${apiPort}`);
     await control.writeFile(labAdminFile, outside(await control.readFile(adminFile)), 0o600);
-    await askControl(control, async (client) => {
+    return askControl(control, async (client) => {
       const admit = async (worker: LabMachine): Promise<void> =>
         worker.writeFile(joinFile, outside(await client.call('POST', `/nodes/${worker.name}`)), 0o600);
       await Promise.all(workers.map(admit));
       detail('nodes and pods');
-      await client.call('GET', '/ready');
+      return (await client.call('GET', '/ready')).split('\n').filter((line) => line !== '');
     }).catch(async (cause: unknown) => {
       // Its supervisor notes an end after the connection is gone.
       await delay(endNotedMs);
@@ -79,16 +82,16 @@ export async function bringUpQuick(options: QuickOptions): Promise<readonly Mach
   if (workers.length > 0)
     await progress.phase('nodes ready', async (detail) => {
       const nodes = connectedNodes(options);
-      await nodes.ready(machines, detail).finally(() => nodes.close());
+      await nodes.ready(machines, detail, await bootTimesOf(machines)).finally(() => nodes.close());
     });
   return machines;
 }
 
 /** With the administrator's credentials, which the machine has. */
-async function askControl(machine: LabMachine, ask: (client: ControlClient) => Promise<unknown>): Promise<void> {
+async function askControl<T>(machine: LabMachine, ask: (client: ControlClient) => Promise<T>): Promise<T> {
   const credentials = parseKubeconfig(await machine.readFile(adminFile), { file: adminFile });
   const client = new ControlClient({ socketPath: machine.pathFromHere(controlSocket) }, credentials);
-  await ask(client).finally(() => client.close());
+  return ask(client).finally(() => client.close());
 }
 
 /** Writes what the cluster's process has in memory to its machine's disk, unless that is off. */
@@ -99,7 +102,7 @@ export async function keepState({ driver }: Pick<QuickOptions, 'driver'>): Promi
     throw new MachineError(
       'command-failed',
       `the cluster cannot write its state: ${(cause as Error).message}`,
-      `"make up" starts its process again; see ${logFile} on ${machine.name}`,
+      `"coxswain start" starts its process again; see ${logFile} on ${machine.name}`,
       { cause },
     );
   });

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import { replaceFile } from '../../base/replace-file.ts';
 import type { MachineService } from '../lab/services.ts';
 import { balancerPool, isControlPlane, type MachineSpec } from '../topology.ts';
 
@@ -21,11 +21,11 @@ export function quickFlags(root: string): readonly string[] | undefined {
 }
 
 export async function keepQuickFlags(root: string, flags: readonly string[]): Promise<void> {
-  await writeFile(path.join(root, quickFile), JSON.stringify(flags));
+  await replaceFile(path.join(root, quickFile), JSON.stringify(flags));
 }
 
-/** What a worker's process waits for. */
-export const joinFile = '/etc/kubernetes/kubelet.conf';
+/** What a worker's process waits for. Not kubelet.conf, in which earlier releases left an administrator's certificate. */
+export const joinFile = '/etc/kubernetes/node.conf';
 
 /** The one service of a machine beside its container runtime. */
 export function singleNode(flags: readonly string[], machine: MachineSpec): MachineService {

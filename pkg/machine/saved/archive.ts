@@ -1,4 +1,17 @@
-import { open } from 'node:fs/promises';
+import { createReadStream } from 'node:fs';
+import { type FileHandle, open } from 'node:fs/promises';
+import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import {
+  isTarHeader,
+  paddedSize,
+  parseTarHeader,
+  tarBlockBytes,
+  tarEnd,
+  TarError,
+  tarHeader,
+  tarPadding,
+} from '../../base/tar-header.ts';
 import { MachineError } from '../machine.ts';
 
 /** One file in an archive: where its bytes lie. */
@@ -8,67 +21,91 @@ export interface Member {
   readonly bytes: number;
 }
 
-const blockBytes = 512;
+/** Each layer of an image is one member. */
+const membersMax = 100_000;
+const textBytesMax = 16 * 2 ** 20;
+const saveAgain = 'copy it again, or save the cluster again';
 
-/** Octal digits, or, for 8 GiB and more, a set first bit and the number itself. */
-function sizeOf(field: Buffer): number {
-  if ((field[0] ?? 0) < 0x80) return Number.parseInt(field.toString('latin1'), 8);
-  return Number(field.readBigUInt64BE(4));
+/** Returns the error for a saved cluster that cannot be opened. `why` is a clause: "it has no disks". */
+export function damaged(file: string, why: string, cause?: unknown): MachineError {
+  return new MachineError('bad-file', `${file} is damaged: ${why}`, saveAgain, { cause });
 }
 
 /**
- * Lists a tar archive by its headers alone, without reading what lies between them. Names are short: the archive is one
- * of ours. Throws when the file is something else, or ends before its last member does.
+ * Lists the outer archive of a saved cluster by its headers alone. It has only files and directories, with short and
+ * distinct names; those of directories end with a slash. Throws for anything else, and for a truncated file.
  */
 export async function listArchive(file: string): Promise<readonly Member[]> {
-  const handle = await open(file).catch((cause: Error) => {
-    throw new MachineError('bad-file', `${file} cannot be read: ${cause.message}`, 'name a file that is there', {
-      cause,
-    });
-  });
+  const unreadable = (cause: Error): never => {
+    throw new MachineError('bad-file', `${file} cannot be read: ${cause.message}`, 'name an existing file', { cause });
+  };
+  const handle = await open(file).catch(unreadable);
   try {
     const { size: total } = await handle.stat();
-    const members: Member[] = [];
-    const header = Buffer.alloc(blockBytes);
-    for (let at = 0; ; ) {
-      const { bytesRead } = await handle.read(header, 0, blockBytes, at);
-      const cutOff = bytesRead < blockBytes;
-      if (!cutOff && header[0] === 0 && members.length > 0) return members;
-      if (cutOff && members.length > 0) throw cut(file);
-      if (cutOff || header.toString('latin1', 257, 262) !== 'ustar')
+    const members = new Map<string, Member>();
+    const block = Buffer.alloc(tarBlockBytes);
+    for (let at = 0, count = 0; count < membersMax; count++) {
+      const cutOff = (await handle.read(block, 0, tarBlockBytes, at).catch(unreadable)).bytesRead < tarBlockBytes;
+      if (at === 0 && (cutOff || !isTarHeader(block)))
         throw new MachineError(
           'bad-file',
           `${file} has no saved cluster`,
-          'name a file that "coxswain cluster save FILE" has written',
+          'name a file that "coxswain save" has written',
         );
-      const [name = ''] = header.toString('utf8', 0, 100).split('\0');
-      const bytes = sizeOf(header.subarray(124, 136));
-      const offset = at + blockBytes;
-      if (offset + bytes > total) throw cut(file);
-      members.push({ name, offset, bytes });
-      at = offset + Math.ceil(bytes / blockBytes) * blockBytes;
+      if (!cutOff && block[0] === 0) return [...members.values()];
+      const { name = '', type = '', size = Infinity } = cutOff ? {} : parseTarHeader(block);
+      const offset = at + tarBlockBytes;
+      if (offset + size > total)
+        throw new MachineError('bad-file', `${file} is cut off: its end is missing`, saveAgain);
+      at = offset + paddedSize(size);
+      // Times and attributes, which another tar has added.
+      if (type === 'x' || type === 'g') continue;
+      if (type !== (name.endsWith('/') ? '5' : '0') || members.has(name))
+        throw damaged(file, `its entry ${JSON.stringify(name)} is a link, a device or a duplicate`);
+      members.set(name, { name, offset, bytes: size });
     }
+    throw damaged(file, `it has more than ${membersMax} entries`);
+  } catch (err) {
+    throw err instanceof TarError ? damaged(file, err.message) : err;
   } finally {
     await handle.close();
   }
 }
 
-function cut(file: string): MachineError {
-  return new MachineError(
-    'bad-file',
-    `${file} is cut off: its end is missing`,
-    'copy it again, or save the cluster again',
-  );
+export function memberStream(file: string, { offset, bytes }: Member): Readable {
+  if (bytes === 0) return Readable.from([]);
+  return createReadStream(file, { start: offset, end: offset + bytes - 1, highWaterMark: 2 ** 20 });
 }
 
-/** The text of one member. */
-export async function readMember(file: string, { offset, bytes }: Member): Promise<string> {
-  const handle = await open(file);
-  try {
-    const buffer = Buffer.alloc(bytes);
-    await handle.read(buffer, 0, bytes, offset);
-    return buffer.toString('utf8');
-  } finally {
-    await handle.close();
+/** Returns the text of a small member. */
+export async function readMember(file: string, member: Member): Promise<string> {
+  if (member.bytes > textBytesMax) throw damaged(file, `its ${member.name} has ${member.bytes} bytes`);
+  return (await buffer(memberStream(file, member))).toString('utf8');
+}
+
+export interface NewMember {
+  /** Ends with a slash for a directory. */
+  readonly name: string;
+  readonly bytes: number;
+  readonly content: () => Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
+}
+
+export function memberOf(name: string, ...chunks: readonly Uint8Array[]): NewMember {
+  return { name, bytes: chunks.reduce((sum, { length }) => sum + length, 0), content: () => chunks };
+}
+
+/** Writes the archive that `listArchive` reads. */
+export async function writeArchive(handle: FileHandle, members: readonly NewMember[]): Promise<void> {
+  // writeFile continues at the handle's position, and unlike write it does not stop after a part.
+  for (const { name, bytes, content } of members) {
+    await handle.writeFile(tarHeader({ name, type: name.endsWith('/') ? '5' : '0', size: bytes }));
+    let written = 0;
+    for await (const chunk of content()) {
+      await handle.writeFile(chunk);
+      written += chunk.length;
+    }
+    if (written !== bytes) throw new Error(`${name} changed while it was being archived`);
+    await handle.writeFile(tarPadding(bytes));
   }
+  await handle.writeFile(tarEnd());
 }

@@ -1,17 +1,27 @@
-import { MachineError, type CommandOptions } from '../machine.ts';
-import { mustRun } from '../run-command.ts';
+import { statfs } from 'node:fs/promises';
+import { errorMessage } from '../../base/errors.ts';
+import { MachineError } from '../machine.ts';
 
-/** As `mustRun`; a disk without room is told as such, and not by the last words of a program. */
-export async function runWithRoom(
-  program: string,
-  args: readonly string[],
-  folder: string,
-  options: CommandOptions = {},
-): Promise<string> {
-  return mustRun(program, args, options).catch((err: unknown) => {
-    if (!(err instanceof Error) || !/No space left on device|Disk quota exceeded/i.test(err.message)) throw err;
-    throw new MachineError('disk-full', `the disk that has ${folder} is full`, `make room there ("df -h ${folder}")`, {
-      cause: err,
-    });
+/** Node, most programs, and GNU tar after a short write. */
+const fullDisk = /ENOSPC|EDQUOT|No space left on device|Disk quota exceeded|Wrote only \d+ of \d+ bytes/i;
+
+const makeRoom = (folder: string): string => `free some space there ("df -h ${folder}")`;
+
+/** Reports a failure of `work` for lack of space as such, and not by a program's last lines. */
+export async function namingFullDisk<T>(folder: string, work: Promise<T>): Promise<T> {
+  return work.catch((cause: unknown) => {
+    if (cause instanceof MachineError && cause.code === 'disk-full') throw cause;
+    if (!fullDisk.test(errorMessage(cause))) throw cause;
+    throw new MachineError('disk-full', `the disk that has ${folder} is full`, makeRoom(folder), { cause });
   });
+}
+
+/** Throws unless the file system of `folder` has `bytes` free. */
+export async function requireSpace(folder: string, bytes: number): Promise<void> {
+  const { bavail, bfree, bsize } = await statfs(folder);
+  const free = (process.getuid?.() === 0 ? bfree : bavail) * bsize;
+  if (bytes <= free) return;
+  const mib = (count: number): string => `${Math.ceil(count / 2 ** 20)} MiB`;
+  const message = `the saved cluster needs ${mib(bytes)}, and the disk that has ${folder} has ${mib(free)} free`;
+  throw new MachineError('disk-full', message, makeRoom(folder));
 }

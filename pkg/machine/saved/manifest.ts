@@ -37,12 +37,12 @@ const format: Format<Manifest> = {
     machines: (value) =>
       isList(value) &&
       (value as readonly Partial<MachineSpec>[]).every(
-        (row) => /^[mw]\d*-k8s$/.test(row.name ?? '') && /^192\.168\.1\.\d+$/.test(row.ip ?? ''),
+        (row) => row !== null && /^[mw]\d*-k8s$/.test(row.name ?? '') && /^192\.168\.1\.\d+$/.test(row.ip ?? ''),
       ),
     quick: (value) => value === undefined || isTexts(value),
-    diskBytes: Number.isSafeInteger,
-    builtImages: isList,
-    ownImages: (value) => typeof value === 'object' && value !== null,
+    diskBytes: (value) => Number.isSafeInteger(value) && Number(value) >= 0,
+    builtImages: isTexts,
+    ownImages: (value) => typeof value === 'object' && value !== null && Object.values(value).every(isTexts),
   },
 };
 

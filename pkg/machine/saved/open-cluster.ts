@@ -1,26 +1,30 @@
 import { spawn } from 'node:child_process';
-import { existsSync } from 'node:fs';
-import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { createReadStream, existsSync } from 'node:fs';
+import { mkdir, readFile, rename, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import { savedAtFile } from '../../api/restored-node.ts';
+import { errorCode, errorMessage, isNotFound } from '../../base/errors.ts';
+import { extractTar, outputOf } from '../../base/extract-tar.ts';
+import { removeTree } from '../../base/file-tree.ts';
+import { replaceFile } from '../../base/replace-file.ts';
+import { TarError } from '../../base/tar-header.ts';
 import { MachineError } from '../machine.ts';
 import { claimFolders } from '../own-folders.ts';
 import type { Progress } from '../progress.ts';
 import { keepQuickFlags } from '../quick/quick-lab.ts';
-import { listArchive, readMember } from './archive.ts';
-import { runWithRoom } from './disk-full.ts';
-import { parseManifest, type Compression, type Manifest } from './manifest.ts';
+import { damaged, listArchive, memberStream, readMember } from './archive.ts';
+import { namingFullDisk, requireSpace } from './disk-full.ts';
+import { isUsedByHost } from './host-written.ts';
+import { parseManifest, type Manifest } from './manifest.ts';
 
 /** Below a lab: the state that it was opened with. */
 export const savedFolder = 'saved';
-
-const unpackers: Readonly<Record<Compression, string>> = { zstd: 'zstd', gzip: 'gzip' };
 
 /** Reads what a file says of itself; throws when it is no whole file with a cluster that this release can open. */
 export async function readManifest(file: string): Promise<Manifest> {
   const [first, ...others] = await listArchive(file);
   const manifest = parseManifest(first?.name === 'manifest.json' ? await readMember(file, first) : '', file);
-  if (!others.some(({ name }) => name === 'disks'))
-    throw new MachineError('bad-file', `${file} is damaged: it has no disks`, 'save the cluster again');
+  if (!others.some(({ name }) => name === 'disks')) throw damaged(file, 'it has no disks');
   return manifest;
 }
 
@@ -48,27 +52,13 @@ export async function openCluster(
     throw new MachineError(
       'boot-failed',
       `there is another cluster in ${stateDirectory}`,
-      '"make down" deletes it; or open the file beside it, in a directory and at a port of its own (--state-dir=DIR --api-port=7443)',
+      'delete it with "coxswain delete", or open the file as a second cluster with its own name or --state-dir',
     );
   }
   await mkdir(root, { recursive: true });
   // First: with it, the folder is known as a lab's.
   await writeFile(path.join(root, 'host-port'), String(hostPort));
-  await progress.phase('file opened', async () => {
-    const [saved, fresh] = [path.join(root, savedFolder), path.join(root, `${savedFolder}.new`)];
-    await rm(fresh, { recursive: true, force: true });
-    await mkdir(fresh, { mode: 0o700 });
-    await runWithRoom('tar', ['-C', fresh, '--extract', `--file=${file}`, 'manifest.json', 'images', 'disks'], root);
-    await rm(saved, { recursive: true, force: true });
-    await rename(fresh, saved);
-    await unpackDisks(root, manifest);
-    await rm(path.join(root, 'nodes'), { recursive: true, force: true });
-    await rename(path.join(root, 'nodes.new'), path.join(root, 'nodes'));
-    await writeFile(path.join(root, 'runtime'), 'containerd');
-    if (manifest.quick !== undefined) await keepQuickFlags(root, manifest.quick);
-    // Last: with it, there is a cluster.
-    await writeFile(path.join(root, 'machines.json'), JSON.stringify(manifest.machines));
-  });
+  await progress.phase('file opened', () => namingFullDisk(root, unpack(file, root, manifest)));
   return true;
 }
 
@@ -83,33 +73,97 @@ export async function resetDisks(root: string, halt: () => Promise<void>, progre
     string,
     string,
   ];
-  if (manifest !== undefined) await progress.phase('disks of the beginning', () => unpackDisks(root, manifest));
+  if (manifest !== undefined)
+    await progress.phase('disks of the beginning', () => unpackDisks(root, manifest, path.join(root, savedFolder)));
   await progress.phase('machines off', halt);
   // At once: an interruption must not leave a cluster without disks, which would start as a new one.
-  await rm(former, { recursive: true, force: true });
+  await removeTree(former);
   if (existsSync(nodes)) await rename(nodes, former);
   if (manifest !== undefined) {
     await rename(fresh, nodes);
-    await writeFile(path.join(root, 'machines.json'), JSON.stringify(manifest.machines));
+    await replaceFile(path.join(root, 'machines.json'), JSON.stringify(manifest.machines));
   }
   // Each image has thousands of files on each machine: nobody waits for their end, and the next reset removes what is left.
   spawn('nice', ['-n', '19', 'rm', '-rf', former], { detached: true, stdio: 'ignore' }).unref();
   return manifest !== undefined;
 }
 
-/** Unpacks the disks with which a lab was opened to `nodes.new`. */
-async function unpackDisks(root: string, { compression }: Manifest): Promise<void> {
-  const fresh = path.join(root, 'nodes.new');
-  await rm(fresh, { recursive: true, force: true });
+async function unpack(file: string, root: string, manifest: Manifest): Promise<void> {
+  const [saved, nodes] = [path.join(root, savedFolder), path.join(root, 'nodes')];
+  for (const left of [saved, nodes, `${nodes}.new`]) await removeTree(left);
+  await requireSpace(root, (await stat(file)).size + manifest.diskBytes);
+  try {
+    await mkdir(saved, { mode: 0o700 });
+    await copyMembers(file, saved);
+    await unpackDisks(root, manifest, file);
+    await rename(`${nodes}.new`, nodes);
+  } catch (err) {
+    // A new cluster in this directory must not take it for its origin.
+    await removeTree(saved);
+    throw err;
+  }
+  await writeFile(path.join(root, 'runtime'), 'containerd');
+  if (manifest.quick !== undefined) await keepQuickFlags(root, manifest.quick);
+  // Last: with it, there is a cluster.
+  await replaceFile(path.join(root, 'machines.json'), JSON.stringify(manifest.machines));
+}
+
+/** The manifest comes last, because it marks the directory as complete. */
+async function copyMembers(file: string, folder: string): Promise<void> {
+  for (const member of (await listArchive(file)).toReversed()) {
+    const { name } = member;
+    if (name.startsWith('/') || name.split('/').includes('..'))
+      throw damaged(file, `its path ${JSON.stringify(name)} leaves the target directory`);
+    if (!['manifest.json', 'disks'].includes(name) && !name.startsWith('images/')) continue;
+    const target = path.join(folder, name);
+    await mkdir(name.endsWith('/') ? target : path.dirname(target), { recursive: true });
+    if (!name.endsWith('/'))
+      await replaceFile(target, async (handle) => {
+        for await (const chunk of memberStream(file, member)) await handle.writeFile(chunk as Buffer);
+      });
+  }
+}
+
+/**
+ * The manifest has the disk usage at the time of the save. That is less than the content on a file system that compresses,
+ * or that stores small files in their inodes.
+ */
+const unpackedBytesMax = (diskBytes: number, packedBytes: number): number =>
+  2 * diskBytes + 20 * packedBytes + 16 * 2 ** 20;
+
+/** Unpacks the disks with which a cluster was opened to `nodes.new`. `origin` names them in errors. */
+async function unpackDisks(root: string, manifest: Manifest, origin: string): Promise<void> {
+  const { compression, diskBytes, machines, savedAt } = manifest;
+  const [fresh, disks] = [path.join(root, 'nodes.new'), path.join(root, savedFolder, 'disks')];
+  await removeTree(fresh);
+  await requireSpace(root, diskBytes);
   await mkdir(fresh);
-  const script = `set -o pipefail; command -v ${unpackers[compression]} > /dev/null || exit 66
-${unpackers[compression]} -dc < "$0/${savedFolder}/disks" | tar -C "$0/nodes.new" --extract --strip-components=1 --preserve-permissions --same-owner --numeric-owner --acls --xattrs --xattrs-include='*'`;
-  await runWithRoom('bash', ['-c', script, root], root).catch((err: unknown) => {
-    if (!(err instanceof Error) || !err.message.includes('ended with code 66')) throw err;
-    throw new MachineError(
-      'missing-program',
-      `the file is packed by ${compression}, which is not installed`,
-      `run "apt-get install ${compression}" as root`,
+  const bytesMax = unpackedBytesMax(diskBytes, (await stat(disks)).size);
+  async function* unpacked(): AsyncGenerator<Buffer> {
+    try {
+      yield* outputOf([compression, '-dc'], createReadStream(disks));
+    } catch (cause) {
+      if (isNotFound(cause))
+        throw new MachineError(
+          'missing-program',
+          `the file is compressed with ${compression}, which is not installed`,
+          `install ${compression}`,
+        );
+      throw errorCode(cause) === undefined ? new TarError(errorMessage(cause)) : cause;
+    }
+  }
+  try {
+    await namingFullDisk(
+      root,
+      extractTar(unpacked(), fresh, { stripComponents: 1, bytesMax, mustBePlain: isUsedByHost }),
     );
-  });
+    for (const { name } of machines) {
+      const kubelet = path.join(fresh, name, 'var-lib/kubelet');
+      await mkdir(kubelet, { recursive: true });
+      await replaceFile(path.join(kubelet, savedAtFile), `${savedAt}\n`);
+    }
+  } catch (err) {
+    await removeTree(fresh);
+    throw err instanceof TarError ? damaged(origin, err.message) : err;
+  }
 }

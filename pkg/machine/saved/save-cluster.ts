@@ -1,13 +1,17 @@
 import { randomUUID } from 'node:crypto';
-import { existsSync } from 'node:fs';
-import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { createReadStream, existsSync } from 'node:fs';
+import { mkdir, open, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import { extractTar, tarCreateFlags } from '../../base/extract-tar.ts';
+import { removeTree } from '../../base/file-tree.ts';
+import { syncDirectory } from '../../base/replace-file.ts';
 import { MachineError, type Machine } from '../machine.ts';
 import type { Progress } from '../progress.ts';
 import { quickFlags } from '../quick/quick-lab.ts';
-import { runCommand } from '../run-command.ts';
+import { mustRun, runCommand } from '../run-command.ts';
 import { isControlPlane, type MachineSpec } from '../topology.ts';
-import { runWithRoom } from './disk-full.ts';
+import { type NewMember, writeArchive } from './archive.ts';
+import { namingFullDisk } from './disk-full.ts';
 import { isOnlyHosts, writtenAtBoot } from './host-lines.ts';
 import { broughtImages, imagesOf, isBuiltImage, writeLayout, type ImageName } from './machine-images.ts';
 import { savedFolder } from './open-cluster.ts';
@@ -49,6 +53,18 @@ async function dropHostFiles(nodes: string): Promise<void> {
   }
 }
 
+/** Returns for how many milliseconds the cluster stood still. */
+async function copyDisks(scripts: string, root: string, nodes: string): Promise<number> {
+  const stoodStillMs = Number(await mustRun(path.join(scripts, 'save-disks.sh'), [root, nodes]));
+  // The script writes an archive instead if a path is too long for cp.
+  const archive = `${nodes}.tar`;
+  if (existsSync(archive)) {
+    await extractTar(createReadStream(archive), nodes);
+    await rm(archive);
+  }
+  return stoodStillMs;
+}
+
 /** Copies a running cluster of the lab. It goes on; only while its disks are copied does it stand still. */
 export async function copyCluster(
   { root, scripts, layout }: LabPlaces,
@@ -60,14 +76,14 @@ export async function copyCluster(
     throw new MachineError(
       'not-up',
       machines.length === 0 ? 'no cluster is up' : `${off.join(', ')} is off`,
-      'run "make up", then save the cluster',
+      'run "coxswain start", then save the cluster',
     );
   const folder = path.join(root, copyFolder);
   const nodes = path.join(folder, 'nodes');
-  await rm(folder, { recursive: true, force: true });
+  await removeTree(folder);
   await mkdir(folder, { mode: 0o700 });
   const stoodStillMs = await progress.phase('disks copied, while the cluster stands still', async () =>
-    Number(await runWithRoom(path.join(scripts, 'save-disks.sh'), [root, nodes], root)),
+    namingFullDisk(root, copyDisks(scripts, root, nodes)),
   );
   await dropHostFiles(nodes);
   return progress.phase('images that others have not', async () => {
@@ -81,7 +97,7 @@ export async function copyCluster(
     const own = new Map(all.map((image): [string, ImageName] => [image.name, image]));
     const stores = machines.map(({ name }) => path.join(root, 'nodes', name, contentStore));
     const layouts = [layout, opened].map((name) => path.join(name, 'blobs/sha256'));
-    await writeLayout(path.join(folder, 'images'), [...own.values()], [...stores, ...layouts]);
+    await namingFullDisk(root, writeLayout(path.join(folder, 'images'), [...own.values()], [...stores, ...layouts]));
     const quick = quickFlags(root);
     const manifest: Manifest = {
       format: 'coxswain-cluster',
@@ -125,31 +141,46 @@ const packers: Readonly<Record<Compression, string>> = { zstd: 'zstd -q -T0 --lo
  * `images`, and the packed disks.
  */
 export async function packCopy({ folder, manifest }: Copy, file: string, progress: Progress): Promise<number> {
-  const script = `set -o pipefail
-tar -C "$0" --create --format=posix --sparse --numeric-owner --acls --xattrs --xattrs-include='*' --xattrs-exclude=trusted.overlay.origin --warning=no-file-ignored nodes 2> "$0/tar.log" | ${packers[manifest.compression]} > "$0/disks" || { cat "$0/tar.log" >&2; exit 1; }`;
+  const script = `set -o pipefail; LC_ALL=C tar -C "$0" "$@" | ${packers[manifest.compression]} > "$0/disks"`;
+  const flags = [...tarCreateFlags, '--xattrs-exclude=trusted.overlay.origin', 'nodes'];
   await progress.phase('disks packed', (detail) =>
-    showingSize(path.join(folder, 'disks'), detail, () => runWithRoom('bash', ['-c', script, folder], folder)),
+    showingSize(path.join(folder, 'disks'), detail, () =>
+      namingFullDisk(folder, mustRun('bash', ['-c', script, folder, ...flags])),
+    ),
   );
-  const partial = partialName(file);
-  try {
-    await progress.phase('file written', (detail) =>
-      showingSize(partial, detail, async () => {
-        const parts = ['manifest.json', 'images', 'disks'];
-        const names = ['--format=gnu', '--owner=0', '--group=0', '--numeric-owner'];
-        // Keys of the cluster are in it.
-        await writeFile(partial, '', { mode: 0o600 });
-        await runWithRoom(
-          'tar',
-          ['-C', folder, '--create', `--file=${partial}`, ...names, ...parts],
-          path.dirname(file),
-        );
-        await rename(partial, file);
-      }),
-    );
-  } finally {
-    await rm(partial, { force: true });
-  }
+  await progress.phase('file written', (detail) =>
+    showingSize(partialName(file), detail, () => namingFullDisk(path.dirname(file), writeSavedFile(folder, file))),
+  );
   return (await stat(file)).size;
+}
+
+/** As `replaceFile`, under a temporary name that a signal handler knows. */
+async function writeSavedFile(folder: string, file: string): Promise<void> {
+  const images = (await readdir(path.join(folder, 'images'), { recursive: true })).sort();
+  const members: NewMember[] = [];
+  for (const name of ['manifest.json', 'images', ...images.map((each) => `images/${each}`), 'disks']) {
+    const source = path.join(folder, name);
+    const stats = await stat(source);
+    members.push(
+      stats.isDirectory()
+        ? { name: `${name}/`, bytes: 0, content: () => [] }
+        : { name, bytes: stats.size, content: () => createReadStream(source, { highWaterMark: 2 ** 20 }) },
+    );
+  }
+  const partial = partialName(file);
+  await rm(partial, { force: true });
+  try {
+    // It holds the cluster's keys.
+    const handle = await open(partial, 'wx', 0o600);
+    await writeArchive(handle, members)
+      .then(() => handle.sync())
+      .finally(() => handle.close());
+    await rename(partial, file);
+  } catch (err) {
+    await rm(partial, { force: true });
+    throw err;
+  }
+  await syncDirectory(path.dirname(file));
 }
 
 /** Where a file is written before it is whole. */

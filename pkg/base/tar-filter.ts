@@ -1,0 +1,236 @@
+import {
+  paddedSize,
+  parsePax,
+  parseTarHeader,
+  paxHeader,
+  tarBlockBytes,
+  tarEnd,
+  TarError,
+  tarHeader,
+} from './tar-header.ts';
+
+export interface TarRules {
+  /** Leading path components to drop. */
+  readonly stripComponents?: number;
+  /** The most that all entries may take: their stored data, and one block each. */
+  readonly bytesMax?: number;
+  /** Whether only a file or a directory may have this path, which is relative and normalized. */
+  readonly mustBePlain?: (path: string) => boolean;
+}
+
+/** Names of the links that shorten long paths. Remove them from the target directory after the extraction. */
+export const shortcutPrefix = '.coxswain-shortcut-';
+
+const headerBytesMax = 2 ** 20;
+/** For the paths of all symbolic links, which are remembered. */
+const linkBytesMax = 256 * 2 ** 20;
+/** Leaves room for a last component below PATH_MAX. */
+const shortBytesMax = 3500;
+/** Linux follows 40 links in one path. */
+const shortcutsInPathMax = 39;
+const passedRecords =
+  /^(?:[amc]time|[ug]id|SCHILY\.(?:acl|xattr)\..*|RHT\.security\.selinux|GNU\.sparse\.(?:major|minor|realsize))$/s;
+
+const shown = (name: string): string => JSON.stringify(Buffer.from(name.slice(0, 200), 'latin1').toString());
+
+class Input {
+  readonly #chunks: AsyncIterator<Buffer>;
+  #left: Buffer = Buffer.alloc(0);
+  constructor(source: AsyncIterable<Buffer>) {
+    this.#chunks = source[Symbol.asyncIterator]();
+  }
+
+  async *stream(bytes: number): AsyncGenerator<Buffer> {
+    for (let wanted = bytes; wanted > 0; ) {
+      if (this.#left.length === 0) {
+        const next = await this.#chunks.next();
+        if (next.done === true) throw new TarError('its end is missing');
+        this.#left = next.value;
+      }
+      const part = this.#left.subarray(0, wanted);
+      this.#left = this.#left.subarray(part.length);
+      wanted -= part.length;
+      yield part;
+    }
+  }
+
+  async read(bytes: number): Promise<Buffer> {
+    const parts: Buffer[] = [];
+    for await (const part of this.stream(bytes)) parts.push(part);
+    return Buffer.concat(parts);
+  }
+
+  /** Reads the padding after the last entry, so that a decompressor gets to its checksum. */
+  async finish(): Promise<void> {
+    for (let bytes = 0; bytes <= headerBytesMax; ) {
+      const next = await this.#chunks.next();
+      if (next.done === true) return;
+      bytes += next.value.length;
+    }
+    throw new TarError('it has data after its end');
+  }
+}
+
+interface Entry {
+  readonly block: Buffer;
+  readonly type: string;
+  readonly name: string;
+  readonly linkName: string;
+  readonly size: number;
+  readonly records: ReadonlyMap<string, string>;
+}
+
+/** Reads the headers of one entry. Returns undefined at the end of the archive. */
+async function readEntry(input: Input): Promise<Entry | undefined> {
+  const extended = new Map<string, string>();
+  for (;;) {
+    const block = await input.read(tarBlockBytes);
+    if (extended.size === 0 && block.every((byte) => byte === 0)) return undefined;
+    const header = parseTarHeader(block);
+    if (['x', 'L', 'K'].includes(header.type)) {
+      if (header.size > headerBytesMax || extended.has(header.type)) throw new TarError('it has an oversized header');
+      extended.set(header.type, (await input.read(paddedSize(header.size))).toString('latin1', 0, header.size));
+      continue;
+    }
+    const records = parsePax(extended.get('x') ?? '');
+    const long = (type: string): string | undefined => extended.get(type)?.replace(/\0$/, '');
+    const name = records.get('GNU.sparse.name') ?? records.get('path') ?? long('L') ?? header.name;
+    const linkName = records.get('linkpath') ?? long('K') ?? header.linkName;
+    const size = records.get('size') ?? String(header.size);
+    const isValid =
+      /^\d{1,15}$/.test(size) && (header.type === '0' || size === '0') && !(name + linkName).includes('\0');
+    if (!isValid || !/^[0-6]$/.test(header.type)) throw new TarError(`its entry ${shown(name)} is invalid`);
+    return { block, type: header.type, name, linkName, size: Number(size), records };
+  }
+}
+
+/**
+ * Copies the data of a sparse file. tar reads as much as the map at its start says, whatever the header says, and would
+ * then take data for headers that were never checked.
+ */
+async function* sparseData(input: Input, { name, size, records }: Entry): AsyncGenerator<Buffer> {
+  const invalid = new TarError(`its sparse file ${shown(name)} is invalid`);
+  if (records.get('GNU.sparse.major') !== '1' || records.get('GNU.sparse.minor') !== '0') throw invalid;
+  let [left, text, index, count, dataBytes] = [paddedSize(size), '', 0, 0, 0];
+  while (index <= 2 * count) {
+    if (left === 0 || text.length > 20) throw invalid;
+    const block = await input.read(tarBlockBytes);
+    left -= tarBlockBytes;
+    const lines = (text + block.toString('latin1')).split('\n');
+    text = lines.pop() ?? '';
+    // The number of regions, then the offset and the length of each.
+    for (const line of lines) {
+      if (index > 2 * count) break;
+      if (!/^\d{1,19}$/.test(line)) throw invalid;
+      if (index === 0) count = Number(line);
+      else if (index % 2 === 0) dataBytes += paddedSize(Number(line));
+      index++;
+    }
+    yield block;
+  }
+  if (dataBytes !== left) throw invalid;
+  yield* input.stream(left);
+}
+
+type LinkTree = Map<string, LinkTree | 'link'>;
+
+/** The symbolic links that the archive has created so far. */
+class Links {
+  readonly #root: LinkTree = new Map();
+  #bytes = 0;
+
+  /** Returns how many components of the path lead to a link; 0 if none does. */
+  depthIn(parts: readonly string[]): number {
+    let tree: LinkTree | 'link' | undefined = this.#root;
+    for (const [index, part] of parts.entries()) {
+      tree = tree.get(part);
+      if (tree === 'link') return index + 1;
+      if (tree === undefined) break;
+    }
+    return 0;
+  }
+
+  add(parts: readonly string[]): void {
+    let tree = this.#root;
+    for (const [index, part] of parts.entries()) {
+      const known = tree.get(part);
+      const next = index === parts.length - 1 ? 'link' : known instanceof Map ? known : (new Map() as LinkTree);
+      this.#bytes += known === undefined ? part.length + 256 : 0;
+      if (this.#bytes > linkBytesMax) throw new TarError('it has too many symbolic links');
+      // A copy: a slice would keep the whole header alive.
+      tree.set(Buffer.from(part, 'latin1').toString('latin1'), next);
+      if (next !== 'link') tree = next;
+    }
+  }
+}
+
+/** tar cannot create a path beyond PATH_MAX. It gets a link to a deep directory first, and continues below that link. */
+class Shortcuts {
+  readonly #names = new Map<string, string>();
+  /** Entries for new links, which must precede the entry that uses them. */
+  readonly pending: Buffer[] = [];
+
+  shorten(parts: readonly string[]): string {
+    let [short, used] = ['', 0];
+    for (const part of parts) {
+      if (short.length > shortBytesMax) {
+        if (++used > shortcutsInPathMax) throw new TarError(`its path ${shown(parts.join('/'))} is too long`);
+        short = this.#names.get(short) ?? this.#add(short);
+      }
+      short = short === '' ? part : `${short}/${part}`;
+    }
+    return short === '' ? '.' : short;
+  }
+
+  #add(target: string): string {
+    if (this.#names.size * shortBytesMax > linkBytesMax) throw new TarError('it has too many long paths');
+    const name = `${shortcutPrefix}${this.#names.size}`;
+    this.#names.set(target, name);
+    this.pending.push(paxHeader([['linkpath', target]]), tarHeader({ name, type: '2', size: 0 }));
+    return name;
+  }
+}
+
+function componentsOf(name: string, strip: number): readonly string[] {
+  const parts = name.split('/').filter((part) => part !== '' && part !== '.');
+  if (name.startsWith('/') || parts.includes('..') || parts[strip]?.startsWith(shortcutPrefix) === true)
+    throw new TarError(`its path ${shown(name)} leaves the target directory`);
+  return parts.slice(strip);
+}
+
+/**
+ * Checks a tar stream on its way to GNU tar, which restores what Node cannot: owners in a user namespace, ACLs, extended
+ * attributes and devices. Throws TarError before an entry that lies outside the target directory, lies behind a symbolic
+ * link of the archive, or breaks the rules. Headers are written again, so that tar sees only what was checked.
+ */
+export async function* filterTar(source: AsyncIterable<Buffer>, rules: TarRules = {}): AsyncGenerator<Buffer> {
+  const { stripComponents = 0, bytesMax = Infinity, mustBePlain } = rules;
+  const [input, links, shortcuts] = [new Input(source), new Links(), new Shortcuts()];
+  let bytes = 0;
+  for (let entry = await readEntry(input); entry !== undefined; entry = await readEntry(input)) {
+    const { type, name, size } = entry;
+    bytes += tarBlockBytes + size;
+    if (bytes > bytesMax) throw new TarError(`it unpacks to more than ${Math.ceil(bytesMax / 2 ** 20)} MiB`);
+    const parts = componentsOf(name, stripComponents);
+    if (parts.length === 0 && type === '5') continue;
+    const target = type === '1' ? componentsOf(entry.linkName, stripComponents) : [];
+    const targetDepth = links.depthIn(target);
+    if (links.depthIn(parts) > 0 || (targetDepth > 0 && targetDepth < target.length))
+      throw new TarError(`its entry ${shown(name)} lies behind a symbolic link`);
+    const isPlain = type === '0' || type === '5';
+    if (parts.length === 0 || (!isPlain && mustBePlain?.(parts.join('/')) === true))
+      throw new TarError(`its entry ${shown(name)} is a link or a device, where only a file or directory may be`);
+    // A hard link to a symbolic link is one too.
+    if (type === '2' || targetDepth > 0) links.add(parts);
+    const isSparse = [...entry.records.keys()].some((key) => key.startsWith('GNU.sparse.'));
+    const records = [...entry.records].filter(([key]) => passedRecords.test(key));
+    records.push([isSparse ? 'GNU.sparse.name' : 'path', shortcuts.shorten(parts)]);
+    if (type === '1' || type === '2')
+      records.push(['linkpath', type === '1' ? shortcuts.shorten(target) : entry.linkName]);
+    const header = tarHeader({ name: 'entry', type, size }, entry.block);
+    yield Buffer.concat([...shortcuts.pending.splice(0), paxHeader(records), header]);
+    yield* isSparse ? sparseData(input, entry) : input.stream(paddedSize(size));
+  }
+  await input.finish();
+  yield tarEnd();
+}
