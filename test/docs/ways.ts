@@ -15,7 +15,7 @@ export const ways: Readonly<Record<string, string | Readonly<Record<string, stri
     'make play': 'test/page/command.test.ts',
     '--install-links': 'test/examples/installed.test.ts',
     "from 'coxswain/testing'": 'test/examples/installed.test.ts',
-    'make test': { not: 'it is what CI runs, in .ci/run' },
+    'coxswain create dev': 'test/docs/clusters.e2e.test.ts',
   },
   'cmd/control-plane/README.md': {
     'import pytest': 'cmd/control-plane/examples.integration.test.ts',
@@ -29,7 +29,10 @@ export const ways: Readonly<Record<string, string | Readonly<Record<string, stri
   },
   'cmd/etcd/README.md': { 'coxswain etcd': 'test/docs/programs.integration.test.ts' },
   'cmd/etcdutl/README.md': { 'snapshot restore': 'test/docs/programs.integration.test.ts' },
-  'deploy/README.md': {
+  'docs/clusters.md': {
+    'coxswain list': 'test/docs/clusters.e2e.test.ts',
+    'name: shop': 'test/docs/clusters.e2e.test.ts',
+    'coxswain fork': 'test/docs/clusters.e2e.test.ts',
     'kubectl expose': 'test/lab/2-pages.test.ts',
     'docker build': 'test/lab/2-pages.test.ts',
     'vagrant up': { not: 'it needs Vagrant: "make vagrant-test" starts the same machines' },

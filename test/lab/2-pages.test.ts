@@ -31,7 +31,7 @@ describe('what runs in a cluster is reached', () => {
   });
 
   test('at this machine, by a load balancer', async () => {
-    expect(await run(blockOf('deploy/README.md', 'kubectl expose'))).toContain('<title>Welcome to nginx!</title>');
+    expect(await run(blockOf('docs/clusters.md', 'kubectl expose'))).toContain('<title>Welcome to nginx!</title>');
   });
 
   test('on the machines, by an Ingress', async () => {
@@ -123,7 +123,9 @@ describe('with a Docker Engine', () => {
     const project = path.join(folder, 'my-app');
     mkdirSync(project);
     writeFileSync(path.join(project, 'Dockerfile'), 'FROM docker.io/library/busybox:latest\nCMD ["sleep", "3600"]\n');
-    const commands = blockOf('deploy/README.md', 'docker build').replace('../my-app', project);
+    const commands = blockOf('docs/clusters.md', 'docker build')
+      .replace('../my-app', project)
+      .replace('coxswain load', 'node dist/coxswain.cjs load --state-dir=.coxswain');
     await run(`${docker}eval "export $(test/docker/engine.sh start ${folder}/engine)"
 trap 'test/docker/engine.sh stop ${folder}/engine' EXIT
 ${commands}`);
