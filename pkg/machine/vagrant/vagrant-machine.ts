@@ -1,3 +1,5 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { shellWord } from '../../base/program-shell.ts';
 import { MachineError, type CommandOptions, type CommandResult, type Machine } from '../machine.ts';
 import { runCommand } from '../run-command.ts';
@@ -39,6 +41,14 @@ export class VagrantMachine implements Machine {
     const variables = Object.entries({ KUBECONFIG: '/etc/kubernetes/admin.conf', ...env });
     const words = ['sudo', 'env', ...variables.map(([name, value]) => `${name}=${value}`), ...command];
     return runCommand('ssh', ['-F', this.#options.sshConfig, this.name, words.map(shellWord).join(' ')], options);
+  }
+
+  /** As the user vagrant, like `vagrant ssh`. */
+  async shell(command: readonly string[] = []): Promise<number> {
+    const remote = command.length === 0 ? [] : [command.map(shellWord).join(' ')];
+    const child = spawn('ssh', ['-F', this.#options.sshConfig, this.name, ...remote], { stdio: 'inherit' });
+    const [code] = (await once(child, 'exit')) as [number | null];
+    return code ?? 1;
   }
 
   async #must(command: readonly string[], options?: CommandOptions): Promise<string> {
