@@ -4,6 +4,13 @@ import { Comparison } from './compare.ts';
 const answer = (body: JsonObject) => ({ status: 200, body });
 
 describe('comparing', () => {
+  test('the managedFields of an object that a message quotes may have any order, but not other entries', () => {
+    const quoting = (...managers: string[]) =>
+      answer({ message: JSON.stringify(JSON.stringify({ managedFields: managers.map((manager) => ({ manager })) })) });
+    expect(new Comparison().differences(quoting('a', 'b'), quoting('b', 'a'))).toEqual([]);
+    expect(new Comparison().differences(quoting('a', 'b'), quoting('c', 'a'))).toHaveLength(1);
+  });
+
   test('every difference has its pointer; null and absent differ', () => {
     expect(
       new Comparison().differences(

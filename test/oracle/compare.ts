@@ -71,9 +71,19 @@ function kindOf(placeholder: string): string | undefined {
   return placeholder.split(':')[0];
 }
 
-/** A server goes through maps for some messages: `[b, a]` equals `[a, b]`. */
+/**
+ * A server goes through maps for some messages: `[b, a]` equals `[a, b]`. It sorts the managedFields of a quoted object
+ * by time, so their order depends on whether two writes fell into the same second.
+ */
 function inOrder(message: string): string {
-  return message.replace(/\[([^[\]]*, [^[\]]*)\]/g, (_, list: string) => `[${list.split(', ').sort().join(', ')}]`);
+  return message
+    .replace(/(?<=\\"managedFields\\":\[).*?\}(?=\])/g, (list) =>
+      list
+        .split(/,(?=\{\\"manager\\")/)
+        .sort()
+        .join(),
+    )
+    .replace(/\[([^[\]]*, [^[\]]*)\]/g, (_, list: string) => `[${list.split(', ').sort().join(', ')}]`);
 }
 
 /** Causes of independent checks come in no fixed order. Undefined if the answer has none. */

@@ -23,7 +23,7 @@ test('serial recordings run alone, late ones last, and the results keep the orde
   expect(answered).toEqual(['late', 'alone', 'a', 'b']);
 });
 
-test('what differs is played once more, and that result counts', async () => {
+test('a recording that differs is not played again', async () => {
   const played: string[] = [];
   const printed: string[] = [];
   const { replay } = await playRound(
@@ -35,7 +35,7 @@ test('what differs is played once more, and that result counts', async () => {
       return result(name, name === 'good' || (name === 'busy' && played.length > 3));
     },
   );
-  expect(played).toEqual(['good', 'busy', 'bad', 'busy', 'bad']);
-  expect(replay.results.map(({ ok }) => ok)).toEqual([true, true, false]);
-  expect(printed).toEqual(['replay: agree without concurrency: busy', 'replay: 2 of 3 scenarios agree']);
+  expect(played).toEqual(['good', 'busy', 'bad']);
+  expect(replay.results.map(({ ok }) => ok)).toEqual([true, false, false]);
+  expect(printed).toEqual(['replay: 1 of 3 scenarios agree']);
 });

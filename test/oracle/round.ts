@@ -17,13 +17,8 @@ export interface Round<T> {
 
 /** Number of concurrent scenarios. They spend most of their time waiting, above all when something is missing. */
 const concurrency = 8;
-/** Maximum number of failures that are retried: more than this are caused by a bug, not by concurrency. */
-const retriesMax = 20;
 
-/**
- * Plays all recordings, then the failed ones again without concurrency, and returns the second result for these: some
- * recordings depend on the timing of a controller that writes the same object, and fail on a busy machine.
- */
+/** Plays each recording once. One that depends on a controller's timing must wait for it, or be marked `serial`. */
 export async function playRound<Item extends Turn & { readonly name: string }, T>(
   mode: string,
   items: readonly Item[],
@@ -31,17 +26,10 @@ export async function playRound<Item extends Turn & { readonly name: string }, T
   play: (item: Item) => Promise<Played<T>>,
 ): Promise<Round<T>> {
   const played = new Map<Item, Played<T>>();
-  const playOne = async (item: Item): Promise<void> => {
-    played.set(item, await play(item));
-  };
-  const differing = (): readonly Item[] => items.filter((item) => played.get(item)?.result.ok !== true);
-  await inTurn(items, concurrency, playOne);
-  const retried = differing().length > retriesMax ? [] : differing();
-  await inTurn(retried, 1, playOne);
-  const agree = retried.filter((item) => !differing().includes(item));
-  if (agree.length > 0) print(`${mode}: agree without concurrency: ${agree.map(({ name }) => name).join(', ')}`);
-  if (items.length > 0) print(`${mode}: ${items.length - differing().length} of ${items.length} scenarios agree`);
+  await inTurn(items, concurrency, async (item) => void played.set(item, await play(item)));
   const all = items.flatMap((item) => played.get(item) ?? []);
+  const agreeing = all.filter(({ result }) => result.ok);
+  if (items.length > 0) print(`${mode}: ${agreeing.length} of ${items.length} scenarios agree`);
   return {
     replay: { mode, results: all.map(({ result }) => result) },
     answered: all.flatMap(({ answered }) => answered ?? []),
