@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { LabDriver } from '../../pkg/machine/lab/lab-driver.ts';
@@ -28,6 +28,17 @@ export function runCluster(command: 'up' | 'down', ...flags: readonly string[]):
   });
   process.stderr.write(stderr);
   if (status !== 0) throw new Error(`"coxswain cluster ${command}" ended with ${status ?? signal}: ${stderr}`);
+}
+
+/** Says what earlier test files have done to the cluster. A new cluster has no such file. */
+export const conditionFile = path.join(repository, '.cache/lab-condition');
+
+/** Replaces the cluster with a new one. RUNTIME=docker selects the nodes' container runtime. */
+export function recreateCluster(): void {
+  const runtime = `--runtime=${process.env['RUNTIME'] ?? 'containerd'}`;
+  runCluster('down', runtime);
+  runCluster('up', runtime);
+  rmSync(conditionFile, { force: true });
 }
 
 export function machine(name: string): LabMachine {
