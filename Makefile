@@ -48,8 +48,16 @@ package: build site ## a .deb with all that a machine needs, and an archive for 
 	@$(COXSWAIN) cluster images
 	@deploy/package/build-package.sh .coxswain/cache dist/coxswain.cjs dist/package
 	@deploy/package/build-node-package.sh .coxswain/cache dist/coxswain.cjs dist/package
-	@node deploy/package/pack-programs.mjs
-	@npm pack --ignore-scripts --loglevel=error --pack-destination dist/package | sed 's|^|dist/package/|'
+	@archive=$$(node deploy/package/pack-archive.mjs dist/package); echo "$$archive"; \
+	  ln -f "$$archive" dist/package/coxswain-1.36.0.tgz # the name that scripts for earlier releases use
+
+.PHONY: release
+release: ## commit and tag VERSION=2.1.0, and build its files into dist/package
+	@[ -n '$(VERSION)' ] || { echo 'usage: make release VERSION=2.1.0' >&2; exit 2; }
+	@npm version '$(VERSION)' --message 'release: %s'
+	@rm -rf dist/package
+	@$(MAKE) --no-print-directory package
+	@cd dist/package && sha256sum *.deb *.tgz > SHA256SUMS
 
 # What can be known at once is said before anything is installed or built.
 .PHONY: check-host needs

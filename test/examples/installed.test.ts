@@ -39,9 +39,7 @@ const inVitest = (project: string, file: string): Promise<string> =>
 
 let archive = '';
 beforeAll(async () => {
-  await run('.', process.execPath, 'deploy/package/pack-programs.mjs');
-  const packed = await run('.', 'npm', 'pack', '--ignore-scripts', '--silent', `--pack-destination=${folder}`);
-  archive = path.join(folder, packed.trim().split('\n').at(-1) ?? '');
+  archive = (await run('.', process.execPath, 'deploy/package/pack-archive.mjs', folder)).trim().split('\n')[0] ?? '';
 });
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
