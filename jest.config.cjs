@@ -27,7 +27,7 @@ function project(displayName, testMatch, { timeoutMs = 120_000, exclude = [], ..
 
 const directory = (name) => `test/${name}/**/*.test.ts`;
 const suffix = (name) => `**/*.${name}.test.ts`;
-const hasSuffix = '\\.(integration|smoke|e2e)\\.test\\.ts$';
+const hasSuffix = '\\.(integration|smoke|slow|e2e)\\.test\\.ts$';
 const ownProject = '<rootDir>/test/(bench|clients|containers|contract|cri|examples|hostile|lab|page|tidy)/';
 const documentation = 'test/docs/page*.test.ts';
 
@@ -35,8 +35,9 @@ const parallel = [
   project('unit', ['**/*.test.ts'], { exclude: [hasSuffix, ownProject, '<rootDir>/test/docs/page'] }),
   project('tidy', [directory('tidy'), documentation], { exclude: [hasSuffix] }),
   project('integration', [suffix('integration'), directory('contract'), directory('hostile')], {
-    exclude: ['\\.(smoke|e2e)\\.test\\.ts$'],
+    exclude: ['\\.(smoke|slow|e2e)\\.test\\.ts$'],
   }),
+  project('slow', [suffix('slow')], { timeoutMs: 600_000 }),
 ];
 
 const serial = [
@@ -60,6 +61,7 @@ const serial = [
     timeoutMs: 180_000,
     exclude: [hasSuffix],
     globalSetup: '<rootDir>/test/lab/set-up.ts',
+    setupFilesAfterEnv: ['<rootDir>/test/lab/prepare-cluster.ts'],
     globalTeardown: '<rootDir>/test/lab/tear-down.ts',
   }),
 ];

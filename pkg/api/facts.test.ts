@@ -231,12 +231,15 @@ describe('recorded refusals', () => {
   const rows = scenarios
     .filter(({ name }) => name.startsWith('validation-'))
     .flatMap(({ name, steps }) => steps.map((step) => [`${name} ${step.id}`, step] as const))
-    .filter(([, { method, path, body }]) => method === 'POST' && path !== undefined && body !== undefined);
-  test.each(rows)('%s', (_, step) => {
-    const target = targetOf(filled(step.path ?? ''));
-    const expected = step.expect;
-    const message = typeof expected?.body?.['message'] === 'string' ? expected.body['message'] : undefined;
-    if (target === undefined || expected === undefined || (message !== undefined && notOurs.test(message))) return;
+    .filter(([, { method, path, body }]) => method === 'POST' && path !== undefined && body !== undefined)
+    .flatMap(([title, step]) => {
+      const target = targetOf(filled(step.path ?? ''));
+      const expected = step.expect;
+      const message = typeof expected?.body?.['message'] === 'string' ? expected.body['message'] : undefined;
+      const isOurs = target !== undefined && expected !== undefined && !notOurs.test(message ?? '');
+      return isOurs ? [[title, { step, target, expected, message }] as const] : [];
+    });
+  test.each(rows)('%s', (_, { step, target, expected, message }) => {
     const outcome = create(target, filled(JSON.stringify(step.body)));
     if (expected.status === 201) {
       expect(outcome.message).toBeUndefined();
@@ -254,10 +257,12 @@ describe('recorded validation samples', () => {
   const rows = samples.filter(
     (sample) => sample.group === 'validation' && sample.request.method === 'POST' && sample.response.status === 422,
   );
-  test.each(rows.map((row) => [row.name, row] as const))('%s', (_, row) => {
+  const ours = rows.flatMap((row) => {
     const target = targetOf(row.request.path);
     const message = String(row.response.body['message']);
-    if (target === undefined || notOurs.test(message)) return;
+    return target === undefined || notOurs.test(message) ? [] : [[row.name, { row, target, message }] as const];
+  });
+  test.each(ours)('%s', (_, { row, target, message }) => {
     const outcome = create(target, JSON.stringify(row.request.body));
     expect(messagesOf(outcome.message ?? '')).toEqual(messagesOf(message.replaceAll('<uid>', 'f00-uid')));
   });

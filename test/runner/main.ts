@@ -1,7 +1,8 @@
 // main.ts [--install] NAME...   Runs groups (verify, test, rest, all), stages or test files, and prints a summary.
 // A failed stage does not stop later ones, and nothing is retried. --install first installs the tools that they need.
-import { spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
 import { isolate } from './isolate.cjs';
@@ -11,11 +12,15 @@ import { selectStages, UnknownStageError, type Stage } from './stages.ts';
 const resultsDirectory = '.cache/results';
 const print = (text: string): void => void process.stdout.write(`${text}\n`);
 
-function run([program, ...args]: Stage['command']): number {
-  const { status, signal, error } = spawnSync(program, args, { stdio: ['ignore', 'inherit', 'inherit'] });
-  if (error !== undefined) print(`cannot run ${program}: ${error.message}`);
-  if (signal === 'SIGINT') process.exit(130);
-  return status ?? 1;
+/** Resolves to the exit code. With `output`, it collects what the command prints. */
+function run([program, ...args]: Stage['command'], output?: Buffer[]): Promise<number> {
+  const stream = output === undefined ? 'inherit' : 'pipe';
+  const child = spawn(program, args, { stdio: ['ignore', stream, stream] });
+  for (const source of [child.stdout, child.stderr]) source?.on('data', (chunk: Buffer) => output?.push(chunk));
+  return new Promise((resolve) => {
+    child.on('error', (err) => print(`cannot run ${program}: ${err.message}`));
+    child.on('close', (code) => resolve(code ?? 1));
+  });
 }
 
 function readFiles(report: string): readonly FileResult[] {
@@ -24,34 +29,57 @@ function readFiles(report: string): readonly FileResult[] {
   return testResults.map((file) => ({ ...file, name: path.relative('.', file.name) }));
 }
 
-function runStage(stage: Stage): StageResult {
-  print(`\n== ${stage.name}`);
+async function runStage(stage: Stage): Promise<StageResult> {
+  print(`== ${stage.name}`);
   const report = path.join(resultsDirectory, `${stage.name}.json`);
   rmSync(report, { force: true });
   const startMs = performance.now();
-  const exitCode = run(stage.isJest ? [...stage.command, '--json', `--outputFile=${report}`] : stage.command);
+  const output = stage.isConcurrent ? [] : undefined;
+  const exitCode = await run(
+    stage.isJest ? [...stage.command, '--json', `--outputFile=${report}`] : stage.command,
+    output,
+  );
   const result = { stage, exitCode, seconds: (performance.now() - startMs) / 1000, files: readFiles(report) };
-  print(`== ${stageLine(result).trimStart()}`);
+  print(`${Buffer.concat(output ?? []).toString()}== ${stageLine(result).trimStart()}\n`);
   return result;
 }
 
-function main(): number {
+/** Starts the stages in order. Concurrent ones share the cores, and each other one has the host to itself. */
+async function runStages(selected: readonly Stage[]): Promise<StageResult[]> {
+  const results: Promise<StageResult>[] = [];
+  const running = new Set<Promise<StageResult>>();
+  for (const stage of selected) {
+    while (running.size >= (stage.isConcurrent ? availableParallelism() : 1)) await Promise.race(running);
+    const result: Promise<StageResult> = runStage(stage).finally(() => running.delete(result));
+    results.push(result);
+    running.add(result);
+    if (!stage.isConcurrent) await result;
+  }
+  return Promise.all(results);
+}
+
+async function main(): Promise<number> {
   const { values, positionals } = parseArgs({ options: { install: { type: 'boolean' } }, allowPositionals: true });
   const selected = selectStages(positionals.length > 0 ? positionals : ['test']);
   const scope = selected.some(({ tier }) => tier === 'rest') ? [] : ['--test'];
-  if (values.install === true && run(['deploy/install-dependencies.sh', ...scope]) !== 0) return 1;
+  if (values.install === true && (await run(['deploy/install-dependencies.sh', ...scope])) !== 0) return 1;
   isolate();
   mkdirSync(resultsDirectory, { recursive: true });
-  const results = selected.map(runStage);
-  print(summary(results));
+  const startMs = performance.now();
+  const results = await runStages(selected);
+  print(summary(results, (performance.now() - startMs) / 1000));
   const { passed, failed } = totalOf(results);
   return failed === 0 && passed > 0 ? 0 : 1;
 }
 
-try {
-  process.exitCode = main();
-} catch (err) {
-  if (!(err instanceof UnknownStageError)) throw err;
-  process.stderr.write(`${err.message}\n`);
-  process.exitCode = 2;
-}
+// Exit handlers remove the temporary home directory. The terminal sends the signal to the stages too.
+process.once('SIGINT', () => process.exit(130));
+
+main().then(
+  (code) => (process.exitCode = code),
+  (err: unknown) => {
+    if (!(err instanceof UnknownStageError)) throw err;
+    process.stderr.write(`${err.message}\n`);
+    process.exitCode = 2;
+  },
+);

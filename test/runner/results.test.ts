@@ -26,7 +26,7 @@ test.each([
 
 test('a skipped test fails a stage that forbids skips, and the summary names its file', () => {
   const stage = { name: 'unit', forbidsSkips: true } as const;
-  const lines = summary([{ ...result(0, file('a', 'focused', 'passed', 'pending')), stage }]).split('\n');
+  const lines = summary([{ ...result(0, file('a', 'focused', 'passed', 'pending')), stage }], 3).split('\n');
   expect(lines.slice(-3)).toEqual(['  unit: a skips tests', '', '1 passed, 1 failed, 0 skipped']);
 });
 

@@ -59,7 +59,7 @@ export const stageLine = (result: StageResult): string =>
   `${timeText(result.seconds)}  ${result.stage.name.padEnd(16)}${countsText(countStage(result))}`;
 
 /** Returns the slowest files, the time of each stage, the failures and the totals. */
-export function summary(results: readonly StageResult[]): string {
+export function summary(results: readonly StageResult[], totalSeconds: number): string {
   const slowest = results
     .flatMap(({ files }) => files)
     .map(({ name, startTime, endTime }) => ({ name, seconds: (endTime - startTime) / 1000 }))
@@ -74,13 +74,12 @@ export function summary(results: readonly StageResult[]): string {
     });
   const section = (title: string, lines: readonly string[]): string[] =>
     lines.length > 0 ? ['', title, ...lines] : [];
-  const seconds = results.reduce((all, result) => all + result.seconds, 0);
   return [
     ...section(
       'Slowest files',
       slowest.map((file) => `${timeText(file.seconds)}  ${file.name}`),
     ),
-    ...section('Stages', [...results.map(stageLine), `${timeText(seconds)}  total`]),
+    ...section('Stages', [...results.map(stageLine), `${timeText(totalSeconds)}  total`]),
     ...section('Failed', failures),
     '',
     countsText(totalOf(results)),

@@ -7,6 +7,8 @@ export interface Stage {
   readonly command: readonly [program: string, ...args: string[]];
   /** The command accepts Jest's flags, so its tests are counted. Any other stage counts as one test. */
   readonly isJest?: true;
+  /** It keeps one core busy and does not depend on timing, so it runs beside its neighbors of the same kind. */
+  readonly isConcurrent?: true;
   /** A skipped test counts as failed. */
   readonly forbidsSkips?: true;
 }
@@ -15,6 +17,13 @@ const node = process.execPath;
 const script = (file: string, ...args: string[]): Stage['command'] => [node, '--import', 'tsx', file, ...args];
 const make = (...args: string[]): Stage['command'] => ['make', '--no-print-directory', ...args];
 const tsc = (project: string): Stage['command'] => [node, 'node_modules/@typescript/native/bin/tsc', '-p', project];
+
+const check = (name: string, tier: Tier, command: Stage['command']): Stage => ({
+  name,
+  tier,
+  command,
+  isConcurrent: true,
+});
 
 /** Runs Jest with these arguments. */
 export function jestStage(name: string, tier: Tier, args = ['--selectProjects', name]): Stage {
@@ -25,25 +34,27 @@ export function jestStage(name: string, tier: Tier, args = ['--selectProjects', 
 const seedOfToday = Math.floor(Date.now() / 86_400_000) * 1000;
 
 export const stages: readonly Stage[] = [
-  { name: 'types', tier: 'verify', command: tsc('tsconfig.json') },
-  { name: 'dashboard-types', tier: 'verify', command: tsc('pkg/page/tsconfig.json') },
-  { name: 'lint', tier: 'verify', command: [node, 'node_modules/oxlint/bin/oxlint', 'pkg', 'cmd', 'test', 'deploy'] },
-  { name: 'format', tier: 'verify', command: [node, 'node_modules/@biomejs/biome/bin/biome', 'format', '.'] },
-  { name: 'shellcheck', tier: 'verify', command: script('test/runner/shellcheck.ts') },
-  { name: 'generated', tier: 'verify', command: script('pkg/generator/main.ts', '--check') },
+  check('types', 'verify', tsc('tsconfig.json')),
+  check('lint', 'verify', [node, 'node_modules/oxlint/bin/oxlint', 'pkg', 'cmd', 'test', 'deploy']),
+  check('dashboard-types', 'verify', tsc('pkg/page/tsconfig.json')),
+  check('format', 'verify', [node, 'node_modules/@biomejs/biome/bin/biome', 'format', '.']),
+  check('shellcheck', 'verify', script('test/runner/shellcheck.ts')),
+  check('generated', 'verify', script('pkg/generator/main.ts', '--check')),
   jestStage('tidy', 'verify'),
 
   { ...jestStage('unit', 'test'), forbidsSkips: true },
   jestStage('integration', 'test'),
+  check('fuzz', 'test', script('test/fuzz/main.ts')),
+  check('judge', 'test', script('test/judge/main.ts')),
+  check('api-coverage', 'test', script('test/coverage/run.ts', '--check')),
   { name: 'oracle', tier: 'test', command: script('test/oracle/run.ts', '--gate') },
-  { name: 'judge', tier: 'test', command: script('test/judge/main.ts') },
-  { name: 'api-coverage', tier: 'test', command: script('test/coverage/run.ts', '--check') },
-  { name: 'fuzz', tier: 'test', command: script('test/fuzz/main.ts') },
   jestStage('smoke', 'test'),
 
+  jestStage('slow', 'rest'),
+  // test/sim/sim.test.ts has seeds 1 to 25.
   { name: 'simulation', tier: 'rest', command: make('sim', 'SEED=26', 'SEEDS=275') },
-  { name: 'new-seeds', tier: 'rest', command: make('sim', `SEED=${seedOfToday}`, 'SEEDS=100') },
-  { name: 'costs', tier: 'rest', command: make('costs') },
+  check('new-seeds', 'rest', make('sim', `SEED=${seedOfToday}`, 'SEEDS=100')),
+  check('costs', 'rest', make('costs')),
   jestStage('clients', 'rest'),
   jestStage('examples', 'rest'),
   jestStage('page', 'rest'),

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
-import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { readYaml } from '../../api/yaml/read-yaml.ts';
 import { type Clock, SystemClock, type Timer } from '../../base/clock.ts';
 import type { JsonObject } from '../../base/json.ts';
+import { memoryDirectory } from '../../base/testing/memory-directory.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { elsewhere, type Life, never } from '../../base/testing/life.ts';
 import { ApiClient } from '../../client/api-client.ts';
@@ -65,15 +65,12 @@ class HastyClock implements Clock {
   }
 }
 
-/** In memory where there is such a folder: a busy disk takes longer to delete hundreds of machines than all else. */
-const disks = existsSync('/dev/shm') ? '/dev/shm' : tmpdir();
-
 /**
  * A machine with a kubelet, containers and an API server, whose kubeadm can be killed at each write to the disk or the
  * server. `from` is another one whose state it begins with.
  */
 export class LivingMachine {
-  readonly folder = mkdtempSync(path.join(disks, 'kubeadm-machine-'));
+  readonly folder = mkdtempSync(path.join(memoryDirectory, 'kubeadm-machine-'));
   readonly server: FakeApiServer;
   readonly clock = new HastyClock();
   readonly lines: string[] = [];

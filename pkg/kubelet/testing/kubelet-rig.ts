@@ -1,5 +1,4 @@
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { podDefaults } from '../../api/kinds/core/pod-defaults.ts';
 import { VirtualClock } from '../../base/clock.ts';
@@ -7,6 +6,7 @@ import type { JsonObject } from '../../base/json.ts';
 import { type Logger, silentLogger } from '../../base/log.ts';
 import { aborted } from '../../base/signals.ts';
 import type { Life } from '../../base/testing/life.ts';
+import { memoryDirectory } from '../../base/testing/memory-directory.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { ApiClient } from '../../client/api-client.ts';
 import { events, nodes, pods } from '../../client/resources.ts';
@@ -81,7 +81,7 @@ export class KubeletRig {
 
   /** Creates the node without starting a kubelet. */
   async prepare(): Promise<void> {
-    this.folder = await mkdtemp(path.join(tmpdir(), 'kubelet-'));
+    this.folder = await mkdtemp(path.join(memoryDirectory, 'kubelet-'));
     await mkdir(path.join(this.folder, 'manifests'));
   }
   async start(): Promise<void> {

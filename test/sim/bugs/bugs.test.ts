@@ -1,17 +1,25 @@
 import { outsideMicrotasks } from '../microtasks.ts';
 import { runSeed } from '../run.ts';
 import { accessBugs } from './access-bugs.ts';
+import type { Bug } from './bug.ts';
 import { diskBugs } from './disk-bugs.ts';
+import { firstSeeds } from './first-seeds.ts';
 import { raftBugs } from './raft-bugs.ts';
 import { serverBugs } from './server-bugs.ts';
 import { watchBugs } from './watch-bugs.ts';
 
 const bugs = [...accessBugs, ...raftBugs, ...diskBugs, ...serverBugs, ...watchBugs];
 
+/** All seeds of a bug, starting with the one that last detected it. A stale entry only costs time. */
+function seedsOf({ name, seedsMax }: Bug): readonly number[] {
+  const seeds = Array.from({ length: seedsMax }, (_, index) => index + 1);
+  return [...seeds.filter((seed) => seed === firstSeeds[name]), ...seeds.filter((seed) => seed !== firstSeeds[name])];
+}
+
 describe('every deliberate bug is detected', () => {
   test.each(bugs.map((bug) => [bug.name, bug] as const))('%s', async (_, bug) => {
     const seen = await outsideMicrotasks(() => {
-      for (let seed = 1; seed <= bug.seedsMax; seed++) {
+      for (const seed of seedsOf(bug)) {
         const installed = bug.install();
         try {
           const { failure } = runSeed(seed, {
