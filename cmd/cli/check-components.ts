@@ -15,6 +15,7 @@ import { optionRows as managerOptions } from '../kube-controller-manager/options
 import { acceptedFlags as acceptedByProxy, optionRows as proxyOptions } from '../kube-proxy/options.ts';
 import { optionRows as schedulerOptions } from '../kube-scheduler/options.ts';
 import { kubeletOptions } from '../kubelet/options.ts';
+import { checkQuickArgs } from '../single-node/component-args.ts';
 import { optionsOfArgs } from './component-options.ts';
 
 interface FlagTable {
@@ -68,10 +69,12 @@ function checkArgs(spec: ClusterSpec, component: ComponentName): readonly string
  */
 export function checkComponents(spec: ClusterSpec): readonly string[] {
   const gates = new Map(Object.entries(spec.featureGates ?? {}).map(([name, isOn]) => [name, String(isOn)]));
-  return [
+  const warnings = [
     ...readFeatureGates(gates).warnings,
     ...componentNames.flatMap((component) =>
       at(component, () => checkArgs(spec, component)).map((warning) => `${component}: ${warning}`),
     ),
   ];
+  if (spec.quick === true) checkQuickArgs(spec.extraArgs ?? []);
+  return warnings;
 }

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { runServices } from '../../pkg/base/lifecycle.ts';
@@ -6,6 +7,7 @@ import { createLogger } from '../../pkg/base/create-logger.ts';
 import type { Logger } from '../../pkg/base/log.ts';
 import { parseOptions, type Options } from '../../pkg/base/options.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
+import { decodeText } from '../../pkg/base/text-file.ts';
 import { connectClient } from '../../pkg/client/connect-client.ts';
 import { loadKubeconfig } from '../../pkg/client/kubeconfig.ts';
 import { adminKubeconfig } from '../../pkg/embedded/admin-kubeconfig.ts';
@@ -23,7 +25,7 @@ import { firstObjects } from './first-objects.ts';
 import { ImageIndex } from './image-index.ts';
 import { grantNodeNetwork, nodeKubeconfig, splitKubeconfig } from './node-credentials.ts';
 import { configureNode, join, ownAddress, startNode } from './node-programs.ts';
-import { singleNodeOptions } from './options.ts';
+import { extraArgsOf, singleNodeOptions } from './options.ts';
 import { systemPodProcesses } from './pod-processes.ts';
 import { waitUntilUsable } from './readiness.ts';
 import { waitForExpected } from './saved/expected.ts';
@@ -57,13 +59,21 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
   const serviceAccountKeyPem = saved?.keys.serviceAccountKeyPem ?? tokenKeyOf().privateKey;
   const identity = await createIdentity([address, nodeName, ...options.list('tls-san')], saved?.keys.authority);
   const after = saved === undefined ? undefined : await reserveRevisions(saved.file, stateFile, place);
-  const controlPlane = await startControlPlane({
-    port: options.int('api-port'),
-    access: { address, identity, podNetworkCidr, serviceAccountKeyPem },
-    logger,
-    ...(saved !== undefined && { from: saved.snapshot }),
-    ...(after !== undefined && { after }),
-  });
+  const extraArgs = extraArgsOf(options);
+  // Loaded only when needed: it brings the option tables of three components.
+  const { controllers, ...settings } =
+    extraArgs.length === 0 ? {} : (await import('./component-args.ts')).controlPlaneSettings(extraArgs);
+  const controlPlane = await startControlPlane(
+    {
+      port: options.int('api-port'),
+      access: { address, identity, podNetworkCidr, serviceAccountKeyPem },
+      logger,
+      ...(saved !== undefined && { from: saved.snapshot }),
+      ...(after !== undefined && { after }),
+      ...(controllers !== undefined && { controllers }),
+    },
+    { ...settings, readText: async (file) => decodeText(await readFile(file)) },
+  );
   const kubeconfigOf = async (user: string): Promise<string> =>
     adminKubeconfig(controlPlane.url, identity.authority.certPem, await identity.issue(user, 'system:masters'));
   const admitNode = (name: string): Promise<string> => nodeKubeconfig(identity, controlPlane.url, name);
@@ -103,7 +113,13 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
     ),
     // The API server accepts writes already, and pods can take a minute to come back.
     ...(kept === undefined ? [] : [runServices([kept], signal)]),
-    ...startNode({ kubeconfigs: await splitKubeconfig(places.kubeletConf), name: nodeName, address, podNetworkCidr }),
+    ...startNode({
+      kubeconfigs: await splitKubeconfig(places.kubeletConf),
+      name: nodeName,
+      address,
+      podNetworkCidr,
+      extraArgs,
+    }),
     runDns([`-conf=${corefilePath}`]),
   ];
   await waitUntilUsable({ client, clock, nodeName, dnsReadyUrl }, signal);

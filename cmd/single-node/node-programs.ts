@@ -8,12 +8,14 @@ import { completeCluster, defaultCriSocket } from '../../pkg/kubeadm/config/defa
 import { instanceConfiguration, kubeletConfiguration } from '../../pkg/kubeadm/kubelet/kubelet-files.ts';
 import { NodeFiles } from '../../pkg/kubeadm/node/files.ts';
 import { nodeAddresses } from '../../pkg/kubelet/machine/machine.ts';
+import { argsOf, type ComponentArg } from '../../pkg/machine/component-settings.ts';
 import { rootlessKubeletFlags } from '../../pkg/machine/rootless-kubelet.ts';
 import { sharedDiskSettings } from '../../pkg/machine/shared-disk.ts';
 import { main as runProxy } from '../kube-proxy/main.ts';
 import { main as runKubelet } from '../kubelet/main.ts';
 import { main as runNetwork } from '../node-network/main.ts';
 import { type NodeKubeconfigs, splitKubeconfig } from './node-credentials.ts';
+import { extraArgsOf } from './options.ts';
 import { ownNode } from './own-node.ts';
 
 const kubeletConfig = '/var/lib/kubelet/config.yaml';
@@ -23,6 +25,7 @@ export interface NodeOptions {
   readonly name: string;
   readonly address: string;
   readonly podNetworkCidr: string;
+  readonly extraArgs: readonly ComponentArg[];
 }
 
 export function ownAddress(): string {
@@ -49,7 +52,15 @@ export async function configureNode(authorityPem: string): Promise<void> {
 }
 
 /** Starts the node's programs, which are the real ones with their own flags. Each ends the process when it ends. */
-export function startNode({ kubeconfigs, name, address, podNetworkCidr }: NodeOptions): readonly Promise<void>[] {
+export function startNode({
+  kubeconfigs,
+  name,
+  address,
+  podNetworkCidr,
+  extraArgs,
+}: NodeOptions): readonly Promise<void>[] {
+  const extra = (component: 'kubelet' | 'kube-proxy'): readonly string[] =>
+    argsOf({ extraArgs }, component, name).map((arg) => `--${arg.name}=${arg.value}`);
   const client = (component: keyof NodeKubeconfigs): string => `--kubeconfig=${kubeconfigs[component]}`;
   return [
     runKubelet([
@@ -58,9 +69,15 @@ export function startNode({ kubeconfigs, name, address, podNetworkCidr }: NodeOp
       client('kubelet'),
       `--hostname-override=${name}`,
       `--node-ip=${address}`,
+      ...extra('kubelet'),
     ]),
     runNetwork([client('node-network'), `--node-name=${name}`, `--cluster-cidr=${podNetworkCidr}`]),
-    runProxy([client('kube-proxy'), `--hostname-override=${name}`, `--cluster-cidr=${podNetworkCidr}`]),
+    runProxy([
+      client('kube-proxy'),
+      `--hostname-override=${name}`,
+      `--cluster-cidr=${podNetworkCidr}`,
+      ...extra('kube-proxy'),
+    ]),
   ];
 }
 
@@ -78,5 +95,7 @@ export async function join(kubeconfig: string, options: Options, signal: AbortSi
   await configureNode(ca.text);
   const [name, podNetworkCidr] = [options.string('node-name'), options.string('pod-network-cidr')];
   const kubeconfigs = await splitKubeconfig(kubeconfig);
-  await Promise.all(startNode({ kubeconfigs, name, address: ownAddress(), podNetworkCidr }));
+  await Promise.all(
+    startNode({ kubeconfigs, name, address: ownAddress(), podNetworkCidr, extraArgs: extraArgsOf(options) }),
+  );
 }

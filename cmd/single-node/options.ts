@@ -1,4 +1,5 @@
-import type { ProgramOptions } from '../../pkg/base/options.ts';
+import type { Options, ProgramOptions } from '../../pkg/base/options.ts';
+import type { ComponentArg } from '../../pkg/machine/component-settings.ts';
 
 export const apiPort = 6443;
 
@@ -50,6 +51,16 @@ export const singleNodeOptions: ProgramOptions = {
       default: '172.16.0.0/16',
       prose: 'Addresses of pods. Must not contain addresses that pods call outside of the cluster.',
     },
+    {
+      name: 'extra-args',
+      type: 'string',
+      default: '[]',
+      prose: 'Extra flags of the components, as JSON: [{"component": "kubelet", "name": "max-pods", "value": "50"}].',
+    },
     { name: 'v', type: 'int', default: '0', prose: 'Log verbosity; 4 or more logs every decision.' },
   ],
 };
+
+export function extraArgsOf(options: Options): readonly ComponentArg[] {
+  return JSON.parse(options.string('extra-args')) as readonly ComponentArg[];
+}

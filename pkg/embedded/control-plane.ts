@@ -17,7 +17,7 @@ import { adminKubeconfig } from './admin-kubeconfig.ts';
 import { identityOfProcess, tokenKeyOf, type Identity } from './identity.ts';
 import type { Plane, PlaneOptions } from './plane-contract.ts';
 import { joinStreams } from './played-streams.ts';
-import { startPlane } from './plane.ts';
+import { startPlane, type ControlPlaneSettings } from './plane.ts';
 import { UnheldClock } from './unheld-clock.ts';
 
 export type { Snapshot } from './plane-contract.ts';
@@ -63,7 +63,9 @@ export interface ControlPlane extends Plane {
  */
 export async function startControlPlane(
   options: ControlPlaneOptions = {},
-  more: Pick<ApiServerDeps, 'pages'> & Partial<Pick<ApiServerDeps, 'outgoing'>> = {},
+  more: Pick<ApiServerDeps, 'pages'> &
+    Partial<Pick<ApiServerDeps, 'outgoing' | 'readText'>> &
+    ControlPlaneSettings = {},
 ): Promise<ControlPlane> {
   const { access, port: wantedPort = 0, keepsProcess = !isInJest(), logger = silentLogger } = options;
   const clock = options.clock ?? (keepsProcess ? new SystemClock() : new UnheldClock());
@@ -84,9 +86,11 @@ export async function startControlPlane(
   };
   const readText = (name: string): Promise<string> => {
     const text = files[name];
-    return text === undefined ? Promise.reject(new Error(`no file ${name}`)) : Promise.resolve(text);
+    if (text !== undefined) return Promise.resolve(text);
+    return more.readText?.(name) ?? Promise.reject(new Error(`no file ${name}`));
   };
-  const local = serverConfig(identity.serving, access);
+  const own = serverConfig(identity.serving, access);
+  const local = more.apiserver?.(own) ?? own;
   const socket = await listenAt(local.bindAddress, wantedPort);
   const { port } = socket.address() as AddressInfo;
   if (!keepsProcess) socket.unref();
@@ -110,7 +114,9 @@ export async function startControlPlane(
           clusterCidrs: [access.podNetworkCidr],
           authorities: Object.fromEntries(signers.map((name) => [`kubernetes.io/${name}`, identity.authority])),
         }),
+        ...more.controllerOptions,
       },
+      schedulerOptions: more.schedulerOptions,
       entrance: (server) => buildListener(config, server, { clock, logger, random, readText }),
     },
   ).catch((err: unknown) => {

@@ -4,7 +4,7 @@ import type { StepNotes } from '../base/step.ts';
 import type { ApiClient, ClientDependencies } from '../client/api-client.ts';
 import { runControllers } from '../controller/controller-manager.ts';
 import { controllers, selectControllers, type ControllerOptions } from '../controller/registry.ts';
-import { buildScheduler } from '../scheduler/scheduler-parts.ts';
+import { buildScheduler, type BuildOptions } from '../scheduler/scheduler-parts.ts';
 import type { Faults } from './faults.ts';
 import { MadeUpNodes } from './made-up-nodes.ts';
 
@@ -26,6 +26,7 @@ export interface WantedLoops {
   /** Names as kube-controller-manager's --controllers takes them. */
   readonly controllers: readonly string[];
   readonly scheduler: boolean;
+  readonly schedulerOptions?: BuildOptions | undefined;
   /** Nodes without a machine. */
   readonly nodes: number;
   /** Absent: every pod runs at once. */
@@ -100,7 +101,12 @@ export class Loops {
     }
     if (this.#wanted.labelledNodes) services.push(new MadeUpNodes(client.named('kubelet'), 'labelled', this.#deps));
     if (scheduler) {
-      const parts = buildScheduler(client.named('kube-scheduler'), 'embedded', this.#deps);
+      const parts = buildScheduler(
+        client.named('kube-scheduler'),
+        'embedded',
+        this.#deps,
+        this.#wanted.schedulerOptions,
+      );
       services.push(...parts.informers, { name: 'scheduler', run: (signal) => parts.scheduler.run(signal) });
     }
     const kubelet = client.named('kubelet');

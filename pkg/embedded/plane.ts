@@ -10,6 +10,7 @@ import { ApiClient } from '../client/api-client.ts';
 import type { Transport } from '../client/transport.ts';
 import { defaultOptions } from '../controller/default-options.ts';
 import type { ControllerOptions } from '../controller/registry.ts';
+import type { BuildOptions } from '../scheduler/scheduler-parts.ts';
 import { Faults } from './faults.ts';
 import { InProcessEntrance } from './in-process-entrance.ts';
 import { KnownCallers } from './known-callers.ts';
@@ -17,12 +18,20 @@ import { Loops, managerName, type NodesWithContainers } from './loops.ts';
 import type { Plane, PlaneOptions, Snapshot } from './plane-contract.ts';
 import { advanceTime } from './virtual-time.ts';
 
+/** What the flags of the control plane's components would set, if they were processes of their own. */
+export interface ControlPlaneSettings {
+  readonly apiserver?: (config: ApiServerConfig) => ApiServerConfig;
+  readonly controllerOptions?: Partial<ControllerOptions>;
+  readonly schedulerOptions?: BuildOptions | undefined;
+}
+
 /** What a control plane has from the program around it: files, randomness, hashes, and sockets if there are some. */
 export interface Surroundings
   extends Omit<ApiServerDeps, 'storage' | 'clock' | 'logger' | 'plugins' | 'authenticators'> {
   readonly config: ApiServerConfig;
   /** What differs from the controllers' defaults. */
   readonly controllerOptions: Partial<ControllerOptions>;
+  readonly schedulerOptions?: BuildOptions | undefined;
   /** What the controllers and the scheduler send goes through it. */
   readonly loopsThrough?: (server: Transport) => Transport;
   /** The nodes for the option `containers`, and the server's way to them. Absent: the option is refused. */
@@ -48,7 +57,15 @@ export async function startPlane(options: PlaneOptions, around: Surroundings): P
     clock = new SystemClock(),
     logger = silentLogger,
   } = options;
-  const { config, controllerOptions, entrance, played, loopsThrough = (server) => server, ...outside } = around;
+  const {
+    config,
+    controllerOptions,
+    schedulerOptions,
+    entrance,
+    played,
+    loopsThrough = (server) => server,
+    ...outside
+  } = around;
   const withContainers = options.containers === undefined ? undefined : played;
   if (
     options.containers !== undefined &&
@@ -86,6 +103,7 @@ export async function startPlane(options: PlaneOptions, around: Surroundings): P
       labelledNodes: options.labelledNodes ?? false,
       controllers,
       scheduler,
+      schedulerOptions,
       nodes,
       ...(withContainers !== undefined && { withContainers, onlyKnownImages: options.containers === 'known' }),
       options: {

@@ -1,0 +1,58 @@
+import { SystemClock } from '../../pkg/base/clock.ts';
+import { silentLogger } from '../../pkg/base/log.ts';
+import { SystemRandom } from '../../pkg/base/random.ts';
+import { connectClient } from '../../pkg/client/connect-client.ts';
+import { parseKubeconfig } from '../../pkg/client/kubeconfig.ts';
+import { startControlPlane } from '../../pkg/embedded/control-plane.ts';
+import { parseComponentArg } from '../../pkg/machine/clusters/spec-values.ts';
+import { controlPlaneSettings } from './component-args.ts';
+
+const settingsOf = (...flags: readonly string[]) => controlPlaneSettings(flags.map(parseComponentArg));
+
+test("the API server's flags take effect in a control plane in this process", async () => {
+  const settings = settingsOf(
+    'apiserver:service-node-port-range=31000-31009',
+    'apiserver:enable-admission-plugins=NamespaceAutoProvision',
+    'apiserver:runtime-config=api/beta=true',
+    'apiserver:token-auth-file=/tokens.csv',
+  );
+  const readText = (): Promise<string> => Promise.resolve('secret,jane,1\n');
+  const plane = await startControlPlane({ controllers: [], scheduler: false }, { ...settings, readText });
+  const deps = { clock: new SystemClock(), random: new SystemRandom(), logger: silentLogger };
+  const client = connectClient(parseKubeconfig(plane.kubeconfig, { file: 'kubeconfig' }), deps);
+  try {
+    const service = { metadata: { name: 'web' }, spec: { type: 'NodePort', ports: [{ port: 80 }] } };
+    const created = await client.raw('POST', '/api/v1/namespaces/new/services', service);
+    expect(JSON.stringify(created)).toMatch(/"nodePort":3100\d\b/);
+    expect(JSON.stringify(await client.raw('GET', '/apis/resource.k8s.io/v1beta2'))).toContain('devicetaintrules');
+    const review = await client.raw('POST', '/apis/authentication.k8s.io/v1/tokenreviews', {
+      spec: { token: 'secret' },
+    });
+    expect(review).toMatchObject({ status: { user: { username: 'jane' } } });
+  } finally {
+    client.close();
+    await plane.stop();
+  }
+});
+
+test('the controllers and the scheduler get only what was given', () => {
+  expect(
+    settingsOf(
+      'controller-manager:terminated-pod-gc-threshold=5',
+      'controller-manager:controllers=*,-job-controller',
+      'scheduler:feature-gates=DRADeviceTaintRules=true',
+    ),
+  ).toEqual({
+    apiserver: expect.any(Function) as unknown,
+    controllerOptions: { terminatedPodsMax: 5 },
+    controllers: ['*', '-job-controller'],
+    schedulerOptions: { deviceTaintRules: true },
+  });
+});
+
+test.each(['etcd:snapshot-count=5', 'apiserver:secure-port=1', 'scheduler:leader-elect=false'])(
+  '%s is rejected',
+  (flag) => {
+    expect(() => settingsOf(flag)).toThrow('needs a cluster without --quick');
+  },
+);

@@ -1,0 +1,156 @@
+/** Applies the extra flags of `coxswain create --quick` to the control plane, which has no command line of its own here. */
+import type { ApiServerConfig } from '../../pkg/apiserver/config.ts';
+import { OptionError, type Options } from '../../pkg/base/options.ts';
+import type { ControllerOptions } from '../../pkg/controller/registry.ts';
+import type { ControlPlaneSettings } from '../../pkg/embedded/plane.ts';
+import type { ComponentArg, ComponentName } from '../../pkg/machine/component-settings.ts';
+import { optionsOfArgs } from '../cli/component-options.ts';
+import { readFeatureGates } from '../kube-apiserver/feature-gates.ts';
+import { optionRows as apiserverRows } from '../kube-apiserver/options.ts';
+import {
+  auditConfig,
+  authenticationConfig,
+  authorizationConfig,
+  enabledVersions,
+  nodePorts,
+} from '../kube-apiserver/security-config.ts';
+import { controllerOptions } from '../kube-controller-manager/config.ts';
+import { optionRows as managerRows } from '../kube-controller-manager/options.ts';
+import { readSchedulerConfig } from '../kube-scheduler/config-file.ts';
+import { optionRows as schedulerRows } from '../kube-scheduler/options.ts';
+
+const gatesOf = (options: Options): ReadonlySet<string> => readFeatureGates(options.map('feature-gates')).enabled;
+
+/** The part of the configuration that these flags decide. Storage, certificates and ports belong to the process. */
+const apiserverParts: readonly (readonly [
+  RegExp,
+  (options: Options, own: ApiServerConfig) => Partial<ApiServerConfig>,
+])[] = [
+  [/^feature-gates$/, (options) => ({ featureGates: gatesOf(options) })],
+  [/^runtime-config$/, (options) => ({ enabledVersions: enabledVersions(options) })],
+  [/^service-node-port-range$/, (options) => ({ nodePorts: nodePorts(options.string('service-node-port-range')) })],
+  [/^event-ttl$/, (options) => ({ eventTtlSeconds: options.durationMs('event-ttl') / 1000 })],
+  [/^min-request-timeout$/, (options) => ({ minRequestTimeoutMs: options.int('min-request-timeout') * 1000 })],
+  [
+    /^enable-priority-and-fairness$/,
+    (options) => ({ priorityAndFairness: options.bool('enable-priority-and-fairness') }),
+  ],
+  [/^enable-aggregator-routing$/, (options) => ({ aggregatorToEndpoints: options.bool('enable-aggregator-routing') })],
+  [
+    /^max-(mutating-)?requests-inflight$/,
+    (options) => ({
+      limits: {
+        readsMax: options.int('max-requests-inflight'),
+        writesMax: options.int('max-mutating-requests-inflight'),
+      },
+    }),
+  ],
+  [
+    /^default-(not-ready|unreachable)-toleration-seconds$/,
+    (options) => ({
+      tolerationSeconds: {
+        notReady: options.int('default-not-ready-toleration-seconds'),
+        unreachable: options.int('default-unreachable-toleration-seconds'),
+      },
+    }),
+  ],
+  [
+    /^((enable|disable)-admission-plugins|admission-control-config-file)$/,
+    (options, { admission }) => {
+      const configFile = options.optional('admission-control-config-file');
+      const disabled = options.list('disable-admission-plugins');
+      const enabled = [
+        ...admission.enabled.filter((name) => !disabled.includes(name)),
+        ...options.list('enable-admission-plugins'),
+      ];
+      return { admission: { enabled, disabled, ...(configFile !== undefined && { configFile }) } };
+    },
+  ],
+  [
+    /^audit-/,
+    (options) => {
+      const audit = auditConfig(options);
+      return audit === undefined ? {} : { audit };
+    },
+  ],
+  [/^authorization-/, (options) => authorizationConfig(options)],
+  [
+    /^(oidc-.*|authentication-.*|token-auth-file|api-audiences|anonymous-auth)$/,
+    (options, own) => {
+      const { oidc, tokenFile, authenticationFile, webhook, audiences } = authenticationConfig(options);
+      const given = Object.entries({ oidc, tokenFile, authenticationFile, webhook, audiences });
+      const defined = Object.fromEntries(given.filter(([, value]) => value !== undefined));
+      return { authentication: { ...own.authentication, ...defined, anonymous: options.bool('anonymous-auth') } };
+    },
+  ],
+];
+
+const managerFields: Readonly<Record<string, keyof ControllerOptions>> = {
+  'feature-gates': 'featureGates',
+  'node-cidr-mask-size': 'maskIpv4',
+  'node-cidr-mask-size-ipv4': 'maskIpv4',
+  'max-endpoints-per-slice': 'endpointsPerSliceMax',
+  'node-monitor-period': 'nodeMonitorPeriodMs',
+  'node-monitor-grace-period': 'nodeMonitorGraceMs',
+  'node-startup-grace-period': 'nodeStartupGraceMs',
+  'node-eviction-rate': 'nodeEvictionRate',
+  'secondary-node-eviction-rate': 'secondaryNodeEvictionRate',
+  'large-cluster-size-threshold': 'largeClusterSize',
+  'unhealthy-zone-threshold': 'unhealthyZoneShare',
+  'terminated-pod-gc-threshold': 'terminatedPodsMax',
+  'legacy-service-account-token-clean-up-period': 'legacyTokenPeriodMs',
+};
+
+function isSupported({ component, name }: ComponentArg): boolean {
+  switch (component) {
+    case 'etcd':
+      return false;
+    case 'kube-apiserver':
+      return apiserverParts.some(([flags]) => flags.test(name));
+    case 'kube-controller-manager':
+      return name === 'controllers' || Object.hasOwn(managerFields, name);
+    case 'kube-scheduler':
+      return name === 'feature-gates' || name === 'config';
+    case 'kubelet':
+    case 'kube-proxy':
+      return true;
+  }
+}
+
+/** Throws an OptionError for a flag that would have no effect in a quick cluster. */
+export function checkQuickArgs(args: readonly ComponentArg[]): void {
+  const other = args.find((arg) => !isSupported(arg));
+  if (other !== undefined)
+    throw new OptionError(
+      `${other.component}: --${other.name} needs a cluster without --quick, in which ${other.component} is a process of its own`,
+    );
+}
+
+export function controlPlaneSettings(
+  args: readonly ComponentArg[],
+): ControlPlaneSettings & { readonly controllers?: readonly string[] } {
+  checkQuickArgs(args);
+  const of = (component: ComponentName): readonly ComponentArg[] => args.filter((arg) => arg.component === component);
+  // Without a mode or a file, these flags would allow every request.
+  const modes = of('kube-apiserver').some(({ name }) => /^authorization-(mode|config)$/.test(name))
+    ? []
+    : [{ name: 'authorization-mode', value: 'Node,RBAC' }];
+  const apiserver = optionsOfArgs(apiserverRows, [...modes, ...of('kube-apiserver')]);
+  const parts = apiserverParts.filter(([flags]) => of('kube-apiserver').some(({ name }) => flags.test(name)));
+  const manager = optionsOfArgs(managerRows, of('kube-controller-manager'));
+  const all = controllerOptions(manager, { server: '' });
+  const fields = of('kube-controller-manager').flatMap(({ name }) => managerFields[name] ?? []);
+  const scheduler = optionsOfArgs(schedulerRows, of('kube-scheduler'));
+  const file = scheduler.optional('config');
+  return {
+    apiserver: (own) => parts.reduce((config, [, part]) => ({ ...config, ...part(apiserver, config) }), own),
+    controllerOptions: Object.fromEntries(fields.map((field) => [field, all[field]])),
+    ...(of('kube-controller-manager').some(({ name }) => name === 'controllers') && {
+      controllers: manager.list('controllers'),
+    }),
+    schedulerOptions: {
+      ...(file !== undefined && readSchedulerConfig(file)),
+      deviceTaintRules: gatesOf(scheduler).has('DRADeviceTaintRules'),
+    },
+  };
+}
