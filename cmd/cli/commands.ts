@@ -275,7 +275,8 @@ export const commands = {
   prune: {
     group: installation,
     summary: 'Remove cached images and incomplete clusters',
-    details: 'Existing clusters keep working. The next new cluster downloads and builds its images again.',
+    details:
+      'Existing clusters keep working. The next new cluster downloads and builds its images again. Images in Docker stay.',
     argumentsMax: 0,
     flags: [{ name: 'all', prose: 'Delete all your clusters too, for example before you uninstall Coxswain.' }],
   },

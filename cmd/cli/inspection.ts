@@ -95,7 +95,7 @@ export async function logs(line: CommandLine, session: Session): Promise<void> {
     throw new MachineError('not-up', 'no node is running', 'run "coxswain start"');
   const directory = path.resolve(target ?? mkdtempSync(path.join(tmpdir(), 'coxswain-logs-')));
   const problems = await cluster.progress.phase('logs exported', () =>
-    exportLogs({ machines, kubectl: builtInKubectl(cluster) }, directory),
+    exportLogs({ stateDirectory: cluster.stateDirectory, machines, kubectl: builtInKubectl(cluster) }, directory),
   );
   for (const problem of problems) session.warn(problem);
   session.say(`The logs are in ${directory}`);

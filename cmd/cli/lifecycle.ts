@@ -1,4 +1,5 @@
 /** The commands that create, change and delete clusters. */
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { shellArgument } from '../../pkg/machine/clusters/advice.ts';
@@ -53,7 +54,12 @@ async function creating(
   };
   reportRunning(session, name, await work({ ...options, onBegin }).finally(() => release()));
   const file = options.kubeconfig === undefined ? '' : ` --kubeconfig=${shellArgument(options.kubeconfig)}`;
-  session.say(`The current context is ${entryNames(name).context}. Try: kubectl${file} get nodes`);
+  const directories = (process.env['PATH'] ?? '').split(path.delimiter);
+  const hasKubectl = directories.some((each) =>
+    ['kubectl', 'kubectl.exe'].some((own) => existsSync(path.join(each, own))),
+  );
+  const kubectl = hasKubectl ? 'kubectl' : 'coxswain kubectl';
+  session.say(`The current context is ${entryNames(name).context}. Try: ${kubectl}${file} get nodes`);
 }
 
 export async function create(line: CommandLine, session: Session): Promise<void> {

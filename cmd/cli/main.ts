@@ -34,9 +34,10 @@ async function printCompletions(words: readonly string[], session: Session): Pro
   for (const word of found) session.write(`${word}\n`);
 }
 
-/** Users of kind type "create cluster" and "delete clusters". A cluster of that name needs --name. */
+/** Users of kind type "create cluster" and "delete clusters --all". */
 function withoutNoun(name: string, words: readonly string[]): readonly string[] {
-  return /^(create|delete|list|start|stop)$/.test(name) && /^clusters?$/.test(words[0] ?? '') ? words.slice(1) : words;
+  const isNoun = words[0] === 'cluster' || (words[0] === 'clusters' && (name === 'list' || words.length > 1));
+  return isNoun && /^(create|delete|list|start|stop)$/.test(name) ? words.slice(1) : words;
 }
 
 export async function main(argv: readonly string[]): Promise<void> {

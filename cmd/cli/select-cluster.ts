@@ -53,6 +53,7 @@ export function selectCluster(
     const driver = driverName === undefined ? undefined : at('--driver', () => oneOf(driverName, driverNames));
     return { name: undefined, cluster: new LocalCluster(path.resolve(directory), host, { driver }), clusters, host };
   }
+  if (driverName !== undefined) throw new OptionError('--driver: a cluster keeps the driver that created it');
   const name = given ?? environmentName() ?? (losesData ? defaultName : clusters.impliedName());
   const cluster = clusters.get(name);
   session.selector = { name };

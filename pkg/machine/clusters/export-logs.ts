@@ -1,4 +1,5 @@
-import { mkdir, writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { cp, mkdir, readdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
 import type { CommandResult, Machine } from '../machine.ts';
@@ -6,7 +7,7 @@ import type { CommandResult, Machine } from '../machine.ts';
 /** Longer logs lose their beginning. One file is in memory at a time. */
 const logBytesMax = 32 * 2 ** 20;
 
-/** The logs of the node's services, and those of its containers. A lab's nodes have no other files there. */
+/** The logs of the node's services, and those of its containers. */
 const listLogs = 'for file in /var/log/*.log /var/log/pods/*/*/*; do [ ! -f "$file" ] || echo "$file"; done';
 
 const reports: Readonly<Record<string, readonly string[]>> = {
@@ -16,6 +17,7 @@ const reports: Readonly<Record<string, readonly string[]>> = {
 };
 
 export interface LogSources {
+  readonly stateDirectory: string;
   readonly machines: readonly Machine[];
   readonly kubectl: (args: readonly string[]) => Promise<CommandResult>;
 }
@@ -24,7 +26,10 @@ export interface LogSources {
  * Writes NODE/SERVICE.log, NODE/pods/NAMESPACE_POD_UID/CONTAINER/N.log and some reports of kubectl to a directory.
  * A broken cluster is the usual reason to ask, so it collects what it can and returns what it could not.
  */
-export async function exportLogs({ machines, kubectl }: LogSources, directory: string): Promise<readonly string[]> {
+export async function exportLogs(
+  { stateDirectory, machines, kubectl }: LogSources,
+  directory: string,
+): Promise<readonly string[]> {
   const problems: string[] = [];
   const save = async (name: string, { stdout, stderr }: CommandResult): Promise<void> => {
     const file = path.join(directory, name);
@@ -42,6 +47,10 @@ export async function exportLogs({ machines, kubectl }: LogSources, directory: s
     await save(path.join(machine.name, 'containers.txt'), await machine.exec(['crictl', 'ps', '--all']));
   };
   await mkdir(directory, { recursive: true, mode: 0o700 });
+  // The lab's own processes: the port forwarder, the registry and the outbound network.
+  const lab = path.join(stateDirectory, 'lab');
+  for (const name of existsSync(lab) ? await readdir(lab) : [])
+    if (name.endsWith('.log')) await cp(path.join(lab, name), path.join(directory, 'host', name));
   for (const machine of machines)
     await ofNode(machine).catch((err: unknown) => problems.push(`${machine.name}: ${errorMessage(err)}`));
   for (const [name, args] of Object.entries(reports)) {

@@ -135,8 +135,10 @@ export class LocalCluster {
   async #start({ from, hasImages, hasAnyPort }: StartOptions, given: ClusterSpec): Promise<RunningCluster> {
     const { driver: present } = this.open();
     const nodes = await present.machines();
-    // A record without nodes is that of a start that failed early. Its settings may have been the cause.
-    const stored = nodes.length > 0 || present.isHalted === true ? this.record : undefined;
+    // Without nodes, a record is that of a start that failed early, perhaps because of its settings, or of a lab whose
+    // files were removed. Containers and virtual machines that were removed are created again with the same settings.
+    const outlivesNodes = present.name !== 'lab' && this.record?.isComplete === true;
+    const stored = nodes.length > 0 || present.isHalted === true || outlivesNodes ? this.record : undefined;
     const changes = withChanges(this.#asked, withChanges(given, await this.#movedPort(stored, present, given)));
     const spec = this.#specOf(stored, changes);
     checkSpec(spec);
@@ -168,6 +170,11 @@ export class LocalCluster {
     if (spec.registryPort !== undefined) await announceRegistry(this.kubeconfigFile, spec.registryPort);
     const { apiServer } = options.driver;
     const port = apiServer === undefined ? undefined : Number(apiServer.split(':').at(-1));
+    if (changes.apiPort !== undefined && port !== undefined && port !== changes.apiPort)
+      this.#host.say(`The API server stays at port ${port}: only a stopped cluster of the driver lab can change it`);
+    const workers = machines.filter((machine) => !isControlPlane(machine)).length;
+    if (options.driver.name !== 'lab' && workers > (changes.workers ?? workers))
+      this.#host.say(`All ${workers} workers stay: the driver ${options.driver.name} cannot remove nodes`);
     const kept = withChanges(record.spec, { apiPort: port });
     await this.write({ ...record, spec: kept, isComplete: true });
     return { options, machines, spec: kept };

@@ -113,6 +113,14 @@ test('a start uses the stored settings, stores changes that worked, and keeps th
   expect(readFileSync(userFile(), 'utf8')).toContain('current-context: coxswain-b');
 });
 
+test('a cluster whose containers were removed is started with its own driver and settings', async () => {
+  const { clusters, state, isUp } = rig();
+  await clusters.create('a', { ...docker, workers: 1 });
+  isUp.clear();
+  await clusters.start('a');
+  expect(state.boots[1]).toEqual(state.boots[0]);
+});
+
 test('a context in a file of its own is removed from there', async () => {
   const { clusters } = rig();
   const kubeconfig = path.join(home, 'ci.yaml');

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
 import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
 import { OptionError } from '../../base/option-error.ts';
+import { toolboxFor } from '../lab/toolbox.ts';
 import { MachineError } from '../machine.ts';
 import { removeEmpty } from '../own-folders.ts';
 import { lockHolder } from './cluster-lock.ts';
@@ -124,6 +124,8 @@ export class NamedClusters {
 
   /** Throws when a cluster has this name. What an unfinished creation has left does not count. */
   checkFree(name: string): void {
+    // "coxswain delete cluster" means the default cluster, as it does for kind.
+    if (/^clusters?$/.test(name)) throw new OptionError(`"${name}" is reserved; choose another cluster name`);
     if (readRecord(this.directoryOf(name))?.isComplete === true)
       throw new MachineError(
         'boot-failed',
@@ -282,7 +284,7 @@ export class NamedClusters {
     const files = new Set([...(record?.kubeconfigs ?? []), ...kubeconfigFiles(env), ...extra]);
     const without = (text: string): string => withoutContext(text, entryNames(name), serverOf(record));
     for (const file of files)
-      if (existsSync(file) && file !== '/dev/null')
+      if (existsSync(file))
         await updateKubeconfig(file, without, env).catch((err: unknown) => say(`Warning: ${errorMessage(err)}`));
   }
 
@@ -291,7 +293,7 @@ export class NamedClusters {
     const { stateDirectory, record } = cluster;
     if (record !== undefined) await cluster.delete({ purge: record.spec.driver === 'lab' });
     for (const entry of readdirSync(stateDirectory).filter((name) => !name.startsWith('.coxswain-lock-')))
-      await rm(path.join(stateDirectory, entry), { recursive: true, force: true });
+      await toolboxFor(stateDirectory).remove(path.join(stateDirectory, entry));
   }
 }
 

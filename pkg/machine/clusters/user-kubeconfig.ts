@@ -1,5 +1,5 @@
 import * as fs from 'node:fs';
-import { homedir } from 'node:os';
+import { devNull, homedir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { errorCode, errorMessage, isNotFound } from '../../base/errors.ts';
@@ -56,6 +56,7 @@ function failure(file: string, cause: unknown): MachineError {
 
 /** Throws when `updateKubeconfig` would, so that a command can fail before it has created anything. */
 export function checkUpdatable(file: string): void {
+  if (file === devNull) return;
   try {
     checkKubeconfig(readText(file));
     let nearest = realFile(file);
@@ -125,6 +126,7 @@ export async function updateKubeconfig(
   env: Environment,
   lockTimeoutMs = 10_000,
 ): Promise<void> {
+  if (file === devNull) return;
   const held: string[] = [];
   try {
     const present = readText(file);
