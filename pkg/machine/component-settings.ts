@@ -29,6 +29,9 @@ export interface ComponentSettings {
 /** The components that have switchable features. The kubelet and kube-proxy have none. */
 const withGates: readonly ComponentName[] = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
 
+/** API versions that a gate needs. Without them, the scheduler would wait forever for a resource that is not served. */
+const versionsOfGates: Readonly<Record<string, string>> = { DRADeviceTaintRules: 'resource.k8s.io/v1beta2' };
+
 /** All extra flags of a component, including its feature gates. */
 export function argsOf(
   { featureGates = {}, extraArgs = [] }: ComponentSettings,
@@ -36,7 +39,11 @@ export function argsOf(
   node?: string,
 ): readonly Pick<ComponentArg, 'name' | 'value'>[] {
   const gates = Object.entries(featureGates);
+  const versions = gates.flatMap(([name, isOn]) => (isOn ? (versionsOfGates[name] ?? []) : []));
   return [
+    ...(component === 'kube-apiserver'
+      ? versions.map((api) => ({ name: 'runtime-config', value: `${api}=true` }))
+      : []),
     ...(gates.length > 0 && withGates.includes(component)
       ? [{ name: 'feature-gates', value: gates.map(([name, isOn]) => `${name}=${isOn}`).join(',') }]
       : []),

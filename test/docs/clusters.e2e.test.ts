@@ -54,7 +54,7 @@ async function expectSettings(name: string): Promise<void> {
   );
   expect(nodePort).toMatch(/^310\d\d$/);
   expect(await run(`${kubectl} get nodes -o jsonpath='{..capacity.pods}'`)).toBe('50 50');
-  expect(await run(`${kubectl} get clusterrole system:kube-scheduler -o yaml`)).toContain('devicetaintrules');
+  expect(await run(`${kubectl} api-resources --api-group=resource.k8s.io`)).toContain('devicetaintrules');
 }
 
 test.each([
