@@ -55,6 +55,7 @@ make -s -f sources.mk | grep -v networking/nslookup.c > sources
 split -n "r/$(nproc)" sources part.
 jobs=()
 part() { compile "$1.o" -Ilibbb -include include/autoconf.h -DNDEBUG "-DBB_VER=\"$version\"" "${@:2}"; }
+# shellcheck disable=SC2046 # one word for each file
 for part in part.*; do part "$part" $(< "$part") & jobs+=($!); done
 part nslookup networking/nslookup.c
 # The former nslookup is still in the source. It takes its server's address from the C library, where musl leaves it out, and so cannot choose another one.

@@ -27,6 +27,7 @@ work=$(mktemp -d); trap 'rm -rf "$work"' EXIT
 is_whole() { # checks that all parts of all images exist in full size
   local manifests parts there
   manifests=$(jq -r '"\(.size) \(.digest[7:])"' "$layout"/refs/*.json 2>/dev/null) || return 1
+  # shellcheck disable=SC2046 # one word for each digest
   parts=$(cd "$layout/blobs/sha256" && jq -r '(.config, .layers[]) | "\(.size) \(.digest[7:])"' $(cut -d' ' -f2 <<< "$manifests") 2>/dev/null) || return 1
   there=$(cd "$layout/blobs/sha256" && stat -c '%s %n' -- *) || return 1
   [ -z "$(comm -23 <(sort -u <<< "$manifests"$'\n'"$parts") <(sort <<< "$there"))" ]
@@ -114,6 +115,7 @@ with_libraries() { # with_libraries ROOT PROGRAM...: copies programs and the lib
 }
 own_modules() { # own_modules NODE: files that this build of Node.js reads when it starts. Debian's has some of its own modules in /usr/share/nodejs
   local file
+  # shellcheck disable=SC2046 # one word, or none
   { grep -aohE '/usr/share/nodejs/[[:alnum:]/._-]+\.js' "$1" $(ldd "$1" | grep -o '/[^ ]*libnode\.so[^ ]*') || true; } | sort -u | while read -r file; do [ ! -e "$file" ] || echo "$file"; done
 }
 node=$(readlink -f "$(command -v node)")

@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Sourced. The build leaves what V8 compiled of each program beside it: that fits one build of node.
 compile_again() { # compile_again DIRECTORY: for this machine's node, unless it was that one which compiled the programs in DIRECTORY
   local node name; node=$(node -p '[process.version, process.platform, process.arch].join(" ")')

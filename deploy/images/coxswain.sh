@@ -4,7 +4,7 @@
 # otherwise do so eight times a second, a third of a busy member's time. Not --optimize-for-size: it saves nothing here,
 # and has V8 forget what it had compiled for requests of which none was under way.
 export MALLOC_ARENA_MAX=1 MALLOC_TRIM_THRESHOLD_=131072 MALLOC_MMAP_THRESHOLD_=131072
-young=1 growth=0 allocator= collector= authorities=
+young=1 growth=0 allocator='' collector='' authorities=''
 case "$1" in
   # They trust only whom a file names. Node would read its own list of 140 authorities all the same, for 35 ms of each start.
   etcd | kube-scheduler | kube-controller-manager | kube-proxy | node-network | metrics-server | ingress-controller) authorities=--use-openssl-ca ;;

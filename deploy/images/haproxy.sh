@@ -3,7 +3,7 @@
 # beside it. DIR/master.sock takes "reload". Whichever of them dies is started again at once and by itself: the container, and with it the pod's readiness,
 # outlives both. SIGTERM: serves for DRAIN_SECONDS more, until everybody knows that this pod is going, then finishes what is under way.
 dir=$1 proxy=; shift
-mkdir -p -m 700 "$dir"
+(umask 077; mkdir -p "$dir")
 stop() {
   [ -n "$proxy" ] || exit 0
   sleep "${DRAIN_SECONDS:-3}" & wait $!

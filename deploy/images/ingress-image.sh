@@ -1,3 +1,4 @@
+# shellcheck shell=bash disable=SC2154
 # Sourced by build-images.sh, whose functions and variables it uses.
 build_ingress() { # the image of the control plane with one more layer: this machine's HAProxy, its libraries, and the script that runs it
   local inputs layers manifest root=$work/ingress

@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Functions for the module br_netfilter, by which the frames of a machine's pods pass through iptables. Sourced by what starts and ends a lab.
 # The setting belongs to a network namespace, and the module starts with 1 in this machine's own: there it would subject virtual machines on a bridge to
 # the rules of Docker or a firewall. $loaded says that a lab has loaded the module.

@@ -1,5 +1,6 @@
-# Functions for this machine's cgroups: a hierarchy for each controller of v1 with a cgroup2 tree beside them, or one cgroup2 tree that has all controllers.
-# Sourced by the scripts of the lab and of Docker machines.
+# shellcheck shell=bash
+# Functions for cgroups: a hierarchy for each controller of v1 with a cgroup2 tree beside them, or one cgroup2 tree that has all controllers.
+# Sourced by the scripts of the lab and of Docker nodes.
 in_user_namespace() { local count; read -r _ _ count < /proc/self/uid_map && [ "$count" != 4294967295 ]; }
 # An ordinary user has cgroups only where systemd has delegated a subtree. Without them, these functions do nothing.
 lacks_cgroups() { in_user_namespace && [ ! -w /sys/fs/cgroup/cgroup.procs ] && [ ! -w /sys/fs/cgroup/memory/tasks ]; }
@@ -105,7 +106,9 @@ is_init() {
 started_at() {
   local line fields
   started=; read -r line 2> /dev/null < "/proc/$1/stat" || return
-  fields=(${line##*) }) started=${fields[19]}
+  read -r -a fields <<< "${line##*) }"
+  # shellcheck disable=SC2034 # the result
+  started=${fields[19]}
 }
 end_processes() { # end_processes FOLDER: kills what is in a tree of cgroups
   local pids

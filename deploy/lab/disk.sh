@@ -10,18 +10,24 @@ add_overlay() { # add_overlay DIRECTORY LOWER CHANGES [OPTION]: the changes surv
 }
 # Nodes of release 1.36.0 had an overlay over each of the host's file systems, and their own /home and /root when they
 # had outbound access. What they wrote there stays where it was.
-add_earlier_disks() {
+share_earlier_disks() {
   local changes folder
   for changes in "$node"/disk/%?*/upper; do
     folder=${changes%/upper}; folder=${folder##*/}
-    if [ -d "$changes" ] && [ "$folder" != %usr ] && [ -n "$(ls -A "$changes")" ]; then
-      add "$disk/disk/$folder/upper" "${folder//%//}" none bind,X-mount.mkdir
-    fi
+    share_earlier "$changes" "${folder//%//}"
   done
-  for folder in /home /root; do
-    if [ -d "$node$folder" ] && [ -n "$(ls -A "$node$folder")" ]; then add "$disk$folder" "$folder" none bind; fi
-  done
+  for folder in /home /root; do share_earlier "$node$folder" "$folder"; done
 }
+share_earlier() { # share_earlier PATH NODE-PATH: without hiding what the node needs
+  local entry
+  if [ -L "$1" ] || [ ! -e "$1" ] || { [ -d "$1" ] && [ -z "$(ls -A "$1")" ]; }; then return; fi
+  case $2 in
+    /usr | /usr/local | /var | /opt) for entry in "$1"/*; do share_earlier "$entry" "$2/${entry##*/}"; done ;;
+    /usr/bin | /usr/sbin | /usr/lib* | /usr/share | /usr/local/bin | /var/lib | /var/log | /var/run | /opt/cni) ;;
+    *) if [ -d "$1" ] || [ -f "$1" ]; then share "$1" "$2" rw; fi ;;
+  esac
+}
+shares=() share_table=() files=()
 # share PATH NODE-PATH rw|ro: notes a path for the node. It waits in the node's /run until mount_shares, so that a
 # symbolic link on the node's disk cannot redirect it into the host's directories.
 share() {
@@ -48,4 +54,4 @@ mount_shares() {
   done
 }
 # Makes what is mounted at $top the root of all processes in this mount namespace; nothing of the old one stays.
-enter_disk() { cd "$top"; pivot_root . .; umount -l .; top=; cd /; hash -r; }
+enter_disk() { cd "$top" || exit; pivot_root . .; umount -l .; top=; cd /; hash -r; }

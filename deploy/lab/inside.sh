@@ -1,6 +1,6 @@
 #!/bin/bash
-# inside.sh lab ROOT | node ROOT NAME IP   Initializes a lab, or a node in it. Started by tini, which is pid 1. Each process that it starts costs every start of a
-# cluster time, so the shell does what it can, and one "mount" mounts everything.
+# inside.sh lab ROOT | node ROOT NAME IP   Initializes a lab, or a node in it. Started by tini, which is
+# pid 1. Every process that it starts slows each boot down, so it uses builtins, and one "mount" for most file systems.
 set -euo pipefail
 umask 022
 kind=$1 root=$2 name=${3:-lab} table=() top=
@@ -29,7 +29,7 @@ add_cgroups() { # called before /sys is unmounted
 }
 mount_all() { # mount_all FILE: the file becomes the fstab
   local links=() targets=() link
-  # "mount -a" skips what is there already, by its name: that of the machine tells its files from those of the lab.
+  # "mount -a" skips what is there already, by its name: the node's name tells its file systems from those of the lab.
   add "$name" /run tmpfs mode=755; add "$name" /sys sysfs defaults; add_cgroups
   for link in "${links[@]}"; do targets+=("$(readlink "/sys/fs/cgroup/$link")"); done
   printf '%s\n' "${table[@]}" > "$1"
@@ -53,11 +53,11 @@ END
 node)
   ip=$4 node=$root/nodes/$3; . "${0%/*}/disk.sh"
   hosts=$(< "$root/hosts") services=; if [ -e "$node/services" ]; then services=$(< "$node/services"); fi
-  folders=("$node"/{mnt,srv,var-lib/{kubelet,cni},var-log/pods}) shares=() share_table=() files=()
+  folders=("$node"/{mnt,srv,var-lib/{kubelet,cni},var-log/pods})
   disk=/run/own lower=/run/rootfs
   add "$node" $disk none bind,X-mount.mkdir; add "${root%/*}/cache/rootfs/." $lower none bind,ro,X-mount.mkdir
   top=/run/disk
-  add_overlay / '' disk/% X-mount.mkdir; add_earlier_disks
+  add_overlay / '' disk/% X-mount.mkdir; share_earlier_disks
   add /dev /dev none rbind; add proc /proc proc defaults
   add_overlay /etc /etc etc
   # Pod networks such as Flannel add their plugins here.
@@ -97,7 +97,7 @@ END
     iptables -w -t mangle -A FORWARD -i cni0 -o cni0 -m conntrack --ctstate DNAT -j MARK --or-mark 0x1000
     iptables -w -t nat -A POSTROUTING -o cni0 -m mark --mark 0x1000/0x1000 -j MASQUERADE
   fi
-  # Images are for machines to ask for: they come with the login of the person who started the lab.
+  # Only nodes may ask for images, because those are pulled with the user's credentials.
   iptables-restore --noflush -w << 'END'
 *mangle
 -A FORWARD -d 192.168.1.1/32 -p tcp --dport 5000 -j DROP
@@ -109,7 +109,7 @@ COMMIT
 -A FORWARD -o eth0 -j COXSWAIN-GUARD
 COMMIT
 END
-  # The services that start with the machine.
+  # The services that start with the node.
   eval "$services"
   echo > /run/.ready ;;
 esac

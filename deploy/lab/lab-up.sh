@@ -1,5 +1,5 @@
 #!/bin/bash
-# lab-up.sh ROOT   Starts a lab: an isolated machine with its own mount, network, pid, uts, ipc and cgroup namespaces, the bridge lab0
+# lab-up.sh ROOT   Starts a lab: an isolated environment with its own mount, network, pid, uts, ipc and cgroup namespaces, the bridge lab0
 # 192.168.1.1/24 and no external network. It runs in the background; ROOT/pid contains its pid 1, and killing it stops everything inside.
 set -euo pipefail
 umask 022
@@ -10,11 +10,11 @@ case ${2:-} in
   --delegated) exec unshare --cgroup -- "$0" "$root" --in-scope ;;
   --in-scope) mount -t tmpfs cover /sys/fs/cgroup; mount -t cgroup2 cgroup2 /sys/fs/cgroup ;;
 esac
-# One of this folder that was interrupted while it booted ends here.
+# Ends a lab of this directory whose boot was interrupted.
 sweep_cgroups "$(lab_group "$root" || true)"
 read -r unique < /proc/sys/kernel/random/uuid
 group=coxswain-lab.${unique%%-*}.$$; make_cgroup "$group"; echo "$group" > "$root/cgroup"
-# The weight of one busy process per processor. With more, the lab would slow down the kubectl that waits for it.
+# The weight of one busy process per CPU. With more, the lab would slow down the kubectl that waits for it.
 weigh_cgroup "$group" $(( 1024 * $(nproc) ))
 if ! in_user_namespace; then load_bridge_filter; fi
 rm -f "$root/pid" "$root/ready" "$root/uplink.pid" "$root/ports.json" "$root"/nodes/*/pid

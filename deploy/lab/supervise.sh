@@ -5,7 +5,7 @@
 log=$1 condition=$2 name=${1##*/}; name=${name%.log}; state=/run/services/$name; mkdir -p "$state"; rm -f "$state/stopped"
 printf '%q ' "$0" "$@" > "$state/command"; shift 2
 . "${0%/*}/cgroups.sh"
-started_at $$; echo "$$ $EPOCHSECONDS $started" > "$state/supervisor"
+started=; started_at $$; echo "$$ $EPOCHSECONDS $started" > "$state/supervisor"
 group=system.slice/$name.service; make_cgroup "$group"; join_cgroup "$group"
 exec </dev/null >>"$log" 2>&1
 child=; trap 'trap - TERM; [ -n "$child" ] && kill -TERM $child && wait $child; rm -f "$state/pid" "$state/supervisor"; echo "0 $EPOCHSECONDS" > "$state/ended"; exit 0' TERM

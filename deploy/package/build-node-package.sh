@@ -5,7 +5,8 @@
 set -euo pipefail
 umask 022
 cache=$(readlink -f "$1") bundle=$(readlink -f "$2"); mkdir -p "$3"; out=$(readlink -f "$3")
-rootfs=$(readlink -f "$cache/rootfs") version=${COXSWAIN_VERSION:-1.36.0} arch=$(node -p process.arch)
+rootfs=$(readlink -f "$cache/rootfs") arch=$(node -p process.arch)
+version=$(node -p 'require(process.argv[1]).version' "$(dirname "$(readlink -f "$0")")/../../package.json")
 name=coxswain-node-linux-$arch release=$(sed -n '2{s|^//release=||p;q}' "$bundle")
 work=$(mktemp -d "$out/.node.XXXXXX"); trap 'rm -rf "$work"' EXIT
 mkdir -p "$work/package" "$work"/images/layout/{refs,blobs/sha256}

@@ -24,5 +24,5 @@ mount --bind "$folder/repository.git" repository
 mount --bind "$folder/clones" srv/clones
 cp -L /etc/resolv.conf etc/resolv.conf
 pivot_root . old; umount -l /old; cd /
-exec env -i ${home:+HOME="$home"} TERM=dumb PATH=/usr/local/bin:/usr/bin:/bin:/usr/games FOLDER="/srv/clones/$clones" THEN="$THEN" \
+exec env -i ${home:+HOME="$home"} TERM=dumb PATH=/usr/local/bin:/usr/bin:/bin:/usr/games FOLDER="/srv/clones/${clones:?}" THEN="$THEN" \
   ${NODE_EXTRA_CA_CERTS:+NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt} bash newcomer

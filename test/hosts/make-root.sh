@@ -7,7 +7,7 @@ host=$1 root=$2
 # Mounts end with the namespace, however the script ends.
 [ "${IN_NAMESPACE:-}" = yes ] || IN_NAMESPACE=yes exec unshare --mount --propagation private -- "$0" "$@"
 suite=${host%%-*} node=
-case $host in ubuntu-24) suite=trixie node=24 ;; *-*) node=${host#*-} ;; quick) suite=trixie ;; esac
+case $host in ubuntu-24) suite=trixie node=24 ;; *-*) node=${host#*-} ;; quick) suite=trixie ;; user) suite=trixie node=24 ;; esac
 as_ubuntu() { # apt knows an archive of Ubuntu's only, which lacks some packages. What it has are Debian's: their files come from Debian's mirror.
   local archive=/usr/local/share/ubuntu index packages architecture sum size
   architecture=$(chroot "$root" dpkg --print-architecture) index=$root$archive/dists/noble packages=main/binary-$architecture/Packages
@@ -20,6 +20,8 @@ as_ubuntu() { # apt knows an archive of Ubuntu's only, which lacks some packages
   rm -rf "$root"/var/lib/apt/lists/*
 }
 packages=(make git)
+# ordinary-user.sh unmounts the old root with busybox.
+[ "$host" != user ] || packages+=(uidmap busybox-static)
 [ -n "$node" ] || packages+=(nodejs)
 # Debian's npm is some 500 packages.
 npm=registry; [ -n "$node" ] || [ "$host" = quick ] || { npm=debian; packages+=(npm); }

@@ -195,6 +195,7 @@ export function fieldRefusal(name: string, value: JsonValue | undefined): string
 export function fieldsWithoutEffect(fields: JsonObject): readonly { readonly field: string; readonly why: string }[] {
   return Object.entries(fields).flatMap(([field, value]) => {
     const rule = fieldRules[field];
+    if (field === 'featureGates' && Object.keys(value ?? {}).join() === 'KubeletInUserNamespace') return [];
     if (typeof rule !== 'object' || !('unneeded' in rule) || isSame(value, rule.unneeded)) return [];
     return [{ field, why: rule.why }];
   });

@@ -255,16 +255,17 @@ export class PodWorkers implements Runnable, TriggerReceiver {
     allocations.load(pod);
     record.history.findLost(pod, state, { nowMs: this.#deps.clock.nowMs(), savedAtMs: this.#deps.savedAtMs });
     if (state.sandboxes.length > 0) record.admitted = true;
+    const isNew = !record.admitted;
     const refusal = record.admitted ? undefined : await this.#capacity.admit(record);
     if (refusal !== undefined) {
       this.#deps.events.pod(pod, 'Warning', refusal.reason, refusal.message);
       admissionRejections.add([refusal.reason]);
       return this.#end(record, refusal);
     }
-    if (this.#capacity.isWaiting(uid)) return { requeueAfterMs: networkRetryMs };
-    if (!record.admitted && this.#deps.abilities !== undefined)
+    if (isNew && this.#deps.abilities !== undefined)
       for (const { reason, message } of unenforcedSettings(pod, this.#deps.abilities))
         this.#deps.events.pod(pod, 'Warning', reason, message);
+    if (this.#capacity.isWaiting(uid)) return { requeueAfterMs: networkRetryMs };
     record.admitted = true;
     allocations.grant(pod, state);
     if (allocations.isWaiting(pod)) this.#capacity.decideResizes();

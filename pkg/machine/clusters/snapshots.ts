@@ -1,12 +1,16 @@
+import { spawnSync } from 'node:child_process';
 import { existsSync, rmSync, statSync } from 'node:fs';
-import { mkdir, rm } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import { OptionError } from '../../base/option-error.ts';
-import type { BringUpOptions } from '../bring-up.ts';
+import { presentImages, type BringUpOptions } from '../bring-up.ts';
+import { findProgram } from '../find-program.ts';
 import { LabDriver } from '../lab/lab-driver.ts';
+import { toolboxFor } from '../lab/toolbox.ts';
+import { isRoot } from '../lab/user-namespace.ts';
 import { MachineError } from '../machine.ts';
 import { keepState } from '../quick/quick-cluster.ts';
-import { mustRun } from '../run-command.ts';
+import { currentRootfs } from '../rootfs/rootfs.ts';
 import { openCluster, resetDisks } from '../saved/open-cluster.ts';
 import { copyCluster, copyFolder, packCopy, partialName, type Copy, type LabPlaces } from '../saved/save-cluster.ts';
 
@@ -14,8 +18,6 @@ import { copyCluster, copyFolder, packCopy, partialName, type Copy, type LabPlac
 function requireLab({ driver }: BringUpOptions, command: string): LabDriver {
   if (!(driver instanceof LabDriver))
     throw new OptionError(`${command}: the driver ${driver.name} does not support this; use the driver lab`);
-  if (process.getuid?.() !== 0)
-    throw new MachineError('not-root', 'disks of machines have files of all users', 'run the command as root (sudo)');
   if (driver.runtime === 'docker')
     throw new MachineError(
       'command-failed',
@@ -64,14 +66,16 @@ export async function saveCluster(cluster: BringUpOptions, file: string): Promis
   try {
     return { bytes: await packCopy(copy, file, cluster.progress), pausedMs: copy.stoodStillMs };
   } finally {
-    await rm(copy.folder, { recursive: true, force: true });
+    await toolboxFor(copy.folder).remove(copy.folder);
   }
 }
 
 /** Removes what an unfinished `saveCluster` has written. Synchronous, for signal handlers. */
 export function discardSave(stateDirectory: string, file: string): void {
   rmSync(partialName(file), { force: true });
-  rmSync(path.join(stateDirectory, 'lab', copyFolder), { recursive: true, force: true });
+  const remove = ['rm', '-rf', '--one-file-system', '--', path.join(stateDirectory, 'lab', copyFolder)];
+  const [program, ...args] = toolboxFor(stateDirectory).command(remove);
+  spawnSync(program, args);
 }
 
 /** Saves a running cluster to a temporary file for a copy in `stateDirectory`, and calls `start` with that file. */
@@ -88,7 +92,8 @@ export async function withForkFile<T>(
     const cache = path.join(stateDirectory, 'cache');
     // Hard links take no space, but cannot cross file systems.
     if (!existsSync(cache))
-      await mustRun('sh', [
+      await toolboxFor(cluster.stateDirectory).mustRun([
+        'sh',
         '-c',
         'cp -al "$0" "$1" 2> /dev/null || { rm -rf "$1"; cp -a "$0" "$1"; }',
         path.join(cluster.stateDirectory, 'cache'),
@@ -96,13 +101,18 @@ export async function withForkFile<T>(
       ]);
     return await start(file);
   } finally {
-    await rm(copy.folder, { recursive: true, force: true });
+    await toolboxFor(copy.folder).remove(copy.folder);
   }
 }
 
 /** Creates stopped nodes from a saved cluster. Returns false when the state directory has that cluster already. */
-export function restoreCluster(cluster: BringUpOptions, file: string): Promise<boolean> {
-  return openCluster(file, cluster.stateDirectory, requireLab(cluster, '--from').hostPort, cluster.progress);
+export async function restoreCluster(cluster: BringUpOptions, file: string): Promise<boolean> {
+  const { hostPort } = requireLab(cluster, '--from');
+  // Otherwise the disks are extracted with the root filesystem's tools, in a user namespace.
+  const canUseHost = isRoot() && ['tar', 'zstd', 'gzip'].every((name) => findProgram(name) !== undefined);
+  if (!canUseHost && !existsSync(currentRootfs(path.join(cluster.stateDirectory, 'cache'))))
+    await presentImages(cluster);
+  return openCluster(file, cluster.stateDirectory, hostPort, cluster.progress);
 }
 
 /** Stops the nodes and gives them their first disks. Returns whether those came from a saved cluster. */

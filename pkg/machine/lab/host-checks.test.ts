@@ -7,7 +7,7 @@ function checks(changes: Partial<HostFacts>, sysctls: Readonly<Record<string, st
   const settings = { 'user/max_user_namespaces': '100', 'net/bridge/bridge-nf-call-iptables': '0', ...sysctls };
   return labHostChecks({
     ...{ platform: 'linux', architecture: 'x64', kernel: '6.12.48+deb13-amd64', isRoot: false, user: 'dev' },
-    ...{ hasAppArmorProfile: false, hasSubordinateIds: true, hasIdMapTools: true },
+    ...{ nodePath: '/usr/bin/node', hasAppArmorProfile: false, hasSubordinateIds: true, hasIdMapTools: true },
     ...{ cgroupProblem: undefined, tunProblem: undefined },
     sysctl: (name) => (settings as typeof sysctls)[name],
     ...changes,
@@ -19,7 +19,7 @@ const restricted = { 'kernel/apparmor_restrict_unprivileged_userns': '1' };
 test.each([
   ['macOS', { platform: 'darwin' }, {}, '--driver=docker'],
   ['an old kernel', { kernel: '5.4.0-200-generic' }, {}, 'upgrade the kernel'],
-  ['Ubuntu 24.04', {}, restricted, 'apparmor_restrict_unprivileged_userns=0'],
+  ['Ubuntu 24.04', {}, restricted, 'profile coxswain "/usr/bin/node"'],
   ['no user namespaces', {}, { 'user/max_user_namespaces': '0' }, 'max_user_namespaces='],
   ['root without controllers', { isRoot: true, cgroupProblem: { message: 'none', fix: 'mount them' } }, {}, 'mount'],
 ])('%s cannot run nodes, and the fix is named', (_, facts, sysctls, fix) => {

@@ -12,6 +12,7 @@ export interface HostFacts {
   readonly kernel: string;
   readonly isRoot: boolean;
   readonly user: string;
+  readonly nodePath: string;
   /** Returns a value below /proc/sys, or undefined if the kernel has no such setting. */
   readonly sysctl: (name: string) => string | undefined;
   /** Whether an AppArmor profile confines this process. Ubuntu restricts only those without one. */
@@ -65,6 +66,7 @@ function hostFacts(): HostFacts {
     kernel: release(),
     isRoot: isRoot(),
     user: userName(),
+    nodePath: process.execPath,
     sysctl: (name) => readIfThere(`/proc/sys/${name}`),
     hasAppArmorProfile: (readIfThere('/proc/self/attr/apparmor/current') ?? 'unconfined') !== 'unconfined',
     hasSubordinateIds: subordinateRanges() !== undefined,
@@ -92,7 +94,12 @@ function kernel({ platform, architecture, kernel: version }: HostFacts): HostChe
   return { name, status: 'failed', detail: `Linux ${version} is older than 5.12`, fix };
 }
 
-function userNamespaces({ sysctl, hasAppArmorProfile }: HostFacts): HostCheck {
+/** The programs that Node.js starts inherit its profile. */
+function appArmorProfile(nodePath: string): string {
+  return `abi <abi/4.0>, profile coxswain "${nodePath}" flags=(unconfined) { userns, }`;
+}
+
+function userNamespaces({ sysctl, hasAppArmorProfile, nodePath }: HostFacts): HostCheck {
   const name = 'user namespaces';
   const blocked = (detail: string, setting: string): HostCheck => ({
     name,
@@ -105,7 +112,12 @@ function userNamespaces({ sysctl, hasAppArmorProfile }: HostFacts): HostCheck {
   if (sysctl('kernel/unprivileged_userns_clone') === '0')
     return blocked('only root may create user namespaces', 'kernel.unprivileged_userns_clone=1');
   if (sysctl('kernel/apparmor_restrict_unprivileged_userns') === '1' && !hasAppArmorProfile)
-    return blocked('AppArmor restricts user namespaces', 'kernel.apparmor_restrict_unprivileged_userns=0');
+    return {
+      name,
+      status: 'failed',
+      detail: 'AppArmor restricts user namespaces',
+      fix: `as root, run: echo '${appArmorProfile(nodePath)}' > /etc/apparmor.d/coxswain; apparmor_parser -r /etc/apparmor.d/coxswain. Or set the sysctl kernel.apparmor_restrict_unprivileged_userns=0, for all programs`,
+    };
   return { name, status: 'ok', detail: 'this user may create them' };
 }
 

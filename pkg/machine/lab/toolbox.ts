@@ -1,7 +1,7 @@
 import { existsSync, lstatSync, realpathSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
 import path from 'node:path';
 import { errorCode } from '../../base/errors.ts';
+import { removeTree } from '../../base/file-tree.ts';
 import { MachineError, type CommandOptions, type CommandResult } from '../machine.ts';
 import { packageDirectory } from '../package-directory.ts';
 import { currentRootfs, withOwnLibraries } from '../rootfs/rootfs.ts';
@@ -76,7 +76,7 @@ export class Toolbox {
   /** Removes a tree, including files that belong to the user's subordinate IDs. */
   async remove(target: string): Promise<void> {
     try {
-      await rm(target, { recursive: true, force: true });
+      await removeTree(target);
     } catch (err) {
       if (isRoot() || !['EACCES', 'EPERM', 'ENOTEMPTY'].includes(errorCode(err) ?? '')) throw err;
       await this.mustRun(['rm', '-rf', '--one-file-system', '--', target]);

@@ -20,7 +20,11 @@ export function withOwnLibraries(rootfs: string, program: string): readonly [str
  * Makes the root filesystem `id` the current one. `fill` is called with a new directory unless it exists already.
  * Earlier ones stay, because nodes may be running on them.
  */
-export async function installRootfs(cache: string, id: string, fill: (directory: string) => Promise<void>) {
+export async function installRootfs(
+  cache: string,
+  id: string,
+  fill: (directory: string) => Promise<void>,
+): Promise<void> {
   const [link, name] = [currentRootfs(cache), `rootfs-${id}`];
   const directory = path.join(cache, name);
   if (!existsSync(directory)) {

@@ -5,9 +5,9 @@ import path from 'node:path';
 import { savedAtFile } from '../../api/restored-node.ts';
 import { errorCode, errorMessage, isNotFound } from '../../base/errors.ts';
 import { extractTar, outputOf } from '../../base/extract-tar.ts';
-import { removeTree } from '../../base/file-tree.ts';
 import { replaceFile } from '../../base/replace-file.ts';
 import { TarError } from '../../base/tar-header.ts';
+import { toolboxFor } from '../lab/toolbox.ts';
 import { MachineError } from '../machine.ts';
 import { claimFolders } from '../own-folders.ts';
 import type { Progress } from '../progress.ts';
@@ -77,20 +77,21 @@ export async function resetDisks(root: string, halt: () => Promise<void>, progre
     await progress.phase('disks of the beginning', () => unpackDisks(root, manifest, path.join(root, savedFolder)));
   await progress.phase('machines off', halt);
   // At once: an interruption must not leave a cluster without disks, which would start as a new one.
-  await removeTree(former);
+  await toolboxFor(root).remove(former);
   if (existsSync(nodes)) await rename(nodes, former);
   if (manifest !== undefined) {
     await rename(fresh, nodes);
     await replaceFile(path.join(root, 'machines.json'), JSON.stringify(manifest.machines));
   }
   // Each image has thousands of files on each machine: nobody waits for their end, and the next reset removes what is left.
-  spawn('nice', ['-n', '19', 'rm', '-rf', former], { detached: true, stdio: 'ignore' }).unref();
+  const [program, ...args] = toolboxFor(root).command(['nice', '-n', '19', 'rm', '-rf', former]);
+  spawn(program, args, { detached: true, stdio: 'ignore' }).unref();
   return manifest !== undefined;
 }
 
 async function unpack(file: string, root: string, manifest: Manifest): Promise<void> {
   const [saved, nodes] = [path.join(root, savedFolder), path.join(root, 'nodes')];
-  for (const left of [saved, nodes, `${nodes}.new`]) await removeTree(left);
+  for (const left of [saved, nodes, `${nodes}.new`]) await toolboxFor(root).remove(left);
   await requireSpace(root, (await stat(file)).size + manifest.diskBytes);
   try {
     await mkdir(saved, { mode: 0o700 });
@@ -99,7 +100,7 @@ async function unpack(file: string, root: string, manifest: Manifest): Promise<v
     await rename(`${nodes}.new`, nodes);
   } catch (err) {
     // A new cluster in this directory must not take it for its origin.
-    await removeTree(saved);
+    await toolboxFor(root).remove(saved);
     throw err;
   }
   await writeFile(path.join(root, 'runtime'), 'containerd');
@@ -135,13 +136,14 @@ const unpackedBytesMax = (diskBytes: number, packedBytes: number): number =>
 async function unpackDisks(root: string, manifest: Manifest, origin: string): Promise<void> {
   const { compression, diskBytes, machines, savedAt } = manifest;
   const [fresh, disks] = [path.join(root, 'nodes.new'), path.join(root, savedFolder, 'disks')];
-  await removeTree(fresh);
+  await toolboxFor(root).remove(fresh);
   await requireSpace(root, diskBytes);
   await mkdir(fresh);
   const bytesMax = unpackedBytesMax(diskBytes, (await stat(disks)).size);
+  const wrap = (command: readonly string[]): readonly string[] => toolboxFor(root).command(command);
   async function* unpacked(): AsyncGenerator<Buffer> {
     try {
-      yield* outputOf([compression, '-dc'], createReadStream(disks));
+      yield* outputOf(wrap([compression, '-dc']), createReadStream(disks));
     } catch (cause) {
       if (isNotFound(cause))
         throw new MachineError(
@@ -155,7 +157,7 @@ async function unpackDisks(root: string, manifest: Manifest, origin: string): Pr
   try {
     await namingFullDisk(
       root,
-      extractTar(unpacked(), fresh, { stripComponents: 1, bytesMax, mustBePlain: isUsedByHost }),
+      extractTar(unpacked(), fresh, { stripComponents: 1, bytesMax, mustBePlain: isUsedByHost, wrap }),
     );
     for (const { name } of machines) {
       const kubelet = path.join(fresh, name, 'var-lib/kubelet');
@@ -163,7 +165,7 @@ async function unpackDisks(root: string, manifest: Manifest, origin: string): Pr
       await replaceFile(path.join(kubelet, savedAtFile), `${savedAt}\n`);
     }
   } catch (err) {
-    await removeTree(fresh);
+    await toolboxFor(root).remove(fresh);
     throw err instanceof TarError ? damaged(origin, err.message) : err;
   }
 }

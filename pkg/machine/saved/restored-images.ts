@@ -1,9 +1,10 @@
 import { existsSync } from 'node:fs';
-import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { importImages, type Alias } from '../lab/import-images.ts';
 import { imageName, layoutImages } from '../lab/layout-images.ts';
 import { seedImages } from '../lab/seed-images.ts';
+import { toolboxFor } from '../lab/toolbox.ts';
 import type { Manifest } from './manifest.ts';
 
 /**
@@ -58,13 +59,13 @@ export class RestoredImages {
     ];
     const [root, stamp] = [path.join(target, 'root'), path.join(target, 'digest')];
     if (existsSync(stamp) && (await readFile(stamp, 'utf8')) === digest) return root;
-    await rm(fresh, { recursive: true, force: true });
+    await toolboxFor(this.#folder).remove(fresh);
     await mkdir(fresh, { recursive: true });
     await seedImages(this.#base, path.join(fresh, 'root'), digest);
     const images = hasOwn ? { layout: path.join(this.#folder, 'images') } : {};
     await importImages(fresh, { ...images, aliases, onlyOwnPlatform: true });
     await writeFile(path.join(fresh, 'digest'), digest);
-    await rm(target, { recursive: true, force: true });
+    await toolboxFor(this.#folder).remove(target);
     await rename(fresh, target);
     return root;
   }

@@ -3,12 +3,12 @@ import { createReadStream, existsSync } from 'node:fs';
 import { mkdir, open, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { extractTar, tarCreateFlags } from '../../base/extract-tar.ts';
-import { removeTree } from '../../base/file-tree.ts';
 import { syncDirectory } from '../../base/replace-file.ts';
+import { toolboxFor } from '../lab/toolbox.ts';
 import { MachineError, type Machine } from '../machine.ts';
 import type { Progress } from '../progress.ts';
 import { quickFlags } from '../quick/quick-lab.ts';
-import { mustRun, runCommand } from '../run-command.ts';
+import { currentRootfs } from '../rootfs/rootfs.ts';
 import { isControlPlane, type MachineSpec } from '../topology.ts';
 import { type NewMember, writeArchive } from './archive.ts';
 import { namingFullDisk } from './disk-full.ts';
@@ -39,15 +39,15 @@ export const copyFolder = 'saving';
 
 const contentStore = 'var-lib/containerd/io.containerd.content.v1.content/blobs/sha256';
 
-/** Files of the host that a machine has a copy of, with nothing of its own in it: another host has others. */
-async function dropHostFiles(nodes: string): Promise<void> {
+/** Removes a node's copies of files in `rootfs` that have only what a boot adds: another release has other ones. */
+async function dropHostFiles(nodes: string, rootfs: string): Promise<void> {
   for (const node of await readdir(nodes)) {
     const etc = path.join(nodes, node, 'etc/upper');
     await rm(path.join(etc, 'hostname'), { force: true });
     for (const [name, written] of Object.entries(writtenAtBoot)) {
       const file = path.join(etc, name);
       if (!existsSync(file)) continue;
-      const [own, host] = await Promise.all([readFile(file, 'utf8'), readFile(`/etc/${name}`, 'utf8')]);
+      const [own, host] = await Promise.all([readFile(file, 'utf8'), readFile(path.join(rootfs, 'etc', name), 'utf8')]);
       if (isOnlyHosts(own, host, written)) await rm(file);
     }
   }
@@ -55,11 +55,12 @@ async function dropHostFiles(nodes: string): Promise<void> {
 
 /** Returns for how many milliseconds the cluster stood still. */
 async function copyDisks(scripts: string, root: string, nodes: string): Promise<number> {
-  const stoodStillMs = Number(await mustRun(path.join(scripts, 'save-disks.sh'), [root, nodes]));
+  const toolbox = toolboxFor(root);
+  const stoodStillMs = Number(await toolbox.mustRun([path.join(scripts, 'save-disks.sh'), root, nodes]));
   // The script writes an archive instead if a path is too long for cp.
   const archive = `${nodes}.tar`;
   if (existsSync(archive)) {
-    await extractTar(createReadStream(archive), nodes);
+    await extractTar(createReadStream(archive), nodes, { wrap: (command) => toolbox.command(command) });
     await rm(archive);
   }
   return stoodStillMs;
@@ -80,12 +81,14 @@ export async function copyCluster(
     );
   const folder = path.join(root, copyFolder);
   const nodes = path.join(folder, 'nodes');
-  await removeTree(folder);
+  await toolboxFor(root).remove(folder);
   await mkdir(folder, { mode: 0o700 });
   const stoodStillMs = await progress.phase('disks copied, while the cluster stands still', async () =>
     namingFullDisk(root, copyDisks(scripts, root, nodes)),
   );
-  await dropHostFiles(nodes);
+  const rootfs = currentRootfs(path.join(root, '../cache'));
+  // Nodes that an earlier release has booted lie over the host's files.
+  await dropHostFiles(nodes, existsSync(rootfs) ? rootfs : '/');
   return progress.phase('images that others have not', async () => {
     // After the disks: an image that a pod had by then is still there.
     const lists = await Promise.all(machines.map(imagesOf));
@@ -106,7 +109,7 @@ export async function copyCluster(
       id: randomUUID(),
       savedAt: new Date().toISOString(),
       processor: process.arch,
-      compression: await compression(),
+      compression: await compression(root),
       machines: machines.map(
         (machine): MachineSpec => ({
           name: machine.name,
@@ -115,7 +118,7 @@ export async function copyCluster(
         }),
       ),
       ...(quick !== undefined && { quick }),
-      diskBytes: 1024 * Number.parseInt((await runCommand('du', ['-sk', nodes])).stdout),
+      diskBytes: 1024 * Number.parseInt((await toolboxFor(root).run(['du', '-sk', nodes])).stdout),
       builtImages: [...new Set(onMachines.map(({ name }) => name))].filter((name) => !own.has(name)).sort(),
       ownImages: Object.fromEntries(
         machines.map(({ name }, index) => [
@@ -129,8 +132,8 @@ export async function copyCluster(
   });
 }
 
-async function compression(): Promise<Compression> {
-  return (await runCommand('sh', ['-c', 'command -v zstd'])).code === 0 ? 'zstd' : 'gzip';
+async function compression(root: string): Promise<Compression> {
+  return (await toolboxFor(root).run(['sh', '-c', 'command -v zstd'])).code === 0 ? 'zstd' : 'gzip';
 }
 
 /** The three members of etcd have the same entries: a window that spans all of them stores these once. */
@@ -145,7 +148,7 @@ export async function packCopy({ folder, manifest }: Copy, file: string, progres
   const flags = [...tarCreateFlags, '--xattrs-exclude=trusted.overlay.origin', 'nodes'];
   await progress.phase('disks packed', (detail) =>
     showingSize(path.join(folder, 'disks'), detail, () =>
-      namingFullDisk(folder, mustRun('bash', ['-c', script, folder, ...flags])),
+      namingFullDisk(folder, toolboxFor(folder).mustRun(['bash', '-c', script, folder, ...flags])),
     ),
   );
   await progress.phase('file written', (detail) =>
