@@ -3,7 +3,7 @@ import http, { type ClientRequest, type OutgoingHttpHeaders } from 'node:http';
 import https from 'node:https';
 import type { Clock } from '../../pkg/base/clock.ts';
 import { errorMessage } from '../../pkg/base/errors.ts';
-import { serverChecks } from '../../pkg/base/server-checks.ts';
+import { verifyingAgent } from '../../pkg/pki/verify-peer.ts';
 import { CredentialFiles } from '../../pkg/client/credentials.ts';
 import { Http1Transport } from '../../pkg/client/http1-transport.ts';
 import { TlsTransport } from '../../pkg/client/http2-transport.ts';
@@ -16,6 +16,8 @@ import type { MessageSocket } from '../../pkg/kubectl/terminal.ts';
 import { withExecCredential } from './exec-credential.ts';
 import type { KubeconfigFiles } from './kubeconfig-files.ts';
 import { openWebSocket } from './web-socket.ts';
+
+const agent = verifyingAgent({ keepAlive: true, timeout: 5000 });
 
 export const defaultServer = 'http://localhost:8080';
 const serviceAccount = '/var/run/secrets/kubernetes.io/serviceaccount';
@@ -174,7 +176,7 @@ export class LazyTransport implements Transport {
     if (address.protocol === 'http:') return http.request(address, options);
     return https.request(address, {
       ...options,
-      ...serverChecks,
+      agent,
       ...credentials.tls(),
       rejectUnauthorized: config.insecureSkipVerify !== true,
       ...(config.serverName !== undefined && { servername: config.serverName }),

@@ -2,7 +2,7 @@ import { on } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { WebSocket } from 'ws';
-import { serverChecks } from '../../pkg/base/server-checks.ts';
+import { verifyingAgent } from '../../pkg/pki/verify-peer.ts';
 import type { CredentialFiles } from '../../pkg/client/credentials.ts';
 import type { ClientConfig } from '../../pkg/client/kubeconfig.ts';
 import type { Status } from '../../pkg/generated/types/meta-v1.ts';
@@ -39,7 +39,7 @@ export async function openWebSocket(
 ): Promise<MessageSocket> {
   const token = credentials.token();
   const socket = new WebSocket(config.server.replace(/^http/, 'ws').replace(/\/$/, '') + path, protocol, {
-    ...serverChecks,
+    ...(config.server.startsWith('https:') && { agent: verifyingAgent() }),
     ...credentials.tls(),
     rejectUnauthorized: config.insecureSkipVerify !== true,
     ...(config.serverName !== undefined && { servername: config.serverName }),

@@ -8,3 +8,10 @@ test('a full cache drops what was used least recently', () => {
   expect([1, 2, 3, 4, 5, 6].map((key) => cache.get(key) !== undefined)).toEqual([true, false, false, true, true, true]);
   expect(cache.size).toBe(4);
 });
+
+test('a cache is also full at its limit of bytes, and does not take an entry that would fill much of it', () => {
+  const cache = new BoundedCache<string, number>(1000, 800);
+  for (let i = 0; i < 20; i++) cache.set(String(i).padEnd(40), i, 60);
+  cache.set('a'.repeat(101), 0);
+  expect([cache.size, cache.get('11'.padEnd(40)), cache.get('12'.padEnd(40))]).toEqual([8, undefined, 12]);
+});

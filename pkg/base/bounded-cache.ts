@@ -1,33 +1,54 @@
+import { ownText } from './own-text.ts';
+
+/** The default limit of the text of all keys of one cache. */
+export const cacheBytesMax = 2 * 1024 * 1024;
+/** An entry larger than this share of the limit is not cached: it would evict many others. */
+const entryShareMax = 1 / 8;
+
 /**
- * A least-recently-used cache of at most `max` entries. Up to half of them nothing will be dropped soon, and a lookup
- * saves the work of keeping them in order.
+ * A least-recently-used cache of at most `max` entries and `bytesMax` bytes. The size of an entry is the length of its
+ * key, plus what `set` is told about its value. Up to half of either limit nothing will be dropped soon, and a lookup
+ * saves the work of keeping the entries in order.
  */
 export class BoundedCache<K, V> {
   readonly #max: number;
-  readonly #entries = new Map<K, V>();
-  constructor(max: number) {
+  readonly #bytesMax: number;
+  readonly #entries = new Map<K, { readonly key: K; readonly value: V; readonly bytes: number }>();
+  #bytes = 0;
+  constructor(max: number, bytesMax = cacheBytesMax) {
     this.#max = max;
+    this.#bytesMax = bytesMax;
   }
   get(key: K): V | undefined {
-    const value = this.#entries.get(key);
-    if (value === undefined || this.#entries.size <= this.#max / 2) return value;
-    this.#entries.delete(key);
-    this.#entries.set(key, value);
-    return value;
+    const entry = this.#entries.get(key);
+    if (entry === undefined) return undefined;
+    if (this.#entries.size > this.#max / 2 || this.#bytes > this.#bytesMax / 2) {
+      this.#entries.delete(key);
+      this.#entries.set(entry.key, entry);
+    }
+    return entry.value;
   }
-  set(key: K, value: V): void {
-    this.#entries.delete(key);
-    this.#entries.set(key, value);
-    if (this.#entries.size <= this.#max) return;
+  set(given: K, value: V, valueBytes = 0): void {
+    this.delete(given);
+    const bytes = valueBytes + (typeof given === 'string' ? given.length : 0);
+    if (bytes > this.#bytesMax * entryShareMax) return;
+    const key = typeof given === 'string' ? (ownText(given) as K) : given;
+    this.#entries.set(key, { key, value, bytes });
+    this.#bytes += bytes;
+    if (this.#isWithinLimits()) return;
     for (const oldest of this.#entries.keys()) {
-      this.#entries.delete(oldest);
-      return;
+      this.delete(oldest);
+      if (this.#isWithinLimits()) return;
     }
   }
   delete(key: K): void {
+    this.#bytes -= this.#entries.get(key)?.bytes ?? 0;
     this.#entries.delete(key);
   }
   get size(): number {
     return this.#entries.size;
+  }
+  #isWithinLimits(): boolean {
+    return this.#entries.size <= this.#max && this.#bytes <= this.#bytesMax;
   }
 }

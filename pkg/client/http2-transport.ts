@@ -1,8 +1,8 @@
-import { connect as connectTls, type ConnectionOptions, type TLSSocket } from 'node:tls';
+import type { ConnectionOptions, TLSSocket } from 'node:tls';
 import { connect, isIP } from 'node:net';
 import type { Clock, Timer } from '../base/clock.ts';
 import { errorMessage } from '../base/errors.ts';
-import { serverChecks } from '../base/server-checks.ts';
+import { connectVerified } from '../pki/verify-peer.ts';
 import { connectionError } from './client-error.ts';
 import type { CredentialFiles } from './credentials.ts';
 import { Http1Transport } from './http1-transport.ts';
@@ -98,7 +98,6 @@ export class TlsTransport implements Transport {
     const host = this.#server.hostname.replace(/^\[|\]$/g, '');
     const name = this.#config.serverName ?? (isIP(host) === 0 ? host : undefined);
     return {
-      ...serverChecks,
       ...this.#credentials.tls(),
       rejectUnauthorized: this.#config.insecureSkipVerify !== true,
       ...(name === undefined ? {} : { servername: name }),
@@ -134,7 +133,7 @@ function dial(server: URL, options: ConnectionOptions, clock: Clock): Promise<TL
     plain.once('connect', () => {
       timer.cancel();
       timer = limit(handshakeTimeoutMs);
-      const socket = connectTls({ ...options, host, socket: plain });
+      const socket = connectVerified({ ...options, host, socket: plain });
       socket.once('error', fail);
       socket.once('close', () => fail(new Error('the connection was closed')));
       socket.once('secureConnect', () => {

@@ -1,11 +1,9 @@
-import { isIP } from 'node:net';
-import type { PeerCertificate } from 'node:tls';
-import { Client, connectivityState, credentials, type ChannelCredentials } from '@grpc/grpc-js';
+import { Client, connectivityState, credentials } from '@grpc/grpc-js';
 import { assert } from '../base/assert.ts';
 import { backoffMs } from '../base/backoff.ts';
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/log.ts';
-import { checkServerName } from '../base/server-checks.ts';
+import { verifyingCredentials } from '../pki/grpc-credentials.ts';
 import { EtcdError } from './errors.ts';
 import { MemberCalls, type TlsOptions } from './member-calls.ts';
 
@@ -157,14 +155,5 @@ function connect(url: URL, port: number, tls: TlsOptions | undefined): Client {
   const address = `${hostname}:${port}`;
   if (url.protocol === 'http:') return new Client(address, credentials.createInsecure(), channelOptions);
   const bare = hostname.replace(/^\[|\]$/g, '');
-  if (isIP(bare) === 0) return new Client(address, secure(tls), channelOptions);
-  // An IP address cannot be sent as server name, but the certificate must be valid for it.
-  return new Client(address, secure(tls, bare), { ...channelOptions, 'grpc.ssl_target_name_override': 'localhost' });
-}
-
-function secure(tls: TlsOptions | undefined, address?: string): ChannelCredentials {
-  const verify = {
-    checkServerIdentity: (name: string, certificate: PeerCertificate) => checkServerName(address ?? name, certificate),
-  };
-  return credentials.createSsl(tls?.ca ?? null, tls?.key ?? null, tls?.cert ?? null, verify);
+  return new Client(address, verifyingCredentials(bare, tls ?? {}), channelOptions);
 }

@@ -1,7 +1,6 @@
 import { connect as connectPlain, isIP, type Socket } from 'node:net';
-import { connect as connectSecure } from 'node:tls';
 import { afterSilence, type Clock, type Timer } from '../base/clock.ts';
-import { serverChecks } from '../base/server-checks.ts';
+import { connectVerified } from '../pki/verify-peer.ts';
 import { GrpcConnection } from '../grpc/grpc-connection.ts';
 import type { CallOutcome } from '../grpc/client-call.ts';
 import { EtcdError, fromStatus } from './errors.ts';
@@ -168,8 +167,7 @@ export class MemberCalls {
     const host = this.#url.hostname.replace(/^\[|\]$/g, '');
     const port = this.#port;
     if (!secure) return connectPlain({ host, port });
-    return connectSecure({
-      ...serverChecks,
+    return connectVerified({
       host,
       port,
       ...this.#tls,

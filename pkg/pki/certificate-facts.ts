@@ -1,6 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { BitString, Boolean as Asn1Boolean, Constructed, Integer, Primitive, type BaseBlock } from 'asn1js';
 import {
+  bytesRead,
   isTagged,
   oidOf,
   oids,
@@ -23,6 +24,9 @@ export interface NameList {
 export interface CertificateFacts {
   /** Certificates of earlier versions have no extensions, and may be authorities without saying so. */
   readonly version: number;
+  /** In DER: Go compares names byte for byte. */
+  readonly issuer: Buffer;
+  readonly subject: Buffer;
   readonly signatureAlgorithm: string;
   readonly isAuthority: boolean;
   /** Its key usages, if it has any, include signing certificates. */
@@ -48,6 +52,8 @@ export function certificateFacts(certificate: X509Certificate): CertificateFacts
   const [content, algorithm] = partsOf(readDer(certificate.raw));
   const parts = partsOf(content);
   const version = parts.find((part) => isTagged(part, 0));
+  const name = (index: number): Buffer =>
+    Buffer.from(bytesRead(parts[index + (version === undefined ? 0 : 1)] as BaseBlock));
   const extensions = parts.find((part) => isTagged(part, 3));
   const list = extensions === undefined ? undefined : partsOf(extensions)[0];
   const find = (oid: string): BaseBlock | undefined => (list === undefined ? undefined : readExtension(list, oid));
@@ -59,6 +65,8 @@ export function certificateFacts(certificate: X509Certificate): CertificateFacts
   const excluded = constraints.find((part) => isTagged(part, 1));
   return {
     version: version === undefined ? 1 : (partsOf(version)[0] as Integer).valueBlock.valueDec + 1,
+    issuer: name(2),
+    subject: name(4),
     signatureAlgorithm: oidOf(partsOf(algorithm)[0]),
     signsCertificates: signsCertificates(find(oids.keyUsage)),
     isAuthority: basic.some((part) => part instanceof Asn1Boolean && part.getValue()),

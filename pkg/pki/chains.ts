@@ -13,6 +13,9 @@ interface Link {
   readonly facts: CertificateFacts;
 }
 
+/** Go's limit for the search for chains. */
+const signatureChecksMax = 100;
+const rsaBitsMin = 1024;
 const anyUsage = '2.5.29.37.0';
 /** MD5 and SHA-1 with RSA, DSA and elliptic curves: their signatures can be forged. */
 const brokenSignatures: ReadonlySet<string> = new Set([
@@ -26,7 +29,7 @@ const brokenSignatures: ReadonlySet<string> = new Set([
 /**
  * Returns the chains from a certificate to one of `authorities` by the rules of Go's crypto/x509: signatures, authorities
  * and the length of their chain, extended key usages of every certificate, names that an authority may certify, critical
- * extensions. Dates are left to the caller, since they are all that changes. Issuers that the client sent are found
+ * extensions. Dates are left to the caller, since they are all that changes. Issuers that the peer sent are found
  * through `issuerCertificate`; at most `chainMax` of them count.
  */
 export function validChains(
@@ -34,35 +37,58 @@ export function validChains(
   authorities: readonly X509Certificate[],
   { usage, chainMax }: { readonly usage: string; readonly chainMax: number },
 ): readonly ChainValidity[] {
-  const first = { certificate, facts: certificateFacts(certificate) };
+  const first = linkOf(certificate);
   const known = authorities.some((authority) => authority.fingerprint256 === certificate.fingerprint256);
-  const chains = known ? [[first]] : extend([first], authorities, chainMax);
+  const search = { authorities, sent: sentIssuers(certificate, chainMax), signaturesLeft: signatureChecksMax };
+  const chains = known ? [[first]] : extend([first], search);
   return chains.filter((chain) => isSound(chain, usage)).map(validityOf);
 }
 
-function extend(
-  chain: readonly Link[],
-  authorities: readonly X509Certificate[],
-  chainMax: number,
-): readonly (readonly Link[])[] {
-  const last = chain.at(-1)?.certificate;
+/** Returns the first `max` certificates that the peer sent after its own. */
+export function sentIssuers(certificate: X509Certificate, max: number): readonly X509Certificate[] {
+  const sent: X509Certificate[] = [];
+  for (let next = certificate.issuerCertificate; next !== undefined && sent.length < max; next = next.issuerCertificate)
+    sent.push(next);
+  return sent;
+}
+
+const linkOf = (certificate: X509Certificate): Link => ({ certificate, facts: certificateFacts(certificate) });
+
+interface Search {
+  readonly authorities: readonly X509Certificate[];
+  /** In any order, and possibly with certificates that belong to no chain. */
+  readonly sent: readonly X509Certificate[];
+  signaturesLeft: number;
+}
+
+function extend(chain: readonly Link[], search: Search): readonly (readonly Link[])[] {
+  const last = chain.at(-1);
   if (last === undefined) return [];
-  const complete = authorities
-    // Not checkIssued: a renewed authority can have another key identifier for the same key.
-    .filter((authority) => last.issuer === authority.subject && last.verify(authority.publicKey))
-    .map((authority) => [...chain, { certificate: authority, facts: certificateFacts(authority) }]);
-  const issuer = last.issuerCertificate;
-  if (issuer === undefined || chain.length > chainMax || issuer.fingerprint256 === last.fingerprint256) return complete;
-  const facts = certificateFacts(issuer);
-  if (!facts.isAuthority || !last.verify(issuer.publicKey)) return complete;
-  return [...complete, ...extend([...chain, { certificate: issuer, facts }], authorities, chainMax)];
+  const issuers = (candidates: readonly X509Certificate[]): readonly Link[] =>
+    candidates
+      // Not checkIssued: a renewed authority can have another key identifier for the same key.
+      .filter(
+        (candidate) =>
+          last.certificate.issuer === candidate.subject &&
+          !chain.some((link) => link.certificate.fingerprint256 === candidate.fingerprint256) &&
+          search.signaturesLeft-- > 0 &&
+          last.certificate.verify(candidate.publicKey),
+      )
+      .map(linkOf)
+      .filter(({ facts }) => facts.subject.equals(last.facts.issuer));
+  return [
+    ...issuers(search.authorities).map((link) => [...chain, link]),
+    ...issuers(search.sent).flatMap((link) => (link.facts.isAuthority ? extend([...chain, link], search) : [])),
+  ];
 }
 
 function isSound(chain: readonly Link[], usage: string): boolean {
-  return chain.every(({ facts }, i) => {
+  return chain.every(({ certificate, facts }, i) => {
     const below = chain.slice(0, i);
     return (
       facts.unknownCritical.length === 0 &&
+      !certificate.serialNumber.startsWith('-') &&
+      (certificate.publicKey.asymmetricKeyDetails?.modulusLength ?? rsaBitsMin) >= rsaBitsMin &&
       (facts.usages?.some((own) => own === usage || own === anyUsage) ?? true) &&
       // The signature of the last one counts for nothing: it is trusted by itself.
       (i === chain.length - 1 || !brokenSignatures.has(facts.signatureAlgorithm)) &&

@@ -1,6 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import { BoundedCache } from '../../base/bounded-cache.ts';
-import { validChains, type ChainValidity } from '../../pki/chains.ts';
+import { sentIssuers, validChains, type ChainValidity } from '../../pki/chains.ts';
 
 const clientAuthUsage = '1.3.6.1.5.5.7.3.2';
 const verifiedMax = 2000;
@@ -46,7 +46,7 @@ export class CertificateVerifier {
 
   #chains(certificate: X509Certificate): readonly ChainValidity[] {
     // A client may come back with the issuer that it did not send before.
-    const key = `${certificate.fingerprint256} ${certificate.issuerCertificate?.fingerprint256 ?? ''}`;
+    const key = [certificate, ...sentIssuers(certificate, chainMax)].map(({ fingerprint256 }) => fingerprint256).join();
     const known = this.#verified.get(key);
     if (known !== undefined) return known;
     const chains = this.#read(certificate);

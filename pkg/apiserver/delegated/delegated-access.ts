@@ -17,6 +17,7 @@ import { statusOf } from '../contracts/status.ts';
 import { mastersGroup, type User } from '../contracts/user.ts';
 import { pathMatcher } from './path-matcher.ts';
 import { TrustedCallers, type TrustedCallersConfig } from './trusted-callers.ts';
+import { peerCertificate } from '../../pki/verify-peer.ts';
 
 export interface DelegatedAccessConfig extends TrustedCallersConfig {
   /** Answers TokenReviews. Absent: tokens are ignored, so that their owners are anonymous. */
@@ -73,7 +74,7 @@ export class DelegatedAccess implements Runnable {
   async refusal(
     request: Pick<IncomingMessage, 'method' | 'url' | 'rawHeaders' | 'socket'>,
   ): Promise<AccessRefusal | undefined> {
-    const certificate = (request.socket as Partial<TLSSocket>).getPeerX509Certificate?.();
+    const certificate = peerCertificate(request.socket as Partial<TLSSocket>);
     return this.check(request.method ?? 'GET', request.url ?? '/', {
       rawHeaders: request.rawHeaders,
       ...(certificate === undefined ? {} : { certificate }),

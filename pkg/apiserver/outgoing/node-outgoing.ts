@@ -6,10 +6,10 @@ import {
   type IncomingMessage,
   type OutgoingHttpHeaders,
 } from 'node:http';
-import { Agent, request as requestTls, type RequestOptions } from 'node:https';
+import { request as requestTls, type Agent, type RequestOptions } from 'node:https';
 import { isIP } from 'node:net';
 import { Readable } from 'node:stream';
-import { serverChecks } from '../../base/server-checks.ts';
+import { verifyingAgent } from '../../pki/verify-peer.ts';
 import type {
   KeptConnections,
   Outgoing,
@@ -22,6 +22,8 @@ import type {
 import { systemAuthorities } from './system-authorities.ts';
 
 const idleMs = 90_000;
+/** The default of Node.js, 16 KiB, is too little for the cookies and policies of some proxied pages. */
+export const responseHeaderBytesMax = 1024 * 1024;
 
 interface Agents {
   readonly plain: PlainAgent;
@@ -39,7 +41,7 @@ export function nodeOutgoing(): Outgoing {
 
 function keepAlive(perServerMax = Infinity): KeptConnections {
   const options = { keepAlive: true, scheduling: 'lifo', timeout: idleMs, maxSockets: perServerMax } as const;
-  const agents: Agents = { plain: new PlainAgent(options), secure: new Agent(options) };
+  const agents: Agents = { plain: new PlainAgent(options), secure: verifyingAgent(options) };
   return {
     ...senderOn(agents),
     close: () => {
@@ -56,6 +58,11 @@ function senderOn(agents: Agents | undefined): Sender {
         const sent = begin(request, agents);
         sent.once('response', (message) => resolve(answerOf(message)));
         sent.on('error', reject);
+        // Node.js reports neither a response nor an error for a status 101 that was not asked for.
+        sent.once('upgrade', (_, socket) => {
+          socket.destroy();
+          reject(new Error('the server switched protocols without being asked to'));
+        });
         sendBody(request.body, sent);
       }),
     upgrade: (request) =>
@@ -75,12 +82,13 @@ function begin({ tls, host, port, method, path, headers, signal }: OutgoingReque
     port,
     method,
     path,
+    maxHeaderSize: responseHeaderBytesMax,
     headers: headers as OutgoingHttpHeaders,
     ...(signal === undefined ? {} : { signal }),
   };
   return tls === 'none'
     ? requestPlain({ ...options, agent: agents?.plain ?? false })
-    : requestTls({ ...options, ...tlsOptions(host, tls), agent: agents?.secure ?? false });
+    : requestTls({ ...options, ...tlsOptions(host, tls), agent: agents?.secure ?? verifyingAgent() });
 }
 
 /**
@@ -94,7 +102,6 @@ function tlsOptions(
   const ca = trusted.ca ?? (insecure === true ? undefined : systemAuthorities());
   const name = serverName ?? host;
   return {
-    ...serverChecks,
     rejectUnauthorized: insecure !== true,
     // Without a name Node takes the Host header, which is the client's own where a request is forwarded. An address is
     // no name; the certificate is then checked for the address.

@@ -2,7 +2,6 @@ import { readFileSync, statSync } from 'node:fs';
 import { connect as dialPlain, createServer as createPlain, type Server as NetServer, type Socket } from 'node:net';
 import {
   checkServerIdentity,
-  connect as dialTls,
   createSecureContext,
   createServer as createTls,
   type SecureContext,
@@ -20,6 +19,8 @@ import type { TlsFiles } from '../config.ts';
 import { connectionLimits, endIfSilent } from '../connection-limits.ts';
 import { peerGreeting } from '../wire/definitions.ts';
 import type { PeerStreams } from './peer-stream.ts';
+import { verifyingCredentials } from '../../pki/grpc-credentials.ts';
+import { clientFault, connectVerified, noResumption } from '../../pki/verify-peer.ts';
 
 /**
  * How often the certificate files are checked for changes. New connections use renewed certificates; existing ones
@@ -48,6 +49,7 @@ export class PeerPort {
   readonly #sockets = new Set<Socket>();
   readonly #refused = new Set<string>();
   #timer: Timer | undefined;
+  #ca: SecureContextOptions['ca'];
   #stamp = '';
   constructor(options: PeerPortOptions) {
     this.#options = options;
@@ -69,12 +71,15 @@ export class PeerPort {
     }
     const { tls } = options;
     this.#stamp = stampOf(tls);
+    const context = secureContext(tls);
+    this.#ca = context.ca;
     const server = createTls(
       {
-        ...secureContext(tls),
+        ...context,
         ...connectionLimits,
         requestCert: tls.clientCertAuth,
-        rejectUnauthorized: tls.clientCertAuth,
+        // With a CA file, #refusal verifies the peer.
+        rejectUnauthorized: tls.clientCertAuth && tls.trustedCaFile === undefined,
         ALPNProtocols: ['h2'],
       },
       (socket) => {
@@ -104,7 +109,9 @@ export class PeerPort {
   }
 
   #refusal(socket: TLSSocket): string | undefined {
-    const { rule } = this.#options;
+    const { rule, tls } = this.#options;
+    const fault = tls.clientCertAuth && this.#ca !== undefined ? clientFault(socket, this.#ca) : undefined;
+    if (fault !== undefined) return fault.message;
     if (rule === undefined) return undefined;
     const certificate = socket.getPeerCertificate();
     const { CN: commonName } = certificate.subject ?? {};
@@ -136,7 +143,9 @@ export class PeerPort {
     try {
       const stamp = stampOf(tls);
       if (stamp === this.#stamp) return;
-      server.setSecureContext(secureContext(tls));
+      const context = secureContext(tls);
+      server.setSecureContext(context);
+      this.#ca = context.ca;
       this.#stamp = stamp;
       logger.info({ certificate: tls.certFile }, 'the peer certificate has been renewed');
     } catch (cause) {
@@ -179,6 +188,7 @@ function secureContext(files: TlsFiles): SecureContextOptions {
     cert: readFileSync(files.certFile ?? ''),
     key: readFileSync(files.keyFile ?? ''),
     minVersion: 'TLSv1.2',
+    ...noResumption,
     ...(files.trustedCaFile === undefined ? {} : { ca: readFileSync(files.trustedCaFile) }),
   };
 }
@@ -197,8 +207,9 @@ function stampOf(files: TlsFiles): string {
 /** Returns the credentials for gRPC calls to another member. Reads the certificate files and throws when that fails. */
 export function peerCredentials(url: string, files: TlsFiles): ChannelCredentials {
   if (!url.startsWith('https:')) return credentials.createInsecure();
-  const pem = (file: string | undefined): Buffer | null => (file === undefined ? null : readFileSync(file));
-  return credentials.createSsl(pem(files.trustedCaFile), pem(files.keyFile), pem(files.certFile));
+  const pem = (file: string | undefined): Buffer | undefined => (file === undefined ? undefined : readFileSync(file));
+  const tls = { ca: pem(files.trustedCaFile), key: pem(files.keyFile), cert: pem(files.certFile) };
+  return verifyingCredentials(new URL(url).hostname.replace(/^\[|\]$/g, ''), tls);
 }
 /**
  * Opens a connection for Raft messages. Throws when the certificate files cannot be read; later errors are events of
@@ -208,7 +219,7 @@ export function dialPeer(url: string, files: TlsFiles): Socket {
   const { protocol, hostname, port } = new URL(url);
   const address = { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port === '' ? 2380 : port) };
   if (protocol !== 'https:') return dialPlain(address);
-  return dialTls({ ...address, secureContext: dialContext(files) });
+  return connectVerified({ ...address, secureContext: dialContext(files), ca: secureContext(files).ca });
 }
 
 /** Made from these files: TLS settings cost as much as the rest of a connection. */

@@ -2,11 +2,13 @@ import { readFileSync, statSync } from 'node:fs';
 import { checkServerIdentity, type SecureContextOptions, type TLSSocket, type TlsOptions } from 'node:tls';
 import type { ClientTlsRules } from '../client-config.ts';
 import type { TlsFiles } from '../config.ts';
+import { clientFault, noResumption } from '../../pki/verify-peer.ts';
 
 function contextOf(files: TlsFiles, rules: ClientTlsRules): SecureContextOptions {
   return {
     cert: readFileSync(files.certFile ?? ''),
     key: readFileSync(files.keyFile ?? ''),
+    ...noResumption,
     minVersion: rules.minVersion,
     maxVersion: rules.maxVersion,
     ...(files.trustedCaFile === undefined ? {} : { ca: readFileSync(files.trustedCaFile) }),
@@ -23,6 +25,7 @@ export class ClientTls {
   readonly #files: TlsFiles;
   readonly #rules: ClientTlsRules;
   #stamp = '';
+  #ca: SecureContextOptions['ca'];
   /** Throws when a file cannot be read or used. */
   constructor(files: TlsFiles, rules: ClientTlsRules) {
     this.#files = files;
@@ -30,10 +33,13 @@ export class ClientTls {
   }
   options(): TlsOptions {
     this.#stamp = this.#stampNow();
+    const context = contextOf(this.#files, this.#rules);
+    this.#ca = context.ca;
     return {
-      ...contextOf(this.#files, this.#rules),
+      ...context,
       requestCert: this.#files.clientCertAuth,
-      rejectUnauthorized: this.#files.clientCertAuth,
+      // `refusal` verifies clients against the CA file. Only OpenSSL checks revocation lists.
+      rejectUnauthorized: this.#files.clientCertAuth && (context.ca === undefined || context.crl !== undefined),
     };
   }
   /**
@@ -45,10 +51,13 @@ export class ClientTls {
     if (stamp === this.#stamp) return undefined;
     const context = contextOf(this.#files, this.#rules);
     this.#stamp = stamp;
+    this.#ca = context.ca;
     return context;
   }
-  /** Returns the reason to refuse a client whose certificate is valid; undefined when it is accepted. */
+  /** Returns the reason to reject a client; undefined when it is accepted. */
   refusal(socket: TLSSocket): string | undefined {
+    const fault = this.#files.clientCertAuth && this.#ca !== undefined ? clientFault(socket, this.#ca) : undefined;
+    if (fault !== undefined) return fault.message;
     const { allowedHostnames } = this.#rules;
     if (allowedHostnames.length === 0) return undefined;
     const certificate = socket.getPeerCertificate();

@@ -1,8 +1,8 @@
 import { request as requestPlain } from 'node:http';
 import { request as requestTls } from 'node:https';
 import { connect, isIP, type Socket } from 'node:net';
-import { connect as connectTls, type ConnectionOptions } from 'node:tls';
-import { serverChecks } from '../../base/server-checks.ts';
+import type { ConnectionOptions } from 'node:tls';
+import { connectVerified } from '../../pki/verify-peer.ts';
 
 export interface AskOptions {
   readonly method?: 'GET' | 'POST';
@@ -54,10 +54,10 @@ function send(
   { socket, signal }: { readonly socket: Socket; readonly signal: AbortSignal },
 ): Promise<AskedAnswer> {
   // The certificate is for the host, which the socket does not know.
-  const secure = { ...serverChecks, ...tls, socket, host, ...(isIP(host) === 0 && { servername: host }) };
+  const secure = { ...tls, socket, host, ...(isIP(host) === 0 && { servername: host }) };
   const call =
     url.protocol === 'https:'
-      ? requestTls(url, { method, signal, createConnection: () => connectTls(secure) })
+      ? requestTls(url, { method, signal, createConnection: () => connectVerified(secure) })
       : requestPlain(url, { method, signal, createConnection: () => socket });
   return new Promise((resolve, reject) => {
     call.on('response', (response) => {

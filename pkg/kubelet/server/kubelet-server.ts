@@ -24,6 +24,7 @@ import { answerLogQuery } from './node-log-query.ts';
 import { sendNodeLog } from './node-logs.ts';
 import { jsonPage, podList, sendPage, type StatusPage, statusPage, type StatusView } from './status-pages.ts';
 import { passThrough } from './streaming-proxy.ts';
+import { noResumption } from '../../pki/verify-peer.ts';
 
 type Runtime = Pick<ContainerRuntime, 'attach' | 'exec' | 'execSync' | 'portForward'>;
 
@@ -83,6 +84,7 @@ export class KubeletServer implements Runnable {
   readonly name = 'kubelet server';
   readonly #options: KubeletServerOptions;
   readonly #view: ServerView;
+  #clientCa: SecureContextOptions['ca'];
   readonly #auth: RequestAuth;
   readonly #cri: Runtime;
   readonly #clock: Clock;
@@ -108,6 +110,7 @@ export class KubeletServer implements Runnable {
   async run(signal: AbortSignal): Promise<void> {
     const { address, port } = this.#options;
     const credentials = this.#credentials();
+    this.#clientCa = credentials.ca;
     const server: Server = createServer({
       ...credentials,
       requestCert: true,
@@ -144,7 +147,7 @@ export class KubeletServer implements Runnable {
   #credentials(): SecureContextOptions {
     const { pair, clientCa, tlsLimits } = this.#options;
     const ca = clientCa();
-    return { ...pair(), ...tlsLimits, ...(ca === undefined ? {} : { ca }) };
+    return { ...pair(), ...tlsLimits, ...noResumption, ...(ca === undefined ? {} : { ca }) };
   }
 
   /** New connections use the present files. A certificate without its key, as during a change, is tried again later. */
@@ -158,6 +161,7 @@ export class KubeletServer implements Runnable {
         if (found.cert === used.cert && found.key === used.key && found.ca === used.ca) continue;
         server.setSecureContext(found);
         used = found;
+        this.#clientCa = found.ca;
         this.#logger.info({}, 'certificates were read again');
       } catch (err) {
         this.#logger.warn({ cause: errorMessage(err) }, 'changed certificates cannot be used');
@@ -168,7 +172,7 @@ export class KubeletServer implements Runnable {
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     response.setHeader('date', httpDate());
     try {
-      const verdict = await this.#auth.check(request);
+      const verdict = await this.#auth.check(request, this.#clientCa);
       if (!verdict.allowed) throw new HttpError(verdict.status, verdict.message);
       this.#assertEnabled(request);
       await this.#route(request, response);
@@ -271,7 +275,7 @@ export class KubeletServer implements Runnable {
   async #upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
     socket.on('error', () => socket.destroy());
     try {
-      const verdict = await this.#auth.check(request);
+      const verdict = await this.#auth.check(request, this.#clientCa);
       if (!verdict.allowed) throw new HttpError(verdict.status, verdict.message);
       this.#assertEnabled(request);
       await passThrough(request, socket, head, new URL(await this.#streamingUrl(request)));

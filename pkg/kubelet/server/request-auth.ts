@@ -1,10 +1,11 @@
 import type { IncomingMessage } from 'node:http';
-import type { TLSSocket } from 'node:tls';
+import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import type { Clock } from '../../base/clock.ts';
 import { AccessReviews, type AccessDecision, type RequestUser } from '../../client/access-reviews.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import type { KubeletSettings } from '../settings/config.ts';
 import { requestUser } from './request-user.ts';
+import { clientFault, peerCertificate } from '../../pki/verify-peer.ts';
 
 /** The requested action as a verb on a subresource of this node. */
 export interface RequestedAction {
@@ -67,10 +68,10 @@ export class RequestAuth {
     });
   }
 
-  async check(request: IncomingMessage): Promise<AuthVerdict> {
+  async check(request: IncomingMessage, clientCa?: SecureContextOptions['ca']): Promise<AuthVerdict> {
     let user: RequestUser | undefined;
     try {
-      user = await this.#authenticate(request);
+      user = await this.#authenticate(request, clientCa);
     } catch {
       return { allowed: false, status: 401, message: 'Unauthorized' };
     }
@@ -99,12 +100,14 @@ export class RequestAuth {
     }
   }
 
-  async #authenticate(request: IncomingMessage): Promise<RequestUser | undefined> {
+  async #authenticate(
+    request: IncomingMessage,
+    clientCa: SecureContextOptions['ca'],
+  ): Promise<RequestUser | undefined> {
     const socket = request.socket as TLSSocket;
-    if (socket.authorized && this.#settings.clientCaFile !== '') {
-      const cert = socket.getPeerX509Certificate();
-      if (cert !== undefined) return requestUser(cert);
-    }
+    const cert = peerCertificate(socket);
+    if (cert !== undefined && clientCa !== undefined && clientFault(socket, clientCa) === undefined)
+      return requestUser(cert);
     const token = /^Bearer (.+)$/i.exec(request.headers.authorization ?? '')?.[1]?.trim();
     if (token !== undefined && this.#settings.webhookAuth) return this.#reviews.userOf(token);
     return this.#settings.anonymousAuth ? { name: 'system:anonymous', groups: ['system:unauthenticated'] } : undefined;

@@ -1,10 +1,10 @@
 import { request as httpRequest, type ClientRequest, type IncomingMessage, type ServerResponse } from 'node:http';
-import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
+import { type Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream';
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
-import { serverChecks } from '../../base/server-checks.ts';
+import { verifyingAgent } from '../../pki/verify-peer.ts';
 import { CredentialFiles } from '../../client/credentials.ts';
 import { KubeconfigError, type ClientConfig } from '../../client/kubeconfig.ts';
 import { isTokenProtocol, protocolsOf } from './visitor.ts';
@@ -124,9 +124,8 @@ export class ClusterWay {
     if (this.#agent !== undefined && stamp === this.#stamp) return this.#agent;
     const { serverName, insecureSkipVerify } = this.#config;
     this.#stamp = stamp;
-    this.#agent = new HttpsAgent({
+    this.#agent = verifyingAgent({
       keepAlive: true,
-      ...serverChecks,
       ...this.#credentials.tls(),
       ...(serverName !== undefined && { servername: serverName }),
       ...(insecureSkipVerify === true && { rejectUnauthorized: false }),

@@ -1,0 +1,129 @@
+import { constants, X509Certificate } from 'node:crypto';
+import { Agent, type AgentOptions } from 'node:https';
+import { connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
+import { BoundedCache } from '../base/bounded-cache.ts';
+import { sha256 } from '../base/digest.ts';
+import { pemBlocks } from '../base/pem.ts';
+import { checkServerName, serverChecks } from '../base/server-checks.ts';
+import { sentIssuers, validChains, type ChainValidity } from './chains.ts';
+
+/**
+ * Verifies TLS peers against a CA bundle by the rules of Go's crypto/x509. OpenSSL's rules differ in both directions:
+ * for example, it takes a certificate that has its CA's subject for self-signed, and accepts a root that is no CA.
+ */
+
+const usages = { server: '1.3.6.1.5.5.7.3.1', client: '1.3.6.1.5.5.7.3.2' } as const;
+const chainMax = 10;
+
+/** Has the `code` that Node.js gives the same failure. */
+export class CertificateError extends Error {
+  override readonly name = 'CertificateError';
+  readonly code: 'UNABLE_TO_VERIFY_LEAF_SIGNATURE' | 'CERT_HAS_EXPIRED';
+  constructor(code: CertificateError['code']) {
+    super(
+      code === 'CERT_HAS_EXPIRED'
+        ? 'x509: certificate has expired or is not yet valid'
+        : 'x509: certificate signed by unknown authority',
+    );
+    this.code = code;
+  }
+}
+
+type Bundle = string | Buffer | readonly (string | Buffer)[];
+
+const bundles = new BoundedCache<string, readonly X509Certificate[]>(32);
+const results = new BoundedCache<string, readonly ChainValidity[]>(1000);
+const peers = new WeakMap<object, X509Certificate | undefined>();
+
+/** Returns the certificate of the peer with the issuers that it sent. Node.js 20 returns those only once. */
+export function peerCertificate(
+  socket: Partial<Pick<TLSSocket, 'getPeerX509Certificate'>>,
+): X509Certificate | undefined {
+  if (!peers.has(socket)) peers.set(socket, socket.getPeerX509Certificate?.());
+  return peers.get(socket);
+}
+
+/** Skips what it cannot read, as Go does. */
+function readBundle(text: string): readonly X509Certificate[] {
+  return pemBlocks(text).flatMap((block) => {
+    try {
+      return block.startsWith('-----BEGIN CERTIFICATE-----') ? [new X509Certificate(block)] : [];
+    } catch {
+      return [];
+    }
+  });
+}
+
+function chainsOf(certificate: X509Certificate, ca: Bundle, usage: string): readonly ChainValidity[] {
+  const text = [ca].flat().join('\n');
+  const digest = sha256(text).toString('base64');
+  const sent = [certificate, ...sentIssuers(certificate, chainMax)].map(({ fingerprint256 }) => fingerprint256);
+  const key = [usage, digest, ...sent].join(' ');
+  let chains = results.get(key);
+  if (chains !== undefined) return chains;
+  const authorities = bundles.get(digest) ?? readBundle(text);
+  bundles.set(digest, authorities);
+  try {
+    chains = validChains(certificate, authorities, { usage, chainMax });
+  } catch {
+    // OpenSSL has read it, but it is not what RFC 5280 describes.
+    chains = [];
+  }
+  results.set(key, chains);
+  return chains;
+}
+
+/** Returns why the bundle does not vouch for the certificate at this time; undefined when it does. */
+export function chainFault(
+  certificate: X509Certificate | undefined,
+  ca: Bundle,
+  role: keyof typeof usages,
+  nowMs: number,
+): CertificateError | undefined {
+  const chains = certificate === undefined ? [] : chainsOf(certificate, ca, usages[role]);
+  if (chains.length === 0) return new CertificateError('UNABLE_TO_VERIFY_LEAF_SIGNATURE');
+  const isCurrent = chains.some(({ fromMs, toMs }) => fromMs <= nowMs && nowMs <= toMs);
+  return isCurrent ? undefined : new CertificateError('CERT_HAS_EXPIRED');
+}
+
+/**
+ * For a server with `requestCert`, without `rejectUnauthorized` and with `noResumption`: returns why the client is not
+ * authenticated.
+ */
+export function clientFault(socket: TLSSocket, ca: Bundle): CertificateError | undefined {
+  return chainFault(peerCertificate(socket), ca, 'client', Date.now());
+}
+
+/** A resumed session has lost the issuers that the client sent. */
+export const noResumption = { secureOptions: constants.SSL_OP_NO_TICKET } as const;
+
+/**
+ * Like `tls.connect`. When the server's certificate is not valid, the socket emits an error instead of `secureConnect`
+ * and sends nothing. `name` is the name or address that the certificate must have. Without `ca`, Node.js verifies the
+ * chain against its own roots.
+ */
+export function connectVerified(options: ConnectionOptions, name = options.servername || options.host): TLSSocket {
+  const { ca, session: _, ...rest } = options;
+  const checkServerIdentity: ConnectionOptions['checkServerIdentity'] = (host, certificate) =>
+    checkServerName(name ?? host, certificate);
+  if (ca === undefined || options.rejectUnauthorized === false)
+    return connect({ ...serverChecks, ...options, checkServerIdentity });
+  // Sessions are not resumed: the server would not send its chain.
+  const socket = connect({ ...rest, ca, rejectUnauthorized: false, checkServerIdentity: () => undefined });
+  // Node.js emits `secureConnect` from its own listener of this event, and writes what is queued only afterwards.
+  socket.prependListener('secure', () => {
+    const certificate = peerCertificate(socket);
+    const fault =
+      chainFault(certificate, ca, 'server', Date.now()) ??
+      checkServerName(name ?? 'localhost', certificate as X509Certificate);
+    if (fault === undefined) return;
+    socket.removeAllListeners('secureConnect');
+    socket.once('secureConnect', () => socket.destroy(fault));
+  });
+  return socket;
+}
+
+/** An HTTPS agent whose connections are made by `connectVerified`. */
+export function verifyingAgent(options: AgentOptions = {}): Agent {
+  return Object.assign(new Agent(options), { createConnection: (given: ConnectionOptions) => connectVerified(given) });
+}
