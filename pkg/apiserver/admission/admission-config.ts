@@ -1,12 +1,12 @@
 import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { readUsers, type ClientCredentials } from '../outgoing/kubeconfig.ts';
-import { parseYaml } from '../objects/parse-body.ts';
 import type { EventLimit, EventLimitType } from './event-rate-limit.ts';
 import type { LimitedResource } from './limited-resources.ts';
 import type { LevelsByMode, PodSecurityLevel } from './pod-security-policy.ts';
 import type { TolerationRestriction } from './pod-tolerations.ts';
 import { textsOf } from '../../api/structural/schema.ts';
+import { configShapeFault } from './config-shapes.ts';
 
 /** The contents of --admission-control-config-file by plug-in. Absent: the defaults of the plug-in. */
 export interface AdmissionSettings {
@@ -57,13 +57,17 @@ const fail = (plugin: string, why: string): never => {
  */
 export async function readAdmissionConfig(file: string, reader: Reader): Promise<AdmissionSettings> {
   const top = await readYaml(file, reader, 'unable to read admission control configuration from');
-  if ('podNodeSelectorPluginConfig' in top) return { nodeSelectors: nodeSelectors(top) };
+  if ('podNodeSelectorPluginConfig' in top) {
+    checkShape('PodNodeSelector', top);
+    return { nodeSelectors: nodeSelectors(top) };
+  }
   if (top['kind'] !== 'AdmissionConfiguration' || top['apiVersion'] !== 'apiserver.config.k8s.io/v1') {
     throw new AdmissionConfigError(
       'invalid',
       `--admission-control-config-file: ${file} is kind ${String(top['kind'])} of ${String(top['apiVersion'])}; it must be AdmissionConfiguration of apiserver.config.k8s.io/v1`,
     );
   }
+  checkShape('AdmissionConfiguration', top);
   let settings: AdmissionSettings = {};
   for (const { name, path, configuration } of jsonObjects(top['plugins'])) {
     const plugin = String(name ?? '');
@@ -76,6 +80,7 @@ export async function readAdmissionConfig(file: string, reader: Reader): Promise
     const value = isJsonObject(configuration)
       ? configuration
       : await readYaml(from, reader, `configuration of ${plugin}: unable to read`);
+    checkShape(plugin, value);
     if (plugin === 'MutatingAdmissionWebhook' || plugin === 'ValidatingAdmissionWebhook')
       settings = {
         ...settings,
@@ -86,9 +91,15 @@ export async function readAdmissionConfig(file: string, reader: Reader): Promise
   return settings;
 }
 
+function checkShape(plugin: string, value: JsonObject): void {
+  const fault = configShapeFault(plugin, value);
+  if (fault !== undefined) fail(plugin, fault);
+}
+
 async function readYaml(file: string, { readText }: Reader, doing: string): Promise<JsonObject> {
   try {
-    const { value } = await parseYaml(await readText(file));
+    const yaml = await import('../../api/yaml/read-yaml.ts');
+    const value = yaml.readYaml(await readText(file));
     if (isJsonObject(value)) return value;
   } catch (err) {
     throw new AdmissionConfigError('unreadable', `${doing} "${file}" [${errorMessage(err)}]`, { cause: err });

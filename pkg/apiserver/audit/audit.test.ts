@@ -8,7 +8,7 @@ import type { RequestAttributes } from '../contracts/request-attributes.ts';
 import { nodeOutgoing } from '../outgoing/node-outgoing.ts';
 import { HttpsPeer } from '../testdata/https-peer.ts';
 import { buildAudit, type AuditConfig, type Auditor } from './audit.ts';
-import { BatchSink } from './batch.ts';
+import { auditBufferBytesMax, BatchSink } from './batch.ts';
 import type { AuditEvent } from './event.ts';
 import { nodeDisk } from './node-disk.ts';
 import { readPolicy } from './policy.ts';
@@ -124,7 +124,11 @@ describe('the policy', () => {
     [policyOf([{ level: 'None', nonResourceURLs: ['healthz'] }]), 'must begin with a'],
     [policyOf([{ level: 'None', nonResourceURLs: ['/x'], namespaces: ['a'] }]), 'cannot apply to both'],
     [policyOf([{ level: 'None', omitStages: ['Late'] }]), 'Invalid value: "Late"'],
-    [policyOf([{ level: 'None', users: 'alice' }]), 'rules[0].users: must be a list of texts'],
+    [policyOf([{ level: 'None', users: 'alice' }]), 'rules[0].users: must be a list, not a string'],
+    [policyOf([{ level: 'None', resources: ['events'] }]), 'rules[0].resources[0]: must be an object, not a string'],
+    [policyOf([{ level: 'None', resources: { group: '' } }]), 'rules[0].resources: must be a list'],
+    [policyOf([{ level: 'None', resources: [null] }]), 'rules[0].resources[0]: must be an object'],
+    [policyOf([{ level: 'None' }], { omitManagedFields: 'true' }), 'omitManagedFields: must be a boolean'],
     [policyOf([{ level: 'None', resources: [{ group: 'apps/v1' }] }]), 'rules[0].resources[0].group: Invalid value'],
     [policyOf([{ level: 'None', resources: [{ resourceNames: ['a'] }] }]), 'requires at least one resource'],
   ])('rejects an invalid policy: %#', (policy, cause) => {
@@ -271,8 +275,32 @@ describe('the log', () => {
     expect(lines()).toHaveLength(1);
   });
 
+  test('must be writable at the start', async () => {
+    await expect(auditor([{ level: 'Metadata' }], { log: logOf(directory) })).rejects.toThrow(
+      '--audit-log-path: cannot write',
+    );
+  });
+
+  test('drops events when the buffered ones reach the limit of bytes', async () => {
+    const sent: AuditEvent[] = [];
+    const send = (events: readonly AuditEvent[]): Promise<void> => Promise.resolve(void sent.push(...events));
+    const sink = new BatchSink(
+      send,
+      { bufferMax: 10_000, batchMax: 10_000, waitMs: 1000 },
+      { clock: new VirtualClock(), logger: silentLogger },
+    );
+    const event = { requestURI: 'a'.repeat(auditBufferBytesMax / 8) } as AuditEvent;
+    for (let count = 0; count < 9; count++) await sink.record(event);
+    await sink.close();
+    expect(sent).toHaveLength(7);
+  });
+
   test('fails a request only in strict mode, and only before it has started', async () => {
-    const disk: AuditDisk = { ...nodeDisk, append: () => Promise.reject(new Error('disk full')) };
+    const disk: AuditDisk = {
+      ...nodeDisk,
+      append: (_, bytes) => (bytes.length === 0 ? Promise.resolve() : Promise.reject(new Error('disk full'))),
+      makeDirectory: () => Promise.resolve(),
+    };
     const loose = await auditor([{ level: 'Metadata' }], { log: logOf('x/audit.log') }, { disk });
     await begin(loose).received();
     const strict = await auditor(

@@ -10,9 +10,10 @@ import { OutgoingError, readDestination } from '../outgoing/kubeconfig.ts';
 import { BatchSink, BlockingSink, type AuditMode, type BatchOptions, type Send } from './batch.ts';
 import { legacyLine, eventBytes, truncated, type AuditEvent, type AuditSink, type TruncateOptions } from './event.ts';
 import { eventsLost, requestsByLevel } from './counts.ts';
-import { readPolicy, type AuditPolicy } from './policy.ts';
+import { AuditConfigError, readPolicy, type AuditPolicy } from './policy.ts';
 import { AuditRecord, type RecordedRequest } from './record.ts';
 import { RotatingFile, type AuditDisk, type RotationOptions } from './rotating-file.ts';
+import { errorMessage } from '../../base/errors.ts';
 
 interface BackEnd {
   readonly mode: AuditMode;
@@ -43,14 +44,14 @@ const webhookBatchesMax = 16;
 const webhookTimeoutMs = 30_000;
 const webhookAttemptsMax = 5;
 
-/** Creates the auditor from the configuration. Throws AuditConfigError for an invalid policy. */
+/** Creates the auditor from the configuration. Throws AuditConfigError for an invalid policy or log file. */
 export async function buildAudit(config: AuditConfig, deps: AuditDeps): Promise<Auditor> {
-  const { parse } = await import('yaml');
-  const policy = readPolicy(parse(await deps.readText(config.policyFile), { uniqueKeys: false }), (text) =>
+  const { readYaml } = await import('../../api/yaml/read-yaml.ts');
+  const policy = readPolicy(readYaml(await deps.readText(config.policyFile)), (text) =>
     deps.logger.warn({ file: config.policyFile, cause: text }, 'the audit policy contains an error, which is ignored'),
   );
   const sinks: AuditSink[] = [];
-  if (config.log !== undefined) sinks.push(logSink(config.log, deps));
+  if (config.log !== undefined) sinks.push(await logSink(config.log, deps));
   if (config.webhook !== undefined) sinks.push(await webhookSink(config.webhook, deps));
   return new Auditor(policy, sinks, deps.clock);
 }
@@ -82,8 +83,11 @@ export class Auditor implements Runnable {
   }
 }
 
-function logSink(options: NonNullable<AuditConfig['log']>, deps: AuditDeps): AuditSink {
+async function logSink(options: NonNullable<AuditConfig['log']>, deps: AuditDeps): Promise<AuditSink> {
   const file = new RotatingFile(options.rotation, deps.disk, deps.clock);
+  await file.open().catch((cause: unknown) => {
+    throw new AuditConfigError(`--audit-log-path: cannot write ${options.rotation.file}: ${errorMessage(cause)}`);
+  });
   const line = options.format === 'legacy' ? legacyLine : (event: AuditEvent): string => `${jsonText(event)}\n`;
   return sinkOf('log', options, (events) => file.write(Buffer.from(events.map(line).join(''))), deps);
 }

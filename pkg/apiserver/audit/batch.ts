@@ -1,7 +1,7 @@
 import type { Clock, Timer } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { Logger } from '../../base/log.ts';
-import type { AuditEvent, AuditSink } from './event.ts';
+import { eventBytes, type AuditEvent, type AuditSink } from './event.ts';
 import { eventsLost, requestsRejected } from './counts.ts';
 
 export type AuditMode = 'batch' | 'blocking' | 'blocking-strict';
@@ -50,15 +50,24 @@ export class BlockingSink implements AuditSink {
   }
 }
 
+/** The limit of buffered events and of those under way, as JSON; more are dropped like those beyond `bufferMax`. */
+export const auditBufferBytesMax = 64 * 1024 * 1024;
+
+interface Buffered {
+  readonly event: AuditEvent;
+  readonly bytes: number;
+}
+
 /** Buffers events and sends them in batches. Requests never wait. */
 export class BatchSink implements AuditSink {
   readonly #send: Send;
   readonly #options: BatchOptions;
   readonly #deps: { readonly clock: Clock; readonly logger: Logger };
-  #waiting: AuditEvent[] = [];
+  #waiting: Buffered[] = [];
   #timer: Timer | undefined;
   #draining: Promise<void> | undefined;
   readonly #sending = new Set<Promise<void>>();
+  #bytes = 0;
   #dropped = 0;
   #closed = false;
   #tokens: number;
@@ -72,12 +81,14 @@ export class BatchSink implements AuditSink {
   }
 
   record(event: AuditEvent): Promise<void> {
-    if (this.#closed || this.#waiting.length >= this.#options.bufferMax) {
+    const bytes = eventBytes(event);
+    if (this.#closed || this.#waiting.length >= this.#options.bufferMax || this.#bytes + bytes > auditBufferBytesMax) {
       this.#dropped++;
       eventsLost.add(['buffered']);
       return Promise.resolve();
     }
-    this.#waiting.push(event);
+    this.#waiting.push({ event, bytes });
+    this.#bytes += bytes;
     if (this.#waiting.length >= this.#options.batchMax || this.#options.waitMs === 0) this.#flush();
     else this.#timer ??= this.#deps.clock.after(this.#options.waitMs, () => this.#flush());
     return Promise.resolve();
@@ -111,12 +122,13 @@ export class BatchSink implements AuditSink {
     }
   }
 
-  async #deliver(batch: readonly AuditEvent[]): Promise<void> {
+  async #deliver(batch: readonly Buffered[]): Promise<void> {
     try {
-      await this.#send(batch);
+      await this.#send(batch.map(({ event }) => event));
     } catch (err) {
       this.#deps.logger.error({ events: batch.length, cause: errorMessage(err) }, 'audit events lost');
     }
+    for (const { bytes } of batch) this.#bytes -= bytes;
   }
 
   /** Returns how long the next batch must wait, by a token bucket. */

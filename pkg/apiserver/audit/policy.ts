@@ -1,6 +1,7 @@
 import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { checkDns1123Subdomain } from '../../api/names.ts';
 import type { RequestAttributes } from '../contracts/request-attributes.ts';
+import { shapeFault, type FileShape } from '../../api/file-shape.ts';
 
 export type AuditLevel = 'None' | 'Metadata' | 'Request' | 'RequestResponse';
 /**
@@ -110,6 +111,8 @@ function urlMatches(pattern: string, path: string): boolean {
 export function readPolicy(parsed: unknown, warn: (text: string) => void = () => undefined): AuditPolicy {
   if (!isJsonObject(parsed) || parsed['kind'] !== 'Policy' || parsed['apiVersion'] !== 'audit.k8s.io/v1')
     throw bad('kind', 'the file must hold a Policy of audit.k8s.io/v1');
+  const fault = shapeFault(parsed, policyShape, 'ignore');
+  if (fault !== undefined) throw bad(fault.path, fault.message);
   const known = (object: JsonObject, path: string, fields: readonly string[]): void => {
     for (const field of Object.keys(object))
       if (!fields.includes(field)) warn(`${path}${field}: unknown field; known are ${fields.join(', ')}`);
@@ -124,34 +127,37 @@ export function readPolicy(parsed: unknown, warn: (text: string) => void = () =>
     rules.map((rule: JsonValue, i) => {
       const path = `rules[${i}]`;
       if (!isJsonObject(rule)) throw bad(path, 'must be an object');
-      known(rule, `${path}.`, ruleFields);
+      known(rule, `${path}.`, Object.keys(ruleShape));
+      for (const [j, one] of jsonObjects(rule['resources']).entries())
+        known(one, `${path}.resources[${j}].`, Object.keys(ruleShape.resources[0]));
       return readRule(rule, path, everywhere, omitManagedFields);
     }),
   );
 }
 
-const ruleFields = [
-  'level',
-  'users',
-  'userGroups',
-  'verbs',
-  'resources',
-  'namespaces',
-  'nonResourceURLs',
-  'omitStages',
-  'omitManagedFields',
-];
+const ruleShape = {
+  level: 'string',
+  users: ['string'],
+  userGroups: ['string'],
+  verbs: ['string'],
+  resources: [{ group: 'string', resources: ['string'], resourceNames: ['string'] }],
+  namespaces: ['string'],
+  nonResourceURLs: ['string'],
+  omitStages: ['string'],
+  omitManagedFields: 'boolean',
+} as const;
+const policyShape: FileShape = {
+  metadata: {},
+  rules: [ruleShape],
+  omitStages: ['string'],
+  omitManagedFields: 'boolean',
+};
 
-/** Refuses anything else than a list of texts: a rule without it would apply to more than it says. */
-function strings(value: JsonValue | undefined, path: string): readonly string[] {
-  if (value === undefined || value === null) return [];
-  if (!Array.isArray(value) || value.some((item) => typeof item !== 'string'))
-    throw bad(path, 'must be a list of texts');
-  return value as readonly string[];
-}
+/** For fields that `policyShape` has checked. */
+const strings = (value: JsonValue | undefined): readonly string[] => (value ?? []) as readonly string[];
 
 function readStages(value: JsonValue | undefined, path: string): readonly Stage[] {
-  const list = strings(value, path);
+  const list = strings(value);
   const unknown = list.find((stage) => !(stages as readonly string[]).includes(stage));
   if (unknown !== undefined)
     throw bad(path, `Invalid value: ${JSON.stringify(unknown)}: allowed stages are ${stages.join(',')}`);
@@ -159,7 +165,7 @@ function readStages(value: JsonValue | undefined, path: string): readonly Stage[
 }
 
 function readRule(rule: JsonObject, path: string, omitStages: readonly Stage[], omitManagedFields: boolean): Rule {
-  const texts = (field: string): readonly string[] => strings(rule[field], `${path}.${field}`);
+  const texts = (field: string): readonly string[] => strings(rule[field]);
   const level = rule['level'];
   if (typeof level !== 'string' || !(levels as readonly string[]).includes(level))
     throw bad(
@@ -199,8 +205,8 @@ function readResources(given: JsonObject, path: string): ResourceRule {
   const faults = typeof group === 'string' && group !== '' && group !== '*' ? checkDns1123Subdomain(group) : [];
   if (typeof group !== 'string' || faults.length > 0)
     throw bad(`${path}.group`, `Invalid value: ${JSON.stringify(group)}: ${faults.join(',')}`);
-  const resources = strings(given['resources'], `${path}.resources`);
-  const resourceNames = strings(given['resourceNames'], `${path}.resourceNames`);
+  const resources = strings(given['resources']);
+  const resourceNames = strings(given['resourceNames']);
   if (resourceNames.length > 0 && resources.length === 0)
     throw bad(`${path}.resourceNames`, 'Invalid value: using resourceNames requires at least one resource');
   return { group, resources, resourceNames };

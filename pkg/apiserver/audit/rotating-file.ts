@@ -46,6 +46,11 @@ export class RotatingFile {
     this.#clock = clock;
   }
 
+  /** Creates the file if it is missing. Rejects when it cannot be written. */
+  async open(): Promise<void> {
+    if (this.#options.file !== '-') await this.write(Buffer.alloc(0));
+  }
+
   /** Resolves when the bytes have been written; rejects when that fails. */
   write(bytes: Buffer): Promise<void> {
     const done = this.#tail.then(() => this.#write(bytes));
@@ -60,7 +65,8 @@ export class RotatingFile {
       await this.#disk.makeDirectory(path.dirname(file));
       this.#size = await this.#disk.size(file);
     }
-    if (bytesMax > 0 && this.#size > 0 && this.#size + bytes.length > bytesMax) await this.#rotate();
+    if (bytesMax > 0 && bytes.length > 0 && this.#size > 0 && this.#size + bytes.length > bytesMax)
+      await this.#rotate();
     await this.#disk.append(file, bytes);
     this.#size += bytes.length;
   }

@@ -1,6 +1,7 @@
-import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
+import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../base/json.ts';
 import type { ClaimExpression, ClaimMappings, ClaimSource, ValidationRule } from './claim-mappings.ts';
 import type { OidcIssuer } from './oidc.ts';
+import { shapeFault, type FileShape } from '../../api/file-shape.ts';
 
 type Use = 'string' | 'strings' | 'bool';
 
@@ -47,17 +48,31 @@ function text(value: JsonValue | undefined): string {
   return typeof value === 'string' ? value : '';
 }
 
-function objects(value: JsonValue | undefined, path: string): readonly JsonObject[] {
-  if (value === undefined || value === null) return [];
-  if (!Array.isArray(value) || !value.every(isJsonObject)) throw bad(path, 'must be a list of objects');
-  return value;
-}
-
-function known(object: JsonObject, path: string, ...fields: readonly string[]): void {
-  for (const field of Object.keys(object)) {
-    if (!fields.includes(field)) throw bad(`${path}.${field}`, `unknown field; known are ${fields.join(', ')}`);
-  }
-}
+const prefixedShape: FileShape = { claim: 'string', prefix: 'string', expression: 'string' };
+const jwtShape: FileShape = {
+  issuer: {
+    url: 'string',
+    discoveryURL: 'string',
+    certificateAuthority: 'string',
+    audiences: ['string'],
+    audienceMatchPolicy: 'string',
+    egressSelectorType: 'string',
+  },
+  claimValidationRules: [{ claim: 'string', requiredValue: 'string', expression: 'string', message: 'string' }],
+  claimMappings: {
+    username: prefixedShape,
+    groups: prefixedShape,
+    uid: { claim: 'string', expression: 'string' },
+    extra: [{ key: 'string', valueExpression: 'string' }],
+  },
+  userValidationRules: [{ expression: 'string', message: 'string' }],
+};
+const fileShape: FileShape = {
+  kind: 'string',
+  apiVersion: 'string',
+  jwt: [jwtShape],
+  anonymous: { enabled: 'boolean', conditions: [{ path: 'string' }] },
+};
 
 /**
  * Reads an AuthenticationConfiguration that has been parsed from YAML. Throws AuthenticationFileError, which names the
@@ -71,8 +86,9 @@ export function readAuthenticationFile(parsed: unknown, compile: CompileExpressi
   ) {
     throw bad('kind', 'the file must hold an AuthenticationConfiguration of apiserver.config.k8s.io/v1');
   }
-  known(parsed, '', 'kind', 'apiVersion', 'jwt', 'anonymous');
-  const rows = objects(parsed['jwt'], 'jwt');
+  const fault = shapeFault(parsed, fileShape, 'reject');
+  if (fault !== undefined) throw bad(fault.path, fault.message);
+  const rows = jsonObjects(parsed['jwt']);
   if (rows.length > issuersMax) throw bad('jwt', `Too many: ${rows.length}: must have at most ${issuersMax} items`);
   const issuers = rows.map((row, i) => readIssuer(row, `jwt[${i}]`, compile));
   const urls = issuers.map(({ url }) => url);
@@ -84,8 +100,7 @@ export function readAuthenticationFile(parsed: unknown, compile: CompileExpressi
 
 function readAnonymous(value: JsonValue | undefined): AuthenticationFile['anonymous'] {
   if (!isJsonObject(value)) return undefined;
-  known(value, 'anonymous', 'enabled', 'conditions');
-  const conditions = objects(value['conditions'], 'anonymous.conditions');
+  const conditions = jsonObjects(value['conditions']);
   if (value['enabled'] !== true) {
     if (conditions.length > 0)
       throw bad('anonymous.conditions', 'Invalid value: enabled should be set to true when conditions are defined');
@@ -98,18 +113,7 @@ function readAnonymous(value: JsonValue | undefined): AuthenticationFile['anonym
 }
 
 function readIssuer(row: JsonObject, path: string, compile: CompileExpression): OidcIssuer {
-  known(row, path, 'issuer', 'claimValidationRules', 'claimMappings', 'userValidationRules');
   const issuer = isJsonObject(row['issuer']) ? row['issuer'] : {};
-  known(
-    issuer,
-    `${path}.issuer`,
-    'url',
-    'discoveryURL',
-    'certificateAuthority',
-    'audiences',
-    'audienceMatchPolicy',
-    'egressSelectorType',
-  );
   const url = text(issuer['url']);
   checkUrl(url, `${path}.issuer.url`);
   const discoveryUrl = text(issuer['discoveryURL']);
@@ -137,7 +141,7 @@ function readIssuer(row: JsonObject, path: string, compile: CompileExpression): 
       `${path}.claimMappings`,
       compile,
     ),
-    claimRules: objects(row['claimValidationRules'], `${path}.claimValidationRules`).map((rule, i) =>
+    claimRules: jsonObjects(row['claimValidationRules']).map((rule, i) =>
       readClaimRule(rule, `${path}.claimValidationRules[${i}]`, compile),
     ),
   };
@@ -149,7 +153,7 @@ function readIssuer(row: JsonObject, path: string, compile: CompileExpression): 
     ...issuerRules,
     ...(discoveryUrl === '' ? {} : { discoveryUrl }),
     ...(ca === '' ? {} : { ca }),
-    userRules: objects(row['userValidationRules'], `${path}.userValidationRules`).map((rule, i) =>
+    userRules: jsonObjects(row['userValidationRules']).map((rule, i) =>
       readExpressionRule(rule, `${path}.userValidationRules[${i}]`, 'user', compile),
     ),
   };
@@ -218,7 +222,6 @@ function readSource(
   compile: CompileExpression,
 ): ClaimSource | undefined {
   if (!isJsonObject(value)) return undefined;
-  known(value, path, 'claim', 'prefix', 'expression');
   const [claim, source] = [text(value['claim']), text(value['expression'])];
   if (claim !== '' && source !== '') throw bad(path, "Invalid value: claim and expression can't both be set");
   if (source !== '') {
@@ -234,7 +237,6 @@ function readSource(
 }
 
 function readMappings(mappings: JsonObject, path: string, compile: CompileExpression): ClaimMappings {
-  known(mappings, path, 'username', 'groups', 'uid', 'extra');
   const username = readSource(mappings['username'], 'string', `${path}.username`, compile);
   if (username === undefined) throw bad(`${path}.username`, 'Required value: claim or expression is required');
   for (const field of ['username', 'groups'] as const) {
@@ -247,7 +249,7 @@ function readMappings(mappings: JsonObject, path: string, compile: CompileExpres
   }
   const groups = readSource(mappings['groups'], 'strings', `${path}.groups`, compile);
   const uid = readSource(mappings['uid'], 'string', `${path}.uid`, compile);
-  const extra = objects(mappings['extra'], `${path}.extra`).map((row, i) => {
+  const extra = jsonObjects(mappings['extra']).map((row, i) => {
     const key = text(row['key']);
     if (!/^[a-z0-9.-]+\/.+$/.test(key) || key !== key.toLowerCase())
       throw bad(

@@ -66,10 +66,13 @@ export async function loadIssuers(
     tokens.replace(new OidcAuthenticator(issuer, deps));
     return { tokens, anonymous: undefined, onChange: () => undefined };
   }
-  const [{ parse }, { compileClaimExpression }] = await Promise.all([import('yaml'), import('./expressions.ts')]);
+  const [{ readYaml, rejectRepeatedKeys }, { compileClaimExpression }] = await Promise.all([
+    import('../../api/yaml/read-yaml.ts'),
+    import('./expressions.ts'),
+  ]);
   let file: AuthenticationFile = { issuers: [] };
   const use = (text: string): void => {
-    const next = readAuthenticationFile(parse(text), compileClaimExpression);
+    const next = readAuthenticationFile(readYaml(text, rejectRepeatedKeys), compileClaimExpression);
     const own = next.issuers.find(({ url }) => config.issuers.includes(url));
     if (own !== undefined)
       throw new Error(`authentication configuration: ${own.url} is the issuer of service account tokens`);

@@ -2,6 +2,7 @@ import { isJsonObject, type JsonObject } from '../../base/json.ts';
 import type { Authorizer, Decision } from '../contracts/authorizer.ts';
 import type { RequestAttributes } from '../contracts/request-attributes.ts';
 import { type User, authenticatedGroup } from '../contracts/user.ts';
+import { shapeFault, type FileShape } from '../../api/file-shape.ts';
 
 interface Policy {
   readonly user: string;
@@ -14,6 +15,17 @@ interface Policy {
 }
 
 const apiVersion = 'abac.authorization.kubernetes.io/v1beta1';
+const specShape = {
+  user: 'string',
+  group: 'string',
+  readonly: 'boolean',
+  apiGroup: 'string',
+  resource: 'string',
+  namespace: 'string',
+  nonResourcePath: 'string',
+} as const;
+/** The oldest format has the fields of the spec at its top level. */
+const lineShape: FileShape = { ...specShape, spec: specShape };
 const reads: ReadonlySet<string> = new Set(['get', 'list', 'watch']);
 
 /** Parses a policy file: one JSON object per line, comments after #. Throws with the number of the invalid line. */
@@ -34,6 +46,8 @@ export function parsePolicies(file: string, text: string): readonly Policy[] {
 
 function readPolicy(line: unknown): Policy {
   if (!isJsonObject(line)) throw new Error('not an object');
+  const fault = shapeFault(line, lineShape, 'ignore');
+  if (fault !== undefined) throw new Error(`${fault.path}: ${fault.message}`);
   const version = line['apiVersion'];
   if (version === undefined && line['kind'] === undefined) return unversioned(line);
   if (version !== apiVersion || line['kind'] !== 'Policy')

@@ -1,6 +1,7 @@
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { parseDurationMs } from '../../base/duration.ts';
 import type { RequestCondition, WebhookOptions } from './webhook.ts';
+import { shapeFault, type FileShape } from '../../api/file-shape.ts';
 
 /** One authorizer of the chain; they are tried in order. */
 export type AuthorizerRow =
@@ -34,24 +35,23 @@ function text(value: JsonValue | undefined): string {
   return typeof value === 'string' ? value : '';
 }
 
-/** Throws for a field that does not exist: a misspelt condition would let all users pass the webhook, or none. */
-function known(object: JsonObject, path: string, ...fields: readonly string[]): void {
-  const other = Object.keys(object).find((field) => !fields.includes(field));
-  if (other !== undefined) throw bad(`${path}${other}`, `unknown field; known are ${fields.join(', ')}`);
-}
-
-const webhookFields = [
-  'authorizedTTL',
-  'cacheAuthorizedRequests',
-  'unauthorizedTTL',
-  'cacheUnauthorizedRequests',
-  'timeout',
-  'subjectAccessReviewVersion',
-  'matchConditionSubjectAccessReviewVersion',
-  'failurePolicy',
-  'connectionInfo',
-  'matchConditions',
-];
+const webhookShape: FileShape = {
+  authorizedTTL: 'string',
+  cacheAuthorizedRequests: 'boolean',
+  unauthorizedTTL: 'string',
+  cacheUnauthorizedRequests: 'boolean',
+  timeout: 'string',
+  subjectAccessReviewVersion: 'string',
+  matchConditionSubjectAccessReviewVersion: 'string',
+  failurePolicy: 'string',
+  connectionInfo: { type: 'string', kubeConfigFile: 'string' },
+  matchConditions: [{ expression: 'string' }],
+};
+const fileShape: FileShape = {
+  kind: 'string',
+  apiVersion: 'string',
+  authorizers: [{ type: 'string', name: 'string', webhook: webhookShape }],
+};
 
 /**
  * Reads an AuthorizationConfiguration that has been parsed from YAML. Throws AuthorizationFileError, which names the
@@ -65,7 +65,8 @@ export function readAuthorizationFile(parsed: unknown, compile: CompileCondition
   ) {
     throw bad('kind', 'the file must hold an AuthorizationConfiguration of apiserver.config.k8s.io/v1');
   }
-  known(parsed, '', 'kind', 'apiVersion', 'authorizers');
+  const fault = shapeFault(parsed, fileShape, 'reject');
+  if (fault !== undefined) throw bad(fault.path, fault.message);
   const list = parsed['authorizers'];
   if (!Array.isArray(list) || list.length === 0)
     throw bad('authorizers', 'Required value: at least one authorization mode must be defined');
@@ -81,7 +82,6 @@ export function readAuthorizationFile(parsed: unknown, compile: CompileCondition
 
 function readRow(row: JsonValue, path: string, compile: CompileCondition): AuthorizerRow {
   if (!isJsonObject(row)) throw bad(path, 'must be an object');
-  known(row, `${path}.`, 'type', 'name', 'webhook');
   const [type, name] = [text(row['type']), text(row['name'])];
   if (!types.has(type))
     throw bad(
@@ -108,7 +108,6 @@ function readWebhook(
   path: string,
   compile: CompileCondition,
 ): WebhookOptions & { readonly kubeconfigFile: string } {
-  known(webhook, `${path}.`, ...webhookFields);
   const durationMs = (field: string, fallbackMs: number | undefined): number => {
     const given = webhook[field];
     if (given === undefined && fallbackMs !== undefined) return fallbackMs;
@@ -126,7 +125,6 @@ function readWebhook(
   if (failurePolicy !== 'NoOpinion' && failurePolicy !== 'Deny')
     throw bad(`${path}.failurePolicy`, 'Unsupported value: supported values: "NoOpinion", "Deny"');
   const connection = isJsonObject(webhook['connectionInfo']) ? webhook['connectionInfo'] : {};
-  known(connection, `${path}.connectionInfo.`, 'type', 'kubeConfigFile');
   if (connection['type'] !== 'KubeConfigFile')
     throw bad(
       `${path}.connectionInfo.type`,
@@ -154,7 +152,6 @@ function readWebhook(
     authorizedTtlMs: webhook['cacheAuthorizedRequests'] === false ? 0 : durationMs('authorizedTTL', 5 * 60_000),
     unauthorizedTtlMs: webhook['cacheUnauthorizedRequests'] === false ? 0 : durationMs('unauthorizedTTL', 30_000),
     matchConditions: (Array.isArray(conditions) ? conditions : []).map((condition: JsonValue, i) => {
-      if (isJsonObject(condition)) known(condition, `${path}.matchConditions[${i}].`, 'expression');
       const expression = isJsonObject(condition) ? text(condition['expression']) : '';
       try {
         return compile(expression);

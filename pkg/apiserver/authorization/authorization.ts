@@ -54,13 +54,15 @@ export async function buildAuthorization(config: AuthorizationConfig, deps: Deps
   if (config.file === undefined) {
     authorizer.replace(await parts.members(await rowsOfModes(config)));
   } else {
-    const [{ parse }, { readAuthorizationFile }, { compileMatchCondition }] = await Promise.all([
-      import('yaml'),
+    const [{ readYaml, rejectRepeatedKeys }, { readAuthorizationFile }, { compileMatchCondition }] = await Promise.all([
+      import('../../api/yaml/read-yaml.ts'),
       import('./authorization-file.ts'),
       import('./match-condition.ts'),
     ]);
     const use = async (text: string): Promise<void> =>
-      authorizer.replace(await parts.members(readAuthorizationFile(parse(text), compileMatchCondition)));
+      authorizer.replace(
+        await parts.members(readAuthorizationFile(readYaml(text, rejectRepeatedKeys), compileMatchCondition)),
+      );
     if (deps.watched === undefined) await use(await deps.readText(config.file));
     else await deps.watched.add([config.file], ([text = '']) => use(text));
   }

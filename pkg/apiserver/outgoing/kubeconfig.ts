@@ -2,6 +2,7 @@ import path from 'node:path';
 import { withoutQuote } from '../../base/errors.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import type { TlsIdentity } from '../contracts/outgoing.ts';
+import { shapeFault, type FileShape } from '../../api/file-shape.ts';
 
 /** The server of an outgoing call, and the credentials for it. PEM fields contain the text itself. */
 export interface Destination extends TlsIdentity {
@@ -39,17 +40,42 @@ function text(value: JsonValue | undefined): string | undefined {
   return typeof value === 'string' && value !== '' ? value : undefined;
 }
 
+const texts = (...names: readonly string[]): Record<string, FileShape> =>
+  Object.fromEntries(names.map((name) => [name, 'string']));
+const clusterShape: FileShape = {
+  ...texts('server', 'tls-server-name', 'certificate-authority', 'certificate-authority-data'),
+  'insecure-skip-tls-verify': 'boolean',
+};
+const userShape: FileShape = texts(
+  'client-certificate',
+  'client-certificate-data',
+  'client-key',
+  'client-key-data',
+  'token',
+  'tokenFile',
+  'username',
+  'password',
+);
+const fileShape: FileShape = {
+  'current-context': 'string',
+  clusters: [{ name: 'string', cluster: clusterShape }],
+  users: [{ name: 'string', user: userShape }],
+  contexts: [{ name: 'string', context: texts('cluster', 'user') }],
+};
+
 type TextReader = (path: string) => Promise<string>;
 
 async function parseConfig(file: string, readText: TextReader): Promise<JsonObject> {
-  const { parse } = await import('yaml');
+  const { readYaml } = await import('../../api/yaml/read-yaml.ts');
   let config: unknown;
   try {
-    config = parse(await readText(file));
+    config = readYaml(await readText(file));
   } catch (err) {
     throw new OutgoingError('badConfig', `${file} cannot be read as a kubeconfig`, { cause: withoutQuote(err) });
   }
   if (!isJsonObject(config)) throw new OutgoingError('badConfig', `${file} is not a kubeconfig`);
+  const fault = shapeFault(config, fileShape, 'ignore');
+  if (fault !== undefined) throw new OutgoingError('badConfig', `${file}: ${fault.path}: ${fault.message}`);
   return config;
 }
 

@@ -1,6 +1,7 @@
 import { isJsonObject, type JsonObject, type JsonValue } from '../../../base/json.ts';
 import { parseDurationMs } from '../../../base/duration.ts';
 import { EncryptionError } from './transformer.ts';
+import { shapeFault, type FileShape } from '../../../api/file-shape.ts';
 
 export interface NamedKey {
   readonly name: string;
@@ -28,6 +29,27 @@ const keyBytes: Readonly<Record<'aescbc' | 'aesgcm' | 'secretbox', readonly numb
 };
 const defaultTimeoutMs = 3_000;
 
+const keysShape: FileShape = { keys: [{ name: 'string', secret: 'string' }] };
+const kmsShape: FileShape = {
+  apiVersion: 'string',
+  name: 'string',
+  cachesize: 'integer',
+  endpoint: 'string',
+  timeout: 'string',
+};
+const providerShape: FileShape = {
+  aesgcm: keysShape,
+  aescbc: keysShape,
+  secretbox: keysShape,
+  identity: {},
+  kms: kmsShape,
+};
+const fileShape: FileShape = {
+  kind: 'string',
+  apiVersion: 'string',
+  resources: [{ resources: ['string'], providers: [providerShape] }],
+};
+
 function bad(path: string, cause: string): EncryptionError {
   return new EncryptionError('badConfig', `encryption configuration: ${path}: ${cause}`);
 }
@@ -53,6 +75,8 @@ export function readEncryptionConfig(parsed: unknown): readonly ResourceEncrypti
   ) {
     throw bad('kind', 'the file must hold an EncryptionConfiguration of apiserver.config.k8s.io/v1');
   }
+  const fault = shapeFault(parsed, fileShape, 'reject');
+  if (fault !== undefined) throw bad(fault.path, fault.message);
   const entries = list(parsed['resources'], 'resources').map((entry, i) => readEntry(entry, `resources[${i}]`));
   const seen = new Set<string>();
   for (const name of entries.flatMap(({ resources }) => resources)) {
@@ -90,7 +114,13 @@ function readEntry(entry: JsonValue, path: string): ResourceEncryption {
 
 function readProvider(provider: JsonValue, path: string): EncryptionProvider {
   if (!isJsonObject(provider)) throw bad(path, 'must be an object');
-  const kinds = Object.keys(provider);
+  // `identity:` without `{}` is null, which names no provider.
+  const kinds = Object.keys(provider).filter((name) => provider[name] !== null);
+  if (kinds.length === 0)
+    throw bad(
+      path,
+      'Invalid value: provider does not contain any of the expected providers: KMS, AESGCM, AESCBC, Secretbox, Identity',
+    );
   const [kind] = kinds;
   if (kinds.length !== 1 || kind === undefined)
     throw bad(

@@ -186,7 +186,7 @@ describe('the configuration', () => {
 
   test('the error of an unreadable file does not quote its keys', async () => {
     const err: unknown = await open('keys:\n- name: a\n  secret: id: c2VjcmV0').catch((thrown: unknown) => thrown);
-    expect(inspect(err)).toMatch(/encryption configuration: .* at line 3, column/);
+    expect(inspect(err)).toMatch(/encryption configuration: yaml: line 3: /);
     expect(inspect(err)).not.toContain('c2VjcmV0');
   });
 

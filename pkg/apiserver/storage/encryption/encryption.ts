@@ -147,10 +147,10 @@ export class ConfiguredEncryption implements Encryption {
 }
 
 async function load(text: string, deps: EncryptionDeps): Promise<Loaded> {
-  const { parse } = await import('yaml');
+  const { readYaml, rejectRepeatedKeys } = await import('../../../api/yaml/read-yaml.ts');
   let parsed: unknown;
   try {
-    parsed = parse(text);
+    parsed = readYaml(text, rejectRepeatedKeys);
   } catch (err) {
     throw new EncryptionError('badConfig', `encryption configuration: ${withoutQuote(err).message}`);
   }
