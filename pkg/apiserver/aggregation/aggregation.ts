@@ -46,7 +46,7 @@ export async function buildAggregation(
   return {
     services: [aggregator.mirror, aggregator],
     identity: () => identity,
-    pages: (own) => aggregatedPages(own, aggregator, deps.logger),
+    pages: (own) => aggregatedPages(own, aggregator, deps),
     route: (exchange, own) => {
       if (!aggregator.hasRemote) return Promise.resolve(undefined);
       const found = registrationFor(exchange, aggregator);

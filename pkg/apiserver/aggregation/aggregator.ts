@@ -25,6 +25,7 @@ const group = 'apiregistration.k8s.io';
 const recheckMs = 30_000;
 const retry = { baseMs: 250, factor: 2, maxMs: 5_000, jitter: 0 };
 const callMs = 5_000;
+const documentMs = 15_000;
 /** Documents of remote servers are kept in memory, so their size is limited. */
 const documentBytesMax = 16 * 1024 * 1024;
 
@@ -171,7 +172,7 @@ export class Aggregator implements Runnable {
     const link = linkSignal(this.#stop.signal);
     const timer = this.#deps.clock.after(callMs, () => link.abort(new Error('timed out')));
     try {
-      const found = await checkAvailability(registration, this.servers, this.#deps.storage, link.signal);
+      const found = await checkAvailability(registration, this.servers, this.#deps, link.signal);
       await this.#record(registration, found);
       if (registration.service !== undefined)
         await this.#discover(registration, watched, found.status === 'True', link.signal);
@@ -227,6 +228,18 @@ export class Aggregator implements Runnable {
       }
     }
     if (before !== JSON.stringify([watched.resources, watched.stale])) this.#revision++;
+  }
+
+  /** Like `fetch`, with a time limit of its own: for a document that several clients wait for. */
+  async fetchShared(registration: Registration, path: string): Promise<JsonObject> {
+    const link = linkSignal(this.#stop.signal);
+    const timer = this.#deps.clock.after(documentMs, () => link.abort(new Error('timed out')));
+    try {
+      return await this.fetch(registration, path, link.signal);
+    } finally {
+      timer.cancel();
+      link.unlink();
+    }
   }
 
   /**

@@ -71,6 +71,14 @@ test('one good answer of several is enough', async () => {
   expect(await condition()).toMatchObject({ status: 'True', reason: 'Passed' });
 });
 
+test('a request that hangs does not keep the others from being sent', async () => {
+  let asked = 0;
+  peer.answer = () => (++asked === 1 ? new Promise(() => undefined) : { body: list });
+  await register();
+  await server.until(async () => (await condition())['status'] !== undefined);
+  expect(await condition()).toMatchObject({ status: 'True', reason: 'Passed' });
+});
+
 test('a request has the same id in the audit logs of both servers', async () => {
   await register();
   await until('True');

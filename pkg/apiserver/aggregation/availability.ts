@@ -9,6 +9,8 @@ import { dialText } from '../streams/kubelet-transport.ts';
 import { localAvailability, type Availability, type Registration } from './api-service.ts';
 import { readyEndpoints, type ReadyEndpoint } from '../services/ready-endpoints.ts';
 import { remoteHeaders, type RemoteServers, servicePortOf } from './remote-server.ts';
+import { sleep, type Clock } from '../../base/clock.ts';
+import { linkSignal } from '../../base/signals.ts';
 
 const passed: Availability = { status: 'True', reason: 'Passed', message: 'all checks passed' };
 
@@ -36,10 +38,10 @@ function no(reason: string, message: string): Availability {
 export async function checkAvailability(
   registration: Registration,
   servers: RemoteServers,
-  storage: Storage,
+  deps: { readonly storage: Storage; readonly clock: Clock },
   signal: AbortSignal,
 ): Promise<Availability> {
-  const found = await check(registration, servers, storage, signal);
+  const found = await check(registration, servers, deps, signal);
   noteAvailability(registration, found);
   return found;
 }
@@ -53,13 +55,13 @@ export function noteAvailability(registration: Registration, found: Availability
 async function check(
   registration: Registration,
   servers: RemoteServers,
-  storage: Storage,
+  deps: { readonly storage: Storage; readonly clock: Clock },
   signal: AbortSignal,
 ): Promise<Availability> {
   const { service } = registration;
   if (service === undefined) return localAvailability;
   const { namespace, name } = service;
-  const stored = await storage.get(storedAt('', 'services'), { namespace, name }, { match: 'any' });
+  const stored = await deps.storage.get(storedAt('', 'services'), { namespace, name }, { match: 'any' });
   if (stored === undefined)
     return no('ServiceNotFound', `service/${name} in ${JSON.stringify(namespace)} is not present`);
   const refusal =
@@ -68,7 +70,7 @@ async function check(
       : undefined;
   if (refusal !== undefined) return refusal;
   try {
-    await anyResponse(() => checkDiscovery(registration, servers, signal));
+    await anyResponse((own) => checkDiscovery(registration, servers, own), deps.clock, signal);
     return passed;
   } catch (err) {
     return no('FailedDiscoveryCheck', errorMessage(err).slice(0, messageCharsMax));
@@ -78,14 +80,30 @@ async function check(
 const messageCharsMax = 2048;
 const attemptsMax = 5;
 
-/** One response of several is enough: behind the Service there can be an endpoint that has just gone. */
-async function anyResponse(ask: () => Promise<void>): Promise<void> {
+/** A healthy server answers sooner, and is asked only once. */
+const headStartMs = 250;
+
+/**
+ * One response of several is enough: behind the Service there can be an endpoint that has just gone, and that rejects
+ * the connection or never answers.
+ */
+async function anyResponse(
+  ask: (signal: AbortSignal) => Promise<void>,
+  clock: Clock,
+  signal: AbortSignal,
+): Promise<void> {
+  const link = linkSignal(signal);
+  const first = ask(link.signal);
+  const waited = sleep(clock, headStartMs, { signal: link.signal });
   try {
-    await ask();
-  } catch {
-    await Promise.any(Array.from({ length: attemptsMax - 1 }, ask)).catch((err: unknown) => {
-      throw err instanceof AggregateError ? err.errors.at(-1) : err;
-    });
+    const isAnswered = await Promise.race([first.then(() => true), waited.then(() => false)]).catch(() => false);
+    if (isAnswered) return;
+    await Promise.any([first, ...Array.from({ length: attemptsMax - 1 }, () => ask(link.signal))]);
+  } catch (err) {
+    throw err instanceof AggregateError ? err.errors.at(-1) : err;
+  } finally {
+    link.abort();
+    link.unlink();
   }
 }
 
@@ -136,7 +154,7 @@ async function checkDiscovery(registration: Registration, servers: RemoteServers
       headers: { ...remoteHeaders(aggregatorUser), accept: 'application/json' },
       signal,
     });
-    void readToEnd(answer);
+    await readToEnd(answer);
     const { status } = answer;
     if (status < 200 || status >= 300) throw new Error(`bad status from ${url}: ${status}`);
   } catch (err) {

@@ -1,6 +1,6 @@
 import { withoutTrailingSlashes } from '../../api/text.ts';
 import { sha512Hex } from '../../base/digest.ts';
-import { errorMessage } from '../../base/errors.ts';
+import type { Clock } from '../../base/clock.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { negotiate } from '../answers/negotiate.ts';
@@ -10,6 +10,7 @@ import type { SitePage } from '../site/site.ts';
 import type { Aggregator } from './aggregator.ts';
 import type { Registration } from './api-service.ts';
 import { mergeDiscoveryList, mergedGroup, mergeGroupList, mergeOpenApiIndex, mergeSwagger } from './merge.ts';
+import { DocumentCache } from './document-cache.ts';
 
 /** Replaces the body of a page, with a matching ETag. */
 function withTag(
@@ -39,9 +40,9 @@ function parsed(answer: Answer | undefined): JsonObject | undefined {
 export function aggregatedPages(
   pages: readonly SitePage[],
   aggregator: Aggregator,
-  logger: Logger,
+  deps: { readonly logger: Logger; readonly clock: Clock },
 ): readonly SitePage[] {
-  const documents = new RemoteDocuments(aggregator, logger);
+  const documents = new RemoteDocuments(aggregator, deps);
   const wrap: Readonly<Record<string, (page: SitePage, exchange: Exchange) => Promise<Answer | undefined>>> = {
     '/apis': groupsPage(aggregator),
     '/openapi/v2': (page, exchange) => documents.swagger(page, exchange),
@@ -95,14 +96,13 @@ export async function remoteGroup(
 
 const protobufType = 'application/com.github.proto-openapi.spec.v2.v1.0+protobuf';
 
-/** Caches the OpenAPI documents of other servers until discovery changes. */
+/** Adds the OpenAPI documents of other servers to those of this one. */
 class RemoteDocuments {
   readonly #aggregator: Aggregator;
-  readonly #logger: Logger;
-  readonly #kept = new Map<string, { readonly revision: number; readonly document: JsonObject | undefined }>();
-  constructor(aggregator: Aggregator, logger: Logger) {
+  readonly #cache: DocumentCache;
+  constructor(aggregator: Aggregator, deps: { readonly logger: Logger; readonly clock: Clock }) {
     this.#aggregator = aggregator;
-    this.#logger = logger;
+    this.#cache = new DocumentCache(aggregator, deps);
   }
 
   get #remote(): readonly Registration[] {
@@ -111,27 +111,11 @@ class RemoteDocuments {
       .filter(({ available }) => available);
   }
 
-  async #document(registration: Registration, path: string, signal: AbortSignal): Promise<JsonObject | undefined> {
-    const key = `${registration.name} ${path}`;
-    const { revision } = this.#aggregator;
-    const known = this.#kept.get(key);
-    if (known?.revision === revision) return known.document;
-    const document = await this.#aggregator.fetch(registration, path, signal).catch((err: unknown) => {
-      this.#logger.debug(
-        { apiService: registration.name, path, cause: errorMessage(err) },
-        'fetching an OpenAPI document failed',
-      );
-      return undefined;
-    });
-    this.#kept.set(key, { revision, document });
-    return document;
-  }
-
   async swagger(page: SitePage, exchange: Exchange): Promise<Answer | undefined> {
     const others = await Promise.all(
       this.#remote.map(async (registration) => ({
         registration,
-        document: await this.#document(registration, '/openapi/v2', exchange.cancellation.signal),
+        document: await this.#cache.get(registration, '/openapi/v2'),
       })),
     );
     const present = others.flatMap(({ registration: { group, version }, document }) =>
@@ -152,8 +136,10 @@ class RemoteDocuments {
     const own = parsed(answer);
     if (answer?.kind !== 'bytes' || own === undefined) return answer;
     const added: Record<string, JsonValue> = {};
-    for (const registration of this.#remote) {
-      const index = await this.#document(registration, '/openapi/v3', exchange.cancellation.signal);
+    const remote = this.#remote;
+    const indexes = await Promise.all(remote.map((registration) => this.#cache.get(registration, '/openapi/v3')));
+    for (const [i, registration] of remote.entries()) {
+      const index = indexes[i];
       const path = `apis/${registration.group}/${registration.version}`;
       const row = isJsonObject(index?.['paths']) ? index['paths'][path] : undefined;
       if (row !== undefined) added[path] = row;

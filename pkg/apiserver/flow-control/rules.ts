@@ -119,5 +119,6 @@ function resourceRuleMatches(rule: JsonObject, info: RequestInfo): boolean {
 }
 
 function urlMatches(pattern: string, path: string): boolean {
-  return pattern === '*' || pattern === path || (pattern.endsWith('/*') && path.startsWith(pattern.slice(0, -1)));
+  const prefix = pattern.endsWith('*') ? pattern.slice(0, -1) : pattern;
+  return pattern === '*' || pattern === path || path.startsWith(prefix.endsWith('/') ? prefix : `${prefix}/`);
 }

@@ -77,7 +77,7 @@ export function translateCommand(
           if (stdin?.write(payload) === false) client.pause();
           return;
         case channels.resize:
-          resize?.write(payload);
+          if (resize?.write(payload) === false) client.pause();
           return;
         case channels.close:
           if (payload[0] === channels.stdin) stdin?.end();

@@ -1,6 +1,7 @@
 import type { JsonObject } from '../../base/json.ts';
 import type { Target } from '../objects/target.ts';
 import { subresourceRow } from '../resources/served-resource.ts';
+import { isSet } from './pod-location.ts';
 
 const switches = ['stdin', 'stdout', 'stderr', 'tty'];
 
@@ -19,7 +20,7 @@ export function connectOptions({
     .map(Number)
     .filter(Number.isInteger);
   const container = query.get('container') ?? '';
-  const on = switches.filter((name) => ['1', 'true'].includes(query.get(name) ?? ''));
+  const on = switches.filter((name) => isSet(query, name));
   return {
     kind,
     apiVersion: served.apiVersion,

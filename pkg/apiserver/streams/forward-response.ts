@@ -47,7 +47,7 @@ export async function forwardResponse(
     if (!originHeaders.includes(name)) response.setHeader(name, value);
   const { location } = answer.headers;
   const encoded = (answer.headers['content-encoding'] ?? '').toLowerCase();
-  const encoding = encodings[encoded];
+  const encoding = Object.hasOwn(encodings, encoded) ? encodings[encoded] : undefined;
   const isPage = (answer.headers['content-type'] ?? '').split(';')[0]?.trim() === 'text/html';
   let body: AsyncIterable<Buffer> = answer.body;
   if (location !== undefined) response.setHeader('location', linkTarget(location, page));

@@ -113,7 +113,7 @@ export class HtmlLinks {
   }
 
   #changed(text: string, start: number, { name, values, end }: Tag): string {
-    const attributes = linkAttributes[name] ?? [];
+    const attributes = (Object.hasOwn(linkAttributes, name) ? linkAttributes[name] : undefined) ?? [];
     let out = '';
     let at = start;
     for (const value of values) {

@@ -66,8 +66,9 @@ export class KubeletTransport {
     return kubeletEndpoint(stored.object, nodeName, this.#addressTypes);
   }
 
-  send(endpoint: KubeletEndpoint, request: KubeletRequest): Promise<OutgoingAnswer> {
-    return this.#deps.outgoing.send({ ...request, ...endpoint, tls: this.identity });
+  send(endpoint: KubeletEndpoint, request: KubeletRequest, skipVerify = false): Promise<OutgoingAnswer> {
+    const tls = skipVerify ? { ...this.identity, insecure: true } : this.identity;
+    return this.#deps.outgoing.send({ ...request, ...endpoint, tls });
   }
 
   upgrade(endpoint: KubeletEndpoint, request: KubeletRequest): Promise<OutgoingAnswer | Upgraded> {
@@ -84,7 +85,7 @@ export function dialText({ host, port }: KubeletEndpoint, err: Error): string {
     ENETUNREACH: 'connect: network is unreachable',
     ETIMEDOUT: 'i/o timeout',
   };
-  return `dial tcp ${host}:${port}: ${texts[code] ?? err.message}`;
+  return `dial tcp ${host.includes(':') ? `[${host}]` : host}:${port}: ${texts[code] ?? err.message}`;
 }
 
 export function kubeletEndpoint(node: JsonObject, name: string, addressTypes: readonly string[]): KubeletEndpoint {

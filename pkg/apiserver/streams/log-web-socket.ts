@@ -19,7 +19,7 @@ export function logProtocol(request: IncomingMessage): string {
   if (!isWebSocket(request))
     throw badRequest('logs can be read over a WebSocket, not over another upgraded connection');
   const offered = offeredProtocols(request);
-  const chosen = offered.length === 0 ? '' : offered.find((name) => name !== '' && name in protocols);
+  const chosen = offered.length === 0 ? '' : offered.find((name) => name !== '' && Object.hasOwn(protocols, name));
   if (chosen === undefined)
     throw badRequest(
       `requested protocol(s) are not supported: [${offered.join(' ')}]; supports [${Object.keys(protocols).join(' ')}]`,

@@ -5,7 +5,7 @@ import { ApiError, notFound, resourceName } from '../contracts/api-error.ts';
 import type { ConnectHandler, ConnectRequest } from '../contracts/handlers.ts';
 import { dialText, type KubeletTransport } from './kubelet-transport.ts';
 import { logProtocol, sendLog } from './log-web-socket.ts';
-import { chooseContainer, logQuery } from './pod-location.ts';
+import { chooseContainer, isSet, logQuery } from './pod-location.ts';
 import { backendError, bodyText, copyBody } from './respond.ts';
 import type { HttpResponse } from '../contracts/http.ts';
 import type { OutgoingAnswer } from '../contracts/outgoing.ts';
@@ -40,7 +40,7 @@ export class LogHandler implements ConnectHandler {
     const endpoint = await this.#transport.locate(pod.spec.nodeName as string);
     const path = `/containerLogs/${namespace}/${name}/${container}${kubeletQuery === '' ? '' : `?${kubeletQuery}`}`;
     const answer = await this.#transport
-      .send(endpoint, { method: 'GET', path, headers: {}, signal })
+      .send(endpoint, { method: 'GET', path, headers: {}, signal }, isSet(query, 'insecureSkipTLSVerifyBackend'))
       .catch((err: unknown) => {
         const url = `https://${endpoint.host}:${endpoint.port}${path}`;
         throw new ApiError(500, '', `Get "${url}": ${dialText(endpoint, err as Error)}`);

@@ -29,7 +29,7 @@ export function assignedNode(pod: Pod): string {
 }
 
 /** Parses a boolean query parameter: only `0` and `false` mean false. */
-function isSet(query: URLSearchParams, name: string, absent = false): boolean {
+export function isSet(query: URLSearchParams, name: string, absent = false): boolean {
   const value = query.get(name);
   return value === null ? absent : value !== '0' && value.toLowerCase() !== 'false';
 }

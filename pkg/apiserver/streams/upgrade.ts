@@ -60,7 +60,8 @@ export function splice(client: Duplex, clientHead: Buffer, backend: Duplex, back
     const watch = (one: Duplex, other: Duplex): void => {
       one.on('error', () => other.destroy());
       one.on('close', () => {
-        other.end();
+        // Without a reader it would never see its own end.
+        other.end().resume();
         open--;
         if (open === 0) resolve();
       });
