@@ -1,4 +1,5 @@
 import type { JsonObject, JsonValue } from '../base/json.ts';
+import type { Steps } from '../base/work.ts';
 
 /** One cause of a 422, in upstream's words: `reason` is the StatusCause reason. */
 export interface FieldError {
@@ -59,6 +60,15 @@ export interface KindBehavior {
   readonly validate?: (object: JsonObject) => readonly FieldError[];
   readonly validateUpdate?: (object: JsonObject, old: JsonObject) => readonly FieldError[];
   readonly validateStatusUpdate?: (object: JsonObject, old: JsonObject) => readonly FieldError[];
+  /**
+   * For kinds whose validation can take long: does what `validate`, `validateUpdate` or `validateStatusUpdate` does, and
+   * can pause. The API server calls it in their place.
+   */
+  readonly validateInSteps?: (
+    object: JsonObject,
+    old: JsonObject | undefined,
+    part: 'object' | 'status',
+  ) => Steps<readonly FieldError[]>;
   /** Returns the texts of Warning headers. */
   readonly warnings?: (object: JsonObject, old?: JsonObject) => readonly string[];
   /** Like `warnings`, for writes to a subresource; most kinds have none. */

@@ -8,13 +8,37 @@ import type { FieldError } from './behavior.ts';
 import { checkDomainPath } from './names.ts';
 import { quoteAsGo } from './text.ts';
 import { sameTyped } from '../base/same-json.ts';
+import { spend } from '../base/work.ts';
+
+/** The first errors of the validation that `noteErrors` runs. */
+let noted: FieldError[] | undefined;
+/** A response lists no more causes. */
+export const fieldErrorsMax = 1000;
+
+/** Counts an error as work: a small body can have millions of errors, or errors that repeat a long name. */
+export function counted(error: FieldError): FieldError {
+  if (noted !== undefined && noted.length < fieldErrorsMax) noted.push(error);
+  spend(errorSteps + (error.field.length + error.message.length) / 8);
+  return error;
+}
+const errorSteps = 20;
+
+/** Runs a validation and adds its first errors to `errors` as they are made, for when it does not get to its end. */
+export function noteErrors<T>(errors: FieldError[], validate: () => T): T {
+  noted = errors;
+  try {
+    return validate();
+  } finally {
+    noted = undefined;
+  }
+}
 
 export function invalid(field: string, value: unknown, detail: string): FieldError {
-  return {
+  return counted({
     reason: 'FieldValueInvalid',
     field,
     message: `Invalid value: ${valueText(value)}${detail === '' ? '' : `: ${detail}`}`,
-  };
+  });
 }
 
 /** Makes one error of each message of a name check. */
@@ -24,56 +48,56 @@ export function invalidAll(field: string, value: unknown, details: readonly stri
 
 /** Makes an error for an invalid value that the message does not repeat. */
 export function invalidHidden(field: string, detail: string): FieldError {
-  return { reason: 'FieldValueInvalid', field, message: `Invalid value: ${detail}` };
+  return counted({ reason: 'FieldValueInvalid', field, message: `Invalid value: ${detail}` });
 }
 
 export function required(field: string, detail = ''): FieldError {
-  return {
+  return counted({
     reason: 'FieldValueRequired',
     field,
     message: detail === '' ? 'Required value' : `Required value: ${detail}`,
-  };
+  });
 }
 
 export function forbidden(field: string, detail: string): FieldError {
-  return { reason: 'FieldValueForbidden', field, message: `Forbidden: ${detail}` };
+  return counted({ reason: 'FieldValueForbidden', field, message: `Forbidden: ${detail}` });
 }
 
 export function duplicate(field: string, value: unknown): FieldError {
-  return { reason: 'FieldValueDuplicate', field, message: `Duplicate value: ${valueText(value)}` };
+  return counted({ reason: 'FieldValueDuplicate', field, message: `Duplicate value: ${valueText(value)}` });
 }
 
 export function valueNotFound(field: string, value: unknown): FieldError {
-  return { reason: 'FieldValueNotFound', field, message: `Not found: ${valueText(value)}` };
+  return counted({ reason: 'FieldValueNotFound', field, message: `Not found: ${valueText(value)}` });
 }
 
 export function notSupported(field: string, value: unknown, supported: readonly string[]): FieldError {
   const list =
     supported.length === 0 ? '' : `: supported values: ${supported.map((item) => quoteAsGo(item)).join(', ')}`;
-  return { reason: 'FieldValueNotSupported', field, message: `Unsupported value: ${valueText(value)}${list}` };
+  return counted({ reason: 'FieldValueNotSupported', field, message: `Unsupported value: ${valueText(value)}${list}` });
 }
 
 export function tooLong(field: string, maxBytes: number): FieldError {
-  return {
+  return counted({
     reason: 'FieldValueTooLong',
     field,
     message:
       maxBytes < 0
         ? 'Too long: value is too long'
         : `Too long: may not be more than ${String(maxBytes)} byte${maxBytes === 1 ? '' : 's'}`,
-  };
+  });
 }
 
 export function tooMany(field: string, actual: number, max: number): FieldError {
-  return {
+  return counted({
     reason: 'FieldValueTooMany',
     field,
     message: `Too many: ${String(actual)}: must have at most ${String(max)} item${max === 1 ? '' : 's'}`,
-  };
+  });
 }
 
 export function internalFieldError(field: string, detail: string): FieldError {
-  return { reason: 'InternalError', field, message: `Internal error: ${detail}` };
+  return counted({ reason: 'InternalError', field, message: `Internal error: ${detail}` });
 }
 
 /** Formats a value for a message: strings quoted, everything else as JSON. */

@@ -9,6 +9,8 @@
  * capped at 2^63 - 1.
  */
 import { BoundedCache } from '../base/bounded-cache.ts';
+import { ownText } from '../base/own-text.ts';
+import { spend } from '../base/work.ts';
 
 export type QuantityFormat = 'DecimalSI' | 'BinarySI' | 'DecimalExponent';
 
@@ -83,7 +85,7 @@ export function parseQuantity(text: string | number): ParsedQuantity {
   const source = String(text);
   const known = parsed.get(source);
   if (known !== undefined) return known;
-  const quantity = readQuantity(source);
+  const quantity = readQuantity(ownText(source));
   parsed.set(source, quantity);
   return quantity;
 }
@@ -97,6 +99,7 @@ function readQuantity(source: string): ParsedQuantity {
   const digits = `${whole.replace(/^0+/, '') || '0'}${fraction}`;
   // value = digits * 10^(exponent - fraction digits) * 2^bits, here in units of 10^-9.
   const scale = exponent - fraction.length + 9;
+  spend(20 + (digits.length + Math.abs(scale)) / 8);
   let nano = BigInt(digits) << bits;
   if (scale >= 0) nano *= 10n ** BigInt(scale);
   else {
@@ -174,6 +177,7 @@ export function formatQuantity({ nano, format }: Quantity): string {
   let mantissa = nano;
   let exponent = -9;
   while (mantissa % 1000n === 0n && (exponent < 18 || format === 'DecimalExponent')) {
+    spend(2);
     mantissa /= 1000n;
     exponent += 3;
   }

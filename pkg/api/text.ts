@@ -1,5 +1,6 @@
 /** Byte lengths, key order and quoting of strings. */
 import { byteOrdered } from '../base/bytes.ts';
+import { spend } from '../base/work.ts';
 
 /** Returns the length in UTF-8 bytes. */
 export function byteLength(text: string): number {
@@ -23,19 +24,23 @@ export function sortedKeys(map: object): string[] {
 
 /** Quotes a string as Go's %q does. */
 export function quoteAsGo(text: string): string {
-  let out = '"';
-  for (const character of text) {
-    const code = character.codePointAt(0) ?? 0;
-    if (character === '"' || character === '\\') out += `\\${character}`;
-    else if (character === '\n') out += '\\n';
-    else if (character === '\t') out += '\\t';
-    else if (character === '\r') out += '\\r';
-    else if (code === 7) out += '\\a';
-    else if (code === 8) out += '\\b';
-    else if (code === 11) out += '\\v';
-    else if (code === 12) out += '\\f';
-    else if (code < 0x20 || code === 0x7f) out += `\\x${code.toString(16).padStart(2, '0')}`;
-    else out += character;
-  }
-  return `${out}"`;
+  spend(2 + text.length / 8);
+  if (!differsFromJson.test(text)) return JSON.stringify(text);
+  spend(text.length);
+  return `"${text.replace(needsEscape, (character) => escapes[character] ?? `\\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`)}"`;
 }
+
+/** Control characters without the same escape in JSON, and surrogates. */
+const differsFromJson = /[^\t\n\f\r\x20-\x7e\x80-\ud7ff\ue000-\uffff]/;
+const needsEscape = /[^\x20\x21\x23-\x5b\x5d-\x7e\x80-\uffff]/g;
+const escapes: Readonly<Record<string, string>> = {
+  '"': '\\"',
+  '\\': '\\\\',
+  '\n': '\\n',
+  '\t': '\\t',
+  '\r': '\\r',
+  '\x07': '\\a',
+  '\b': '\\b',
+  '\v': '\\v',
+  '\f': '\\f',
+};

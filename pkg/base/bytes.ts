@@ -28,9 +28,7 @@ export function compareUtf8(left: string, right: string): number {
  */
 export function byteOrdered(texts: string[]): string[] {
   if (texts.length < 2) return texts;
-  return texts.some((text) => /[\ud800-\uffff]/.test(text))
-    ? texts.sort((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)))
-    : texts.sort();
+  return texts.some((text) => /[\ud800-\uffff]/.test(text)) ? texts.sort(compareUtf8) : texts.sort();
 }
 
 /**

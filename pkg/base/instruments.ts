@@ -1,4 +1,5 @@
 import type { Clock } from './clock.ts';
+import { ownText } from './own-text.ts';
 
 /**
  * What a process counts and times for its /metrics, which a `Registry` prints. Names and labels are upstream's, because
@@ -59,6 +60,10 @@ export function instruments(): readonly Instrument[] {
   return all;
 }
 
+/** Series of one instrument beyond this share one series, whose labels are all `other`. */
+export const seriesMax = 10_000;
+const labelLengthMax = 512;
+
 /** Values by the values of their labels. */
 class Cells<T> {
   readonly #names: readonly string[];
@@ -75,9 +80,11 @@ class Cells<T> {
     const key = values.join('\0');
     let found = this.#cells.get(key);
     if (found === undefined) {
-      const labels = Object.fromEntries(this.#names.map((name, index) => [name, values[index] ?? '']));
+      const isExcess = this.#cells.size >= seriesMax || values.some((value) => value.length > labelLengthMax);
+      if (isExcess && values.some((value) => value !== 'other')) return this.of(values.map(() => 'other'));
+      const labels = Object.fromEntries(this.#names.map((name, index) => [name, ownText(values[index] ?? '')]));
       found = { labels, cell: this.#make() };
-      this.#cells.set(key, found);
+      this.#cells.set(ownText(key), found);
     }
     return found.cell;
   }

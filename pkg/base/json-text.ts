@@ -63,11 +63,11 @@ const markup = ['<', '>', '&', '\u2028', '\u2029'];
 
 /** Escapes the characters of a JSON text that are special in HTML or JavaScript. */
 export function markupSafe(json: string): string {
-  if (!markup.some((character) => json.includes(character))) return json;
-  return json.replace(
-    /[<>&\u2028\u2029]/g,
-    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  );
+  let safe = json;
+  for (const character of markup)
+    if (safe.includes(character))
+      safe = safe.split(character).join(`\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
+  return safe;
 }
 
 const keptTexts = new WeakMap<object, string>();

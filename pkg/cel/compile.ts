@@ -3,17 +3,21 @@ import { estimateCost } from './check/estimate.ts';
 import { validateLiterals } from './check/literal-rules.ts';
 import type { Environment } from './environment.ts';
 import { CelError } from './errors.ts';
-import type { Frame } from './evaluate/frame.ts';
+import { costExceeded, type Frame } from './evaluate/frame.ts';
 import { plan } from './evaluate/plan.ts';
 import { Scope } from './evaluate/scope.ts';
 import type { EvaluateOptions, EvaluationOutcome, Program } from './program.ts';
-import { parse } from './syntax/parser.ts';
+import { parse, sourceSizeMax } from './syntax/parser.ts';
 import { Problems } from './syntax/problems.ts';
 import { dynType } from './types.ts';
 import { type CelValue, Failure, type Outcome } from './values.ts';
+import { spend, withinWork, WorkLimitError } from '../base/work.ts';
 /** Limits of the cost of one evaluation, and of all evaluations of a request. */
 export const perCallCostLimit = 1_000_000;
 export const runtimeCostBudget = 10_000_000;
+
+const compileSteps = 200;
+const stepsPerCharacter = 12;
 
 export interface CompileOptions {
   /** Computes literals at compile time, so that they cost nothing. Default true, as in the API server. */
@@ -25,6 +29,7 @@ export interface CompileOptions {
  * <input>:1:6: undeclared reference to 'foo' (in container '')` with the line and a caret below it.
  */
 export function compile(source: string, environment: Environment, options: CompileOptions = {}): Program {
+  spend(compileSteps + stepsPerCharacter * Math.min(source.length, sourceSizeMax));
   const root = parse(source, environment.macros);
   const problems = new Problems(source);
   const checked = check(root, environment, problems);
@@ -87,13 +92,17 @@ class CompiledProgram implements Program {
     for (const [name, slot] of this.#globals) slots[slot] = Object.hasOwn(bindings, name) ? bindings[name] : undefined;
     const frame: Frame = { slots, cost: 0, limit: options.costLimit ?? Number.POSITIVE_INFINITY };
     try {
-      const value = this.#run(frame);
+      const value =
+        options.costLimit === undefined ? this.#run(frame) : withinWork(() => this.#run(frame), options.meter);
       if (value instanceof Failure) return { kind: 'error', code: 'runtime', message: value.message, cost: frame.cost };
       return { kind: 'value', value, cost: frame.cost };
     } catch (thrown) {
       if (thrown instanceof CelError && (thrown.code === 'cost' || thrown.code === 'runtime')) {
         return { kind: 'error', code: thrown.code, message: thrown.message, cost: frame.cost };
       }
+      // Upstream's costs leave out much work, such as comparing nested lists.
+      if (thrown instanceof WorkLimitError)
+        return { kind: 'error', code: 'cost', message: costExceeded, cost: frame.limit + 1 };
       // Thrown by the engine when a value is nested too deeply for the stack, or when a string exceeds the engine's
       // limit.
       if (thrown instanceof RangeError)

@@ -10,6 +10,8 @@ export interface CostEstimate {
 export interface EvaluateOptions {
   /** The cost at which evaluation stops with code `cost`. Absent: no limit. */
   readonly costLimit?: number;
+  /** Gets the steps of work (see base/work.ts) of an evaluation with a cost limit. */
+  readonly meter?: { steps?: number };
 }
 
 /** A compiled expression: immutable, reusable, and without state between evaluations. */

@@ -5,6 +5,7 @@ import { hasCode } from './client-error.ts';
 import { EventQueue } from './event-queue.ts';
 import type { ApiObject } from './resource.ts';
 import { events } from './resources.ts';
+import { ownText } from '../base/own-text.ts';
 
 export interface EventText {
   readonly type: 'Normal' | 'Warning';
@@ -70,7 +71,10 @@ export class EventRecorder {
   }
 
   /** `regarding` is an object, or a reference to one (with a fieldPath, for a container). */
-  record(regarding: ApiObject | ObjectReference, text: EventText): void {
+  record(regarding: ApiObject | ObjectReference, given: EventText): void {
+    // Messages are remembered, and some quote the output of a container.
+    const text =
+      given.message.length > messageMax ? { ...given, message: ownText(given.message.slice(0, messageMax)) } : given;
     const reference = 'metadata' in regarding ? referenceTo(regarding) : regarding;
     const target = `${reference.kind}/${reference.namespace ?? ''}/${reference.name ?? ''}/${reference.uid ?? ''}`;
     const combined = this.#combine(target, reference, text);

@@ -3,11 +3,13 @@ import { isJsonNumber, isJsonObject, type JsonObject, type JsonValue } from '../
 import { elementText, fieldElement, itemElement } from './path-element.ts';
 import { shapeFor, type ListShape, type MapShape, type ScalarShape, type Shape } from './schema.ts';
 import { keysOf } from './values.ts';
+import { spend } from '../../base/work.ts';
 
 /** Returns undefined when the configuration is valid, else every error, one to a line when there are several. */
 export function appliedFault(shape: Shape, object: JsonObject): string | undefined {
   const faults: string[] = [];
   check(faults, '', shape, object);
+  for (const fault of faults) spend(20 + fault.length / 4);
   if (faults.length <= 1) return faults[0];
   return ['errors:', ...faults.map((fault) => `  ${fault}`)].join('\n');
 }

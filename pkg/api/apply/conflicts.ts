@@ -4,6 +4,7 @@ import { ApplyError } from './errors.ts';
 import { hasPath, newDraft, insert, pathsOf, type FieldSet } from './field-set.ts';
 import type { ManagerName } from './managers.ts';
 import { pathText, type Path } from './path-element.ts';
+import { fieldErrorsMax } from '../field-errors.ts';
 
 export interface Conflict {
   readonly id: string;
@@ -35,7 +36,8 @@ function ownerText({ manager, operation, apiVersion, subresource }: ManagerName)
   return `${quoteAsGo(manager)}${subresource === '' ? '' : ` with subresource ${quoteAsGo(subresource)}`}${operation === 'Update' ? ` using ${apiVersion}` : ''}`;
 }
 
-export function conflictError(conflicts: readonly Conflict[]): ApplyError {
+export function conflictError(all: readonly Conflict[]): ApplyError {
+  const conflicts = all.slice(0, fieldErrorsMax);
   const causes = conflicts.map(({ owner, path }) => ({
     message: `conflict with ${ownerText(owner)}`,
     field: pathText(path),
@@ -50,9 +52,5 @@ export function conflictError(conflicts: readonly Conflict[]): ApplyError {
     last = id;
     lines.push(`- ${pathText(path)}`);
   }
-  return new ApplyError(
-    'conflict',
-    `Apply failed with ${String(conflicts.length)} conflicts: ${lines.join('\n')}`,
-    causes,
-  );
+  return new ApplyError('conflict', `Apply failed with ${String(all.length)} conflicts: ${lines.join('\n')}`, causes);
 }

@@ -25,6 +25,7 @@ import {
 } from './managers.ts';
 import { applyOwnership, updateOwnership, type FieldFilter, type Versions, type WriteContext } from './ownership.ts';
 import type { Shape } from './schema.ts';
+import type { Steps } from '../../base/work.ts';
 
 /** The writer, the kind and the request's subresource. */
 export interface WriteScope {
@@ -82,26 +83,26 @@ function startingManagers(scope: WriteScope, before: JsonValue | undefined, afte
  * Returns the managed fields after a write that is no apply. An existing object without managed fields stays without:
  * only an apply starts to track it. `sent` is the client's metadata.managedFields, `stored` those of the object before.
  */
-export function trackUpdate(
+export function* trackUpdate(
   scope: WriteScope,
   before: JsonObject,
   after: JsonObject,
   fields: { readonly stored: JsonValue | undefined; readonly sent: JsonValue | undefined },
-): ManagedFields {
+): Steps<ManagedFields> {
   const managers = startingManagers(scope, fields.stored, fields.sent);
   const exists = typeof metadataOf(before)['uid'] === 'string';
   if (managers.size === 0 && exists) return undefined;
-  return encodeManagers(
-    poolUpdaters(
-      updateOwnership(
-        contextOf(scope, writerOf(scope, 'Update')),
-        withoutManagedFields(before),
-        withoutManagedFields(after),
-        managers,
-        scope.now,
-      ),
-    ),
+  yield;
+  const writing = contextOf(scope, writerOf(scope, 'Update'));
+  const next = yield* updateOwnership(
+    writing,
+    withoutManagedFields(before),
+    withoutManagedFields(after),
+    managers,
+    scope.now,
   );
+  yield;
+  return encodeManagers(poolUpdaters(next));
 }
 
 export interface AppliedResult {
@@ -115,32 +116,38 @@ export interface AppliedResult {
  * kind or with managedFields, internal for one that does not fit the schema, conflict for fields of other managers that
  * it would change, unless `force`.
  */
-export function applyConfiguration(
+export function* applyConfiguration(
   scope: WriteScope,
   live: JsonObject,
   applied: JsonObject,
   options: { readonly force: boolean; readonly empty: JsonObject },
-): AppliedResult {
+): Steps<AppliedResult> {
   checkApplied(scope, applied);
+  yield;
   const before = withoutManagedFields(live);
   let managers = decodeManagers(metadataOf(live)['managedFields']);
   if (managers === undefined)
     throw new ApplyError('internal', 'failed to decode managed fields: the stored entries cannot be read');
   if (managers.size === 0) {
     const first = contextOf(scope, writerOf(scope, 'Update', firstManager));
-    managers = poolUpdaters(updateOwnership(first, withoutManagedFields(options.empty), before, managers, scope.now));
+    managers = poolUpdaters(
+      yield* updateOwnership(first, withoutManagedFields(options.empty), before, managers, scope.now),
+    );
   }
+  yield;
   const writing = contextOf(scope, writerOf(scope, 'Apply'));
-  let result = applyOwnership(writing, before, applied, managers, { force: options.force, now: scope.now });
+  let result = yield* applyOwnership(writing, before, applied, managers, { force: options.force, now: scope.now });
   if (result.kind === 'conflict') {
     if (scope.manager !== migratingManager) throw conflictError(result.conflicts);
     const allowed = fieldsOfLastApplied(scope.shape, before, scope.apiVersion);
     const contested = withoutAllowed(result.conflicts, allowed);
     if (!isEmpty(difference(pathsOfConflicts(result.conflicts), allowed))) throw conflictError(contested);
-    result = applyOwnership(writing, before, applied, managers, { force: true, now: scope.now });
+    result = yield* applyOwnership(writing, before, applied, managers, { force: true, now: scope.now });
     if (result.kind === 'conflict') throw conflictError(result.conflicts);
   }
+  yield;
   const managedFields = encodeManagers(result.managers);
+  yield;
   const object =
     scope.manager === migratingManager ? withLastApplied(result.object ?? before, applied) : (result.object ?? before);
   return object === before ? { managedFields } : { object, managedFields };

@@ -8,6 +8,7 @@
  * No child is empty. Sets are immutable; an operation that changes nothing returns the set it was given.
  */
 import type { Path } from './path-element.ts';
+import { spend } from '../../base/work.ts';
 
 export interface FieldSet {
   readonly members: ReadonlySet<string>;
@@ -30,6 +31,7 @@ export function newDraft(): FieldSetDraft {
 export function insert(draft: FieldSetDraft, path: Path): void {
   const last = path.at(-1);
   if (last === undefined) return;
+  spend(1 + path.length / 8);
   let node = draft;
   for (let depth = 0; depth < path.length - 1; depth++) {
     const element = path[depth] as string;
@@ -59,6 +61,7 @@ export function hasPath(set: FieldSet, path: Path): boolean {
 export function union(a: FieldSet, b: FieldSet): FieldSet {
   if (a === b || isEmpty(b)) return a;
   if (isEmpty(a)) return b;
+  spend(a.children.size + a.members.size + b.members.size);
   const children = new Map(a.children);
   let same = true;
   for (const [element, child] of b.children) {
@@ -79,6 +82,7 @@ type Below = 'keep' | 'drop';
 /** Goes through `b`, which is small in most uses, and copies a set only when it changes. */
 function subtract(a: FieldSet, b: FieldSet, below: Below): FieldSet {
   if (isEmpty(b) || isEmpty(a)) return a;
+  spend((b.members.size + b.children.size) / 4);
   let members: Set<string> | undefined;
   let children: Map<string, FieldSet> | undefined;
   for (const element of b.members) {
@@ -137,6 +141,7 @@ export function sameFields(a: FieldSet, b: FieldSet): boolean {
 export function* pathsOf(set: FieldSet, prefix: Path = []): Generator<Path> {
   const elements = new Set([...set.members, ...set.children.keys()]);
   for (const element of elements) {
+    spend(5 + prefix.length);
     const path = [...prefix, element];
     if (set.members.has(element)) yield path;
     const child = set.children.get(element);

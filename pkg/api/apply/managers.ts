@@ -8,6 +8,7 @@ import { jsonText } from '../../base/json-text.ts';
 import { parseTime } from '../meta/time.ts';
 import { isEmpty, union, type FieldSet } from './field-set.ts';
 import { formatFields, parseFields } from './fields-v1.ts';
+import { spend } from '../../base/work.ts';
 
 export type ManagerOperation = 'Apply' | 'Update';
 
@@ -65,6 +66,7 @@ export function decodeManagers(entries: JsonValue | undefined): Managers | undef
   if (!Array.isArray(entries)) return managers;
   for (const entry of entries as readonly JsonValue[]) {
     if (!isJsonObject(entry)) return undefined;
+    spend(100);
     const { operation, apiVersion, fieldsType, fieldsV1 } = entry;
     if (
       (operation !== 'Apply' && operation !== 'Update') ||

@@ -6,7 +6,7 @@ import { canonicalObject, decodeTyped } from '../decode/decode.ts';
 import { parsedValue } from '../decode/json-text.ts';
 import { metadataOf } from '../meta/accessors.ts';
 import { ApplyError } from './errors.ts';
-import { applyConfiguration, trackUpdate, type WriteScope } from './field-manager.ts';
+import { applyConfiguration as applyInSteps, trackUpdate as trackInSteps, type WriteScope } from './field-manager.ts';
 import { sameFields } from './field-set.ts';
 import { formatFields, parseFields } from './fields-v1.ts';
 import { updateManagersMax } from './managers.ts';
@@ -15,6 +15,10 @@ import { parentFieldsOf, scaleFieldsOf } from './scale-fields.ts';
 import { shapeOfType } from './schema.ts';
 import { equalExceptTimes } from './equal-except-times.ts';
 import { recordedFacts } from '../../base/testing/recorded.ts';
+import { finish } from '../../base/work.ts';
+
+const applyConfiguration = (...given: Parameters<typeof applyInSteps>) => finish(applyInSteps(...given));
+const trackUpdate = (...given: Parameters<typeof trackInSteps>) => finish(trackInSteps(...given));
 
 const podType = 'io.k8s.api.core.v1.Pod';
 const configMapType = 'io.k8s.api.core.v1.ConfigMap';

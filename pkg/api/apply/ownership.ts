@@ -18,6 +18,7 @@ import { fieldsOfObject } from './owned-fields.ts';
 import { removeFields } from './remove-fields.ts';
 import { memberShape, type Shape } from './schema.ts';
 import { sameJson } from '../../base/same-json.ts';
+import type { Steps } from '../../base/work.ts';
 
 /** The versions of one kind. */
 export interface Versions {
@@ -61,15 +62,16 @@ interface Released {
 }
 
 /** Compares the objects and removes the changed fields from every manager but the writer. */
-function releaseChangedFields(
+function* releaseChangedFields(
   writing: WriteContext,
   before: JsonObject,
   after: JsonObject,
   managers: Managers,
-): Released {
+): Steps<Released> {
   const { versions, apiVersion, shape, filter } = writing;
   const self = managerId(writing.writer);
   const comparison = filteredComparison(compareObjects(shape, before, after), filter);
+  yield;
   const comparisons = new Map<string, FieldComparison | undefined>([[apiVersion, comparison]]);
   const comparisonIn = (version: string): FieldComparison | undefined => {
     if (comparisons.has(version)) return comparisons.get(version);
@@ -95,9 +97,10 @@ function releaseChangedFields(
       kept.set(id, owner);
       continue;
     }
+    yield;
     const changes = comparisonIn(owner.apiVersion);
     if (changes === undefined) continue;
-    const lost = intersection(owner.fields, union(changes.modified, changes.added));
+    const lost = union(intersection(owner.fields, changes.modified), intersection(owner.fields, changes.added));
     if (!isEmpty(lost)) contested.set(id, { owner: owner.name, fields: lost });
     const fields = difference(difference(owner.fields, lost), changes.removed);
     if (!isEmpty(fields)) kept.set(id, fields === owner.fields ? owner : { ...owner, fields });
@@ -106,14 +109,14 @@ function releaseChangedFields(
 }
 
 /** Returns the managers after an update. The writer gets a new time only when it changed or added a field. */
-export function updateOwnership(
+export function* updateOwnership(
   writing: WriteContext,
   before: JsonObject,
   after: JsonObject,
   managers: Managers,
   now: string,
-): Managers {
-  const { managers: next, comparison } = releaseChangedFields(writing, before, after, managers);
+): Steps<Managers> {
+  const { managers: next, comparison } = yield* releaseChangedFields(writing, before, after, managers);
   const id = managerId(writing.writer);
   const mine = next.get(id);
   const taken = union(comparison.modified, comparison.added);
@@ -137,22 +140,27 @@ export type OwnershipResult =
   /** `object` is absent when the live object already matches the configuration. */
   | { readonly kind: 'applied'; readonly object?: JsonObject; readonly managers: Managers };
 
-export function applyOwnership(
+export function* applyOwnership(
   writing: WriteContext,
   live: JsonObject,
   applied: JsonObject,
   managers: Managers,
   options: { readonly force: boolean; readonly now: string },
-): OwnershipResult {
+): Steps<OwnershipResult> {
   const { shape, apiVersion } = writing;
   const id = managerId(writing.writer);
   const last = managers.get(id);
   const fields = filtered(fieldsOfObject(shape, applied), writing.filter);
   const wanted = new Map(managers).set(id, { name: writing.writer, apiVersion, fields, time: last?.time });
-  const merged = prune(writing, mergeObjects(shape, live, applied), wanted, last);
-  const settled = releaseChangedFields(writing, live, merged, wanted);
+  yield;
+  const whole = mergeObjects(shape, live, applied);
+  yield;
+  const merged = yield* prune(writing, whole, wanted, last);
+  yield;
+  const settled = yield* releaseChangedFields(writing, live, merged, wanted);
   if (settled.conflicting.size > 0 && !options.force)
     return { kind: 'conflict', conflicts: conflictsOf(settled.conflicting) };
+  yield;
   const changed = !sameJson(live, merged);
   const own = difference(fields, serverOwned);
   if (isEmpty(own)) settled.managers.delete(id);
@@ -167,7 +175,12 @@ export function applyOwnership(
 }
 
 /** Removes the fields that the writer applied the last time and does not apply now. */
-function prune(writing: WriteContext, merged: JsonObject, managers: Managers, last: Ownership | undefined): JsonObject {
+function* prune(
+  writing: WriteContext,
+  merged: JsonObject,
+  managers: Managers,
+  last: Ownership | undefined,
+): Steps<JsonObject> {
   if (last === undefined || isEmpty(last.fields)) return merged;
   const { versions, apiVersion } = writing;
   const shape = versions.shape(last.apiVersion);
@@ -175,17 +188,18 @@ function prune(writing: WriteContext, merged: JsonObject, managers: Managers, la
   const whole = last.apiVersion === apiVersion ? merged : versions.convert(merged, apiVersion, last.apiVersion);
   const lastFields = withParents(last.fields, shape);
   let pruned = removeFields(shape, whole, lastFields);
+  yield;
   const claimed = new Map<string, FieldSet>([[last.apiVersion, noFields]]);
   for (const owner of managers.values()) {
     claimed.set(owner.apiVersion, union(claimed.get(owner.apiVersion) ?? noFields, owner.fields));
   }
   for (const [version, fields] of claimed) {
-    if (!isEmpty(fields)) pruned = addBackClaimed(versions, { whole, pruned, of: last.apiVersion }, version, fields);
+    if (!isEmpty(fields))
+      pruned = yield* addBackClaimed(versions, { whole, pruned, of: last.apiVersion }, version, fields);
   }
-  const dangling = intersection(
-    difference(withParents(fieldsOfObject(shape, whole), shape), withParents(fieldsOfObject(shape, pruned), shape)),
-    lastFields,
-  );
+  const had = yield* fieldsWithParents(shape, whole);
+  const dangling = intersection(difference(had, yield* fieldsWithParents(shape, pruned)), lastFields);
+  yield;
   const result = removeFields(shape, whole, dangling);
   return last.apiVersion === apiVersion ? result : versions.convert(result, last.apiVersion, apiVersion);
 }
@@ -200,22 +214,28 @@ interface Pruning {
  * Puts the fields that managers own in this version back into the pruned object. Returns it in the version of the
  * pruning.
  */
-function addBackClaimed(
+function* addBackClaimed(
   versions: Versions,
   { whole, pruned, of }: Pruning,
   version: string,
   claimed: FieldSet,
-): JsonObject {
+): Steps<JsonObject> {
   const shape = versions.shape(version);
   if (shape === undefined) return pruned;
   const there = version === of ? whole : versions.convert(whole, of, version);
   const left = version === of ? pruned : versions.convert(pruned, of, version);
-  const gone = difference(
-    withParents(fieldsOfObject(shape, there), shape),
-    union(withParents(fieldsOfObject(shape, left), shape), withParents(claimed, shape)),
-  );
+  const had = yield* fieldsWithParents(shape, there);
+  const gone = difference(had, union(yield* fieldsWithParents(shape, left), withParents(claimed, shape)));
+  yield;
   const result = removeFields(shape, there, gone);
   return version === of ? result : versions.convert(result, version, of);
+}
+
+function* fieldsWithParents(shape: Shape, object: JsonObject): Steps<FieldSet> {
+  yield;
+  const fields = withParents(fieldsOfObject(shape, object), shape);
+  yield;
+  return fields;
 }
 
 /** Returns the set with the named parents of its paths added. */

@@ -7,6 +7,7 @@ import { jsonText } from '../../base/json-text.ts';
 import { readJson } from '../decode/json-text.ts';
 import { quoteAsGo } from '../text.ts';
 import type { ListShape } from './schema.ts';
+import { spend } from '../../base/work.ts';
 
 export type Path = readonly string[];
 
@@ -30,6 +31,7 @@ export function itemElement(
   list: ListShape,
   item: JsonValue,
 ): { readonly element: string } | { readonly fault: string } {
+  spend(8 + 4 * list.keys.length);
   if (list.keys.length === 0) {
     if (isJsonObject(item)) return { fault: "associative list without keys has an element that's a map type" };
     if (Array.isArray(item)) return { fault: 'not supported: associative list with lists as elements' };
@@ -48,6 +50,7 @@ export function itemElement(
 
 /** Formats an element for messages: .replicas, [name="c"], [="a"], [3]. */
 export function elementText(element: string): string {
+  spend(1 + element.length / 16);
   const rest = element.slice(2);
   switch (element.slice(0, 2)) {
     case 'f:':

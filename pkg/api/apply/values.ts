@@ -2,6 +2,8 @@
  * Returns the keys whose value is not undefined. In this folder an undefined member is absent, while null is a value.
  */
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
+import { spend } from '../../base/work.ts';
+import { setMember } from '../map-of.ts';
 
 export function keysOf(object: JsonObject): readonly string[] {
   return Object.keys(object).filter((key) => object[key] !== undefined);
@@ -36,5 +38,8 @@ export function isEmptyMap(value: JsonObject | undefined): boolean {
 }
 
 export function objectFromEntries(entries: readonly (readonly [string, JsonValue])[]): JsonObject {
-  return Object.fromEntries(entries);
+  spend(2 * entries.length);
+  const map: Record<string, JsonValue> = {};
+  for (const [key, value] of entries) setMember(map, key, value);
+  return map;
 }

@@ -7,6 +7,8 @@ import { findType, typeOfObject } from './find-type.ts';
 import { ReverseWriter } from './reverse-writer.ts';
 import { wirePlanOf } from './wire-plan.ts';
 import { WireReader } from './wire-reader.ts';
+import { spend } from '../../base/work.ts';
+import { TooLargeError } from '../decode/errors.ts';
 
 /** The first bytes of an object in an envelope. */
 export const magic = Buffer.from('k8s\0', 'latin1');
@@ -99,10 +101,12 @@ export function decodeEnvelope(bytes: Uint8Array): Envelope {
   const reader = new WireReader(bytes, magic.length);
   while (!reader.done) {
     const { number, wireType } = reader.tag();
+    spend(4);
     if (wireType !== 2) reader.skip(wireType);
     else if (number === 1) {
       const meta = reader.nested();
       while (!meta.done) {
+        spend(2);
         const tag = meta.tag();
         if (tag.wireType === 2 && tag.number === 1) envelope.apiVersion = meta.text();
         else if (tag.wireType === 2 && tag.number === 2) envelope.kind = meta.text();
@@ -140,6 +144,7 @@ function decodeJsonContent(raw: Buffer): JsonObject {
   try {
     value = readJson(raw.toString('utf8'));
   } catch (error) {
+    if (error instanceof TooLargeError) throw error;
     throw new CodecError('malformed', 'the envelope declares JSON but does not contain valid JSON', { cause: error });
   }
   if (!isJsonObject(value)) throw new CodecError('malformed', 'the envelope contains JSON that is not an object');

@@ -8,6 +8,8 @@ import { setKey } from './special-forms.ts';
 import { formatGoDuration, formatWireTime } from './time.ts';
 import { type WireFieldPlan, type WirePlan, wirePlanOf } from './wire-plan.ts';
 import type { WireReader, WireType } from './wire-reader.ts';
+import { spend } from '../../base/work.ts';
+import { TooLargeError } from '../decode/errors.ts';
 
 type MutableObject = Record<string, JsonValue | undefined>;
 
@@ -15,10 +17,12 @@ type MutableObject = Record<string, JsonValue | undefined>;
 export function readMessage(reader: WireReader, plan: WirePlan, depth: number, into: MutableObject = {}): JsonObject {
   if (depth > messageDepthMax) throw new CodecError('too-deep', `${plan.name}: nested deeper than ${messageDepthMax}`);
   if (!plan.protobuf) throw new CodecError('no-protobuf', `${plan.name} has no protobuf form`);
+  spend(4 + plan.fields.length / 4);
   const slots = new Array<JsonValue | undefined>(plan.fields.length);
   while (!reader.done) {
     const { number, wireType } = reader.tag();
     const field = plan.byNumber.get(number);
+    spend(field?.map === true ? 14 : 4);
     if (!field) reader.skip(wireType);
     else if (field.map) slots[field.position] = readEntry(reader, plan, field, wireType, slots[field.position], depth);
     else if (field.repeated)
@@ -95,7 +99,10 @@ function readItems(
   if (packed) {
     const run = reader.nested();
     const single: WireType = field.kind === 'double' ? 1 : 0;
-    while (!run.done) items.push(readOne(run, plan, field, single, depth));
+    while (!run.done) {
+      spend(2);
+      items.push(readOne(run, plan, field, single, depth));
+    }
   } else items.push(readOne(reader, plan, field, wireType, depth));
   return items;
 }
@@ -114,6 +121,7 @@ function readEntry(
   let key = '';
   let value: JsonValue | undefined;
   while (!entry.done) {
+    spend(1);
     const tag = entry.tag();
     if (tag.number === 1 && tag.wireType === 2) key = entry.text();
     else if (tag.number === 2) value = readOne(entry, plan, field, tag.wireType, depth);
@@ -128,6 +136,7 @@ function readScalars(reader: WireReader): ReadonlyMap<number, number | Buffer> {
   const found = new Map<number, number | Buffer>();
   while (!reader.done) {
     const { number, wireType } = reader.tag();
+    spend(2);
     if (wireType === 0) found.set(number, reader.varint());
     else if (wireType === 2) found.set(number, reader.bytes());
     else reader.skip(wireType);
@@ -208,6 +217,7 @@ function parseRaw(raw: Buffer, field: WireFieldPlan): JsonValue {
     }
     return value;
   } catch (error) {
+    if (error instanceof TooLargeError) throw error;
     throw new CodecError('malformed', `${field.name}: the embedded document is not JSON`, { cause: error });
   }
 }

@@ -106,6 +106,7 @@ export class WireReader {
   }
 
   #need(bytes: number): void {
+    if (bytes < 0) throw new CodecError('malformed', 'negative length found during unmarshaling');
     if (this.#end - this.#position < bytes) throw new CodecError('malformed', 'unexpected EOF');
   }
 

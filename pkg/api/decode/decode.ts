@@ -13,11 +13,13 @@ import { keepText } from '../../base/json-text.ts';
 import { roundUpToMilli } from '../quantity.ts';
 import { sortedKeys } from '../text.ts';
 import { DecodeError } from './errors.ts';
-import { type ParsedJson, plainValue } from './json-text.ts';
+import { type ParsedJson, plainValue, strictMessagesMax } from './json-text.ts';
 import { memberText } from './member-text.ts';
 import { RawNumber } from './raw-number.ts';
 import { jsonKind, numberText, readBase64, readInteger, readQuantity, readTime, wellFormed } from './scalars.ts';
 import { type JsonFieldPlan, type JsonPlan, type Scalar, jsonPlanOf } from './json-plan.ts';
+import { spend } from '../../base/work.ts';
+import { mapOf, setMember } from '../map-of.ts';
 
 export interface Decoded {
   readonly object: JsonObject;
@@ -28,8 +30,7 @@ export interface Decoded {
   readonly strict: readonly string[];
 }
 
-const strictMessagesMax = 100;
-const none: readonly string[] = [];
+const none: ReadonlySet<string> = new Set();
 
 /** Decodes a body. Throws DecodeError when a member has the wrong type or an unreadable value. */
 export function decodeTyped(typeName: string, parsed: ParsedJson): Decoded {
@@ -54,14 +55,13 @@ type Nulls = 'omit' | 'write';
  * object has more raw extensions.
  */
 const keptTextsMax = 100;
+const scannedCharactersMax = 8 * 1024 * 1024;
 const rawExtension = 'io.k8s.apimachinery.pkg.runtime.RawExtension';
 
 function inKeyOrder(value: JsonValue): JsonValue {
   if (Array.isArray(value)) return (value as readonly JsonValue[]).map(inKeyOrder);
   if (!isJsonObject(value)) return value;
-  return Object.fromEntries(
-    sortedKeys(value).map((key) => [key, value[key] === undefined ? undefined : inKeyOrder(value[key])]),
-  );
+  return mapOf(sortedKeys(value), (key) => (value[key] === undefined ? undefined : inKeyOrder(value[key])));
 }
 
 class Decoder {
@@ -109,15 +109,16 @@ class Decoder {
       members: new Array<JsonValue | undefined>(plan.fields.length),
     };
     const repeated = this.parsed.duplicates?.get(source) ?? none;
+    spend(3 + plan.fields.length / 6);
     this.structs.push(plan.structName);
     for (const key of Object.keys(source)) {
       const field = plan.byName.get(key);
       const value = source[key];
       if (field === undefined && (!plan.typeMeta || (key !== 'kind' && key !== 'apiVersion'))) {
-        this.addStrictError(`unknown field "${this.pathOf(key)}"`);
+        this.addStrictError('unknown', key);
         continue;
       }
-      if (repeated.includes(key)) this.addStrictError(`duplicate field "${this.pathOf(key)}"`);
+      if (repeated.has(key)) this.addStrictError('duplicate', key);
       if (field !== undefined && (value === null || value === undefined)) continue;
       this.path.push(key);
       this.fieldStack.push(key);
@@ -136,8 +137,11 @@ class Decoder {
       .join('');
   }
 
-  private addStrictError(message: string): void {
-    if (this.strict.size < strictMessagesMax) this.strict.add(message);
+  private addStrictError(what: 'unknown' | 'duplicate', key: string): void {
+    if (this.strict.size >= strictMessagesMax) return;
+    const path = this.pathOf(key);
+    spend(path.length / 4);
+    this.strict.add(`${what} field "${path}"`);
   }
 
   private member(field: JsonFieldPlan, value: unknown): JsonValue | undefined {
@@ -148,6 +152,7 @@ class Decoder {
 
   private list(field: JsonFieldPlan, value: unknown): JsonValue | undefined {
     if (!Array.isArray(value)) return this.mismatch(value, field.goType);
+    spend(value.length);
     return value.map((item: unknown, index) => {
       this.path.push(index);
       const read = item === null ? zeroItem(field, this.nulls) : this.item(field, item);
@@ -158,16 +163,18 @@ class Decoder {
 
   private map(field: JsonFieldPlan, value: unknown): JsonValue | undefined {
     if (!isObject(value)) return this.mismatch(value, field.goType);
-    const entries = sortedKeys(value).map((key): readonly [string, JsonValue] => {
+    const keys = sortedKeys(value);
+    spend(2 * keys.length);
+    const map: Record<string, JsonValue> = {};
+    for (const key of keys) {
       this.path.push(key);
       const item = value[key];
       const read = item === null || item === undefined ? zeroItem(field, this.nulls) : this.item(field, item);
       this.path.pop();
-      return [wellFormed(key), read ?? zeroItem(field, this.nulls)];
-    });
-    for (const key of this.parsed.duplicates?.get(value) ?? none)
-      this.addStrictError(`duplicate field "${this.pathOf(key)}"`);
-    return Object.fromEntries(entries);
+      setMember(map, wellFormed(key), read ?? zeroItem(field, this.nulls));
+    }
+    for (const key of this.parsed.duplicates?.get(value) ?? none) this.addStrictError('duplicate', key);
+    return map;
   }
 
   private item(field: JsonFieldPlan, value: unknown): JsonValue | undefined {
@@ -247,7 +254,8 @@ class Decoder {
     if (typeof plain !== 'object' || plain === null) return plain;
     if (field.row.type !== rawExtension) return inKeyOrder(plain);
     const text =
-      this.parsed.text === undefined || ++this.rawTextLookups > keptTextsMax
+      this.parsed.text === undefined ||
+      ++this.rawTextLookups > Math.min(keptTextsMax, scannedCharactersMax / this.parsed.text.length)
         ? undefined
         : memberText(this.parsed.text, this.path);
     return text === undefined ? plain : keepText(plain, text);
@@ -377,7 +385,7 @@ function outputOf(field: JsonFieldPlan, present: JsonValue | undefined, nulls: N
     const empty =
       value === undefined ||
       value === '' ||
-      (typeof value === 'object' && value !== null && Object.keys(value).length === 0);
+      (typeof value === 'object' && value !== null && (Array.isArray(value) ? value : Object.keys(value)).length === 0);
     // Stored objects do not distinguish empty from absent, so upstream writes null for both. Bytes are the exception.
     if (!empty || (always && value === '')) return value;
     return always ? (nulls === 'write' ? null : (value ?? null)) : undefined;

@@ -1,5 +1,13 @@
-/** syntax: no JSON. type: another type than the field's. value: no time, quantity or base64. depth: nested too deep. */
+/**
+ * syntax: no JSON. type: another type than the field's. value: no time, quantity or base64. depth: nested too deep.
+ */
 export type DecodeErrorCode = 'syntax' | 'type' | 'value' | 'depth';
+
+/** A body or an object beyond `objectLimits`. The API server sends it with status 413. */
+export class TooLargeError extends Error {
+  override readonly name = 'TooLargeError';
+  readonly code = 'tooLarge';
+}
 
 /** A body that cannot be decoded. The message is upstream's; the API server sends it with status 400. */
 export class DecodeError extends Error {

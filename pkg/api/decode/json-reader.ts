@@ -2,12 +2,13 @@ import { quoteAsGo } from '../text.ts';
 import { DecodeError } from './errors.ts';
 import { RawNumber } from './raw-number.ts';
 import { wellFormed } from './scalars.ts';
+import { setMember } from '../map-of.ts';
 
 /**
  * A strict JSON reader that keeps repeated keys and the text of unusual numbers. Linear in time. Throws DecodeError.
  */
 export class JsonReader {
-  duplicates: WeakMap<object, readonly string[]> | undefined;
+  duplicates: WeakMap<object, ReadonlySet<string>> | undefined;
   private readonly text: string;
   private readonly depthMax: number;
   private position = 0;
@@ -44,7 +45,7 @@ export class JsonReader {
       default:
         break;
     }
-    if (character !== undefined && /[-0-9]/.test(character)) return this.number();
+    if (character === '-' || this.atDigit()) return this.number();
     throw this.unexpected('looking for beginning of value');
   }
 
@@ -57,7 +58,7 @@ export class JsonReader {
 
   private object(): object {
     const members: Record<string, unknown> = {};
-    const repeated: string[] = [];
+    let repeated: Set<string> | undefined;
     this.position++;
     this.skipBlanks();
     if (this.text[this.position] === '}') {
@@ -73,23 +74,17 @@ export class JsonReader {
       this.position++;
       if (Object.hasOwn(members, key)) {
         // A repeated member has the position of its last value.
-        repeated.push(key);
+        (repeated ??= new Set()).add(key);
         Reflect.deleteProperty(members, key);
       }
-      // With defineProperty, __proto__ is a member like any other.
-      Object.defineProperty(members, key, {
-        value: this.value(),
-        writable: true,
-        enumerable: true,
-        configurable: true,
-      });
+      setMember(members, key, this.value());
       this.skipBlanks();
       const next = this.text[this.position];
       if (next !== ',' && next !== '}') throw this.unexpected('after object key:value pair');
       this.position++;
       if (next === '}') break;
     }
-    if (repeated.length > 0) {
+    if (repeated !== undefined) {
       this.duplicates ??= new WeakMap();
       this.duplicates.set(members, repeated);
     }
@@ -161,9 +156,14 @@ export class JsonReader {
     return plain && literal.length <= 15 ? Number(literal) : new RawNumber(literal);
   }
 
+  private atDigit(): boolean {
+    const code = this.text.charCodeAt(this.position);
+    return code >= 0x30 && code <= 0x39;
+  }
+
   private digits(where: string): void {
-    if (!/[0-9]/.test(this.text[this.position] ?? '')) throw this.unexpected(where);
-    while (/[0-9]/.test(this.text[this.position] ?? '')) this.position++;
+    if (!this.atDigit()) throw this.unexpected(where);
+    while (this.atDigit()) this.position++;
   }
 
   private literal<V>(word: string, value: V): V {

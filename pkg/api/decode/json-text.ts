@@ -1,21 +1,22 @@
 import type { JsonValue } from '../../base/json.ts';
 import { endOfString } from '../../base/json-text.ts';
-import { DecodeError } from './errors.ts';
+import { DecodeError, TooLargeError } from './errors.ts';
 import { JsonReader } from './json-reader.ts';
 import { RawNumber } from './raw-number.ts';
+import { isMetered, spend } from '../../base/work.ts';
+import { noSize, objectLimits, sizeFault, type ObjectSize } from '../object-size.ts';
+import { mapOf } from '../map-of.ts';
 
-/**
- * Deeper bodies are refused. Upstream's limit is 10000, which would overflow the stack of this runtime in recursive
- * functions.
- */
-export const depthMax = 1000;
+export const depthMax = objectLimits.depthMax;
+/** Upstream reports no more errors of strict decoding. */
+export const strictMessagesMax = 100;
 
 /** A parsed body with what JSON.parse loses: repeated keys, and the text of unusual numbers. */
 export interface ParsedJson {
   /** Numbers with a fraction, an exponent or more digits than a double holds are RawNumber. */
   readonly value: unknown;
   /** Keys that an object repeats, in document order; undefined when none does. */
-  readonly duplicates: WeakMap<object, readonly string[]> | undefined;
+  readonly duplicates: WeakMap<object, ReadonlySet<string>> | undefined;
   readonly hasRawNumbers: boolean;
   /** The source text, when the body was text. */
   readonly text?: string;
@@ -23,9 +24,11 @@ export interface ParsedJson {
 
 /**
  * Parses JSON. Most texts need only JSON.parse and one scan; those with repeated keys or unusual numbers are read again
- * by the slower JsonReader. Throws DecodeError with the messages of upstream's parser.
+ * by the slower JsonReader. Throws DecodeError with the messages of upstream's parser. Where work is limited (see
+ * base/work.ts), throws TooLargeError before it parses a text beyond `objectLimits`.
  */
 export function parseJson(text: string): ParsedJson {
+  const found = isMetered() ? checkJsonLimits(text) : scan(text, Infinity);
   let value: JsonValue;
   try {
     value = JSON.parse(text) as JsonValue;
@@ -34,8 +37,6 @@ export function parseJson(text: string): ParsedJson {
     new JsonReader(text, depthMax).read();
     throw new DecodeError('syntax', 'unexpected end of JSON input');
   }
-  const found = scan(text);
-  if (found.depth > depthMax) throw new DecodeError('depth', 'exceeded max depth');
   if (!found.oddNumber && countMembers(value) === found.colons)
     return { value, duplicates: undefined, hasRawNumbers: false, text };
   const reader = new JsonReader(text, depthMax);
@@ -49,21 +50,43 @@ export function parsedValue(value: unknown): ParsedJson {
 
 const quoteCode = 0x22;
 
-/**
- * Counts the colons outside strings. Each belongs to one member, so the count shows whether JSON.parse dropped repeated
- * keys.
- */
-function scan(text: string): { readonly colons: number; readonly oddNumber: boolean; readonly depth: number } {
-  let colons = 0;
-  let depth = 0;
-  let deepest = 0;
-  let oddNumber = false;
-  for (let index = 0; index < text.length; index++) {
+interface Scan extends ObjectSize {
+  /** Colons outside strings. Each belongs to one member, so the count shows whether JSON.parse dropped repeated keys. */
+  colons: number;
+  oddNumber: boolean;
+}
+
+/** Measures a text before it is parsed. Throws TooLargeError beyond `objectLimits`, and DecodeError if it is too deep. */
+export function checkJsonLimits(text: string): Scan {
+  const found = scan(text, objectLimits.valuesMax);
+  const fault = sizeFault(found);
+  if (fault !== undefined) throw new TooLargeError(`the body has ${fault}`);
+  spend(2 * found.values);
+  return found;
+}
+
+/** Stops after `valuesMax` values. Throws DecodeError if the text is too deep. */
+function scan(text: string, valuesMax: number): Scan {
+  const found: Scan = { ...noSize, colons: 0, oddNumber: false };
+  /** The fields so far of each enclosing object. */
+  const outer: number[] = [];
+  let fields = 0;
+  for (let index = 0; index < text.length && found.values <= valuesMax; index++) {
     const code = text.charCodeAt(index);
     if (code === quoteCode) index = endOfString(text, index);
-    else if (code === 0x3a) colons++;
-    else if (code === 0x7b || code === 0x5b) deepest = Math.max(deepest, ++depth);
-    else if (code === 0x7d || code === 0x5d) depth--;
+    else if (code === 0x3a) {
+      found.colons++;
+      if (++fields > found.fields) found.fields = fields;
+    } else if (code === 0x2c || code === 0x7b || code === 0x5b) {
+      if (code !== 0x2c) {
+        if (outer.push(fields) > depthMax) throw tooDeep(text, index);
+        fields = 0;
+        // The closing bracket is two code points after the opening one.
+        if (text.charCodeAt(index + 1) === code + 2) continue;
+      }
+      found.values++;
+      found.indentation += outer.length;
+    } else if (code === 0x7d || code === 0x5d) fields = outer.pop() ?? 0;
     else if (code >= 0x30 && code <= 0x39) {
       const start = index;
       let plain = true;
@@ -73,11 +96,21 @@ function scan(text: string): { readonly colons: number; readonly oddNumber: bool
         if (digit === 0x2e || digit === 0x65 || digit === 0x45 || digit === 0x2b || digit === 0x2d) plain = false;
         else break;
       }
-      if (!plain || index - start > 15) oddNumber = true;
+      if (!plain || index - start > 15) found.oddNumber = true;
       index--;
     }
   }
-  return { colons, oddNumber, depth: deepest };
+  return found;
+}
+
+/** An error of syntax before `index` is reported first. */
+function tooDeep(text: string, index: number): unknown {
+  try {
+    new JsonReader(text.slice(0, index + 1), depthMax).read();
+  } catch (err) {
+    return err;
+  }
+  return new DecodeError('depth', 'exceeded max depth');
 }
 
 function countMembers(value: JsonValue | undefined): number {
@@ -102,10 +135,13 @@ export function repeatedFields({ value, duplicates }: ParsedJson): readonly stri
       return;
     }
     const repeated = duplicates.get(node);
-    for (const [key, member] of Object.entries(node)) {
+    for (const key of Object.keys(node)) {
       const below = path === '' ? key : `${path}.${key}`;
-      if (repeated?.includes(key) === true) found.add(`duplicate field "${below}"`);
-      visit(member, below);
+      if (repeated?.has(key) === true && found.size < strictMessagesMax) {
+        spend(below.length);
+        found.add(`duplicate field "${below}"`);
+      }
+      visit((node as Readonly<Record<string, unknown>>)[key], below);
     }
   };
   visit(value, '');
@@ -147,6 +183,7 @@ function isDigit(code: number): boolean {
  * UTF-8 cannot encode. Throws DecodeError.
  */
 export function readJson(text: string): JsonValue {
+  if (isMetered()) checkJsonLimits(text);
   // JSON text can contain a lone surrogate only as an escape.
   const needsReader = hasLongNumber(text) || (text.includes('\\u') && /\\u[dD][89a-fA-F]/.test(text));
   return needsReader ? plainValue(new JsonReader(text, depthMax).read()) : (JSON.parse(text) as JsonValue);
@@ -172,5 +209,5 @@ function withNumbers(value: unknown): JsonValue {
   if (value instanceof RawNumber) return value.toValue();
   if (Array.isArray(value)) return value.map(withNumbers);
   if (typeof value !== 'object' || value === null) return value as JsonValue;
-  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, withNumbers(item)]));
+  return mapOf(Object.keys(value), (key) => withNumbers((value as Readonly<Record<string, unknown>>)[key]));
 }

@@ -12,7 +12,7 @@ export class RawNumber {
   /** Returns the exact value of a whole number of at most 64 bits, else the nearest double. */
   toValue(): number | bigint {
     const number = this.toNumber();
-    if (Number.isSafeInteger(number) || !/^-?\d+$/.test(this.text)) return number;
+    if (Number.isSafeInteger(number) || !/^-?\d{1,19}$/.test(this.text)) return number;
     const whole = BigInt(this.text);
     return BigInt.asIntN(64, whole) === whole ? whole : number;
   }

@@ -145,9 +145,13 @@ function timeError(text: string, micro: boolean): DecodeError {
  * position of the error.
  */
 export function readBase64(text: string): string {
-  if (/^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/.test(text)) {
+  if (
+    text.length % 4 === 0 &&
+    !/[^A-Za-z0-9+/]/.test(text.slice(0, text.endsWith('==') ? -2 : text.endsWith('=') ? -1 : undefined))
+  ) {
     return text.endsWith('=') ? Buffer.from(text, 'base64').toString('base64') : text;
   }
+  const foreign = text.search(/[^A-Za-z0-9+/=\r\n]/);
   let inQuantum = 0;
   let quantumStart = 0;
   for (let index = 0; index < text.length; index++) {
@@ -159,7 +163,7 @@ export function readBase64(text: string): string {
       if (fault !== undefined) throw base64Error(fault);
       return Buffer.from(text, 'base64').toString('base64');
     }
-    if (!/[A-Za-z0-9+/]/.test(character)) throw base64Error(index);
+    if (index === foreign) throw base64Error(index);
     inQuantum = (inQuantum + 1) % 4;
   }
   if (inQuantum !== 0) throw base64Error(quantumStart);

@@ -5,6 +5,7 @@ import { stringAt } from '../columns.ts';
 import { duplicate, invalid, invalidAll, nonNegative, notSupported, required, tooLong } from '../field-errors.ts';
 import { checkLabelKey, regexMessage } from '../names.ts';
 import { byteLength } from '../text.ts';
+import { firstIndex } from '../list-search.ts';
 
 const reasonText = '[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?';
 const reasonMessage = regexMessage(
@@ -24,7 +25,9 @@ export function conditionListErrors(list: JsonValue | undefined, field: string):
   const types = conditions.map((condition) => stringAt(condition, 'type'));
   return conditions.flatMap((condition, index) => [
     ...conditionErrors(condition, `${field}[${String(index)}]`),
-    ...(types.indexOf(types[index] ?? '') < index ? [duplicate(`${field}[${String(index)}].type`, types[index])] : []),
+    ...(firstIndex(types, types[index] ?? '') < index
+      ? [duplicate(`${field}[${String(index)}].type`, types[index])]
+      : []),
   ]);
 }
 

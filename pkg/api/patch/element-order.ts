@@ -5,14 +5,16 @@
 import { type JsonObject, type JsonValue, isJsonObject } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { PatchError } from './errors.ts';
+import { spend } from '../../base/work.ts';
 
 /** Returns the identity of an item: the value of its merge key, or the item itself. */
 export function elementIdentity(item: JsonValue, mergeKey: string): string {
-  if (mergeKey === '' || !isJsonObject(item)) return jsonText(item);
-  return jsonText(mergeKeyValue(item, mergeKey));
+  const identity = jsonText(mergeKey === '' || !isJsonObject(item) ? item : mergeKeyValue(item, mergeKey));
+  spend(6 + identity.length / 8);
+  return identity;
 }
 
-export function mergeKeyValue(item: JsonObject, mergeKey: string): JsonValue {
+function mergeKeyValue(item: JsonObject, mergeKey: string): JsonValue {
   const value = Object.hasOwn(item, mergeKey) ? item[mergeKey] : undefined;
   if (value === undefined) throw noMergeKey(item, mergeKey);
   return value;
@@ -30,29 +32,26 @@ export function orderItems(
 ): readonly JsonValue[] {
   const inPatch = positions(patchOrder, mergeKey);
   const onServer = positions(serverOrder, mergeKey);
-  const placeInPatch = (item: JsonValue): number => inPatch.get(elementIdentity(item, mergeKey)) ?? -1;
-  const placeOnServer = (item: JsonValue): number => onServer.get(elementIdentity(item, mergeKey)) ?? -1;
-  const patchItems = merged
-    .filter((item) => placeInPatch(item) >= 0)
-    .sort((left, right) => placeInPatch(left) - placeInPatch(right));
-  const serverItems = merged
-    .filter((item) => placeInPatch(item) < 0)
-    .sort((left, right) => placeOnServer(left) - placeOnServer(right));
+  const placed = merged.map((item) => {
+    const identity = elementIdentity(item, mergeKey);
+    return { item, patch: inPatch.get(identity) ?? -1, server: onServer.get(identity) ?? -1 };
+  });
+  const patchItems = placed.filter(({ patch }) => patch >= 0).sort((left, right) => left.patch - right.patch);
+  const serverItems = placed.filter(({ patch }) => patch < 0).sort((left, right) => left.server - right.server);
   const ordered: JsonValue[] = [];
-  let server = 0;
-  for (const item of patchItems) {
-    const place = placeOnServer(item);
-    while (server < serverItems.length) {
-      const other = placeOnServer(serverItems[server] ?? null);
-      if (place < 0 || other < 0 || other >= place) break;
-      ordered.push(serverItems[server++] ?? null);
+  let next = 0;
+  for (const { item, server } of patchItems) {
+    for (let other = serverItems[next]; other !== undefined; other = serverItems[++next]) {
+      if (server < 0 || other.server < 0 || other.server >= server) break;
+      ordered.push(other.item);
     }
     ordered.push(item);
   }
-  return [...ordered, ...serverItems.slice(server)];
+  return [...ordered, ...serverItems.slice(next).map(({ item }) => item)];
 }
 
-function positions(list: readonly JsonValue[], mergeKey: string): ReadonlyMap<string, number> {
+/** Returns the first position of each identity. */
+export function positions(list: readonly JsonValue[], mergeKey: string): Map<string, number> {
   const found = new Map<string, number>();
   list.forEach((item, index) => {
     const identity = elementIdentity(item, mergeKey);

@@ -1,10 +1,13 @@
 import { type JsonObject, type JsonValue, isJsonObject } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
-import { repeatedFields, type ParsedJson } from '../decode/json-text.ts';
+import { repeatedFields, strictMessagesMax, type ParsedJson } from '../decode/json-text.ts';
 import { jsonKind } from '../decode/scalars.ts';
-import { compareUtf8 } from '../../base/bytes.ts';
 import { PatchError } from './errors.ts';
 import { sameJson } from '../../base/same-json.ts';
+import { spend } from '../../base/work.ts';
+import { mapOf, setMember } from '../map-of.ts';
+import { objectLimits, sizeOfObject } from '../object-size.ts';
+import { sortedKeys } from '../text.ts';
 
 /** A patch with more operations is refused with 413. */
 export const jsonPatchOperationsMax = 10_000;
@@ -23,11 +26,12 @@ export function applyJsonPatch(document: JsonObject, patch: JsonValue): JsonObje
       `Request entity too large: The allowed maximum operations in a JSON patch is ${String(jsonPatchOperationsMax)}, got ${String(operations.length)}`,
     );
   }
-  let current: JsonValue = inOrder(document);
-  const budget = { copiedBytes: 0 };
-  for (const operation of operations) current = applyOperation(current, operation, budget);
-  if (!isJsonObject(current)) throw failed('the document is not an object');
-  return current;
+  const draft = new Draft(document);
+  for (const operation of operations) applyOperation(draft, operation);
+  if (sizeOfObject(draft.root).depth > objectLimits.depthMax) throw failed('the document is nested too deeply');
+  const result = draft.sorted(draft.root);
+  if (!isJsonObject(result)) throw failed('the document is not an object');
+  return result;
 }
 
 const members: ReadonlySet<string> = new Set(['op', 'path', 'from', 'value']);
@@ -61,15 +65,15 @@ export function strictJsonPatch(parsed: ParsedJson): readonly string[] {
       .filter((key) => !members.has(key))
       .map((key) => `unknown field "[${String(index)}].${key}"`),
   );
-  return [...repeatedFields(parsed), ...unknown].map((text) => `json patch ${text}`);
+  return [...repeatedFields(parsed), ...unknown].slice(0, strictMessagesMax).map((text) => `json patch ${text}`);
 }
 
 /** The error for an absent container on the path of an operation. */
 const missing = 'missing value';
 
-function applyOperation(document: JsonValue, operation: JsonObject, budget: { copiedBytes: number }): JsonValue {
+function applyOperation(draft: Draft, operation: JsonObject): void {
   try {
-    return applied(document, operation, budget);
+    apply(draft, operation);
   } catch (err) {
     throw err instanceof PatchError ? failed(failureText(operation, err.message)) : err;
   }
@@ -88,35 +92,34 @@ function failureText({ op, path }: JsonObject, why: string): string {
     : why;
 }
 
-function applied(document: JsonValue, operation: JsonObject, budget: { copiedBytes: number }): JsonValue {
+function apply(draft: Draft, operation: JsonObject): void {
   const path = pointerOf(operation, 'path');
+  const key = path.at(-1) ?? '';
   const value = operation['value'] ?? null;
   switch (operation['op']) {
     case 'add':
-      return editAt(document, path, (container, key) => add(container, key, value));
+      return add(draft.parentOf(path), key, value);
     case 'remove':
-      return editAt(document, path, remove);
+      return remove(draft.parentOf(path), key);
     case 'replace':
-      return path.length === 0 && operation['path'] === ''
-        ? value
-        : editAt(document, path, (container, key) => replace(container, key, value));
+      if (path.length === 0 && operation['path'] === '') draft.root = value;
+      else set(draft.parentOf(path), key, value);
+      return;
     case 'move': {
       const from = pointerOf(operation, 'from');
-      const moved = lookup(document, from);
-      return editAt(editAt(document, from, remove), path, (container, key) => add(container, key, moved));
+      const moved = lookup(draft.root, from);
+      remove(draft.parentOf(from), from.at(-1) ?? '');
+      return add(draft.parentOf(path), key, moved);
     }
     case 'copy': {
       // Upstream copies an absent member as null.
-      const copied = find(document, pointerOf(operation, 'from')) ?? null;
-      budget.copiedBytes += jsonText(copied).length;
-      if (budget.copiedBytes > copiedBytesMax) throw failed('too much copied');
-      return editAt(document, path, (container, key) => add(container, key, copied));
+      const copied = draft.copy(find(draft.root, pointerOf(operation, 'from')) ?? null);
+      return add(draft.parentOf(path), key, copied);
     }
-    case 'test': {
-      if (!sameValue(find(document, path), value))
+    case 'test':
+      if (!sameValue(find(draft.root, path), value))
         throw failed(`testing path ${String(operation['path'])} failed: test failed`);
-      return document;
-    }
+      return;
     default:
       throw failed(`Unexpected kind: ${String(operation['op'])}`);
   }
@@ -125,6 +128,7 @@ function applied(document: JsonValue, operation: JsonObject, budget: { copiedByt
 function pointerOf(operation: JsonObject, member: string): readonly string[] {
   const pointer = operation[member];
   if (typeof pointer !== 'string') throw failed(`operation without ${member}`);
+  spend(pointer.length / 2);
   const parts = pointer
     .split('/')
     .slice(1)
@@ -138,66 +142,88 @@ function failed(message: string): PatchError {
   return new PatchError('invalid', message);
 }
 
-type Container = JsonObject | readonly JsonValue[];
+type Container = Record<string, JsonValue | undefined> | JsonValue[];
 
-/** Applies an edit to the last container of a path and rebuilds the containers above it. */
-function editAt(
-  document: JsonValue | undefined,
-  path: readonly string[],
-  edit: (container: Container, key: string) => Container,
-): JsonValue {
-  if (typeof document !== 'object' || document === null) throw failed(missing);
-  const [key = '', ...rest] = path;
-  const container = document as Container;
-  if (rest.length === 0) return edit(container, key);
-  return set(container, key, editAt(child(container, key), rest, edit));
+/** The document while it is patched. A container is copied when it is first changed, and changed in place from then on. */
+class Draft {
+  root: JsonValue;
+  readonly #owned = new Set<unknown>();
+  #copiedBytes = 0;
+  constructor(document: JsonObject) {
+    this.root = this.#own(document);
+  }
+
+  #own(value: JsonValue | undefined): Container {
+    if (typeof value !== 'object' || value === null) throw failed(missing);
+    if (this.#owned.has(value)) return value as Container;
+    const copy = isJsonObject(value)
+      ? mapOf(Object.keys(value), (key) => value[key])
+      : [...(value as readonly JsonValue[])];
+    this.#owned.add(copy);
+    return copy;
+  }
+
+  /** Returns the container of the last element of a path, which may be changed. */
+  parentOf(path: readonly string[]): Container {
+    let container = (this.root = this.#own(this.root));
+    for (const key of path.slice(0, -1)) {
+      const below = this.#own(child(container, key));
+      set(container, key, below);
+      container = below;
+    }
+    return container;
+  }
+
+  /** Returns a value that later changes of the original do not reach. */
+  copy(value: JsonValue): JsonValue {
+    const { values, depth } = sizeOfObject(value);
+    spend(8 * values);
+    if (depth > objectLimits.depthMax) throw failed('the document is nested too deeply');
+    this.#copiedBytes += jsonText(value).length;
+    if (this.#copiedBytes > copiedBytesMax) throw failed('too much copied');
+    return this.sorted(value);
+  }
+
+  /**
+   * Returns a copy of what was changed, with sorted members. Upstream patches Go maps, which are written sorted, and its
+   * messages show the result in that order.
+   */
+  sorted(value: JsonValue): JsonValue {
+    if (!this.#owned.has(value)) return value;
+    if (!isJsonObject(value)) return (value as readonly JsonValue[]).map((item) => this.sorted(item));
+    return mapOf(sortedKeys(value), (key) => this.sorted(value[key] as JsonValue));
+  }
 }
 
 function child(container: Container, key: string): JsonValue | undefined {
-  if (Array.isArray(container))
-    return (container as readonly JsonValue[])[existingIndex(container as readonly JsonValue[], key)];
-  return Object.hasOwn(container, key) ? (container as JsonObject)[key] : undefined;
+  if (Array.isArray(container)) return container[existingIndex(container, key)];
+  return Object.hasOwn(container, key) ? container[key] : undefined;
 }
 
-function set(container: Container, key: string, value: JsonValue): Container {
-  if (Array.isArray(container))
-    return (container as readonly JsonValue[]).with(existingIndex(container as readonly JsonValue[], key), value);
-  return withMember(container as JsonObject, key, value);
+function set(container: Container, key: string, value: JsonValue): void {
+  if (Array.isArray(container)) container[existingIndex(container, key)] = value;
+  else setMember(container, key, value);
 }
 
-/** A computed key in an object literal is always an own member, also __proto__. */
-function withMember(object: JsonObject, key: string, value: JsonValue): JsonObject {
-  return inOrder({ ...object, [key]: value });
-}
-
-/**
- * Sorts the members. Upstream patches Go maps, which are written sorted, and its messages show the result in that
- * order.
- */
-function inOrder(object: JsonObject): JsonObject {
-  return Object.fromEntries(Object.entries(object).sort(([left], [right]) => compareUtf8(left, right)));
-}
-
-function add(container: Container, key: string, value: JsonValue): Container {
-  if (!Array.isArray(container)) return withMember(container as JsonObject, key, value);
-  const list = container as readonly JsonValue[];
-  if (key === '-') return [...list, value];
-  const index = parseIndex(key);
-  const place = index < 0 ? list.length + 1 + index : index;
-  if (place < 0 || place > list.length)
+function add(container: Container, key: string, value: JsonValue): void {
+  if (!Array.isArray(container)) return setMember(container, key, value);
+  const index = key === '-' ? container.length : parseIndex(key);
+  const place = index < 0 ? container.length + 1 + index : index;
+  if (place < 0 || place > container.length)
     throw failed(`Unable to access invalid index: ${key}: invalid index referenced`);
-  return list.toSpliced(place, 0, value);
+  spend((container.length - place) / itemsMovedPerStep);
+  container.splice(place, 0, value);
 }
 
-function replace(container: Container, key: string, value: JsonValue): Container {
-  return set(container, key, value);
-}
+const itemsMovedPerStep = 50;
 
-function remove(container: Container, key: string): Container {
-  if (Array.isArray(container))
-    return (container as readonly JsonValue[]).toSpliced(existingIndex(container as readonly JsonValue[], key), 1);
-  if (!Object.hasOwn(container, key)) throw failed(`Unable to remove nonexistent key: ${key}: ${missing}`);
-  return inOrder(Object.fromEntries(Object.entries(container).filter(([name]) => name !== key)) as JsonObject);
+function remove(container: Container, key: string): void {
+  if (Array.isArray(container)) {
+    const place = existingIndex(container, key);
+    spend((container.length - place) / itemsMovedPerStep);
+    container.splice(place, 1);
+  } else if (Object.hasOwn(container, key)) Reflect.deleteProperty(container, key);
+  else throw failed(`Unable to remove nonexistent key: ${key}: ${missing}`);
 }
 
 function parseIndex(key: string): number {

@@ -1,8 +1,9 @@
-import { compareUtf8 } from '../../base/bytes.ts';
+import { byteOrdered } from '../../base/bytes.ts';
 import { type JsonObject, type JsonValue, isJsonObject } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { jsonKind } from '../decode/scalars.ts';
 import { PatchError } from './errors.ts';
+import { mapOf } from '../map-of.ts';
 
 export const invalidMergePatchMessage = 'Invalid JSON Patch';
 
@@ -21,17 +22,16 @@ export function applyMergePatch(document: JsonObject, patch: JsonValue): JsonObj
 }
 
 function merge(document: JsonObject, patch: JsonObject): JsonObject {
-  const members = new Map(Object.entries(document));
-  for (const [key, change] of Object.entries(patch)) {
-    if (change === null) members.delete(key);
-    else if (isJsonObject(change)) {
-      const current = members.get(key);
-      members.set(key, merge(isJsonObject(current) ? current : {}, change));
-    } else if (change !== undefined)
-      members.set(key, isJsonObject(members.get(key)) ? change : withoutInnerNulls(change));
-  }
+  const changeOf = (key: string): JsonValue | undefined => (Object.hasOwn(patch, key) ? patch[key] : undefined);
+  const added = Object.keys(patch).filter((key) => !Object.hasOwn(document, key) && patch[key] !== undefined);
   // Upstream merges Go maps, which are written sorted, and its messages show the result in that order.
-  return Object.fromEntries([...members].sort(([left], [right]) => compareUtf8(left, right)));
+  const keys = byteOrdered([...Object.keys(document), ...added].filter((key) => changeOf(key) !== null));
+  return mapOf(keys, (key) => {
+    const [current, change] = [Object.hasOwn(document, key) ? document[key] : undefined, changeOf(key)];
+    if (change === undefined) return current;
+    if (isJsonObject(change)) return merge(isJsonObject(current) ? current : {}, change);
+    return isJsonObject(current) ? change : withoutInnerNulls(change);
+  });
 }
 
 /** Removes nulls from objects in a list that does not replace an object. */

@@ -13,16 +13,11 @@ import { type JsonObject, type JsonValue, isJsonObject } from '../../base/json.t
 import { jsonText } from '../../base/json-text.ts';
 import { jsonKind } from '../decode/scalars.ts';
 import { withoutNulls } from '../without-nulls.ts';
-import {
-  checkSetElementOrder,
-  elementIdentity,
-  goText,
-  mergeKeyValue,
-  noMergeKey,
-  orderItems,
-} from './element-order.ts';
+import { checkSetElementOrder, elementIdentity, goText, noMergeKey, orderItems, positions } from './element-order.ts';
 import { PatchError } from './errors.ts';
 import { type MemberSchema, type PatchSchema, patchSchemaOf } from './patch-schema.ts';
+import { spend } from '../../base/work.ts';
+import { mapOf } from '../map-of.ts';
 
 const directive = '$patch';
 const retainKeys = '$retainKeys';
@@ -49,8 +44,9 @@ function mergeObject(original: JsonObject, patch: JsonObject, schema: PatchSchem
   if (order === 'delete') return {};
   if (order !== undefined)
     throw new PatchError('internal', `unknown patch type: ${goText(order)} in map: ${goText(patch)}`);
-  const result = new Map(Object.entries(retained(original, patch)));
-  const changes = new Map(Object.entries(patch).filter(([key]) => key !== retainKeys));
+  const result = membersOf(retained(original, patch));
+  const changes = membersOf(patch);
+  changes.delete(retainKeys);
   applyElementOrders(result, changes, schema);
   for (const [key, change] of changes) {
     if (`${key}/` === deletePrefix) throw new PatchError('badRequest', 'invalid patch format of primitive list');
@@ -58,7 +54,14 @@ function mergeObject(original: JsonObject, patch: JsonObject, schema: PatchSchem
       deleteFromPrimitives(result, key.slice(deletePrefix.length), change ?? null, schema);
     else mergeMember(result, key, change ?? null, schema);
   }
-  return Object.fromEntries(result) as JsonObject;
+  return mapOf([...result.keys()], (key) => result.get(key));
+}
+
+function membersOf(object: JsonObject): Map<string, JsonValue | undefined> {
+  const members = new Map<string, JsonValue | undefined>();
+  for (const key of Object.keys(object)) members.set(key, object[key]);
+  spend(10 + 4 * members.size);
+  return members;
 }
 
 function mergeMember(
@@ -174,6 +177,7 @@ function deleteFromPrimitives(
 
 /** The items of merged lists must all have one type and must not be lists. */
 function checkItems(original: readonly JsonValue[], patch: readonly JsonValue[]): void {
+  spend(2 * (original.length + patch.length));
   if (Array.isArray(original[0] ?? patch[0])) throw new PatchError('invalid', 'lists of lists are not supported');
   if (new Set([...original, ...patch].map(jsonKind)).size > 1)
     throw new PatchError('internal', `list element types are not identical: ${goText([original, patch])}`);
@@ -195,12 +199,13 @@ function mergeList(
     throw new PatchError('internal', `cannot merge lists without merge key for ${member.schema.name}`);
   const { kept, changes } = applyItemDirectives(original, patch, member.mergeKey);
   const merged: JsonValue[] = [...kept];
+  const places = positions(changes.length === 0 ? [] : kept, member.mergeKey);
   for (const change of changes) {
-    const identity = jsonText(mergeKeyValue(change, member.mergeKey));
-    const index = merged.findIndex((item) => elementIdentity(item, member.mergeKey) === identity);
-    const current = merged[index];
-    if (index >= 0 && isJsonObject(current)) merged[index] = mergeObject(current, change, member.schema);
-    else merged.push(change);
+    const identity = elementIdentity(change, member.mergeKey);
+    const index = places.get(identity);
+    const current = index === undefined ? undefined : merged[index];
+    if (index !== undefined && isJsonObject(current)) merged[index] = mergeObject(current, change, member.schema);
+    else places.set(identity, merged.push(change) - 1);
   }
   return orderItems(merged, changes, kept, member.mergeKey);
 }
@@ -211,7 +216,7 @@ function applyItemDirectives(
   patch: readonly JsonValue[],
   mergeKey: string,
 ): { readonly kept: readonly JsonValue[]; readonly changes: readonly JsonObject[] } {
-  let kept = original;
+  const deleted = new Set<string>();
   let replace = false;
   const changes: JsonObject[] = [];
   for (const item of patch) {
@@ -220,12 +225,12 @@ function applyItemDirectives(
     if (order === undefined) changes.push(item);
     else if (order === 'delete') {
       if (!Object.hasOwn(item, mergeKey)) throw noMergeKey(item, mergeKey);
-      const identity = elementIdentity(item, mergeKey);
-      kept = kept.filter((candidate) => elementIdentity(candidate, mergeKey) !== identity);
+      deleted.add(elementIdentity(item, mergeKey));
     } else if (order === 'replace') replace = true;
     else if (order === 'merge') throw new PatchError('internal', 'merging lists cannot yet be specified in the patch');
     else throw new PatchError('internal', `unknown patch type: ${goText(order)} in map: ${goText(item)}`);
   }
+  const kept = deleted.size === 0 ? original : original.filter((item) => !deleted.has(elementIdentity(item, mergeKey)));
   return replace ? { kept: changes, changes: [] } : { kept, changes };
 }
 
@@ -237,11 +242,10 @@ function withoutDirectives(value: JsonValue): JsonValue | undefined {
   if (Array.isArray(value)) return (value as readonly JsonValue[]).flatMap((item) => withoutDirectives(item) ?? []);
   if (!isJsonObject(value)) return value;
   if (Object.hasOwn(value, directive)) return undefined;
-  return Object.fromEntries(
-    Object.entries(value).flatMap(([key, item]) => {
-      const clean = withoutDirectives(item ?? null);
-      return clean === undefined ? [] : [[key, clean]];
-    }),
+  const isDirective = (item: JsonValue | undefined): boolean => isJsonObject(item) && Object.hasOwn(item, directive);
+  return mapOf(
+    Object.keys(value).filter((key) => !isDirective(value[key])),
+    (key) => withoutDirectives(value[key] ?? null),
   );
 }
 

@@ -2,6 +2,7 @@ import type { LabelSelector } from '../../generated/types/meta-v1.ts';
 import { checkLabelKey, checkLabelValue } from '../names.ts';
 import { compareUtf8 } from '../../base/bytes.ts';
 import { quoteAsGo } from '../text.ts';
+import { isListed } from '../list-search.ts';
 
 export type LabelOperator = 'in' | 'notin' | '=' | '==' | '!=' | 'exists' | '!' | 'gt' | 'lt';
 
@@ -38,10 +39,10 @@ function matchesRequirement({ key, operator, values }: Requirement, labels: Labe
     case 'in':
     case '=':
     case '==':
-      return value !== undefined && values.includes(value);
+      return value !== undefined && isListed(values, value);
     case 'notin':
     case '!=':
-      return value === undefined || !values.includes(value);
+      return value === undefined || !isListed(values, value);
     case 'exists':
       return value !== undefined;
     case '!':
@@ -57,7 +58,7 @@ function matchesRequirement({ key, operator, values }: Requirement, labels: Labe
 
 /** Reports whether the text is a decimal integer of 64 bits. */
 export function isInt64(text: string): boolean {
-  return /^[+-]?[0-9]+$/.test(text) && BigInt.asIntN(64, BigInt(text)) === BigInt(text);
+  return /^[+-]?0*[0-9]{1,19}$/.test(text) && BigInt.asIntN(64, BigInt(text)) === BigInt(text);
 }
 
 /** Reports whether all terms match. Without terms everything matches. */

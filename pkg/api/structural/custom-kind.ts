@@ -17,10 +17,12 @@ import { listTypeErrors } from './list-types.ts';
 import { scaleErrors, valueAt, type ScalePaths } from './scale.ts';
 import { textsOf, type StructuralSchema } from './schema.ts';
 import { valueErrors } from './validate-value.ts';
+import { finish, type Steps } from '../../base/work.ts';
 
 /** The compiled rules of x-kubernetes-validations. */
 export interface ValidationRules {
   errors(object: JsonObject, old: JsonObject | undefined): readonly FieldError[];
+  errorsInSteps(object: JsonObject, old: JsonObject | undefined): Steps<readonly FieldError[]>;
 }
 
 export interface CustomVersion {
@@ -36,6 +38,18 @@ export interface CustomVersion {
 
 export function customBehavior(version: CustomVersion): KindBehavior {
   const { schema, hasStatus, selectable } = version;
+  function* validateInSteps(
+    object: JsonObject,
+    old: JsonObject | undefined,
+    part: 'object' | 'status',
+  ): Steps<readonly FieldError[]> {
+    const errors =
+      part === 'status' && old !== undefined
+        ? statusErrors(version, object, old)
+        : yield* objectErrors(version, object, old);
+    yield;
+    return yield* withRules(version, errors, object, old);
+  }
   return {
     defaults: (object) => setSchemaDefaults(object, schema) as JsonObject,
     prepareForCreate: (object) =>
@@ -50,9 +64,10 @@ export function customBehavior(version: CustomVersion): KindBehavior {
         { ...old, metadata: { ...metadataOf(old), managedFields: metadataOf(object)['managedFields'] } },
         { status: object['status'] },
       ),
-    validate: (object) => withRules(version, objectErrors(version, object, undefined), object, undefined),
-    validateUpdate: (object, old) => withRules(version, objectErrors(version, object, old), object, old),
-    validateStatusUpdate: (object, old) => withRules(version, statusErrors(version, object, old), object, old),
+    validate: (object) => finish(validateInSteps(object, undefined, 'object')),
+    validateUpdate: (object, old) => finish(validateInSteps(object, old, 'object')),
+    validateStatusUpdate: (object, old) => finish(validateInSteps(object, old, 'status')),
+    validateInSteps,
     warnings: (object, old) => finalizerWarnings(object, old),
     ...customTable(version.columns),
     ...(selectable.length === 0
@@ -70,9 +85,9 @@ const standardFinalizers: ReadonlySet<string> = new Set(['kubernetes', 'orphan',
 
 /** Returns warnings for new finalizers: errors in the name, and a missing domain. */
 function finalizerWarnings(object: JsonObject, old: JsonObject | undefined): readonly string[] {
-  const before = textsOf(old === undefined ? undefined : metadataOf(old)['finalizers']);
+  const before = new Set(textsOf(old === undefined ? undefined : metadataOf(old)['finalizers']));
   const added = [...new Set(textsOf(metadataOf(object)['finalizers']))]
-    .filter((name) => !before.includes(name))
+    .filter((name) => !before.has(name))
     .sort(compareUtf8);
   return added.flatMap((name) => {
     const isBare = !name.includes('/') && !standardFinalizers.has(name);
@@ -94,14 +109,17 @@ function specOrStatusChanged(object: JsonObject, old: JsonObject): boolean {
   return specChanged(renamed(object), renamed(old));
 }
 
-function objectErrors(
+function* objectErrors(
   { schema, scale }: CustomVersion,
   object: JsonObject,
   old: JsonObject | undefined,
-): readonly FieldError[] {
+): Steps<readonly FieldError[]> {
   const lists = listTypeErrors(object, schema);
+  yield;
+  const values = valueErrors(schema.source, object, { old: old === undefined ? undefined : { value: old } });
+  yield;
   return [
-    ...valueErrors(schema.source, object, { old: old === undefined ? undefined : { value: old } }),
+    ...values,
     ...scaleErrors(object, scale),
     ...embeddedErrors(object, schema),
     ...(lists.length > 0 && (old === undefined || listTypeErrors(old, schema).length === 0) ? lists : []),
@@ -132,12 +150,12 @@ const blocksRules: ReadonlySet<FieldError['reason']> = new Set([
 ]);
 
 /** Evaluates the rules only when all values have the declared types and sizes, because the rules assume those. */
-function withRules(
+function* withRules(
   { rules }: CustomVersion,
   errors: readonly FieldError[],
   object: JsonObject,
   old: JsonObject | undefined,
-): readonly FieldError[] {
+): Steps<readonly FieldError[]> {
   if (rules === undefined) return errors;
   if (errors.some(({ reason }) => blocksRules.has(reason))) {
     return [
@@ -149,5 +167,5 @@ function withRules(
       ),
     ];
   }
-  return [...errors, ...rules.errors(object, old)];
+  return [...errors, ...(yield* rules.errorsInSteps(object, old))];
 }

@@ -13,8 +13,12 @@ import { metadataOf } from '../meta/accessors.ts';
 import { compareUtf8 } from '../../base/bytes.ts';
 import { dropForbiddenNulls } from './defaulting.ts';
 import { pruneObject } from './prune.ts';
-import { elementSchema, type StructuralSchema } from './schema.ts';
+import { anySchema, elementSchema, type StructuralSchema } from './schema.ts';
+import { mapOf } from '../map-of.ts';
+import { sortedKeys } from '../text.ts';
+import { spend } from '../../base/work.ts';
 
+const unknownFieldsMax = 1000;
 const metaType = 'io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta';
 
 /** Invalid metadata, apiVersion or kind of an embedded resource, with the path. */
@@ -44,7 +48,10 @@ export function decodeCustom(schema: StructuralSchema, parsed: ParsedJson): Deco
   const strict = repeatedFields(parsed);
   const value = plainValue(parsed.value);
   const { object, unknown } = coerced(schema, isJsonObject(value) ? value : {});
-  return { object, strict: [...strict, ...unknown.map((path) => `unknown field "${path}"`)] };
+  return {
+    object,
+    strict: [...strict, ...unknown.slice(0, unknownFieldsMax).map((path) => `unknown field "${path}"`)],
+  };
 }
 
 /**
@@ -66,6 +73,15 @@ export function coerced(
   };
 }
 
+const withResources = new WeakMap<StructuralSchema, boolean>();
+
+function hasResources(schema: StructuralSchema): boolean {
+  if (schema.embeddedResource) return true;
+  let found = withResources.get(schema);
+  if (found === undefined) withResources.set(schema, (found = anySchema(schema, (one) => one.embeddedResource)));
+  return found;
+}
+
 /** Decodes the metadata of the object and of the resources embedded in it. */
 function withMetadata(
   value: JsonValue,
@@ -73,32 +89,21 @@ function withMetadata(
   path: string,
   unknown: string[],
 ): JsonValue {
-  if (schema === undefined) return value;
+  if (schema === undefined || !hasResources(schema)) return value;
   if (Array.isArray(value))
     return (value as readonly JsonValue[]).map((item, index) =>
       withMetadata(item, schema.items, `${path}[${String(index)}]`, unknown),
     );
   if (!isJsonObject(value)) return value;
-  return Object.fromEntries(
-    Object.entries(value).map(([key, member]) => {
-      const below = path === '' ? key : `${path}.${key}`;
-      if (schema.embeddedResource && key === 'metadata' && member !== undefined)
-        return [key, readMetadata(member, below, unknown)];
-      if (
-        schema.embeddedResource &&
-        (key === 'apiVersion' || key === 'kind') &&
-        member !== undefined &&
-        typeof member !== 'string'
-      )
-        throw new EmbeddedFault('type', invalid(below, member, 'must be a string'));
-      return [
-        key,
-        member === undefined
-          ? member
-          : withMetadata(member, schema.properties.get(key) ?? elementSchema(schema), below, unknown),
-      ];
-    }),
-  );
+  return mapOf(Object.keys(value), (key) => {
+    const member = value[key];
+    if (member === undefined) return member;
+    const below = path === '' ? key : `${path}.${key}`;
+    if (schema.embeddedResource && key === 'metadata') return readMetadata(member, below, unknown);
+    if (schema.embeddedResource && (key === 'apiVersion' || key === 'kind') && typeof member !== 'string')
+      throw new EmbeddedFault('type', invalid(below, member, 'must be a string'));
+    return withMetadata(member, schema.properties.get(key) ?? elementSchema(schema), below, unknown);
+  });
 }
 
 function readMetadata(value: JsonValue, path: string, unknown: string[]): JsonObject {
@@ -150,12 +155,13 @@ function sortRoot(map: JsonObject): JsonObject {
 
 /** Sorts the keys of every map. */
 export function sortKeysDeep(value: JsonValue): JsonValue {
-  if (Array.isArray(value)) return (value as readonly JsonValue[]).map(sortKeysDeep);
+  if (Array.isArray(value)) {
+    spend(value.length);
+    return (value as readonly JsonValue[]).map(sortKeysDeep);
+  }
   if (!isJsonObject(value)) return value;
-  return Object.fromEntries(
-    Object.keys(value)
-      .filter((key) => value[key] !== undefined)
-      .sort(compareUtf8)
-      .map((key) => [key, sortKeysDeep(value[key] as JsonValue)]),
+  return mapOf(
+    sortedKeys(value).filter((key) => value[key] !== undefined),
+    (key) => sortKeysDeep(value[key] as JsonValue),
   );
 }

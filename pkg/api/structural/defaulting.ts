@@ -5,6 +5,8 @@
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { pruneValue } from './prune.ts';
 import { elementSchema, type StructuralSchema } from './schema.ts';
+import { spend } from '../../base/work.ts';
+import { objectFromEntries } from '../apply/values.ts';
 
 function isForbiddenNull(value: JsonValue | undefined, schema: StructuralSchema | undefined): boolean {
   return value === null && schema !== undefined && !schema.nullable;
@@ -42,16 +44,19 @@ export function setSchemaDefaults(value: JsonValue, schema: StructuralSchema | u
 
 function withAbsent(map: JsonObject, schema: StructuralSchema): JsonObject {
   const missing: [string, JsonValue][] = [];
+  spend(schema.properties.size / 4);
   for (const [name, own] of schema.properties) {
     if (own.default === undefined) continue;
     const member = Object.hasOwn(map, name) ? map[name] : undefined;
     // A default below additionalProperties may have members that its own schema does not declare.
     if (member === undefined || isForbiddenNull(member, own)) missing.push([name, pruneValue(own.default, own)]);
   }
+  spend(6 * missing.length);
   return missing.length === 0 ? map : Object.fromEntries([...Object.entries(map), ...missing]);
 }
 
 function eachItem(items: readonly JsonValue[], change: (item: JsonValue) => JsonValue): readonly JsonValue[] {
+  spend(items.length);
   let changed = false;
   const next = items.map((item) => {
     const made = change(item);
@@ -64,11 +69,13 @@ function eachItem(items: readonly JsonValue[], change: (item: JsonValue) => Json
 function eachMember(map: JsonObject, change: (key: string, member: JsonValue) => JsonValue | undefined): JsonObject {
   let changed = false;
   const entries: [string, JsonValue][] = [];
-  for (const [key, member] of Object.entries(map)) {
+  for (const key of Object.keys(map)) {
+    const member = map[key];
     if (member === undefined) continue;
     const made = change(key, member);
     changed ||= made !== member;
     if (made !== undefined) entries.push([key, made]);
   }
-  return changed ? Object.fromEntries(entries) : map;
+  spend(2 + entries.length);
+  return changed ? objectFromEntries(entries) : map;
 }

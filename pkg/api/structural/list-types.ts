@@ -4,13 +4,14 @@ import { jsonText } from '../../base/json-text.ts';
 import type { FieldError } from '../behavior.ts';
 import { duplicate, invalid } from '../field-errors.ts';
 import { elementSchema, type StructuralSchema } from './schema.ts';
+import { spend } from '../../base/work.ts';
 
 export function listTypeErrors(
   value: JsonValue,
   schema: StructuralSchema | undefined,
   path = '',
 ): readonly FieldError[] {
-  if (schema === undefined) return [];
+  if (schema === undefined || typeof value !== 'object') return [];
   if (Array.isArray(value)) {
     const items = value as readonly JsonValue[];
     return [
@@ -19,7 +20,8 @@ export function listTypeErrors(
     ];
   }
   if (!isJsonObject(value)) return [];
-  return Object.entries(value).flatMap(([key, member]) => {
+  return Object.keys(value).flatMap((key) => {
+    const member = value[key];
     const own = schema.properties.get(key) ?? elementSchema(schema);
     if (member === undefined || own === undefined) return [];
     const below = schema.properties.has(key) ? (path === '' ? key : `${path}.${key}`) : `${path}[${key}]`;
@@ -46,6 +48,7 @@ function duplicateErrors(
   return items.flatMap((item, index) => {
     const value = listType === 'set' ? item : keysOf(item, mapKeys);
     const text = jsonText(sortKeysDeep(value));
+    spend(10 + text.length / 8);
     const count = (counts.get(text) ?? 0) + 1;
     counts.set(text, count);
     // Reports each duplicate once, at its second occurrence.
@@ -54,6 +57,7 @@ function duplicateErrors(
 }
 
 function keysOf(item: JsonValue, mapKeys: readonly string[]): JsonObject {
+  spend(2 * mapKeys.length);
   const map = isJsonObject(item) ? item : {};
   return Object.fromEntries(
     [...mapKeys]

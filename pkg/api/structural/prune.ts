@@ -1,7 +1,9 @@
 /** Removes members that a structural schema does not declare. */
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
-import { compareUtf8 } from '../../base/bytes.ts';
+import { byteOrdered } from '../../base/bytes.ts';
 import { elementSchema, type StructuralSchema } from './schema.ts';
+import { spend } from '../../base/work.ts';
+import { objectFromEntries } from '../apply/values.ts';
 
 const metaFields: ReadonlySet<string> = new Set(['apiVersion', 'kind', 'metadata']);
 
@@ -18,7 +20,7 @@ export interface Pruned {
 export function pruneObject(object: JsonObject, schema: StructuralSchema): Pruned {
   const walk = new Pruner();
   const value = walk.value(object, { ...schema, embeddedResource: true }, '') as JsonObject;
-  return { value, unknown: walk.unknown.sort(compareUtf8) };
+  return { value, unknown: byteOrdered(walk.unknown) };
 }
 
 /** Prunes a value that is no resource, such as a default. */
@@ -49,14 +51,15 @@ class Pruner {
   #map(map: JsonObject, schema: StructuralSchema | undefined, path: string): JsonValue {
     let changed = false;
     const entries: [string, JsonValue][] = [];
-    for (const [key, member] of Object.entries(map)) {
+    for (const key of Object.keys(map)) {
+      const member = map[key];
       if (member === undefined) continue;
       const below = path === '' ? key : `${path}.${key}`;
       const kept = this.#member(key, member, schema, below);
       changed ||= kept !== member;
       if (kept !== undefined) entries.push([key, kept]);
     }
-    return changed ? Object.fromEntries(entries) : map;
+    return changed ? objectFromEntries(entries) : map;
   }
 
   /** Returns the pruned member; undefined when it is dropped. */
@@ -67,6 +70,7 @@ class Pruner {
     if (schema?.additionalProperties !== undefined && schema.additionalProperties !== false)
       return this.value(member, elementSchema(schema), path);
     if (schema?.preserveUnknownFields === true) return member;
+    spend(8 + path.length / 8);
     this.unknown.push(path);
     return undefined;
   }

@@ -8,6 +8,7 @@ import type { CelSchema as CelSchema } from '../../cel/schema/cel-schema.ts';
 import { optionalOf, type CelType } from '../../cel/types.ts';
 import { jsonObjects, type JsonObject } from '../../base/json.ts';
 import { textOrEmpty } from './schema.ts';
+import { finish, shouldYield, spend, type Steps } from '../../base/work.ts';
 
 export interface CompiledRule {
   readonly source: JsonObject;
@@ -37,10 +38,24 @@ export interface CompiledRules {
  * Compiles the rules of a schema node; undefined when it has none. Returns a fault for a schema whose values have no
  * CEL type.
  */
-export function compileNode(
-  schema: JsonObject,
-  isResource: boolean,
-): CompiledRules | { readonly fault: string } | undefined {
+export function compileNode(schema: JsonObject, isResource: boolean): NodeRules | undefined {
+  return finish(compileNodeSteps(schema, isResource));
+}
+
+type NodeRules = CompiledRules | { readonly fault: string };
+
+/** Rules that are compiled, by the schema that has them: for schemas of resources, and for others. */
+const known = { resource: new WeakMap<JsonObject, NodeRules>(), value: new WeakMap<JsonObject, NodeRules>() };
+
+/** As `compileNode`, which afterwards has the result at no cost. */
+export function* compileNodeSteps(schema: JsonObject, isResource: boolean): Steps<NodeRules | undefined> {
+  const cache = known[isResource ? 'resource' : 'value'];
+  const rules = cache.get(schema) ?? (yield* compileRules(schema, isResource));
+  if (rules !== undefined) cache.set(schema, rules);
+  return rules;
+}
+
+function* compileRules(schema: JsonObject, isResource: boolean): Steps<NodeRules | undefined> {
   const sources = jsonObjects(schema['x-kubernetes-validations']);
   if (sources.length === 0) return undefined;
   // The compiler of pkg/cel reads the keywords of the apiextensions schema directly.
@@ -50,8 +65,14 @@ export function compileNode(
       fault:
         'failed to construct type information for x-kubernetes-validations rules: the schema has no type that a rule could see',
     };
+  const rules: CompiledRule[] = [];
+  for (const source of sources) {
+    if (shouldYield()) yield;
+    spend(200);
+    rules.push(compileRule(source, typed.type));
+  }
   return {
-    rules: sources.map((source) => compileRule(source, typed.type)),
+    rules,
     type: typed.type,
     cardinalityMax: cardinalityMax(typed.minSerializedSize),
   };

@@ -9,26 +9,26 @@ import { toCel } from '../../cel/schema/to-cel.ts';
 import { CelOptional, type CelValue } from '../../cel/values.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import type { FieldError } from '../behavior.ts';
-import { duplicate, forbidden, invalid, required } from '../field-errors.ts';
+import { counted, duplicate, fieldErrorsMax, forbidden, invalid, required } from '../field-errors.ts';
 import type { ValidationRules } from './custom-kind.ts';
-import { compileNode, type CompiledRule, type CompiledRules } from './rule-compiler.ts';
+import { compileNodeSteps, type CompiledRule, type CompiledRules } from './rule-compiler.ts';
 import { anySchema, elementSchema, type StructuralSchema } from './schema.ts';
 import { itemKey } from './validate-value.ts';
 import { sameJson } from '../../base/same-json.ts';
+import { finish, shouldYield, spend, type Steps } from '../../base/work.ts';
 
 /** Returns the rules of a schema; undefined when it has none. They are compiled at first use. */
 export function compileRules(schema: StructuralSchema): ValidationRules | undefined {
   if (!anySchema(schema, (one) => one.source['x-kubernetes-validations'] !== undefined)) return undefined;
   let root: RuleNode | undefined;
-  return {
-    errors: (object, old) => {
-      root ??= nodeOf(schema, true);
-      if (root === undefined) return [];
-      const run = new RuleEvaluation();
-      run.visit(root, object, old, '');
-      return run.errors;
-    },
-  };
+  function* errorsInSteps(object: JsonObject, old: JsonObject | undefined): Steps<readonly FieldError[]> {
+    root ??= yield* nodeOf(schema, true);
+    if (root === undefined) return [];
+    const run = new RuleEvaluation();
+    yield* run.visit(root, object, old, '');
+    return run.errors;
+  }
+  return { errorsInSteps, errors: (object, old) => finish(errorsInSteps(object, old)) };
 }
 
 interface RuleNode {
@@ -40,15 +40,15 @@ interface RuleNode {
 }
 
 /** Returns undefined when neither this schema nor one below it has rules. */
-function nodeOf(schema: StructuralSchema, isRoot: boolean): RuleNode | undefined {
-  const compiled = compileNode(schema.source, isRoot || schema.embeddedResource);
+function* nodeOf(schema: StructuralSchema, isRoot: boolean): Steps<RuleNode | undefined> {
+  const compiled = yield* compileNodeSteps(schema.source, isRoot || schema.embeddedResource);
   const own = compiled === undefined || 'fault' in compiled ? undefined : compiled;
-  const items = schema.items === undefined ? undefined : nodeOf(schema.items, false);
+  const items = schema.items === undefined ? undefined : yield* nodeOf(schema.items, false);
   const elementOf = elementSchema(schema);
-  const element = elementOf === undefined ? undefined : nodeOf(elementOf, false);
+  const element = elementOf === undefined ? undefined : yield* nodeOf(elementOf, false);
   const properties = new Map<string, RuleNode>();
   for (const [name, property] of schema.properties) {
-    const node = nodeOf(property, false);
+    const node = yield* nodeOf(property, false);
     if (node !== undefined) properties.set(name, node);
   }
   if (own === undefined && items === undefined && element === undefined && properties.size === 0) return undefined;
@@ -61,7 +61,7 @@ const messageCharactersMax = 5120;
 /** Makes an error whose message omits the value of objects and lists. */
 function invalidValue(field: string, value: JsonValue, detail: string): FieldError {
   if (typeof value !== 'object' || value === null) return invalid(field, value, detail);
-  return { reason: 'FieldValueInvalid', field, message: `Invalid value: ${detail}` };
+  return counted({ reason: 'FieldValueInvalid', field, message: `Invalid value: ${detail}` });
 }
 
 class RuleEvaluation {
@@ -69,35 +69,37 @@ class RuleEvaluation {
   #budget = runtimeCostBudget;
   #ended = false;
 
-  visit(node: RuleNode, value: JsonValue | undefined, old: JsonValue | undefined, path: string): void {
+  *visit(node: RuleNode, value: JsonValue | undefined, old: JsonValue | undefined, path: string): Steps<void> {
     if (value === undefined || value === null || this.#ended) return;
-    if (node.own !== undefined) this.#evaluate(node.own, value, old ?? undefined, path);
+    if (node.own !== undefined) yield* this.#evaluate(node.own, value, old ?? undefined, path);
     if (Array.isArray(value)) {
       if (node.items === undefined) return;
       const before = oldItems(node.schema, old);
       for (const [index, item] of (value as readonly JsonValue[]).entries())
-        this.visit(node.items, item, before(item), `${path}[${String(index)}]`);
+        yield* this.visit(node.items, item, before(item), `${path}[${String(index)}]`);
     } else if (isJsonObject(value))
-      this.#members(node, value, node.schema.mapType !== 'atomic' && isJsonObject(old) ? old : undefined, path);
+      yield* this.#members(node, value, node.schema.mapType !== 'atomic' && isJsonObject(old) ? old : undefined, path);
   }
 
-  #members(node: RuleNode, map: JsonObject, old: JsonObject | undefined, path: string): void {
+  *#members(node: RuleNode, map: JsonObject, old: JsonObject | undefined, path: string): Steps<void> {
     for (const key of Object.keys(map).sort()) {
       const before = old !== undefined && Object.hasOwn(old, key) ? old[key] : undefined;
       const own = node.properties.get(key);
-      if (own !== undefined) this.visit(own, map[key], before, path === '' ? key : `${path}.${key}`);
+      if (own !== undefined) yield* this.visit(own, map[key], before, path === '' ? key : `${path}.${key}`);
       else if (node.element !== undefined && !node.schema.properties.has(key))
-        this.visit(node.element, map[key], before, `${path}[${key}]`);
+        yield* this.visit(node.element, map[key], before, `${path}[${key}]`);
     }
   }
 
-  #evaluate({ rules, type }: CompiledRules, value: JsonValue, old: JsonValue | undefined, path: string): void {
+  *#evaluate({ rules, type }: CompiledRules, value: JsonValue, old: JsonValue | undefined, path: string): Steps<void> {
     const field = path === '' ? '<nil>' : path;
     const self = toCel(value, type);
     const oldSelf = old === undefined ? undefined : toCel(old, type);
     const unchanged = old !== undefined && sameJson(old, value);
     for (const rule of rules) {
-      if (this.#ended) return;
+      if (this.#ended || this.errors.length >= fieldErrorsMax) return;
+      if (shouldYield()) yield;
+      spend(10);
       if (rule.program === undefined || (rule.usesOldSelf && !rule.optionalOldSelf && oldSelf === undefined)) continue;
       const bindings: Record<string, CelValue> = { self };
       if (rule.optionalOldSelf) bindings['oldSelf'] = new CelOptional(oldSelf);

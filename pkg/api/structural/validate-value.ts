@@ -2,15 +2,17 @@
  * Validates a value against a JSONSchemaProps, with upstream's messages and order. A subtree that an update does not
  * change is not validated (ratcheting): `old` is the previous value, when it can be matched.
  */
-import { RE2JS } from 're2js';
+import { compilePattern, spendOnMatch } from '../../cel/safe-pattern.ts';
+import { codePointCount } from '../../cel/value/text.ts';
 import { isJsonNumber, isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import type { FieldError } from '../behavior.ts';
-import { invalid, notSupported, required, tooLong, tooMany } from '../field-errors.ts';
+import { counted, invalid, notSupported, required, tooLong, tooMany } from '../field-errors.ts';
 import { hasFormat, isFormatKnown } from './formats.ts';
 import { numberFaults } from './number-limits.ts';
 import { membersOf, textOrEmpty, textsOf } from './schema.ts';
 import { sameJson } from '../../base/same-json.ts';
+import { spend } from '../../base/work.ts';
 
 export interface Correlated {
   readonly value: JsonValue;
@@ -60,30 +62,29 @@ interface Outcome {
 
 const noErrors: Outcome = { errors: [], matches: 0 };
 
-function mergeOutcomes(...outcomes: readonly Outcome[]): Outcome {
-  return {
-    errors: outcomes.flatMap(({ errors }) => errors),
-    matches: outcomes.reduce((sum, { matches }) => sum + matches, 0),
-  };
+const valid: Outcome = { errors: [], matches: 1 };
+
+/** Merges the outcomes of the checks of one value, and counts the value as one more check. */
+function mergeOutcomes(outcomes: readonly Outcome[]): Outcome {
+  let errors = noErrors.errors;
+  let matches = 1;
+  for (const outcome of outcomes) {
+    matches += outcome.matches;
+    if (outcome.errors.length === 0) continue;
+    spend(outcome.errors.length / 4);
+    if (errors === noErrors.errors) errors = [];
+    for (const error of outcome.errors) (errors as FieldError[]).push(error);
+  }
+  return { errors, matches };
 }
 
 const failed = (...errors: readonly FieldError[]): Outcome => ({ errors, matches: 1 });
 
-/** A cache of compiled patterns, cleared when it is full. */
-const patterns = new Map<string, RE2JS | undefined>();
-const patternsMax = 10_000;
-
-function patternOf(text: string): RE2JS | undefined {
-  if (patterns.has(text)) return patterns.get(text);
-  if (patterns.size >= patternsMax) patterns.clear();
-  let compiled: RE2JS | undefined;
-  try {
-    compiled = RE2JS.compile(text);
-  } catch {
-    compiled = undefined;
-  }
-  patterns.set(text, compiled);
-  return compiled;
+function matchesPattern(pattern: string, text: string): boolean {
+  const program = compilePattern(pattern);
+  if (program instanceof Error) return false;
+  spendOnMatch(program, text);
+  return program.matcher(text).find();
 }
 
 const propertyMaps = new WeakMap<JsonObject, ReadonlyMap<string, JsonObject>>();
@@ -122,22 +123,26 @@ class ValueCheck {
 
   node(schema: JsonObject, value: JsonValue, name: string, old: Correlated | undefined): Outcome {
     if (old !== undefined && sameJson(old.value, value)) return noErrors;
-    if (value === null) return mergeOutcomes(this.#type(schema, value, name), this.#enum(schema, value, name));
+    spend(8 + (typeof value === 'string' ? value.length / 32 : 0));
+    if (value === null) {
+      const { errors, matches } = mergeOutcomes([this.#type(schema, value, name), this.#enum(schema, value, name)]);
+      return { errors, matches: matches - 1 };
+    }
     const own = [this.#type(schema, value, name), this.#composition(schema, value, name, old)];
     if (typeof value === 'string') own.push(this.#text(schema, value, name), this.#format(schema, value, name));
     else if (isJsonNumber(value)) own.push(this.#number(schema, value, name));
     else if (Array.isArray(value)) own.push(this.#list(schema, value as readonly JsonValue[], name, old));
     own.push(this.#enum(schema, value, name));
     if (isJsonObject(value)) own.push(this.#map(schema, value, name, old));
-    return mergeOutcomes(...own, { errors: [], matches: 1 });
+    return mergeOutcomes(own);
   }
 
   #typeError(name: string, shown: string, wanted: string): FieldError {
-    return {
+    return counted({
       reason: 'FieldValueTypeInvalid',
       field: this.#field(name),
       message: `Invalid value: ${jsonText(shown)}: ${name} in body must be of type ${wanted}: ${jsonText(shown)}`,
-    };
+    });
   }
 
   #type(schema: JsonObject, value: JsonValue, name: string): Outcome {
@@ -153,7 +158,7 @@ class ValueCheck {
       value === null
         ? schema['nullable'] === true || wanted.length === 0
         : wanted.includes(found) || (found === 'integer' && wanted.includes('number'));
-    if (fits || (wanted.length === 0 && format === '')) return { errors: [], matches: 1 };
+    if (fits || (wanted.length === 0 && format === '')) return valid;
     if (value === null || format === '') return failed(this.#typeError(name, found, wanted.join(',')));
     // Upstream reports the format in place of the type. A value that is no text is reported with its own format, and a
     // list passes as text.
@@ -172,7 +177,8 @@ class ValueCheck {
     const allowed = schema['enum'];
     if (!Array.isArray(allowed) || allowed.length === 0) return noErrors;
     const values = allowed as readonly JsonValue[];
-    if (values.some((item) => sameJson(item, value))) return { errors: [], matches: 1 };
+    spend(values.length / (typeof value === 'object' ? 1 : 3));
+    if (values.some((item) => sameJson(item, value))) return valid;
     return failed(
       notSupported(
         this.#field(name),
@@ -189,17 +195,18 @@ class ValueCheck {
       numberOf(schema['minLength']),
       textOrEmpty(schema['pattern']),
     ];
-    const length = max === undefined && min === undefined ? 0 : [...value].length;
+    const length = max === undefined && min === undefined ? 0 : codePointCount(value);
     if (max !== undefined && length > max) return failed(tooLong(this.#field(name), max));
     if (min !== undefined && length < min)
       return failed(invalid(this.#field(name), value, `${name} in body should be at least ${String(min)} chars long`));
-    if (pattern !== '' && patternOf(pattern)?.matcher(value).find() !== true)
+    if (pattern !== '' && !matchesPattern(pattern, value))
       return failed(invalid(this.#field(name), value, `${name} in body should match '${pattern}'`));
-    return { errors: [], matches: 1 };
+    return valid;
   }
 
   #format(schema: JsonObject, value: string, name: string): Outcome {
     const format = this.#formatOf(schema);
+    if (format !== '') spend(10 + value.length / 4);
     return format === '' || hasFormat(format, value) ? noErrors : failed(this.#typeError(name, value, format));
   }
 
@@ -234,7 +241,7 @@ class ValueCheck {
         invalid(this.#field(name), items.length, `${name} in body should have at least ${String(min)} items`),
       );
     if (max !== undefined && items.length > max) errors.push(tooMany(this.#field(name), items.length, max));
-    return mergeOutcomes({ errors, matches: 1 }, ...below);
+    return mergeOutcomes([{ errors, matches: 0 }, ...below]);
   }
 
   #map(schema: JsonObject, map: JsonObject, name: string, old: Correlated | undefined): Outcome {
@@ -250,6 +257,7 @@ class ValueCheck {
         invalid(this.#field(name), keys.length, `${name} in body should have at least ${String(min)} properties`),
       );
     if (max !== undefined && keys.length > max) errors.push(tooMany(this.#field(name), keys.length, max));
+    spend(keys.length);
     const properties = propertiesOf(schema);
     const before = correlatedMember(schema, old);
     const additional = schema['additionalProperties'];
@@ -261,15 +269,24 @@ class ValueCheck {
       else if (isJsonObject(additional))
         below.push(this.node(additional, map[key] as JsonValue, undeclared(key), before(key)));
     }
-    for (const key of textsOf(schema['required']))
+    const needed = textsOf(schema['required']);
+    spend(needed.length / 2);
+    for (const key of needed)
       if (!Object.hasOwn(map, key) || map[key] === undefined) errors.push(required(this.#field(inner(key))));
-    return mergeOutcomes({ errors, matches: 1 }, ...below);
+    return mergeOutcomes([{ errors, matches: 0 }, ...below]);
   }
 
   #composition(schema: JsonObject, value: JsonValue, name: string, old: Correlated | undefined): Outcome {
+    if ((schema['anyOf'] ?? schema['oneOf'] ?? schema['allOf'] ?? schema['not']) === undefined) return valid;
     const outcomes: Outcome[] = [];
     const complain = (text: string): Outcome =>
-      failed({ reason: 'FieldValueInvalid', field: this.#field(''), message: `Invalid value: "": "${name}" ${text}` });
+      failed(
+        counted({
+          reason: 'FieldValueInvalid',
+          field: this.#field(''),
+          message: `Invalid value: "": "${name}" ${text}`,
+        }),
+      );
     const tried = (members: readonly JsonObject[]): { readonly passed: number; readonly best: Outcome } => {
       const all = members.map((member) => this.node(member, value, name, old));
       const wrong = all.filter(({ errors }) => errors.length > 0);
@@ -300,13 +317,13 @@ class ValueCheck {
     if (allOf.length > 0) {
       const all = allOf.map((member) => this.node(member, value, name, old));
       const passed = all.filter(({ errors }) => errors.length === 0).length;
-      outcomes.push(...all);
+      for (const one of all) outcomes.push(one);
       if (passed < all.length)
         outcomes.push(complain(`must validate all the schemas (allOf)${passed === 0 ? '. None validated' : ''}`));
     }
     if (isJsonObject(not) && this.node(not, value, name, old).errors.length === 0)
       outcomes.push(complain('must not validate the schema (not)'));
-    return mergeOutcomes(...outcomes, { errors: [], matches: 1 });
+    return mergeOutcomes(outcomes);
   }
 }
 

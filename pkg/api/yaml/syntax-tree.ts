@@ -2,6 +2,7 @@ import { Composer, CST, Lexer, LineCounter, type ParsedNode, Parser } from 'yaml
 import { errorAtLine, YamlError } from './errors.ts';
 import type { YamlLimits } from './limits.ts';
 import { upstreamSyntaxError } from './syntax-messages.ts';
+import { LargeCollections } from './large-collections.ts';
 
 export interface SyntaxTree {
   readonly root: ParsedNode | null;
@@ -31,7 +32,17 @@ for (const name of ['parseFlowCollection', 'parseQuotedScalar'] as const) {
   };
 }
 
+const composerOptions = {
+  schema: 'failsafe',
+  resolveKnownTags: false,
+  strict: false,
+  uniqueKeys: false,
+  keepSourceTokens: true,
+} as const;
+const directivesMax = 100;
 const tokensPerStep = 2000;
+/** What a comma and a line of a scalar count: the package handles each list and each scalar in one call. */
+const costlyTokens = 6;
 /** The characters that YAML does not allow anywhere. */
 const controlCharacter = /[^\t\n\r\x20-\x7e\x85\xa0-\ufffd]/;
 
@@ -41,9 +52,11 @@ function* parseFirstDocument(text: string, lines: LineCounter, limits: YamlLimit
   lines.addNewLine(0);
   const found: CST.Token[] = [];
   let count = 0;
+  let pauseAt = tokensPerStep;
   let isPlain = false;
   for (const lexeme of new LenientLexer().lex(text)) {
-    if (++count > limits.tokensMax)
+    count += lexeme === ',' ? costlyTokens : lexeme.length > 2 ? 1 + costlyTokens * lineBreaks(lexeme) : 1;
+    if (count > limits.tokensMax || found.length > directivesMax)
       throw new YamlError('limit', `yaml: document has more than ${String(limits.tokensMax)} tokens`);
     // go-yaml also knows the escape \'.
     const hasQuoteEscape = !isPlain && lexeme.startsWith('"') && lexeme.includes("\\'");
@@ -54,9 +67,17 @@ function* parseFirstDocument(text: string, lines: LineCounter, limits: YamlLimit
     }
     // The stack also holds the document and the current scalar.
     if (parser.stack.length > limits.depthMax + 2) throw tooDeep(limits);
-    if (count % tokensPerStep === 0) yield;
+    if (count < pauseAt) continue;
+    pauseAt = count + tokensPerStep;
+    yield;
   }
   return [...found, ...parser.end()];
+}
+
+function lineBreaks(text: string): number {
+  let count = 0;
+  for (let at = text.indexOf('\n'); at >= 0; at = text.indexOf('\n', at + 1)) count++;
+  return count;
 }
 
 export function tooDeep({ depthMax }: YamlLimits): YamlError {
@@ -69,7 +90,6 @@ export function* syntaxTree(text: string, limits: YamlLimits, linesBefore: numbe
   const lines = new LineCounter();
   const lineOf = (offset: number): number => lines.linePos(offset).line;
   const tokens = yield* parseFirstDocument(text, lines, limits);
-  const composer = new Composer({ schema: 'failsafe', resolveKnownTags: false, strict: false, uniqueKeys: false });
   let first: YamlError | undefined;
   const fail = (code: string, message: string, offset: number): never => {
     if (first === undefined) {
@@ -79,14 +99,27 @@ export function* syntaxTree(text: string, limits: YamlLimits, linesBefore: numbe
     throw first;
   };
   // The composer's own handler builds an Error for every problem and goes on, which takes seconds on a broken file.
-  Object.assign(composer, {
-    onError(where: number | number[] | { offset: number }, code: string, message: string, isWarning?: boolean) {
-      if (isWarning === true) return;
-      fail(code, message, typeof where === 'number' ? where : Array.isArray(where) ? (where[0] ?? 0) : where.offset);
-    },
-  });
-  const [document] = composer.compose(tokens);
+  const onError = (
+    where: number | number[] | { offset: number },
+    code: string,
+    message: string,
+    isWarning?: boolean,
+  ): void => {
+    if (isWarning === true) return;
+    fail(code, message, typeof where === 'number' ? where : Array.isArray(where) ? (where[0] ?? 0) : where.offset);
+  };
+  const compose = (source: readonly CST.Token[]): ParsedNode | null => {
+    const composer = new Composer(composerOptions);
+    Object.assign(composer, { onError });
+    const [document] = composer.compose(source);
+    return document?.contents ?? null;
+  };
+  const directives = tokens.filter(({ type }) => type === 'directive');
+  const large = new LargeCollections((part) => compose([...directives, part]));
+  for (const token of tokens) if (token.type === 'document') yield* large.reduce(token.value);
+  const root = compose(tokens);
+  large.restore(root);
   const stray = tokens.find((token) => token.type === 'error');
   if (stray !== undefined) fail('UNEXPECTED_TOKEN', stray.message, stray.offset);
-  return { root: document?.contents ?? null, text, lineOf };
+  return { root, text, lineOf };
 }

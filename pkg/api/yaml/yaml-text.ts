@@ -14,14 +14,22 @@ import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.t
 import { formatDouble } from '../../cel/value/text.ts';
 import { naturalOrder } from './natural-order.ts';
 import { scalarText, yamlKey } from './yaml-scalar.ts';
+import { finish, spend, type Steps } from '../../base/work.ts';
 
 /** Returns the text with a line break at the end. */
 export function yamlText(value: JsonValue): string {
-  const writer = new YamlWriter();
-  writer.node(value, 0);
-  // A block text may already end with a line break.
-  return writer.text.endsWith('\n') ? writer.text : `${writer.text}\n`;
+  return finish(yamlTextSteps(value));
 }
+
+/** As `yamlText`, but yields every few milliseconds. */
+export function* yamlTextSteps(value: JsonValue): Steps<string> {
+  const writer = new YamlWriter();
+  yield* writer.node(value, 0);
+  writer.line(0);
+  return writer.text;
+}
+
+const charactersPerStep = 64 * 1024;
 
 /** A longer key is written as `? key`, with the value on the next line. */
 const simpleKeyBytesMax = 128;
@@ -29,68 +37,85 @@ const simpleKeyBytesMax = 128;
 class YamlWriter {
   text = '';
   #lineStart = 0;
+  #endsLine = false;
+  #pauseAt = charactersPerStep;
 
   /** Writes a value at the current position; `indent` is the indentation of its members. */
-  node(value: JsonValue | undefined, indent: number): void {
-    if (Array.isArray(value) && value.length > 0) this.#list(value as readonly JsonValue[], indent);
-    else if (isJsonObject(value) && !isEmpty(value)) this.#map(value, indent);
+  *node(value: JsonValue | undefined, indent: number): Steps<void> {
+    if (Array.isArray(value) && value.length > 0) yield* this.#list(value as readonly JsonValue[], indent);
+    else if (isJsonObject(value) && !isEmpty(value)) yield* this.#map(value, indent);
     else this.#scalar(value, indent);
   }
 
-  #line(indent: number): void {
-    // A block text may already have ended the line.
-    if (!this.text.endsWith('\n')) this.text += '\n';
-    this.#lineStart = this.text.length;
-    this.text += ' '.repeat(indent);
+  #write(text: string): void {
+    this.text += text;
+    // Looking at the end of `text` itself would copy all of it, for every line.
+    if (text !== '') this.#endsLine = text.endsWith('\n');
   }
 
-  #map(map: JsonObject, indent: number): void {
+  #isDue(): boolean {
+    if (this.text.length < this.#pauseAt) return false;
+    spend(charactersPerStep);
+    this.#pauseAt = this.text.length + charactersPerStep;
+    return true;
+  }
+
+  line(indent: number): void {
+    // A block text may already have ended the line.
+    if (!this.#endsLine) this.#write('\n');
+    this.#lineStart = this.text.length;
+    this.#write(' '.repeat(indent));
+  }
+
+  *#map(map: JsonObject, indent: number): Steps<void> {
     let first = true;
     for (const key of naturalOrder(Object.keys(map))) {
       const value = map[key];
       if (value === undefined) continue;
-      if (!first) this.#line(indent);
+      if (this.#isDue()) yield;
+      if (!first) this.line(indent);
       first = false;
       if (Buffer.byteLength(key) > simpleKeyBytesMax || key.includes('\n')) {
-        this.text += '? ';
+        this.#write('? ');
         this.#scalar(key, indent);
-        this.#line(indent);
-        this.text += ': ';
-        this.node(value, indent + 2);
+        this.line(indent);
+        this.#write(': ');
+        yield* this.node(value, indent + 2);
       } else {
-        this.text += `${yamlKey(key)}:`;
-        this.#member(value, indent);
+        this.#write(`${yamlKey(key)}:`);
+        yield* this.#member(value, indent);
       }
     }
   }
 
-  #member(value: JsonValue, indent: number): void {
+  *#member(value: JsonValue, indent: number): Steps<void> {
     const isList = Array.isArray(value) && value.length > 0;
     if (isList || (isJsonObject(value) && !isEmpty(value))) {
       const below = isList ? indent : indent + 2;
-      this.#line(below);
-      this.node(value, below);
+      this.line(below);
+      yield* this.node(value, below);
     } else {
-      this.text += ' ';
+      this.#write(' ');
       this.#scalar(value, indent);
     }
   }
 
-  #list(list: readonly JsonValue[], indent: number): void {
+  *#list(list: readonly JsonValue[], indent: number): Steps<void> {
     for (const [index, item] of list.entries()) {
-      if (index > 0) this.#line(indent);
-      this.text += '- ';
-      this.node(item, Array.isArray(item) || isJsonObject(item) ? indent + 2 : indent);
+      if (this.#isDue()) yield;
+      if (index > 0) this.line(indent);
+      this.#write('- ');
+      yield* this.node(item, Array.isArray(item) || isJsonObject(item) ? indent + 2 : indent);
     }
   }
 
   /** Continuation lines are indented by two columns more than the parent. */
   #scalar(value: JsonValue | undefined, indent: number): void {
-    if (typeof value === 'string') this.text += scalarText(value, indent + 2, this.text.length - this.#lineStart);
-    else if (Array.isArray(value)) this.text += '[]';
-    else if (isJsonObject(value)) this.text += '{}';
-    else if (typeof value === 'number') this.text += numberText(value);
-    else this.text += String(value ?? null);
+    if (typeof value === 'string') this.#write(scalarText(value, indent + 2, this.text.length - this.#lineStart));
+    else if (Array.isArray(value)) this.#write('[]');
+    else if (isJsonObject(value)) this.#write('{}');
+    else if (typeof value === 'number') this.#write(numberText(value));
+    else this.#write(String(value ?? null));
   }
 }
 

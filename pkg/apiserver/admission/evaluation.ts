@@ -21,6 +21,7 @@ import type { JsonObject } from '../../base/json.ts';
 import type { Authorizer } from '../contracts/authorizer.ts';
 import type { User } from '../contracts/user.ts';
 import type { ReviewedRequest, ReviewedResource } from './reviewed-request.ts';
+import { isHeavy, pause, type Workload } from '../answers/slices.ts';
 
 const authorizerChecksMax = 64;
 
@@ -51,6 +52,8 @@ export interface EvaluationInput {
 
 /** Caches the authorizer's answers during one request, so that each question is asked once. */
 export class Answers {
+  /** What the expressions of the request have spent. */
+  readonly load: Workload = {};
   readonly #known = new Map<string, AuthorizationAnswer>();
   readonly #authorizer: Authorizer;
   readonly #user: User;
@@ -164,9 +167,11 @@ export class Evaluation {
   }
 
   async #outcome(program: Program): Promise<EvaluationOutcome> {
+    const { load } = this.#answers;
     for (;;) {
+      if (isHeavy(load)) await pause(load);
       try {
-        return program.tryEvaluate(this.#bindings, { costLimit: perCallCostLimit });
+        return program.tryEvaluate(this.#bindings, { costLimit: perCallCostLimit, meter: load });
       } catch (thrown) {
         if (!(thrown instanceof PendingAuthorization)) throw thrown;
         if ((await this.#answers.ask(thrown.question)) === undefined)

@@ -61,10 +61,8 @@ export class OwnerReferencesPermissionEnforcement implements AdmissionPlugin {
     });
     if (own.allowed !== true)
       throw refuse(attributes, `cannot set an ownerRef on a resource you can't delete: ${reasonOf(own)}`);
-    const blocking = next.filter(
-      (ref) =>
-        ref.blockOwnerDeletion === true && before.find(({ uid }) => uid === ref.uid)?.blockOwnerDeletion !== true,
-    );
+    const blocked = new Map(before.toReversed().map(({ uid, blockOwnerDeletion }) => [uid, blockOwnerDeletion]));
+    const blocking = next.filter((ref) => ref.blockOwnerDeletion === true && blocked.get(ref.uid) !== true);
     for (const { apiVersion, kind, name: owner } of blocking) {
       const slash = apiVersion.indexOf('/');
       const [ownerGroup, ownerVersion] =

@@ -5,6 +5,7 @@ import { jsonObjects, type JsonObject } from '../../base/json.ts';
 import type { Container, Node, Toleration } from '../../generated/types/core-v1.ts';
 import type { AdmissionAttributes, AdmissionPlugin } from '../contracts/admission-plugin.ts';
 import { aggregateTexts, forResource, objectOf, podOf, refuse } from './plugin.ts';
+import { isListed, searched } from '../../api/list-search.ts';
 
 export interface TolerationDefaults {
   /** --default-not-ready-toleration-seconds */
@@ -24,7 +25,7 @@ export function defaultTolerationSeconds({ notReadySeconds, unreachableSeconds }
     handles: forResource(['CREATE', 'UPDATE'], '', 'pods'),
     mutate: ({ object }) => {
       const own = podOf(object).spec.tolerations ?? [];
-      const missing = wanted.filter(([key]) => !own.some((toleration) => covers(toleration, key)));
+      const missing = wanted.filter(([key]) => !searched(own).some((toleration) => covers(toleration, key)));
       if (missing.length === 0) return Promise.resolve(object);
       const added = missing.map(
         ([key, tolerationSeconds]): Toleration => ({ key, operator: 'Exists', effect: 'NoExecute', tolerationSeconds }),
@@ -51,7 +52,7 @@ function imagesOf(object: JsonObject | undefined): readonly string[] {
 /** An update that keeps the images cannot change the pull policy, and does not need to: the images have been pulled. */
 function hasNewImage({ object, oldObject }: Pick<AdmissionAttributes, 'object' | 'oldObject'>): boolean {
   const before = imagesOf(oldObject);
-  return oldObject === undefined || imagesOf(object).some((image) => !before.includes(image));
+  return oldObject === undefined || imagesOf(object).some((image) => !isListed(before, image));
 }
 
 /**

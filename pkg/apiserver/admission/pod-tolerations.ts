@@ -12,6 +12,7 @@ import { type AdmissionPlugin } from '../contracts/admission-plugin.ts';
 import { namespaceOf } from '../objects/namespace-of.ts';
 import { forResource, podOf } from './plugin.ts';
 import { sameJson } from '../../base/same-json.ts';
+import { spend, withinWork } from '../../base/work.ts';
 
 const defaultsAnnotation = 'scheduler.alpha.kubernetes.io/defaultTolerations';
 const whitelistAnnotation = 'scheduler.alpha.kubernetes.io/tolerationsWhitelist';
@@ -45,11 +46,12 @@ function covers(wide: Toleration, narrow: Toleration): boolean {
 /** Merges both lists without tolerations that another one covers; of equal ones the first is kept. */
 export function mergeTolerations(first: readonly Toleration[], second: readonly Toleration[]): readonly Toleration[] {
   const all = [...first, ...second];
+  withinWork(() => spend(all.length ** 2 / 2));
   const merged: Toleration[] = [];
   for (const [index, one] of all.entries()) {
     const covered =
       merged.some((kept) => covers(kept, one)) ||
-      all.slice(index + 1).some((later) => !sameJson(later as never, one as never) && covers(later, one));
+      all.slice(index + 1).some((later) => covers(later, one) && !sameJson(later as never, one as never));
     if (!covered) merged.push(one);
   }
   return merged;

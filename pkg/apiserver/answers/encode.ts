@@ -1,7 +1,7 @@
 import { encodeObject } from '../../api/codec/codec.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
-import { yamlText } from '../../api/yaml/yaml-text.ts';
+import { yamlText, yamlTextSteps } from '../../api/yaml/yaml-text.ts';
 import { columnDefinitions, partialMetadata, readIncludeObject, table, tableRows } from './table.ts';
 import { prettySlices, yamlSlices, type ListParts } from './text-list.ts';
 import { metadataSlices, protobufMetadataSlices, tableSlices } from './transformed-list.ts';
@@ -23,11 +23,13 @@ import type { Clock } from '../../base/clock.ts';
 import { must } from '../../base/assert.ts';
 import type { Answer, Exchange, ListAnswer } from './exchange.ts';
 import { warningLines } from './warning-lines.ts';
+import { inSlices, isHeavy, pause } from './slices.ts';
 
 const caching = { 'cache-control': 'no-cache, private' };
 
 /** Encodes the answer in the negotiated format and writes it. Throws only while nothing has been written. */
 export async function encode(exchange: Exchange, clock: Clock, answer: Answer): Promise<void> {
+  if (isHeavy(exchange) && answer.kind !== 'done') await pause(exchange);
   switch (answer.kind) {
     case 'done':
       return;
@@ -85,7 +87,11 @@ async function encodeOne(
       );
     } else shown = partialMetadata(stored, transform.version);
   }
-  await writeResponse(exchange, status, mediaTypes[representation.format], encodedObject(shown, representation));
+  const body =
+    representation.format === 'yaml'
+      ? await inSlices(exchange, yamlTextSteps(shown))
+      : encodedObject(shown, representation);
+  await writeResponse(exchange, status, mediaTypes[representation.format], body);
 }
 
 async function encodeList(

@@ -11,12 +11,13 @@ import type { RequestInfo } from '../contracts/request-info.ts';
 import type { Stored } from '../storage/storage.ts';
 import type { ServedResource } from '../resources/served-resource.ts';
 import type { Representation } from './negotiate.ts';
+import type { Workload } from './slices.ts';
 
 /**
  * The state of one request in flight: the only object that the stages of the pipeline share. Each stage adds its
  * result.
  */
-export interface Exchange {
+export interface Exchange extends Workload {
   readonly request: HttpRequest;
   /** Absent for an upgrade. */
   readonly response?: HttpResponse;
@@ -45,8 +46,14 @@ export interface Exchange {
 /** The user of a request that has not been authenticated yet. */
 export const unauthenticatedUser: User = { name: '', uid: '', groups: [], extra: {} };
 
-export function warn(exchange: Exchange, text: string): void {
-  if (!exchange.warnings.includes(text)) exchange.warnings.push(text);
+/** More than the Warning headers of one response can hold: see warning-lines.ts. */
+export const warningsMax = 1000;
+const warningLengthMax = 8192;
+
+export function warn({ warnings }: Exchange, text: string): void {
+  if (warnings.length >= warningsMax) return;
+  const kept = text.slice(0, warningLengthMax);
+  if (!warnings.includes(kept)) warnings.push(kept);
 }
 
 /** The result of a verb; the encode stage turns it into bytes. */

@@ -1,9 +1,12 @@
-import { yamlText } from '../../api/yaml/yaml-text.ts';
+import { yamlText, yamlTextSteps } from '../../api/yaml/yaml-text.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 
 /** Objects that are encoded per slice; the event loop runs between slices. */
 const batchSize = 20;
+const sliceLength = 256 * 1024;
+/** Only lets the event loop run. */
+const nothingYet = Buffer.alloc(0);
 
 export interface ListParts {
   /** The list without its items, in output order. */
@@ -30,6 +33,9 @@ export function* prettySlices({ shell, member, empty, length, items }: ListParts
     for (const [index, item] of items(start, Math.min(length, start + batchSize)).entries()) {
       // A line break inside a string is escaped, so every line break in the text is between fields.
       text += `${start + index === 0 ? '' : ','}\n    ${jsonText(item, 2).replaceAll('\n', '\n    ')}`;
+      if (text.length < sliceLength) continue;
+      yield Buffer.from(text);
+      text = '';
     }
     yield Buffer.from(text);
     text = '';
@@ -48,7 +54,11 @@ export function* yamlSlices({ shell, member, empty, length, items }: ListParts):
     return members.length === 0 ? '' : yamlText(Object.fromEntries(members));
   };
   yield Buffer.from(`${part((name) => name < member)}${member}:\n`);
-  for (let start = 0; start < length; start += batchSize)
-    yield Buffer.from(yamlText(items(start, Math.min(length, start + batchSize))));
+  for (let start = 0; start < length; start += batchSize) {
+    const steps = yamlTextSteps(items(start, Math.min(length, start + batchSize)));
+    let step = steps.next();
+    for (; step.done !== true; step = steps.next()) yield nothingYet;
+    yield Buffer.from(step.value);
+  }
   yield Buffer.from(part((name) => name > member));
 }

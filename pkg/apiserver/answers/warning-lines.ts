@@ -13,7 +13,10 @@ const control = /[\x00-\x1f\x7f-\x9f]/;
  * header cannot carry them.
  */
 export function warningLines(texts: readonly string[]): readonly string[] {
-  const valid = texts.filter((text) => !control.test(text)).map((text) => [...text]);
+  let seen = 0;
+  const valid = texts
+    .filter((text) => !control.test(text) && (seen += Math.min(text.length, eachMax)) <= 4 * allMax)
+    .map((text) => [...text]);
   let length = 0;
   const overflow = valid.findIndex((text) => (length += text.length) > allMax);
   if (overflow < 0) return valid.map(line);

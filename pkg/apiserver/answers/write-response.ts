@@ -91,7 +91,7 @@ export async function writeSlices(
   if (!zip) {
     await writeChunk(response, first.value);
     for (; second.done !== true; second = iterator.next()) {
-      await writeChunk(response, second.value);
+      if (second.value.length > 0) await writeChunk(response, second.value);
       await new Promise<void>((resolve) => {
         setImmediate(resolve);
       });
@@ -104,7 +104,8 @@ export async function writeSlices(
   try {
     await writeChunk(response, await stream.add(first.value));
     for (; second.done !== true; second = iterator.next()) {
-      await writeChunk(response, await stream.add(second.value));
+      if (second.value.length === 0) await new Promise(setImmediate);
+      else await writeChunk(response, await stream.add(second.value));
       if (response.destroyed) return;
     }
     const end = await stream.end();

@@ -9,6 +9,7 @@ import { storedAt } from '../contracts/stored-resources.ts';
 import type { TokenAuthenticator, TokenIdentity } from './token-authenticator.ts';
 import { sameSecret } from './token-file.ts';
 import { credentialIdKey, serviceAccountGroups, serviceAccountUserName } from '../contracts/user.ts';
+import { isListed } from '../../api/list-search.ts';
 
 const legacyIssuer = 'kubernetes/serviceaccount';
 /** Tolerance for clock differences. Tokens also work this long after the deletion of their object has begun. */
@@ -49,7 +50,7 @@ export class ServiceAccountAuthenticator implements TokenAuthenticator {
         ? this.#config.audiences
         : [claims.aud];
     const wanted = audiences.length === 0 ? this.#config.audiences : audiences;
-    const granted = wanted.filter((audience) => held.includes(audience));
+    const granted = wanted.filter((audience) => isListed(held, audience));
     if (granted.length === 0 && this.#config.audiences.length > 0)
       throw new Error(`token audiences ${goStrings(held)} is invalid for the target audiences ${goStrings(wanted)}`);
     const user =

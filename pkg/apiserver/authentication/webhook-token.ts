@@ -4,6 +4,7 @@ import type { Random } from '../../base/random.ts';
 import type { JsonClient } from '../outgoing/json-client.ts';
 import { BoundedCache } from '../../base/bounded-cache.ts';
 import type { TokenAuthenticator, TokenIdentity } from './token-authenticator.ts';
+import { isListed } from '../../api/list-search.ts';
 
 export interface WebhookTokenOptions {
   /** --authentication-token-webhook-version */
@@ -73,7 +74,7 @@ export class WebhookTokenAuthenticator implements TokenAuthenticator {
     const held = strings(status['audiences']);
     const granted =
       held.length > 0
-        ? audiences.filter((audience) => held.includes(audience))
+        ? audiences.filter((audience) => isListed(held, audience))
         : audiences.filter((audience) => this.#options.audiences.includes(audience));
     if (audiences.length > 0 && granted.length === 0) return { identity: undefined, expiresMs };
     const user = isJsonObject(status['user']) ? status['user'] : {};

@@ -9,6 +9,7 @@ import { aggregate, type RbacAuthorizer } from './rbac.ts';
 import { parseRules, ruleTexts, uncovered, type Rule } from './rules.ts';
 import { goStrings } from '../../api/struct-text.ts';
 import { sameJson } from '../../base/same-json.ts';
+import { withinWork } from '../../base/work.ts';
 
 const group = 'rbac.authorization.k8s.io';
 const everything: readonly Rule[] = [
@@ -82,7 +83,7 @@ export class EscalationGuard implements AdmissionPlugin {
     if (await this.#allowed(user, 'bind', roles, namespace, binding.roleName)) return;
     const rules = this.#rbac.rulesOfRole(binding);
     if (rules === undefined) throw notFound(resourceName(group, resource), binding.roleName);
-    const refusal = this.#escalation(user, resource, namespace, rules);
+    const refusal = withinWork(() => this.#escalation(user, resource, namespace, rules));
     if (refusal !== undefined) throw forbiddenRequest(resourceName(group, resource), nameOf(object), refusal);
   }
 

@@ -1,6 +1,7 @@
 import { goStrings } from '../../api/struct-text.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { RequestAttributes } from '../contracts/request-attributes.ts';
+import { spend } from '../../base/work.ts';
 
 /** A PolicyRule in which every list is present. */
 export interface Rule {
@@ -77,6 +78,9 @@ const none: Rule = { verbs: [], apiGroups: [], resources: [], resourceNames: [],
 
 function splitRule(rule: Rule): readonly Rule[] {
   const names = rule.resourceNames.length === 0 ? [[]] : rule.resourceNames.map((name) => [name]);
+  const parts =
+    rule.verbs.length * (rule.apiGroups.length * rule.resources.length * names.length + rule.nonResourceURLs.length);
+  spend(rule.apiGroups.length * rule.resources.length + 12 * parts);
   const resources = rule.apiGroups.flatMap((group) =>
     rule.resources.flatMap((resource) =>
       rule.verbs.flatMap((verb) =>
@@ -97,6 +101,15 @@ function splitRule(rule: Rule): readonly Rule[] {
 }
 
 function covers(rule: Rule, part: Rule): boolean {
+  spend(
+    0.25 +
+      (rule.verbs.length +
+        rule.apiGroups.length +
+        rule.resources.length +
+        rule.resourceNames.length +
+        rule.nonResourceURLs.length) /
+        64,
+  );
   if (!hasAll(rule.verbs, part.verbs)) return false;
   if (part.nonResourceURLs.length > 0)
     return part.nonResourceURLs.every((url) => rule.nonResourceURLs.some((pattern) => matchesUrl(pattern, url)));
@@ -133,6 +146,7 @@ export function ruleTexts(rules: readonly Rule[]): readonly string[] {
       rule.nonResourceURLs.length > 0 ? rule.verbs : [],
     ]);
     const before = merged.get(key);
+    spend(15 + key.length / 4 + (before?.verbs.length ?? 0) / 8);
     merged.set(
       key,
       before === undefined || rule.nonResourceURLs.length > 0

@@ -1,6 +1,7 @@
 import type { JsonObject } from '../../base/json.ts';
 import type { FieldError } from '../../api/behavior.ts';
 import { qualifiedResource } from './stored-resources.ts';
+import { fieldErrorsMax } from '../../api/field-errors.ts';
 
 /** An error response. It is thrown anywhere below the pipeline, whose last stage writes it as a Status. */
 export class ApiError extends Error {
@@ -150,8 +151,32 @@ export function tooManyRequests(message: string, retryAfterSeconds: number, caus
   );
 }
 
+/** The limit of the message of a Status, and of the texts of all its causes. Messages quote what the client sent. */
+export const messageLengthMax = 512 * 1024;
+
+/** Cuts the middle out of a long text: the cause often follows the quoted value. */
+export function shortMessage(text: string, lengthMax = messageLengthMax): string {
+  return text.length <= lengthMax ? text : `${text.slice(0, lengthMax / 2)}...${text.slice(-lengthMax / 2)}`;
+}
+
+function listedErrors(errors: readonly FieldError[]): readonly FieldError[] {
+  const listed: FieldError[] = [];
+  let length = 0;
+  for (const { reason, field, message } of errors) {
+    if (listed.length === fieldErrorsMax || length > messageLengthMax / 2)
+      return [
+        ...listed,
+        { reason: 'FieldValueTooMany', field: '<nil>', message: 'Too many errors: the rest are not listed' },
+      ];
+    listed.push({ reason, field: shortMessage(field, 4096), message: shortMessage(message, messageLengthMax / 4) });
+    length += field.length + message.length;
+  }
+  return listed;
+}
+
 /** A 422 with its causes. `kind` is the kind without its group. */
-export function invalidObject(group: string, kind: string, name: string, errors: readonly FieldError[]): ApiError {
+export function invalidObject(group: string, kind: string, name: string, all: readonly FieldError[]): ApiError {
+  const errors = listedErrors(all);
   const texts = errors.map((error) => `${error.field}: ${error.message}`);
   const distinct = [...new Set(texts)];
   const summary = distinct.length === 1 ? (distinct[0] as string) : `[${distinct.join(', ')}]`;

@@ -1,7 +1,9 @@
 import type { JsonObject } from '../../base/json.ts';
-import { ApiError } from './api-error.ts';
+import { ApiError, shortMessage } from './api-error.ts';
 import { StorageError } from '../storage/storage.ts';
 import { errorMessage } from '../../base/errors.ts';
+import { WorkLimitError } from '../../base/work.ts';
+import { TooLargeError } from '../../api/decode/errors.ts';
 
 export function statusOf(err: ApiError): JsonObject {
   const metadata = err.statusMetadata ?? {};
@@ -10,7 +12,7 @@ export function statusOf(err: ApiError): JsonObject {
     apiVersion: 'v1',
     metadata,
     status: 'Failure',
-    message: err.message,
+    message: shortMessage(err.message),
     ...(err.reason === '' ? {} : { reason: err.reason }),
     ...(err.details === undefined ? {} : { details: err.details }),
     code: err.status,
@@ -20,6 +22,8 @@ export function statusOf(err: ApiError): JsonObject {
 /** Converts anything thrown to an ApiError. Errors other than ApiError are internal or come from the store. */
 export function apiErrorOf(thrown: unknown): ApiError {
   if (thrown instanceof ApiError) return thrown;
+  if (thrown instanceof TooLargeError || thrown instanceof WorkLimitError)
+    return new ApiError(413, 'RequestEntityTooLarge', `Request entity too large: ${thrown.message}`);
   if (thrown instanceof StorageError) return storageApiError(thrown);
   return new ApiError(
     500,

@@ -29,6 +29,7 @@ import { isServed, rawResource, servedVersions, type ServingParts } from './serv
 import { withStructuralCondition } from './structural-condition.ts';
 import { compareVersions } from '../../api/compare-versions.ts';
 import { sameJson } from '../../base/same-json.ts';
+import { finish } from '../../base/work.ts';
 
 export interface CustomResourcesDeps {
   readonly storage: Storage;
@@ -254,11 +255,13 @@ export class CustomResources implements Runnable {
       table.find('apiextensions.k8s.io', 'v1', 'customresourcedefinitions'),
       'definitions are served',
     );
-    return withManagedFields(
-      { served, subresource: 'status', server: { table, clock }, exchange: { headers: {} } },
-      object,
-      old,
-      { fieldManager: 'kube-apiserver' },
+    return finish(
+      withManagedFields(
+        { served, subresource: 'status', server: { table, clock }, exchange: { headers: {} } },
+        object,
+        old,
+        { fieldManager: 'kube-apiserver' },
+      ),
     );
   }
 

@@ -10,6 +10,7 @@ import {
 } from '../../api/kinds/apiextensions/definition.ts';
 import { hasInvalidBundle } from '../../api/kinds/apiextensions/conversion-errors.ts';
 import { sameTyped } from '../../base/same-json.ts';
+import { isListed } from '../../api/list-search.ts';
 
 /** Names that other definitions of the group use: of resources (plural, singular, short names) and of kinds. */
 export interface TakenNames {
@@ -62,7 +63,7 @@ function grant(
   const plural = pick('plural', taken.resources, 'PluralConflict');
   const singular = pick('singular', taken.resources, 'SingularConflict');
   const faults = requested.shortNames
-    .filter((name) => !accepted.shortNames.includes(name))
+    .filter((name) => !isListed(accepted.shortNames, name))
     .map((name) => conflict(name, '', taken.resources))
     .filter((fault) => fault !== undefined);
   const shortNames = faults.length === 0 ? requested.shortNames : accepted.shortNames;

@@ -36,16 +36,21 @@ export function customHashes(resources: readonly ServedResource[]): ReadonlyMap<
 }
 
 /** Builds the parts of the OpenAPI documents for these kinds. The builders are imported on demand. */
-export async function customDocument(resources: readonly ServedResource[]): Promise<CustomDocument> {
+export async function customDocument(
+  resources: readonly ServedResource[],
+  pause?: () => Promise<void> | undefined,
+): Promise<CustomDocument> {
   const { customDefinitions, customOperations } = await import('../../api/openapi/custom-kinds.ts');
   const kinds = resources.map(({ row, custom }): CustomKindRow => {
     const { listKind, source } = must(custom, 'the resource is custom');
     return { row, listKind, schema: source };
   });
-  return {
-    operations: kinds.flatMap(customOperations),
-    definitions: new Map<string, CustomDefinition>(kinds.flatMap((kind) => [...customDefinitions(kind)])),
-  };
+  const definitions = new Map<string, CustomDefinition>();
+  for (const kind of kinds) {
+    await pause?.();
+    for (const [name, definition] of customDefinitions(kind)) definitions.set(name, definition);
+  }
+  return { operations: kinds.flatMap(customOperations), definitions };
 }
 
 export function resourcesAt(resources: readonly ServedResource[], path: string): readonly ServedResource[] {

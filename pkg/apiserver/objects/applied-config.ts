@@ -1,11 +1,11 @@
 import { DecodeError } from '../../api/decode/errors.ts';
-import { plainValue } from '../../api/decode/json-text.ts';
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
 import { badRequest } from '../contracts/api-error.ts';
 import type { FieldValidation } from './request-options.ts';
 import { yamlErrorText } from './decode.ts';
 import { warn, type Exchange } from '../answers/exchange.ts';
 import { parseYaml } from './parse-body.ts';
+import type { Workload } from '../answers/slices.ts';
 
 export interface AppliedConfig {
   readonly object: JsonObject;
@@ -14,16 +14,16 @@ export interface AppliedConfig {
 }
 
 /** Parses the body of a server-side apply: YAML or JSON of any kind, validated later. Throws 400. */
-export async function parseAppliedConfig(body: Buffer): Promise<AppliedConfig> {
+export async function parseAppliedConfig(body: Buffer, load: Workload = {}): Promise<AppliedConfig> {
   let parsed: Awaited<ReturnType<typeof parseYaml>>;
   try {
-    parsed = await parseYaml(body.toString());
+    parsed = await parseYaml(body, load);
   } catch (err) {
     if (err instanceof DecodeError)
       throw badRequest(`error decoding YAML: error converting YAML to JSON: ${err.message}`);
     throw err;
   }
-  const object = plainValue(parsed.value ?? {});
+  const object = parsed.value ?? {};
   if (!isJsonObject(object)) {
     const found = Array.isArray(object) ? 'array' : typeof object === 'boolean' ? 'bool' : typeof object;
     throw badRequest(

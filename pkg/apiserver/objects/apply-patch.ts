@@ -12,12 +12,21 @@ import { quoteAsGo } from '../../api/text.ts';
 import { must } from '../../base/assert.ts';
 import type { JsonObject, JsonValue } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
-import { ApiError, badRequest, invalidObject, plainError, unsupportedMediaType } from '../contracts/api-error.ts';
+import {
+  ApiError,
+  badRequest,
+  invalidObject,
+  plainError,
+  shortMessage,
+  unsupportedMediaType,
+} from '../contracts/api-error.ts';
 import { tooLarge } from './read-body.ts';
 import type { FieldValidation } from './request-options.ts';
 import { isRetired, shareKind } from '../resources/retired-kinds.ts';
 import { type ExpectedKind, foreignKind, kindMismatch, withKind } from './decode.ts';
 import { warn, type Exchange } from '../answers/exchange.ts';
+import type { Steps } from '../../base/work.ts';
+import { checkSize } from './check-size.ts';
 
 export type PatchType = 'json' | 'merge' | 'strategic' | 'apply';
 
@@ -60,7 +69,10 @@ export class Patch {
     if (this.#parsed !== undefined) return this.#parsed;
     try {
       const parsed = parseJson(this.#body.toString());
-      return (this.#parsed = { parsed, patch: plainValue(parsed.value) });
+      return (this.#parsed = {
+        parsed,
+        patch: parsed.hasRawNumbers ? plainValue(parsed.value) : (parsed.value as JsonValue),
+      });
     } catch (err) {
       if (!(err instanceof DecodeError)) throw err;
       if (this.type === 'merge' && validation === 'Ignore') throw badRequest(invalidMergePatchMessage);
@@ -74,24 +86,32 @@ export class Patch {
    * Returns the patched object, decoded as `expected` or in the version that the patch names. `document` is in the
    * version of the URL. Throws 400, 413, 422 and 500.
    */
-  apply(exchange: Exchange, document: JsonObject, expected: PatchedKind, validation: FieldValidation): JsonObject {
+  *apply(
+    exchange: Exchange,
+    document: JsonObject,
+    expected: PatchedKind,
+    validation: FieldValidation,
+  ): Steps<JsonObject> {
     const { parsed, patch } = this.#read(validation);
+    yield;
     const patched = patchErrors(() => this.#apply(document, patch, expected));
+    yield;
+    checkSize(patched, document);
     const result = this.type === 'strategic' ? expected : resultKind(patched, document, expected);
     const strict =
       validation === 'Ignore' ? [] : this.type === 'json' ? strictJsonPatch(parsed) : repeatedFields(parsed);
-    if (this.type !== 'strategic')
-      return decodePatched(exchange, patched, result, {
-        validation,
-        strict,
-        shown: jsonText(expected.schema.typeName === undefined ? sortKeysDeep(patched) : patched),
-      });
+    yield;
+    if (this.type !== 'strategic') {
+      const shown = (): string => jsonText(expected.schema.typeName === undefined ? sortKeysDeep(patched) : patched);
+      return decodePatched(exchange, patched, result, { validation, strict, shown });
+    }
     const misfit = typeMismatch(
       must(expected.schema.typeName, 'a strategic merge patch is for kinds of the tables'),
       patched,
     );
     if (misfit !== undefined) throw patchInvalid(goText(patch), misfit);
-    return decodePatched(exchange, patched, expected, { validation, strict, shown: goText(patch) });
+    yield;
+    return decodePatched(exchange, patched, expected, { validation, strict, shown: () => goText(patch) });
   }
 
   #apply(document: JsonObject, patch: JsonValue, expected: ExpectedKind): JsonObject {
@@ -169,7 +189,7 @@ interface Reading {
   /** Repeated and unknown fields of the patch itself. */
   readonly strict: readonly string[];
   /** The document that an error message contains. */
-  readonly shown: string;
+  readonly shown: () => string;
 }
 
 /**
@@ -186,17 +206,21 @@ function decodePatched(
     const decoded = expected.schema.decode(parsedValue(patched));
     const faults = [...strict, ...decoded.strict];
     if (faults.length > 0 && validation === 'Strict')
-      throw patchInvalid(shown, `strict decoding error: ${faults.join(', ')}`);
+      throw patchInvalid(shown(), `strict decoding error: ${faults.join(', ')}`);
     if (validation === 'Warn') for (const text of faults) warn(exchange, text);
     return withKind(decoded.object, expected);
   } catch (err) {
-    if (err instanceof DecodeError) throw patchInvalid(shown, err.message);
+    if (err instanceof DecodeError) throw patchInvalid(shown(), err.message);
     throw err;
   }
 }
 
 function patchInvalid(shown: string, why: string): ApiError {
   return invalidObject('', '', '', [
-    { reason: 'FieldValueInvalid', field: 'patch', message: `Invalid value: ${quoteAsGo(shown)}: ${why}` },
+    {
+      reason: 'FieldValueInvalid',
+      field: 'patch',
+      message: `Invalid value: ${quoteAsGo(shortMessage(shown))}: ${why}`,
+    },
   ]);
 }

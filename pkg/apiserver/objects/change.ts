@@ -2,14 +2,24 @@ import { equalExceptTimes } from '../../api/apply/equal-except-times.ts';
 import { at } from '../../api/behavior.ts';
 import { metadataOf } from '../../api/meta/accessors.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { admit, validationForm, mutate, setDefaults, validateChanged } from './write-steps.ts';
+import { admit, validationForm, mutate, runValidation, validateChanged, warningsOf } from './write-steps.ts';
 import { warn } from '../answers/exchange.ts';
 import { admissionAttributes, keyFor, storageOf, type Target } from './target.ts';
 import { StorageError, type Stored } from '../storage/storage.ts';
-import { checkNew, optionsObject, prepareNew, ttl, unreserved, withoutVersion, type Written } from './creation.ts';
+import {
+  checkNew,
+  defaultAgain,
+  defaultAndTrack,
+  mayFitUntracked,
+  optionsObject,
+  prepareNew,
+  ttl,
+  unreserved,
+  withoutVersion,
+  type Written,
+} from './creation.ts';
 import { authorizeCreation } from './second-check.ts';
 import type { Reservation } from './kind-hooks.ts';
-import { withManagedFields } from './managed-fields.ts';
 import { carryMeta, finalizersOf, metaText, setMeta } from '../contracts/object-meta.ts';
 import { attributesOf } from '../contracts/request-attributes.ts';
 import {
@@ -23,7 +33,9 @@ import {
 import { withoutRepeatedOwners } from './repeated-owners.ts';
 import type { WriteOptions } from './request-options.ts';
 import type { ServedResource } from '../resources/served-resource.ts';
-import { setTaintTimes, setChangedTimes } from './timestamps.ts';
+import { setChangedTimes } from './timestamps.ts';
+import { inSlices, isHeavy, pause } from '../answers/slices.ts';
+import type { Steps } from '../../base/work.ts';
 
 /**
  * An update as a function of the current object. `compute` runs again after each conflict, so it must have no side
@@ -42,7 +54,7 @@ export interface ObjectChange {
 
 export interface ChangeRules {
   prepare(object: JsonObject, old: JsonObject): JsonObject;
-  validate(served: ServedResource, object: JsonObject, old: JsonObject): void;
+  validate(served: ServedResource, object: JsonObject, old: JsonObject): Steps<void> | void;
 }
 
 const objectRules = (served: ServedResource): ChangeRules => ({
@@ -80,11 +92,16 @@ export async function changeObject(target: Target, change: ObjectChange): Promis
       current === undefined ? await creationAttempt(target, change) : await changeAttempt(target, change, current);
     reservation = made.reservation;
     attempt = made;
+    if (isHeavy(target.exchange)) await pause(target.exchange);
     return made.object;
+  };
+  const untracked = (err: unknown): Promise<Written> => {
+    if (change.hasManagedFields === true || !mayFitUntracked(err, attempt?.object)) throw err;
+    return store(target, async (current) => setMeta(await run(current), { managedFields: undefined }));
   };
   try {
     for (;;) {
-      const written = await (change.options.dryRun ? dryRun(target, run) : store(target, run));
+      const written = await (change.options.dryRun ? dryRun(target, run) : store(target, run).catch(untracked));
       const { created, remove } = attempt as unknown as Attempt;
       if (remove && !change.options.dryRun && 'stored' in written) {
         if (!(await removeExactly(target, written.stored))) continue;
@@ -156,8 +173,11 @@ async function changeAttempt(
   const rules = change.rules ?? objectRules(served);
   const wanted = withoutRepeatedOwners(exchange, await change.compute(current), options.kind === 'PatchOptions');
   const about = { name: target.name, dryRun: options.dryRun, oldObject: old, options: optionsObject(options) };
-  const defaulted = setTaintTimes(served, setDefaults(served, wanted), server.clock.nowMs());
-  const owned = change.hasManagedFields === true ? defaulted : withManagedFields(target, defaulted, old, options);
+  const owned = await inSlices(
+    exchange,
+    defaultAndTrack(target, wanted, old, options, change.hasManagedFields === true),
+  );
+  if (isHeavy(exchange)) await pause(exchange);
   exchange.stages?.mark('defaults');
   const mutated = withoutRepeatedOwners(
     exchange,
@@ -166,24 +186,28 @@ async function changeAttempt(
   );
   exchange.stages?.mark('mutation');
   checkPreconditions(target, mutated, current, options);
-  const carried = carryMeta(mutated === owned ? mutated : setDefaults(served, mutated), old);
   const hooks = server.hooks(storageOf(target).group, served.resource);
-  const prepared = served.storedSchema.canonical(
-    setMeta(setChangedTimes(served, rules.prepare(carried, old), old, server.clock.nowMs()), {
-      managedFields: metadataOf(carried)['managedFields'],
-    }),
-  );
+  function* prepare(): Steps<JsonObject> {
+    const carried = carryMeta(mutated === owned ? mutated : defaultAgain(served, mutated, old), old);
+    const changed = setChangedTimes(served, rules.prepare(carried, old), old, server.clock.nowMs());
+    yield;
+    return served.storedSchema.canonical(setMeta(changed, { managedFields: metadataOf(carried)['managedFields'] }));
+  }
+  const prepared = await inSlices(exchange, prepare());
   if (target.subresource === 'status')
     await hooks?.checkStatus?.(prepared, old, attributesOf(exchange.info, exchange.user));
   const allocating = target.subresource === '' ? hooks?.beforeUpdate?.(prepared, old, options) : undefined;
   const reservation = (await allocating) ?? unreserved(prepared);
   try {
-    rules.validate(served, reservation.object, old);
+    await runValidation(exchange, served, reservation.object, () => rules.validate(served, reservation.object, old));
     const warnings = change.rules === undefined ? served.behavior.warnings : served.behavior.statusWarnings;
-    for (const text of warnings?.(validationForm(served, reservation.object), old) ?? []) warn(exchange, text);
+    const texts = await warningsOf(exchange, () => warnings?.(validationForm(served, reservation.object), old));
+    for (const text of texts) warn(exchange, text);
+    if (isHeavy(exchange)) await pause(exchange);
     exchange.stages?.mark('validation');
     await admit(server, admissionAttributes(target, 'UPDATE', { ...about, object: reservation.object }));
     exchange.stages?.mark('admission');
+    if (isHeavy(exchange)) await pause(exchange);
   } catch (err) {
     await reservation.rollback();
     throw err;

@@ -1,7 +1,7 @@
 import { must } from '../../base/assert.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { ApiError, alreadyExists, forbiddenRequest, generatedNameTaken, plainError } from '../contracts/api-error.ts';
-import { admit, validationForm, mutate, setDefaults, validateNew } from './write-steps.ts';
+import { admit, validationForm, mutate, runValidation, setDefaults, validateNew, warningsOf } from './write-steps.ts';
 import { warn } from '../answers/exchange.ts';
 import { admissionAttributes, keyFor, storageOf, type Target } from './target.ts';
 import { StorageError, type Stored } from '../storage/storage.ts';
@@ -11,6 +11,10 @@ import { withManagedFields } from './managed-fields.ts';
 import { withoutRepeatedOwners } from './repeated-owners.ts';
 import { setTaintTimes, setStatusTimes } from './timestamps.ts';
 import type { WriteOptions } from './request-options.ts';
+import { inSlice, inSlices, isHeavy, pause } from '../answers/slices.ts';
+import type { Steps } from '../../base/work.ts';
+import { checkSize, exceededLimit } from './check-size.ts';
+import { metadataOf } from '../../api/meta/accessors.ts';
 
 const generatedNameTriesMax = 8;
 
@@ -25,6 +29,44 @@ export function optionsObject(options: WriteOptions): JsonObject {
     ...(options.fieldManager === '' ? {} : { fieldManager: options.fieldManager }),
     fieldValidation: options.fieldValidation,
   };
+}
+
+/** Sets the defaults, checks the size of the result, and updates its managedFields unless it `isTracked`. */
+export function* defaultAndTrack(
+  target: Target,
+  given: JsonObject,
+  old: JsonObject | undefined,
+  options: WriteOptions,
+  isTracked: boolean,
+): Steps<JsonObject> {
+  const { server, served, exchange } = target;
+  const defaulted = setTaintTimes(served, setDefaults(served, given), server.clock.nowMs());
+  yield;
+  checkSize(defaulted, old);
+  yield;
+  if (isTracked) return defaulted;
+  const tracked = yield* withManagedFields(target, defaulted, old, options);
+  yield;
+  // A client must be able to send back what it has read.
+  const isTooLarge = isHeavy(exchange) && exceededLimit(tracked, old) !== undefined;
+  return isTooLarge ? setMeta(tracked, { managedFields: undefined }) : tracked;
+}
+
+/** For an object that mutating admission has changed. */
+export function defaultAgain(served: Target['served'], mutated: JsonObject, old: JsonObject | undefined): JsonObject {
+  const defaulted = setDefaults(served, mutated);
+  checkSize(defaulted, old);
+  return defaulted;
+}
+
+/** Reports whether the store has rejected an object that may fit without its managedFields, as upstream then tries. */
+export function mayFitUntracked(err: unknown, object: JsonObject | undefined): boolean {
+  return (
+    err instanceof StorageError &&
+    err.code === 'tooLarge' &&
+    object !== undefined &&
+    metadataOf(object)['managedFields'] !== undefined
+  );
 }
 
 /**
@@ -46,12 +88,19 @@ export async function prepareNew(
     options: optionsObject(options),
     object: decoded,
   });
-  const defaulted = setTaintTimes(served, setDefaults(served, decoded), server.clock.nowMs());
-  const own = isTracked ? defaulted : withManagedFields(target, defaulted, undefined, options);
+  const own = await inSlices(exchange, defaultAndTrack(target, decoded, undefined, options, isTracked));
   exchange.stages?.mark('defaults');
+  if (isHeavy(exchange)) await pause(exchange);
   const mutated = withoutRepeatedOwners(exchange, await mutate(server, attributes, own), true);
   exchange.stages?.mark('mutation');
-  const stamped = stampNew(mutated === own ? own : setDefaults(served, mutated), server);
+  return inSlice(exchange, () =>
+    stampAndPrepare(target, mutated === own ? own : defaultAgain(served, mutated, undefined)),
+  );
+}
+
+function stampAndPrepare(target: Target, mutated: JsonObject): JsonObject {
+  const { server, served } = target;
+  const stamped = stampNew(mutated, server);
   const prepared = served.behavior.prepareForCreate?.(stamped) ?? stamped;
   const hooks = server.hooks(storageOf(target).group, served.resource);
   const owned = hooks?.prepareCreate?.(prepared, target.exchange.user) ?? prepared;
@@ -76,9 +125,11 @@ export async function checkNew(
       ? unreserved(prepared)
       : { ...reserved, object: served.storedSchema.canonical(reserved.object) };
   try {
-    validateNew(served, reservation.object);
-    for (const text of served.behavior.warnings?.(validationForm(served, reservation.object)) ?? [])
-      warn(exchange, text);
+    const { object } = reservation;
+    await runValidation(exchange, served, object, () => validateNew(served, object));
+    const warnings = await warningsOf(exchange, () => served.behavior.warnings?.(validationForm(served, object)));
+    for (const text of warnings) warn(exchange, text);
+    if (isHeavy(exchange)) await pause(exchange);
     exchange.stages?.mark('validation');
     const name = metaText(reservation.object, 'name');
     if (served.custom?.terminating() === true)
@@ -161,7 +212,17 @@ async function storeNew(target: Target, object: JsonObject, { dryRun }: WriteOpt
   const { server } = target;
   const resource = storageOf(target);
   const key = keyFor({ served: target.served, namespace: metaText(object, 'namespace') }, metaText(object, 'name'));
-  if (!dryRun) return { stored: await server.storage.create(resource, key, object, ttl(target)) };
+  if (isHeavy(target.exchange)) await pause(target.exchange);
+  if (!dryRun) {
+    try {
+      return { stored: await server.storage.create(resource, key, object, ttl(target)) };
+    } catch (err) {
+      if (!mayFitUntracked(err, object)) throw err;
+      return {
+        stored: await server.storage.create(resource, key, setMeta(object, { managedFields: undefined }), ttl(target)),
+      };
+    }
+  }
   if ((await server.storage.get(resource, key)) !== undefined) throw new StorageError('exists', 'key exists');
   return { object };
 }

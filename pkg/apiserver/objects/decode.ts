@@ -3,7 +3,7 @@ import { DecodeError } from '../../api/decode/errors.ts';
 import { metadataOf, splitApiVersion } from '../../api/meta/accessors.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { bodyFormat } from '../answers/negotiate.ts';
-import { readBody } from './read-body.ts';
+import { readRequestBody } from './read-body.ts';
 import { badRequest, invalidObject, unsupportedMediaType } from '../contracts/api-error.ts';
 import type { KindSchema } from '../resources/kind-schema.ts';
 import { shareKind } from '../resources/retired-kinds.ts';
@@ -15,6 +15,8 @@ import { bodyPreview, parseText, type ParsedBody } from './parse-body.ts';
 import { decodeProtobuf, looksLikeProtobuf } from './protobuf-body.ts';
 import type { Target } from './target.ts';
 import { setDefaults } from './write-steps.ts';
+import { inSlice } from '../answers/slices.ts';
+import { checkSize } from './check-size.ts';
 
 /** The kind that a request body must have, and how it is decoded. */
 export interface ExpectedKind {
@@ -43,11 +45,11 @@ export async function decodeBody(
   const known = expected.schema.typeName === undefined ? accepted.slice(0, 2) : accepted;
   if (format === undefined || (format === 'protobuf' && known.length < accepted.length))
     throw unsupportedMediaType(known);
-  const body = await readBody(exchange.request, exchange.headers['content-length']);
+  const body = await readRequestBody(exchange);
   let parsed: ParsedBody;
   try {
-    if (format === 'protobuf') parsed = decodeProtobuf(body, expected);
-    else parsed = await parseText(body, format);
+    if (format === 'protobuf') parsed = await inSlice(exchange, () => decodeProtobuf(body, expected));
+    else parsed = await parseText(body, format, exchange);
   } catch (err) {
     if (err instanceof DecodeError) throw badRequest(unrecognized(expected, err.message, format === 'json', body));
     throw err;
@@ -55,7 +57,7 @@ export async function decodeBody(
   const given = isJsonObject(parsed.parsed.value) ? parsed.parsed.value : {};
   if (expected.schema.typeName === undefined) checkCustomKind(given, expected, body);
   else checkKind(given, expected);
-  const object = decodeParsed(exchange, expected, parsed, validation);
+  const object = await inSlice(exchange, () => decodeParsed(exchange, expected, parsed, validation));
   exchange.audit?.request(object);
   return object;
 }
@@ -209,6 +211,12 @@ export async function withExpected({ exchange, served }: Target, validation: Fie
   const object = await decodeBody(exchange, { group, version, kind, schema }, validation);
   // The audit log shows what was sent with its defaults, as upstream decodes it.
   if (exchange.audit?.wantsRequest === true)
-    exchange.audit.request(schema.canonical(toServed(served, setDefaults(served, toStored(served, object)))));
+    exchange.audit.request(
+      await inSlice(exchange, () => {
+        const defaulted = setDefaults(served, toStored(served, object));
+        checkSize(defaulted);
+        return schema.canonical(toServed(served, defaulted));
+      }),
+    );
   return object;
 }

@@ -4,7 +4,7 @@ import type { FieldError } from '../../api/behavior.ts';
 import { splitApiVersion } from '../../api/meta/accessors.ts';
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
 import { bodyFormat } from '../answers/negotiate.ts';
-import { readBody } from './read-body.ts';
+import { readRequestBody } from './read-body.ts';
 import { readingFault } from './decode.ts';
 import type { Exchange } from '../answers/exchange.ts';
 import { parseText } from './parse-body.ts';
@@ -13,6 +13,7 @@ import { badRequest, invalidOptions, unsupportedMediaType } from '../contracts/a
 import { secondsOf } from '../contracts/object-meta.ts';
 import { dryRunErrors, queryInt } from './request-options.ts';
 import { isRegistered, metaTypePrefix } from '../resources/type-names.ts';
+import { inSlice } from '../answers/slices.ts';
 
 export type Propagation = 'Background' | 'Foreground' | 'Orphan';
 
@@ -28,17 +29,20 @@ export interface DeleteOptions {
 const expected = { group: '', version: 'v1', kind: 'DeleteOptions' };
 
 async function fromBody(exchange: Exchange): Promise<JsonObject | undefined> {
-  const body = await readBody(exchange.request, exchange.headers['content-length']);
+  const body = await readRequestBody(exchange);
   if (body.length === 0) return undefined;
   const format = bodyFormat(exchange.headers['content-type']);
   if (format === undefined)
     throw unsupportedMediaType(['application/json', 'application/yaml', 'application/vnd.kubernetes.protobuf']);
   let reading = true;
   try {
-    const { parsed } = format === 'protobuf' ? decodeProtobuf(body, expected) : await parseText(body, format);
+    const { parsed } =
+      format === 'protobuf'
+        ? await inSlice(exchange, () => decodeProtobuf(body, expected))
+        : await parseText(body, format, exchange);
     reading = false;
     checkKind(parsed.value);
-    const { object } = decodeTyped(`${metaTypePrefix}DeleteOptions`, parsed);
+    const { object } = await inSlice(exchange, () => decodeTyped(`${metaTypePrefix}DeleteOptions`, parsed));
     exchange.audit?.request(object);
     return object;
   } catch (err) {

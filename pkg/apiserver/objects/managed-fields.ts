@@ -1,7 +1,7 @@
 import { DecodeError } from '../../api/decode/errors.ts';
 import { parsedValue } from '../../api/decode/json-text.ts';
 import { ApplyError } from '../../api/apply/errors.ts';
-import { applyConfiguration, trackUpdate, type WriteScope } from '../../api/apply/field-manager.ts';
+import { applyConfiguration, trackUpdate, type AppliedResult, type WriteScope } from '../../api/apply/field-manager.ts';
 import type { Versions } from '../../api/apply/ownership.ts';
 import { customFieldFilterOf, fieldFilterOf } from '../../api/apply/reset-fields.ts';
 import { metadataOf, splitApiVersion } from '../../api/meta/accessors.ts';
@@ -14,6 +14,7 @@ import { toServed, toStored } from '../resources/conversion.ts';
 import { metaText, setMeta } from '../contracts/object-meta.ts';
 import type { WriteOptions } from './request-options.ts';
 import { subresourceRow, type ResourceTable, type ServedResource } from '../resources/served-resource.ts';
+import type { Steps } from '../../base/work.ts';
 
 /**
  * Tracks which writer owns which field of an object. The algorithm is in pkg/api/apply; this file gives it the versions
@@ -103,21 +104,22 @@ function emptyOf(served: ServedResource): JsonObject {
  * Returns the object with its managedFields after this write. `object` has been decoded and defaulted; both objects are
  * in the stored version.
  */
-export function withManagedFields(
+export function* withManagedFields(
   target: WriterTarget,
   object: JsonObject,
   old: JsonObject | undefined,
   options: Pick<WriteOptions, 'fieldManager'>,
-): JsonObject {
+): Steps<JsonObject> {
   const { served } = target;
   const after = inVersion(served, served.storedSchema.canonical(object));
+  yield;
   const before = old === undefined ? emptyOf(served) : inVersion(served, old);
   const fields = {
     stored: old === undefined ? undefined : metadataOf(old)['managedFields'],
     sent: metadataOf(object)['managedFields'],
   };
   return setMeta(object, {
-    managedFields: trackUpdate(scopeOf(target, managerOf(target, options)), before, after, fields),
+    managedFields: yield* trackUpdate(scopeOf(target, managerOf(target, options)), before, after, fields),
   });
 }
 
@@ -125,18 +127,23 @@ export function withManagedFields(
  * Returns the result of a server-side apply to the current object, or to none; in the stored version, with
  * managedFields.
  */
-export function applyConfig(
+export function* applyConfig(
   target: WriterTarget,
   config: JsonObject,
   current: JsonObject | undefined,
   options: Pick<WriteOptions, 'fieldManager' | 'force'>,
-): JsonObject {
+): Steps<JsonObject> {
   const { served } = target;
   const empty = emptyOf(served);
   const live = current === undefined ? empty : inVersion(served, current);
-  const result = applyErrors(() =>
-    applyConfiguration(scopeOf(target, options.fieldManager), live, config, { force: options.force === true, empty }),
-  );
+  const scope = scopeOf(target, options.fieldManager);
+  let result: AppliedResult;
+  try {
+    result = yield* applyConfiguration(scope, live, config, { force: options.force === true, empty });
+  } catch (err) {
+    throw responseFor(err);
+  }
+  yield;
   const object = result.object === undefined ? live : decodeApplied(served, config, result.object);
   return setMeta(toStored(served, object), { managedFields: result.managedFields });
 }
@@ -158,16 +165,20 @@ export function applyErrors<T>(run: () => T): T {
   try {
     return run();
   } catch (err) {
-    if (!(err instanceof ApplyError)) throw err;
-    switch (err.code) {
-      case 'badRequest':
-        throw badRequest(err.message);
-      case 'internal':
-        throw plainError(err.message);
-      case 'conflict':
-        throw new ApiError(409, 'Conflict', err.message, {
-          causes: err.causes.map(({ message, field }) => ({ reason: 'FieldManagerConflict', message, field })),
-        });
-    }
+    throw responseFor(err);
+  }
+}
+
+function responseFor(err: unknown): unknown {
+  if (!(err instanceof ApplyError)) return err;
+  switch (err.code) {
+    case 'badRequest':
+      return badRequest(err.message);
+    case 'internal':
+      return plainError(err.message);
+    case 'conflict':
+      return new ApiError(409, 'Conflict', err.message, {
+        causes: err.causes.map(({ message, field }) => ({ reason: 'FieldManagerConflict', message, field })),
+      });
   }
 }

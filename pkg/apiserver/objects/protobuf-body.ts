@@ -4,6 +4,7 @@ import { DecodeError } from '../../api/decode/errors.ts';
 import { parsedValue } from '../../api/decode/json-text.ts';
 import { groupVersion } from '../contracts/stored-resources.ts';
 import type { ParsedBody } from './parse-body.ts';
+import { checkSize } from './check-size.ts';
 
 /** Tells whether the message is about a missing protobuf prefix; upstream adds nothing to that one. */
 export function looksLikeProtobuf(message: string): boolean {
@@ -16,13 +17,12 @@ export function decodeProtobuf(
   expected: { readonly group: string; readonly version: string; readonly kind: string },
 ): ParsedBody {
   try {
-    return {
-      parsed: parsedValue(
-        decodeObject(body, { apiVersion: groupVersion(expected.group, expected.version), kind: expected.kind }),
-      ),
-      strict: [],
-      binary: true,
-    };
+    const object = decodeObject(body, {
+      apiVersion: groupVersion(expected.group, expected.version),
+      kind: expected.kind,
+    });
+    checkSize(object);
+    return { parsed: parsedValue(object), strict: [], binary: true };
   } catch (err) {
     if (err instanceof CodecError) throw new DecodeError('syntax', err.message);
     throw err;

@@ -1,4 +1,5 @@
 import { ApiError } from '../contracts/api-error.ts';
+import type { Exchange } from '../answers/exchange.ts';
 
 /** The limit of upstream; etcd accepts about half of it. Larger bodies get 413. */
 export const bodyBytesMax = 3 * 1024 * 1024;
@@ -67,4 +68,11 @@ function nextTurn(): void {
     if (next === undefined) return;
     scheduleBody(next.begin, next.bytes);
   }
+}
+
+/** Reads the body of a request, and counts its size as work of the request. */
+export async function readRequestBody(exchange: Exchange): Promise<Buffer> {
+  const body = await readBody(exchange.request, exchange.headers['content-length']);
+  exchange.steps = (exchange.steps ?? 0) + body.length;
+  return body;
 }

@@ -21,13 +21,24 @@ export interface Selection {
 const nameOf = ({ key }: Stored): string => key.name;
 const nodeNameOf = ({ object }: Stored): string => textOf(at(object, 'spec', 'nodeName'));
 
+/** A selector is matched against every object of a list, and against every change for as long as a watch lasts. */
+export const selectorLengthMax = 256 * 1024;
+export const selectorRequirementsMax = 256;
+
+function withinLimit(name: string, text: string): string {
+  if (text.length > selectorLengthMax) throw badRequest(`${name} may have at most ${selectorLengthMax} characters`);
+  return text;
+}
+
 /** Throws 400 for an invalid selector and for fields that the kind cannot select by. */
 export function readSelection(served: ServedResource, query: URLSearchParams): Selection {
   try {
     const labelText = query.get('labelSelector') ?? '';
     const fieldText = query.get('fieldSelector') ?? '';
-    const labels = parseLabelSelector(labelText);
-    const fields = parseFieldSelector(fieldText);
+    const labels = parseLabelSelector(withinLimit('labelSelector', labelText));
+    const fields = parseFieldSelector(withinLimit('fieldSelector', fieldText));
+    if (labels.length + fields.length > selectorRequirementsMax)
+      throw badRequest(`selectors may have at most ${selectorRequirementsMax} requirements`);
     checkFields(served, fields);
     const name = exactFieldValue(fields, 'metadata.name');
     if (labels.length === 0 && fields.length === 0) return {};

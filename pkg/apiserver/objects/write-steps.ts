@@ -9,6 +9,9 @@ import { withoutNulls } from '../../api/without-nulls.ts';
 import { toServed } from '../resources/conversion.ts';
 import { metaText } from '../contracts/object-meta.ts';
 import { invalidObject } from '../contracts/api-error.ts';
+import { WorkLimitError, type Steps } from '../../base/work.ts';
+import { inSlice, inSlices, type Workload } from '../answers/slices.ts';
+import { fieldErrorsMax, noteErrors } from '../../api/field-errors.ts';
 
 /** Sets the defaults of the kind; decoding has set those of the schema. */
 export function setDefaults(served: ServedResource, object: JsonObject): JsonObject {
@@ -58,24 +61,69 @@ async function once(
  * Throws 422 with every cause: metadata first, then the rules of the kind. The metadata of kinds whose rules do not
  * include them are looked at only if the rest is valid.
  */
-export function validateNew(served: ServedResource, stored: JsonObject): void {
+export function* validateNew(served: ServedResource, stored: JsonObject): Steps<void> {
   const object = validationForm(served, stored);
-  const own = served.behavior.validate?.(object) ?? [];
+  const { validate, validateInSteps } = served.behavior;
+  const own =
+    validateInSteps === undefined ? (validate?.(object) ?? []) : yield* validateInSteps(object, undefined, 'object');
+  yield;
   refuse(served, object, own.length > 0 && !checksMetadata(served) ? own : [...newMetaErrors(served, object), ...own]);
 }
 
 /**
  * Throws 422 with every cause. Metadata errors are listed as often as upstream finds them; the message names each once.
  */
-export function validateChanged(served: ServedResource, stored: JsonObject, before: JsonObject): void {
+export function* validateChanged(served: ServedResource, stored: JsonObject, before: JsonObject): Steps<void> {
   const object = validationForm(served, stored);
   const old = validationForm(served, before);
-  const own = served.behavior.validateUpdate?.(object, old) ?? served.behavior.validate?.(object) ?? [];
+  const { validate, validateUpdate, validateInSteps } = served.behavior;
+  yield;
+  const own =
+    validateInSteps === undefined
+      ? (validateUpdate?.(object, old) ?? validate?.(object) ?? [])
+      : yield* validateInSteps(object, old, 'object');
+  yield;
   refuse(served, object, [...repeatedMetaErrors(served, object, old), ...own]);
 }
 
-export function validateStatus(served: ServedResource, stored: JsonObject, before: JsonObject): void {
-  validatePart(served, stored, before, served.behavior.validateStatusUpdate);
+export function* validateStatus(served: ServedResource, stored: JsonObject, before: JsonObject): Steps<void> {
+  const { validateStatusUpdate, validateInSteps } = served.behavior;
+  const errors = validateInSteps === undefined ? undefined : yield* validateInSteps(stored, before, 'status');
+  validatePart(served, stored, before, errors === undefined ? validateStatusUpdate : () => errors);
+}
+
+/** Runs a validation in slices. One that reaches the limit of work after many errors is answered with the first ones. */
+export async function runValidation(
+  load: Workload,
+  served: ServedResource,
+  object: JsonObject,
+  validate: () => Steps<void> | void,
+): Promise<void> {
+  const errors: FieldError[] = [];
+  function* noting(): Steps<void> {
+    const steps = noteErrors(errors, validate);
+    if (steps !== undefined) while (noteErrors(errors, () => steps.next()).done !== true) yield;
+  }
+  try {
+    await inSlices(load, noting());
+  } catch (err) {
+    if (!(err instanceof WorkLimitError) || errors.length < fieldErrorsMax) throw err;
+    // The last one stands for those that were not looked for.
+    refuse(served, object, [...errors, errors[0] as FieldError]);
+  }
+}
+
+/** Warnings are advice: an object is not rejected because they take too much work. */
+export async function warningsOf(
+  load: Workload,
+  find: () => readonly string[] | undefined,
+): Promise<readonly string[]> {
+  try {
+    return (await inSlice(load, find)) ?? [];
+  } catch (err) {
+    if (err instanceof WorkLimitError) return ['the object is too large to be checked for warnings'];
+    throw err;
+  }
 }
 
 /** Validates an update through a subresource that has rules of its own. */

@@ -3,10 +3,15 @@ import type { Exchange } from '../answers/exchange.ts';
 import type { RequestInfo } from '../contracts/request-info.ts';
 import { NotedStorage } from '../steps/noted-storage.ts';
 import type { ServerContext } from './server-context.ts';
+import { ownText } from '../../base/own-text.ts';
 
 const reads: ReadonlySet<string> = new Set(['get', 'list', 'watch']);
 /** Heartbeats and reports, which are most of the writes of an idle cluster and cause nothing. */
 const silent: ReadonlySet<string> = new Set(['leases', 'events']);
+
+/** Longer than any valid namespace and name. Rejected requests are noted too, and their texts can have any length. */
+export const notedTextLengthMax = 512;
+const short = (text: string): string => ownText(text, notedTextLengthMax);
 
 const isWrite = ({ resourceRequest, verb }: RequestInfo): boolean => resourceRequest && !reads.has(verb);
 
@@ -19,7 +24,7 @@ export function noteWrites(exchange: Exchange, server: ServerContext): ServerCon
   const storage = new NotedStorage(server.storage, ({ revision, verb, object }) => {
     stages?.mark('etcd', String(revision));
     if (stages !== undefined) exchange.wrote = [...(exchange.wrote ?? []), { revision, object }];
-    journal.wrote({ revision, user: user.name, agent, verb, object });
+    journal.wrote({ revision, user: short(user.name), agent: short(agent), verb, object: short(object) });
   });
   return { ...server, storage };
 }
@@ -42,13 +47,13 @@ export function endStages(exchange: Exchange, { journal }: ServerContext, isRefu
     tookMs: stages.tookMs,
     process: 'kube-apiserver',
     source: 'pkg/apiserver/request/pipeline.ts#stages',
-    name: spanName(info),
-    object: own?.object ?? `${resource}/${info.namespace}/${info.name}`,
+    name: short(spanName(info)),
+    object: short(own?.object ?? `${resource}/${info.namespace}/${info.name}`),
     ...(own !== undefined && { revision: own.revision }),
     ...(wrote.length > 1 && { wrote: wrote.slice(0, -1).map(({ revision }) => revision) }),
-    auditId,
-    user: user.name,
-    parts: stages.parts,
+    auditId: short(auditId),
+    user: short(user.name),
+    parts: stages.parts.map((part) => (part.says === undefined ? part : { ...part, says: short(part.says) })),
   });
 }
 

@@ -6,6 +6,7 @@ import type { VirtualResource } from '../contracts/handlers.ts';
 import { badRequest } from '../contracts/api-error.ts';
 import type { TokenAuthenticator } from '../authentication/token-authenticator.ts';
 import { userInfo, withAuthenticatedGroup } from '../contracts/user.ts';
+import { isListed } from '../../api/list-search.ts';
 
 const group = 'authentication.k8s.io';
 
@@ -61,7 +62,7 @@ async function reviewToken(
     if (identity === undefined) return { user: {}, error: 'invalid bearer token' };
     // A token without audiences is valid for this server.
     const granted =
-      identity.audiences.length > 0 ? identity.audiences : wanted.filter((audience) => audiences.includes(audience));
+      identity.audiences.length > 0 ? identity.audiences : wanted.filter((audience) => isListed(audiences, audience));
     if (wanted.length > 0 && granted.length === 0) return { user: {}, error: 'invalid bearer token' };
     return {
       authenticated: true,

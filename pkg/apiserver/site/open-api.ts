@@ -9,6 +9,7 @@ import { customDocument, customHashes, resourcesAt } from '../custom/open-api.ts
 import type { ResourceTable } from '../resources/served-resource.ts';
 import { customBytesMax, dropOldest } from './document-limit.ts';
 import type { SitePage } from './site.ts';
+import { heavyLoad, pause } from '../answers/slices.ts';
 
 const protobufTypes: ReadonlySet<string> = new Set([
   'application/com.github.proto-openapi.spec.v2@v1.0+protobuf',
@@ -26,6 +27,8 @@ interface Document {
   readonly body: Buffer;
   readonly etag: string;
 }
+
+type Rest = () => Promise<void> | undefined;
 
 function documentOf(body: Buffer): Document {
   return { body, etag: `"${sha512Hex(body)}"` };
@@ -63,12 +66,27 @@ export function openApiPages(table: ResourceTable): readonly SitePage[] {
     revision = table.revision;
     for (const key of [...made.keys()]) if (key.startsWith('v2') || key.startsWith('custom ')) made.delete(key);
   };
-  const keep = (key: string, make: () => Buffer): Document => {
-    let document = made.get(key);
-    if (document === undefined) {
-      made.set(key, (document = documentOf(make())));
-      dropOldest(made, 'custom ', customBytesMax);
-    }
+  /** Builds a document in slices, unless it is cached. */
+  const keep = async (
+    key: string,
+    build: (rest: Rest) => JsonObject | Promise<JsonObject>,
+    encode: (object: JsonObject) => Buffer,
+  ): Promise<Document> => {
+    const load = heavyLoad();
+    const rest: Rest = () => pause(load);
+    // An earlier request may be building it, and goes first.
+    if (!made.has(key)) await rest();
+    refresh();
+    const known = made.get(key);
+    if (known !== undefined) return known;
+    const builtAt = revision;
+    const object = await build(rest);
+    await rest();
+    const body = encode(object);
+    await rest();
+    const document = documentOf(body);
+    if (builtAt === table.revision) made.set(key, document);
+    dropOldest(made, 'custom ', customBytesMax);
     return document;
   };
   const json = (object: JsonObject): Buffer => Buffer.from(jsonText(object));
@@ -80,18 +98,17 @@ export function openApiPages(table: ResourceTable): readonly SitePage[] {
         if (wanted === undefined) return emptyBody(406);
         const { buildOpenApiV2 } = await import('../../api/openapi/documents.ts');
         refresh();
-        const custom =
-          made.has('v2') && made.has('v2 protobuf') ? undefined : await customDocument(table.customResources);
+        const build = async (rest: Rest): Promise<JsonObject> => {
+          const custom = await customDocument(table.customResources, rest);
+          await rest();
+          return buildOpenApiV2(custom, table.builtInGroups);
+        };
         if (!protobufTypes.has(wanted))
-          return answerDocument(
-            exchange,
-            keep('v2', () => json(buildOpenApiV2(custom, table.builtInGroups))),
-            'application/json',
-          );
+          return answerDocument(exchange, await keep('v2', build, json), 'application/json');
         const { encodeOpenApiV2 } = await import('../../api/openapi/swagger-protobuf.ts');
         return answerDocument(
           exchange,
-          keep('v2 protobuf', () => encodeOpenApiV2(buildOpenApiV2(custom, table.builtInGroups))),
+          await keep('v2 protobuf', build, encodeOpenApiV2),
           'application/com.github.proto-openapi.spec.v2.v1.0+protobuf',
         );
       },
@@ -132,17 +149,15 @@ export function openApiPages(table: ResourceTable): readonly SitePage[] {
         refresh();
         const isBinary = protobufV3Types.has(wanted);
         const encode = isBinary ? (await import('../../api/openapi/openapi-v3-protobuf.ts')).encodeOpenApiV3 : json;
-        const answer = (key: string, build: () => JsonObject): Answer =>
+        const answer = async (key: string, build: Parameters<typeof keep>[1]): Promise<Answer> =>
           answerDocument(
             exchange,
-            keep(isBinary ? `${key} protobuf` : key, () => encode(build())),
+            await keep(isBinary ? `${key} protobuf` : key, build, encode),
             isBinary ? 'application/com.github.proto-openapi.spec.v3.v1.0+protobuf' : 'application/json',
           );
-        const custom = resourcesAt(table.customResources, path);
-        if (custom.length > 0) {
-          const document = await customDocument(custom);
-          return answer(`custom ${path}`, () => buildCustomOpenApiV3(document));
-        }
+        const custom = (): ReturnType<typeof resourcesAt> => resourcesAt(table.customResources, path);
+        if (custom().length > 0)
+          return answer(`custom ${path}`, async (rest) => buildCustomOpenApiV3(await customDocument(custom(), rest)));
         return answer(path, () =>
           must(buildOpenApiV3Document(path, table.builtInGroups), 'a path of the index has a document'),
         );

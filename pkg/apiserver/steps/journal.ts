@@ -2,18 +2,30 @@ import type { Clock } from '../../base/clock.ts';
 import { FineTime } from '../../base/fine-time.ts';
 import { restFromNoting } from '../../base/step-scope.ts';
 import { Ring } from '../../base/ring.ts';
-import type { Step, StepNews, StepNotes, WriteNote } from '../../base/step.ts';
+import type { Step, StepNotes, WriteNote } from '../../base/step.ts';
+import { newsLine } from './outbox.ts';
 
-/** How many writes are kept, and how many steps: a few minutes of a busy cluster, 5 MB of each. */
+/** How many writes are kept, and how many steps: a few minutes of a busy cluster. */
 const keptMax = 20_000;
+/** The limit of the kept writes, and of the kept steps, as JSON. */
+export const journalBytesMax = 8 * 1024 * 1024;
+/** A larger step is dropped. The largest usual ones are the scheduler's verdicts on 200 nodes. */
+export const stepBytesMax = 1024 * 1024;
 
-type Listener = (news: StepNews) => void;
+type Listener = (line: string) => void;
+
+/** Entries are kept as the lines that clients get. A line shares no memory with the request that it describes. */
+interface Entry {
+  readonly line: string;
+  /** When the write was made, or the step ended. */
+  readonly at: number;
+}
 
 /** Who made the last writes of this server, always; and the steps of all processes, from when somebody looked. */
 export class Journal implements StepNotes {
   readonly #time: FineTime;
-  readonly #writes = new Ring<WriteNote>(keptMax);
-  readonly #steps = new Ring<Step>(keptMax);
+  readonly #writes = new Ring<Entry & { readonly revision: number }>(keptMax, journalBytesMax);
+  readonly #steps = new Ring<Entry>(keptMax, journalBytesMax);
   readonly #listeners = new Set<Listener>();
   readonly #wantedListeners = new Set<(wanted: boolean) => void>();
 
@@ -32,26 +44,24 @@ export class Journal implements StepNotes {
 
   wrote(made: Omit<WriteNote, 'at'>): void {
     const write = { ...made, at: this.nowMs() };
-    this.#writes.push(write);
-    for (const listener of this.#listeners) listener({ write });
+    const line = newsLine({ write });
+    this.#writes.push({ line, at: write.at, revision: write.revision }, line.length);
+    for (const listener of this.#listeners) listener(line);
   }
 
   note(step: Step): void {
-    this.#steps.push(step);
-    for (const listener of this.#listeners) listener({ step });
+    const line = newsLine({ step });
+    if (line.length > stepBytesMax) return;
+    this.#steps.push({ line, at: step.at + step.tookMs }, line.length);
+    for (const listener of this.#listeners) listener(line);
   }
 
-  /** Writes after a revision, then the steps that ended after it was written. */
-  since(revision: number): readonly StepNews[] {
+  /** Writes after a revision, then the steps that ended after it was written, as lines of JSON. */
+  since(revision: number): readonly string[] {
     const writes = this.#writes.items();
     const from = writes.findLast((write) => write.revision <= revision)?.at ?? 0;
-    return [
-      ...writes.filter((write) => write.revision > revision).map((write) => ({ write })),
-      ...this.#steps
-        .items()
-        .filter(({ at, tookMs }) => at + tookMs >= from)
-        .map((step) => ({ step })),
-    ];
+    const steps = this.#steps.items().filter(({ at }) => at >= from);
+    return [...writes.filter((write) => write.revision > revision), ...steps].map(({ line }) => line);
   }
 
   /** Calls `listener` with all news from now on, until the signal aborts. As long as somebody listens, steps are wanted. */

@@ -1,53 +1,68 @@
 import type { StepNews } from '../../base/step.ts';
 
-/** What waits for one client. Who falls behind by more is disconnected, and asks again from its last revision. */
-const waitingMax = 50_000;
-/** From so many on, whoever can wait does. */
-const enough = 2_000;
-/** Lines that are sent at once, in one message of a WebSocket. */
-const batchMax = 500;
+/**
+ * The limit of what waits for one client; more than the journal holds. A client that falls further behind is
+ * disconnected, and asks again from its last revision.
+ */
+export const outboxBytesMax = 32 * 1024 * 1024;
+/** Above this, producers that can wait do. */
+const enoughBytes = 512 * 1024;
+/** What is sent at once, in one message of a WebSocket. */
+const batchBytes = 128 * 1024;
 
-/** The news that one client has not been sent yet, in order. */
+export const newsLine = (news: StepNews): string => `${JSON.stringify(news)}\n`;
+
+/** The lines that one client has not been sent yet, in order. */
 export class Outbox {
-  #waiting: StepNews[];
+  #waiting: string[] = [];
+  #bytes = 0;
   #closed = false;
   #wake = (): void => undefined;
   #hasRoom: (() => void)[] = [];
-  constructor(known: readonly StepNews[]) {
-    this.#waiting = [...known];
+  readonly #overflowed: () => void;
+  /** `overflowed` is called when the outbox has closed because the client is too far behind. */
+  constructor(known: readonly string[], overflowed: () => void) {
+    this.#overflowed = overflowed;
+    for (const line of known) this.add(line);
   }
 
-  /** For news that happen now, which nothing may hold up. */
-  readonly add = (one: StepNews): void => {
-    this.#waiting.push(one);
+  /** For a line about what happens now, which nothing may hold up. */
+  readonly add = (line: string): void => {
+    if (this.#closed) return;
+    this.#waiting.push(line);
+    this.#bytes += line.length;
     this.#wake();
+    if (this.#bytes <= outboxBytesMax) return;
+    this.close();
+    this.#overflowed();
   };
 
   /** For news that are kept elsewhere: resolves when the client has read most of what was before them. */
   async addLater(news: readonly StepNews[]): Promise<void> {
-    while (this.#waiting.length > enough && !this.#closed)
+    while (this.#bytes > enoughBytes && !this.#closed)
       await new Promise<void>((resolve) => {
         this.#hasRoom.push(resolve);
       });
-    this.#waiting.push(...news);
-    this.#wake();
+    for (const one of news) this.add(newsLine(one));
   }
 
-  /** The next lines to send; none when it is closed, or the client is too far behind. */
-  async next(): Promise<readonly StepNews[]> {
+  /** The next lines to send; none when the outbox is closed. */
+  async next(): Promise<readonly string[]> {
     if (this.#waiting.length === 0 && !this.#closed)
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
       });
-    if (this.#closed || this.#waiting.length > waitingMax) return [];
-    const batch = this.#waiting.slice(0, batchMax);
-    this.#waiting = this.#waiting.slice(batchMax);
+    let [count, bytes] = [0, 0];
+    while (count < this.#waiting.length && bytes < batchBytes) bytes += this.#waiting[count++]?.length ?? 0;
+    this.#bytes -= bytes;
     for (const go of this.#hasRoom.splice(0)) go();
-    return batch;
+    return this.#waiting.splice(0, count);
   }
 
   readonly close = (): void => {
     this.#closed = true;
+    this.#waiting = [];
+    this.#bytes = 0;
     this.#wake();
     for (const go of this.#hasRoom.splice(0)) go();
   };

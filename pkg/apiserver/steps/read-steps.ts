@@ -1,6 +1,8 @@
 import type { Step } from '../../base/step.ts';
 import { badRequest } from '../contracts/api-error.ts';
 import { nodeNameOfUser as nodeNameOf } from '../contracts/user.ts';
+import { checkJsonLimits } from '../../api/decode/json-text.ts';
+import { TooLargeError } from '../../api/decode/errors.ts';
 
 const texts = ['process', 'source', 'name'] as const;
 const textLengthMax = 200;
@@ -22,8 +24,10 @@ const isStep = (value: unknown): value is Step => {
 export function readSteps(text: string, user: string): readonly Step[] {
   let steps: unknown;
   try {
+    checkJsonLimits(text);
     steps = JSON.parse(text);
-  } catch {
+  } catch (err) {
+    if (err instanceof TooLargeError) throw err;
     throw badRequest('a list of steps is needed, as JSON');
   }
   if (!Array.isArray(steps) || steps.length > stepsMax || !steps.every(isStep))

@@ -10,10 +10,8 @@ import { openSink } from '../verbs/watch-sink.ts';
 import { askedStep, askPeers, inOrder } from './ask-peers.ts';
 import { followPeers } from './follow-peers.ts';
 import type { Journal } from './journal.ts';
-import { Outbox } from './outbox.ts';
+import { newsLine, Outbox } from './outbox.ts';
 import type { Peers } from './peers.ts';
-
-const textOf = (news: readonly StepNews[]): string => news.map((one) => `${JSON.stringify(one)}\n`).join('');
 
 interface StepSources {
   readonly journal: Journal;
@@ -40,8 +38,8 @@ export function stepsPage(sources: StepSources): Page {
       if (!Number.isSafeInteger(since) || since < 0) throw badRequest('since must be a revision');
       if (queryBool(query, 'watch')) return stream(exchange, sources, since);
       if (exchange.upgrade !== undefined) throw badRequest('a WebSocket needs watch=1');
-      const news = queryBool(query, 'own') ? journal.since(since) : await newsOfAll(exchange, sources, since);
-      return { kind: 'bytes', status: 200, contentType: 'application/json', body: textOf(news) };
+      const lines = queryBool(query, 'own') ? journal.since(since) : await newsOfAll(exchange, sources, since);
+      return { kind: 'bytes', status: 200, contentType: 'application/json', body: lines.join('') };
     },
   };
 }
@@ -50,12 +48,13 @@ async function newsOfAll(
   exchange: Exchange,
   { journal, peers }: StepSources,
   since: number,
-): Promise<readonly StepNews[]> {
+): Promise<readonly string[]> {
   const { user, cancellation } = exchange;
   const { news, outcomes } = await askPeers(peers, { user, since, signal: cancellation.signal }, journal);
   if (outcomes.length === 0) return journal.since(since);
   for (const { name, says } of outcomes) if (says !== undefined) warn(exchange, `without ${name}: ${says}`);
-  return [...inOrder([...journal.since(since), ...news]), { step: askedStep(outcomes, journal) }];
+  const own = journal.since(since).map((line) => JSON.parse(line) as StepNews);
+  return [...inOrder([...own, ...news]), { step: askedStep(outcomes, journal) }].map(newsLine);
 }
 
 /** The processes of the cluster send what they did, in batches. */
@@ -95,7 +94,11 @@ async function stream(exchange: Exchange, { journal, peers, clock }: StepSources
   const { signal } = exchange.cancellation;
   const sink = await openSink({ exchange, representation: { format: 'json', pretty: false } });
   const listening = new AbortController();
-  const outbox = new Outbox(journal.since(since));
+  const outbox = new Outbox(journal.since(since), () => {
+    // The write to a client that has stopped reading never finishes.
+    listening.abort();
+    (exchange.response ?? exchange.upgrade?.socket)?.destroy();
+  });
   signal.addEventListener('abort', outbox.close, { once: true });
   if (signal.aborted) outbox.close();
   journal.listen(outbox.add, listening.signal);
@@ -105,7 +108,7 @@ async function stream(exchange: Exchange, { journal, peers, clock }: StepSources
   }
   try {
     for (let lines = await outbox.next(); lines.length > 0; lines = await outbox.next())
-      await sink.write(Buffer.from(textOf(lines)));
+      await sink.write(Buffer.from(lines.join('')));
   } finally {
     listening.abort();
     outbox.close();

@@ -76,3 +76,11 @@ test('a node tells its own steps only, and may not hear those of others', async 
   expect((await server.ask('GET', '/debug/steps/wanted', { headers: as })).status).toBe(200);
   expect((await server.ask('GET', '/debug/steps', { headers: as })).status).toBe(403);
 });
+
+test('long texts of a client are shortened', async () => {
+  await server.ask('POST', maps, {
+    body: { metadata: { name: 'long' } },
+    headers: { 'user-agent': 'a'.repeat(900_000) },
+  });
+  expect((await writesOf('configmaps/default/long'))[0]?.agent).toBe(`${'a'.repeat(512)}...`);
+});

@@ -29,6 +29,9 @@ export interface MemoryStorageOptions {
 export type MemorySnapshot = ReadonlyMap<string, { readonly resource: StorageResource; readonly items: SnapshotItems }>;
 type SnapshotItems = ReadonlyMap<string, { readonly key: ObjectKey; readonly object: JsonObject }>;
 
+/** The history of one resource. It stands in for etcd's, so it is longer than that of a cache. */
+export const memoryHistoryBytesMax = 64 * 1024 * 1024;
+
 /**
  * Implements Storage in memory, for tests and the simulator: one revision counter for all resources, and history until
  * it is compacted. Stored objects are deep-frozen, so that code that mutates one fails at once.
@@ -48,7 +51,12 @@ export class MemoryStorage implements Storage {
   constructor(options: MemoryStorageOptions = {}) {
     this.#clock = options.clock;
     this.#revision = options.after ?? 1;
-    this.#limits = { ...defaultCacheLimits, historyEventsMax: 100_000, historyBytesMax: Infinity, ...options.limits };
+    this.#limits = {
+      ...defaultCacheLimits,
+      historyEventsMax: 100_000,
+      historyBytesMax: memoryHistoryBytesMax,
+      ...options.limits,
+    };
   }
 
   #cache(resource: StorageResource): ResourceCache {

@@ -7,6 +7,7 @@ import type { Target } from '../objects/target.ts';
 import type { ChangeRules } from '../objects/change.ts';
 import { partOfObject } from './partial-update.ts';
 import type { Subresource } from './subresource.ts';
+import { searched } from '../../api/list-search.ts';
 
 function conditionsOf(object: JsonObject): readonly JsonObject[] {
   const status = object['status'];
@@ -18,7 +19,7 @@ function conditionsOf(object: JsonObject): readonly JsonObject[] {
 function dated(object: JsonObject, old: JsonObject, now: string): readonly JsonObject[] {
   const before = conditionsOf(old);
   return conditionsOf(object).map((condition) => {
-    const same = before.find((other) => other['type'] === condition['type']);
+    const same = searched(before).find((other) => other['type'] === condition['type']);
     const moved = same === undefined || same['status'] !== condition['status'];
     return {
       ...condition,

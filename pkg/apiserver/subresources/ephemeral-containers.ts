@@ -12,6 +12,7 @@ import { setMeta } from '../contracts/object-meta.ts';
 import { partOfObject } from './partial-update.ts';
 import type { Subresource } from './subresource.ts';
 import { sameTyped } from '../../base/same-json.ts';
+import { searched } from '../../api/list-search.ts';
 
 /** Returns the old pod, metadata included, with another spec. A changed spec increments the generation. */
 export function withNewSpec(old: JsonObject, spec: JsonObject): JsonObject {
@@ -28,7 +29,7 @@ export function withNewSpec(old: JsonObject, spec: JsonObject): JsonObject {
 /** Ephemeral containers can only be added, not changed or removed. */
 function keptErrors({ spec }: Pod, old: Pod): readonly FieldError[] {
   return (old.spec.ephemeralContainers ?? []).flatMap((before) => {
-    const same = spec.ephemeralContainers?.findLast(({ name }) => name === before.name);
+    const same = searched(spec.ephemeralContainers)?.findLast(({ name }) => name === before.name);
     if (same === undefined)
       return [
         forbidden('spec.ephemeralContainers', `existing ephemeral containers "${before.name}" may not be removed\n`),

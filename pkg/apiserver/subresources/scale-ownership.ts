@@ -9,6 +9,7 @@ import { withKind, type ExpectedKind } from '../objects/decode.ts';
 import type { Target } from '../objects/target.ts';
 import { applyErrors, managerOf } from '../objects/managed-fields.ts';
 import type { WriteOptions } from '../objects/request-options.ts';
+import { finish } from '../../base/work.ts';
 
 /** A Scale after a write, and the managedFields that its workload gets from it. */
 export interface OwnedScale {
@@ -48,10 +49,12 @@ export function updatedScale(
 ): OwnedScale {
   const stored = metadataOf(parent)['managedFields'];
   const scope = scopeOf(target, expected, managerOf(target, options));
-  const fields = trackUpdate(scope, live, expected.schema.canonical(scale), {
-    stored: scaleFieldsOf(stored, replicasPath(target)),
-    sent: undefined,
-  });
+  const fields = finish(
+    trackUpdate(scope, live, expected.schema.canonical(scale), {
+      stored: scaleFieldsOf(stored, replicasPath(target)),
+      sent: undefined,
+    }),
+  );
   return { scale, parentFields: parentFieldsOf(stored, fields, target.served.apiVersion, replicasPath(target)) };
 }
 
@@ -71,10 +74,12 @@ export function appliedScale(
   };
   const empty = expected.schema.canonical({ kind: expected.kind, apiVersion: `${expected.group}/${expected.version}` });
   const result = applyErrors(() =>
-    applyConfiguration(scopeOf(target, expected, options.fieldManager), shown, config, {
-      force: options.force === true,
-      empty,
-    }),
+    finish(
+      applyConfiguration(scopeOf(target, expected, options.fieldManager), shown, config, {
+        force: options.force === true,
+        empty,
+      }),
+    ),
   );
   const scale =
     result.object === undefined ? live : withKind(expected.schema.decode(parsedValue(result.object)).object, expected);

@@ -4,7 +4,7 @@ import { metadataOf } from '../../api/meta/accessors.ts';
 import { customTable } from '../../api/structural/custom-columns.ts';
 import { valueAt, withValueAt, type ScalePaths } from '../../api/structural/scale.ts';
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
-import { readBody } from '../objects/read-body.ts';
+import { readRequestBody } from '../objects/read-body.ts';
 import { checkRepeatedKeys, parseAppliedConfig } from '../objects/applied-config.ts';
 import { Patch, patchTypeOf } from '../objects/apply-patch.ts';
 import { decodeBody, type ExpectedKind } from '../objects/decode.ts';
@@ -19,6 +19,7 @@ import { qualifiedResource } from '../contracts/stored-resources.ts';
 import { appliedScale, updatedScale, type OwnedScale } from './scale-ownership.ts';
 import type { Subresource } from './subresource.ts';
 import { scaleOf, scaleTypeName } from '../objects/scale-of.ts';
+import { finish, withinWork } from '../../base/work.ts';
 
 const expected: ExpectedKind = {
   group: 'autoscaling',
@@ -141,11 +142,11 @@ export function scaleSubresource(): Subresource {
       const { exchange, name, served } = target;
       const type = patchTypeOf(exchange.headers['content-type'], served.custom !== undefined);
       const options = parseWriteOptions(exchange.info.query, 'PatchOptions', type === 'apply');
-      const body = await readBody(exchange.request, exchange.headers['content-length']);
+      const body = await readRequestBody(exchange);
       if (type === 'apply') {
-        const { object: config, strict } = await parseAppliedConfig(body);
+        const { object: config, strict } = await parseAppliedConfig(body, exchange);
         return change(target, options, (live, parent) => {
-          const owned = appliedScale(target, expected, parent, live, config, options);
+          const owned = withinWork(() => appliedScale(target, expected, parent, live, config, options));
           checkRepeatedKeys(exchange, strict, options.fieldValidation);
           checkName(owned.scale, name);
           return owned;
@@ -153,7 +154,7 @@ export function scaleSubresource(): Subresource {
       }
       const patch = new Patch(type, body);
       return change(target, options, (live, parent) => {
-        const patched = patch.apply(exchange, live, expected, options.fieldValidation);
+        const patched = withinWork(() => finish(patch.apply(exchange, live, expected, options.fieldValidation)));
         if (metaText(patched, 'name') !== name) checkName(patched, name);
         return updatedScale(target, expected, parent, live, patched, options);
       });

@@ -1,4 +1,4 @@
-import { readBody } from '../objects/read-body.ts';
+import { readRequestBody } from '../objects/read-body.ts';
 import { checkRepeatedKeys, parseAppliedConfig } from '../objects/applied-config.ts';
 import type { Answer } from '../answers/exchange.ts';
 import type { Target } from '../objects/target.ts';
@@ -9,13 +9,14 @@ import { conflict } from '../contracts/api-error.ts';
 import type { WriteOptions } from '../objects/request-options.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { writtenAnswer } from './written-answer.ts';
+import { inSlices } from '../answers/slices.ts';
 
 /** Handles PATCH as a server-side apply. Creates a missing object, but not through a subresource. */
 export async function apply(target: Target, options: WriteOptions, rules?: ChangeRules): Promise<Answer> {
   const { served, exchange, name, namespace } = target;
-  const body = await readBody(exchange.request, exchange.headers['content-length']);
+  const body = await readRequestBody(exchange);
   exchange.audit?.patch(body.toString());
-  const { object: config, strict } = await parseAppliedConfig(body);
+  const { object: config, strict } = await parseAppliedConfig(body, exchange);
   const placed = (object: JsonObject): JsonObject => {
     checkRepeatedKeys(exchange, strict, options.fieldValidation);
     const inPlace = checkNamespace(object, served.namespaced, namespace);
@@ -25,11 +26,11 @@ export async function apply(target: Target, options: WriteOptions, rules?: Chang
   const { written, created } = await changeObject(target, {
     options,
     hasManagedFields: true,
-    compute: ({ object }) => placed(applyConfig(target, config, object, options)),
+    compute: async ({ object }) => placed(await inSlices(exchange, applyConfig(target, config, object, options))),
     ...(rules === undefined
       ? {
-          createAbsent: () => {
-            const object = applyConfig(target, config, undefined, options);
+          createAbsent: async () => {
+            const object = await inSlices(exchange, applyConfig(target, config, undefined, options));
             const uid = metaText(object, 'uid');
             if (uid !== '')
               throw conflict(

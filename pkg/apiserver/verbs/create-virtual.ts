@@ -12,6 +12,7 @@ import { parseWriteOptions } from '../objects/request-options.ts';
 import { partialMetadata } from '../answers/table.ts';
 import { must } from '../../base/assert.ts';
 import { checkNamespace, metaText } from '../contracts/object-meta.ts';
+import { inSlices } from '../answers/slices.ts';
 
 /** Handles POST to a resource that computes a response and stores nothing. */
 export async function createVirtual(target: Target, handler: VirtualResource): Promise<Answer> {
@@ -40,7 +41,7 @@ export async function createVirtual(target: Target, handler: VirtualResource): P
   const body = await mutate(
     server,
     attributes,
-    subresource === '' ? withManagedFields(target, placed, undefined, options) : placed,
+    subresource === '' ? await inSlices(exchange, withManagedFields(target, placed, undefined, options)) : placed,
   );
   await admit(server, { ...attributes, object: body });
   const object = await handler.create({

@@ -1,5 +1,5 @@
 import { splitApiVersion } from '../../api/meta/accessors.ts';
-import { readBody } from '../objects/read-body.ts';
+import { readRequestBody } from '../objects/read-body.ts';
 import { Patch, patchTypeOf } from '../objects/apply-patch.ts';
 import type { Answer } from '../answers/exchange.ts';
 import type { Target } from '../objects/target.ts';
@@ -10,6 +10,7 @@ import { parseWriteOptions } from '../objects/request-options.ts';
 import type { ServedResource } from '../resources/served-resource.ts';
 import { apply } from './apply.ts';
 import { writtenAnswer } from './written-answer.ts';
+import { inSlices } from '../answers/slices.ts';
 
 /** Handles PATCH of an object, or with `rules` of the part of it behind a subresource. */
 export async function patch(target: Target, rules?: ChangeRules): Promise<Answer> {
@@ -17,20 +18,21 @@ export async function patch(target: Target, rules?: ChangeRules): Promise<Answer
   const type = patchTypeOf(exchange.headers['content-type'], served.custom !== undefined);
   const options = parseWriteOptions(exchange.info.query, 'PatchOptions', type === 'apply');
   if (type === 'apply') return apply(target, options, rules);
-  const body = await readBody(exchange.request, exchange.headers['content-length']);
+  const body = await readRequestBody(exchange);
   exchange.audit?.patch(body.toString());
   const change = new Patch(type, body);
   const inVersion = (apiVersion: string): ServedResource | undefined => otherVersion(target, apiVersion);
   const { written } = await changeObject(target, {
     options,
-    compute: ({ object }) => {
+    compute: async ({ object }) => {
       const { group, version, kind, schema } = served;
-      const patched = change.apply(
+      const steps = change.apply(
         exchange,
         toServed(served, object),
         { group, version, kind, schema, inVersion },
         options.fieldValidation,
       );
+      const patched = await inSlices(exchange, steps);
       const inPlace = checkNamespace(patched, served.namespaced, namespace);
       checkName(inPlace, name);
       return toStored(inVersion(String(patched['apiVersion'])) ?? served, inPlace);

@@ -3,6 +3,7 @@ import { runtimeTypeName } from '../type-names.ts';
 import { CelList, CelMap, type CelValue, Failure, type Outcome } from '../values.ts';
 import type { Frame, Step } from './frame.ts';
 import type { Planned, PlanContext } from './planned.ts';
+import { spend } from '../../base/work.ts';
 
 interface Loop {
   readonly variable: number;
@@ -70,6 +71,7 @@ function overMap(frame: Frame, loop: Loop, map: CelMap): Failure | undefined {
 
 /** Runs the loop body once; false when the condition ends the loop. */
 function runIteration(frame: Frame, loop: Loop, first: Outcome, second: Outcome | undefined): boolean {
+  spend(3);
   frame.slots[loop.variable] = first;
   if (loop.variable2 !== undefined) frame.slots[loop.variable2] = second;
   if (loop.condition(frame) === false) return false;

@@ -11,8 +11,10 @@ export interface Frame {
 /** The compiled form of one node. */
 export type Step = (frame: Frame) => Outcome;
 
+export const costExceeded = 'operation cancelled: actual cost limit exceeded';
+
 /** Adds to the cost. Throws at the limit, which ends the whole evaluation: `||` and `&&` cannot absorb it. */
 export function charge(frame: Frame, units: number): void {
   frame.cost += units;
-  if (frame.cost > frame.limit) throw new CelError('cost', 'operation cancelled: actual cost limit exceeded');
+  if (frame.cost > frame.limit) throw new CelError('cost', costExceeded);
 }

@@ -13,6 +13,7 @@ import { planAnd, planConditional, planNotStrictlyFalse, planOr, planOrOptional 
 import { planMembership } from './membership.ts';
 import { implementationOf } from './overload-match.ts';
 import { type PlanContext, type Planned, constant } from './planned.ts';
+import { spend } from '../../base/work.ts';
 
 export function plan(context: PlanContext, expr: Expr): Planned {
   switch (expr.kind) {
@@ -214,10 +215,14 @@ const takesPattern: ReadonlySet<string> = new Set(['matches', 'find', 'findAll']
 
 type Cost = ReturnType<typeof callCostOf>;
 
+/** Most functions read their text arguments, whatever they cost. */
+const stepsOf = (value: Outcome): number => (typeof value === 'string' ? 0.5 + value.length / 64 : 0.5);
+
 function unaryCall(argument: Step, run: (value: CelValue) => Outcome, cost: Cost): Planned {
   return {
     run: (frame) => {
       const value = argument(frame);
+      spend(stepsOf(value));
       const result = value instanceof Failure ? value : run(value);
       charge(frame, cost(value, undefined, result));
       return result;
@@ -235,6 +240,7 @@ function binaryCall(
     run: (frame) => {
       const left = leftStep(frame);
       const right = rightStep(frame);
+      spend(stepsOf(left) + stepsOf(right));
       const result = left instanceof Failure ? left : right instanceof Failure ? right : run(left, right);
       charge(frame, cost(left, right, result));
       return result;
@@ -253,6 +259,7 @@ function variadicCall(steps: readonly Step[], run: (...args: CelValue[]) => Outc
           if (values.length === steps.length - 1) charge(frame, cost(values[0], values[1], value));
           return value;
         }
+        spend(stepsOf(value));
         values.push(value);
       }
       const result = run(...values);

@@ -5,6 +5,7 @@ import { equalOutcomes } from '../value/equality.ts';
 import { order } from '../value/order.ts';
 import { CelList, type CelValue, Failure, type Outcome } from '../values.ts';
 import { comparableTypes } from '../library/lists.ts';
+import { spend } from '../../base/work.ts';
 
 /**
  * The longest list that lists.range() makes. Its cost is checked only afterwards, so a longer one would exhaust the
@@ -13,6 +14,7 @@ import { comparableTypes } from '../library/lists.ts';
 export const rangeSizeMax = 1_000_000;
 
 function itemsOf(list: CelList): CelValue[] | Failure {
+  spend(4 * list.size);
   const items: CelValue[] = [];
   for (let index = 0; index < list.size; index++) {
     const item = list.at(index);
@@ -38,6 +40,7 @@ function flatten(list: CelList, depth: bigint): Outcome {
   if (depth < 0n) return new Failure('level must be non-negative');
   const flat: CelValue[] = [];
   const visit = (part: CelList, left: bigint): Failure | undefined => {
+    spend(1 + part.size);
     for (let index = 0; index < part.size; index++) {
       const item = part.at(index);
       if (item instanceof Failure) return item;
@@ -75,6 +78,7 @@ function sortByKeys(list: CelList, keyList: CelList): Outcome {
 
 function range(size: bigint): Outcome {
   if (size > BigInt(rangeSizeMax)) return new Failure(`lists.range(${size}) is longer than ${rangeSizeMax}`);
+  spend(Math.max(0, Number(size)));
   return new CelList(Array.from({ length: Math.max(0, Number(size)) }, (_, index) => BigInt(index)));
 }
 

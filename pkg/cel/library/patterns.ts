@@ -1,35 +1,24 @@
-import { RE2JS } from 're2js';
+import type { RE2JS } from 're2js';
+import { spend } from '../../base/work.ts';
+import { compilePattern as compileCached, spendOnMatch } from '../safe-pattern.ts';
 import { Failure, type Outcome } from '../values.ts';
 
-/** The number of cached patterns, for expressions that build patterns at run time. The oldest one is evicted. */
-const compiledPatternsMax = 256;
-const compiled = new Map<string, RE2JS>();
-
-/**
- * Compiles a pattern to a linear-time automaton. Patterns of users never become a JavaScript RegExp, whose matching can
- * take time exponential in the length of the text.
- */
-export function compilePattern(pattern: string): RE2JS | Failure {
-  const known = compiled.get(pattern);
-  if (known !== undefined) return known;
-  try {
-    const program = RE2JS.compile(pattern);
-    if (compiled.size >= compiledPatternsMax) compiled.delete(compiled.keys().next().value as string);
-    compiled.set(pattern, program);
-    return program;
-  } catch (thrown) {
-    return new Failure(thrown instanceof Error ? thrown.message : 'error parsing regexp');
-  }
+/** Compiles a pattern, and counts the work of matching `text` with it. */
+export function compilePattern(pattern: string, text = ''): RE2JS | Failure {
+  const program = compileCached(pattern);
+  if (program instanceof Error) return new Failure(program.message);
+  spendOnMatch(program, text);
+  return program;
 }
 
 export function matchesPattern(text: string, pattern: string): Outcome {
-  const program = compilePattern(pattern);
-  return program instanceof Failure ? program : program.test(text);
+  const program = compilePattern(pattern, text);
+  return program instanceof Failure ? program : program.matcher(text).find();
 }
 
 /** Returns the first match; an empty text when there is none. */
 export function findPattern(text: string, pattern: string): Outcome {
-  const program = compilePattern(pattern);
+  const program = compilePattern(pattern, text);
   if (program instanceof Failure) return program;
   const matcher = program.matcher(text);
   return matcher.find() ? (matcher.group() ?? '') : '';
@@ -37,10 +26,14 @@ export function findPattern(text: string, pattern: string): Outcome {
 
 /** Returns up to `limit` matches from the left; all of them when `limit` is negative. */
 export function findAllPattern(text: string, pattern: string, limit: number): string[] | Failure {
-  const program = compilePattern(pattern);
+  const program = compilePattern(pattern, text);
   if (program instanceof Failure) return program;
   const found: string[] = [];
   const matcher = program.matcher(text);
-  while ((limit < 0 || found.length < limit) && matcher.find()) found.push(matcher.group() ?? '');
+  while ((limit < 0 || found.length < limit) && matcher.find()) {
+    // Each search can read the rest of the text.
+    spend(10 + text.length / 256);
+    found.push(matcher.group() ?? '');
+  }
   return found;
 }

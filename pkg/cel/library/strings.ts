@@ -5,10 +5,13 @@ import { isSingleUnits } from '../value/text.ts';
 import { CelList, type CelValue, Failure, type Outcome } from '../values.ts';
 import { formatText } from './format-string.ts';
 import { quote } from './quote.ts';
+import { spend } from '../../base/work.ts';
 
 /** Returns a text that can be indexed by code points: the string itself when each is one UTF-16 unit. */
 function points(text: string): string | readonly string[] {
-  return isSingleUnits(text) ? text : [...text];
+  if (isSingleUnits(text)) return text;
+  spend(text.length / 2);
+  return [...text];
 }
 
 function slice(chars: string | readonly string[], start: number, end?: number): string {
@@ -50,6 +53,7 @@ function lastIndexOf(text: string, part: string, offset?: bigint): Outcome {
   if (offset === undefined && text === '') return -1n;
   if (from < 0n) return outOfRange(from);
   if (from >= chars.length) return -1n;
+  spend((text.length * part.length) / 256);
   if (typeof chars === 'string') return BigInt(chars.lastIndexOf(part, Number(from)));
   const units = text.lastIndexOf(part, slice(chars, 0, Number(from)).length);
   return units < 0 ? -1n : BigInt([...text.slice(0, units)].length);
@@ -57,6 +61,7 @@ function lastIndexOf(text: string, part: string, offset?: bigint): Outcome {
 
 function replace(text: string, from: string, to: string, limit: number): Outcome {
   if (limit === 0) return text;
+  spend(text.length / 2);
   const parts = from === '' ? betweenCharacters(text) : text.split(from);
   const count = limit < 0 ? parts.length - 1 : Math.min(limit, parts.length - 1);
   if (text.length + count * to.length > textSizeMax) return textTooLong;
@@ -76,12 +81,14 @@ function betweenCharacters(text: string): string[] {
 
 function split(text: string, separator: string, limit: number): Outcome {
   if (limit === 0) return new CelList([]);
+  spend(text.length / 4);
   const parts = separator === '' ? [...text] : text.split(separator);
   if (limit < 0 || parts.length <= limit) return new CelList(parts);
   return new CelList([...parts.slice(0, limit - 1), parts.slice(limit - 1).join(separator)]);
 }
 
 function join(list: CelList, separator: string): Outcome {
+  spend(list.size);
   const parts: string[] = [];
   let length = 0;
   for (let index = 0; index < list.size; index++) {

@@ -14,9 +14,11 @@ import {
 import { mapKey } from './map-key.ts';
 import { equalOpaque } from './opaque-equality.ts';
 import { compareBytes } from '../../base/bytes.ts';
+import { spend } from '../../base/work.ts';
 
 /** Compares two values: numbers by value across types, everything else by type and contents. */
 export function equal(left: CelValue, right: CelValue): boolean | Failure {
+  spend(typeof left === 'string' ? 0.5 + left.length / 512 : 0.5);
   if (typeof left === 'string' || typeof left === 'boolean' || left === null) return left === right;
   if (typeof left === 'bigint' || typeof left === 'number') return equalNumber(left, right);
   if (left instanceof CelUint) return equalNumber(left.value, right);
@@ -61,6 +63,7 @@ function equalLists(left: CelList, right: CelList): boolean | Failure {
 
 /** Compares sets by membership, and map-like lists by the items with the same keys. */
 function equalUnordered(left: CelList, right: CelList, keys: readonly string[] | undefined): boolean | Failure {
+  spend(4 * left.size);
   const byKey = new Map<unknown, Outcome>();
   for (let index = 0; index < left.size; index++) {
     const item = left.at(index);
@@ -91,6 +94,7 @@ export function elementKey(item: Outcome, keys: readonly string[] | undefined): 
 
 function equalMaps(left: CelMap, right: CelMap): boolean | Failure {
   if (left.size !== right.size || left.objectName !== right.objectName) return false;
+  spend(4 + 6 * left.size);
   for (const key of left.source.keys()) {
     const own = left.source.get(key);
     const other = right.source.get(key);

@@ -1,5 +1,9 @@
+import { spend } from '../../base/work.ts';
+
 /** Returns the length in code points, which size() returns. */
 export function codePointCount(text: string): number {
+  if (isSingleUnits(text)) return text.length;
+  spend(text.length / 16);
   let count = text.length;
   for (let index = 0; index < text.length - 1; index++) {
     if (isHighSurrogate(text.charCodeAt(index)) && isLowSurrogate(text.charCodeAt(index + 1))) {
@@ -20,8 +24,8 @@ function isLowSurrogate(unit: number): boolean {
 
 /** Reports whether every character is one UTF-16 unit, so that offsets in code points and in units are the same. */
 export function isSingleUnits(text: string): boolean {
-  for (let index = 0; index < text.length; index++) if (isHighSurrogate(text.charCodeAt(index))) return false;
-  return true;
+  spend(text.length / 128);
+  return !/[\ud800-\udbff]/.test(text);
 }
 
 export function utf8Length(text: string): number {

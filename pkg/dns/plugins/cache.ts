@@ -3,6 +3,7 @@ import type { CacheOptions } from '../corefile/cache-options.ts';
 import type { DnsRecord, Query, Reply } from '../message.ts';
 import { isInZone } from '../names.ts';
 import { mapReply, type Plugin } from './plugin.ts';
+import { BoundedCache } from '../../base/bounded-cache.ts';
 
 type Kind = 'success' | 'denial' | 'failure';
 
@@ -53,17 +54,30 @@ export function cachePlugin(options: CacheOptions, clock: Clock, metrics: CacheM
   };
 }
 
+/** The limit of the replies of each kind. One reply of another server can have thousands of records. */
+const replyBytesMax = 16 * 1024 * 1024;
+
+/** Estimates the memory of decoded records. */
+function sizeOf(value: unknown): number {
+  if (typeof value === 'string' || value instanceof Uint8Array) return 16 + value.length;
+  if (typeof value !== 'object' || value === null) return 8;
+  return Object.values(value).reduce((sum: number, part) => sum + sizeOf(part), 16);
+}
+
 class AnswerCache {
   readonly #options: CacheOptions;
   readonly #clock: Clock;
-  readonly #entries = {
-    success: new Map<string, Entry>(),
-    denial: new Map<string, Entry>(),
-    failure: new Map<string, Entry>(),
-  };
+  readonly #entries: Readonly<Record<Kind, BoundedCache<string, Entry>>>;
   constructor(options: CacheOptions, clock: Clock) {
     this.#options = options;
     this.#clock = clock;
+    const cacheOf = ({ entriesMax }: CacheOptions['success']): BoundedCache<string, Entry> =>
+      new BoundedCache(entriesMax, replyBytesMax);
+    this.#entries = {
+      success: cacheOf(options.success),
+      denial: cacheOf(options.denial),
+      failure: cacheOf(options.denial),
+    };
   }
 
   find(key: string): { readonly reply: Reply; readonly stale: boolean } | undefined {
@@ -86,13 +100,11 @@ class AnswerCache {
     if (seconds <= 0) return reply;
     const storedMs = this.#clock.monotonicMs();
     if (kind !== 'failure') for (const others of Object.values(this.#entries)) others.delete(key);
-    entries.set(key, { reply, storedMs, expiresMs: storedMs + seconds * 1000 });
-    const [oldest] = entries.keys();
-    if (
-      entries.size > (kind === 'success' ? this.#options.success : this.#options.denial).entriesMax &&
-      oldest !== undefined
-    )
-      entries.delete(oldest);
+    entries.set(
+      key,
+      { reply, storedMs, expiresMs: storedMs + seconds * 1000 },
+      sizeOf([reply.answers, reply.authorities, reply.additionals]),
+    );
     return reply;
   }
 

@@ -5,6 +5,7 @@ import { decodeQuery, type Request } from '../codec/decode.ts';
 import { encodeReply } from '../codec/encode.ts';
 import { failedReply, type Query, type Reply, type ReuseConditions } from '../message.ts';
 import type { DnsMetrics, QueryMetrics } from './dns-metrics.ts';
+import { BoundedCache } from '../../base/bounded-cache.ts';
 
 export interface Zone {
   readonly zone: string;
@@ -35,8 +36,9 @@ interface CachedResponse {
   readonly metrics: QueryMetrics;
 }
 
-/** About 6 MB. The oldest entry is removed first. */
 const cacheEntriesMax = 10_000;
+/** One answer over TCP can have 64 KiB. */
+const cacheBytesMax = 8 * 1024 * 1024;
 /** Longer queries are rare and not cached, which bounds the memory of the cache. */
 const questionBytesMax = 300;
 
@@ -47,7 +49,7 @@ const questionBytesMax = 300;
 export class Responder {
   readonly #options: ResponderOptions;
   readonly #deps: ResponderDependencies;
-  readonly #cache = new Map<string, CachedResponse>();
+  readonly #cache = new BoundedCache<string, CachedResponse>(cacheEntriesMax, cacheBytesMax);
   constructor(options: ResponderOptions, deps: ResponderDependencies) {
     this.#options = options;
     this.#deps = deps;
@@ -130,8 +132,6 @@ export class Responder {
   }
 
   #store(key: string, cached: CachedResponse): void {
-    const [oldest] = this.#cache.keys();
-    if (this.#cache.size >= cacheEntriesMax && oldest !== undefined) this.#cache.delete(oldest);
-    this.#cache.set(key, cached);
+    this.#cache.set(key, cached, cached.message.bytes.length);
   }
 }

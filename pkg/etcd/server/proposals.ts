@@ -14,6 +14,7 @@ const newRequestCodec = codec<InternalRaftRequest>('etcdserverpb.InternalRaftReq
 
 /** Limit of pending requests in one member. More are refused with tooManyRequests. */
 const pendingMax = 5000;
+const pendingBytesMax = 128 * 1024 * 1024;
 /** Limit of an entry, whatever --max-request-bytes allows: a larger one fits no frame to the other members. */
 const entryBytesMax = peerMessageBytesMax - 2 * 1024 * 1024;
 const slabBytes = 128 * 1024;
@@ -49,6 +50,7 @@ export class Proposals {
   /** The pending requests, decoded from the Buffer object that was proposed. */
   readonly #requests = new BriefMap<Buffer, InternalRaftRequest>();
   /** One timer for all requests, set to the earliest deadline. */
+  #pendingBytes = 0;
   #timer: Timer | undefined;
   readonly #slab = new EntrySlab();
   constructor(options: ProposalOptions) {
@@ -72,6 +74,7 @@ export class Proposals {
     const encoded = newRequestCodec.encode(named);
     if (encoded.length > Math.min(this.#options.requestBytesMax, entryBytesMax))
       return Promise.reject(new EtcdError('requestTooLarge'));
+    if (this.#pendingBytes + encoded.length > pendingBytesMax) return Promise.reject(new EtcdError('tooManyRequests'));
     const bytes = this.#slab.keep(encoded);
     this.#requests.set(bytes, asRead(named, bytes));
     return this.#enter(id, bytes, 'normal', offer);
@@ -103,6 +106,7 @@ export class Proposals {
         term: undefined,
       };
       this.#pending.set(id, pending);
+      this.#pendingBytes += bytes.length;
       this.#timer ??= clock.after(timeoutMs, () => this.#expire());
       pending.term = this.#options.propose(bytes, type);
       if (pending.term === undefined && offer === 'once') this.#refuse(id, new EtcdError('leaderChanged'));
@@ -155,6 +159,7 @@ export class Proposals {
     const pending = this.#pending.get(id);
     if (pending === undefined) return undefined;
     this.#pending.delete(id);
+    this.#pendingBytes -= pending.bytes.length;
     this.#requests.delete(pending.bytes);
     return pending;
   }

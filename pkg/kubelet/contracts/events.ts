@@ -11,6 +11,8 @@ import {
 
 const waitEventMs = 10_000;
 const lastSentMax = 2000;
+/** Events are cut there, too. */
+const keyMessageLengthMax = 1024;
 
 /** Receives events, usually the API's event recorder. */
 export interface EventSink {
@@ -64,7 +66,7 @@ export class PodEvents {
    * Like `container`, but repeats the same event only every ten seconds, because waiting pods are synced more often.
    */
   containerWaits(pod: Pod, container: string, type: 'Normal' | 'Warning', reason: string, message: string): void {
-    const key = `${podUid(pod)}/${container}/${reason}/${message}`;
+    const key = `${podUid(pod)}/${container}/${reason}/${message.slice(0, keyMessageLengthMax)}`;
     const nowMs = this.#clock.monotonicMs();
     if (nowMs - (this.#lastSent.get(key) ?? -Infinity) < waitEventMs) return;
     if (this.#lastSent.size >= lastSentMax) this.#lastSent.clear();

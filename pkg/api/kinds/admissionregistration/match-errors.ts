@@ -7,6 +7,7 @@ import { checkPathSegment, checkQualifiedName } from '../../names.ts';
 import { validateLabelSelector } from '../../selectors/validate-selector.ts';
 import { compileExpression, expressionEnvironment, returnTypes } from './expressions.ts';
 import { operationRuleErrors } from './rules.ts';
+import { firstIndex } from '../../list-search.ts';
 
 const matchConditionsMax = 64;
 
@@ -80,7 +81,7 @@ function namedRuleErrors(rule: NamedRule, field: string): readonly FieldError[] 
     const path = `${field}.resourceNames[${String(index)}]`;
     return [
       ...invalidAll(path, name, checkPathSegment(name)),
-      ...(names.indexOf(name) < index ? [duplicate(path, name)] : []),
+      ...(firstIndex(names, name) < index ? [duplicate(path, name)] : []),
     ];
   });
   return [...errors, ...operationRuleErrors(rule, field)];

@@ -24,6 +24,7 @@ import {
   type NamedExpression,
 } from './expressions.ts';
 import { matchConditionErrors, matchResourcesErrors } from './match-errors.ts';
+import { firstIndex } from '../../list-search.ts';
 
 const auditAnnotationsMax = 20;
 const valueExpressionBytesMax = 5 * 1024;
@@ -157,7 +158,7 @@ export function validatingPolicyErrors(object: JsonObject): readonly FieldError[
   annotations.forEach((annotation, index) => {
     const field = `spec.auditAnnotations[${String(index)}]`;
     errors.push(...annotationErrors(annotation, field, stringAt(object, 'metadata', 'name'), scope));
-    if (keys.indexOf(keys[index] ?? '') < index) errors.push(duplicate(`${field}.key`, keys[index]));
+    if (firstIndex(keys, keys[index] ?? '') < index) errors.push(duplicate(`${field}.key`, keys[index]));
   });
   return errors;
 }
@@ -306,7 +307,7 @@ function actionErrors(list: readonly string[], field: string): readonly FieldErr
     ...(validationActions.includes(action)
       ? []
       : [notSupported(`${field}[${String(index)}]`, action, validationActions)]),
-    ...(list.indexOf(action) < index ? [duplicate(`${field}[${String(index)}]`, action)] : []),
+    ...(firstIndex(list, action) < index ? [duplicate(`${field}[${String(index)}]`, action)] : []),
   ]);
   if (list.includes('Deny') && list.includes('Warn'))
     errors.push(

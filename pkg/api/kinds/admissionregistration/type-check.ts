@@ -10,6 +10,7 @@ import { findType } from '../../codec/find-type.ts';
 import { compileExpression, compileVariables, expressionEnvironment, type ExpressionScope } from './expressions.ts';
 import { celTypeOf } from './kind-type.ts';
 import { publishedKinds, type PublishedKind } from './published-kinds.ts';
+import { isListed } from '../../list-search.ts';
 
 const kindsMax = 10;
 
@@ -99,10 +100,10 @@ function kindsOf(
     }
     for (const [groupVersion, those] of published) {
       const [group = '', version = ''] = groupVersion.split('/');
-      if (!apiGroups.includes(group) || !apiVersions.includes(version)) continue;
+      if (!isListed(apiGroups, group) || !isListed(apiVersions, version)) continue;
       for (const { resource, kind, type } of those) {
         const name = `${groupVersion}, Kind=${kind}`;
-        if (resources.includes(resource) && type !== undefined) found.set(name, { name, type });
+        if (isListed(resources, resource) && type !== undefined) found.set(name, { name, type });
       }
     }
   }

@@ -10,6 +10,7 @@ import { mapItems, setAbsent, strategy, mapMember } from '../../strategy.ts';
 import { matchConditionErrors } from './match-errors.ts';
 import { operationRuleErrors } from './rules.ts';
 import { staticNameWarnings } from './static-names.ts';
+import { firstIndex } from '../../list-search.ts';
 
 const urlForm = 'desired format: https://host[/path]';
 
@@ -80,7 +81,7 @@ function versionErrors(versions: readonly string[], field: string): readonly Fie
   versions.forEach((version, index) => {
     const path = `${field}[${String(index)}]`;
     errors.push(
-      ...(versions.indexOf(version) < index
+      ...(firstIndex(versions, version) < index
         ? [invalid(path, version, 'duplicate version')]
         : invalidAll(path, version, checkDns1035Label(version))),
     );

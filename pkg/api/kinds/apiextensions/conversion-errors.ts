@@ -6,6 +6,7 @@ import { forbidden, invalid, oneOf, required } from '../../field-errors.ts';
 import { checkDns1035Label } from '../../names.ts';
 import { textOrEmpty, textsOf } from '../../structural/schema.ts';
 import { isEstablished, specOf } from './definition-parts.ts';
+import { firstIndex } from '../../list-search.ts';
 
 const path = 'spec.conversion';
 
@@ -72,7 +73,7 @@ function reviewVersionErrors(versions: readonly string[], field: string, knewNon
   if (versions.length === 0) return [required(field)];
   const errors: FieldError[] = [];
   versions.forEach((version, index) => {
-    if (versions.indexOf(version) < index)
+    if (firstIndex(versions, version) < index)
       errors.push(invalid(`${field}[${String(index)}]`, version, 'duplicate version'));
     else
       for (const fault of checkDns1035Label(version))

@@ -9,6 +9,9 @@ import { textOrEmpty, textsOf } from '../../structural/schema.ts';
 import { definitionErrors, definitionStatusErrors } from './definition-errors.ts';
 import { schemaOf, versionsOf } from './definition-parts.ts';
 import { schemasBelow } from './structural-errors.ts';
+import { shouldYield, type Steps } from '../../../base/work.ts';
+import { compilePattern } from '../../../cel/safe-pattern.ts';
+import { compileNodeSteps } from '../../structural/rule-compiler.ts';
 
 function defaults(object: JsonObject): JsonObject {
   const next = mapMember(object, 'spec', (spec) =>
@@ -62,6 +65,14 @@ function unknownFormats(object: JsonObject): ReadonlySet<string> {
   return new Set(schemas.flatMap(unknownFormatsOf).filter((format) => format !== ''));
 }
 
+/** Compiles rules and patterns in steps, so that validation finds them compiled. */
+function* compileAhead(schema: JsonObject, isRoot: boolean): Steps<void> {
+  if (shouldYield()) yield;
+  if (typeof schema['pattern'] === 'string') compilePattern(schema['pattern']);
+  yield* compileNodeSteps(schema, isRoot || schema['x-kubernetes-embedded-resource'] === true);
+  for (const below of schemasBelow(schema)) yield* compileAhead(below, false);
+}
+
 const base = strategy({ generation: true, status: true });
 
 export const customResourceDefinition: KindBehavior = {
@@ -83,6 +94,12 @@ export const customResourceDefinition: KindBehavior = {
   validate: (object) => definitionErrors(object),
   validateUpdate: definitionErrors,
   validateStatusUpdate: definitionStatusErrors,
+  *validateInSteps(object, old, part) {
+    if (part === 'status' && old !== undefined) return definitionStatusErrors(object);
+    for (const schema of versionsOf(object).map(schemaOf).filter(isJsonObject)) yield* compileAhead(schema, true);
+    yield;
+    return definitionErrors(object, old);
+  },
   warnings: (object, old) => {
     const before = old === undefined ? new Set<string>() : unknownFormats(old);
     return [...unknownFormats(object)]

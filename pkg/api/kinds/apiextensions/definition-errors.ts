@@ -12,6 +12,7 @@ import { strictnessFor } from './earlier-definition.ts';
 import { schemasBelow } from './structural-errors.ts';
 import { sharedErrors, versionErrors } from './version-errors.ts';
 import { displayVersions } from './version-shapes.ts';
+import { isListed } from '../../list-search.ts';
 
 export function definitionErrors(object: JsonObject, old?: JsonObject): readonly FieldError[] {
   const spec = specOf(object);
@@ -131,10 +132,10 @@ function storedVersionErrors(object: JsonObject): readonly FieldError[] {
   const versions = versionsOf(object);
   const names = versions.map((version) => textOrEmpty(version['name']));
   const errors = versions
-    .filter((version) => version['storage'] === true && !stored.includes(textOrEmpty(version['name'])))
+    .filter((version) => version['storage'] === true && !isListed(stored, textOrEmpty(version['name'])))
     .map((version) => invalid(field, stored, `must have the storage version ${textOrEmpty(version['name'])}`));
   stored.forEach((name, index) => {
-    if (names.includes(name)) return;
+    if (isListed(names, name)) return;
     errors.push(
       invalid(
         `${field}[${String(index)}]`,

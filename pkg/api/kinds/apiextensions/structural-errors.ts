@@ -2,7 +2,7 @@
  * Validates that a schema is structural: every declared member has a type outside of allOf, anyOf, oneOf and not, and
  * those contain only value validation.
  */
-import { RE2JS } from 're2js';
+import { compilePattern } from '../../../cel/safe-pattern.ts';
 import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../../base/json.ts';
 import { jsonText } from '../../../base/json-text.ts';
 import type { FieldError } from '../../behavior.ts';
@@ -156,12 +156,8 @@ function valueRuleErrors(
 }
 
 function patternFault(pattern: string): string | undefined {
-  try {
-    RE2JS.compile(pattern);
-    return undefined;
-  } catch (err) {
-    return err instanceof Error ? err.message : String(err);
-  }
+  const program = compilePattern(pattern);
+  return program instanceof Error ? program.message : undefined;
 }
 
 /** Keywords that are forbidden inside logical combinations, with their messages. */

@@ -13,6 +13,7 @@ import { schemaErrorsOf } from './schema-validation.ts';
 import type { Strictness } from './strictness.ts';
 import { ownParts, sharedParts } from './version-shapes.ts';
 import { sameTyped } from '../../../base/same-json.ts';
+import { searched } from '../../list-search.ts';
 
 /** Validates the parts that are specific to each version. */
 export function versionErrors(
@@ -35,7 +36,7 @@ export function versionErrors(
         hasStatus: hasStatus(version),
         unchanged: isUnchanged(version, before),
         strictness,
-        before: earlier[before.findIndex((one) => one['name'] === name)],
+        before: earlier[searched(before).findIndex((one) => one['name'] === name)],
         noSchema: 'may only be set when `version.schema.openAPIV3Schema` is not included',
       }),
     ];

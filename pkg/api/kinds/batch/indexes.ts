@@ -1,3 +1,4 @@
+import { searched } from '../../list-search.ts';
 /** Sets of completion indexes in text form: "0-3,5,7-9". */
 
 type Interval = readonly [first: number, last: number];
@@ -43,7 +44,7 @@ export function commonIndex(left: string, right: string, completions: number): n
     });
   const others = read(right);
   for (const [first, last] of read(left)) {
-    const other = others.find(([otherFirst, otherLast]) => first <= otherLast && otherFirst <= last);
+    const other = searched(others).find(([otherFirst, otherLast]) => first <= otherLast && otherFirst <= last);
     if (other !== undefined) return Math.max(first, other[0]);
   }
   return undefined;

@@ -22,6 +22,7 @@ import { checkQualifiedName } from '../../names.ts';
 import { structValue } from '../../struct-text.ts';
 import { byteLength } from '../../text.ts';
 import { countIndexes } from './indexes.ts';
+import { firstIndex } from '../../list-search.ts';
 
 const rulesMax = 20;
 const exitCodesMax = 255;
@@ -89,7 +90,7 @@ function exitCodeErrors(
   values.forEach((value, index) => {
     if (codes.operator === 'In' && value === 0)
       errors.push(invalid(`${field}.values[${String(index)}]`, value, 'must not be 0 for the In operator'));
-    if (values.indexOf(value) < index) errors.push(duplicate(`${field}.values[${String(index)}]`, value));
+    if (firstIndex(values, value) < index) errors.push(duplicate(`${field}.values[${String(index)}]`, value));
   });
   if (values.some((value, index) => index > 0 && (values[index - 1] ?? value) > value))
     errors.push(invalid(`${field}.values`, values, 'must be ordered'));

@@ -7,6 +7,7 @@ import { humanDuration } from '../../meta/time.ts';
 import { checkDns1123Subdomain } from '../../names.ts';
 import { mapItems, withMembers, mapMember } from '../../strategy.ts';
 import { sameTyped } from '../../../base/same-json.ts';
+import { firstIndex } from '../../list-search.ts';
 
 const usages = [
   'any',
@@ -78,7 +79,7 @@ function validate(object: JsonObject): readonly FieldError[] {
   );
   errors.push(
     ...list.flatMap((usage, index) =>
-      list.indexOf(usage) < index ? [duplicate(`spec.usages[${String(index)}]`, usage)] : [],
+      firstIndex(list, usage) < index ? [duplicate(`spec.usages[${String(index)}]`, usage)] : [],
     ),
   );
   if (spec.signerName === 'kubernetes.io/legacy-unknown')

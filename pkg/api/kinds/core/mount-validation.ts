@@ -3,6 +3,7 @@ import type { Container, VolumeDevice, VolumeMount } from '../../../generated/ty
 import type { FieldError } from '../../behavior.ts';
 import { forbidden, invalid, notSupported, optionalOneOf, required, valueNotFound } from '../../field-errors.ts';
 import { backstepErrors, localPathErrors } from './container-validation.ts';
+import { searched } from '../../list-search.ts';
 
 export function mountErrors(
   container: Container,
@@ -19,9 +20,9 @@ export function mountErrors(
     if (mount.mountPath === '') own.push(required(`${path}.mountPath`));
     if (points.has(mount.mountPath)) own.push(invalid(`${path}.mountPath`, mount.mountPath, 'must be unique'));
     points.add(mount.mountPath);
-    if (devices.some((device) => device.name === mount.name))
+    if (searched(devices).some((device) => device.name === mount.name))
       own.push(invalid(`${path}.name`, mount.name, 'must not already exist in volumeDevices'));
-    if (devices.some((device) => device.devicePath === mount.mountPath))
+    if (searched(devices).some((device) => device.devicePath === mount.mountPath))
       own.push(invalid(`${path}.mountPath`, mount.mountPath, 'must not already exist as a path in volumeDevices'));
     return [...own, ...detailErrors(mount, field, path, container)];
   });
@@ -90,9 +91,9 @@ export function deviceErrors(
     if (backstepErrors(at, devicePath).length > 0)
       errors.push(invalid(devicePath, at, "can not contain backsteps ('..')"));
     else paths.add(at);
-    if (mounts.some((mount) => mount.name === name))
+    if (searched(mounts).some((mount) => mount.name === name))
       errors.push(invalid(namePath, name, 'must not already exist in volumeMounts'));
-    if (mounts.some((mount) => mount.mountPath === at))
+    if (searched(mounts).some((mount) => mount.mountPath === at))
       errors.push(invalid(devicePath, at, 'must not already exist as a path in volumeMounts'));
     if (name !== '') names.add(name);
     return errors;

@@ -8,6 +8,7 @@ import { setAbsent, strategy, withMembers, mapMember } from '../../strategy.ts';
 import { structDiff } from '../../struct-text.ts';
 import { validateClaimSpec, volumeClaimStatusErrors } from './claim-validation.ts';
 import { claimSpecWarnings } from './volume-warnings.ts';
+import { searched } from '../../list-search.ts';
 
 /** dataSource allows only claims and snapshots; other sources need dataSourceRef. */
 const isOldSource = (source: JsonObject): boolean =>
@@ -124,7 +125,7 @@ const shortModes: Readonly<Record<string, string>> = {
 export function shortAccessModes(modes: readonly string[] | undefined): string {
   const order = ['ReadWriteOnce', 'ReadOnlyMany', 'ReadWriteMany', 'ReadWriteOncePod'];
   return order
-    .filter((mode) => modes?.includes(mode) === true)
+    .filter((mode) => searched(modes)?.includes(mode) === true)
     .map((mode) => shortModes[mode] ?? '')
     .join(',');
 }

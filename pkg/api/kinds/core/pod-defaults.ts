@@ -4,6 +4,7 @@ import type { PodSpec } from '../../../generated/types/core-v1.ts';
 import { podLimits, podRequests, type ResourceList } from '../../resources.ts';
 import { mapItems, setAbsent, withMembers, mapMember } from '../../strategy.ts';
 import { isHugePages } from './resource-names.ts';
+import { spend } from '../../../base/work.ts';
 
 const fieldRefDefaults = (ref: JsonObject): JsonObject => setAbsent(ref, { apiVersion: 'v1' });
 
@@ -60,6 +61,7 @@ function dropStopSignal(container: JsonObject): JsonObject {
 }
 
 function containerDefaults(container: JsonObject): JsonObject {
+  spend(30);
   const image = typeof container['image'] === 'string' ? container['image'] : '';
   let result = setAbsent(container, {
     terminationMessagePath: '/dev/termination-log',

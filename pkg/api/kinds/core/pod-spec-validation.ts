@@ -33,6 +33,7 @@ import { validatePodLevelResources, validateResources } from './resources-valida
 import { affinityErrors, spreadErrors, tolerationErrors } from './scheduling-validation.ts';
 import { containerSecurityErrors, hostProcessErrors, podSecurityErrors } from './security-validation.ts';
 import { validateVolumes } from './volume-validation.ts';
+import { isListed, searched } from '../../list-search.ts';
 
 /** The metadata that the validation of a spec needs. */
 export interface PodMeta {
@@ -197,7 +198,7 @@ function ephemeralContainerErrors(field: string, context: SpecContext): readonly
     if (names.has(container.name)) errors.push(duplicate(`${path}.name`, container.name));
     names.add(container.name);
     const target = container.targetContainerName ?? '';
-    if (target !== '' && !others.includes(target)) errors.push(valueNotFound(`${path}.targetContainerName`, target));
+    if (target !== '' && !isListed(others, target)) errors.push(valueNotFound(`${path}.targetContainerName`, target));
     const given = ephemeralForbidden.filter(
       (part) =>
         container[part] !== undefined && !(part === 'resources' && Object.keys(container[part] ?? {}).length === 0),
@@ -294,7 +295,7 @@ function fileVolumeErrors(spec: PodSpec, field: string): readonly FieldError[] {
       const name = valueFrom?.fileKeyRef?.volumeName;
       if (name === undefined) return [];
       const at = `${path}.env[${String(index)}].valueFrom.fileKeyRef.volumeName`;
-      const volume = spec.volumes?.findLast((one) => one.name === name);
+      const volume = searched(spec.volumes)?.findLast((one) => one.name === name);
       if (volume === undefined) return [valueNotFound(at, name)];
       return volume.emptyDir === undefined ? [invalid(at, name, 'referenced volume must be of type emptyDir')] : [];
     }),

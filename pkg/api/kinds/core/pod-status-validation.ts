@@ -26,6 +26,7 @@ import { byteLength } from '../../text.ts';
 import { addressFamilyErrors } from './dual-stack.ts';
 import { podAnnotationUpdateErrors } from './pod-annotations.ts';
 import { idErrors } from './security-validation.ts';
+import { searched } from '../../list-search.ts';
 
 const lists = ['containerStatuses', 'initContainerStatuses', 'ephemeralContainerStatuses'] as const;
 type StatusList = (typeof lists)[number];
@@ -82,9 +83,9 @@ function transitionErrors(status: PodStatus, old: Pod, list: StatusList): readon
   if (!isDebug && mayRestartAll(old)) return [];
   const candidates: readonly Container[] = isDebug ? [] : list === 'containerStatuses' ? containers : initContainers;
   return (old.status?.[list] ?? []).flatMap(({ name, state }, index) => {
-    const next = (status[list] ?? []).find((one) => one.name === name);
+    const next = searched(status[list] ?? []).find((one) => one.name === name);
     if (state?.terminated === undefined || next === undefined || next.state?.terminated !== undefined) return [];
-    const container = candidates.find((one) => one.name === name);
+    const container = searched(candidates).find((one) => one.name === name);
     if (container !== undefined && afterExit(old, container, state.terminated.exitCode ?? 0) !== 'stay') return [];
     return [forbidden(`status.${list}[${String(index)}].state`, 'may not be transitioned to non-terminated state')];
   });
@@ -97,7 +98,7 @@ function claimErrors(
   const seen = new Set<string>();
   return resourceClaimStatuses.flatMap(({ name, resourceClaimName }, index) => {
     const path = `status.resourceClaimStatuses[${String(index)}]`;
-    const errors: FieldError[] = resourceClaims.some((claim) => claim.name === name)
+    const errors: FieldError[] = searched(resourceClaims).some((claim) => claim.name === name)
       ? []
       : [invalid(`${path}.name`, name, 'must match the name of an entry in `spec.resourceClaims`')];
     if (seen.has(name)) errors.push(duplicate(`${path}.name`, name));
@@ -166,7 +167,9 @@ function addressListErrors(
 ): readonly FieldError[] {
   return [
     ...list.flatMap(({ ip }, index) =>
-      before.some((entry) => entry.ip === ip) ? [] : invalidAll(`${field}[${String(index)}]`, ip, checkIp(ip)),
+      searched(before).some((entry) => entry.ip === ip)
+        ? []
+        : invalidAll(`${field}[${String(index)}]`, ip, checkIp(ip)),
     ),
     ...addressFamilyErrors(
       field,
@@ -210,7 +213,7 @@ function deviceErrors(status: PodStatus, spec: PodSpec, list: StatusList): reado
     const field = `status.${list}[${String(index)}].allocatedResourcesStatus`;
     if (list === 'ephemeralContainerStatuses')
       return devices.length === 0 ? [] : [forbidden(field, 'must not be specified in container status')];
-    const container = spec[list === 'containerStatuses' ? 'containers' : 'initContainers']?.find(
+    const container = searched(spec[list === 'containerStatuses' ? 'containers' : 'initContainers'])?.find(
       (one) => one.name === name,
     );
     return devices.flatMap((device, place) => [
@@ -250,7 +253,7 @@ function healthErrors({ resources = [] }: ResourceStatus, field: string): readon
     if (message === '') errors.push(required(`${path}.message`, 'must be non-empty if specified'));
     if (byteLength(message ?? '') > healthMessageBytesMax)
       errors.push(tooLong(`${path}.message`, healthMessageBytesMax));
-    if (resources.findIndex((other) => other.resourceID === resourceID) < index)
+    if (searched(resources).findIndex((other) => other.resourceID === resourceID) < index)
       errors.push(duplicate(`${path}.resourceID`, resourceID));
     return errors;
   });

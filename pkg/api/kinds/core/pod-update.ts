@@ -6,6 +6,7 @@ import { structDiff, structValue } from '../../struct-text.ts';
 import { paddedImageErrors } from './pod-spec-validation.ts';
 import { tolerationErrors } from './scheduling-validation.ts';
 import { sameTyped } from '../../../base/same-json.ts';
+import { searched } from '../../list-search.ts';
 
 const updateMessage =
   'pod updates may not change fields other than `spec.containers[*].image`,`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions to existing tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)';
@@ -159,6 +160,8 @@ function gateErrors(spec: PodSpec, before: PodSpec): readonly FieldError[] {
 function onlyAdds(next: readonly Toleration[] | undefined, old: readonly Toleration[] | undefined): boolean {
   const bare = (toleration: Toleration): object => ({ ...toleration, tolerationSeconds: undefined });
   return (old ?? []).every((toleration) =>
-    (next ?? []).some((candidate) => sameTyped(candidate, toleration) || sameTyped(bare(candidate), bare(toleration))),
+    searched(next ?? []).some(
+      (candidate) => sameTyped(candidate, toleration) || sameTyped(bare(candidate), bare(toleration)),
+    ),
   );
 }

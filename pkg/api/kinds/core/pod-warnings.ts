@@ -8,6 +8,7 @@ import { seccompPod, seccompPrefix } from './pod-annotations.ts';
 import { nodeKeyWarnings, nodeLabelAdvice, nodeTermWarnings } from './node-label-warnings.ts';
 import { volumeWarnings } from './volume-warnings.ts';
 import { sameTyped } from '../../../base/same-json.ts';
+import { firstIndex } from '../../list-search.ts';
 
 interface PodLike {
   readonly metadata?: { readonly annotations?: Readonly<Record<string, string>> | undefined } | undefined;
@@ -187,7 +188,7 @@ function listWarnings({ hostAliases = [], imagePullSecrets = [] }: PodSpec, fiel
   const [addresses, secrets] = [hostAliases.map(({ ip }) => ip), imagePullSecrets.map(({ name }) => name ?? '')];
   const repeated = (list: readonly string[], path: string, member: string): readonly string[] =>
     list.flatMap((text, index) =>
-      list.indexOf(text) < index
+      firstIndex(list, text) < index
         ? [`${path}[${String(index)}].${member}: duplicate ${member} ${JSON.stringify(text)}`]
         : [],
     );

@@ -23,6 +23,7 @@ import { podColumns, podRow } from './pod-row.ts';
 import { validatePodStatus } from './pod-status-validation.ts';
 import { validatePodUpdate } from './pod-update.ts';
 import { validateNewPod, validatePod } from './pod-validation.ts';
+import { searched } from '../../list-search.ts';
 
 /**
  * Returns the status of a new pod, which is Pending whatever the client sent. A pod with scheduling gates gets a
@@ -106,7 +107,7 @@ function withKeptMembers(status: JsonObject, old: JsonObject): JsonObject {
   const seen = [...((before['conditions'] ?? []) as readonly Observed[])];
   const conditions = (status['conditions'] ?? []) as readonly Observed[];
   const kept = conditions.map((condition) => {
-    const index = seen.findIndex(({ type }) => type === condition.type);
+    const index = searched(seen).findIndex(({ type }) => type === condition.type);
     const generation = index < 0 ? undefined : seen.splice(index, 1)[0]?.observedGeneration;
     return generation === undefined || generation === null || (condition.observedGeneration ?? 0) !== 0
       ? condition

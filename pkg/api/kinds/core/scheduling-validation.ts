@@ -21,6 +21,7 @@ import {
 } from '../../field-errors.ts';
 import { checkDns1123Label, checkDns1123Subdomain, checkLabelKey, checkLabelValue } from '../../names.ts';
 import { validateLabelSelector } from '../../selectors/validate-selector.ts';
+import { isListed, searched } from '../../list-search.ts';
 
 const taintEffects = ['NoSchedule', 'PreferNoSchedule', 'NoExecute'];
 
@@ -170,14 +171,14 @@ function matchKeyErrors(
   for (const { key } of selector?.matchExpressions ?? []) {
     // Upstream omits the list in this field. The keys are already merged into the selector, so a second occurrence was
     // sent by the client.
-    if (wanted.includes(key) && named.has(key))
+    if (isListed(wanted, key) && named.has(key))
       errors.push(
         invalid(`${field}[${String(wanted.lastIndexOf(key))}]`, key, 'exists in both matchLabelKeys and labelSelector'),
       );
     named.add(key);
   }
   wanted.forEach((key, index) => {
-    if ((term.mismatchLabelKeys ?? []).includes(key))
+    if (isListed(term.mismatchLabelKeys ?? [], key))
       errors.push(
         invalid(
           `${field}.matchLabelKeys[${String(index)}]`,
@@ -234,9 +235,9 @@ export function spreadErrors(
     if (topologyKey === '') errors.push(required(`${path}.topologyKey`, 'can not be empty'));
     if (whenUnsatisfiable !== 'DoNotSchedule' && whenUnsatisfiable !== 'ScheduleAnyway')
       errors.push(notSupported(`${path}.whenUnsatisfiable`, whenUnsatisfiable, ['DoNotSchedule', 'ScheduleAnyway']));
-    const twin = list
-      .slice(index + 1)
-      .some((other) => other.topologyKey === topologyKey && other.whenUnsatisfiable === whenUnsatisfiable);
+    const twin = searched(list.slice(index + 1)).some(
+      (other) => other.topologyKey === topologyKey && other.whenUnsatisfiable === whenUnsatisfiable,
+    );
     if (twin)
       errors.push(duplicate(`${path}.{topologyKey, whenUnsatisfiable}`, `{${topologyKey}, ${whenUnsatisfiable}}`));
     if (minDomains !== undefined) {

@@ -6,6 +6,7 @@ import type { JsonObject, JsonValue } from '../../../base/json.ts';
 import type { Service, ServiceSpec } from '../../../generated/types/core-v1.ts';
 import { withMembers, mapMember } from '../../strategy.ts';
 import { sameTyped } from '../../../base/same-json.ts';
+import { isListed } from '../../list-search.ts';
 
 export const needsClusterIp = ({ type }: ServiceSpec): boolean => type !== 'ExternalName';
 export const needsHealthPort = ({ type, externalTrafficPolicy }: ServiceSpec): boolean =>
@@ -66,7 +67,7 @@ function droppedMembers(spec: ServiceSpec, before: ServiceSpec): Members {
   const bare =
     mayHaveNodePorts(before) &&
     !mayHaveNodePorts(spec) &&
-    nodePorts(spec).every((port) => nodePorts(before).includes(port));
+    nodePorts(spec).every((port) => isListed(nodePorts(before), port));
   const balanced = ({ type }: ServiceSpec): boolean => type === 'LoadBalancer';
   return {
     ...lost(needsClusterIp, 'clusterIP', 'clusterIPs'),

@@ -2,6 +2,7 @@
 import type { PersistentVolumeClaimSpec, Volume, VolumeProjection } from '../../../generated/types/core-v1.ts';
 import { isWholeQuantity } from '../../quantity.ts';
 import { withoutTrailingSlashes } from '../../text.ts';
+import { searched } from '../../list-search.ts';
 
 const retired: Readonly<Record<string, string>> = {
   photonPersistentDisk: 'deprecated in v1.11, non-functional in v1.16+',
@@ -106,8 +107,7 @@ function collisions(files: readonly Placed[], title: string): readonly string[] 
   const trimmed = files.map(({ path, source }) => ({ path: withoutTrailingSlashes(path), source }));
   const shown = ({ path, source }: Placed): string => `${quoted(path)}${source === '' ? '' : ` (${source})`}`;
   return trimmed.flatMap((file, index) =>
-    trimmed
-      .slice(0, index)
+    searched(trimmed.slice(0, index))
       .filter(({ path }) => overlaps(file.path, path))
       .map((other) => `${title}: overlapping paths: ${shown(file)} with ${shown(other)}`),
   );

@@ -16,6 +16,7 @@ import {
 import { checkDns1123Label, checkDns1123Subdomain, checkLabelValue, checkQualifiedName } from '../../names.ts';
 import { mapItems, setAbsent, strategy, withMembers } from '../../strategy.ts';
 import { sameTyped } from '../../../base/same-json.ts';
+import { firstIndex } from '../../list-search.ts';
 
 const addressesMax = 100;
 const endpointsMax = 1000;
@@ -66,7 +67,7 @@ function hintErrors(hints: EndpointHints, field: string): readonly FieldError[] 
     return names.flatMap((name, index) => {
       const place = `${path}[${String(index)}].name`;
       return [
-        ...(names.indexOf(name) < index ? [duplicate(place, name)] : []),
+        ...(firstIndex(names, name) < index ? [duplicate(place, name)] : []),
         ...invalidAll(place, name, check(name)),
       ];
     });

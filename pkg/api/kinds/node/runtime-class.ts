@@ -10,6 +10,7 @@ import { validateLabels } from '../../meta/validate.ts';
 import { tableOf } from '../../columns.ts';
 import { structValue } from '../../struct-text.ts';
 import { sortedKeys } from '../../text.ts';
+import { firstIndex } from '../../list-search.ts';
 
 function validate(object: JsonObject): readonly FieldError[] {
   const { handler, overhead, scheduling } = object as unknown as RuntimeClass;
@@ -24,7 +25,7 @@ function validate(object: JsonObject): readonly FieldError[] {
     ...validateLabels('scheduling.nodeSelector', scheduling?.nodeSelector),
     ...tolerationErrors(tolerations, 'scheduling.tolerations'),
     ...tolerations.flatMap((toleration, index) =>
-      keys.indexOf(keys[index] ?? '') < index
+      firstIndex(keys, keys[index] ?? '') < index
         ? [
             duplicate(
               `scheduling.tolerations[${String(index)}]`,

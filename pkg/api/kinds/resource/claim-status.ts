@@ -25,6 +25,7 @@ import {
 import { requestNameErrors, requestNamesOf, deviceTolerationErrors, type RequestNames } from './claim-validation.ts';
 import { bindingConditionErrors } from './slice-validation.ts';
 import { sameTyped } from '../../../base/same-json.ts';
+import { searched } from '../../list-search.ts';
 
 const consumersMax = 256;
 const conditionsMax = 8;
@@ -75,7 +76,7 @@ function consumerErrors(object: JsonObject, old: JsonObject): readonly FieldErro
   if (consumers.length === 0) return errors;
   if (at(object, 'status', 'allocation') === undefined)
     return [...errors, forbidden(field, 'may not be specified when `allocated` is not set')];
-  const added = consumers.some((consumer) => !before.some((known) => sameTyped(known, consumer)));
+  const added = consumers.some((consumer) => !searched(before).some((known) => sameTyped(known, consumer)));
   const goes = stringAt(object, 'metadata', 'deletionTimestamp') !== '';
   return added && goes
     ? [

@@ -23,6 +23,7 @@ import { byteLength, sortedKeys } from '../../text.ts';
 import { labelErrors, listErrors, objectsOf, poolNameErrors, qualifiedNameErrors, stringsOf } from './checks.ts';
 import { taintEffects } from './claim-validation.ts';
 import { requestPolicyErrors } from './request-policy.ts';
+import { firstIndex, isListed } from '../../list-search.ts';
 
 const devicesMax = 128;
 const specialDevicesMax = 64;
@@ -283,11 +284,11 @@ export function bindingConditionErrors(device: JsonObject, field: string): reado
     [failing, 'bindingFailureConditions'],
   ] as const) {
     list.forEach((condition, index) => {
-      if (list.indexOf(condition) < index) errors.push(duplicate(`${field}.${name}[${String(index)}]`, condition));
+      if (firstIndex(list, condition) < index) errors.push(duplicate(`${field}.${name}[${String(index)}]`, condition));
     });
   }
   failing.forEach((condition, index) => {
-    if (wanted.includes(condition))
+    if (isListed(wanted, condition))
       errors.push(
         invalid(
           `${field}.bindingFailureConditions[${String(index)}]`,

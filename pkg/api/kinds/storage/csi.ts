@@ -26,6 +26,7 @@ import { setAbsent, generationOf, specChanged, strategy, withMetadata, mapMember
 import { structValue } from '../../struct-text.ts';
 import { byteLength } from '../../text.ts';
 import { sameTyped } from '../../../base/same-json.ts';
+import { firstIndex } from '../../list-search.ts';
 
 const tokenSecondsMin = 600;
 const updatePeriodMin = 10;
@@ -172,7 +173,7 @@ function validateNode(object: JsonObject): readonly FieldError[] {
     const keys = driver.topologyKeys ?? [];
     keys.forEach((key, place) => {
       if (key === '') errors.push(required(field));
-      if (keys.indexOf(key) < place) errors.push(duplicate(field, key));
+      if (firstIndex(keys, key) < place) errors.push(duplicate(field, key));
       errors.push(...invalidAll(field, key, checkQualifiedName(key)));
     });
     return errors;

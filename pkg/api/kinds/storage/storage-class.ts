@@ -6,6 +6,7 @@ import { duplicate, immutable, invalid, invalidAll, optionalOneOf, required, too
 import { nodeLabelAdvice } from '../core/node-label-warnings.ts';
 import { checkLabelKey, checkQualifiedName } from '../../names.ts';
 import { setAbsent } from '../../strategy.ts';
+import { firstIndex, searched } from '../../list-search.ts';
 
 /** Validates the name of a provisioner or driver: a qualified name in any case. */
 export function provisionerErrors(name: string, field: string): readonly FieldError[] {
@@ -46,13 +47,15 @@ function topologyErrors(storageClass: StorageClass): readonly FieldError[] {
       return [
         ...(values.length === 0 ? [required(`${path}.values`)] : []),
         ...values.flatMap((value, at) =>
-          values.indexOf(value) < at ? [duplicate(`${path}.values[${String(at)}]`, value)] : [],
+          firstIndex(values, value) < at ? [duplicate(`${path}.values[${String(at)}]`, value)] : [],
         ),
         ...invalidAll(`${path}.key`, key, checkLabelKey(key)),
-        ...(expressions.findIndex((other) => other.key === key) < place ? [duplicate(`${path}.key`, key)] : []),
+        ...(searched(expressions).findIndex((other) => other.key === key) < place
+          ? [duplicate(`${path}.key`, key)]
+          : []),
       ];
     });
-    const same = terms.slice(0, index).filter((_, other) => shape(other) === shape(index)).length;
+    const same = searched(terms.slice(0, index)).filter((_, other) => shape(other) === shape(index)).length;
     // Upstream also compares each term with as many empty terms as the list has terms.
     return [
       ...errors,

@@ -17,6 +17,7 @@ import { webhookTimes } from './webhook-times.ts';
 import type { ReviewAnswer } from './review.ts';
 import type { WebhookPluginDeps } from './validating.ts';
 import { sameJson } from '../../../base/same-json.ts';
+import { withinWork } from '../../../base/work.ts';
 
 /** Calls the mutating webhooks one after another; each sees the changes of those before it. */
 export class MutatingWebhooks implements AdmissionPlugin {
@@ -131,7 +132,7 @@ async function patched(
   if (patchType !== 'JSONPatch')
     throw internalError(callFailure(hook.name, `unsupported patch type ${JSON.stringify(patchType)}`));
   try {
-    const made = applyJsonPatch(object, operations);
+    const made = withinWork(() => applyJsonPatch(object, operations));
     return sameJson(made, object) ? subject : await subject.changed(match, made);
   } catch (err) {
     throw err instanceof PatchError ? internalError(err.message) : err;

@@ -1,0 +1,65 @@
+import { shouldYield, withinWork, type Steps } from '../../base/work.ts';
+
+/**
+ * Keeps one request from holding the event loop. Each synchronous part of it runs under a limit of steps, and a request
+ * that has proved heavy lets the event loop turn between its parts. Ordinary requests never pause.
+ */
+
+/** What a request has spent so far. An Exchange is one. */
+export interface Workload {
+  steps?: number;
+  /** Its place among the heavy requests. */
+  turn?: number;
+  readonly cancellation?: { readonly aborted: boolean; readonly signal: AbortSignal };
+}
+
+/** A request is heavy from this many steps on. A byte of its body counts as one. */
+const heavySteps = 50_000;
+
+export const isHeavy = ({ steps = 0 }: Workload): boolean => steps >= heavySteps;
+
+/** For work that is known to be heavy before it begins. */
+export const heavyLoad = (): Workload => ({ steps: heavySteps });
+
+let turns = 0;
+/** In the order in which the requests became heavy. */
+const paused: { readonly turn: number; readonly resume: () => void }[] = [];
+
+/**
+ * Lets the event loop turn if the request is heavy; rejects when it has been cancelled meanwhile. One request resumes in
+ * each turn, always the oldest, so that the others wait with their bodies unparsed and do not fill the heap.
+ */
+export function pause(load: Workload): Promise<void> | undefined {
+  if (!isHeavy(load)) return undefined;
+  const turn = (load.turn ??= ++turns);
+  return new Promise<void>((resume) => {
+    if (paused.length === 0) setImmediate(resumeOldest);
+    paused.splice(paused.findLastIndex((other) => other.turn < turn) + 1, 0, { turn, resume });
+  }).then(() => {
+    if (load.cancellation?.aborted === true) throw load.cancellation.signal.reason;
+  });
+}
+
+function resumeOldest(): void {
+  paused.shift()?.resume();
+  if (paused.length > 0) setImmediate(resumeOldest);
+}
+
+/** Runs each step under the limit of work, and pauses between the steps of a heavy request. */
+export async function inSlices<T>(load: Workload, steps: Steps<T>): Promise<T> {
+  const advance = (): IteratorResult<void, T> => {
+    let step = steps.next();
+    while (step.done !== true && !isHeavy(load) && !shouldYield()) step = steps.next();
+    return step;
+  };
+  for (;;) {
+    if (isHeavy(load)) await pause(load);
+    const step = withinWork(advance, load);
+    if (step.done === true) return step.value;
+  }
+}
+
+/** Runs one part under the limit of work, after a pause if the request is heavy. */
+export function inSlice<T>(load: Workload, work: () => T): Promise<T> | T {
+  return pause(load)?.then(() => withinWork(work, load)) ?? withinWork(work, load);
+}

@@ -1,0 +1,17 @@
+import { TooLargeError } from '../../api/decode/errors.ts';
+import { sizeFault, sizeOfObject } from '../../api/object-size.ts';
+import { spend } from '../../base/work.ts';
+
+/** Returns which of `objectLimits` an object exceeds. One that was stored beyond them can be changed if it does not grow. */
+export function exceededLimit(object: unknown, old?: unknown): string | undefined {
+  const size = sizeOfObject(object);
+  const fault = sizeFault(size) === undefined ? undefined : sizeFault(size, sizeOfObject(old));
+  if (fault === undefined) spend(size.values + size.text / 16);
+  return fault;
+}
+
+/** Throws TooLargeError for an object beyond `objectLimits`. */
+export function checkSize(object: unknown, old?: unknown): void {
+  const fault = exceededLimit(object, old);
+  if (fault !== undefined) throw new TooLargeError(`the object has ${fault}`);
+}

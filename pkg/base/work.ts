@@ -1,0 +1,64 @@
+/**
+ * Limits synchronous work by counting steps. Code whose work a client can multiply calls `spend` before it does the
+ * work; a server runs that code inside `withinWork`. A step is about a tenth of a microsecond. Steps, unlike time, give
+ * the same answer on every machine, under load and under a virtual clock.
+ */
+
+/** What one synchronous part of a request may spend. */
+export const sliceStepsMax = 1_500_000;
+
+export class WorkLimitError extends Error {
+  override readonly name = 'WorkLimitError';
+  readonly code = 'work';
+  constructor() {
+    super('it takes too much work to process; send fewer or simpler items at once');
+  }
+}
+
+/** Work that can pause at each `yield`. */
+export type Steps<T> = Generator<void, T, void>;
+
+let left = Infinity;
+
+/** Throws WorkLimitError when the limit of the enclosing `withinWork` is exceeded. Does nothing outside of one. */
+export function spend(steps: number): void {
+  left -= steps;
+  if (left < 0) throw new WorkLimitError();
+}
+
+/** Reports whether `spend` counts at the moment. */
+export function isMetered(): boolean {
+  return left !== Infinity;
+}
+
+/** Reports whether work in `Steps` should yield now: a part of the limit is spent. */
+export function shouldYield(): boolean {
+  return left < sliceStepsMax - 50_000;
+}
+
+/**
+ * Runs synchronous work and adds its steps to `meter`. Throws WorkLimitError when it exceeds `sliceStepsMax`, also if the
+ * work has caught that error. Nested calls share the outer limit.
+ */
+export function withinWork<T>(work: () => T, meter?: { steps?: number }): T {
+  if (isMetered()) return work();
+  left = sliceStepsMax;
+  try {
+    const result = work();
+    spend(0);
+    return result;
+  } catch (err) {
+    throw left < 0 && !(err instanceof WorkLimitError) ? new WorkLimitError() : err;
+  } finally {
+    if (meter !== undefined) meter.steps = (meter.steps ?? 0) + sliceStepsMax - left;
+    left = Infinity;
+  }
+}
+
+/** Runs the steps without pausing. */
+export function finish<T>(steps: Steps<T>): T {
+  for (;;) {
+    const step = steps.next();
+    if (step.done === true) return step.value;
+  }
+}
