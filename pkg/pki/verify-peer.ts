@@ -90,8 +90,10 @@ export function chainFault(
  * For a server with `requestCert`, without `rejectUnauthorized` and with `noResumption`: returns why the client is not
  * authenticated.
  */
-export function clientFault(socket: TLSSocket, ca: Bundle): CertificateError | undefined {
-  return chainFault(peerCertificate(socket), ca, 'client', Date.now());
+export function clientFault(socket: TLSSocket, ca: Bundle): Error | undefined {
+  const certificate = peerCertificate(socket);
+  if (certificate === undefined) return new Error("tls: client didn't provide a certificate");
+  return chainFault(certificate, ca, 'client', Date.now());
 }
 
 /** A resumed session has lost the issuers that the client sent. */

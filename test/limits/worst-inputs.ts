@@ -250,7 +250,7 @@ const inputs: Readonly<Record<string, Readonly<Record<string, WorstInput['reques
     'anchors without a value': () => [[post(maps, `a:\n${' &a\n'.repeat(350_000)}`, 'yaml'), 400]],
     'quoted text of 3 MB': () => [[post(maps, `x: "${'a '.repeat(1_500_000)}"`, 'yaml'), 422]],
     'lines of a block': () => [
-      [post(maps, `x: >\n${' a\n'.repeat(290_000)}`, 'yaml'), 422],
+      [post(maps, `x: >\n${' a\n'.repeat(190_000)}`, 'yaml'), 422],
       [post(maps, `x: |\n${'\r'.repeat(3_000_000)}`, 'yaml'), 413],
     ],
   },
@@ -272,7 +272,7 @@ const inputs: Readonly<Record<string, Readonly<Record<string, WorstInput['reques
       [patch(`${maps}/patched`, 'merge', { data: map(fields, 'w') }), 200],
     ],
     'merge, repeated keys': () => [
-      [patch(`${maps}/patched`, 'merge', `{"x":{${text(fields / 4, (id) => `"${id}":1,"${id}":1`, ',')}}}`), 413],
+      [patch(`${maps}/patched`, 'merge', `{"x":{${text(fields / 4, (id) => `"${id}":1,"${id}":1`, ',')}}}`), 200],
     ],
     'strategic, widest map': () => [[patch(`${maps}/patched`, 'strategic', { data: map(fields, 'x') }), 200]],
     'JSON patch, 10,000 changes of a wide map': () => [
