@@ -23,6 +23,9 @@ import { fieldsWithoutEffect } from '../../pkg/kubelet/settings/config-fields.ts
 import { parseTaint, type KubeletSettings } from '../../pkg/kubelet/settings/config.ts';
 import { Iptables } from '../../pkg/iptables/iptables.ts';
 import { CredentialProviders } from '../../pkg/kubelet/images/credential-providers.ts';
+import { keyringEntries } from '../../pkg/kubelet/images/docker-config.ts';
+import { hostCredentials } from '../../pkg/machine/images/host-credentials.ts';
+import { HostImages } from '../../pkg/kubelet/images/host-images.ts';
 import { nodeCredentials } from '../../pkg/kubelet/images/node-credentials.ts';
 import { readProviderConfig } from '../../pkg/kubelet/images/provider-config.ts';
 import { Kubelet } from '../../pkg/kubelet/kubelet.ts';
@@ -107,7 +110,22 @@ function registryCredentials(
     throw new OptionError('--image-credential-provider-config and --image-credential-provider-bin-dir go together');
   const providers = new CredentialProviders(config === '' ? [] : readProviderConfig(config ?? '', binDir ?? ''), deps);
   const folders = [options.string('root-dir'), process.cwd(), path.join(homedir(), '.docker'), '/.docker'];
-  return async (image) => [...(await nodeCredentials(folders, image)), ...(await providers.credentials(image))];
+  const host = new HostImages(deps);
+  // On a node that is its own host, Docker's configuration can name credential helpers.
+  const ofHelpers = async (image: string): Promise<readonly AuthConfig[]> => {
+    const [server = ''] = image.split('/');
+    const login = await hostCredentials(server, { home: homedir(), env: process.env }, { onlyHelpers: true });
+    return keyringEntries(login && { [server]: { ...login } }).map(({ auth }) => auth);
+  };
+  return async (image) => {
+    const sources = [
+      nodeCredentials(folders, image),
+      providers.credentials(image),
+      host.credentials(image),
+      ofHelpers(image),
+    ];
+    return (await Promise.all(sources)).flat();
+  };
 }
 
 /** Returns this machine as the kubelet measures and uses it. */
@@ -183,6 +201,7 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
     runtimeEvents: new EventClient(config.containerRuntimeEndpoint, clock, cri),
     pulls: new PullClient(config.containerRuntimeEndpoint, clock),
     nodeCredentials: registryCredentials(options, deps),
+    hostImages: new HostImages(deps),
     shutdowns: hasSystemd ? new LogindWatch(clock) : new SignalWatch(),
     ...deps,
     steps,

@@ -41,7 +41,7 @@ const auth = { 'a.example.io': { username: 'u', password: 'p' }, 'b.example.io':
 test('a provider is asked once for a registry until its answer is too old', async () => {
   program('vault', response({ auth }));
   const providers = providersOf(config({ args: ['get'], env: [{ name: 'WHO', value: 'kubelet' }] }));
-  const found = [{ username: 'u', password: 'p', server_address: 'a.example.io' }];
+  const found = [{ username: 'u', password: 'p' }];
   expect(await providers.credentials('a.example.io/app:1')).toEqual(found);
   expect(await providers.credentials('a.example.io/tool:2')).toEqual(found);
   expect(await providers.credentials('elsewhere.io/app:1')).toEqual([]);
@@ -83,4 +83,14 @@ test("the node's own credentials are those of the first config.json, read for ea
   writeFileSync(path.join(folder, 'config.json'), login('two'));
   expect(await nodeCredentials(folders, 'a.example.io/app:1')).toMatchObject([{ password: 'two' }]);
   expect(await nodeCredentials(folders, 'b.example.io/app:1')).toEqual([]);
+});
+
+test('pods that start together share one run of a provider, whose keys may be URLs or null', async () => {
+  program('vault', response({ auth: { 'https://a.example.io/v2/': auth['a.example.io'], '*.example.io': null } }));
+  const providers = providersOf(config({}));
+  const found = await Promise.all([1, 2, 3].map(() => providers.credentials('a.example.io/app:1')));
+  expect(found).toEqual([1, 2, 3].map(() => [{ username: 'u', password: 'p' }]));
+  expect(readFileSync(path.join(folder, 'asked'), 'utf8').trim().split('\n')).toHaveLength(1);
+  program('vault', response({ auth: null }));
+  expect(await providers.credentials('c.example.io/app:1')).toEqual([]);
 });

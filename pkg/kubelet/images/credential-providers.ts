@@ -1,12 +1,12 @@
 import { execFile } from 'node:child_process';
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
-import { isJsonObject } from '../../base/json.ts';
+import { isJsonObject, type JsonValue } from '../../base/json.ts';
 import type { Logger } from '../../base/log.ts';
 import { parseDurationMs } from '../../base/duration.ts';
 import type { AuthConfig } from '../../cri/messages.ts';
 import { withoutTag } from '../../cri/image-name.ts';
-import { matchesImage } from './docker-config.ts';
+import { keyringEntries, lookUp, matchesImage } from './docker-config.ts';
 import type { CredentialProvider } from './provider-config.ts';
 
 /** The limit of upstream: a program may have to repeat a request. */
@@ -17,7 +17,7 @@ interface Answer {
   readonly cacheKeyType?: string;
   readonly cacheDuration?: string;
   /** By the images that they are for. */
-  readonly auth?: Readonly<Record<string, { readonly username?: string; readonly password?: string }>>;
+  readonly auth?: JsonValue;
 }
 interface Cached {
   readonly answer: Answer;
@@ -31,6 +31,8 @@ export class CredentialProviders {
   readonly #logger: Logger;
   /** By provider and what its answer holds for: an image, a registry or everything. */
   readonly #cache = new Map<string, Cached>();
+  /** By provider and image. Pods that start together share one run of the program. */
+  readonly #running = new Map<string, Promise<Answer>>();
   constructor(
     providers: readonly CredentialProvider[],
     { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
@@ -58,12 +60,8 @@ export class CredentialProviders {
         }),
       ),
     );
-    return answers.flatMap(({ auth = {} }) =>
-      Object.entries(auth)
-        .filter(([pattern]) => matchesImage(pattern, image))
-        .sort(([a], [b]) => b.length - a.length)
-        .map(([server, { username = '', password = '' }]) => ({ username, password, server_address: server })),
-    );
+    const entries = answers.flatMap(({ auth }) => keyringEntries(auth));
+    return lookUp(entries, image).map(({ auth }) => auth);
   }
 
   async #ask(provider: CredentialProvider, image: string): Promise<Answer> {
@@ -74,9 +72,12 @@ export class CredentialProviders {
       const known = this.#cache.get(`${provider.name} ${key}`);
       if (known !== undefined) return known.answer;
     }
-    const answer = await run(provider, image);
+    const runKey = `${provider.name} ${image}`;
+    const running = this.#running.get(runKey) ?? run(provider, image).finally(() => this.#running.delete(runKey));
+    this.#running.set(runKey, running);
+    const answer = await running;
     const cacheMs =
-      answer.cacheDuration === undefined ? provider.defaultCacheMs : parseDurationMs(answer.cacheDuration);
+      typeof answer.cacheDuration === 'string' ? parseDurationMs(answer.cacheDuration) : provider.defaultCacheMs;
     const type = answer.cacheKeyType as keyof typeof keys;
     if (!Object.hasOwn(keys, type))
       throw new Error(`cacheKeyType ${JSON.stringify(type)} is not Image, Registry or Global`);
@@ -88,7 +89,8 @@ export class CredentialProviders {
 /** The program gets a CredentialProviderRequest and writes a CredentialProviderResponse, which errors must not repeat. */
 function run({ program, args, env, apiVersion }: CredentialProvider, image: string): Promise<Answer> {
   return new Promise((resolve, reject) => {
-    const options = { env: { ...process.env, ...env }, timeout: runMsMax, maxBuffer: answerBytesMax };
+    const limits = { timeout: runMsMax, killSignal: 'SIGKILL' as const, maxBuffer: answerBytesMax };
+    const options = { env: { ...process.env, ...env }, ...limits };
     const child = execFile(program, args, options, (err, stdout, stderr) => {
       if (err !== null) {
         const why =
@@ -97,7 +99,8 @@ function run({ program, args, env, apiVersion }: CredentialProvider, image: stri
         return;
       }
       const answer = parsed(stdout);
-      if (!isJsonObject(answer)) reject(new Error('it did not write a CredentialProviderResponse'));
+      if (!isJsonObject(answer) || answer['kind'] !== 'CredentialProviderResponse')
+        reject(new Error('it did not write a CredentialProviderResponse'));
       else if (answer['apiVersion'] !== apiVersion)
         reject(new Error(`it answered in ${String(answer['apiVersion'])} where ${apiVersion} is configured`));
       else resolve(answer as Answer);

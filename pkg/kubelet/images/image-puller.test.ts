@@ -165,3 +165,59 @@ test('a pull is cancelled when no pod waits for it any more, and makes room for 
   expect(await Promise.all(answers)).toEqual(['the first leaves', 'the second leaves', 'sha256:1']);
   expect(cancelled).toEqual(['docker.io/library/large:1']);
 });
+
+describe('a private image', () => {
+  const folder = mkdtempSync(path.join(tmpdir(), 'image-puller-'));
+  afterAll(() => rmSync(folder, { recursive: true }));
+
+  /** `pull` stands for the registry, and calls `store` to put the image on the node. */
+  function nodeWith(
+    pull: (auth: AuthConfig | undefined, store: () => string) => string,
+  ): (uid: string, ...auths: readonly AuthConfig[]) => Promise<string> {
+    const clock = new VirtualClock();
+    const rules = { policy: 'NeverVerifyPreloadedImages', allowed: [] };
+    const records = new PullRecords(mkdtempSync(path.join(folder, 'node')), rules, { clock, logger: silentLogger });
+    let there: Image | undefined;
+    const cri = {
+      imageStatus: () => Promise.resolve(there),
+      pullImage: (_image: ImageSpec, auth?: AuthConfig) =>
+        Promise.resolve().then(() => pull(auth, () => (there = { id: 'sha256:1' } as Image).id)),
+    };
+    const puller = new ImagePuller({ clock, events: new PodEvents(clock), records, cri }, { parallelMax: 1 });
+    return (uid, ...auths) => {
+      const pod = { metadata: { uid }, spec: { containers: [] } } as unknown as Pod;
+      const credentials = auths.map((auth) => ({ auth, secret: { uid, namespace: uid, name: 'pull' } }));
+      return puller
+        .ensure(pod, { name: 'app', image: 'private.example/app:1' }, credentials, {} as never, waiting)
+        .then(
+          ({ ref }) => ref,
+          (err: unknown) => (err as Error).message,
+        );
+    };
+  }
+
+  test('that was pulled with one identity token is not given to a pod with another', async () => {
+    const start = nodeWith((auth, store) => {
+      if (auth?.identity_token !== 'right') throw criError(2, 'denied');
+      return store();
+    });
+    expect(await start('first', { identity_token: 'right' })).toBe('sha256:1');
+    expect(await start('second', { identity_token: 'wrong' })).toBe('denied');
+  });
+
+  test('that a failed pull left on the node does not count as preloaded', async () => {
+    const start = nodeWith((auth, store) => {
+      if (auth !== undefined) store();
+      throw criError(2, auth === undefined ? 'denied' : 'connection closed');
+    });
+    expect(await start('first', { username: 'u', password: 'p' })).toBe('connection closed');
+    expect(await start('second')).toBe('denied');
+  });
+
+  test('that cannot be pulled reports the error of every credential', async () => {
+    const start = nodeWith((auth) => {
+      throw criError(2, `${auth?.username} is denied`);
+    });
+    expect(await start('first', { username: 'a' }, { username: 'b' })).toBe('[a is denied, b is denied]');
+  });
+});

@@ -10,6 +10,7 @@ import { CrashBackoff, goDuration } from '../pod/crash-backoff.ts';
 import { podUid } from '../contracts/labels.ts';
 import type { PodEvents } from '../contracts/events.ts';
 import { unlessAborted } from '../contracts/unless-aborted.ts';
+import type { HostImages } from './host-images.ts';
 import type { PullRecords } from './pull-records.ts';
 import type { PullCredential } from './pull-secrets.ts';
 
@@ -31,6 +32,9 @@ const namedFailures = [
 ] as const;
 /** In front of a runtime's message; left out of events. */
 const unknownStatus = 'rpc error: code = Unknown desc = ';
+
+/** How Go programs report that they could not connect, directly or through a proxy. */
+const unreachable = /dial tcp|no such host|i\/o timeout|TLS handshake timeout|proxyconnect|the host cannot reach/;
 
 /** An image is not available. Contains the reason and message for the container's status. */
 export class ImageError extends Error {
@@ -60,6 +64,8 @@ interface Pulled {
   readonly ref: string;
   /** What the registry accepted; undefined if it asked for nothing. */
   readonly used: PullCredential | undefined;
+  /** Without the wait for other pulls. */
+  readonly tookMs: number;
 }
 
 /** A pull that pods wait for. It is cancelled when the last of them leaves. */
@@ -90,6 +96,7 @@ export class ImagePuller {
   readonly #progress: PullClient['progress'];
   readonly #records: PullRecords | undefined;
   readonly #nodeCredentials: (image: string) => Promise<readonly AuthConfig[]>;
+  readonly #hostImages: Pick<HostImages, 'builtIn'> | undefined;
   constructor(
     deps: {
       readonly pulls?: Pick<PullClient, 'progress'>;
@@ -101,6 +108,7 @@ export class ImagePuller {
       readonly records?: PullRecords;
       /** Credentials of the node, which all of its pods may use. */
       readonly nodeCredentials?: ((image: string) => Promise<readonly AuthConfig[]>) | undefined;
+      readonly hostImages?: Pick<HostImages, 'builtIn'> | undefined;
     },
     options: ImagePullerOptions,
   ) {
@@ -110,6 +118,7 @@ export class ImagePuller {
     this.#parallelMax = options.parallelMax;
     this.#onPulled = deps.onPulled ?? (() => undefined);
     this.#records = deps.records;
+    this.#hostImages = deps.hostImages;
     this.#nodeCredentials = deps.nodeCredentials ?? (() => Promise.resolve([]));
     this.#progress = (name) => deps.pulls?.progress(name) ?? Promise.resolve(undefined);
   }
@@ -135,7 +144,10 @@ export class ImagePuller {
     const policy = container.imagePullPolicy ?? (full.endsWith(':latest') ? 'Always' : 'IfNotPresent');
     const mayUse = async ({ id }: Image): Promise<boolean> =>
       this.#records === undefined || this.#records.mayUse(image, id, credentials);
-    if (present !== undefined && policy !== 'Always' && (await mayUse(present))) {
+    // Unless the cluster is offline, a built-in image does not stand for its name: only a pull can tell whether the
+    // registry is reachable.
+    const builtIn = present && (await this.#hostImages?.builtIn(full, present.id));
+    if (present !== undefined && policy !== 'Always' && builtIn?.offline !== false && (await mayUse(present))) {
       this.#events.container(
         pod,
         container.name,
@@ -143,6 +155,7 @@ export class ImagePuller {
         'Pulled',
         `Container image "${image}" already present on machine and can be accessed by the pod`,
       );
+      this.#reportBuiltIn(pod, container, builtIn);
       return pullable(present);
     }
     if (policy === 'Never') {
@@ -153,7 +166,19 @@ export class ImagePuller {
     const key = `${podUid(pod)}/${image}`;
     this.#assertNoBackoff(pod, container, key, image);
     const ofNode = (await this.#nodeCredentials(full)).map((auth) => ({ auth }));
-    return this.#pull(pod, container, { image, full, key, credentials: [...credentials, ...ofNode], sandbox, signal });
+    const substitute = (error: string): Image | undefined =>
+      builtIn !== undefined && (builtIn.offline || unreachable.test(error)) ? present : undefined;
+    const what = { image, full, key, sandbox, signal, substitute, formerId: present?.id };
+    const pulled = await this.#pull(pod, container, { ...what, credentials: [...credentials, ...ofNode] });
+    this.#reportBuiltIn(pod, container, await this.#hostImages?.builtIn(full, pulled.ref));
+    return pulled;
+  }
+
+  #reportBuiltIn(pod: Pod, container: Container, builtIn: { readonly offline: boolean } | undefined): void {
+    if (builtIn === undefined) return;
+    const cause = builtIn.offline ? 'the cluster is offline' : 'its registry is unreachable';
+    const message = `Using Coxswain's built-in image for "${container.image ?? ''}" because ${cause}`;
+    this.#events.container(pod, container.name, builtIn.offline ? 'Normal' : 'Warning', 'BuiltInImage', message);
   }
 
   async #inspect(pod: Pod, container: Container, full: string): Promise<Image | undefined> {
@@ -187,6 +212,10 @@ export class ImagePuller {
       readonly credentials: readonly PullCredential[];
       readonly sandbox: SandboxConfig;
       readonly signal: AbortSignal;
+      /** The image that the node had under this name. */
+      readonly formerId: string | undefined;
+      /** Returns the image to use after a pull has failed with this error, if there is one. */
+      readonly substitute: (error: string) => Image | undefined;
     },
   ): Promise<PullableImage> {
     const { image, full, key, credentials, sandbox, signal } = what;
@@ -196,8 +225,10 @@ export class ImagePuller {
     try {
       await this.#records?.begun(image);
       const stop = this.#reportProgress(pod, container, image, full);
-      const { ref, used } = await this.#shared(full, credentials, sandbox, signal).finally(stop);
-      const took = goDuration(Math.round(this.#clock.monotonicMs() - startedMs));
+      const { ref, used, tookMs } = await this.#shared(full, credentials, sandbox, signal).finally(stop);
+      pulled = { id: ref, used };
+      const totalMs = this.#clock.monotonicMs() - startedMs;
+      const [took, total] = [Math.min(tookMs, totalMs), totalMs].map((ms) => goDuration(Math.round(ms)));
       const now = (await this.#cri.imageStatus(ref)) ?? (await this.#cri.imageStatus(full));
       pulled = { id: now?.id ?? ref, used };
       const size = now === undefined ? '' : ` Image size: ${now.sizeBytes} bytes.`;
@@ -206,15 +237,18 @@ export class ImagePuller {
         container.name,
         'Normal',
         'Pulled',
-        `Successfully pulled image "${image}" in ${took} (${took} including waiting).${size}`,
+        `Successfully pulled image "${image}" in ${took} (${total} including waiting).${size}`,
       );
       this.#failedAt.delete(key);
       this.#onPulled();
       return now === undefined ? { ref, uid: undefined, username: '' } : pullable(now);
     } catch (err) {
+      if (pulled === undefined && credentials.length > 0) await this.#restrictLeftover(full, what.formerId);
       signal.throwIfAborted();
       const nowMs = this.#clock.nowMs();
       const text = (err instanceof CriError ? err.message : errorMessage(err)).replace(unknownStatus, '');
+      const substitute = what.substitute(text);
+      if (substitute !== undefined) return pullable(substitute);
       const [reason, message] = pullFailure(image, text);
       this.#backoff.next(key, nowMs, nowMs);
       this.#failedAt.set(key, { atMs: nowMs, message: `${reason}: ${message}` });
@@ -223,6 +257,12 @@ export class ImagePuller {
     } finally {
       await this.#records?.ended(image, pulled);
     }
+  }
+
+  /** A pull that was cancelled or that failed late may have stored a private image all the same. */
+  async #restrictLeftover(full: string, formerId: string | undefined): Promise<void> {
+    const left = await this.#cri.imageStatus(full).catch(() => undefined);
+    if (left !== undefined && left.id !== formerId) await this.#records?.restrict(left.id);
   }
 
   /** Records how much of a large image has arrived. Returns a function that ends it. */
@@ -284,16 +324,18 @@ export class ImagePuller {
     sandbox: SandboxConfig,
     signal: AbortSignal,
   ): Promise<Pulled> {
-    let failure: unknown;
+    const [failures, startedMs] = [[] as unknown[], this.#clock.monotonicMs()];
     for (const used of credentials.length === 0 ? [undefined] : credentials) {
       signal.throwIfAborted();
       try {
-        return { ref: await this.#cri.pullImage({ image: full }, used?.auth, sandbox, { signal }), used };
+        const ref = await this.#cri.pullImage({ image: full }, used?.auth, sandbox, { signal });
+        return { ref, used, tookMs: this.#clock.monotonicMs() - startedMs };
       } catch (err) {
-        failure = err;
+        failures.push(err);
       }
     }
-    throw failure;
+    const messages = new Set(failures.map((err) => errorMessage(err).replace(unknownStatus, '')));
+    throw messages.size === 1 ? failures[0] : new AggregateError(failures, `[${[...messages].join(', ')}]`);
   }
 
   async #limited<T>(work: () => Promise<T>): Promise<T> {

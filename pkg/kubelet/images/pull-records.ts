@@ -73,9 +73,16 @@ export class PullRecords {
       if (image === undefined) continue;
       const found = images.find(({ tags, digests }) => [...tags, ...digests].some((name) => isSameImage(name, image)));
       if (found === undefined) continue;
-      if ((await this.#read(found.id)) === undefined) await this.#write({ ...this.#stamp(found.id) });
+      await this.restrict(found.id);
       await rm(this.#file('pulling', image), { force: true });
     }
+  }
+
+  /** Notes an image that a pull left behind without a result, so that it does not count as preloaded. */
+  async restrict(imageId: string): Promise<void> {
+    await this.#turns.take(imageId, async () => {
+      if ((await this.#read(imageId)) === undefined) await this.#write(this.#stamp(imageId));
+    });
   }
 
   /** Whether the pod may use an image that is on the node; if not, it has to be pulled with the pod's credentials. */
@@ -204,8 +211,10 @@ export class PullRecords {
 
 const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
 
-function hashOf({ username, password }: AuthConfig): string {
-  return sha256(JSON.stringify({ ...(username ? { username } : {}), ...(password ? { password } : {}) }));
+/** Upstream's hash of a user name and a password. A token must count too, or all tokens would be the same credential. */
+function hashOf({ username, password, identity_token: identitytoken }: AuthConfig): string {
+  const fields = Object.entries({ username, password, identitytoken }).filter(([, value]) => (value ?? '') !== '');
+  return sha256(JSON.stringify(Object.fromEntries(fields)));
 }
 
 type SecretName = NonNullable<PullCredential['secret']>;

@@ -2,8 +2,9 @@ import type { AuthConfig } from '../../cri/messages.ts';
 import { normalizeImage } from '../../cri/image-name.ts';
 import type { Pod, Secret } from '../../generated/types/core-v1.ts';
 import type { ClusterObjects } from '../cluster/cluster-objects.ts';
+import type { PodEvents } from '../contracts/events.ts';
 import { podNamespace } from '../contracts/labels.ts';
-import { matchingAuths, type MatchingAuth } from './docker-config.ts';
+import { dockerConfigEntries, lookUp, type KeyringEntry } from './docker-config.ts';
 
 /** Credentials for a registry, and the Secret of the pod that they are from; without one, every pod has them. */
 export interface PullCredential {
@@ -17,33 +18,41 @@ export interface PullCredential {
 export function pullCredentials(image: string, secrets: readonly Secret[]): readonly PullCredential[] {
   const full = normalizeImage(image);
   if (full === undefined) return [];
-  return secrets
-    .flatMap((secret) => {
-      const { uid = '', namespace = '', name = '' } = secret.metadata;
-      return authsOf(secret, full).map((row) => ({ ...row, secret: { uid, namespace, name } }));
-    })
-    .sort((a, b) => b.specificity - a.specificity)
-    .map(({ auth, secret }) => ({ auth, secret }));
+  const entries = secrets.flatMap((secret) => {
+    const { uid = '', namespace = '', name = '' } = secret.metadata;
+    return entriesOf(secret).map((entry) => ({ ...entry, secret: { uid, namespace, name } }));
+  });
+  return lookUp(entries, full).map(({ auth, secret }) => ({ auth, secret }));
 }
 
-/** Returns the credentials in the pod's imagePullSecrets for this image. Secrets that cannot be read are left out. */
+/** Returns the credentials in the pod's imagePullSecrets for this image. An event names those that cannot be read. */
 export async function podPullCredentials(
   pod: Pod,
   image: string,
   objects: Pick<ClusterObjects, 'secret'>,
+  events?: Pick<PodEvents, 'containerWaits'>,
 ): Promise<readonly PullCredential[]> {
-  const names = (pod.spec.imagePullSecrets ?? []).flatMap(({ name }) => (name === undefined ? [] : [name]));
+  const names = (pod.spec.imagePullSecrets ?? []).flatMap(({ name }) =>
+    name === undefined || name === '' ? [] : [name],
+  );
   const found = await Promise.all(
     names.map(async (name) => objects.secret(podNamespace(pod), name).catch(() => undefined)),
   );
+  const missing = names.filter((_, at) => found[at] === undefined).join(', ');
+  if (missing !== '') {
+    const message = `Unable to retrieve some image pull secrets (${missing}); attempting to pull the image may not succeed.`;
+    events?.containerWaits(pod, '', 'Warning', 'FailedToRetrieveImagePullSecret', message);
+  }
   return pullCredentials(
     image,
     found.filter((secret) => secret !== undefined),
   );
 }
 
-function authsOf({ data = {} }: Secret, image: string): readonly MatchingAuth[] {
-  const text = data['.dockerconfigjson'] ?? data['.dockercfg'];
-  if (text === undefined) return [];
-  return matchingAuths(Buffer.from(text, 'base64').toString('utf8'), data['.dockerconfigjson'] !== undefined, image);
+/** A Secret of another type is ignored, whatever keys it has. */
+function entriesOf({ type, data = {} }: Secret): readonly KeyringEntry[] {
+  const hasAuths = type === 'kubernetes.io/dockerconfigjson';
+  if (!hasAuths && type !== 'kubernetes.io/dockercfg') return [];
+  const text = Buffer.from(data[hasAuths ? '.dockerconfigjson' : '.dockercfg'] ?? '', 'base64').toString('utf8');
+  return dockerConfigEntries(text, hasAuths) ?? [];
 }

@@ -120,9 +120,11 @@ test('pull secrets: the most specific registry first', () => {
     apiVersion: 'v1',
     kind: 'Secret',
     metadata: {},
+    type: 'kubernetes.io/dockerconfigjson',
     data: { '.dockerconfigjson': Buffer.from(JSON.stringify(config)).toString('base64') },
   } as never;
-  expect(pullCredentials('nginx', [secret]).map(({ auth }) => auth.username)).toEqual(['v', 'u']);
+  expect(pullCredentials('nginx', [secret]).map(({ auth }) => auth.username)).toEqual(['v']);
+  expect(pullCredentials('team/app', [secret]).map(({ auth }) => auth.username)).toEqual(['u']);
 });
 
 test('image collection keeps used, pinned and young images', () => {

@@ -19,6 +19,7 @@ import type { NumaNode } from '../pinning/machine-nodes.ts';
 import type { Processor } from '../pinning/processor.ts';
 import type { IdRange } from '../runtime/id-ranges.ts';
 import type { ShutdownWatch } from '../shutdown/shutdown-manager.ts';
+import type { HostImages } from '../images/host-images.ts';
 import type { Mounter } from '../volumes/mounts.ts';
 
 export interface KubeletDeps {
@@ -51,6 +52,8 @@ export interface KubeletDeps {
   readonly pulls?: Pick<PullClient, 'progress'>;
   /** What the node itself has for a registry; absent for none. */
   readonly nodeCredentials?: (image: string) => Promise<readonly AuthConfig[]>;
+  /** Tells which images a local cluster has built in. */
+  readonly hostImages?: Pick<HostImages, 'builtIn'>;
   readonly mounter: Mounter;
   /** Used if the configuration gives pods time to end before the machine does. */
   readonly shutdowns: ShutdownWatch;

@@ -79,19 +79,28 @@ function askHelper(name: string, server: string, user: HostUser): Promise<Regist
   });
 }
 
-async function loginIn(config: JsonObject, registry: string, user: HostUser): Promise<RegistryLogin | undefined> {
+async function loginIn(
+  config: JsonObject,
+  registry: string,
+  user: HostUser,
+  onlyHelpers: boolean,
+): Promise<RegistryLogin | undefined> {
   const [auths, helpers] = [tableOf(config, 'auths'), tableOf(config, 'credHelpers')];
   const [authKey, helperKey] = [keyIn(auths, registry), keyIn(helpers, registry)];
   const helper = helperKey === undefined ? config['credsStore'] : helpers[helperKey];
   const server = authKey ?? (registry === 'docker.io' ? hubServer : registry);
   const stored = typeof helper === 'string' && helper !== '' ? await askHelper(helper, server, user) : undefined;
-  return stored ?? (authKey === undefined ? undefined : storedLogin(tableOf(auths, authKey)));
+  return stored ?? (authKey === undefined || onlyHelpers ? undefined : storedLogin(tableOf(auths, authKey)));
 }
 
 /** Returns what `docker login` or `podman login` stored for a registry, from the file or from its credential helper. */
-export async function hostCredentials(registry: string, user: HostUser): Promise<RegistryLogin | undefined> {
+export async function hostCredentials(
+  registry: string,
+  user: HostUser,
+  { onlyHelpers = false } = {},
+): Promise<RegistryLogin | undefined> {
   for (const config of await readConfigs(user)) {
-    const login = await loginIn(config, registry, user);
+    const login = await loginIn(config, registry, user, onlyHelpers);
     if (login !== undefined) return login;
   }
   return undefined;

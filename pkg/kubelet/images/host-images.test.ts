@@ -1,0 +1,76 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { once } from 'node:events';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { VirtualClock } from '../../base/clock.ts';
+import { silentLogger } from '../../base/log.ts';
+import type { Image } from '../../cri/messages.ts';
+import type { Container, Pod } from '../../generated/types/core-v1.ts';
+import { PodEvents } from '../contracts/events.ts';
+import { HostImages } from './host-images.ts';
+import { ImagePuller } from './image-puller.ts';
+
+const folder = mkdtempSync(path.join(tmpdir(), 'host-images-'));
+const file = path.join(folder, 'images.json');
+const hostImages = new HostImages({ logger: silentLogger }, file);
+afterAll(() => rmSync(folder, { recursive: true }));
+
+/** Starts a container on a node that has the built-in nginx. A pull gives the image `pulled`, or fails. */
+async function start(
+  offline: boolean,
+  pulled: string | Error,
+  imagePullPolicy = 'IfNotPresent',
+): Promise<readonly string[]> {
+  writeFileSync(file, JSON.stringify({ offline, builtIn: { 'docker.io/library/nginx:1.26': ['built'] } }));
+  const [clock, seen] = [new VirtualClock(), [] as string[]];
+  const events = new PodEvents(clock);
+  events.connect({ record: (_object, { type, reason }) => void seen.push(`${type} ${reason}`) });
+  let id = 'built';
+  const cri = {
+    imageStatus: () => Promise.resolve({ id } as Image),
+    pullImage: () => (pulled instanceof Error ? Promise.reject(pulled) : Promise.resolve((id = pulled))),
+  };
+  const container = { name: 'web', image: 'nginx:1.26', imagePullPolicy } as Container;
+  const pod = { metadata: { uid: 'u' }, spec: { containers: [container] } } as unknown as Pod;
+  const result = await new ImagePuller({ clock, events, cri, hostImages }, { parallelMax: 1 })
+    .ensure(pod, container, [], {} as never, new AbortController())
+    .catch(() => ({ ref: 'none' }));
+  return [result.ref, ...seen];
+}
+
+test('a built-in image on the node is used offline, with an event', async () => {
+  expect(await start(true, 'real')).toEqual(['built', 'Normal Pulled', 'Normal BuiltInImage']);
+});
+
+test('with outbound access, a built-in image on the node counts as absent', async () => {
+  expect(await start(false, 'real')).toEqual(['real', 'Normal Pulling', 'Normal Pulled']);
+  expect(await start(false, 'real', 'Never')).toEqual(['none', 'Warning ErrImageNeverPull']);
+});
+
+test('a pull that gives the built-in image ends in a warning', async () => {
+  expect(await start(false, 'built')).toEqual(['built', 'Normal Pulling', 'Normal Pulled', 'Warning BuiltInImage']);
+});
+
+test('a built-in image replaces a pull that cannot connect, but not one that the registry rejects', async () => {
+  const [unreachable, rejected] = [new Error('dial tcp: lookup registry-1.docker.io: no such host'), new Error('429')];
+  expect(await start(false, unreachable)).toEqual(['built', 'Normal Pulling', 'Warning BuiltInImage']);
+  expect(await start(false, rejected)).toEqual(['none', 'Normal Pulling', 'Warning Failed']);
+});
+
+test('the host is asked for the login of a registry, and a failure means no login', async () => {
+  const server = createServer(({ url, headers }, response) => {
+    const isKnown = headers['x-coxswain-machine'] === 'k' && url === '/credentials?registry=r.test%3A5000';
+    response.writeHead(isKnown ? 200 : 403).end('{"auths":{"r.test:5000":{"username":"u","password":"p"}}}');
+  }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/credentials`;
+  writeFileSync(file, JSON.stringify({ credentials: { url, key: 'k' } }));
+  expect(await hostImages.credentials('r.test:5000/app:1')).toEqual([{ username: 'u', password: 'p' }]);
+  writeFileSync(file, JSON.stringify({ credentials: { url, key: 'wrong' } }));
+  expect(await hostImages.credentials('r.test:5000/app:1')).toEqual([]);
+  server.close();
+  rmSync(file);
+  expect(await hostImages.credentials('r.test:5000/app:1')).toEqual([]);
+});

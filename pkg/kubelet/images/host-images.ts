@@ -1,0 +1,64 @@
+import { readFile } from 'node:fs/promises';
+import { get } from 'node:http';
+import { text } from 'node:stream/consumers';
+import { errorMessage, isNotFound } from '../../base/errors.ts';
+import type { Logger } from '../../base/log.ts';
+import type { AuthConfig } from '../../cri/messages.ts';
+import { dockerConfigEntries, lookUp } from './docker-config.ts';
+
+/** The file that a local cluster's driver writes to each node (pkg/machine/images/built-in-images.ts). */
+interface Settings {
+  readonly offline?: boolean;
+  /** Image IDs by full name. */
+  readonly builtIn?: Readonly<Record<string, readonly string[]>>;
+  readonly credentials?: { readonly url: string; readonly key: string };
+}
+
+/** Longer than the host gives a credential helper. */
+const askMsMax = 40_000;
+
+/** What the host of a local cluster tells a node about images. On any other node, the file is absent. */
+export class HostImages {
+  readonly #file: string;
+  readonly #logger: Logger;
+  constructor({ logger }: { readonly logger: Logger }, file = '/etc/coxswain/images.json') {
+    this.#file = file;
+    this.#logger = logger;
+  }
+
+  async #settings(): Promise<Settings> {
+    try {
+      return (JSON.parse(await readFile(this.#file, 'utf8')) as Settings | null) ?? {};
+    } catch (err) {
+      if (!isNotFound(err)) this.#logger.warn({ file: this.#file }, 'cannot read the image settings');
+      return {};
+    }
+  }
+
+  /** Returns a result if the image is one that Coxswain builds under the name of a public image. */
+  async builtIn(fullName: string, id: string): Promise<{ readonly offline: boolean } | undefined> {
+    const { builtIn, offline = false } = await this.#settings();
+    return builtIn?.[fullName]?.includes(id) === true ? { offline } : undefined;
+  }
+
+  /** Returns the host user's login for an image's registry. It is asked for at each pull, and never stored. */
+  async credentials(fullName: string): Promise<readonly AuthConfig[]> {
+    const { credentials } = await this.#settings();
+    if (credentials === undefined) return [];
+    const [registry = ''] = fullName.split('/');
+    try {
+      const config = await new Promise<string>((resolve, reject) => {
+        const url = `${credentials.url}?registry=${encodeURIComponent(registry)}`;
+        const headers = { 'x-coxswain-machine': credentials.key };
+        get(url, { headers, agent: false, signal: AbortSignal.timeout(askMsMax) }, (response) => {
+          if (response.statusCode === 200) resolve(text(response));
+          else response.destroy(new Error(`the host answered ${response.statusCode}`)).on('error', reject);
+        }).on('error', reject);
+      });
+      return lookUp(dockerConfigEntries(config, true) ?? [], fullName).map(({ auth }) => auth);
+    } catch (err) {
+      this.#logger.warn({ registry, cause: errorMessage(err) }, "cannot get the host's registry credentials");
+      return [];
+    }
+  }
+}
