@@ -108,9 +108,9 @@ connect: dist/coxswain.cjs ## reconnect NODE=m-k8s
 images: dist/coxswain.cjs ## build the images without starting anything, and, once, busybox for them by an optimising compiler, if there is one: two minutes
 	@COXSWAIN_BUSYBOX=source $(COXSWAIN) cluster images
 
-image: ## copy LOAD=name, an archive or an OCI layout to all nodes
+image: dist/coxswain.cjs ## copy LOAD=name, an archive or an OCI layout to all nodes
 	@[ -n '$(LOAD)' ] || { echo 'say which: make image LOAD=name-or-file' >&2; exit 2; }
-	@$(if $(filter docker,$(MACHINES)),deploy/docker/load-image.sh "$$(pwd -P)/.coxswain",deploy/images/load-image.sh .coxswain/cache/layout) '$(LOAD)'$(if $(filter docker,$(MACHINES)),, | deploy/lab/hand-out-images.sh .coxswain/lab)
+	@$(if $(filter docker,$(MACHINES)),deploy/docker/load-image.sh "$$(pwd -P)/.coxswain",$(COXSWAIN) load --state-dir=.coxswain) '$(LOAD)'
 
 .PHONY: test-all test-rest line-coverage
 RUN_TESTS := npx tsx test/runner/main.ts

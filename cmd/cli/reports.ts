@@ -6,6 +6,7 @@ import type { DriverChoice } from '../../pkg/machine/clusters/drivers.ts';
 import type { LocalCluster, RunningCluster } from '../../pkg/machine/clusters/local-cluster.ts';
 import { discardSave } from '../../pkg/machine/clusters/snapshots.ts';
 import { invokingUser } from '../../pkg/machine/images/host-user.ts';
+import { networkNotice } from '../../pkg/machine/lab/lab-network.ts';
 import { notices } from '../../pkg/machine/print-status.ts';
 import { onInterruption } from './interruption.ts';
 import type { Session } from './session.ts';
@@ -23,8 +24,10 @@ export function reportDriver(session: Session, { driver, checks, skipped }: Driv
 }
 
 /** What the user should know about a cluster that has started. */
-export function reportNotices(session: Session, { machines, spec }: RunningCluster): void {
+export function reportNotices(session: Session, { machines, spec, options }: RunningCluster): void {
   session.write(notices(machines));
+  const notice = options.driver.name === 'lab' ? networkNotice(options.stateDirectory) : undefined;
+  if (notice !== undefined) session.warn(notice);
   if (settingsOf(spec, process.env).network.offline)
     session.say(
       'The cluster is offline: it has nginx, busybox and the images of "coxswain load IMAGE".\n"coxswain start --offline=false" lets it pull from registries.',

@@ -15,18 +15,8 @@ export const innerFlags: readonly OptionRow[] = [
   { name: 'state-file', type: 'string', prose: 'forward: file to write these ports to.' },
   { name: 'page-file', type: 'string', prose: 'forward, page: file with the token of the page.' },
   { name: 'machines', type: 'list', prose: 'forward: addresses of the machines, to which node ports lead.' },
-  { name: 'layout', type: 'string', prose: 'registry, forward: OCI layout directory to serve.' },
-  { name: 'listen', type: 'string', prose: 'registry, forward: address:port to listen on. uplink: path of a socket.' },
-  {
-    name: 'uplink-socket',
-    type: 'string',
-    prose: 'registry: socket of the uplink, which is asked for what is missing.',
-  },
-  {
-    name: 'registry-key',
-    type: 'string',
-    prose:
-      'registry: file with the key that clients must send to get images of a saved cluster, or through the uplink.',
-  },
-  { name: 'saved-layout', type: 'string', prose: 'registry: OCI layout directory that came with a saved cluster.' },
+  { name: 'layout', type: 'string', prose: 'registry: OCI layout directory to serve.' },
+  { name: 'listen', type: 'string', prose: 'registry: address:port to listen on. uplink: path of a socket.' },
+  { name: 'mirrors', type: 'list', prose: 'registry: REGISTRY=URL of each mirror that the nodes use.' },
+  { name: 'lab-dir', type: 'string', prose: "forward, uplink: directory of the cluster's namespaces and nodes." },
 ];

@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { homedir } from 'node:os';
-import path from 'node:path';
+import { must } from '../../pkg/base/assert.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { createLogger } from '../../pkg/base/create-logger.ts';
 import { type Runnable, runServices } from '../../pkg/base/lifecycle.ts';
@@ -8,20 +7,26 @@ import type { Logger } from '../../pkg/base/log.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import type { Options } from '../../pkg/base/options.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
+import { defaultSettings } from '../../pkg/machine/cluster-settings.ts';
+import { LocalRegistry } from '../../pkg/machine/images/local-registry.ts';
+import { Reachability } from '../../pkg/machine/images/reachability.ts';
 import { handOverPorts, hostNetworkFd, openHostPorts } from '../../pkg/machine/lab/forward-listen.ts';
 import { ServiceForwarder } from '../../pkg/machine/lab/forward-services.ts';
+import { uplinkForwarder } from '../../pkg/machine/lab/forward-uplink.ts';
 import { SocketForwarder } from '../../pkg/machine/lab/forward.ts';
-import { pulledLayout } from '../../pkg/machine/lab/lab-network.ts';
 import type { PageState } from '../../pkg/machine/lab/page-port.ts';
+import {
+  localRegistryDirectory,
+  nodeImagesOptions,
+  pullsFromOutside,
+  readRegistryConfig,
+  registryAddress,
+} from '../../pkg/machine/lab/registry-config.ts';
 import { LayoutRegistry } from '../../pkg/machine/lab/registry.ts';
 import { Uplink } from '../../pkg/machine/lab/uplink.ts';
 import { findPageFiles, PageFiles } from '../../pkg/page/files/page-files.ts';
 import { KubeconfigCluster } from '../../pkg/page/proxy/kubeconfig-cluster.ts';
 import { PageServer } from '../../pkg/page/proxy/page-server.ts';
-
-/** Also in the events of a pod whose image is not there. */
-export const otherImages =
-  '"make image LOAD=NAME" brings one of your Docker, and "make up UPLINK=1" boots the machines again, with all that they hold, and lets them pull from everywhere';
 
 /** The hidden subcommands of `coxswain cluster`: the processes that a cluster starts itself. */
 export const innerCommands: Readonly<Record<string, (options: Options) => Promise<void>>> = {
@@ -59,6 +64,33 @@ function pageServers(options: Options, fd: number): readonly Runnable[] {
   return [new PageServer({ files: new PageFiles(files), token, subject, socket: { fd } })];
 }
 
+/** The forwarder's share of the registries. An offline cluster needs no other process for its images. */
+function forwardedRegistries(root: string): readonly Runnable[] {
+  const config = must(readRegistryConfig(root), 'the driver writes the registry configuration first');
+  const { network, layout } = config;
+  const { host, port } = registryAddress;
+  const pushes = { fd: hostNetworkFd + 2 };
+  return [
+    pullsFromOutside(network)
+      ? uplinkForwarder
+      : new LayoutRegistry(layout, host, port, nodeImagesOptions(root, config)),
+    ...(network.localRegistryPort === undefined ? [] : [new LocalRegistry(localRegistryDirectory(root), pushes)]),
+  ];
+}
+
+/** The registry of nodes that are Docker containers. It runs on one of them, and probes from there. */
+function layoutRegistry(options: Options): Runnable {
+  const [host = '', port = ''] = options.required('listen').split(':');
+  const mirrors = options.list('mirrors').map((text) => {
+    const [registry = '', ...url] = text.split('=');
+    return { registry, url: url.join('=') };
+  });
+  const reachability = new Reachability({ ...defaultSettings(process.env).network, mirrors }, process.env);
+  const isReachable = (registry: string): Promise<boolean> => reachability.check(registry);
+  void isReachable('docker.io');
+  return new LayoutRegistry(options.required('layout'), host, Number(port), { isReachable });
+}
+
 function servicesOf(name: string, options: Options, logger: Logger): readonly Runnable[] {
   if (name === 'page') return pageServers(options, 3);
   if (name === 'forward') {
@@ -67,21 +99,14 @@ function servicesOf(name: string, options: Options, logger: Logger): readonly Ru
       new SocketForwarder(3, host, Number(port)),
       ...serviceForwarders(options, logger),
       ...pageServers(options, hostNetworkFd + 1),
-      // A process less on machines that share this one's memory.
-      ...(options.optional('layout') === undefined ? [] : servicesOf('registry', options, logger)),
+      ...(options.optional('lab-dir') === undefined ? [] : forwardedRegistries(options.required('lab-dir'))),
     ];
   }
-  const address = options.required('listen');
-  const [host = '', port = ''] = address.split(':');
-  const layout = options.required('layout');
-  if (name === 'uplink') {
-    const credentialsFile = path.join(process.env['DOCKER_CONFIG'] ?? path.join(homedir(), '.docker'), 'config.json');
-    return [new Uplink({ socket: address, layout, credentialsFile, logger })];
-  }
-  const socket = options.optional('uplink-socket');
-  const keyFile = options.optional('registry-key');
-  const key = keyFile === undefined ? undefined : readFileSync(keyFile, 'utf8');
-  const uplink = socket === undefined ? undefined : { socket, layout: pulledLayout(layout) };
-  const forMachines = { key, saved: options.optional('saved-layout'), uplink };
-  return [new LayoutRegistry(layout, host, Number(port), forMachines, uplink === undefined ? otherImages : undefined)];
+  if (name === 'registry') return [layoutRegistry(options)];
+  const root = options.required('lab-dir');
+  const config = must(readRegistryConfig(root), 'the driver writes the registry configuration first');
+  const key = must(config.key, 'a cluster with an uplink has a key');
+  return [
+    new Uplink({ root, config: { ...config, key }, socket: options.required('listen'), env: process.env, logger }),
+  ];
 }

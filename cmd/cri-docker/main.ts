@@ -33,6 +33,11 @@ const rows: readonly OptionRow[] = [
     type: 'string',
     prose: 'Registry (HOST:PORT) from which all images are pulled, whatever registry their names have.',
   },
+  {
+    name: 'image-mirror-optional',
+    type: 'bool',
+    prose: 'Pull an image from its own registry when --image-mirror does not have it.',
+  },
   { name: 'cni-conf-dir', type: 'string', default: '/etc/cni/net.d', prose: 'Directory of CNI configurations.' },
   {
     name: 'cni-bin-dir',
@@ -76,6 +81,7 @@ export async function main(argv: readonly string[]): Promise<void> {
       docker,
       site: readSite(options.string('pod-infra-container-image')),
       imageMirror: options.optional('image-mirror'),
+      isMirrorOptional: options.bool('image-mirror-optional'),
       network: {
         configFolder: options.string('cni-conf-dir'),
         pluginFolders: options.list('cni-bin-dir'),

@@ -39,9 +39,12 @@ export class Images {
   #usage: { readonly atMs: number; readonly usage: FilesystemUsage } | undefined;
   /** Asked for every image. The name's own registry becomes the first part of the path there, with __ for a colon. */
   readonly #mirror: string | undefined;
+  /** Images that the mirror does not have come from their own registries. */
+  readonly #isMirrorOptional: boolean;
   /** The kubelet does not know that sandboxes need it, and must not remove it. */
   readonly #pinned: string | undefined;
-  constructor(docker: Docker, clock: Clock, mirror: string | undefined, pauseImage = '') {
+  constructor(docker: Docker, clock: Clock, mirror: string | undefined, pauseImage = '', isMirrorOptional = false) {
+    this.#isMirrorOptional = isMirrorOptional;
     this.#mirror = mirror;
     this.#pinned = normalizeImage(pauseImage);
     this.#docker = docker;
@@ -49,7 +52,18 @@ export class Images {
   }
 
   /** Finds an image by name, digest or id. */
-  find(reference: string): Promise<ImageInspectInfo | undefined> {
+  async find(reference: string): Promise<ImageInspectInfo | undefined> {
+    const found = await this.#inspect(reference);
+    // Docker cannot rename an image that it pulled from the mirror by digest.
+    const full = found === undefined && reference.includes('@') ? normalizeImage(reference) : undefined;
+    return full === undefined || this.#mirror === undefined ? found : this.#inspect(this.#atMirror(full));
+  }
+
+  #atMirror(full: string): string {
+    return this.#mirror === undefined ? full : `${this.#mirror}/${full.replace(/^([^/]+):(\d+)\//, '$1__$2/')}`;
+  }
+
+  #inspect(reference: string): Promise<ImageInspectInfo | undefined> {
     if (reference === '') return Promise.resolve(undefined);
     return ifFound(this.#docker.getImage(reference).inspect()).catch((err: unknown) => {
       // Docker calls a reference invalid that it cannot parse: no image has it.
@@ -114,12 +128,12 @@ export class Images {
     const full = normalizeImage(asked);
     if (full === undefined)
       throw new RuntimeError('invalid', `failed to parse image reference "${asked}": invalid reference format`);
-    const source = this.#mirror === undefined ? full : `${this.#mirror}/${full.replace(/^([^/]+):(\d+)\//, '$1__$2/')}`;
+    const source = this.#atMirror(full);
     const progress = new PullProgress();
     this.#pulls.set(full, progress);
-    try {
+    const download = async (fromImage: string): Promise<void> => {
       const stream = await this.#docker.createImage(auth === undefined ? {} : { authconfig: credentials(auth) }, {
-        fromImage: source,
+        fromImage,
         ...(signal === undefined ? {} : { abortSignal: signal }),
       });
       let rest = '';
@@ -128,7 +142,13 @@ export class Images {
         rest = lines.pop() ?? '';
         for (const line of lines) if (line.trim() !== '') take(JSON.parse(line) as PullLine, progress, asked);
       }
-      if (source !== full) await this.#rename(source, full);
+      if (fromImage !== full) await this.#rename(fromImage, full);
+    };
+    try {
+      await download(source).catch((err: unknown) => {
+        if (source === full || !this.#isMirrorOptional || runtimeError(err).code !== 'notFound') throw err;
+        return download(full);
+      });
     } catch (err) {
       const cause = runtimeError(err);
       throw new RuntimeError(cause.code, `failed to pull and unpack image "${full}": ${cause.message}`, { cause });

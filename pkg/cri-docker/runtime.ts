@@ -18,6 +18,8 @@ export interface RuntimeOptions {
   readonly site: Site;
   readonly network: PodNetworkOptions;
   readonly imageMirror: string | undefined;
+  /** Images that the mirror does not have come from their own registries. */
+  readonly isMirrorOptional?: boolean;
   /** For views of images. */
   readonly stateFolder: string;
   readonly streamingAddress: string;
@@ -48,7 +50,7 @@ export class Runtime {
     this.docker = docker;
     this.listing = new Listing(docker, { clock, logger });
     this.network = new PodNetwork(options.network);
-    this.images = new Images(docker, clock, options.imageMirror, site.pauseImage);
+    this.images = new Images(docker, clock, options.imageMirror, site.pauseImage, options.isMirrorOptional);
     this.imageMounts = new ImageMounts(options.stateFolder, this.images);
     this.logs = new ContainerLogs(docker, { clock, logger, signal });
     const { listing, network, images, imageMounts, logs } = this;

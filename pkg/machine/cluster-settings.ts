@@ -23,6 +23,8 @@ export interface NetworkSettings {
   readonly caFiles: readonly string[];
   /** Serves a registry that accepts pushes at this port of localhost. */
   readonly localRegistryPort?: number;
+  /** Pod and Service ranges in addition to the default ones. Packets for them never leave the cluster. */
+  readonly clusterRanges?: readonly string[];
 }
 
 /** The settings of a cluster that its driver implements. A driver rejects a setting that it cannot honor. */

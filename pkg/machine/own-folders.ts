@@ -31,7 +31,7 @@ const folders = {
   },
   lab: {
     names:
-      /^(cgroup|pid|mounts\.json|ready|fstab|hosts|host-port|(begun|quick|machines)\.json|runtime|registry\.key|nodes(\.new|\.former)?|saved(\.new)?|saving|ports\.json(\.new)?|page\.json|uplink\.(pid|ready|sock)|(lab|forward|page|uplink)\.log)$/,
+      /^(cgroup|pid|mounts\.json|ready|fstab|hosts|host-port|(begun|quick|machines|registry)\.json|runtime|registry\.key|local-registry|network-notice|nodes(\.new|\.former)?|saved(\.new)?|saving|ports\.json(\.new)?|page\.json|uplink\.(pid|ready|sock)|(lab|forward|page|uplink)\.log)$/,
     proof: /^(cgroup|host-port)$/,
   },
 } as const satisfies Readonly<Record<string, OwnFolder>>;

@@ -29,6 +29,10 @@ export const ways: Readonly<Record<string, string | Readonly<Record<string, stri
   },
   'cmd/etcd/README.md': { 'coxswain etcd': 'test/docs/programs.integration.test.ts' },
   'cmd/etcdutl/README.md': { 'snapshot restore': 'test/docs/programs.integration.test.ts' },
+  'docs/images.md': {
+    'coxswain load app:1': 'test/registries/own-images.e2e.test.ts',
+    'docker push': 'test/registries/own-images.e2e.test.ts',
+  },
   'docs/clusters.md': {
     'coxswain list': 'test/docs/clusters.e2e.test.ts',
     'name: shop': 'test/docs/clusters.e2e.test.ts',

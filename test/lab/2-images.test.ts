@@ -22,7 +22,7 @@ test('the event of an absent image says which there are, and how others come in'
     (said) => said.includes('Failed to pull image'),
   );
   expect(events).toMatch(
-    /image redis:7 is not in this cluster, which has busybox, .*nginx.*"make image LOAD=NAME".*UPLINK=1/,
+    /image redis:7 is not in this cluster, which has busybox, .*nginx.*"coxswain load IMAGE".*--offline=false/,
   );
 });
 

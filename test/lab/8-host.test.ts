@@ -12,6 +12,8 @@ const stateDirectory = mkdtempSync(path.join(tmpdir(), "host's "));
 const driver = new LabDriver({ stateDirectory, deployDirectory: path.join(repository, 'deploy'), bundle: '' });
 const root = path.join(stateDirectory, 'lab');
 const port = 7643;
+/** A cluster with outbound access probes Docker Hub. This sends the probe to the cluster's own API port instead. */
+const options = { encoding: 'utf8', env: { ...process.env, HTTPS_PROXY: `127.0.0.1:${port}`, NO_PROXY: '-' } } as const;
 beforeAll(() => {
   spawnSync('cp', ['-al', path.join(repository, '.coxswain/cache'), stateDirectory]);
 });
@@ -67,7 +69,7 @@ const cluster = (command: string, flags = ['--uplink']): readonly string[] => [
 
 /** Kills "cluster up" once `reached`, as a closed terminal or a full memory would. */
 async function upAndKill(reached: () => boolean): Promise<void> {
-  const command = spawn(process.execPath, cluster('up'), { stdio: 'ignore', detached: true });
+  const command = spawn(process.execPath, cluster('up'), { env: options.env, stdio: 'ignore', detached: true });
   const ended = new Promise((resolve) => {
     command.once('close', resolve);
   });
@@ -79,7 +81,7 @@ async function upAndKill(reached: () => boolean): Promise<void> {
 test('a cluster that has run, and was asked by "status", leaves nothing on the host after "down"', () => {
   const before = host();
   const run = (command: string): readonly unknown[] => {
-    const { status, stderr } = spawnSync(process.execPath, cluster(command), { encoding: 'utf8' });
+    const { status, stderr } = spawnSync(process.execPath, cluster(command), options);
     return [status, stderr];
   };
   expect(run('up')).toEqual([0, '']);
@@ -99,7 +101,7 @@ test.each([
       .machines()
       .find(({ name }) => name === machine)
       ?.powerOff();
-  const { status, stderr } = spawnSync(process.execPath, cluster('down'), { encoding: 'utf8' });
+  const { status, stderr } = spawnSync(process.execPath, cluster('down'), options);
   expect([status, stderr]).toEqual([0, '']);
   expect(labPid(root)).toBeUndefined();
   expect(readdirSync(stateDirectory).sort()).toEqual(['bin', 'cache', 'kubeconfig']);
@@ -108,7 +110,7 @@ test.each([
 
 test('"up" mends what it finds, and keeps what the cluster holds', async () => {
   const up = (flags?: string[]): void => {
-    const { status, stderr } = spawnSync(process.execPath, cluster('up', flags), { encoding: 'utf8' });
+    const { status, stderr } = spawnSync(process.execPath, cluster('up', flags), options);
     expect([status, stderr]).toEqual([0, '']);
   };
   const kubectl = (...args: readonly string[]): string => {
@@ -127,7 +129,7 @@ test('"up" mends what it finds, and keeps what the cluster holds', async () => {
   up();
   expect(existsSync(path.join(root, 'uplink.pid'))).toBe(true);
   const files = ['pid', 'uplink.pid', 'nodes/m-k8s/pid', 'nodes/w1-k8s/pid'].map((name) => path.join(root, name));
-  const stopped = spawnSync(process.execPath, cluster('stop'), { encoding: 'utf8' });
+  const stopped = spawnSync(process.execPath, cluster('stop'), options);
   expect([stopped.status, stopped.stderr]).toEqual([0, '']);
   expect(labPid(root)).toBeUndefined();
   // As after a reboot: the numbers in files are those of strangers.

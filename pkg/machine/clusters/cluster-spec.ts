@@ -57,7 +57,11 @@ export function changeableFields(spec: ClusterSpec): ClusterSpec {
 export function settingsOf(spec: ClusterSpec, env: Environment): ClusterSettings {
   const { offline = defaultSettings(env).network.offline, mirrors = [], caFiles = [], mounts = [] } = spec;
   const registry = spec.registryPort === undefined ? {} : { localRegistryPort: spec.registryPort };
-  return { network: { offline, mirrors, caFiles, ...registry }, mounts };
+  const ofFlags = (spec.extraArgs ?? []).filter(({ name }) => /^(service-cluster-ip-range|cluster-cidr)$/.test(name));
+  const given = [spec.podNetworkCidr ?? '', ...ofFlags.flatMap(({ value }) => value.split(','))];
+  const clusterRanges = [...new Set(given.filter((range) => /^[\d.]+\/\d+$/.test(range)))];
+  const ranges = clusterRanges.length === 0 ? {} : { clusterRanges };
+  return { network: { offline, mirrors, caFiles, ...registry, ...ranges }, mounts };
 }
 
 /** Undefined leaves the choice to the driver: an existing cluster keeps its nodes, and a new one gets the default. */

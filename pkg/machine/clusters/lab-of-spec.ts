@@ -30,7 +30,6 @@ export function labOfSpec(spec: ClusterSpec, paths: ClusterPaths, env: Environme
     ...paths,
     ...(spec.apiPort !== undefined && { hostPort: spec.apiPort }),
     ...(spec.runtime !== undefined && { runtime: spec.runtime }),
-    uplink: !settings.network.offline,
     machines: nodesOf(spec),
     quick: spec.quick === true ? quickFlags(spec) : undefined,
     settings,

@@ -11,7 +11,7 @@ import type { Environment } from './host-user.ts';
 import { blobFile } from './oci.ts';
 import { readImages, type StagedImage } from './read-images.ts';
 
-type Node = Pick<Machine, 'name' | 'isUp' | 'criSocket' | 'exec'>;
+type Node = Pick<Machine, 'name' | 'isUp' | 'exec'>;
 
 /** How images reach the nodes. */
 export type ImageDelivery =
@@ -110,13 +110,12 @@ async function deliver(
 async function loadStaged(options: LoadOptions, work: string): Promise<readonly LoadedImage[]> {
   const { sources, nodes, delivery, env = process.env, progress = () => undefined } = options;
   const architecture = options.architecture ?? (process.arch === 'arm64' ? 'arm64' : 'amd64');
-  const [blobs, withoutZstd] = [path.join(work, 'staged'), nodes.some(({ criSocket }) => criSocket !== undefined)];
+  const blobs = path.join(work, 'staged');
   const byName = new Map<string, StagedImage>();
   // Every source is read first, so that a bad one changes nothing.
   for (const source of sources) {
     progress(`reading ${source}`);
-    for (const image of await readImages(source, { blobs, env, architecture, withoutZstd }))
-      byName.set(image.name, image);
+    for (const image of await readImages(source, { blobs, env, architecture })) byName.set(image.name, image);
   }
   const images = [...byName.values()];
   let send: (node: Node) => Promise<void>;

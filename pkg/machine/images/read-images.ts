@@ -42,8 +42,6 @@ export interface ReadOptions {
   readonly env: Environment;
   /** As Go spells it: amd64 or arm64. */
   readonly architecture: string;
-  /** Decompresses zstd layers, which Docker before version 23 cannot read. This changes the image's digest. */
-  readonly withoutZstd: boolean;
 }
 
 type Unnamed = Omit<StagedImage, 'name'>;
@@ -173,7 +171,7 @@ class SourceReader {
     const config = await this.#config(configFile, name);
     const sizes = await Promise.all(files.map(async (part) => (await stat(part)).size));
     const isUsable = ({ mediaType, size }: Descriptor, at: number): boolean =>
-      mediaType !== undefined && size === sizes[at] && !(this.#options.withoutZstd && mediaType.endsWith('zstd'));
+      mediaType !== undefined && size === sizes[at];
     if (!isJsonObject(config['rootfs']) || !parts.every(isUsable)) return this.#assemble(configFile, layers, name);
     const digests = parts.map(({ digest }) => digest);
     return { id: digests[0] ?? '', manifest: own, indexes, parts: digests };
@@ -196,19 +194,14 @@ class SourceReader {
 
   /** Writes a manifest for an image that comes without a usable one. A complete configuration keeps its digest. */
   async #assemble(configFile: string, layerFiles: readonly string[], name: string): Promise<Unnamed> {
-    const { blobs, env, withoutZstd } = this.#options;
+    const { blobs } = this.#options;
     const write = (value: object): Promise<Descriptor> => writeBlob(blobs, [Buffer.from(JSON.stringify(value))]);
     const settings = await this.#config(configFile, name);
     const layers: Descriptor[] = [];
     for (const file of layerFiles) {
       const compression = await compressionOf(file);
-      if (compression === 'zstd' && withoutZstd) {
-        const plain = await readOutput(['zstd', '-dc', '--', file], env, (output) => writeBlob(blobs, output));
-        layers.push({ mediaType: layerType, ...plain });
-      } else {
-        const suffix = compression === 'gzip' || compression === 'zstd' ? `+${compression}` : '';
-        layers.push({ mediaType: layerType + suffix, ...(await this.#store(file)) });
-      }
+      const suffix = compression === 'gzip' || compression === 'zstd' ? `+${compression}` : '';
+      layers.push({ mediaType: layerType + suffix, ...(await this.#store(file)) });
     }
     const diffIds = (): Promise<readonly string[]> => Promise.all(layers.map((layer) => this.#diffId(layer)));
     const stored = isJsonObject(settings['rootfs'])

@@ -163,8 +163,8 @@ function bridgeFilter({ sysctl, isRoot: root }: HostFacts): HostCheck {
 
 function tun({ tunProblem: problem }: HostFacts): HostCheck {
   const name = '/dev/net/tun';
-  if (problem === undefined) return { name, status: 'ok', detail: 'nodes can have outbound access' };
-  return { name, status: 'warning', detail: `${problem}, so clusters are offline`, fix: tunFix };
+  if (problem === undefined) return { name, status: 'ok', detail: 'pods can have outbound access' };
+  return { name, status: 'warning', detail: `${problem}, so pods have no outbound access`, fix: tunFix };
 }
 
 /** Checks whether this user can run nodes in namespaces of this host, and with which limitations. */

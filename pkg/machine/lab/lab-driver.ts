@@ -58,7 +58,7 @@ export const begunFile = 'begun.json';
 /** What people type on a machine of their own, and courses in their notes. */
 const systemTools = ['systemctl', 'service', 'journalctl', 'poweroff', 'halt', 'shutdown', 'sudo'];
 
-/** Three nodes on one Linux machine, made of namespaces on a bridge without an uplink. See README.md. */
+/** Three nodes on one Linux machine, made of namespaces on a bridge. See README.md. */
 export class LabDriver implements MachineDriver {
   readonly name = 'lab';
   readonly #options: LabDriverOptions;
@@ -141,7 +141,7 @@ export class LabDriver implements MachineDriver {
     return existsSync(this.#specsFile) ? quickFlags(this.#paths.root) : this.#options.quick;
   }
 
-  /** Machines that are on would have to boot again to get the uplink that is asked for. */
+  /** Whether running nodes must restart to get the requested network settings. */
   get lacksUplink(): boolean {
     return this.#network.needsRestart;
   }
@@ -226,6 +226,7 @@ export class LabDriver implements MachineDriver {
     await claimFolders(this.#options.stateDirectory, 'lab', 'bin', 'cache');
     this.#refuseOtherKind();
     this.#refuseOtherControlPlane();
+    await this.#network.check();
     await this.#requireRootfs(progress);
     await this.#installPrograms();
     const { runtime } = this;

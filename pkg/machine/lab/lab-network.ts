@@ -1,16 +1,26 @@
 import { randomBytes } from 'node:crypto';
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
-import { mkdir, rm, writeFile } from 'node:fs/promises';
-import { createServer, type Server } from 'node:net';
+import { rm, writeFile } from 'node:fs/promises';
+import { connect, createServer, type Server } from 'node:net';
 import path from 'node:path';
-import type { NetworkSettings } from '../cluster-settings.ts';
+import { isDeepStrictEqual } from 'node:util';
+import { replaceFile } from '../../base/replace-file.ts';
+import { defaultSettings, type NetworkSettings } from '../cluster-settings.ts';
 import { MachineError, type ForwardedPort } from '../machine.ts';
-import { savedFolder } from '../saved/open-cluster.ts';
 import { apiPort, isControlPlane, type MachineSpec } from '../topology.ts';
+import { tunFix, tunProblem } from './host-checks.ts';
 import { isListening } from './is-listening.ts';
 import type { LabPaths } from './lab-machine.ts';
 import { labPid, uplinkPid } from './lab-process.ts';
 import { PagePort } from './page-port.ts';
+import {
+  pullsFromOutside,
+  readRegistryConfig,
+  registryConfigFile,
+  uplinkSocket,
+  type RegistryConfig,
+} from './registry-config.ts';
+import { checkNetworkSettings, withUplink, writeRegistryFiles } from './registry-node-files.ts';
 import type { MachineService } from './services.ts';
 import { spawnInLab, spawnOnHost } from './spawn-service.ts';
 import { toolboxFor } from './toolbox.ts';
@@ -36,20 +46,28 @@ export interface LabNetworkOptions {
   readonly uplink?: boolean | undefined;
 }
 
-/** Where pulled images stay, beside the layout of those that were built. */
-export function pulledLayout(layout: string): string {
-  return path.join(path.dirname(layout), 'pulled');
+/** The host's sockets that the forwarder inherits. */
+interface Listeners {
+  readonly api: Server;
+  readonly page: Server;
+  readonly registry: Server | undefined;
 }
 
-/** In a directory that the cluster's own processes have, and neither its nodes nor their pods. */
-const uplinkSocket = '/run/uplink.sock';
+/** Returns settings in one spelling, so that they can be compared. */
+function canonical({ clusterRanges = [], localRegistryPort, ...others }: NetworkSettings): NetworkSettings {
+  return {
+    ...others,
+    ...(localRegistryPort !== undefined && { localRegistryPort }),
+    // They matter only to packets that could leave.
+    ...(clusterRanges.length > 0 && pullsFromOutside(others) && { clusterRanges }),
+  };
+}
 
-/** containerd 1.6 ignores a file that has a server and no host. */
-const registryHosts = (key: string | undefined): string =>
-  `server = "http://192.168.1.1:5000"
-[host."http://192.168.1.1:5000"]
-  capabilities = ["pull", "resolve"]
-${key === undefined ? '' : `  [host."http://192.168.1.1:5000".header]\n    x-coxswain-machine = "${key}"\n`}`;
+/** Says why a cluster's pods have no outbound access although it is not offline. */
+export function networkNotice(stateDirectory: string): string | undefined {
+  const file = path.join(stateDirectory, 'lab', 'network-notice');
+  return existsSync(file) ? readFileSync(file, 'utf8') : undefined;
+}
 
 /** Connects a cluster to its host: forwarded ports, the dashboard, the registry and outbound access. */
 export class LabNetwork {
@@ -68,14 +86,16 @@ export class LabNetwork {
     return path.join(this.#paths.root, name);
   }
 
-  get #hasUplink(): boolean {
-    return existsSync(this.#file('uplink.pid'));
+  /** The settings of the last boot. An earlier release did not write them down. */
+  get #present(): NetworkSettings | undefined {
+    const written = readRegistryConfig(this.#paths.root)?.network;
+    if (written !== undefined || !existsSync(this.#file('cgroup'))) return written;
+    return { offline: uplinkPid(this.#paths.root) === undefined, mirrors: [], caFiles: [] };
   }
 
-  /** The images that came with the cluster, when it is from a file. */
-  get #savedLayout(): string | undefined {
-    const layout = path.join(this.#paths.root, savedFolder, 'images');
-    return existsSync(layout) ? layout : undefined;
+  get #wanted(): NetworkSettings {
+    const { settings = this.#present ?? defaultSettings(process.env).network, uplink } = this.#options;
+    return canonical(uplink === true ? { ...settings, offline: false } : settings);
   }
 
   get #page(): PagePort {
@@ -94,21 +114,33 @@ export class LabNetwork {
 
   /** Whether running nodes must restart to get the requested settings. */
   get needsRestart(): boolean {
-    return this.#labPid !== undefined && this.#options.uplink === true && uplinkPid(this.#paths.root) === undefined;
+    if (this.#labPid === undefined) return false;
+    // The nodes of an earlier release pull through a process that no longer exists in this form.
+    if (readRegistryConfig(this.#paths.root) === undefined && pullsFromOutside(this.#wanted)) return true;
+    return !isDeepStrictEqual(this.#wanted, this.#present);
+  }
+
+  /** Throws MachineError for settings that cannot be honored. Call it before a running cluster is stopped for them. */
+  async check(): Promise<void> {
+    if (this.#labPid !== undefined && !this.needsRestart) return;
+    await checkNetworkSettings(this.#wanted, this.#options.cluster().runtime);
+    const port = this.#wanted.localRegistryPort;
+    if (this.needsRestart && port !== this.#present?.localRegistryPort) (await listenForRegistry(port))?.close();
   }
 
   /** Writes a stopped node's resolver and registry configuration. `etc` is the directory that becomes its /etc. */
   async configureNode(etc: string): Promise<void> {
-    const keyFile = this.#file('registry.key');
-    const key = existsSync(keyFile) ? readFileSync(keyFile, 'utf8') : undefined;
-    if (this.#options.cluster().runtime === 'containerd')
-      await replaceFile(path.join(etc, 'containerd/certs.d/_default/hosts.toml'), registryHosts(key), 0o600);
-    if (this.#hasUplink) await replaceFile(path.join(etc, 'resolv.conf'), 'nameserver 10.0.2.3\n', 0o644);
+    const config = readRegistryConfig(this.#paths.root);
+    // A node of a cluster that an earlier release started keeps its files.
+    if (config === undefined) return;
+    const [node = ''] = path.relative(this.#file('nodes'), etc).split(path.sep);
+    await writeRegistryFiles(etc, config, { node, nodes: this.#options.cluster().specs.map(({ name }) => name) });
   }
 
   /** Returns the container runtime's services, with the environment that they need to pull images. */
   runtimeServices(services: readonly MachineService[]): readonly MachineService[] {
-    return services;
+    const config = readRegistryConfig(this.#paths.root);
+    return config === undefined ? services : withUplink(services, config.network);
   }
 
   /**
@@ -116,26 +148,46 @@ export class LabNetwork {
    * host. `images` is the OCI layout of the built-in and loaded images.
    */
   async start(images: string, createNamespaces: () => Promise<void>): Promise<void> {
-    await this.#withListeners(async (listener, page) => {
+    const network = this.#wanted;
+    await this.check();
+    await this.#withListeners(network, async (listeners) => {
+      await this.#writeConfig(network, images, randomBytes(16).toString('hex'));
       await createNamespaces();
-      if (this.#options.uplink === true) {
-        const script = path.join(this.#paths.scripts, 'uplink.sh');
-        await toolboxFor(this.#paths.root).mustRun([script, this.#paths.root, String(this.#labPid)], {
-          fix: 'see that slirp4netns is installed ("make deps"), then run "UPLINK=1 make up" again',
-        });
-        this.#startUplink(images);
-      }
-      if (this.#options.cluster().runtime === 'containerd' && (this.#hasUplink || this.#savedLayout !== undefined))
-        await writeFile(this.#file('registry.key'), randomBytes(16).toString('hex'), { mode: 0o600 });
-      this.#startForwarder(images, listener, page);
+      await rm(this.#file('network-notice'), { force: true });
+      if (pullsFromOutside(network)) this.#startUplink();
+      if (!network.offline) await this.#connectOutward(network);
+      this.#startForwarder(listeners);
     });
   }
 
   /** Restarts what has exited in a running cluster. */
   async repair(images: string, progress: (detail: string) => void): Promise<void> {
+    const [network, formerKey] = [this.#wanted, this.#file('registry.key')];
+    if (readRegistryConfig(this.#paths.root) === undefined) {
+      const key = existsSync(formerKey) ? readFileSync(formerKey, 'utf8') : undefined;
+      await this.#writeConfig(network, images, key);
+    }
+    if (pullsFromOutside(network) && !(await isServed(`/proc/${this.#labPid}/root${uplinkSocket}`)))
+      this.#startUplink();
+    if (!network.offline && uplinkPid(this.#paths.root) === undefined) await this.#connectOutward(network);
     if (await isListening(this.#options.cluster().hostPort)) return this.#repairPage();
-    progress('starting the forwarder of ports again');
-    await this.#withListeners((listener, page) => Promise.resolve(this.#startForwarder(images, listener, page)));
+    progress('restarting the port forwarder');
+    await this.#withListeners(network, (listeners) => Promise.resolve(this.#startForwarder(listeners)));
+  }
+
+  async #writeConfig(network: NetworkSettings, layout: string, key: string | undefined): Promise<void> {
+    const config: RegistryConfig = { network, layout, runtime: this.#options.cluster().runtime, key };
+    await replaceFile(registryConfigFile(this.#paths.root), JSON.stringify(config), { mode: 0o600 });
+  }
+
+  /** Gives nodes and pods outbound access. Pulls do not depend on it, so a cluster starts without it, with a notice. */
+  async #connectOutward({ clusterRanges = [] }: NetworkSettings): Promise<void> {
+    const { root, scripts } = this.#paths;
+    const command = [path.join(scripts, 'uplink.sh'), root, String(this.#labPid), ...clusterRanges];
+    const result = tunProblem() ?? (await toolboxFor(root).run(command));
+    if (typeof result !== 'string' && result.code === 0) return rm(this.#file('network-notice'), { force: true });
+    const cause = typeof result === 'string' ? `${result}; ${tunFix}` : result.stderr.trim();
+    await writeFile(this.#file('network-notice'), `nodes pull images, but pods have no outbound access: ${cause}`);
   }
 
   /** Ends the processes that run outside the cluster's PID namespace. Call it before that namespace is killed. */
@@ -144,14 +196,18 @@ export class LabNetwork {
     if (pid !== undefined) process.kill(pid, 'SIGTERM');
   }
 
-  async #withListeners(use: (listener: Server, page: Server) => Promise<void>): Promise<void> {
-    const listener = await listenForApi(this.#options.cluster().hostPort);
-    const page = await this.#page.listen();
+  async #withListeners(network: NetworkSettings, use: (listeners: Listeners) => Promise<void>): Promise<void> {
+    const opened: (Server | undefined)[] = [];
+    const keep = <Opened extends Server | undefined>(server: Opened): Opened => {
+      opened.push(server);
+      return server;
+    };
     try {
-      await use(listener, page);
+      const api = keep(await listenOn(this.#options.cluster().hostPort, '--api-port'));
+      const registry = keep(await listenForRegistry(network.localRegistryPort));
+      await use({ api, registry, page: keep(await this.#page.listen()) });
     } finally {
-      listener.close();
-      page.close();
+      for (const server of opened) server?.close();
     }
   }
 
@@ -166,43 +222,42 @@ export class LabNetwork {
   }
 
   /** Serves the registry and the dashboard, and forwards the host's ports to the API server and to Services. */
-  #startForwarder(images: string, listener: Server, page: Server): void {
+  #startForwarder({ api, page, registry }: Listeners): void {
     const { specs, sharedAddress, adminFile } = this.#options.cluster();
     const control = specs.find(isControlPlane);
     const hostNetwork = openSync('/proc/self/ns/net', 'r');
-    const uplink = this.#hasUplink ? ['--uplink-socket', uplinkSocket] : [];
-    const key = existsSync(this.#file('registry.key')) ? ['--registry-key', this.#file('registry.key')] : [];
-    const saved = this.#savedLayout === undefined ? [] : ['--saved-layout', this.#savedLayout];
     spawnInLab(
       this.#paths,
       'forward',
       [
         ...['cluster', 'forward', '--target', `${sharedAddress ?? control?.ip}:${apiPort}`],
         ...['--kubeconfig', adminFile, '--state-file', this.#file('ports.json'), '--page-file', this.#page.file],
-        ...['--machines', specs.map(({ ip }) => ip).join(',')],
-        ...['--layout', images, '--listen', '192.168.1.1:5000', ...uplink, ...key, ...saved],
+        ...['--machines', specs.map(({ ip }) => ip).join(','), '--lab-dir', this.#paths.root],
       ],
-      [fileDescriptor(listener), hostNetwork, fileDescriptor(page)],
+      [fileDescriptor(api), hostNetwork, fileDescriptor(page), ...(registry ? [fileDescriptor(registry)] : [])],
     );
     closeSync(hostNetwork);
   }
 
   /** On the host's network, but in the cluster's PID namespace, so that it ends with the cluster. */
-  #startUplink(images: string): void {
-    const flags = ['--layout', pulledLayout(images), '--listen', `/proc/${this.#labPid}/root${uplinkSocket}`];
+  #startUplink(): void {
+    const flags = ['--lab-dir', this.#paths.root, '--listen', `/proc/${this.#labPid}/root${uplinkSocket}`];
     spawnOnHost(this.#paths, 'uplink', ['cluster', 'uplink', ...flags]);
   }
 }
 
-async function replaceFile(file: string, text: string, mode: number): Promise<void> {
-  await mkdir(path.dirname(file), { recursive: true });
-  // It may be a symbolic link to a file of the host.
-  await rm(file, { force: true });
-  await writeFile(file, text, { mode });
+function isServed(socket: string): Promise<boolean> {
+  return new Promise((resolve) => {
+    const client = connect(socket, () => resolve(client.destroy().destroyed)).on('error', () => resolve(false));
+  });
 }
 
-/** Opens the socket on which the host's kubectl reaches the API server. The forwarder inherits it. */
-function listenForApi(port: number): Promise<Server> {
+function listenForRegistry(port: number | undefined): Promise<Server | undefined> {
+  return port === undefined ? Promise.resolve(undefined) : listenOn(port, '--registry');
+}
+
+/** Opens a port of the host's loopback for the forwarder to inherit. `flag` chooses that port. */
+function listenOn(port: number, flag: string): Promise<Server> {
   return new Promise((resolve, reject) => {
     const server = createServer();
     server.once('error', (cause) => {
@@ -210,7 +265,7 @@ function listenForApi(port: number): Promise<Server> {
         new MachineError(
           'port-taken',
           `127.0.0.1:${port} cannot be listened on: ${cause.message}`,
-          `take another port ("make up PORT=7443"), or end what listens there ("ss -ltnp | grep ${port}" names it)`,
+          `choose another port with ${flag}=PORT, or stop what listens there ("ss -ltnp | grep ${port}" names it)`,
           { cause },
         ),
       );

@@ -1,214 +1,121 @@
-import { createReadStream, existsSync, readFileSync } from 'node:fs';
-import { createServer, get, type IncomingMessage, type ServerResponse } from 'node:http';
-import path from 'node:path';
-import { text } from 'node:stream/consumers';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { Runnable } from '../../base/lifecycle.ts';
-import { aborted } from '../../base/signals.ts';
-import { imageName, layoutImages, loadedNames, type LayoutImage } from './layout-images.ts';
-import { RegistryError } from './registry-client.ts';
+import { ImageCatalog } from '../images/image-catalog.ts';
+import type { PushedImages } from '../images/pushed-images.ts';
+import {
+  isRepositoryName,
+  RegistryError,
+  registryListener,
+  sendContent,
+  serveUntil,
+  type Content,
+  type Wanted,
+} from '../images/registry-api.ts';
 
-/** In one answer: an event holds 1,024 characters. */
-const namesMax = 20;
-const manifestType = 'application/vnd.oci.image.manifest.v1+json';
+/** Carries the key that tells a node from a pod that shares the node's network. */
+export const keyHeader = 'x-coxswain-machine';
 
-/** What is asked of the host when an image is in no layout. */
-interface UplinkTarget {
-  readonly socket: string;
-  /** The layout directory that it fills. */
-  readonly layout: string;
-}
-
-/** Images that machines get, and not the pods that share their network. */
-export interface MachineImages {
-  /** What a machine sends as `x-coxswain-machine`. Absent: who asks is taken for one. */
+export interface NodeImagesOptions {
+  /** Absent: every client counts as a node. */
   readonly key?: string | undefined;
-  /** An OCI layout with the images that came with a saved cluster. */
+  /** An OCI layout with the images that came with a saved cluster. Only nodes get them. */
   readonly saved?: string | undefined;
-  readonly uplink?: UplinkTarget | undefined;
-}
-
-interface Name {
-  /** Undefined if the client does not say it. */
-  readonly registry: string | undefined;
-  readonly repository: string;
-}
-
-/** containerd names the registry in `ns`. Docker cannot: cri-docker puts it before the repository, with __ for a colon. */
-function nameOf(path: string, ns: string | null): Name {
-  if (ns !== null) return { registry: ns, repository: path };
-  const [first = '', ...rest] = path.split('/');
-  return rest.length > 0 && /\.|__|^localhost$/.test(first)
-    ? { registry: first.replace('__', ':'), repository: rest.join('/') }
-    : { registry: undefined, repository: path };
-}
-
-/** The cluster's own programs: nobody looks for these. */
-const ownImages = /^(coxswain|registry\.k8s\.io\/)/;
-
-/** A read-only OCI distribution server over one OCI layout directory. It answers for every registry host name alike. */
-export class LayoutRegistry implements Runnable {
-  readonly name = 'registry';
-  readonly #layout: string;
-  readonly #address: string;
-  readonly #port: number;
-  readonly #forMachines: MachineImages;
-  readonly #otherImages: string | undefined;
+  /** The cluster's local registry. Only nodes get its images. */
+  readonly pushed?: { readonly port: number; readonly images: PushedImages } | undefined;
+  /** Built-in images answer only while this says no. Absent: no registry is reachable. */
+  readonly isReachable?: ((registry: string) => Promise<boolean>) | undefined;
   /**
-   * `otherImages` says how images come in that are not there. Only for a registry that is asked in place of all others: a
-   * client that goes on to the next one would show this answer, not that one's.
+   * Says how to get an image that is absent. Return undefined for a registry that the client asks next: the client would
+   * report this answer instead of that registry's.
    */
-  constructor(layout: string, address: string, port: number, forMachines: MachineImages = {}, otherImages?: string) {
-    this.#forMachines = forMachines;
-    this.#otherImages = otherImages;
-    this.#layout = layout;
-    this.#address = address;
-    this.#port = port;
+  readonly advice?: ((registry: string) => string | undefined) | undefined;
+}
+
+/**
+ * Returns what a request asks for. containerd names the registry in `ns`. Docker cannot, so cri-docker puts it before
+ * the repository, with __ for a colon.
+ */
+export function wantedBy({ method, url = '/' }: IncomingMessage): Wanted | undefined {
+  const { pathname, searchParams } = new URL(url, 'http://registry');
+  const [, name = '', kind, reference = ''] = /^\/v2\/(.+)\/(manifests|blobs)\/(\w[\w.:-]*)$/.exec(pathname) ?? [];
+  if ((kind !== 'manifests' && kind !== 'blobs') || (method !== 'GET' && method !== 'HEAD')) return undefined;
+  const [first = '', ...rest] = name.split('/');
+  const isPrefixed = !searchParams.has('ns') && rest.length > 0 && /\.|__|^localhost$/.test(first);
+  const registry = isPrefixed ? first.replace('__', ':') : (searchParams.get('ns') ?? undefined);
+  const repository = isPrefixed ? rest.join('/') : name;
+  const isValid = isRepositoryName(repository) && /^(\w[\w.-]*|\[[\da-f:]+\])(:\d+)?$/i.test(registry ?? 'docker.io');
+  return isValid ? { registry, repository, kind, reference } : undefined;
+}
+
+/** The images that nodes get without asking a registry: loaded, pushed, saved and built-in ones, by their full names. */
+export class NodeImages {
+  readonly #options: NodeImagesOptions;
+  readonly #forNodes: ImageCatalog;
+  readonly #forOthers: ImageCatalog;
+  constructor(layout: string, options: NodeImagesOptions) {
+    this.#options = options;
+    this.#forNodes = new ImageCatalog(layout, options.saved);
+    this.#forOthers = new ImageCatalog(layout);
   }
 
-  async run(signal: AbortSignal): Promise<void> {
-    const server = createServer((request, response) => {
-      this.#answer(request, response).catch((err: unknown) => {
-        if (err instanceof RegistryError && !response.headersSent) refuse(response, err.status, err.message);
-        else response.destroy(err as Error);
-      });
-    });
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', reject).listen(this.#port, this.#address, resolve);
-    });
-    await aborted(signal);
-    server.closeAllConnections();
-    await new Promise<void>((resolve) => {
-      server.close(() => resolve());
-    });
+  isNode({ headers }: IncomingMessage): boolean {
+    return this.#options.key === undefined || headers[keyHeader] === this.#options.key;
   }
 
-  /**
-   * Read anew for each request: images may be built while it runs. What somebody has loaded comes first, then what came
-   * with the cluster, which may have another image under a name that is built here.
-   */
-  #images({ saved }: MachineImages): readonly LayoutImage[] {
-    const images = layoutImages(this.#layout);
-    if (saved === undefined) return images;
-    const loaded = loadedNames(this.#layout);
-    const isLoaded = (image: LayoutImage): boolean => loaded?.has(imageName(image)) === true;
-    return [...images.filter(isLoaded), ...layoutImages(saved), ...images.filter((image) => !isLoaded(image))];
+  /** Whether a registry is the cluster's local one. */
+  isLocal(registry: string | undefined): boolean {
+    const port = this.#options.pushed?.port;
+    return port !== undefined && (registry === `localhost:${port}` || registry === `127.0.0.1:${port}`);
   }
 
-  /** library/nginx:1.22.1 -> digest */
-  #resolve({ repository }: Name, reference: string, machine: MachineImages): LayoutImage | undefined {
-    return this.#images(machine).find((image) => imageName(image).endsWith(`/${repository}:${reference}`));
+  async #find(wanted: Wanted, isNode: boolean): Promise<Content | undefined> {
+    const { pushed, isReachable } = this.#options;
+    const found = (isNode ? this.#forNodes : this.#forOthers).find(wanted);
+    if (found?.origin !== 'loaded' && isNode && this.isLocal(wanted.registry))
+      return (await pushed?.images.find(wanted)) ?? found;
+    // A digest names the same content everywhere.
+    const isStandIn = found?.origin === 'built-in' && wanted.reference !== found.digest;
+    return isStandIn && (await isReachable?.(wanted.registry ?? 'docker.io')) === true ? undefined : found;
   }
 
-  /** Names the tags that there are of such an image, or else the images. */
-  #absent({ registry = 'docker.io', repository }: Name, reference: string, machine: MachineImages): string {
-    const short = (name: string): string => name.replace(/^docker\.io\/(library\/)?/, '');
-    const name = short(`${registry}/${repository}`);
-    const all = this.#images(machine).map((image) => short(imageName(image)));
-    const alike = all.filter((other) => other.startsWith(`${name}:`));
-    const others = all.filter((other) => !ownImages.test(other)).map((other) => other.replace(/:[^:/]*$/, ''));
-    const there = [...new Set(alike.length > 0 ? alike : others)].sort().slice(0, namesMax);
-    return `image ${name}:${reference} is not in this cluster, which has ${there.join(', ')}`;
-  }
-
-  #pulled(
-    { registry = 'docker.io', repository }: Name,
-    reference: string,
-    uplink: UplinkTarget | undefined,
-  ): LayoutImage | undefined {
-    if (uplink === undefined) return undefined;
-    const name = `${registry}/${repository}:${reference}`.replace(/[/:]/g, '_');
-    const file = path.join(uplink.layout, 'refs', `${name}.json`);
-    return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as LayoutImage) : undefined;
-  }
-
-  #blob(digest: string, { saved, uplink }: MachineImages): string | undefined {
-    const name = path.basename(digest.replace('sha256:', ''));
-    return [this.#layout, saved, uplink?.layout]
-      .flatMap((layout) => (layout === undefined ? [] : path.join(layout, 'blobs', 'sha256', name)))
-      .find((file) => existsSync(file));
-  }
-
-  async #manifest(name: Name, reference: string, machine: MachineImages): Promise<LayoutImage | undefined> {
-    const { uplink } = machine;
-    const byDigest = reference.startsWith('sha256:');
-    const find = (): LayoutImage | undefined => {
-      if (!byDigest) return this.#resolve(name, reference, machine) ?? this.#pulled(name, reference, uplink);
-      const file = this.#blob(reference, machine);
-      if (file === undefined) return undefined;
-      const { mediaType } = JSON.parse(readFileSync(file, 'utf8')) as { readonly mediaType?: string };
-      return { ...(mediaType === undefined ? {} : { mediaType }), digest: reference };
-    };
-    const found = find();
-    if (found !== undefined || uplink === undefined) return found;
-    await pull(uplink.socket, { registry: name.registry ?? 'docker.io', repository: name.repository, reference });
-    return find();
-  }
-
-  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const { pathname, searchParams } = new URL(request.url ?? '/', 'http://registry');
-    const match = /^\/v2\/(.+)\/(manifests|blobs)\/([^/]+)$/.exec(pathname);
-    if (pathname === '/v2/') {
+  /** Answers a request, or throws RegistryError. `elsewhere` gets a chance first, and returns whether it answered. */
+  async answer(
+    request: IncomingMessage,
+    response: ServerResponse,
+    elsewhere?: (wanted: Wanted) => Promise<boolean>,
+  ): Promise<void> {
+    if (request.url === '/v2/') {
       response.end('{}');
       return;
     }
-    const [, repository = '', what, reference = ''] = match ?? [];
-    const { key } = this.#forMachines;
-    const isMachine = key === undefined || request.headers['x-coxswain-machine'] === key;
-    const machine = isMachine ? this.#forMachines : {};
-    const name = nameOf(repository, searchParams.get('ns'));
-    const row = what === 'manifests' ? await this.#manifest(name, reference, machine) : undefined;
-    const digest = what === 'manifests' ? row?.digest : reference;
-    const file = digest === undefined ? undefined : this.#blob(digest, machine);
-    if (match === null || file === undefined || digest === undefined) {
-      const [otherImages, isTag] = [this.#otherImages, what === 'manifests' && !reference.startsWith('sha256:')];
-      if (otherImages === undefined || !isTag) refuse(response, 404, 'manifest unknown');
-      else {
-        const absent = this.#absent(name, reference, machine);
-        // containerd asks with HEAD, and shows the status line of each answer but 404. Docker shows the body of a 404.
-        refuse(response, request.method === 'HEAD' ? 403 : 404, `${absent}; ${otherImages}`);
-      }
-      return;
-    }
-    response.setHeader(
-      'content-type',
-      what === 'manifests' ? (row?.mediaType ?? manifestType) : 'application/octet-stream',
-    );
-    response.setHeader('docker-content-digest', digest);
-    if (request.method === 'HEAD') {
-      response.setHeader('content-length', readFileSync(file).length);
-      response.end();
-      return;
-    }
-    createReadStream(file)
-      .on('error', (err) => response.destroy(err))
-      .pipe(response);
+    const [wanted, isNode] = [wantedBy(request), this.isNode(request)];
+    if (wanted === undefined) throw new RegistryError(404, 'UNSUPPORTED', 'not found');
+    const content = await this.#find(wanted, isNode);
+    if (content !== undefined) return sendContent(request, response, content);
+    if (isNode && !this.isLocal(wanted.registry) && (await elsewhere?.(wanted)) === true) return;
+    if (wanted.kind === 'blobs') throw new RegistryError(404, 'BLOB_UNKNOWN', 'blob unknown');
+    const advice = this.isLocal(wanted.registry)
+      ? `push it to ${wanted.registry} first`
+      : this.#options.advice?.(wanted.registry ?? 'docker.io');
+    if (advice === undefined) throw new RegistryError(404, 'MANIFEST_UNKNOWN', 'manifest unknown');
+    const absent = (isNode ? this.#forNodes : this.#forOthers).describeAbsent(wanted);
+    // containerd asks with HEAD, and shows the status line of each answer but 404. Docker shows the body of a 404.
+    throw new RegistryError(request.method === 'HEAD' ? 403 : 404, 'MANIFEST_UNKNOWN', `${absent}; ${advice}`);
   }
 }
 
-const codes: Readonly<Record<number, string>> = {
-  401: 'UNAUTHORIZED',
-  403: 'DENIED',
-  404: 'MANIFEST_UNKNOWN',
-  429: 'TOOMANYREQUESTS',
-};
+/** A read-only registry for the images of one OCI layout directory. Nodes ask it first, whatever an image's registry. */
+export class LayoutRegistry implements Runnable {
+  readonly name = 'registry';
+  readonly #images: NodeImages;
+  readonly #place: { readonly host: string; readonly port: number };
+  constructor(layout: string, host: string, port: number, options: NodeImagesOptions = {}) {
+    this.#images = new NodeImages(layout, options);
+    this.#place = { host, port };
+  }
 
-/** The message is also in the status line, which is all that an answer to HEAD can say. */
-function refuse(response: ServerResponse, status: number, message: string): void {
-  const code = codes[status] ?? 'UNAVAILABLE';
-  response
-    .writeHead(status, message.replace(/[^ -~]+/g, ' '), { 'content-type': 'application/json' })
-    .end(JSON.stringify({ errors: [{ code, message }] }));
-}
-
-/** Resolves when the host has pulled the image. The error is the answer of the registry that it asked. */
-function pull(socketPath: string, image: Readonly<Record<string, string>>): Promise<void> {
-  return new Promise((resolve, reject) => {
-    get({ socketPath, path: `/?${new URLSearchParams(image).toString()}` }, (response) => {
-      const { statusCode = 502 } = response;
-      text(response).then(
-        (message) => (statusCode === 204 ? resolve() : reject(new RegistryError(statusCode, message))),
-        reject,
-      );
-    }).on('error', (err) => reject(new RegistryError(503, `the host does not pull images now: ${err.message}`)));
-  });
+  run(signal: AbortSignal): Promise<void> {
+    const server = createServer(registryListener((request, response) => this.#images.answer(request, response)));
+    return serveUntil(server, this.#place, signal);
+  }
 }

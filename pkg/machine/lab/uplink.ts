@@ -1,161 +1,139 @@
-import { createHash } from 'node:crypto';
-import { createWriteStream, existsSync } from 'node:fs';
-import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
-import { createServer } from 'node:http';
+import { rm } from 'node:fs/promises';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import path from 'node:path';
-import { Transform } from 'node:stream';
-import { buffer } from 'node:stream/consumers';
-import { pipeline } from 'node:stream/promises';
-import { errorMessage } from '../../base/errors.ts';
+import type { Duplex } from 'node:stream';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
-import { aborted } from '../../base/signals.ts';
-import { isOwnHost } from './guarded-get.ts';
-import { hostCredentials, isKnownRegistry } from './host-credentials.ts';
-import { RegistryClient, RegistryError, type Descriptor } from './registry-client.ts';
-
-interface Manifest {
-  readonly mediaType?: string;
-  readonly manifests?: readonly Descriptor[];
-  readonly config?: Descriptor;
-  readonly layers?: readonly Descriptor[];
-}
+import { hostCaBundle } from '../images/host-cas.ts';
+import { hostCredentials } from '../images/host-credentials.ts';
+import { hostnameOf, isLoopback } from '../images/host-proxy.ts';
+import { cacheDirectory, invokingUser, type Environment } from '../images/host-user.ts';
+import { mirrorApi } from '../images/hosts-files.ts';
+import { LayerCache } from '../images/layer-cache.ts';
+import { isDigest } from '../images/oci.ts';
+import { Reachability } from '../images/reachability.ts';
+import { RegistryError, registryListener, sendContent, serveUntil, type Wanted } from '../images/registry-api.ts';
+import { nodeHeader, nodeImagesOptions, type RegistryConfig } from './registry-config.ts';
+import { keyHeader, NodeImages } from './registry.ts';
+import { UplinkProxy } from './uplink-proxy.ts';
 
 export interface UplinkOptions {
-  /** Socket on which the lab's registry asks. The lab itself has no way out. */
+  /** The directory of the cluster's namespaces and nodes. */
+  readonly root: string;
+  readonly config: RegistryConfig & { readonly key: string };
+  /** The forwarder passes the nodes' connections to this socket. */
   readonly socket: string;
-  /** OCI layout directory that keeps what was pulled. */
-  readonly layout: string;
-  /** ~/.docker/config.json */
-  readonly credentialsFile: string;
+  /** The user's environment. */
+  readonly env: Environment;
   readonly logger: Logger;
 }
 
-/** Name of an image in parts: docker.io, library/redis, 7 or sha256:... */
-export interface ImageParts {
-  readonly registry: string;
-  readonly repository: string;
-  readonly reference: string;
+/** Answers the requests of one cluster's nodes. */
+class UplinkRoutes {
+  readonly #options: UplinkOptions;
+  readonly #images: NodeImages;
+  readonly #proxy: UplinkProxy;
+  readonly #cache: LayerCache;
+  constructor(options: UplinkOptions, ca: string) {
+    const { root, config, env, logger } = options;
+    const reachability = new Reachability(config.network, env, ca);
+    const isReachable = (registry: string): Promise<boolean> => reachability.check(registry);
+    void isReachable('docker.io');
+    this.#options = options;
+    this.#images = new NodeImages(config.layout, { ...nodeImagesOptions(root, config), isReachable });
+    this.#proxy = new UplinkProxy(config.network, env, ca);
+    this.#cache = new LayerCache(path.join(cacheDirectory(env), 'layers'), logger);
+  }
+
+  #mayUseProxy({ headers }: IncomingMessage): boolean {
+    return headers['proxy-authorization'] === `Basic ${btoa(`node:${this.#options.config.key}`)}`;
+  }
+
+  connect(request: IncomingMessage, client: Duplex, head: Buffer): void {
+    client.on('error', () => client.destroy());
+    if (this.#mayUseProxy(request)) void this.#proxy.tunnel(request.url ?? '', client, head);
+    else client.end('HTTP/1.1 407 Proxy Authentication Required\r\ncontent-length: 0\r\n\r\n');
+  }
+
+  async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const { url = '/', headers } = request;
+    if (url.startsWith('/v2/'))
+      return this.#images.answer(request, response, (wanted) => this.#elsewhere(request, response, wanted));
+    if (url.startsWith('http://') && this.#mayUseProxy(request))
+      return this.#proxy.forward(request, response, new URL(url));
+    if (headers[keyHeader] !== this.#options.config.key) throw new RegistryError(403, 'DENIED', 'only nodes may ask');
+    const { pathname, search, searchParams } = new URL(url, 'http://uplink');
+    if (pathname === '/credentials') return this.#credentials(searchParams.get('registry') ?? '', response);
+    // Go programs never use a proxy for a loopback address, so nodes know such a mirror by this path.
+    const [, index, rest = ''] = /^\/mirrors\/(\d+)\/v2(\/.*)$/.exec(pathname) ?? [];
+    const mirror = this.#options.config.network.mirrors[Number(index)];
+    if (mirror === undefined) throw new RegistryError(404, 'UNSUPPORTED', 'not found');
+    return this.#proxy.forward(request, response, new URL(mirrorApi(mirror).href + rest + search));
+  }
+
+  async #credentials(registry: string, response: ServerResponse): Promise<void> {
+    const { config, env } = this.#options;
+    const { offline, mirrors } = config.network;
+    const isPulled = !offline || mirrors.some((mirror) => mirror.registry === registry);
+    const login = isPulled ? await hostCredentials(registry, invokingUser(env)) : undefined;
+    response.end(JSON.stringify({ auths: login === undefined ? {} : { [registry]: login } }));
+  }
+
+  /** Answers from the layer cache, or from a registry on the host's loopback. */
+  async #elsewhere(request: IncomingMessage, response: ServerResponse, wanted: Wanted): Promise<boolean> {
+    const { root, config } = this.#options;
+    const { registry = 'docker.io', repository, kind, reference } = wanted;
+    const node = request.headers[nodeHeader];
+    // containerd resolves a name with HEAD, and downloads with GET. The registry must see the first, to authorize it.
+    if (
+      request.method === 'GET' &&
+      isDigest(reference) &&
+      config.runtime === 'containerd' &&
+      typeof node === 'string'
+    ) {
+      const store = path.join(
+        root,
+        'nodes',
+        path.basename(node),
+        'var-lib/containerd/io.containerd.content.v1.content',
+      );
+      const cached = await this.#cache.get({ ...wanted, registry }, store);
+      if (cached !== undefined) return sendContent(request, response, cached).then(() => true);
+    }
+    // localhost in an image's name means the host, as it does for the user's Docker.
+    const target = new URL(`http://${registry}/v2/${repository}/${kind}/${reference}`);
+    const isMirrored = config.network.mirrors.some((mirror) => mirror.registry === registry);
+    if (config.network.offline || isMirrored || !isLoopback(hostnameOf(target))) return false;
+    try {
+      await this.#proxy.forward(request, response, target, true);
+      return true;
+    } catch (err) {
+      // The runtime then tries its node's own loopback.
+      if (err instanceof RegistryError && !response.headersSent) return false;
+      throw err;
+    }
+  }
 }
 
-const architecture = process.arch === 'arm64' ? 'arm64' : 'amd64';
-
-/** Pulls images for the lab, with this machine's network and credentials, into a layout that outlives the lab. */
+/**
+ * The process that serves a cluster's nodes from the host's network, with the user's environment. It is their first
+ * registry, the proxy through which they pull, and the source of the user's registry logins.
+ */
 export class Uplink implements Runnable {
   readonly name = 'uplink';
   readonly #options: UplinkOptions;
-  readonly #pulling = new Map<string, Promise<void>>();
   constructor(options: UplinkOptions) {
     this.#options = options;
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const { socket, logger } = this.#options;
-    const server = createServer((request, response) => {
-      const query = new URL(request.url ?? '/', 'http://uplink').searchParams;
-      const image = {
-        registry: query.get('registry') ?? '',
-        repository: query.get('repository') ?? '',
-        reference: query.get('reference') ?? '',
-      };
-      this.pull(image, signal).then(
-        () => response.writeHead(204).end(),
-        (err: unknown) => {
-          logger.warn({ image, cause: errorMessage(err) }, 'an image could not be pulled');
-          response.writeHead(err instanceof RegistryError ? err.status : 502).end(errorMessage(err));
-        },
-      );
-    });
+    const { socket, config, env } = this.#options;
+    const routes = new UplinkRoutes(this.#options, await hostCaBundle(env, config.network.caFiles));
+    const server = createServer(registryListener((request, response) => routes.answer(request, response)));
+    server.on('connect', (request: IncomingMessage, client: Duplex, head: Buffer) =>
+      routes.connect(request, client, head),
+    );
     await rm(socket, { force: true });
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', reject).listen(socket, resolve);
-    });
-    await aborted(signal);
-    server.closeAllConnections();
-    await new Promise<void>((resolve) => {
-      server.close(() => resolve());
-    });
-  }
-
-  /** Resolves when the layout has the whole image. Those who ask for the same image wait for the same pull. */
-  pull(image: ImageParts, signal: AbortSignal): Promise<void> {
-    const key = Object.values(image).join(' ');
-    const running = this.#pulling.get(key) ?? this.#pull(image, signal).finally(() => this.#pulling.delete(key));
-    this.#pulling.set(key, running);
-    return running;
-  }
-
-  async #pull({ registry, repository, reference }: ImageParts, signal: AbortSignal): Promise<void> {
-    const { layout, credentialsFile } = this.#options;
-    if (
-      !/^[\w.:[\]-]+$/.test(registry) ||
-      !/^[a-z0-9]+([._/-]+[a-z0-9]+)*$/.test(repository) ||
-      !/^[\w.:-]+$/.test(reference)
-    )
-      throw new RegistryError(404, `${registry}/${repository}:${reference} is not the name of an image`);
-    if (isOwnHost(registry) && !isKnownRegistry(registry, credentialsFile))
-      throw new RegistryError(
-        403,
-        `${registry} is an address of the machine that runs the lab, which the lab may ask only if "docker login ${registry}" has been run there`,
-      );
-    const client = new RegistryClient(registry, repository, hostCredentials(registry, credentialsFile));
-    await mkdir(path.join(layout, 'blobs', 'sha256'), { recursive: true });
-    await mkdir(path.join(layout, 'refs'), { recursive: true });
-    let [digest, manifest, size] = await this.#manifest(client, reference, signal);
-    if (manifest.manifests !== undefined) {
-      const own = manifest.manifests.find(
-        ({ platform }) => platform?.architecture === architecture && platform.os === 'linux',
-      );
-      if (own === undefined)
-        throw new RegistryError(404, `${repository}:${reference} is not for linux/${architecture}`);
-      [digest, manifest, size] = await this.#manifest(client, own.digest, signal);
-    }
-    for (const part of [manifest.config, ...(manifest.layers ?? [])])
-      if (part !== undefined) await this.#blob(client, part.digest, signal);
-    if (reference.startsWith('sha256:')) return;
-    // Written last: an image with a name is whole.
-    const name = `${registry}/${repository}:${reference}`;
-    const row = { mediaType: manifest.mediaType, digest, size, annotations: { 'io.containerd.image.name': name } };
-    const file = path.join(layout, 'refs', `${name.replace(/[/:]/g, '_')}.json`);
-    await writeFile(`${file}.new`, JSON.stringify(row));
-    await rename(`${file}.new`, file);
-  }
-
-  async #manifest(
-    client: RegistryClient,
-    reference: string,
-    signal: AbortSignal,
-  ): Promise<[digest: string, manifest: Manifest, size: number]> {
-    const bytes = await buffer(await client.manifest(reference, signal));
-    const digest = `sha256:${createHash('sha256').update(bytes).digest('hex')}`;
-    if (reference.startsWith('sha256:') && reference !== digest)
-      throw new RegistryError(502, `the registry answered ${digest} for ${reference}`);
-    await writeFile(this.#file(digest), bytes);
-    return [digest, JSON.parse(bytes.toString()) as Manifest, bytes.length];
-  }
-
-  #file(digest: string): string {
-    return path.join(this.#options.layout, 'blobs', 'sha256', path.basename(digest.replace('sha256:', '')));
-  }
-
-  async #blob(client: RegistryClient, digest: string, signal: AbortSignal): Promise<void> {
-    const file = this.#file(digest);
-    if (existsSync(file)) return;
-    const body = await client.blob(digest, signal);
-    const hash = createHash('sha256');
-    const check = new Transform({
-      transform: (chunk: Buffer, _encoding, done) => {
-        hash.update(chunk);
-        done(null, chunk);
-      },
-    });
-    const part = `${file}.${process.pid}.part`;
-    try {
-      await pipeline(body, check, createWriteStream(part));
-      if (`sha256:${hash.digest('hex')}` !== digest) throw new RegistryError(502, `${digest} arrived damaged`);
-      await rename(part, file);
-    } finally {
-      await rm(part, { force: true });
-    }
+    await serveUntil(server, { path: socket }, signal);
   }
 }

@@ -1,0 +1,80 @@
+import { once } from 'node:events';
+import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
+import { text } from 'node:stream/consumers';
+import { dial, isHostOnly } from './dial.ts';
+import { Reachability } from './reachability.ts';
+
+const servers: Server[] = [];
+const sockets: Socket[] = [];
+afterEach(() => {
+  for (const socket of sockets.splice(0)) socket.destroy();
+  for (const server of servers.splice(0)) server.close();
+});
+
+/** Starts a server that answers each chunk with the next reply, and closes after the last. */
+async function scripted(
+  ...replies: readonly (string | readonly number[])[]
+): Promise<{ port: number; heard: Buffer[] }> {
+  const heard: Buffer[] = [];
+  const server = createServer((socket) => {
+    sockets.push(socket.on('error', () => undefined));
+    socket.on('data', (chunk: Buffer) => {
+      const reply = replies[heard.push(chunk) - 1];
+      if (reply !== undefined) socket.write(typeof reply === 'string' ? reply : Buffer.from(reply));
+      if (heard.length === replies.length) socket.end();
+    });
+  });
+  servers.push(server);
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  return { port: (server.address() as AddressInfo).port, heard };
+}
+
+const open = (url: string, proxy = '', isTrusted = false): ReturnType<typeof dial> =>
+  dial(new URL(url), { env: { HTTPS_PROXY: proxy }, signal: new AbortController().signal, isTrusted });
+
+test("the host's loopback and metadata services are recognized in every spelling", () => {
+  const hidden = ['127.1.2.3', '0.0.0.0', '::1', '::ffff:7f00:1', '169.254.169.254', 'fd00:ec2::254', 'a.localhost'];
+  expect([...hidden, '203.0.113.7', 'localhost.example'].filter(isHostOnly)).toEqual(hidden);
+});
+
+test('a port of the loopback is reached only when the user configured it', async () => {
+  const { port } = await scripted();
+  for (const host of ['127.0.0.1', 'localhost', '2130706433'])
+    await expect(open(`https://${host}:${port}`)).rejects.toMatchObject({ code: 'forbidden' });
+  expect(sockets).toEqual([]);
+  const { socket } = await open(`https://127.0.0.1:${port}`, '', true);
+  expect(socket.remotePort).toBe(port);
+  socket.destroy();
+});
+
+test('an HTTP proxy gets the login, and its refusal is reported', async () => {
+  const willing = await scripted('HTTP/1.1 200 OK\r\n\r\nhello');
+  expect(await text((await open('https://r.test', `http://u:p%40@127.0.0.1:${willing.port}`)).socket)).toBe('hello');
+  expect(String(willing.heard[0])).toMatch(new RegExp(`^CONNECT r.test:443 [^]+Basic ${btoa('u:p@')}`));
+  const { port } = await scripted('HTTP/1.1 403 Blocked\r\n\r\n');
+  await expect(open('https://r.test', `127.0.0.1:${port}`)).rejects.toThrow('answered 403 Blocked for r.test:443');
+});
+
+test('a SOCKS5 proxy gets the login and the name', async () => {
+  const { port, heard } = await scripted([5, 2], [1, 0], [5, 0, 0, 1, 0, 0, 0, 0, 0, 0, ...Buffer.from('hello')]);
+  expect(await text((await open('https://r.test', `socks5://u:p@127.0.0.1:${port}`)).socket)).toBe('hello');
+  expect(heard.map((chunk) => chunk.toString('latin1'))).toEqual([
+    '\x05\x02\x00\x02',
+    '\x01\x01u\x01p',
+    '\x05\x01\x00\x03\x06r.test\x01\xbb',
+  ]);
+});
+
+test('a registry is reachable if its mirror is, and not if the cluster is offline or the connection stays silent', async () => {
+  const { port } = await scripted();
+  const check = (...urls: readonly string[]): Promise<boolean> =>
+    new Reachability({ offline: true, mirrors: urls.map((url) => ({ registry: 'docker.io', url })) }, {}).check(
+      'docker.io',
+    );
+  const silent = `https://127.0.0.1:${port}`;
+  expect(await Promise.all([check(), check(silent), check(silent, `http://127.0.0.1:${port}`)])).toEqual([
+    false,
+    false,
+    true,
+  ]);
+});

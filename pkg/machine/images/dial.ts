@@ -1,0 +1,170 @@
+import { lookup as lookUp, type LookupAddress } from 'node:dns';
+import { once } from 'node:events';
+import { request } from 'node:http';
+import { BlockList, connect, isIP, type LookupFunction, type Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
+import { connect as connectTls, type ConnectionOptions } from 'node:tls';
+import { hostnameOf, isLoopback, portOf, proxyFor } from './host-proxy.ts';
+import type { Environment } from './host-user.ts';
+
+/** The host's loopback, and the addresses at which clouds hand out the host's credentials. */
+const hostOnly = new BlockList();
+hostOnly.addSubnet('127.0.0.0', 8);
+hostOnly.addSubnet('0.0.0.0', 8);
+hostOnly.addSubnet('169.254.0.0', 16);
+hostOnly.addAddress('100.100.100.200');
+hostOnly.addAddress('168.63.129.16');
+hostOnly.addSubnet('::', 127, 'ipv6');
+hostOnly.addSubnet('fe80::', 10, 'ipv6');
+hostOnly.addAddress('fd00:ec2::254', 'ipv6');
+
+/** Whether a name or an address is one that only the host's own programs may reach. It looks no name up. */
+export function isHostOnly(hostname: string): boolean {
+  const family = isIP(hostname);
+  if (family === 0) return isLoopback(hostname) || hostname === 'metadata.google.internal';
+  return hostOnly.check(hostname, family === 6 ? 'ipv6' : 'ipv4');
+}
+
+export class DialError extends Error {
+  override readonly name = 'DialError';
+  readonly code: 'forbidden' | 'proxy';
+  constructor(code: 'forbidden' | 'proxy', message: string) {
+    super(message);
+    this.code = code;
+  }
+}
+
+const forbidden = (hostname: string): DialError =>
+  new DialError(
+    'forbidden',
+    `${hostname} is a loopback or metadata address of the host, which nodes reach only when --mirror names it`,
+  );
+
+/** Checks the addresses that the connection uses, because a name can resolve differently a moment later. */
+const guardedLookup: LookupFunction = (hostname, options, callback) => {
+  lookUp(hostname, options, (err, found: string | LookupAddress[], family) => {
+    const addresses = typeof found === 'string' ? [found] : (found ?? []).map(({ address }) => address);
+    callback(err ?? (addresses.some(isHostOnly) ? forbidden(hostname) : null), found, family);
+  });
+};
+
+export interface DialOptions {
+  /** Has the proxy variables. */
+  readonly env: Environment;
+  /** Ends the attempt, but not a connection that was made. */
+  readonly signal: AbortSignal;
+  /** The user configured this target, so it may be on the host's loopback. */
+  readonly isTrusted: boolean;
+  /** The CAs for a proxy that speaks HTTPS. */
+  readonly ca?: string | undefined;
+}
+
+/** Waits for an event of a socket. The socket is destroyed if the event does not come. */
+async function ready<Kind extends Socket>(socket: Kind, event: string, signal: AbortSignal): Promise<Kind> {
+  socket.on('error', () => undefined);
+  try {
+    await once(socket, event, { signal });
+    return socket;
+  } catch (err) {
+    socket.destroy();
+    throw signal.aborted ? new Error('the connection timed out') : err;
+  }
+}
+
+/** Starts TLS on a connection to `target`. */
+export function secure(socket: Socket, target: URL, signal: AbortSignal, options: ConnectionOptions): Promise<Socket> {
+  const host = hostnameOf(target);
+  const name = isIP(host) === 0 ? { servername: host } : {};
+  return ready(connectTls({ socket, host, ...name, ...options }), 'secureConnect', signal);
+}
+
+function connectTo(target: URL, signal: AbortSignal, lookup?: LookupFunction): Promise<Socket> {
+  const name = hostnameOf(target);
+  // Not every resolver knows that these names mean the loopback.
+  const host = name.endsWith('.localhost') ? 'localhost' : name;
+  // Node's default gives each address but the last 250 ms, which a slow link exceeds.
+  const options = { host, port: portOf(target), noDelay: true, autoSelectFamilyAttemptTimeout: 1500 };
+  return ready(connect({ ...options, ...(lookup && { lookup }) }), 'connect', signal);
+}
+
+/** Returns the headers that log in to a proxy. */
+export function proxyLogin({ username, password }: URL): Readonly<Record<string, string>> {
+  const pair = Buffer.from(`${decodeURIComponent(username)}:${decodeURIComponent(password)}`).toString('base64');
+  return username === '' ? {} : { 'proxy-authorization': `Basic ${pair}` };
+}
+
+async function tunnelByHttp(socket: Socket, proxy: URL, target: URL, signal: AbortSignal): Promise<void> {
+  const authority = `${target.hostname}:${portOf(target)}`;
+  const headers = { host: authority, ...proxyLogin(proxy) };
+  const call = request({ createConnection: () => socket, method: 'CONNECT', path: authority, headers }).end();
+  call.on('error', () => undefined);
+  const [{ statusCode, statusMessage }, , head] = (await once(call, 'connect', { signal })) as [
+    { readonly statusCode: number; readonly statusMessage: string },
+    Socket,
+    Buffer,
+  ];
+  if (statusCode !== 200)
+    throw new DialError('proxy', `the proxy ${proxy.host} answered ${statusCode} ${statusMessage} for ${authority}`);
+  if (head.length > 0) socket.unshift(head);
+}
+
+/** RFC 1928 and RFC 1929. The proxy resolves the name. */
+async function tunnelBySocks(socket: Socket, proxy: URL, target: URL, signal: AbortSignal): Promise<void> {
+  const failed = (step: string): DialError => new DialError('proxy', `the proxy ${proxy.host} ${step}`);
+  const read = async (count: number): Promise<Buffer> => {
+    for (;;) {
+      const bytes = socket.read(count) as Buffer | null;
+      if (bytes?.length === count) return bytes;
+      if (bytes !== null || socket.readableEnded || socket.destroyed) throw failed('closed the connection');
+      await once(socket, 'readable', { signal });
+    }
+  };
+  const counted = (text: string): readonly number[] => [Buffer.byteLength(text), ...Buffer.from(text)];
+  socket.write(Buffer.from(proxy.username === '' ? [5, 1, 0] : [5, 2, 0, 2]));
+  const [, method] = await read(2);
+  if (method === 2)
+    socket.write(Buffer.from([1, ...[proxy.username, proxy.password].map(decodeURIComponent).flatMap(counted)]));
+  if (method !== 0 && (method !== 2 || (await read(2))[1] !== 0)) throw failed('rejected the login');
+  socket.write(Buffer.from([5, 1, 0, 3, ...counted(hostnameOf(target)), portOf(target) >> 8, portOf(target) & 255]));
+  const [, status, , kind, first = 0] = await read(5);
+  if (status !== 0) throw failed(`cannot connect to ${target.host} (SOCKS status ${status})`);
+  await read((kind === 1 ? 3 : kind === 4 ? 15 : first) + 2);
+}
+
+/**
+ * Opens a TCP connection to a URL's host, as the host's own programs would: by its resolver, and through its proxy. For
+ * an http: target, `via` names an HTTP proxy that the connection ends at, and that expects absolute URLs.
+ */
+export async function dial(
+  target: URL,
+  options: DialOptions,
+): Promise<{ readonly socket: Socket; readonly via?: URL }> {
+  const { env, signal, isTrusted, ca } = options;
+  if (!isTrusted && isHostOnly(hostnameOf(target))) throw forbidden(hostnameOf(target));
+  const proxy = proxyFor(target, env);
+  if (proxy === undefined) return { socket: await connectTo(target, signal, isTrusted ? undefined : guardedLookup) };
+  const plain = await connectTo(proxy, signal);
+  const socket = proxy.protocol === 'https:' ? await secure(plain, proxy, signal, { ca }) : plain;
+  const isSocks = proxy.protocol.startsWith('socks');
+  if (!isSocks && target.protocol === 'http:') return { socket, via: proxy };
+  try {
+    await (isSocks ? tunnelBySocks : tunnelByHttp)(socket, proxy, target, signal);
+    return { socket };
+  } catch (err) {
+    socket.destroy();
+    throw err;
+  }
+}
+
+/** Passes bytes both ways. When one side closes, the other closes after it has sent what it still holds. */
+export function splice(first: Duplex, second: Duplex): void {
+  for (const [from, to] of [
+    [first, second],
+    [second, first],
+  ] as const) {
+    const close = (): void => void to.end(() => to.destroy());
+    from.on('error', () => undefined).once('close', close);
+    if (from.destroyed) close();
+    else from.pipe(to);
+  }
+}
