@@ -30,7 +30,7 @@ export async function podPullCredentials(
   pod: Pod,
   image: string,
   objects: Pick<ClusterObjects, 'secret'>,
-  events?: Pick<PodEvents, 'containerWaits'>,
+  events: Pick<PodEvents, 'containerWaits'>,
 ): Promise<readonly PullCredential[]> {
   const names = (pod.spec.imagePullSecrets ?? []).flatMap(({ name }) =>
     name === undefined || name === '' ? [] : [name],
@@ -41,7 +41,7 @@ export async function podPullCredentials(
   const missing = names.filter((_, at) => found[at] === undefined).join(', ');
   if (missing !== '') {
     const message = `Unable to retrieve some image pull secrets (${missing}); attempting to pull the image may not succeed.`;
-    events?.containerWaits(pod, '', 'Warning', 'FailedToRetrieveImagePullSecret', message);
+    events.containerWaits(pod, '', 'Warning', 'FailedToRetrieveImagePullSecret', message);
   }
   return pullCredentials(
     image,

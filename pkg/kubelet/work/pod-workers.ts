@@ -336,7 +336,7 @@ export class PodWorkers implements Runnable, TriggerReceiver {
         volumes: ready,
         facts: node.facts,
         podFolder: volumes.podFolder(uid),
-        pullSecrets: async (image) => podPullCredentials(pod, image, this.#deps.objects),
+        pullSecrets: async (image) => podPullCredentials(pod, image, this.#deps.objects, events),
         restartCount: (name) => this.#reporter.knownRestarts(record, name),
         signal: record.ending.signal,
       },
