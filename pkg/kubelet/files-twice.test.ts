@@ -162,3 +162,11 @@ everythingTwice('the packet rules that other programs expect of a kubelet', {
   outcome: (tables) => tables.text().split('\n').sort(),
   changes: { 'rules of their own': (tables) => iptables(tables, '-t filter -I INPUT -s 10.8.0.0/24 -j ACCEPT') },
 });
+
+test('an empty serving certificate is replaced', async () => {
+  const folder = mkdtempSync(path.join(tmpdir(), 'pki-'));
+  for (const name of ['kubelet.crt', 'kubelet.key']) writeFileSync(path.join(folder, name), '');
+  await selfSignedPair(folder, 'w1', ['192.168.1.101'], new VirtualClock(nowMs));
+  expect(certificateOf(folder).subjectAltName).toContain('w1');
+  end(folder);
+});

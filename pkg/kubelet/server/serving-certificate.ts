@@ -1,5 +1,5 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import type { Clock } from '../../base/clock.ts';
 import { replaceFileSync } from '../../base/replace-file.ts';
@@ -27,7 +27,8 @@ export async function selfSignedPair(
 ): Promise<ServingPair> {
   const certFile = path.join(certDir, 'kubelet.crt');
   const keyFile = path.join(certDir, 'kubelet.key');
-  if (existsSync(certFile) && existsSync(keyFile)) {
+  // Earlier kubelets did not sync them, so a power loss could leave them empty.
+  if ([certFile, keyFile].every((file) => (statSync(file, { throwIfNoEntry: false })?.size ?? 0) > 0)) {
     const found = { cert: readFileSync(certFile, 'utf8'), key: readFileSync(keyFile, 'utf8') };
     const first = new X509Certificate(found.cert);
     const isOwn = ownIssuer.test(first.issuer);

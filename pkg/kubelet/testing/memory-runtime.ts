@@ -74,6 +74,8 @@ export class MemoryRuntime implements ContainerRuntime {
   /** Simulates an unreachable runtime. */
   isAway = false;
   #serial = 0;
+  /** Asked at each call: whether it fails without any effect. */
+  fails: (name: keyof ContainerRuntime) => boolean = () => false;
   constructor(clock: Clock) {
     this.#clock = clock;
   }
@@ -127,7 +129,7 @@ export class MemoryRuntime implements ContainerRuntime {
   async #call<T>(name: keyof ContainerRuntime, work: () => T): Promise<T> {
     this.#calls.set(name, (this.#calls.get(name) ?? 0) + 1);
     await Promise.resolve();
-    if (this.isAway) throw new CriError('unavailable', 'connection refused');
+    if (this.isAway || this.fails(name)) throw new CriError('unavailable', 'connection refused');
     return work();
   }
   #refuse(name: keyof ContainerRuntime): Promise<never> {
