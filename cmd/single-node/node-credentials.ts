@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import type { ApiClient } from '../../pkg/client/api-client.ts';
 import { hasCode } from '../../pkg/client/client-error.ts';
 import type { Identity } from '../../pkg/embedded/identity.ts';
+import { nodeNetworkRules } from '../../pkg/kubeadm/cluster/node-daemons.ts';
 import { places } from '../../pkg/kubeadm/config/places.ts';
 import { NodeFiles } from '../../pkg/kubeadm/node/files.ts';
 
@@ -14,11 +15,6 @@ const files: NodeKubeconfigs = {
   'node-network': '/etc/kubernetes/node-network.conf',
 };
 const networkUser = 'system:node-network';
-const nodeNetworkRules = [
-  { apiGroups: [''], resources: ['nodes', 'pods', 'namespaces'], verbs: ['get', 'list', 'watch'] },
-  { apiGroups: [''], resources: ['nodes/status'], verbs: ['patch'] },
-  { apiGroups: ['networking.k8s.io'], resources: ['networkpolicies'], verbs: ['get', 'list', 'watch'] },
-];
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
 /**

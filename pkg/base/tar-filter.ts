@@ -191,6 +191,10 @@ class Shortcuts {
   }
 }
 
+/** The character device 0:0, by which an overlay marks a deleted file. It cannot be opened. */
+const isWhiteout = ({ type, block }: Entry): boolean =>
+  type === '3' && block.subarray(329, 345).every((byte) => [0, 0x20, 0x30].includes(byte));
+
 function componentsOf(name: string, strip: number): readonly string[] {
   const parts = name.split('/').filter((part) => part !== '' && part !== '.');
   if (name.startsWith('/') || parts.includes('..') || parts[strip]?.startsWith(shortcutPrefix) === true)
@@ -217,7 +221,7 @@ export async function* filterTar(source: AsyncIterable<Buffer>, rules: TarRules 
     const targetDepth = links.depthIn(target);
     if (links.depthIn(parts) > 0 || (targetDepth > 0 && targetDepth < target.length))
       throw new TarError(`its entry ${shown(name)} lies behind a symbolic link`);
-    const isPlain = type === '0' || type === '5';
+    const isPlain = type === '0' || type === '5' || isWhiteout(entry);
     if (parts.length === 0 || (!isPlain && mustBePlain?.(parts.join('/')) === true))
       throw new TarError(`its entry ${shown(name)} is a link or a device, where only a file or directory may be`);
     // A hard link to a symbolic link is one too.

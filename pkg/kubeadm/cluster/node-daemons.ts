@@ -122,6 +122,12 @@ export function kubeProxyObjects(node: ControlPlaneNode, given: JsonObject = {})
   });
 }
 
+export const nodeNetworkRules: readonly JsonObject[] = [
+  { apiGroups: [''], resources: ['nodes', 'pods', 'namespaces'], verbs: ['get', 'list', 'watch'] },
+  { apiGroups: [''], resources: ['nodes/status'], verbs: ['patch'] },
+  { apiGroups: ['networking.k8s.io'], resources: ['networkpolicies'], verbs: ['get', 'list', 'watch'] },
+];
+
 /** The pod network: what a user of upstream's kubeadm applies by hand. On every node, tolerating every taint. */
 export function nodeNetworkObjects(node: ControlPlaneNode): readonly JsonObject[] {
   return daemon({
@@ -137,11 +143,7 @@ export function nodeNetworkObjects(node: ControlPlaneNode): readonly JsonObject[
       '--cni-conf-dir=/etc/cni/net.d',
     ],
     config: { 'kubeconfig.conf': podKubeconfig(node) },
-    rules: [
-      { apiGroups: [''], resources: ['nodes', 'pods', 'namespaces'], verbs: ['get', 'list', 'watch'] },
-      { apiGroups: [''], resources: ['nodes/status'], verbs: ['patch'] },
-      { apiGroups: ['networking.k8s.io'], resources: ['networkpolicies'], verbs: ['get', 'list', 'watch'] },
-    ],
+    rules: nodeNetworkRules,
     hostPaths: [
       ['cni', '/etc/cni/net.d', false, 'DirectoryOrCreate'],
       ['boot', '/run/coxswain', false, 'DirectoryOrCreate'],

@@ -5,6 +5,7 @@ import { shellWord } from '../../base/program-shell.ts';
 import { containerdConfig } from '../containerd-config.ts';
 import { keepalivedConfig } from '../keepalived-config.ts';
 import { rootlessKubeletFlags } from '../rootless-kubelet.ts';
+import { rejectHostLinks } from '../saved/host-written.ts';
 import { isControlPlane, type MachineSpec } from '../topology.ts';
 import { isRoot } from './user-namespace.ts';
 
@@ -81,6 +82,7 @@ async function keepPods(kubeletConfig: string): Promise<void> {
  */
 export async function prepareBoot(disk: string, machine: MachineSpec, options: BootOptions): Promise<void> {
   const { scripts, sharedAddress, runtime, criSocket } = options;
+  await rejectHostLinks(disk);
   const shares = sharedAddress !== undefined && isControlPlane(machine);
   const settings: Readonly<Record<string, string | false>> = {
     'containerd/config.toml': criSocket === undefined && runtimeConfig(options),

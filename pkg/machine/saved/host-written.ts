@@ -1,22 +1,47 @@
+import { walkTree } from '../../base/file-tree.ts';
+import { MachineError } from '../machine.ts';
+
 /**
  * Paths in a node's directory that the host creates, replaces, removes, reads or mounts by name, from outside the node.
- * A link there would lead to the host's own files. Add to this list when a driver starts to use another path.
+ * A link there would lead to the host's own files. Add to this list when a driver starts to use another path; the parent
+ * of each path must match too.
  */
 const usedByHost: readonly RegExp[] = [
   /^[^/]*$/,
   /^(etc|cni)\/[^/]+$/,
-  /^etc\/(ssl\/private|NetworkManager\/system-connections)$/,
-  /^etc\/work\//,
   /^disk(\/[^/]+){1,2}$/,
+  /^disk\/%\/upper\/(dev|etc|mnt|proc|run|srv|sys|var(\/(lib|log))?|opt(\/cni(\/bin)?)?)$/,
   /^etc\/upper\/(containerd|keepalived|docker|coxswain)(\/|$)/,
-  /^etc\/upper\/kubernetes(\/(lab-)?admin\.conf)?$/,
-  /^var-lib\/(containerd|docker)(\/|$|\.images$)/,
-  /^var-lib\/(cni|root|kubelet(\/(config\.yaml|saved-at))?)$/,
+  /^etc\/upper\/(kubernetes(\/(lab-)?admin\.conf)?|ssl(\/certs)?)$/,
+  /^var-lib\/((containerd|docker)(\.images)?|cni|root|kubelet(\/(config\.yaml|saved-at))?)$/,
   /^var-log\/pods$/,
 ];
+/** A save leaves the runtime's data out, and a later save reads images from it. */
+const runtimeData = /^var-lib\/(containerd|docker)\//;
 
 /** Whether the host uses this path below `lab/nodes`, so that a saved cluster may only have a file or directory there. */
 export function isUsedByHost(path: string): boolean {
   const inNode = path.split('/').slice(1).join('/');
-  return usedByHost.some((pattern) => pattern.test(inNode));
+  return runtimeData.test(inNode) || usedByHost.some((pattern) => pattern.test(inNode));
+}
+
+/** Throws if a stopped node has a symbolic link where the host is about to write. A pod with a hostPath can make one. */
+export async function rejectHostLinks(disk: string): Promise<void> {
+  await walkTree(disk, {
+    enter: ({ stats, path }) => {
+      const file = path().toString();
+      const inNode = file.slice(disk.length + 1);
+      if (!usedByHost.some((pattern) => pattern.test(inNode))) return false;
+      if (stats.isSymbolicLink())
+        throw new MachineError(
+          'boot-failed',
+          `${file} is a symbolic link, and the host does not write through one`,
+          'replace it by a file or directory',
+        );
+      // An ordinary user can neither read nor write an overlay's work directory, or a private one of a subordinate ID.
+      const isOpen =
+        process.getuid?.() === 0 || (stats.mode & (stats.uid === process.getuid?.() ? 0o400 : 0o004)) !== 0;
+      return isOpen && /^($|etc|cni|disk|var-log$|var-lib(\/kubelet)?$)/.test(inNode);
+    },
+  });
 }

@@ -8,6 +8,7 @@ import { latin1File, makeDeepTree } from '../../base/testing/odd-files.ts';
 import { copyFolder } from '../../kubelet/volumes/copy-folder.ts';
 import { Progress } from '../progress.ts';
 import { namingFullDisk } from './disk-full.ts';
+import { rejectHostLinks } from './host-written.ts';
 import type { Manifest } from './manifest.ts';
 import { openCluster, readManifest } from './open-cluster.ts';
 import { packCopy } from './save-cluster.ts';
@@ -72,6 +73,7 @@ test('a save and a volume copy keep odd names, deep trees, links and sparse file
   const expected = await contentOf(volume);
   await save();
   const opened = await open();
+  await rejectHostLinks(opened);
   expect(await contentOf(path.join(opened, 'mnt/volume'))).toEqual(expected);
   expect(fs.readdirSync(path.dirname(opened))).toEqual(['m-k8s']);
   await copyFolder(volume, path.join(work, 'clone'), new AbortController().signal);
@@ -80,10 +82,17 @@ test('a save and a volume copy keep odd names, deep trees, links and sparse file
 
 test.each([
   ...['services', 'notice', 'var-lib', 'etc/upper', 'etc/upper/containerd/certs.d', 'disk/%/work'],
-  ...['var-lib/containerd.images', 'var-lib/kubelet/config.yaml', 'var-log/pods'],
+  ...[
+    'var-lib/containerd.images',
+    'var-lib/kubelet/config.yaml',
+    'var-log/pods',
+    'etc/upper/ssl/certs',
+    'disk/%/upper/opt/cni',
+  ],
 ])('rejects a link at %s, where the host writes, and leaves no disks', async (name) => {
   fs.mkdirSync(path.dirname(path.join(node, name)), { recursive: true });
   fs.symlinkSync(work, path.join(node, name));
+  await expect(rejectHostLinks(node)).rejects.toThrow(`${name} is a symbolic link`);
   await save();
   await expect(open()).rejects.toMatchObject({ code: 'bad-file', message: expect.stringContaining(name) as string });
   expect(fs.readdirSync(path.join(work, 'state/lab'))).toEqual(['host-port']);
