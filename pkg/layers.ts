@@ -280,7 +280,7 @@ export const rooms: Readonly<Record<string, Room>> = {
   },
   ...kubeadm,
   'pkg/kubeadm': { layer: 3, uses: Object.keys(kubeadm) },
-  'pkg/machine': { layer: 3, uses: ['pkg/base', 'pkg/api', 'pkg/client', 'pkg/cri'] },
+  'pkg/machine': { layer: 3, uses: ['pkg/base', 'pkg/api', 'pkg/client', 'pkg/cri', 'pkg/pki'] },
   'pkg/page/files': { layer: 1, uses: [] },
   'pkg/page/proxy': { layer: 3, uses: ['pkg/base', 'pkg/api', 'pkg/client', 'pkg/pki', 'pkg/page/files'] },
   'pkg/page/history': { layer: 2, pure: true, uses: ['pkg/base', 'pkg/client'] },

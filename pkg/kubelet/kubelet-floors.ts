@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { savedAtFile } from '../api/restored-node.ts';
+import { savedAtFile } from '../base/restored-node.ts';
 import { isNotFound } from '../base/errors.ts';
 import { PodCgroups } from './cgroups/pod-cgroups.ts';
 import { assertUsableCgroups, assertUsableSwap } from './cgroups/usable-cgroups.ts';

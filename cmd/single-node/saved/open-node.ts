@@ -3,7 +3,7 @@ import path from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import type { Readable } from 'node:stream';
 import { claimFoldersRoot } from '../../../pkg/api/claim-folders.ts';
-import { savedAtFile } from '../../../pkg/api/restored-node.ts';
+import { savedAtFile } from '../../../pkg/base/restored-node.ts';
 import type { Clock } from '../../../pkg/base/clock.ts';
 import { extractTar } from '../../../pkg/base/extract-tar.ts';
 import { removeTree } from '../../../pkg/base/file-tree.ts';

@@ -6,7 +6,7 @@ import { tarCreateFlags, tarEnvironment } from '../../../pkg/base/extract-tar.ts
 import type { Snapshot } from '../../../pkg/embedded/control-plane.ts';
 import { exists } from '../../../pkg/kubelet/contracts/folder-entries.ts';
 import type { KeyPair } from '../../../pkg/pki/certificates.ts';
-import { memberOf, type NewMember } from '../../../pkg/machine/saved/archive.ts';
+import { bufferMember, type NewMember } from '../../../pkg/machine/saved/archive.ts';
 import { savedFormat, savedVersion, type SavedManifest, type SavedPart } from '../../../pkg/machine/saved/node-file.ts';
 import type { ImageIndex } from '../image-index.ts';
 import { ObjectPacker } from './packed-objects.ts';
@@ -129,11 +129,11 @@ export async function stateMembers(
   };
   return [
     manifestMember(manifest),
-    memberOf('objects.json.gz', ...objects),
-    memberOf('keys.json', Buffer.from(JSON.stringify(keys))),
+    bufferMember('objects.json.gz', ...objects),
+    bufferMember('keys.json', Buffer.from(JSON.stringify(keys))),
   ];
 }
 
 export function manifestMember(manifest: SavedManifest): NewMember {
-  return memberOf('manifest.json', Buffer.from(`${JSON.stringify(manifest, undefined, 2)}\n`));
+  return bufferMember('manifest.json', Buffer.from(`${JSON.stringify(manifest, undefined, 2)}\n`));
 }

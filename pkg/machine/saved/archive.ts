@@ -90,7 +90,7 @@ export interface NewMember {
   readonly content: () => Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
 }
 
-export function memberOf(name: string, ...chunks: readonly Uint8Array[]): NewMember {
+export function bufferMember(name: string, ...chunks: readonly Uint8Array[]): NewMember {
   return { name, bytes: chunks.reduce((sum, { length }) => sum + length, 0), content: () => chunks };
 }
 

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { createReadStream, existsSync } from 'node:fs';
 import { mkdir, readFile, rename, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { savedAtFile } from '../../api/restored-node.ts';
+import { savedAtFile } from '../../base/restored-node.ts';
 import { errorCode, errorMessage, isNotFound } from '../../base/errors.ts';
 import { extractTar, outputOf } from '../../base/extract-tar.ts';
 import { replaceFile } from '../../base/replace-file.ts';
