@@ -1,5 +1,5 @@
 /** Writes a static site into dist/site: the page, with a cluster in a worker of the visitor's browser. */
-import { readFileSync, readdirSync, rmSync } from 'node:fs';
+import { readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { writeSite } from './write-site.ts';
 
@@ -26,6 +26,8 @@ async function buildSite(): Promise<void> {
   rmSync(site, { recursive: true, force: true });
   await writeSite(site);
   const names = readdirSync(site);
+  const { thirdPartyNotices } = await import('./notices.mjs');
+  writeFileSync(`${site}/THIRD-PARTY-NOTICES.txt`, thirdPartyNotices());
   const page = ['index.html', 'page.css', ...withImports('page.js')];
   const cluster = names.filter((name) => name.startsWith('cluster-'));
   const later = names.filter((name) => !page.includes(name) && !cluster.includes(name));

@@ -2,7 +2,7 @@
 # shell.sh ROOT NAME   Opens a shell on a machine of the lab, with its kubeconfig if it has one.
 set -euo pipefail
 here=$(dirname "$(readlink -f "$0")"); . "$here/cgroups.sh"
-lab=$(lab_pid "$1") && node=$(node_pid "$1" "$2") || { echo "no machine $2 is up; run \"make up\" (machines: $(ls "$1/nodes" 2>/dev/null | xargs))" >&2; exit 1; }
+lab=$(lab_pid "$1") && node=$(node_pid "$1" "$2") || { echo "no machine $2 is up; run \"make up\" (machines: $(cd "$1/nodes" 2>/dev/null && echo *))" >&2; exit 1; }
 # Of this machine's environment only what concerns the terminal.
 own=(HOME=/var/lib/root "PATH=$(readlink -f "$1/../bin"):$PATH")
 for name in TERM TZ LANG LC_ALL; do [ -z "${!name:-}" ] || own+=("$name=${!name}"); done
