@@ -69,8 +69,7 @@ export const byHttp: Ask = async (server, { service, method, request }, token) =
       body: JSON.stringify(encodeJson(methodTypes(service, method).request, request)),
       signal: over.signal,
     });
-    for await (const chunk of response.body as unknown as AsyncIterable<Uint8Array>)
-      return Buffer.from(chunk).toString();
+    for await (const chunk of response.body as AsyncIterable<Uint8Array>) return Buffer.from(chunk).toString();
     return '';
   } catch (cause) {
     return `Deadline: ${String(cause)}`;

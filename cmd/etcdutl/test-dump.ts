@@ -88,7 +88,7 @@ async function history(port: number, from: number, to: number): Promise<string[]
     credentials.createInsecure(),
     { 'grpc.max_receive_message_length': -1 },
   );
-  const stream = (client.Watch as unknown as WatchMethod).call(client);
+  const stream = (client.Watch as WatchMethod).call(client);
   try {
     return await new Promise((resolve, reject) => {
       const events: string[] = [];

@@ -54,7 +54,7 @@ const readers: Readonly<Record<string, (args: JsonObject, path: string) => Argum
   NodeAffinity: ({ addedAffinity, ...others }, path) => {
     refuseOthers(others, path);
     if (!isJsonObject(addedAffinity)) return {};
-    const affinity = addedAffinity as unknown as NodeAffinity;
+    const affinity = addedAffinity as NodeAffinity;
     const [error] = nodeAffinityErrors(affinity, `${path}.addedAffinity`);
     if (error !== undefined) throw configError(error.field, error.message);
     return { addedAffinity: affinity };

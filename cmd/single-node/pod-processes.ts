@@ -25,7 +25,7 @@ export function podGroups(state: Snapshot): ReadonlyMap<string, string> {
   const pods = [...state.values()].find(({ resource }) => resource.name === 'pods');
   return new Map(
     [...(pods?.items.values() ?? [])].map(({ object }) => {
-      const pod = object as unknown as Pod;
+      const pod = object as Pod;
       const uid = pod.metadata.uid ?? '';
       return [uid, podCgroupName(qosClass(pod), uid)];
     }),

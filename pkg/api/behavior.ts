@@ -40,49 +40,45 @@ export interface TableRow {
  * The rules of one kind beyond its schema. Pure: objects in, new objects out; an argument is never mutated. The API
  * server calls them in the order that createObject (pkg/apiserver/objects/creation.ts) states.
  * ObjectMeta (names, labels, owner references, managed fields ...) is validated by the registry with pkg/api/meta, not
- * here.
+ * here. `T` is the kind's type: every function but `defaults` gets an object that is decoded and has its defaults.
  */
-export interface KindBehavior {
+export interface KindBehavior<T extends JsonObject = JsonObject> {
   /**
    * Sets the defaults that are not `default` rows of the schema. The object is already pruned and has the schema's
    * defaults.
    */
   readonly defaults?: (object: JsonObject) => JsonObject;
   /** Removes what a client may not set (status) and sets the generation. */
-  readonly prepareForCreate?: (object: JsonObject) => JsonObject;
+  readonly prepareForCreate?: (object: T) => JsonObject;
   /**
    * Adds the defaults that a new object gets only after validation: upstream sets defaults again when it reads the
    * object back from the store.
    */
-  readonly whenStored?: (object: JsonObject) => JsonObject;
-  readonly prepareForUpdate?: (object: JsonObject, old: JsonObject) => JsonObject;
-  readonly prepareForStatusUpdate?: (object: JsonObject, old: JsonObject) => JsonObject;
-  readonly validate?: (object: JsonObject) => readonly FieldError[];
-  readonly validateUpdate?: (object: JsonObject, old: JsonObject) => readonly FieldError[];
-  readonly validateStatusUpdate?: (object: JsonObject, old: JsonObject) => readonly FieldError[];
+  readonly whenStored?: (object: T) => JsonObject;
+  readonly prepareForUpdate?: (object: T, old: T) => JsonObject;
+  readonly prepareForStatusUpdate?: (object: T, old: T) => JsonObject;
+  readonly validate?: (object: T) => readonly FieldError[];
+  readonly validateUpdate?: (object: T, old: T) => readonly FieldError[];
+  readonly validateStatusUpdate?: (object: T, old: T) => readonly FieldError[];
   /**
    * For kinds whose validation can take long: does what `validate`, `validateUpdate` or `validateStatusUpdate` does, and
    * can pause. The API server calls it in their place.
    */
-  readonly validateInSteps?: (
-    object: JsonObject,
-    old: JsonObject | undefined,
-    part: 'object' | 'status',
-  ) => Steps<readonly FieldError[]>;
+  readonly validateInSteps?: (object: T, old: T | undefined, part: 'object' | 'status') => Steps<readonly FieldError[]>;
   /** Returns the texts of Warning headers. */
-  readonly warnings?: (object: JsonObject, old?: JsonObject) => readonly string[];
+  readonly warnings?: (object: T, old?: T) => readonly string[];
   /** Like `warnings`, for writes to a subresource; most kinds have none. */
-  readonly statusWarnings?: (object: JsonObject, old: JsonObject) => readonly string[];
+  readonly statusWarnings?: (object: T, old: T) => readonly string[];
   /** When absent: Name and Age, or Name and Created At for kinds without columns of their own. */
   readonly columns?: readonly TableColumn[];
-  readonly row?: (object: JsonObject, nowMs: number) => TableRow;
+  readonly row?: (object: T, nowMs: number) => TableRow;
   /** Sorts the rows of a whole list. When absent, the rows keep the order of the list. */
-  readonly compareRows?: (a: JsonObject, b: JsonObject) => number;
+  readonly compareRows?: (a: T, b: T) => number;
   /**
    * Returns this object's values of the field labels that selectors may name beyond metadata.name and
    * metadata.namespace.
    */
-  readonly selectableFields?: (object: JsonObject) => Readonly<Record<string, string>>;
+  readonly selectableFields?: (object: T) => Readonly<Record<string, string>>;
   /** True when PUT to an absent name creates the object. */
   readonly allowCreateOnUpdate?: boolean;
   /** True when PUT without a resourceVersion overwrites the object. */
@@ -93,9 +89,17 @@ export interface KindBehavior {
    * Returns the seconds that an object stays after a DELETE that names none; undefined when this kind is always deleted
    * at once, whatever the request names.
    */
-  readonly gracePeriodSeconds?: (object: JsonObject) => number | bigint | undefined;
+  readonly gracePeriodSeconds?: (object: T) => number | bigint | undefined;
   /** The propagation policy of a DELETE that names none. */
   readonly defaultPropagation?: 'Background' | 'Orphan' | 'Foreground';
+}
+
+/**
+ * Declares the behavior of the kind `T`. This is the one place where an object is assumed to have its kind's type: the API
+ * server calls a behavior only with objects that it has decoded by that kind's schema.
+ */
+export function behaviorFor<T extends JsonObject>(behavior: KindBehavior<T>): KindBehavior {
+  return behavior as KindBehavior;
 }
 
 /** Returns the value at a path; undefined when any step is absent. */

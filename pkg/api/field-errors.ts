@@ -157,10 +157,10 @@ export function formatFieldErrors(errors: readonly FieldError[]): string {
  * Leaves out the errors of a validator in matching fields for values that the old object has, too: they were valid once,
  * and the object could not be changed at all.
  */
-export function toleratingOld(
-  validate: (object: JsonObject, old: JsonObject) => readonly FieldError[],
+export function toleratingOld<T extends JsonObject>(
+  validate: (object: T, old: T) => readonly FieldError[],
   fields: RegExp,
-): (object: JsonObject, old: JsonObject) => readonly FieldError[] {
+): (object: T, old: T) => readonly FieldError[] {
   return (object, old) => {
     const errors = validate(object, old);
     if (!errors.some(({ field }) => fields.test(field))) return errors;

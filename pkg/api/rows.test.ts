@@ -26,8 +26,10 @@ describe('the state of a pod whose first container has completed', () => {
     ['one failed and another runs', [completed, ended('b', 1, 'Error'), running], [], 'Error'],
   ])('%s', (_, containerStatuses, conditions, word) => {
     expect(
-      podRow({ metadata, spec: { containers: [] }, status: { phase: 'Running', containerStatuses, conditions } }, 0)
-        .cells[2],
+      podRow(
+        { metadata, spec: { containers: [] }, status: { phase: 'Running', containerStatuses, conditions } } as never,
+        0,
+      ).cells[2],
     ).toBe(word);
   });
 });

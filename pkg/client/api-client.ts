@@ -183,7 +183,7 @@ export class ApiClient {
 
   /** Creates the object in the namespace of its metadata. */
   async create<T extends ApiObject>(resource: Resource<T>, object: NewObject<T>, options?: RequestOptions): Promise<T> {
-    const { metadata } = object as unknown as ApiObject;
+    const { metadata } = object as ApiObject;
     return (await this.#json({
       method: 'POST',
       path: collectionPath(resource, requireNamespace(resource, metadata.namespace)),

@@ -116,7 +116,7 @@ export async function readOrUndefined<T>(request: Promise<T>): Promise<T | undef
 function parseStatus(body: string): Status | undefined {
   if (!body.startsWith('{')) return undefined;
   try {
-    const value = readJson(body) as unknown as Status;
+    const value = readJson(body) as Status;
     return value.kind === 'Status' ? value : undefined;
   } catch {
     return undefined;

@@ -93,7 +93,7 @@ export class Stats {
   /** One reading; without `one-shot`, Docker waits a second for a second one. */
   async #read(id: string): Promise<EngineStats | undefined> {
     const stats = await ifFound(this.#docker.getContainer(id).stats({ stream: false, 'one-shot': true }));
-    return stats as unknown as EngineStats | undefined;
+    return stats as EngineStats | undefined;
   }
 
   #layerSizes(): Promise<ReadonlyMap<string, number>> {

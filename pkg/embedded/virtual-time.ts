@@ -75,9 +75,9 @@ const nextMinute = (nowMs: number): number => nowMs - ((nowMs - afterDueMs) % mi
 /** When the first CronJob or Job that is due has begun or ended, or the end of the longest idle step. */
 function nextDue(nowMs: number, snapshot: MemorySnapshot): number {
   const found = [...snapshot.values()].find(({ resource }) => resource.name === 'cronjobs.batch');
-  const times = [...(found?.items.values() ?? [])].map(({ object }) => dueAt(object as unknown as CronJob, nowMs));
+  const times = [...(found?.items.values() ?? [])].map(({ object }) => dueAt(object as CronJob, nowMs));
   const jobs = [...snapshot.values()].find(({ resource }) => resource.name === 'jobs.batch');
-  const ends = [...(jobs?.items.values() ?? [])].map(({ object }) => jobDueAt(object as unknown as Job));
+  const ends = [...(jobs?.items.values() ?? [])].map(({ object }) => jobDueAt(object as Job));
   return Math.min(nowMs + idleStepMaxMs, Math.min(...times, ...ends) + afterDueMs);
 }
 

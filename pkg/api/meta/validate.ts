@@ -53,7 +53,7 @@ export interface MetaScope {
 
 /** Validates the metadata of a new object, after a generated name was set. */
 export function validateObjectMeta(object: JsonObject, scope: MetaScope): readonly FieldError[] {
-  const metadata = metadataOf(object) as unknown as ObjectMeta;
+  const metadata = metadataOf(object) as ObjectMeta;
   const generation = metadata.generation ?? 0;
   return [
     ...nameErrors(metadata, scope),
@@ -165,7 +165,7 @@ const standardFinalizers = new Set(['kubernetes', 'orphan', 'foregroundDeletion'
  * not.
  */
 export function unqualifiedFinalizerErrors(object: JsonObject): readonly FieldError[] {
-  return ((metadataOf(object) as unknown as ObjectMeta).finalizers ?? []).flatMap((finalizer, index) =>
+  return ((metadataOf(object) as ObjectMeta).finalizers ?? []).flatMap((finalizer, index) =>
     finalizer.includes('/') || standardFinalizers.has(finalizer)
       ? []
       : [
@@ -203,7 +203,7 @@ export function validateObjectMetaUpdate(object: JsonObject, old: JsonObject): r
     errors.push(invalid('metadata.resourceVersion', 0, 'must be specified for an update'));
   for (const name of frozenFields)
     errors.push(...immutable(`metadata.${name}`, metadata[name] ?? emptyValues.get(name), before[name]));
-  errors.push(...bodyErrors(metadata as unknown as ObjectMeta));
+  errors.push(...bodyErrors(metadata as ObjectMeta));
   return errors;
 }
 

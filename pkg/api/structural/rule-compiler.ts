@@ -59,7 +59,7 @@ function* compileRules(schema: JsonObject, isResource: boolean): Steps<NodeRules
   const sources = jsonObjects(schema['x-kubernetes-validations']);
   if (sources.length === 0) return undefined;
   // The compiler of pkg/cel reads the keywords of the apiextensions schema directly.
-  const typed = schemaTypeOf(schema as unknown as CelSchema, isResource, isResource ? 'selfType' : 'object');
+  const typed = schemaTypeOf(schema as CelSchema, isResource, isResource ? 'selfType' : 'object');
   if (typed === undefined)
     return {
       fault:

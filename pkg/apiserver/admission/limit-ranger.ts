@@ -49,7 +49,7 @@ export class LimitRanger implements AdmissionPlugin {
 
   async #ranges(namespace: string): Promise<readonly LimitRange[]> {
     const { items } = await this.#deps.storage.list(storedAt('', 'limitranges'), { namespace, match: 'any' });
-    return items.map((item) => item.object as unknown as LimitRange);
+    return items.map((item) => item.object as LimitRange);
   }
 }
 

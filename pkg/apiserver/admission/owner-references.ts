@@ -15,7 +15,7 @@ interface Owned {
 }
 
 function ownersOf(object: JsonObject | undefined): readonly OwnerReference[] {
-  return jsonObjects(at(object, 'metadata', 'ownerReferences')) as unknown as readonly OwnerReference[];
+  return jsonObjects(at(object, 'metadata', 'ownerReferences')) as readonly OwnerReference[];
 }
 
 /**

@@ -39,11 +39,11 @@ export function forResource(
 
 /** Pods are plain JSON objects with the shape of the generated types. */
 export function podOf(object: JsonObject): Pod {
-  return object as unknown as Pod;
+  return object as Pod;
 }
 
 export function objectOf(pod: Pod): JsonObject {
-  return pod as unknown as JsonObject;
+  return pod;
 }
 
 /** Returns a single text unchanged, and several in brackets, as Go prints an aggregate error. */

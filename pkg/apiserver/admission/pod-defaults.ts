@@ -108,7 +108,7 @@ export const taintNodesByCondition: AdmissionPlugin = {
   name: 'TaintNodesByCondition',
   handles: forResource(['CREATE'], '', 'nodes'),
   mutate: ({ object }): Promise<JsonObject> => {
-    const node = object as unknown as Node;
+    const node = object as Node;
     const taints = node.spec?.taints ?? [];
     if (taints.some((taint) => taint.key === notReadyTaint.key && taint.effect === notReadyTaint.effect))
       return Promise.resolve(object);

@@ -108,7 +108,7 @@ function parseTolerations(text: string): readonly Toleration[] {
   }
   if (!Array.isArray(value) || !value.every(isJsonObject))
     throw serverError('json: cannot unmarshal value into Go value of type []v1.Toleration');
-  return value as unknown as readonly Toleration[];
+  return value as readonly Toleration[];
 }
 
 /**

@@ -57,7 +57,7 @@ export class ResourceQuotaPlugin implements AdmissionPlugin {
         object,
         this.#limited,
         items.map((item) => ({
-          quota: item.object as unknown as ResourceQuota,
+          quota: item.object as ResourceQuota,
           hard: Object.keys(hardOf(item.object)),
         })),
       );
@@ -68,7 +68,7 @@ export class ResourceQuotaPlugin implements AdmissionPlugin {
     const growth = old === undefined ? usage : increaseOf(usage, quotaUsageOf(group, resource, old, context));
     const charges: Charge[] = [];
     for (const { key, object: cached } of items) {
-      const quota = cached as unknown as ResourceQuota;
+      const quota = cached as ResourceQuota;
       const names = Object.keys(hardOf(cached)).filter((name) => canUse(group, resource, name));
       if (names.length === 0 || !inScope(quota, group, resource, object)) continue;
       checkRequiredResources(attributes, cached, names);
@@ -123,7 +123,7 @@ export class ResourceQuotaPlugin implements AdmissionPlugin {
       storage.list(storedAt('', 'pods'), { namespace, match: 'any' }),
     ]);
     return {
-      classes: classes.items.map(({ object }) => object as unknown as DeviceClass),
+      classes: classes.items.map(({ object }) => object as DeviceClass),
       pods: pods.items.map(({ object }) => podOf(object)),
     };
   }
@@ -146,7 +146,7 @@ export class ResourceQuotaPlugin implements AdmissionPlugin {
     const then = { ...context, nowMs: this.#deps.clock.nowMs() };
     let found: ResourceList = Object.fromEntries(unknown.map((name) => [name, '0']));
     for (const item of items) {
-      if (inScope(quota as unknown as ResourceQuota, group, resource, item.object))
+      if (inScope(quota as ResourceQuota, group, resource, item.object))
         found = addUsage(found, masked(quotaUsageOf(group, resource, item.object, then), unknown));
     }
     return (current) => ({

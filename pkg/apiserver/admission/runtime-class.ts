@@ -12,7 +12,7 @@ export function runtimeClassPlugin({ storage }: Pick<ServerDeps, 'storage'>): Ad
   const find = async (name: string): Promise<RuntimeClass | undefined> => {
     for (const match of ['any', 'latest'] as const) {
       const stored = await storage.get(storedAt('node.k8s.io', 'runtimeclasses'), { namespace: '', name }, { match });
-      if (stored !== undefined) return stored.object as unknown as RuntimeClass;
+      if (stored !== undefined) return stored.object as RuntimeClass;
     }
     return undefined;
   };

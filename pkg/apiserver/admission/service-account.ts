@@ -96,7 +96,7 @@ export class ServiceAccountPlugin implements AdmissionPlugin {
     for (let tries = name === defaultAccount ? lookupTries : 1; ; tries--) {
       for (const match of ['any', 'latest'] as const) {
         const stored = await this.#deps.storage.get(resource, { namespace, name }, { match });
-        if (stored !== undefined) return stored.object as unknown as ServiceAccount;
+        if (stored !== undefined) return stored.object as ServiceAccount;
       }
       if (tries <= 1) return undefined;
       await sleep(this.#deps.clock, lookupPauseMs);

@@ -12,7 +12,7 @@ export function onResponseStart(exchange: Exchange, listener: (status: number) =
     return;
   }
   const { response, upgrade } = exchange;
-  const target = (response ?? upgrade?.socket) as unknown as Methods | undefined;
+  const target = (response ?? upgrade?.socket) as Methods | undefined;
   if (target === undefined) return;
   const all = [listener];
   exchange.startListeners = all;

@@ -102,13 +102,13 @@ export async function changeObject(target: Target, change: ObjectChange): Promis
   try {
     for (;;) {
       const written = await (change.options.dryRun ? dryRun(target, run) : store(target, run).catch(untracked));
-      const { created, remove } = attempt as unknown as Attempt;
+      const { created, remove } = attempt as Attempt;
       if (remove && !change.options.dryRun && 'stored' in written) {
         if (!(await removeExactly(target, written.stored))) continue;
         await server.hooks(resource.group, served.resource)?.afterDelete?.(written.stored.object);
       }
       await (change.options.dryRun ? reservation?.rollback() : reservation?.commit());
-      return { written: remove ? { object: (attempt as unknown as Attempt).object } : written, created };
+      return { written: remove ? { object: (attempt as Attempt).object } : written, created };
     }
   } catch (err) {
     await reservation?.rollback();

@@ -31,7 +31,7 @@ function setUp(...ranges: readonly string[]) {
     return reservation.object;
   };
   const update = async (old: JsonObject, changes: JsonObject): Promise<JsonObject> => {
-    const next = dropUnneeded({ ...old, spec: { ...(old['spec'] as JsonObject), ...changes } }, old);
+    const next = dropUnneeded({ ...old, spec: { ...(old['spec'] as JsonObject), ...changes } } as never, old as never);
     const reservation = await hooks.beforeUpdate(next, old, real);
     await reservation.commit();
     return reservation.object;

@@ -4,7 +4,7 @@ import type { Service, ServicePort, ServiceSpec } from '../../generated/types/co
 import type { JsonObject } from '../../base/json.ts';
 
 export function asService(object: JsonObject): Service {
-  return object as unknown as Service;
+  return object as Service;
 }
 
 /** Allocated addresses, in order. */

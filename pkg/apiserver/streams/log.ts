@@ -28,7 +28,7 @@ export class LogHandler implements ConnectHandler {
     const kubeletQuery = logQuery(query, name);
     const stored = await this.#deps.storage.get(storedAt('', 'pods'), { namespace, name });
     if (stored === undefined) throw notFound(resourceName('', 'pods'), name);
-    const pod = stored.object as unknown as Pod;
+    const pod = stored.object as Pod;
     const container = chooseContainer(pod, query.get('container') ?? '');
     const protocol = upgrade === undefined ? undefined : logProtocol(request as IncomingMessage);
     if ((pod.spec.nodeName ?? '') === '') {

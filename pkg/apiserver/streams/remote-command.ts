@@ -58,7 +58,7 @@ async function readPod({ attributes }: ConnectRequest, { storage }: Pick<ServerD
   const { namespace, name } = attributes;
   const stored = await storage.get(storedAt('', 'pods'), { namespace, name });
   if (stored === undefined) throw notFound(resourceName('', 'pods'), name);
-  return stored.object as unknown as Pod;
+  return stored.object as Pod;
 }
 
 function needUpgrade({ upgrade }: ConnectRequest): Upgrade {

@@ -58,9 +58,7 @@ export function ephemeralContainersSubresource(): Subresource {
         ephemeralContainers: (object['spec'] as JsonObject | undefined)?.['ephemeralContainers'],
       }),
     validate: (served, object, old) => {
-      validatePart(served, object, old, (next, before) =>
-        validateDebugged(next as unknown as Pod, before as unknown as Pod),
-      );
+      validatePart(served, object, old, (next, before) => validateDebugged(next as Pod, before as Pod));
     },
   });
 }

@@ -6,7 +6,7 @@ import { withNewSpec } from './ephemeral-containers.ts';
 import { partOfObject } from './partial-update.ts';
 import type { Subresource } from './subresource.ts';
 
-const podOf = (object: JsonObject): Pod => object as unknown as Pod;
+const podOf = (object: JsonObject): Pod => object as Pod;
 
 /** Returns pods/resize, which changes the CPU and memory of running pods. */
 export function resizeSubresource(): Subresource {

@@ -117,7 +117,7 @@ export class FakeApiServer {
   seed<T extends ApiObject>(resource: Resource<T>, object: T | JsonObject): T {
     const collection = this.store.collection(resource.group, resource.version, resource.plural);
     const { namespace = '' } = (object as ApiObject).metadata;
-    return this.store.create(collection, namespace, object as unknown as JsonObject) as unknown as T;
+    return this.store.create(collection, namespace, object as JsonObject) as unknown as T;
   }
 
   /** Changes an object directly, like another client would. */

@@ -158,7 +158,7 @@ export function patchObject(store: FakeStore, target: Target, contentType: strin
         ? strategicPatch(typeOfKind(group, version, kind), old, body)
         : undefined;
   if (next === undefined) throw new Refusal(415, 'UnsupportedMediaType', `this fake does not know ${contentType}`);
-  const object = next as unknown as StoredObject;
+  const object = next as StoredObject;
   if (object.metadata.uid !== old.metadata.uid)
     throw new Refusal(
       409,

@@ -1,6 +1,6 @@
 import { canonicalJson } from '../../api/hash.ts';
 import { selectorMatches } from '../../api/selectors/label-selector.ts';
-import type { JsonValue } from '../../base/json.ts';
+
 import { clusterRoles } from '../../client/resources.ts';
 import type { ClusterRole, PolicyRule } from '../../generated/types/rbac-v1.ts';
 import type { ControllerFactory } from '../contracts.ts';
@@ -17,7 +17,7 @@ export function aggregateRules(role: ClusterRole, all: readonly ClusterRole[]): 
   );
   const rules = new Map<string, PolicyRule>();
   for (const rule of chosen.flatMap((other) => other.rules ?? [])) {
-    const text = canonicalJson(rule as unknown as JsonValue);
+    const text = canonicalJson(rule);
     if (!rules.has(text)) rules.set(text, rule);
   }
   return [...rules.values()];

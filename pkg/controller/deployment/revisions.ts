@@ -1,5 +1,5 @@
 import { canonicalJson } from '../../api/hash.ts';
-import type { JsonValue } from '../../base/json.ts';
+
 import { parseTime } from '../../api/meta/time.ts';
 import type { Deployment, ReplicaSet } from '../../generated/types/apps-v1.ts';
 import type { PodTemplateSpec } from '../../generated/types/core-v1.ts';
@@ -39,7 +39,7 @@ function templateText(template: PodTemplateSpec | undefined): string {
   const { creationTimestamp: _created, ...metadata } = (template?.metadata ?? {}) as {
     readonly creationTimestamp?: unknown;
   };
-  return canonicalJson({ ...template, metadata: { ...metadata, labels } } as unknown as JsonValue);
+  return canonicalJson({ ...template, metadata: { ...metadata, labels } });
 }
 
 /** Returns the ReplicaSet with the current template; the oldest when there are several. */

@@ -1,5 +1,5 @@
 import { canonicalJson } from '../../api/hash.ts';
-import type { JsonValue } from '../../base/json.ts';
+
 import { isPodReady } from '../../api/pod.ts';
 import { isHeadless } from '../../api/service-backends.ts';
 import type { EndpointAddress, EndpointPort, EndpointSubset, Pod, Service } from '../../generated/types/core-v1.ts';
@@ -43,7 +43,7 @@ export function endpointSubsets(
 function groupByPorts(rows: readonly Row[]): readonly EndpointSubset[] {
   const groups = new Map<string, Row[]>();
   for (const row of rows) {
-    const key = canonicalJson(row.ports as unknown as JsonValue);
+    const key = canonicalJson(row.ports);
     groups.set(key, [...(groups.get(key) ?? []), row]);
   }
   return [...groups]

@@ -6,7 +6,7 @@ import type { PodTemplateSpec } from '../../generated/types/core-v1.ts';
 
 /** Returns the data of a revision: a patch that restores this template. `kubectl rollout undo` applies it. */
 export function templatePatch(template: PodTemplateSpec): JsonValue {
-  return { spec: { template: { $patch: 'replace', ...(template as unknown as Record<string, JsonValue>) } } };
+  return { spec: { template: { $patch: 'replace', ...(template as Record<string, JsonValue>) } } };
 }
 
 /**

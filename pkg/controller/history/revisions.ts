@@ -1,4 +1,3 @@
-import type { JsonValue } from '../../base/json.ts';
 import { parseTime } from '../../api/meta/time.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { hasCode } from '../../client/client-error.ts';
@@ -80,7 +79,7 @@ export async function ensureRevision(
 
 /** Returns the request body as text, because the order of the keys in `data` matters. */
 function textOf(revision: NewObject<ControllerRevision>): string {
-  return sortedText(revision as unknown as JsonValue);
+  return sortedText(revision);
 }
 
 function post(

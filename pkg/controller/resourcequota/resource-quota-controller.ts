@@ -93,7 +93,7 @@ class ResourceQuotaController implements Runnable {
       configMaps,
       secrets,
       replicationControllers,
-    ] as unknown as readonly Resource[];
+    ] as readonly Resource[];
     this.#informers = counted.map((resource) => informers.informer(resource));
     this.#loop = new ControllerLoop(context, {
       name: this.name,
@@ -164,7 +164,7 @@ class ResourceQuotaController implements Runnable {
 
   async #deviceClasses(signal: AbortSignal): Promise<readonly DeviceClass[]> {
     const informer = await this.#extraCollections.find('resource.k8s.io', 'deviceclasses', signal);
-    return (informer?.list() ?? []) as unknown as readonly DeviceClass[];
+    return (informer?.list() ?? []) as readonly DeviceClass[];
   }
 
   async #collections(quota: ResourceQuota, signal: AbortSignal): Promise<readonly Counted[]> {

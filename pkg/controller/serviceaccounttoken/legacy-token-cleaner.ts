@@ -11,7 +11,7 @@ import { parseTime } from '../../api/meta/time.ts';
 import { podReferences } from '../../api/pod-references.ts';
 import { sleep } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
-import type { JsonObject } from '../../base/json.ts';
+
 import type { Runnable } from '../../base/lifecycle.ts';
 import { hasCode } from '../../client/client-error.ts';
 import { keyOf } from '../../client/resource.ts';
@@ -51,7 +51,7 @@ export function verdict(secret: Secret, use: TokenUse): 'keep' | 'invalidate' | 
 }
 
 const refersTo = (pod: Pod, name: string): boolean =>
-  podReferences(pod as unknown as JsonObject).some(([kind, referred]) => kind === 'secret' && referred === name);
+  podReferences(pod).some(([kind, referred]) => kind === 'secret' && referred === name);
 
 /** Once a day, marks tokens that nobody has used for `periodMs`, and deletes those that have been marked for as long. */
 export const legacyTokenCleaner =

@@ -11,7 +11,7 @@ export function templateOf(revision: ControllerRevision): PodTemplateSpec {
   const { $patch: _, ...template } = (
     revision.data as { readonly spec: { readonly template: Record<string, unknown> } }
   ).spec.template;
-  return template as unknown as PodTemplateSpec;
+  return template as PodTemplateSpec;
 }
 
 export function claimName(template: PersistentVolumeClaim, set: StatefulSet, ordinal: number): string {

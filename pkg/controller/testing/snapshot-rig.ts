@@ -162,6 +162,6 @@ export async function withSnapshots(body: (rig: ControllerRig) => Promise<void>)
     volumeGroupSnapshots,
     volumeGroupSnapshotContents,
     volumeGroupSnapshotClasses,
-  ] as unknown as readonly Resource[];
+  ] as readonly Resource[];
   await withRig(controllers, run, custom.map(kindRow));
 }

@@ -120,7 +120,7 @@ export class ContainerLogs {
       timestamps: true,
       ...(end.last === undefined ? {} : { since: sinceOf(end.last) as unknown as number }),
       abortSignal: this.#signal,
-    })) as unknown as AsyncIterable<Buffer>;
+    })) as AsyncIterable<Buffer>;
     const reader = record.tty ? new TerminalLogReader() : new PlainLogReader();
     const isNew = afterLast(end.last, end.written);
     for await (const chunk of stream) {

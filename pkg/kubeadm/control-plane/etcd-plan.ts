@@ -64,7 +64,7 @@ export function newEtcdPlan(node: ControlPlaneNode): EtcdPlan {
 
 /** The plan that a machine's manifest follows: its data belongs to these members and no others. */
 export function readEtcdPlan(manifest: string): EtcdPlan {
-  const pod = readYaml(manifest) as unknown as Pod;
+  const pod = readYaml(manifest) as Pod;
   const commands = (pod.spec?.containers ?? []).map(({ command = [] }) => command);
   const value = (command: readonly string[], flag: string): string =>
     command.find((word) => word.startsWith(`--${flag}=`))?.slice(flag.length + 3) ?? '';

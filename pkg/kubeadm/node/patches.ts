@@ -58,7 +58,7 @@ export class Patches {
 
   /** The object with every patch of the target applied, with a printed line for each. */
   apply<T extends object>(target: PatchTarget, object: T, say: (line: string) => void = () => undefined): T {
-    let result = object as unknown as JsonObject;
+    let result = object as JsonObject;
     for (const patch of this.#patches.filter((row) => row.target === target)) {
       try {
         result = applied(result, patch);

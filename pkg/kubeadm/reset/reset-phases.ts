@@ -85,7 +85,7 @@ async function cleanUp(context: ResetContext): Promise<void> {
 async function etcdDirectory({ files }: ResetContext): Promise<string | undefined> {
   const manifest = (await files.readIfThere(manifestFile('etcd'))) ?? (await files.readIfThere(places.resetEtcd));
   if (manifest === undefined) return undefined;
-  const volumes = (readYaml(manifest) as unknown as Pod).spec?.volumes ?? [];
+  const volumes = (readYaml(manifest) as Pod).spec?.volumes ?? [];
   return volumes.find(({ name }) => name === dataVolume)?.hostPath?.path ?? places.etcdData;
 }
 

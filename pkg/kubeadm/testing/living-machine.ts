@@ -217,7 +217,7 @@ export class LivingMachine {
     const hash = createHash('sha256').update(manifest).digest('hex').slice(0, 32);
     const shown = this.server.get(pods, key);
     if (shown?.metadata.annotations?.['kubernetes.io/config.hash'] === hash) return;
-    const { metadata, spec } = readYaml(manifest) as unknown as Pod;
+    const { metadata, spec } = readYaml(manifest) as Pod;
     if (shown !== undefined) this.server.remove(pods, key);
     this.server.seed(pods, {
       metadata: {
@@ -228,7 +228,7 @@ export class LivingMachine {
       },
       spec: { ...spec, nodeName },
       status: { conditions: [{ type: 'Ready', status: 'True' }] },
-    } as unknown as JsonObject as never);
+    } as never);
   }
 
   /** Every object of the cluster, without what the server counts and dates. */
@@ -238,7 +238,7 @@ export class LivingMachine {
     for (const { group, version, plural } of rows)
       for (const [key, { metadata, ...object }] of this.server.store.collection(group, version, plural).objects) {
         const { uid: _, resourceVersion: __, generation: ___, managedFields: ____, ...named } = metadata;
-        found[`${plural} ${key}`] = { ...object, metadata: named } as unknown as JsonObject;
+        found[`${plural} ${key}`] = { ...object, metadata: named };
       }
     return found;
   }

@@ -63,11 +63,7 @@ const ownedFields = [
 export function statusPatch(from: PodStatus | undefined, to: PodStatus): JsonObject | undefined {
   const own = Object.fromEntries(ownedFields.map((field) => [field, to[field]]));
   const wanted = { ...from, ...own, conditions: nextConditions(from?.conditions, to.conditions ?? []) };
-  const patch = strategicMergePatchBetween(
-    (from ?? {}) as JsonObject,
-    wanted as unknown as JsonObject,
-    'io.k8s.api.core.v1.PodStatus',
-  );
+  const patch = strategicMergePatchBetween((from ?? {}) as JsonObject, wanted, 'io.k8s.api.core.v1.PodStatus');
   return Object.keys(patch).length === 0 ? undefined : patch;
 }
 

@@ -120,11 +120,7 @@ export function nodeStatusPatch(
     conditions: withForeign(from?.conditions ?? [], to.conditions ?? []),
   };
   if (!heartbeatDue && sameJson(withoutHeartbeats(from), withoutHeartbeats(wanted))) return undefined;
-  return strategicMergePatchBetween(
-    (from ?? {}) as JsonObject,
-    wanted as unknown as JsonObject,
-    'io.k8s.api.core.v1.NodeStatus',
-  );
+  return strategicMergePatchBetween((from ?? {}) as JsonObject, wanted, 'io.k8s.api.core.v1.NodeStatus');
 }
 
 /** The API server stores no empty list; one here would be a change each time. */

@@ -465,7 +465,7 @@ function build(read: Reader): Omit<KubeletSettings, 'source'> {
     containerLogCheckMs: read.durationMs('containerLogMonitorInterval'),
     ...reservations(read),
     registerNode: read.flag('registerNode'),
-    registerWithTaints: Array.isArray(taints) ? (taints as unknown as readonly Taint[]) : [],
+    registerWithTaints: Array.isArray(taints) ? (taints as readonly Taint[]) : [],
     providerId: read.text('providerID'),
     containerRuntimeEndpoint: runtime,
     seccompDefault: read.flag('seccompDefault'),

@@ -188,7 +188,7 @@ function onlyFile(tar: NodeJS.ReadableStream): Promise<Readable> {
       },
     });
     parser.on('error', fail);
-    tar.on('error', fail).pipe(parser as unknown as NodeJS.WritableStream);
+    tar.on('error', fail).pipe(parser as NodeJS.WritableStream);
   });
 }
 

@@ -36,7 +36,7 @@ async function readArchive(archive: Readable, blobs: string): Promise<SourceFile
     };
     const parser = new Parser({ strict: true, onReadEntry, maxDecompressionRatio: Infinity });
     parser.on('error', reject).on('end', resolve);
-    archive.on('error', reject).pipe(parser as unknown as NodeJS.WritableStream);
+    archive.on('error', reject).pipe(parser as NodeJS.WritableStream);
   });
   await Promise.all(writes);
   return (name) => files.get(memberName(name)) ?? files.get(links.get(memberName(name)) ?? '');

@@ -10,7 +10,7 @@ export function machinesSeen({ machines, workloads }: Pick<Model, 'machines' | '
   const known = names.size === 0 ? [''] : [...names].sort();
   return known.map((name) => ({
     name,
-    node: { metadata: { name } } as unknown as Node,
+    node: { metadata: { name } } as Node,
     ready: true,
     cores: 0,
     asked: 0,

@@ -23,7 +23,7 @@ const plurals: Readonly<Record<string, string>> = {
 /** The object that a change is about: for an event, the one of which it tells. */
 function subjectOf({ id, after, before }: Change): ObjectId {
   if (!id.startsWith('events/')) return id;
-  const { kind = '', namespace = '', name = '' } = ((after ?? before) as unknown as Event).involvedObject ?? {};
+  const { kind = '', namespace = '', name = '' } = ((after ?? before) as Event).involvedObject ?? {};
   return `${plurals[kind] ?? kind}/${namespace}/${name}`;
 }
 

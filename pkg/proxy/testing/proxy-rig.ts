@@ -109,7 +109,7 @@ export class ProxyRig {
       metadata,
       spec: { clusterIP: `10.96.${(index + 1) >> 8}.${(index + 1) & 255}`, type: 'ClusterIP', ports: [{ port: 80 }] },
       status: {},
-    } as unknown as Service);
+    } as Service);
     this.server.seed(endpointSlices, {
       apiVersion: 'discovery.k8s.io/v1',
       kind: 'EndpointSlice',
@@ -117,6 +117,6 @@ export class ProxyRig {
       addressType: 'IPv4',
       ports: [{ port: 80 }],
       endpoints: [{ addresses: [`172.16.${(index + 2) >> 8}.${(index + 2) & 255}`], nodeName: 'n' }],
-    } as unknown as EndpointSlice);
+    } as EndpointSlice);
   }
 }

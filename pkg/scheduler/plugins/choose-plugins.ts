@@ -46,7 +46,5 @@ function weightOf(chosen: { readonly weight?: number } | undefined, usual: numbe
 }
 
 function without(plugin: Plugin, points: readonly Point[]): Plugin {
-  return Object.fromEntries(
-    Object.entries(plugin).filter(([key]) => !points.includes(key as Point)),
-  ) as unknown as Plugin;
+  return Object.fromEntries(Object.entries(plugin).filter(([key]) => !points.includes(key as Point))) as Plugin;
 }

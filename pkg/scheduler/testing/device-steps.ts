@@ -24,7 +24,7 @@ export function seedNodes(rig: SchedulerRig): void {
       selectors: [{ cel: { expression: `device.driver == "${driver}"` } }],
       config: [{ opaque: { driver, parameters: { mode: 'fast' } } }],
     },
-  } as unknown as DeviceClass);
+  } as DeviceClass);
 }
 
 export const gpu = (name: string, model: string, more: Partial<Device> = {}): Device => ({
@@ -72,7 +72,7 @@ export function deviceSteps(rig: () => SchedulerRig): DeviceSteps {
         kind: 'ResourceSlice',
         metadata: { name: `${node}-${String(pool.generation ?? 1)}` },
         spec: { driver, nodeName: node, pool: { name: node, generation: 1, resourceSliceCount: 1, ...pool }, devices },
-      } as unknown as ResourceSlice);
+      } as ResourceSlice);
     },
     claim: (name, devices) => {
       rig().server.seed(resourceClaims, {
@@ -81,7 +81,7 @@ export function deviceSteps(rig: () => SchedulerRig): DeviceSteps {
         metadata: { namespace: 'x', name },
         spec: { devices },
         status: {},
-      } as unknown as ResourceClaim);
+      } as ResourceClaim);
     },
     user: (name, claims) => {
       rig().pod(name, 0, '1', undefined, {

@@ -68,7 +68,7 @@ export class SchedulerRig {
       metadata: { name, labels: { 'kubernetes.io/hostname': name, ...labels } },
       spec: {},
       status: { allocatable, ...(declaredFeatures === undefined ? {} : { declaredFeatures }) },
-    } as unknown as Node);
+    } as Node);
   }
 
   pod(name: string, priority: number, cpu: string, nodeName?: string, more: Partial<Pod['spec']> = {}): void {
@@ -85,7 +85,7 @@ export class SchedulerRig {
       metadata: { namespace: 'x', name },
       spec,
       status: { phase: nodeName === undefined ? 'Pending' : 'Running' },
-    } as unknown as Pod);
+    } as Pod);
   }
 
   get(name: string): Pod | undefined {

@@ -14,7 +14,7 @@ const encoder = new TextEncoder();
 const isUtf8 = (encoding: unknown): boolean => encoding === undefined || encoding === 'utf8' || encoding === 'utf-8';
 
 // The package reads and writes UTF-8 in JavaScript; the browser does it many times faster.
-const bytes = BytesOfPackage as unknown as BytesType;
+const bytes = BytesOfPackage as BytesType;
 const own = { from: bytes.from, byteLength: bytes.byteLength, toString: bytes.prototype.toString };
 bytes.from = (value, encoding, length) =>
   typeof value === 'string' && isUtf8(encoding)

@@ -32,7 +32,7 @@ export class Reviewer {
     if (resource?.resource === 'verticalpodautoscalers') return this.#reviewAutoscaler(request);
     if (resource?.resource !== 'pods' || request.operation !== 'CREATE') return { uid, allowed: true };
     try {
-      const patch = await this.#patchFor(request.object as unknown as Pod, request.namespace ?? '');
+      const patch = await this.#patchFor(request.object as Pod, request.namespace ?? '');
       if (patch.length === 0) return { uid, allowed: true };
       return {
         uid,
@@ -60,7 +60,7 @@ export class Reviewer {
   }
 
   #reviewAutoscaler({ uid, object, operation, name = '' }: AdmissionRequest): AdmissionResponse {
-    const autoscaler = object as unknown as VerticalPodAutoscaler | undefined;
+    const autoscaler = object as VerticalPodAutoscaler | undefined;
     // One that is being deleted must stay changeable, whatever an earlier version had accepted.
     if (operation === 'DELETE' || autoscaler === undefined || autoscaler.metadata.deletionTimestamp !== undefined)
       return { uid, allowed: true };

@@ -54,7 +54,7 @@ export class VpaRig {
       controller: true,
     });
     const seed = (resource: Resource, name: string, more: JsonObject, owners: readonly JsonObject[] = []): void => {
-      const metadata = { namespace, name, uid: `uid-${name}`, ownerReferences: owners } as unknown as JsonObject;
+      const metadata = { namespace, name, uid: `uid-${name}`, ownerReferences: owners };
       this.api.seed(resource, { apiVersion: 'apps/v1', kind: resource.kind, metadata, ...more });
     };
     seed(deployments as Resource, 'web', { spec: { replicas } });

@@ -43,7 +43,7 @@ function prepared(object: ApiObject, uids: ReadonlySet<string>): JsonObject {
       ...(owners !== undefined && { ownerReferences: owners }),
       ...(managedFields !== undefined && object.kind !== 'Pod' && { managedFields }),
     },
-  } as unknown as JsonObject;
+  };
 }
 
 class Copier {

@@ -66,7 +66,7 @@ export function matchResourcesErrors(match: JsonObject | undefined, field: strin
     );
   }
   for (const list of ['resourceRules', 'excludeResourceRules'] as const) {
-    ((match[list] ?? []) as unknown as readonly NamedRule[]).forEach((rule, index) =>
+    ((match[list] ?? []) as readonly NamedRule[]).forEach((rule, index) =>
       errors.push(...namedRuleErrors(rule, `${field}.${list}[${String(index)}]`)),
     );
   }

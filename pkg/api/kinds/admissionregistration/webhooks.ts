@@ -125,15 +125,13 @@ function webhookErrors(hook: MutatingWebhook, field: string, mutating: boolean):
 
 function validateHooks(object: JsonObject, mutating: boolean): readonly FieldError[] {
   const names = new Set<string>();
-  return ((object['webhooks'] ?? []) as unknown as readonly MutatingWebhook[]).flatMap(
-    (hook, index): readonly FieldError[] => {
-      const field = `webhooks[${String(index)}]`;
-      const errors = [...webhookErrors(hook, field, mutating)];
-      if (hook.name !== '' && names.has(hook.name)) errors.push(duplicate(`${field}.name`, hook.name));
-      names.add(hook.name);
-      return errors;
-    },
-  );
+  return ((object['webhooks'] ?? []) as readonly MutatingWebhook[]).flatMap((hook, index): readonly FieldError[] => {
+    const field = `webhooks[${String(index)}]`;
+    const errors = [...webhookErrors(hook, field, mutating)];
+    if (hook.name !== '' && names.has(hook.name)) errors.push(duplicate(`${field}.name`, hook.name));
+    names.add(hook.name);
+    return errors;
+  });
 }
 
 /** Sets the default port 443. */

@@ -1,14 +1,14 @@
 import type { JsonObject } from '../../../base/json.ts';
 import type { APIService } from '../../../generated/types/apiregistration-v1.ts';
-import type { FieldError, KindBehavior } from '../../behavior.ts';
+import { behaviorFor, type FieldError } from '../../behavior.ts';
 import { nameOf, tableOf } from '../../columns.ts';
 import { invalid, invalidAll, notSupported, required } from '../../field-errors.ts';
 import { findCondition } from '../../meta/conditions.ts';
 import { checkDns1035Label, checkDns1123Subdomain, checkPortNumber } from '../../names.ts';
 import { setAbsent, strategy, mapMember } from '../../strategy.ts';
 
-function validate(object: JsonObject): readonly FieldError[] {
-  const { spec } = object as unknown as APIService;
+function validate(object: APIService): readonly FieldError[] {
+  const { spec } = object;
   const {
     group = '',
     version = '',
@@ -32,7 +32,7 @@ function validate(object: JsonObject): readonly FieldError[] {
     errors.push(invalid('spec.groupPriorityMinimum', groupPriorityMinimum, 'must be positive and less than 20000'));
   if (versionPriority <= 0 || versionPriority > 1000)
     errors.push(invalid('spec.versionPriority', versionPriority, 'must be positive and less than 1000'));
-  const bundle = spec?.caBundle as unknown as string | undefined;
+  const bundle = spec?.caBundle;
   if (service === undefined) {
     if (bundle !== undefined)
       errors.push(
@@ -70,11 +70,11 @@ const localStatus: JsonObject = {
   ],
 };
 
-export const apiService: KindBehavior = {
+export const apiService = behaviorFor<APIService>({
   ...base,
   prepareForCreate: (object) => {
     const fresh = base.prepareForCreate?.(object) ?? object;
-    return (fresh as unknown as APIService).spec?.service === undefined ? { ...fresh, status: localStatus } : fresh;
+    return (fresh as APIService).spec?.service === undefined ? { ...fresh, status: localStatus } : fresh;
   },
   allowUnconditionalUpdate: false,
   defaults: (object) =>
@@ -82,11 +82,9 @@ export const apiService: KindBehavior = {
   validate,
   validateUpdate: validate,
   validateStatusUpdate: (object) =>
-    ((object as unknown as APIService).status?.conditions ?? []).flatMap(({ status }, index) =>
-      conditionStatusErrors(status, index),
-    ),
+    (object.status?.conditions ?? []).flatMap(({ status }, index) => conditionStatusErrors(status, index)),
   ...tableOf(['Service', 'Available'], (object) => {
-    const { spec, status } = object as unknown as APIService;
+    const { spec, status } = object as APIService;
     const available = findCondition(status?.conditions as never, 'Available') as
       | { readonly status: string; readonly reason?: string }
       | undefined;
@@ -99,4 +97,4 @@ export const apiService: KindBehavior = {
           : `${available.status} (${reason})`;
     return [spec?.service === undefined ? 'Local' : `${spec.service.namespace ?? ''}/${spec.service.name ?? ''}`, word];
   }),
-};
+});

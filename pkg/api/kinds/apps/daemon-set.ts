@@ -1,6 +1,6 @@
 import type { JsonObject } from '../../../base/json.ts';
 import type { DaemonSet, DaemonSetSpec } from '../../../generated/types/apps-v1.ts';
-import { at, type FieldError, type KindBehavior } from '../../behavior.ts';
+import { at, behaviorFor, type FieldError } from '../../behavior.ts';
 import { age, cells, columnsOf, containerCells, nameOf, numberAt } from '../../columns.ts';
 import { podWarnings } from '../core/pod-warnings.ts';
 import { templateDefaults } from '../core/pod-defaults.ts';
@@ -33,12 +33,9 @@ function withGenerationNote(object: JsonObject): JsonObject {
     : object;
 }
 
-function followTemplate(object: JsonObject, old: JsonObject): JsonObject {
+function followTemplate(object: DaemonSet, old: DaemonSet): JsonObject {
   const before = Number(((metadataOf(old)['annotations'] ?? {}) as JsonObject)[generationNote]) || 1;
-  const changed = !sameTyped(
-    (object as unknown as DaemonSet).spec.template,
-    (old as unknown as DaemonSet).spec.template,
-  );
+  const changed = !sameTyped(object.spec.template, old.spec.template);
   const annotations = (metadataOf(object)['annotations'] ?? {}) as JsonObject;
   return withMetadata(object, {
     annotations: { ...annotations, [generationNote]: String(changed ? before + 1 : before) },
@@ -104,8 +101,8 @@ function selectorErrors(spec: DaemonSetSpec): readonly FieldError[] {
   return errors;
 }
 
-function validate(object: JsonObject): readonly FieldError[] {
-  const { spec } = object as unknown as DaemonSet;
+function validate(object: DaemonSet): readonly FieldError[] {
+  const { spec } = object;
   return [
     ...selectorErrors(spec),
     ...validateAlwaysTemplate(spec.template, 'spec.template', 'DaemonSet'),
@@ -121,18 +118,15 @@ const base = strategy({
   initialStatus: { currentNumberScheduled: 0, numberMisscheduled: 0, desiredNumberScheduled: 0, numberReady: 0 },
 });
 
-export const daemonSet: KindBehavior = {
+export const daemonSet = behaviorFor<DaemonSet>({
   ...base,
-  prepareForUpdate: (object, old) => followTemplate(base.prepareForUpdate?.(object, old) ?? object, old),
+  prepareForUpdate: (object, old) => followTemplate((base.prepareForUpdate?.(object, old) ?? object) as DaemonSet, old),
   generation: true,
   allowUnconditionalUpdate: true,
   defaultPropagation: 'Background',
   defaults,
   validate,
-  validateUpdate: (object, old) => [
-    ...validate(object),
-    ...immutableSelector((object as unknown as DaemonSet).spec.selector, (old as unknown as DaemonSet).spec.selector),
-  ],
+  validateUpdate: (object, old) => [...validate(object), ...immutableSelector(object.spec.selector, old.spec.selector)],
   validateStatusUpdate: (object, old) =>
     statusCountErrors(object, old, {
       counts: [
@@ -150,7 +144,7 @@ export const daemonSet: KindBehavior = {
   warnings: (object, old) =>
     sameTyped(at(object, 'spec', 'template'), at(old, 'spec', 'template'))
       ? []
-      : podWarnings((object as unknown as DaemonSet).spec.template, 'spec.template.'),
+      : podWarnings(object.spec.template, 'spec.template.'),
   columns: columnsOf(
     'Name',
     'Desired:integer',
@@ -165,7 +159,7 @@ export const daemonSet: KindBehavior = {
     '*Selector',
   ),
   row: (object, nowMs) => {
-    const { spec } = object as unknown as DaemonSet;
+    const { spec } = object;
     const count = (name: string): number => numberAt(object, 'status', name);
     return cells(
       nameOf(object),
@@ -180,4 +174,4 @@ export const daemonSet: KindBehavior = {
       formatLabelSelector(spec.selector),
     );
   },
-};
+});

@@ -1,6 +1,6 @@
 import type { JsonObject } from '../../../base/json.ts';
 import type { Deployment, DeploymentSpec } from '../../../generated/types/apps-v1.ts';
-import type { FieldError, KindBehavior } from '../../behavior.ts';
+import { behaviorFor, type FieldError } from '../../behavior.ts';
 import { age, cells, columnsOf, containerCells, nameOf, numberAt } from '../../columns.ts';
 import { templateDefaults } from '../core/pod-defaults.ts';
 import {
@@ -59,8 +59,8 @@ function strategyErrors(spec: DeploymentSpec): readonly FieldError[] {
   return [...errors, ...notOver100Percent(maxUnavailable, `${field}.maxUnavailable`)];
 }
 
-function validate(object: JsonObject): readonly FieldError[] {
-  const { spec } = object as unknown as Deployment;
+function validate(object: Deployment): readonly FieldError[] {
+  const { spec } = object;
   const deadline = spec.progressDeadlineSeconds;
   return [
     ...nonNegative('spec.replicas', spec.replicas),
@@ -75,7 +75,7 @@ function validate(object: JsonObject): readonly FieldError[] {
   ];
 }
 
-export const deployment: KindBehavior = {
+export const deployment = behaviorFor<Deployment>({
   // Annotations of a Deployment are copied to its ReplicaSets, so changing them counts as a new generation.
   ...strategy({ generation: true, alsoCounts: 'annotations', status: true, keepLabels: true, initialStatus: {} }),
   generation: true,
@@ -83,10 +83,7 @@ export const deployment: KindBehavior = {
   defaultPropagation: 'Background',
   defaults,
   validate,
-  validateUpdate: (object, old) => [
-    ...validate(object),
-    ...immutableSelector((object as unknown as Deployment).spec.selector, (old as unknown as Deployment).spec.selector),
-  ],
+  validateUpdate: (object, old) => [...validate(object), ...immutableSelector(object.spec.selector, old.spec.selector)],
   validateStatusUpdate: (object, old) =>
     statusCountErrors(object, old, {
       counts: [
@@ -102,10 +99,10 @@ export const deployment: KindBehavior = {
       parts: ['updatedReplicas', 'readyReplicas', 'availableReplicas'],
       readyWord: 'readyReplicas',
     }),
-  warnings: (object, old) => workloadWarnings(object, old, (object as unknown as Deployment).spec.template),
+  warnings: (object, old) => workloadWarnings(object, old, object.spec.template),
   columns: columnsOf('Name', 'Ready', 'Up-to-date', 'Available', 'Age', '*Containers', '*Images', '*Selector'),
   row: (object, nowMs) => {
-    const { spec } = object as unknown as Deployment;
+    const { spec } = object;
     return cells(
       nameOf(object),
       `${String(numberAt(object, 'status', 'readyReplicas'))}/${String(spec.replicas ?? 0)}`,
@@ -116,4 +113,4 @@ export const deployment: KindBehavior = {
       formatLabelSelector(spec.selector),
     );
   },
-};
+});

@@ -1,6 +1,5 @@
-import type { JsonObject } from '../../../base/json.ts';
 import type { ReplicaSet } from '../../../generated/types/apps-v1.ts';
-import type { FieldError, KindBehavior } from '../../behavior.ts';
+import { behaviorFor, type FieldError } from '../../behavior.ts';
 import { age, cells, columnsOf, containerCells, nameOf, numberAt } from '../../columns.ts';
 import { templateDefaults } from '../core/pod-defaults.ts';
 import {
@@ -14,8 +13,8 @@ import { formatLabelSelector } from '../../selectors/label-selector.ts';
 import { setAbsent, strategy, mapMember } from '../../strategy.ts';
 import { statusCountErrors } from './status-counts.ts';
 
-function validate(object: JsonObject): readonly FieldError[] {
-  const { spec } = object as unknown as ReplicaSet;
+function validate(object: ReplicaSet): readonly FieldError[] {
+  const { spec } = object;
   const { selector, template = { metadata: {} } } = spec;
   return [
     ...nonNegative('spec.replicas', spec.replicas),
@@ -24,17 +23,14 @@ function validate(object: JsonObject): readonly FieldError[] {
   ];
 }
 
-export const replicaSet: KindBehavior = {
+export const replicaSet = behaviorFor<ReplicaSet>({
   ...strategy({ generation: true, status: true, initialStatus: { replicas: 0 } }),
   generation: true,
   allowUnconditionalUpdate: true,
   defaultPropagation: 'Background',
   defaults: (object) => mapMember(object, 'spec', (spec) => templateDefaults(setAbsent(spec, { replicas: 1 }))),
   validate,
-  validateUpdate: (object, old) => [
-    ...validate(object),
-    ...immutableSelector((object as unknown as ReplicaSet).spec.selector, (old as unknown as ReplicaSet).spec.selector),
-  ],
+  validateUpdate: (object, old) => [...validate(object), ...immutableSelector(object.spec.selector, old.spec.selector)],
   validateStatusUpdate: (object, old) =>
     statusCountErrors(object, old, {
       counts: [
@@ -48,7 +44,7 @@ export const replicaSet: KindBehavior = {
       parts: ['fullyLabeledReplicas', 'readyReplicas', 'availableReplicas'],
       readyWord: 'readyReplicas',
     }),
-  warnings: (object, old) => workloadWarnings(object, old, (object as unknown as ReplicaSet).spec.template),
+  warnings: (object, old) => workloadWarnings(object, old, object.spec.template),
   columns: columnsOf(
     'Name',
     'Desired:integer',
@@ -60,7 +56,7 @@ export const replicaSet: KindBehavior = {
     '*Selector',
   ),
   row: (object, nowMs) => {
-    const { spec } = object as unknown as ReplicaSet;
+    const { spec } = object;
     return cells(
       nameOf(object),
       spec.replicas ?? 0,
@@ -72,4 +68,4 @@ export const replicaSet: KindBehavior = {
     );
   },
   selectableFields: (object) => ({ 'status.replicas': String(numberAt(object, 'status', 'replicas')) }),
-};
+});

@@ -1,7 +1,7 @@
 import type { JsonObject } from '../../../base/json.ts';
 import type { StatefulSet, StatefulSetSpec } from '../../../generated/types/apps-v1.ts';
 import type { PodSpec } from '../../../generated/types/core-v1.ts';
-import type { FieldError, KindBehavior } from '../../behavior.ts';
+import { behaviorFor, type FieldError } from '../../behavior.ts';
 import { age, cells, columnsOf, containerCells, nameOf, numberAt } from '../../columns.ts';
 import { validateClaimSpec } from '../core/claim-validation.ts';
 import { podAnnotationErrors } from '../core/pod-annotations.ts';
@@ -91,8 +91,8 @@ function strategyErrors(spec: StatefulSetSpec): readonly FieldError[] {
   ];
 }
 
-function validate(object: JsonObject): readonly FieldError[] {
-  const { spec } = object as unknown as StatefulSet;
+function validate(object: StatefulSet): readonly FieldError[] {
+  const { spec } = object;
   const name = spec.serviceName ?? '';
   return [
     ...specErrors(spec),
@@ -174,9 +174,9 @@ const mutableFields = [
 const updateMessage =
   "updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template', 'updateStrategy', 'revisionHistoryLimit', 'persistentVolumeClaimRetentionPolicy' and 'minReadySeconds' are forbidden";
 
-function validateUpdate(object: JsonObject, old: JsonObject): readonly FieldError[] {
-  const immutablePart = (value: JsonObject): object => {
-    const spec = (value as unknown as StatefulSet).spec;
+function validateUpdate(object: StatefulSet, old: StatefulSet): readonly FieldError[] {
+  const immutablePart = (value: StatefulSet): object => {
+    const spec = value.spec;
     const rest = { ...spec, ...Object.fromEntries(mutableFields.map((name) => [name, undefined])) };
     return {
       ...rest,
@@ -190,9 +190,9 @@ function validateUpdate(object: JsonObject, old: JsonObject): readonly FieldErro
     };
   };
   // Older versions did not validate templates, so an update may keep an invalid one.
-  const wasValid = specErrors((old as unknown as StatefulSet).spec).length === 0;
+  const wasValid = specErrors(old.spec).length === 0;
   return [
-    ...specErrors((object as unknown as StatefulSet).spec, wasValid),
+    ...specErrors(object.spec, wasValid),
     ...(sameTyped(immutablePart(object), immutablePart(old)) ? [] : [forbidden('spec', updateMessage)]),
   ];
 }
@@ -201,8 +201,8 @@ function validateUpdate(object: JsonObject, old: JsonObject): readonly FieldErro
  * Returns warnings. The name is not checked, as pods get a number appended; claims and history are checked even when
  * they did not change.
  */
-function statefulSetWarnings(object: JsonObject, old?: JsonObject): readonly string[] {
-  const { spec } = object as unknown as StatefulSet;
+function statefulSetWarnings(object: StatefulSet, old?: JsonObject): readonly string[] {
+  const { spec } = object;
   const history = spec.revisionHistoryLimit;
   return [
     ...(sameGeneration(object, old) ? [] : podWarnings(spec.template, 'spec.template.')),
@@ -217,7 +217,7 @@ function statefulSetWarnings(object: JsonObject, old?: JsonObject): readonly str
 
 const base = strategy({ generation: true, status: true, initialStatus: { replicas: 0, availableReplicas: 0 } });
 
-export const statefulSet: KindBehavior = {
+export const statefulSet = behaviorFor<StatefulSet>({
   ...base,
   prepareForCreate: (object) => base.prepareForCreate?.(withoutDisabled('StatefulSet', object)) ?? object,
   prepareForUpdate: (object, old) =>
@@ -245,7 +245,7 @@ export const statefulSet: KindBehavior = {
   warnings: statefulSetWarnings,
   columns: columnsOf('Name', 'Ready', 'Age', '*Containers', '*Images'),
   row: (object, nowMs) => {
-    const { spec } = object as unknown as StatefulSet;
+    const { spec } = object;
     return cells(
       nameOf(object),
       `${String(numberAt(object, 'status', 'readyReplicas'))}/${String(spec.replicas ?? 0)}`,
@@ -253,4 +253,4 @@ export const statefulSet: KindBehavior = {
       ...containerCells(spec.template),
     );
   },
-};
+});

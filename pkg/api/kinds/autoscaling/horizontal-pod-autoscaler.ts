@@ -7,7 +7,7 @@ import type {
   MetricStatus,
   MetricTarget,
 } from '../../../generated/types/autoscaling-v2.ts';
-import { type FieldError, type KindBehavior, at } from '../../behavior.ts';
+import { at, behaviorFor, type FieldError } from '../../behavior.ts';
 import { age, columnsOf, nameOf, numberAt, stringAt } from '../../columns.ts';
 import { containerResourceNameErrors } from '../core/resource-names.ts';
 import {
@@ -221,8 +221,8 @@ function referenceErrors(
   return errors;
 }
 
-function validate(object: JsonObject): readonly FieldError[] {
-  const { spec } = object as unknown as HorizontalPodAutoscaler;
+function validate(object: HorizontalPodAutoscaler): readonly FieldError[] {
+  const { spec } = object;
   const min = spec.minReplicas;
   const max = spec.maxReplicas ?? 0;
   const errors: FieldError[] = [];
@@ -278,8 +278,12 @@ function targetsCell(hpa: HorizontalPodAutoscaler): string {
 
 const columns = columnsOf('Name', 'Reference', 'Targets', 'MinPods', 'MaxPods', 'Replicas', 'Age');
 
-function cellsOf(object: JsonObject, targets: string, nowMs: number): { readonly cells: readonly (string | number)[] } {
-  const { spec } = object as unknown as HorizontalPodAutoscaler;
+function cellsOf(
+  object: HorizontalPodAutoscaler,
+  targets: string,
+  nowMs: number,
+): { readonly cells: readonly (string | number)[] } {
+  const { spec } = object;
   return {
     cells: [
       nameOf(object),
@@ -294,13 +298,13 @@ function cellsOf(object: JsonObject, targets: string, nowMs: number): { readonly
 }
 
 /** Validates the only metric of autoscaling/v1 as the first of the list to which it is converted. */
-function validateV1(object: JsonObject): readonly FieldError[] {
+function validateV1(object: HorizontalPodAutoscaler): readonly FieldError[] {
   const percentage = at(object, 'spec', 'targetCPUUtilizationPercentage');
   if (percentage === undefined || percentage === null) return validate(object);
   const metrics = [
     { type: 'Resource', resource: { name: 'cpu', target: { type: 'Utilization', averageUtilization: percentage } } },
   ];
-  return validate(mapMember(object, 'spec', (spec) => ({ ...spec, metrics })));
+  return validate(mapMember(object, 'spec', (spec) => ({ ...spec, metrics })) as HorizontalPodAutoscaler);
 }
 
 const statusErrors = (object: JsonObject): readonly FieldError[] =>
@@ -308,7 +312,7 @@ const statusErrors = (object: JsonObject): readonly FieldError[] =>
     nonNegative(`status.${name}`, numberAt(object, 'status', name)),
   );
 
-export const horizontalPodAutoscaler: KindBehavior = {
+export const horizontalPodAutoscaler = behaviorFor<HorizontalPodAutoscaler>({
   ...strategy({ status: true, initialStatus: {} }),
   allowUnconditionalUpdate: true,
   defaults: defaultsV2,
@@ -316,11 +320,11 @@ export const horizontalPodAutoscaler: KindBehavior = {
   validateUpdate: toleratingOld(validate, /\.apiVersion$/),
   validateStatusUpdate: statusErrors,
   columns,
-  row: (object, nowMs) => cellsOf(object, targetsCell(object as unknown as HorizontalPodAutoscaler), nowMs),
-};
+  row: (object, nowMs) => cellsOf(object, targetsCell(object), nowMs),
+});
 
 /** autoscaling/v1 has a field for one metric, CPU utilisation. Conversion stores the others in annotations. */
-export const horizontalPodAutoscalerV1: KindBehavior = {
+export const horizontalPodAutoscalerV1 = behaviorFor<HorizontalPodAutoscaler>({
   ...strategy({ status: true, initialStatus: { currentReplicas: 0, desiredReplicas: 0 } }),
   allowUnconditionalUpdate: true,
   defaults: (object) =>
@@ -337,5 +341,5 @@ export const horizontalPodAutoscalerV1: KindBehavior = {
   validateStatusUpdate: statusErrors,
   columns,
   // Tables are made from stored objects, which have the newer version.
-  row: (object, nowMs) => cellsOf(object, targetsCell(object as unknown as HorizontalPodAutoscaler), nowMs),
-};
+  row: (object, nowMs) => cellsOf(object, targetsCell(object), nowMs),
+});

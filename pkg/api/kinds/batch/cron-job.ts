@@ -1,6 +1,6 @@
 import type { JsonObject } from '../../../base/json.ts';
 import type { CronJob } from '../../../generated/types/batch-v1.ts';
-import type { FieldError, KindBehavior } from '../../behavior.ts';
+import { behaviorFor, type FieldError } from '../../behavior.ts';
 import { age, columnsOf, containerCells, nameOf, stringAt } from '../../columns.ts';
 import { templateDefaults } from '../core/pod-defaults.ts';
 import { invalid, nonNegative, notSupported, oneOf, required } from '../../field-errors.ts';
@@ -75,10 +75,10 @@ function specErrors({ spec }: CronJob, before?: CronJob['spec']): readonly Field
   ];
 }
 
-function validate(object: JsonObject): readonly FieldError[] {
-  const { metadata } = object as unknown as CronJob;
+function validate(object: CronJob): readonly FieldError[] {
+  const { metadata } = object;
   return [
-    ...specErrors(object as unknown as CronJob),
+    ...specErrors(object),
     ...((metadata.name ?? '').length > nameMax
       ? [invalid('metadata.name', metadata.name, `must be no more than ${String(nameMax)} characters`)]
       : []),
@@ -99,15 +99,15 @@ function jobTemplateErrors(spec: CronJob['spec']): readonly FieldError[] {
   ];
 }
 
-export const cronJob: KindBehavior = {
+export const cronJob = behaviorFor<CronJob>({
   ...strategy({ generation: true, status: true, initialStatus: {} }),
   generation: true,
   allowUnconditionalUpdate: true,
   defaults,
   validate,
-  validateUpdate: (object, old) => specErrors(object as unknown as CronJob, (old as unknown as CronJob).spec),
+  validateUpdate: (object, old) => specErrors(object, old.spec),
   warnings: (object, old) => {
-    const { spec } = object as unknown as CronJob;
+    const { spec } = object;
     const zone =
       'cannot use TZ or CRON_TZ in spec.spec.schedule, use timeZone instead, see https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/ for more details';
     return [
@@ -128,7 +128,7 @@ export const cronJob: KindBehavior = {
     '*Selector',
   ),
   row: (object, nowMs) => {
-    const { spec, status } = object as unknown as CronJob;
+    const { spec, status } = object;
     const last = stringAt(object, 'status', 'lastScheduleTime');
     const template = spec.jobTemplate.spec;
     return {
@@ -145,4 +145,4 @@ export const cronJob: KindBehavior = {
       ],
     };
   },
-};
+});

@@ -7,7 +7,9 @@ const conditions = (...types: readonly string[]): JsonObject => ({
   conditions: types.map((type) => ({ type, status: 'True' })),
 });
 const found = (status: JsonObject, old: JsonObject = {}, spec: JsonObject = {}): readonly string[] =>
-  jobStatusErrors({ spec, status }, { spec, status: old }).map(({ field, message }) => `${field}: ${message}`);
+  jobStatusErrors({ spec, status } as never, { spec, status: old } as never).map(
+    ({ field, message }) => `${field}: ${message}`,
+  );
 
 describe('the status of a Job', () => {
   test('final conditions are consistent', () => {

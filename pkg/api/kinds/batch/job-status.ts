@@ -2,7 +2,6 @@
  * Validation of a Job's status: a finished Job stays finished and has no running pods, and its counts only grow. Most
  * rules apply only to changed fields, so that an invalid old status does not block unrelated updates.
  */
-import type { JsonObject } from '../../../base/json.ts';
 import type { Job, JobStatus } from '../../../generated/types/batch-v1.ts';
 import type { FieldError } from '../../behavior.ts';
 import { duplicate, invalid, invalidHidden, nonNegative, required } from '../../field-errors.ts';
@@ -29,9 +28,8 @@ function sideOf({ status = {} }: Job): Side {
   return { status, is, finished: is.Complete || is.Failed };
 }
 
-export function jobStatusErrors(object: JsonObject, old: JsonObject): readonly FieldError[] {
-  const job = object as unknown as Job;
-  const [next, before] = [sideOf(job), sideOf(old as unknown as Job)];
+export function jobStatusErrors(job: Job, old: Job): readonly FieldError[] {
+  const [next, before] = [sideOf(job), sideOf(old)];
   return [
     ...['active', 'succeeded', 'failed', 'ready', 'terminating'].flatMap((name) =>
       nonNegative(`status.${name}`, next.status[name as 'active']),

@@ -1,6 +1,6 @@
 import type { JsonObject } from '../../../base/json.ts';
 import type { Job, JobSpec } from '../../../generated/types/batch-v1.ts';
-import type { FieldError, KindBehavior } from '../../behavior.ts';
+import { behaviorFor, type FieldError } from '../../behavior.ts';
 import { age, columnsOf, containerCells, nameOf, numberAt, stringAt } from '../../columns.ts';
 import { templateDefaults } from '../core/pod-defaults.ts';
 import { sameGeneration, validateTemplate, workloadWarnings } from '../core/template-validation.ts';
@@ -67,8 +67,8 @@ function jobSpecDefaults(given: JsonObject): JsonObject {
 }
 
 /** A Job without labels gets those of its template. */
-function withTemplateLabels(object: JsonObject): JsonObject {
-  const { metadata, spec } = object as unknown as Job;
+function withTemplateLabels(object: Job): JsonObject {
+  const { metadata, spec } = object;
   const labels = spec?.template?.metadata?.labels ?? {};
   return Object.keys(metadata?.labels ?? {}).length === 0 && Object.keys(labels).length > 0
     ? { ...object, metadata: { ...metadataOf(object), labels } }
@@ -94,11 +94,11 @@ const ownLabels = (
  * Job's labels were copied from its template, they get the generated labels too, because upstream shares one map
  * between both; here the two are the same object until now.
  */
-function generateSelector(object: JsonObject): JsonObject {
-  const { metadata, spec } = object as unknown as Job;
+function generateSelector(object: Job): JsonObject {
+  const { metadata, spec } = object;
   if (spec.manualSelector === true) return object;
   const labels: Readonly<Record<string, string>> = {
-    ...ownLabels(object as unknown as Job),
+    ...ownLabels(object),
     ...spec.template.metadata?.labels,
   };
   const sorted = Object.fromEntries(sortedKeys(labels).map((key) => [key, labels[key] ?? '']));
@@ -278,10 +278,9 @@ function generatedSelectorErrors(job: Job, old: Job | undefined): readonly Field
   ];
 }
 
-function validate(object: JsonObject, old?: JsonObject): readonly FieldError[] {
-  const job = object as unknown as Job;
+function validate(job: Job, old?: Job): readonly FieldError[] {
   return [
-    ...generatedSelectorErrors(job, old as unknown as Job | undefined),
+    ...generatedSelectorErrors(job, old),
     ...validateJobSpec(job.spec, 'spec'),
     ...selectorErrors(job.spec),
     ...hostNameErrors(job),
@@ -345,10 +344,10 @@ function immutablePolicy(
  * Validates an update. The template may change only while the Job is suspended and has no pods, and then only its
  * metadata, scheduling constraints and resources.
  */
-function validateUpdate(object: JsonObject, old: JsonObject): readonly FieldError[] {
-  const { spec } = object as unknown as Job;
-  const before = (old as unknown as Job).spec;
-  const { startTime, active = 0, conditions } = (old as unknown as Job).status ?? {};
+function validateUpdate(object: Job, old: Job): readonly FieldError[] {
+  const { spec } = object;
+  const before = old.spec;
+  const { startTime, active = 0, conditions } = old.status ?? {};
   const free =
     before.suspend === true && active === 0 && (startTime === undefined || isConditionTrue(conditions, 'Suspended'));
   const [next, current] = [spec.template, before.template].map((template) => (free ? fixedParts(template) : template));
@@ -387,9 +386,8 @@ function statusWord(job: Job): string {
   return isConditionTrue(conditions, 'SuccessCriteriaMet') ? 'SuccessCriteriaMet' : 'Running';
 }
 
-function row(object: JsonObject, nowMs: number): { readonly cells: readonly (string | number)[] } {
-  const job = object as unknown as Job;
-  const done = String(numberAt(object, 'status', 'succeeded'));
+function row(job: Job, nowMs: number): { readonly cells: readonly (string | number)[] } {
+  const done = String(numberAt(job, 'status', 'succeeded'));
   const { completions, parallelism = 0 } = job.spec;
   const progress =
     completions !== undefined
@@ -397,16 +395,16 @@ function row(object: JsonObject, nowMs: number): { readonly cells: readonly (str
       : parallelism > 1
         ? `${done}/1 of ${String(parallelism)}`
         : `${done}/1`;
-  const start = parseTime(stringAt(object, 'status', 'startTime'));
-  const end = parseTime(stringAt(object, 'status', 'completionTime'));
+  const start = parseTime(stringAt(job, 'status', 'startTime'));
+  const end = parseTime(stringAt(job, 'status', 'completionTime'));
   const duration = start === undefined ? '' : humanDuration((end ?? nowMs) - start);
   return {
     cells: [
-      nameOf(object),
+      nameOf(job),
       statusWord(job),
       progress,
       duration,
-      age(object, nowMs),
+      age(job, nowMs),
       ...containerCells(job.spec.template),
       formatLabelSelector(job.spec.selector),
     ],
@@ -434,18 +432,18 @@ export function jobWarnings(
   return many && !sameGeneration(object, old) ? [`${field}: ${manyIndexes}`, ...warnings] : warnings;
 }
 
-export const job: KindBehavior = {
+export const job = behaviorFor<Job>({
   ...base,
-  prepareForCreate: (object) => generateSelector(base.prepareForCreate?.(object) ?? object),
+  prepareForCreate: (object) => generateSelector((base.prepareForCreate?.(object) ?? object) as Job),
   whenStored: withTemplateLabels,
   generation: true,
-  defaults: (object) => withTemplateLabels(mapMember(object, 'spec', jobSpecDefaults)),
+  defaults: (object) => withTemplateLabels(mapMember(object, 'spec', jobSpecDefaults) as Job),
   validate: (object) => validate(object),
   validateUpdate,
   validateStatusUpdate: jobStatusErrors,
-  warnings: (object, old) => jobWarnings(object, old, (object as unknown as Job).spec, 'spec'),
+  warnings: (object, old) => jobWarnings(object, old, object.spec, 'spec'),
   defaultPropagation: 'Orphan',
   columns: columnsOf('Name', 'Status', 'Completions', 'Duration', 'Age', '*Containers', '*Images', '*Selector'),
   row,
   selectableFields: (object) => ({ 'status.successful': String(numberAt(object, 'status', 'succeeded')) }),
-};
+});

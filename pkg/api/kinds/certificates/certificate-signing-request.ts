@@ -1,6 +1,6 @@
 import type { JsonObject } from '../../../base/json.ts';
 import type { CertificateSigningRequest } from '../../../generated/types/certificates-v1.ts';
-import type { FieldError, KindBehavior } from '../../behavior.ts';
+import { behaviorFor, type FieldError, type KindBehavior } from '../../behavior.ts';
 import { age, columnsOf, nameOf, stringAt } from '../../columns.ts';
 import { duplicate, forbidden, invalid, invalidAll, notSupported, required, tooLong } from '../../field-errors.ts';
 import { humanDuration } from '../../meta/time.ts';
@@ -64,9 +64,9 @@ function isRequest(pem: string): boolean {
   return match !== null && Buffer.from(match[1] ?? '', 'base64')[0] === 0x30;
 }
 
-function validate(object: JsonObject): readonly FieldError[] {
-  const { spec } = object as unknown as CertificateSigningRequest;
-  const request = spec.request as unknown as string | null | undefined;
+function validate(object: CertificateSigningRequest): readonly FieldError[] {
+  const { spec } = object;
+  const request = spec.request;
   const errors: FieldError[] = [];
   if (!isRequest(Buffer.from(request ?? '', 'base64').toString('latin1')))
     errors.push(invalid('spec.request', request ?? null, 'PEM block type must be CERTIFICATE REQUEST'));
@@ -99,8 +99,8 @@ function validate(object: JsonObject): readonly FieldError[] {
   return errors;
 }
 
-function conditionErrors(object: JsonObject): readonly FieldError[] {
-  const conditions = (object as unknown as CertificateSigningRequest).status?.conditions ?? [];
+function conditionErrors(object: CertificateSigningRequest): readonly FieldError[] {
+  const conditions = object.status?.conditions ?? [];
   const errors: FieldError[] = [];
   const seen = new Set<string>();
   conditions.forEach((condition, index) => {
@@ -122,28 +122,25 @@ function conditionErrors(object: JsonObject): readonly FieldError[] {
   return errors;
 }
 
-function conditionsCell(object: JsonObject): string {
-  const { status } = object as unknown as CertificateSigningRequest;
+function conditionsCell(object: CertificateSigningRequest): string {
+  const { status } = object;
   const types = (status?.conditions ?? []).map((condition) => condition.type);
   const words: string[] = [];
   if (types.includes('Denied')) words.push('Denied');
   else if (types.includes('Approved')) words.push('Approved');
   else words.push('Pending');
   if (types.includes('Failed')) words.push('Failed');
-  if (((status?.certificate as unknown as string | undefined) ?? '') !== '') words.push('Issued');
+  if (((status?.certificate as string | undefined) ?? '') !== '') words.push('Issued');
   return words.join(',');
 }
 
 const decisions = ['Approved', 'Denied'] as const;
 
-const conditionsOf = (object: JsonObject, type: string): readonly object[] =>
-  ((object as unknown as CertificateSigningRequest).status?.conditions ?? []).filter(
-    (condition) => condition.type === type,
-  );
+const conditionsOf = (object: CertificateSigningRequest, type: string): readonly object[] =>
+  (object.status?.conditions ?? []).filter((condition) => condition.type === type);
 
-function certificateErrors(object: JsonObject): readonly FieldError[] {
-  const encoded =
-    ((object as unknown as CertificateSigningRequest).status?.certificate as unknown as string | undefined) ?? '';
+function certificateErrors(object: CertificateSigningRequest): readonly FieldError[] {
+  const encoded = (object.status?.certificate as string | undefined) ?? '';
   if (encoded === '') return [];
   const wrong = (detail: string): readonly FieldError[] => [
     invalid('status.certificate', '<certificate data>', detail),
@@ -160,8 +157,8 @@ function certificateErrors(object: JsonObject): readonly FieldError[] {
 
 /** Decisions cannot be removed and are added only through /approval. The certificate is written once. */
 function changeErrors(
-  object: JsonObject,
-  old: JsonObject,
+  object: CertificateSigningRequest,
+  old: CertificateSigningRequest,
   through: 'object' | 'status' | 'approval',
 ): readonly FieldError[] {
   const errors: FieldError[] = [...conditionErrors(object), ...certificateErrors(object)];
@@ -175,8 +172,7 @@ function changeErrors(
       errors.push(forbidden('status.conditions', `updates may not modify a condition of type ${JSON.stringify(type)}`));
   }
   const [next, before] = [object, old].map(
-    (value) =>
-      ((value as unknown as CertificateSigningRequest).status?.certificate as unknown as string | undefined) ?? '',
+    (value) => ((value as CertificateSigningRequest).status?.certificate as string | undefined) ?? '',
   );
   if (next === before) return errors;
   if (through !== 'status')
@@ -188,11 +184,11 @@ function changeErrors(
 
 /** Validates an update of /approval. */
 export function validateApproval(object: JsonObject, old: JsonObject): readonly FieldError[] {
-  return changeErrors(object, old, 'approval');
+  return changeErrors(object as CertificateSigningRequest, old as CertificateSigningRequest, 'approval');
 }
 
 /** Restores the decisions that a write to /status changed. Validation refuses a write that adds or removes one. */
-function keepDecisions(object: JsonObject, old: JsonObject): JsonObject {
+function keepDecisions(object: CertificateSigningRequest, old: CertificateSigningRequest): JsonObject {
   const kept = new Map<string, readonly object[]>(
     decisions
       .filter((type) => conditionsOf(object, type).length === conditionsOf(old, type).length)
@@ -209,7 +205,7 @@ function keepDecisions(object: JsonObject, old: JsonObject): JsonObject {
   );
 }
 
-export const certificateSigningRequest: KindBehavior = {
+export const certificateSigningRequest = behaviorFor<CertificateSigningRequest>({
   allowUnconditionalUpdate: true,
   // username, uid, groups and extra describe the requester; the registry sets them afterwards.
   prepareForCreate: (object) => {
@@ -222,13 +218,14 @@ export const certificateSigningRequest: KindBehavior = {
     return withMembers(object, { spec, status: {} });
   },
   prepareForUpdate: (object, old) => withMembers(object, { spec: old['spec'], status: old['status'] }),
-  prepareForStatusUpdate: (object, old) => keepDecisions(withMembers(object, { spec: old['spec'] }), old),
+  prepareForStatusUpdate: (object, old) =>
+    keepDecisions(withMembers(object, { spec: old.spec }) as CertificateSigningRequest, old),
   validate,
   validateUpdate: () => [],
   validateStatusUpdate: (object, old) => changeErrors(object, old, 'status'),
   columns: columnsOf('Name', 'Age', 'SignerName', 'Requestor', 'RequestedDuration', 'Condition'),
   row: (object, nowMs) => {
-    const { spec } = object as unknown as CertificateSigningRequest;
+    const { spec } = object;
     const duration = spec.expirationSeconds === undefined ? '<none>' : humanDuration(spec.expirationSeconds * 1000);
     return {
       cells: [
@@ -242,7 +239,7 @@ export const certificateSigningRequest: KindBehavior = {
     };
   },
   selectableFields: (object) => ({ 'spec.signerName': stringAt(object, 'spec', 'signerName') }),
-};
+});
 
 export const clusterTrustBundle: KindBehavior = {
   columns: columnsOf('Name', 'SignerName'),

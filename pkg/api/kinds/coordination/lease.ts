@@ -1,18 +1,12 @@
 import type { Lease } from '../../../generated/types/coordination-v1.ts';
-import type { JsonObject } from '../../../base/json.ts';
-import type { FieldError, KindBehavior } from '../../behavior.ts';
+import { behaviorFor, type FieldError } from '../../behavior.ts';
 import { stringAt, tableOf } from '../../columns.ts';
 import { forbidden, nonNegative, positive } from '../../field-errors.ts';
 import { withoutDisabled } from '../../off-by-default.ts';
 import { strategyErrors } from './election-strategy.ts';
 
-const validate = (object: JsonObject): readonly FieldError[] => {
-  const {
-    leaseDurationSeconds,
-    leaseTransitions,
-    strategy,
-    preferredHolder = '',
-  } = (object as unknown as Lease).spec ?? {};
+const validate = (object: Lease): readonly FieldError[] => {
+  const { leaseDurationSeconds, leaseTransitions, strategy, preferredHolder = '' } = object.spec ?? {};
   return [
     ...positive('spec.leaseDurationSeconds', leaseDurationSeconds),
     ...nonNegative('spec.leaseTransitions', leaseTransitions),
@@ -23,7 +17,7 @@ const validate = (object: JsonObject): readonly FieldError[] => {
   ];
 };
 
-export const lease: KindBehavior = {
+export const lease = behaviorFor<Lease>({
   allowCreateOnUpdate: true,
   allowUnconditionalUpdate: false,
   prepareForCreate: (object) => withoutDisabled('Lease', object),
@@ -31,4 +25,4 @@ export const lease: KindBehavior = {
   validate,
   validateUpdate: validate,
   ...tableOf(['Holder'], (object) => [stringAt(object, 'spec', 'holderIdentity')]),
-};
+});

@@ -23,15 +23,15 @@ function annotationOf({ metadata }: Pod, container: Pick<Container, 'name'>): st
 
 /** Sets the field from the annotations, unless the whole pod has the same profile. */
 export function withAppArmorFields(object: JsonObject): JsonObject {
-  const pod = object as unknown as Pod;
+  const pod = object as Pod;
   if (pod.spec.os?.name === 'windows') return object;
   const change = (container: JsonObject): JsonObject => {
-    const annotation = annotationOf(pod, container as unknown as Container);
-    const { securityContext } = container as unknown as Container;
+    const annotation = annotationOf(pod, container as Container);
+    const { securityContext } = container as Container;
     const profile =
       annotation === undefined || securityContext?.appArmorProfile !== undefined ? undefined : profileOf(annotation);
     if (profile === undefined || sameTyped(profile, pod.spec.securityContext?.appArmorProfile)) return container;
-    return { ...container, securityContext: { ...securityContext, appArmorProfile: profile } as unknown as JsonObject };
+    return { ...container, securityContext: { ...securityContext, appArmorProfile: profile } };
   };
   return mapMember(object, 'spec', (spec) => mapItems(mapItems(spec, 'initContainers', change), 'containers', change));
 }

@@ -1,14 +1,11 @@
-import type { JsonObject } from '../../../base/json.ts';
 import type { ComponentStatus } from '../../../generated/types/core-v1.ts';
-import type { KindBehavior } from '../../behavior.ts';
+import { behaviorFor } from '../../behavior.ts';
 import { columnsOf, nameOf } from '../../columns.ts';
 
-export const componentStatus: KindBehavior = {
+export const componentStatus = behaviorFor<ComponentStatus>({
   columns: columnsOf('Name', 'Status', 'Message', 'Error'),
-  row: (object: JsonObject) => {
-    const healthy = (object as unknown as ComponentStatus).conditions?.find(
-      (condition) => condition.type === 'Healthy',
-    );
+  row: (object) => {
+    const healthy = object.conditions?.find((condition) => condition.type === 'Healthy');
     return {
       cells: [
         nameOf(object),
@@ -19,4 +16,4 @@ export const componentStatus: KindBehavior = {
     };
   },
   warnings: () => ['v1 ComponentStatus is deprecated in v1.19+'],
-};
+});

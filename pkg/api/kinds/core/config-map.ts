@@ -1,6 +1,5 @@
-import type { JsonObject } from '../../../base/json.ts';
 import type { ConfigMap } from '../../../generated/types/core-v1.ts';
-import type { FieldError, KindBehavior } from '../../behavior.ts';
+import { behaviorFor, type FieldError } from '../../behavior.ts';
 import { forbidden, invalid, invalidAll, tooLong } from '../../field-errors.ts';
 import { checkConfigKey } from '../../names.ts';
 import { tableOf } from '../../columns.ts';
@@ -12,8 +11,8 @@ export const dataBytesMax = 1_048_576;
 
 const decodedLength = (base64: string): number => Buffer.byteLength(base64, 'base64');
 
-function validate(object: JsonObject): readonly FieldError[] {
-  const { data = {}, binaryData = {} } = object as unknown as ConfigMap;
+function validate(object: ConfigMap): readonly FieldError[] {
+  const { data = {}, binaryData = {} } = object;
   const errors: FieldError[] = [];
   let size = 0;
   for (const [key, value] of Object.entries(data)) {
@@ -24,31 +23,31 @@ function validate(object: JsonObject): readonly FieldError[] {
   }
   for (const [key, value] of Object.entries(binaryData)) {
     errors.push(...invalidAll(`binaryData[${key}]`, key, checkConfigKey(key)));
-    size += decodedLength(value as unknown as string);
+    size += decodedLength(value);
   }
   // Upstream prints an empty field path as [].
   if (size > dataBytesMax) errors.push(tooLong('[]', dataBytesMax));
   return errors;
 }
 
-function validateUpdate(object: JsonObject, old: JsonObject): readonly FieldError[] {
+function validateUpdate(object: ConfigMap, old: ConfigMap): readonly FieldError[] {
   const errors: FieldError[] = [];
   if (old['immutable'] === true) {
     const message = 'field is immutable when `immutable` is set';
     if (object['immutable'] !== true) errors.push(forbidden('immutable', message));
-    for (const field of ['data', 'binaryData'])
+    for (const field of ['data', 'binaryData'] as const)
       if (!sameTyped(object[field], old[field])) errors.push(forbidden(field, message));
   }
   return [...errors, ...validate(object)];
 }
 
-export const configMap: KindBehavior = {
+export const configMap = behaviorFor<ConfigMap>({
   allowUnconditionalUpdate: true,
   allowCreateOnUpdate: false,
   validate,
   validateUpdate,
   ...tableOf(['Data'], (object) => {
-    const { data = {}, binaryData = {} } = object as unknown as ConfigMap;
+    const { data = {}, binaryData = {} } = object as ConfigMap;
     return [Object.keys(data).length + Object.keys(binaryData).length];
   }),
-};
+});

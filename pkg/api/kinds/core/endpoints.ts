@@ -1,6 +1,6 @@
 import type { EndpointAddress, Endpoints, EndpointSubset } from '../../../generated/types/core-v1.ts';
 import { checkIp, ipWarnings, parseLooseIp, specialIpMessages } from '../../addresses.ts';
-import type { FieldError, KindBehavior } from '../../behavior.ts';
+import { behaviorFor, type FieldError, type KindBehavior } from '../../behavior.ts';
 import { invalid, invalidAll, oneOf, required } from '../../field-errors.ts';
 import { listWithMore, tableOf } from '../../columns.ts';
 import { checkDns1123Label, checkDns1123Subdomain, checkPortNumber, checkQualifiedName } from '../../names.ts';
@@ -52,9 +52,7 @@ function subsetErrors(subset: EndpointSubset, field: string): readonly FieldErro
 }
 
 const validate: NonNullable<KindBehavior['validate']> = (object) =>
-  ((object as unknown as Endpoints).subsets ?? []).flatMap((subset, index) =>
-    subsetErrors(subset, `subsets[${String(index)}]`),
-  );
+  ((object as Endpoints).subsets ?? []).flatMap((subset, index) => subsetErrors(subset, `subsets[${String(index)}]`));
 
 /** Addresses written by the endpoints controller are always canonical. */
 function addressWarnings({ metadata, subsets = [] }: Endpoints): readonly string[] {
@@ -68,7 +66,7 @@ function addressWarnings({ metadata, subsets = [] }: Endpoints): readonly string
   );
 }
 
-export const endpoints: KindBehavior = {
+export const endpoints = behaviorFor<Endpoints>({
   allowUnconditionalUpdate: true,
   allowCreateOnUpdate: true,
   defaults: (object) => ({
@@ -76,7 +74,7 @@ export const endpoints: KindBehavior = {
     ...(object['subsets'] === undefined
       ? {}
       : {
-          subsets: ((object as unknown as Endpoints).subsets ?? []).map((subset) =>
+          subsets: ((object as Endpoints).subsets ?? []).map((subset) =>
             subset.ports === undefined
               ? subset
               : { ...subset, ports: subset.ports.map((port) => ({ ...port, protocol: port.protocol ?? 'TCP' })) },
@@ -88,10 +86,10 @@ export const endpoints: KindBehavior = {
   validateUpdate: (object, old) => (sameTyped(object['subsets'], old['subsets']) ? [] : validate(object)),
   warnings: (object) => [
     'v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice',
-    ...addressWarnings(object as unknown as Endpoints),
+    ...addressWarnings(object),
   ],
   ...tableOf(['Endpoints'], (object) => {
-    const subsets = (object as unknown as Endpoints).subsets ?? [];
+    const subsets = (object as Endpoints).subsets ?? [];
     const targets = subsets.flatMap((subset) => {
       const ports = subset.ports ?? [];
       const addresses = subset.addresses ?? [];
@@ -104,4 +102,4 @@ export const endpoints: KindBehavior = {
     });
     return [listWithMore(targets, 3, subsets.length === 0 ? '<none>' : '')];
   }),
-};
+});

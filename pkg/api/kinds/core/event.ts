@@ -98,7 +98,7 @@ function unsetErrors(event: Event): readonly FieldError[] {
 /** Returns the errors that apply to both APIs. */
 function commonErrors(object: JsonObject): readonly FieldError[] {
   const core = coreEvent(object);
-  const event = core as unknown as Event;
+  const event = core as Event;
   const timed = (event.eventTime ?? '') !== '';
   return [
     ...namespaceErrors(core, timed),
@@ -109,7 +109,7 @@ function commonErrors(object: JsonObject): readonly FieldError[] {
 function validate(object: JsonObject): readonly FieldError[] {
   const errors = commonErrors(object);
   if (!isNewEvent(object)) return errors;
-  const event = coreEvent(object) as unknown as Event;
+  const event = coreEvent(object) as Event;
   return [
     ...errors,
     ...seriesErrors(event),
@@ -157,7 +157,7 @@ function validateUpdate(object: JsonObject, old: JsonObject): readonly FieldErro
   const [next, before] = [named(object), named(newEvent(old))];
   return [
     ...errors,
-    ...(sameTyped(next['series'], before['series']) ? [] : seriesErrors(next as unknown as Event)),
+    ...(sameTyped(next['series'], before['series']) ? [] : seriesErrors(next as Event)),
     ...immutableFields.flatMap(([field, shown]) => immutable(field, shown(next[field]), shown(before[field]))),
   ];
 }
@@ -171,7 +171,7 @@ function source(event: Event): string {
 }
 
 function row(object: JsonObject, nowMs: number): { readonly cells: readonly (string | number)[] } {
-  const event = coreEvent(object) as unknown as Event;
+  const event = coreEvent(object) as Event;
   const first = (event.firstTimestamp ?? '') === '' ? (event.eventTime ?? undefined) : event.firstTimestamp;
   const last =
     event.series === undefined

@@ -1,6 +1,6 @@
 import type { JsonObject } from '../../../base/json.ts';
 import type { LimitRange, LimitRangeItem } from '../../../generated/types/core-v1.ts';
-import type { FieldError, KindBehavior } from '../../behavior.ts';
+import { behaviorFor, type FieldError } from '../../behavior.ts';
 import { defaultColumns, defaultRow } from '../../columns.ts';
 import { duplicate, forbidden, invalid, invalidAll, required } from '../../field-errors.ts';
 import { checkQualifiedName } from '../../names.ts';
@@ -145,9 +145,9 @@ function storageErrors(item: LimitRangeItem, field: string): readonly FieldError
   return [required(`${field}.limits`, 'either minimum or maximum storage value is required, but neither was provided')];
 }
 
-function validate(object: JsonObject): readonly FieldError[] {
+function validate(object: LimitRange): readonly FieldError[] {
   const seen = new Set<string>();
-  return ((object as unknown as LimitRange).spec?.limits ?? []).flatMap((item, index): readonly FieldError[] => {
+  return (object.spec?.limits ?? []).flatMap((item, index): readonly FieldError[] => {
     const field = `spec.limits[${String(index)}]`;
     const repeated = seen.has(item.type);
     seen.add(item.type);
@@ -155,7 +155,7 @@ function validate(object: JsonObject): readonly FieldError[] {
   });
 }
 
-export const limitRange: KindBehavior = {
+export const limitRange = behaviorFor<LimitRange>({
   allowUnconditionalUpdate: true,
   allowCreateOnUpdate: true,
   defaults,
@@ -163,4 +163,4 @@ export const limitRange: KindBehavior = {
   validateUpdate: validate,
   columns: defaultColumns,
   row: defaultRow,
-};
+});

@@ -1,7 +1,7 @@
 import type { JsonObject } from '../../../base/json.ts';
 import type { Node, Taint } from '../../../generated/types/core-v1.ts';
 import { checkCidr, cidrWarnings } from '../../addresses.ts';
-import { at, type FieldError, type KindBehavior } from '../../behavior.ts';
+import { at, behaviorFor, type FieldError } from '../../behavior.ts';
 import { age, columnsOf, nameOf } from '../../columns.ts';
 import { duplicate, forbidden, invalid, invalidAll, notSupported, required } from '../../field-errors.ts';
 import { checkLabelKey, checkLabelValue } from '../../names.ts';
@@ -103,8 +103,7 @@ function swapErrors({ status }: Node): readonly FieldError[] {
 const annotationErrors = ({ metadata }: Node): readonly FieldError[] =>
   nodeAnnotationErrors(metadata?.annotations, taintErrors);
 
-function validate(object: JsonObject): readonly FieldError[] {
-  const node = object as unknown as Node;
+function validate(node: Node): readonly FieldError[] {
   return [
     ...annotationErrors(node),
     ...taintErrors(node.spec.taints, 'metadata.taints'),
@@ -132,9 +131,9 @@ function commonUpdateErrors(node: Node): readonly FieldError[] {
   ];
 }
 
-function validateUpdate(object: JsonObject, old: JsonObject): readonly FieldError[] {
-  const { spec } = object as unknown as Node;
-  const before = (old as unknown as Node).spec;
+function validateUpdate(object: Node, old: Node): readonly FieldError[] {
+  const { spec } = object;
+  const before = old.spec;
   const [ranges, next] = [before.podCIDRs ?? [], spec.podCIDRs ?? []];
   const changed =
     ranges.length === 0
@@ -145,7 +144,7 @@ function validateUpdate(object: JsonObject, old: JsonObject): readonly FieldErro
   return [
     // Upstream validates the new object twice.
     ...validate(object),
-    ...commonUpdateErrors(object as unknown as Node),
+    ...commonUpdateErrors(object),
     ...Array.from({ length: changed }, () =>
       forbidden('spec.podCIDRs', 'node updates may not change podCIDR except from "" to valid'),
     ),
@@ -169,8 +168,8 @@ function dropConfig(object: JsonObject, old?: JsonObject): JsonObject {
 const withoutStatusConfig = (object: JsonObject): JsonObject =>
   mapMember(object, 'status', (status) => withMembers(status, { config: undefined }));
 
-function warnings(object: JsonObject): readonly string[] {
-  const { configSource, externalID = '', podCIDRs = [] } = (object as unknown as Node).spec ?? {};
+function warnings(object: Node): readonly string[] {
+  const { configSource, externalID = '', podCIDRs = [] } = object.spec ?? {};
   return [
     ...(configSource === undefined ? [] : ['spec.configSource: the feature is removed']),
     ...(externalID === '' ? [] : ['spec.externalID: this field is deprecated, and is unused by Kubernetes']),
@@ -217,7 +216,7 @@ const addressOf = (node: Node, type: string): string =>
   node.status?.addresses?.find((address) => address.type === type)?.address ?? '<none>';
 const orUnknown = (value: string | undefined): string => (value === undefined || value === '' ? '<unknown>' : value);
 
-export const node: KindBehavior = {
+export const node = behaviorFor<Node>({
   allowUnconditionalUpdate: true,
   defaults,
   prepareForCreate: (object) => withoutStatusConfig(dropConfig(object)),
@@ -229,7 +228,7 @@ export const node: KindBehavior = {
   validate,
   validateUpdate,
   warnings,
-  validateStatusUpdate: (object) => commonUpdateErrors(object as unknown as Node),
+  validateStatusUpdate: (object) => commonUpdateErrors(object),
   columns: columnsOf(
     'Name',
     'Status',
@@ -242,16 +241,15 @@ export const node: KindBehavior = {
     '*Kernel-Version',
     '*Container-Runtime',
   ),
-  row: (object, nowMs) => {
-    const node = object as unknown as Node;
+  row: (node, nowMs) => {
     const info = node.status?.nodeInfo;
     const architecture = (info?.architecture ?? '') === '' ? '' : ` (${info?.architecture ?? ''})`;
     return {
       cells: [
-        nameOf(object),
+        nameOf(node),
         statusWord(node),
         roles(node),
-        age(object, nowMs),
+        age(node, nowMs),
         info?.kubeletVersion ?? '',
         addressOf(node, 'InternalIP'),
         addressOf(node, 'ExternalIP'),
@@ -262,6 +260,6 @@ export const node: KindBehavior = {
     };
   },
   selectableFields: (object) => ({
-    'spec.unschedulable': String((object as unknown as Node).spec?.unschedulable === true),
+    'spec.unschedulable': String(object.spec?.unschedulable === true),
   }),
-};
+});

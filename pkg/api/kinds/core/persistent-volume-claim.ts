@@ -1,6 +1,6 @@
 import type { JsonObject } from '../../../base/json.ts';
 import type { PersistentVolumeClaim } from '../../../generated/types/core-v1.ts';
-import type { FieldError, KindBehavior } from '../../behavior.ts';
+import { behaviorFor, type FieldError } from '../../behavior.ts';
 import { age, columnsOf, nameOf, stringAt } from '../../columns.ts';
 import { forbidden, immutable, invalid, toleratingOld } from '../../field-errors.ts';
 import { compareQuantities } from '../../quantity.ts';
@@ -61,8 +61,7 @@ function classUpgraded(next: PersistentVolumeClaim, before: PersistentVolumeClai
   );
 }
 
-function validateUpdate(object: JsonObject, old: JsonObject): readonly FieldError[] {
-  const [claim, oldClaim] = [object as unknown as PersistentVolumeClaim, old as unknown as PersistentVolumeClaim];
+function validateUpdate(claim: PersistentVolumeClaim, oldClaim: PersistentVolumeClaim): readonly FieldError[] {
   const [next, before] = [claim.spec, oldClaim.spec];
   const hadSource = before.dataSource !== undefined || before.dataSourceRef !== undefined;
   const errors: FieldError[] = validateClaimSpec(next, 'spec').filter(
@@ -78,7 +77,7 @@ function validateUpdate(object: JsonObject, old: JsonObject): readonly FieldErro
     before.resources?.requests?.['storage'] ?? '0',
   ];
   // Excludes from the comparison the fields that a bound claim may change, and volumeName while it is not set.
-  const bound = stringAt(object, 'status', 'phase') === 'Bound';
+  const bound = stringAt(claim, 'status', 'phase') === 'Bound';
   const grows = bound && next.resources?.requests !== undefined;
   const compared = {
     ...next,
@@ -132,17 +131,17 @@ export function shortAccessModes(modes: readonly string[] | undefined): string {
 
 const base = strategy({ status: true, initialStatus: { phase: 'Pending' } });
 
-export const persistentVolumeClaim: KindBehavior = {
+export const persistentVolumeClaim = behaviorFor<PersistentVolumeClaim>({
   ...base,
   prepareForCreate: (object) => withSources(base.prepareForCreate?.(object) ?? object),
   prepareForUpdate: (object, old) => withSources(base.prepareForUpdate?.(object, old) ?? object, old),
   allowUnconditionalUpdate: true,
   defaults,
-  validate: (object) => validateClaimSpec((object as unknown as PersistentVolumeClaim).spec, 'spec'),
+  validate: (object) => validateClaimSpec(object.spec, 'spec'),
   validateUpdate: toleratingOld(validateUpdate, /^spec\.selector\..*\.values\[\d+\]$/),
-  validateStatusUpdate: (object) => volumeClaimStatusErrors((object as unknown as PersistentVolumeClaim).status),
+  validateStatusUpdate: (object) => volumeClaimStatusErrors(object.status),
   warnings: (object) => {
-    const { metadata, spec } = object as unknown as PersistentVolumeClaim;
+    const { metadata, spec } = object;
     const old =
       metadata.annotations?.[classAnnotation] === undefined
         ? []
@@ -161,7 +160,7 @@ export const persistentVolumeClaim: KindBehavior = {
     '*VolumeMode',
   ),
   row: (object, nowMs) => {
-    const { metadata, spec, status } = object as unknown as PersistentVolumeClaim;
+    const { metadata, spec, status } = object;
     const bound = (spec.volumeName ?? '') !== '';
     const phase = metadata.deletionTimestamp === undefined ? (status?.phase ?? '') : 'Terminating';
     return {
@@ -178,13 +177,13 @@ export const persistentVolumeClaim: KindBehavior = {
       ],
     };
   },
-};
+});
 
 export const classAnnotation = 'volume.beta.kubernetes.io/storage-class';
 export const classAdvice = 'deprecated since v1.8; use "storageClassName" attribute instead';
 
 /** The deprecated annotation has priority. */
-export function storageClassOf(object: JsonObject): string {
-  const annotated = (object as unknown as PersistentVolumeClaim).metadata.annotations?.[classAnnotation];
+export function storageClassOf(object: Pick<PersistentVolumeClaim, 'metadata'>): string {
+  const annotated = object.metadata.annotations?.[classAnnotation];
   return annotated ?? stringAt(object, 'spec', 'storageClassName');
 }

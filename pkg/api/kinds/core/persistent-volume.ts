@@ -1,6 +1,6 @@
 import type { JsonObject } from '../../../base/json.ts';
 import type { PersistentVolume, PersistentVolumeSpec, VolumeNodeAffinity } from '../../../generated/types/core-v1.ts';
-import type { FieldError, KindBehavior } from '../../behavior.ts';
+import { behaviorFor, type FieldError } from '../../behavior.ts';
 import { age, columnsOf, nameOf, stringAt } from '../../columns.ts';
 import {
   forbidden,
@@ -112,7 +112,7 @@ const sourceRules: Readonly<Record<string, SourceRule>> = {
 };
 
 function sourceErrors(spec: PersistentVolumeSpec, path: string, name: string): readonly FieldError[] {
-  const sources = spec as unknown as VolumeJson;
+  const sources = spec as VolumeJson;
   const errors: FieldError[] = [];
   let found = 0;
   for (const [kind, rule] of Object.entries(sourceRules)) {
@@ -213,8 +213,8 @@ function isRoot(path: string): boolean {
   return path.startsWith('/') && steps.reduce((depth, step) => Math.max(0, depth + (step === '..' ? -1 : 1)), 0) === 0;
 }
 
-function validate(object: JsonObject): readonly FieldError[] {
-  const { spec } = object as unknown as PersistentVolume;
+function validate(object: PersistentVolume): readonly FieldError[] {
+  const { spec } = object;
   const policy: string | undefined = spec.persistentVolumeReclaimPolicy;
   const errors: FieldError[] = [
     ...modeErrors(spec, 'spec'),
@@ -260,8 +260,8 @@ const withOptions = [
 ];
 
 /** Only some volume types support the deprecated annotation. */
-function optionErrors(object: JsonObject): readonly FieldError[] {
-  const { metadata, spec } = object as unknown as PersistentVolume;
+function optionErrors(object: PersistentVolume): readonly FieldError[] {
+  const { metadata, spec } = object;
   return metadata.annotations?.[optionsAnnotation] === undefined || withOptions.some((name) => name in spec)
     ? []
     : [forbidden(`metadata.annotations.${optionsAnnotation}`, 'may not specify mount options for this volume type')];
@@ -305,9 +305,9 @@ function withNewLabels(before: VolumeNodeAffinity, next: VolumeNodeAffinity | un
   return { required: { nodeSelectorTerms } };
 }
 
-function validateUpdate(object: JsonObject, old: JsonObject): readonly FieldError[] {
-  const next = (object as unknown as PersistentVolume).spec;
-  const before = (old as unknown as PersistentVolume).spec;
+function validateUpdate(object: PersistentVolume, old: PersistentVolume): readonly FieldError[] {
+  const next = object.spec;
+  const before = old.spec;
   // An update may add a secret for expansion.
   const addsSecret =
     before.csi !== undefined && before.csi.controllerExpandSecretRef === undefined && next.csi !== undefined;
@@ -350,8 +350,8 @@ const oldAnnotations: Readonly<Record<string, string>> = {
   [optionsAnnotation]: 'deprecated since v1.31; use "mountOptions" attribute instead',
 };
 
-function warnings(object: JsonObject): readonly string[] {
-  const { metadata, spec } = object as unknown as PersistentVolume;
+function warnings(object: PersistentVolume): readonly string[] {
+  const { metadata, spec } = object;
   return [
     ...Object.entries(oldAnnotations).flatMap(([key, advice]) =>
       metadata.annotations?.[key] === undefined ? [] : [`metadata.annotations[${key}]: ${advice}`],
@@ -368,7 +368,7 @@ function warnings(object: JsonObject): readonly string[] {
   ];
 }
 
-export const persistentVolume: KindBehavior = {
+export const persistentVolume = behaviorFor<PersistentVolume>({
   ...strategy({ status: true, initialStatus: { phase: 'Pending' } }),
   allowUnconditionalUpdate: true,
   defaults,
@@ -389,7 +389,7 @@ export const persistentVolume: KindBehavior = {
     '*VolumeMode',
   ),
   row: (object, nowMs) => {
-    const { metadata, spec, status } = object as unknown as PersistentVolume;
+    const { metadata, spec, status } = object;
     const claim = spec.claimRef === undefined ? '' : `${spec.claimRef.namespace ?? ''}/${spec.claimRef.name ?? ''}`;
     return {
       cells: [
@@ -408,4 +408,4 @@ export const persistentVolume: KindBehavior = {
     };
   },
   selectableFields: (object) => ({ name: nameOf(object) }),
-};
+});

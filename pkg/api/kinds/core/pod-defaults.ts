@@ -192,7 +192,7 @@ function podLevelDefaults(spec: JsonObject): JsonObject {
     readonly requests?: ResourceList;
   };
   if (Object.keys(ownLimits).length === 0 && Object.keys(ownRequests).length === 0) return spec;
-  const containers = { spec: withMembers(spec, { resources: undefined, overhead: undefined }) as unknown as PodSpec };
+  const containers = { spec: withMembers(spec, { resources: undefined, overhead: undefined }) as PodSpec };
   const only = (list: ResourceList, fits: (name: string) => boolean): ResourceList =>
     Object.fromEntries(Object.entries(list).filter(([name]) => fits(name)));
   const isCompute = (name: string): boolean => name === 'cpu' || name === 'memory';

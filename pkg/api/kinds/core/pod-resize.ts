@@ -18,8 +18,7 @@ const mutableMessage = 'only cpu and memory resources are mutable';
  */
 export function resizedSpec(pod: Pod, old: Pod): JsonObject {
   const { spec } = pod;
-  if (lists.some((list) => (spec[list] ?? []).length !== (old.spec[list] ?? []).length))
-    return spec as unknown as JsonObject;
+  if (lists.some((list) => (spec[list] ?? []).length !== (old.spec[list] ?? []).length)) return spec;
   const merged = (next: readonly Container[], before: readonly Container[]): readonly Container[] =>
     next.some(({ name }, index) => before[index]?.name !== name)
       ? next
@@ -31,10 +30,7 @@ export function resizedSpec(pod: Pod, old: Pod): JsonObject {
   const changed = lists
     .filter((list) => (old.spec[list] ?? []).length > 0)
     .map((list) => [list, merged(spec[list] ?? [], old.spec[list] ?? [])]);
-  return withMembers(
-    old.spec as unknown as JsonObject,
-    { ...Object.fromEntries(changed), resources: spec.resources } as JsonObject,
-  );
+  return withMembers(old.spec, { ...Object.fromEntries(changed), resources: spec.resources } as JsonObject);
 }
 
 const unlessEmpty = <T extends object>(value: T | undefined): T | undefined =>

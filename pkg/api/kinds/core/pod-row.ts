@@ -118,8 +118,7 @@ function tallyPod(pod: Pod): Tally {
   return tally;
 }
 
-export function podRow(object: JsonObject, nowMs: number): TableRow {
-  const pod = object as unknown as Pod;
+export function podRow(pod: Pod, nowMs: number): TableRow {
   const tally = tallyPod(pod);
   const total = (pod.spec.containers ?? []).length + (pod.spec.initContainers ?? []).filter(isSidecar).length;
   const restarts =

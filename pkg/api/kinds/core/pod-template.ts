@@ -1,6 +1,5 @@
-import type { JsonObject } from '../../../base/json.ts';
 import type { PodTemplate, PodTemplateSpec } from '../../../generated/types/core-v1.ts';
-import type { FieldError, KindBehavior } from '../../behavior.ts';
+import { behaviorFor, type FieldError } from '../../behavior.ts';
 import { columnsOf, containerCells, nameOf } from '../../columns.ts';
 import { formatLabels } from '../../selectors/label-selector.ts';
 import { strategy } from '../../strategy.ts';
@@ -8,11 +7,10 @@ import { templateDefaults } from './pod-defaults.ts';
 import { podWarnings } from './pod-warnings.ts';
 import { sameGeneration, validateTemplate } from './template-validation.ts';
 
-const templateOf = (object: JsonObject): PodTemplateSpec =>
-  (object as unknown as PodTemplate).template ?? { metadata: {} };
-const validate = (object: JsonObject): readonly FieldError[] => validateTemplate(templateOf(object), 'template');
+const templateOf = (object: PodTemplate): PodTemplateSpec => object.template ?? { metadata: {} };
+const validate = (object: PodTemplate): readonly FieldError[] => validateTemplate(templateOf(object), 'template');
 
-export const podTemplate: KindBehavior = {
+export const podTemplate = behaviorFor<PodTemplate>({
   ...strategy({ generation: true }),
   generation: true,
   allowUnconditionalUpdate: true,
@@ -24,4 +22,4 @@ export const podTemplate: KindBehavior = {
   row: (object) => ({
     cells: [nameOf(object), ...containerCells(templateOf(object)), formatLabels(templateOf(object).metadata?.labels)],
   }),
-};
+});

@@ -1,7 +1,7 @@
 import type { JsonObject, JsonValue } from '../../../base/json.ts';
 import type { Pod } from '../../../generated/types/core-v1.ts';
 import { ipWarnings } from '../../addresses.ts';
-import type { KindBehavior } from '../../behavior.ts';
+import { behaviorFor } from '../../behavior.ts';
 import { stringAt } from '../../columns.ts';
 import { metadataOf } from '../../meta/accessors.ts';
 import { checkDns1123Label } from '../../names.ts';
@@ -102,7 +102,7 @@ interface Observed {
 }
 
 /** Keeps fields that older clients do not send: the quality of service class and observed generations. */
-function withKeptMembers(status: JsonObject, old: JsonObject): JsonObject {
+function withKeptMembers(status: JsonObject, old: Pod): JsonObject {
   const before = (old['status'] ?? {}) as JsonObject;
   const seen = [...((before['conditions'] ?? []) as readonly Observed[])];
   const conditions = (status['conditions'] ?? []) as readonly Observed[];
@@ -116,7 +116,7 @@ function withKeptMembers(status: JsonObject, old: JsonObject): JsonObject {
   const own = stringAt(old, 'status', 'qosClass');
   const { observedGeneration } = before;
   return setAbsent(conditions.length === 0 ? status : { ...status, conditions: kept as unknown as JsonValue }, {
-    qosClass: own === '' ? qosClass(old as unknown as Pod) : own,
+    qosClass: own === '' ? qosClass(old) : own,
     ...(observedGeneration === undefined ? {} : { observedGeneration }),
   });
 }
@@ -141,9 +141,8 @@ function clampGrace(pod: JsonObject): JsonObject {
 }
 
 /** Only new pods get warnings, because updates are too frequent. */
-function warnings(object: JsonObject, old?: JsonObject): readonly string[] {
+function warnings(pod: Pod, old?: JsonObject): readonly string[] {
   if (old !== undefined) return [];
-  const pod = object as unknown as Pod;
   const name = checkDns1123Label(pod.metadata.name ?? '');
   return [
     ...appArmorWarnings(pod),
@@ -156,16 +155,14 @@ function warnings(object: JsonObject, old?: JsonObject): readonly string[] {
   ];
 }
 
-const statusWarnings = (object: JsonObject): readonly string[] =>
+const statusWarnings = (object: Pod): readonly string[] =>
   (['podIPs', 'hostIPs'] as const).flatMap((list) =>
-    ((object as unknown as Pod).status?.[list] ?? []).flatMap(({ ip }, index) =>
-      ipWarnings(ip, `status.${list}[${String(index)}].ip`),
-    ),
+    (object.status?.[list] ?? []).flatMap(({ ip }, index) => ipWarnings(ip, `status.${list}[${String(index)}].ip`)),
   );
 
 /** Called for every pod when a kubelet lists its own, so the fields are read directly. */
-function podFields(object: JsonObject): Readonly<Record<string, string>> {
-  const { spec, status } = object as unknown as Pod;
+function podFields(object: Pod): Readonly<Record<string, string>> {
+  const { spec, status } = object;
   const address = status?.podIPs?.[0]?.ip ?? '';
   return {
     'spec.nodeName': spec.nodeName ?? '',
@@ -181,11 +178,11 @@ function podFields(object: JsonObject): Readonly<Record<string, string>> {
   };
 }
 
-export const pod: KindBehavior = {
+export const pod = behaviorFor<Pod>({
   defaults: podDefaults,
   prepareForCreate: (object) => {
     const prepared = withAppArmorFields(resolveLabelKeys(clampGrace(withMetadata(object, { generation: 1 }))));
-    return withMembers(prepared, { status: initialStatus(prepared as unknown as Pod) });
+    return withMembers(prepared, { status: initialStatus(prepared as Pod) });
   },
   prepareForUpdate: (object, old) => {
     const kept = clampGrace(withMembers(object, { status: old['status'] }));
@@ -204,21 +201,20 @@ export const pod: KindBehavior = {
       status: withKeptMembers(withAddresses(withoutGated((object['status'] ?? {}) as JsonObject)), old),
     };
   },
-  validate: (object) => validateNewPod(object as unknown as Pod),
-  validateUpdate: (object, old) => {
-    const [next, before] = [object as unknown as Pod, old as unknown as Pod];
+  validate: (object) => validateNewPod(object),
+  validateUpdate: (next, before) => {
     return [...validatePod(next), ...podAnnotationUpdateErrors(next, before), ...validatePodUpdate(next, before)];
   },
-  validateStatusUpdate: (object, old) => validatePodStatus(object as unknown as Pod, old as unknown as Pod),
+  validateStatusUpdate: (object, old) => validatePodStatus(object, old),
   warnings,
   statusWarnings,
   columns: podColumns,
   row: podRow,
   selectableFields: podFields,
   gracePeriodSeconds: (object) => {
-    const spec = (object as unknown as Pod).spec;
+    const spec = object.spec;
     const phase = stringAt(object, 'status', 'phase');
     if ((spec.nodeName ?? '') === '' || phase === 'Succeeded' || phase === 'Failed') return undefined;
     return spec.terminationGracePeriodSeconds ?? 30;
   },
-};
+});

@@ -22,7 +22,7 @@ import {
 } from '../../quantity.ts';
 import { podLimits, podRequests, qosClass, type ResourceList } from '../../resources.ts';
 
-const podOf = (object: JsonObject): Pod => object as unknown as Pod;
+const podOf = (object: JsonObject): Pod => object as Pod;
 
 /** Returns a name such as `pods` or `deployments.apps`. */
 function qualifiedResource(group: string, resource: string): string {
@@ -57,15 +57,15 @@ export function quotaUsageOf(
   const qualified = qualifiedResource(group, resource);
   if (uncounted.has(qualified)) return {};
   const counts: ResourceList = { [`count/${qualified}`]: '1' };
-  if (qualified === deviceClaims) return { ...counts, ...deviceUsage(object as unknown as ResourceClaim, context) };
+  if (qualified === deviceClaims) return { ...counts, ...deviceUsage(object as ResourceClaim, context) };
   if (group !== '') return counts;
   switch (resource) {
     case 'pods':
       return { ...counts, ...podUsage(podOf(object), context) };
     case 'services':
-      return { ...counts, ...serviceUsage(object as unknown as Service) };
+      return { ...counts, ...serviceUsage(object as Service) };
     case 'persistentvolumeclaims':
-      return { ...counts, ...claimUsage(object as unknown as PersistentVolumeClaim) };
+      return { ...counts, ...claimUsage(object as PersistentVolumeClaim) };
     case 'secrets':
     case 'configmaps':
     case 'resourcequotas':
@@ -256,7 +256,7 @@ export function inScope(quota: ResourceQuota, group: string, resource: string, o
   if (terms.length === 0) return true;
   if (group !== '') return false;
   if (resource === 'persistentvolumeclaims')
-    return terms.every((term) => claimInScope(object as unknown as PersistentVolumeClaim, term));
+    return terms.every((term) => claimInScope(object as PersistentVolumeClaim, term));
   return resource === 'pods' && terms.every((term) => podInScope(podOf(object), term));
 }
 

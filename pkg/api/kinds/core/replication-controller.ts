@@ -1,6 +1,6 @@
 import type { JsonObject } from '../../../base/json.ts';
 import type { ReplicationController } from '../../../generated/types/core-v1.ts';
-import type { FieldError, KindBehavior } from '../../behavior.ts';
+import { behaviorFor, type FieldError } from '../../behavior.ts';
 import { age, columnsOf, containerCells, nameOf, numberAt } from '../../columns.ts';
 import { invalid, nonNegative, required } from '../../field-errors.ts';
 import { metadataOf } from '../../meta/accessors.ts';
@@ -28,8 +28,8 @@ function defaults(object: JsonObject): JsonObject {
     : { ...withSpec, metadata: { ...metadata, labels } };
 }
 
-function validate(object: JsonObject): readonly FieldError[] {
-  const { spec } = object as unknown as ReplicationController;
+function validate(object: ReplicationController): readonly FieldError[] {
+  const { spec } = object;
   const selector = (spec?.selector ?? {}) as LabelMap;
   const template = spec?.template;
   const errors: FieldError[] = [...nonNegative('spec.minReadySeconds', spec?.minReadySeconds)];
@@ -42,7 +42,7 @@ function validate(object: JsonObject): readonly FieldError[] {
   return [...errors, ...validateAlwaysTemplate(template, 'spec.template', 'ReplicationController')];
 }
 
-export const replicationController: KindBehavior = {
+export const replicationController = behaviorFor<ReplicationController>({
   ...strategy({ generation: true, status: true, initialStatus: { replicas: 0 } }),
   generation: true,
   allowUnconditionalUpdate: true,
@@ -57,8 +57,7 @@ export const replicationController: KindBehavior = {
       readyWord: 'readyReplicas',
     }),
   // For an update, upstream checks the old template.
-  warnings: (object, old) =>
-    workloadWarnings(object, old, ((old ?? object) as unknown as ReplicationController).spec?.template),
+  warnings: (object, old) => workloadWarnings(object, old, ((old ?? object) as ReplicationController).spec?.template),
   columns: columnsOf(
     'Name',
     'Desired:integer',
@@ -70,7 +69,7 @@ export const replicationController: KindBehavior = {
     '*Selector',
   ),
   row: (object, nowMs) => {
-    const { spec } = object as unknown as ReplicationController;
+    const { spec } = object;
     return {
       cells: [
         nameOf(object),
@@ -84,4 +83,4 @@ export const replicationController: KindBehavior = {
     };
   },
   selectableFields: (object) => ({ 'status.replicas': String(numberAt(object, 'status', 'replicas')) }),
-};
+});

@@ -1,6 +1,6 @@
 import type { JsonObject } from '../../../base/json.ts';
 import type { ResourceQuota } from '../../../generated/types/core-v1.ts';
-import type { FieldError, KindBehavior } from '../../behavior.ts';
+import { behaviorFor, type FieldError } from '../../behavior.ts';
 import { columnsOf, nameOf, age } from '../../columns.ts';
 import { invalid, required } from '../../field-errors.ts';
 import { compareQuantities } from '../../quantity.ts';
@@ -113,8 +113,7 @@ function selectorErrors({ spec }: ResourceQuota): readonly FieldError[] {
   return errors;
 }
 
-function validate(object: JsonObject): readonly FieldError[] {
-  const quota = object as unknown as ResourceQuota;
+function validate(quota: ResourceQuota): readonly FieldError[] {
   const hard = (quota.spec?.hard ?? {}) as Quantities;
   // Upstream validates the values before the names.
   return [
@@ -124,8 +123,8 @@ function validate(object: JsonObject): readonly FieldError[] {
   ];
 }
 
-function usage(object: JsonObject): readonly [string, string] {
-  const { spec, status } = object as unknown as ResourceQuota;
+function usage(object: ResourceQuota): readonly [string, string] {
+  const { spec, status } = object;
   const hard = (status?.hard ?? spec?.hard ?? {}) as Quantities;
   const used = (status?.used ?? {}) as Quantities;
   const known = (status?.hard ?? {}) as Quantities;
@@ -148,8 +147,8 @@ function usage(object: JsonObject): readonly [string, string] {
  * Warns of requests above the limits, which cannot be used. cpu and memory are short for requests.cpu and
  * requests.memory.
  */
-function warnings(object: JsonObject, old?: JsonObject): readonly string[] {
-  const hard = (old === undefined ? ((object as unknown as ResourceQuota).spec?.hard ?? {}) : {}) as Quantities;
+function warnings(object: ResourceQuota, old?: JsonObject): readonly string[] {
+  const hard = (old === undefined ? (object.spec?.hard ?? {}) : {}) as Quantities;
   return ['cpu', 'memory', 'storage', 'ephemeral-storage'].flatMap((name) => {
     const request =
       [`requests.${name}`, ...(name === 'cpu' || name === 'memory' ? [name] : [])].find((key) =>
@@ -162,13 +161,13 @@ function warnings(object: JsonObject, old?: JsonObject): readonly string[] {
   });
 }
 
-export const resourceQuota: KindBehavior = {
+export const resourceQuota = behaviorFor<ResourceQuota>({
   ...strategy({ status: true, initialStatus: {} }),
   allowUnconditionalUpdate: true,
   validate,
   warnings,
   validateUpdate: (object, old) => {
-    const [next, before] = [(object as unknown as ResourceQuota).spec, (old as unknown as ResourceQuota).spec];
+    const [next, before] = [object.spec, old.spec];
     const sorted = (list: readonly string[] | undefined): readonly string[] => [...new Set(list)].sort();
     return [
       ...validate(object),
@@ -178,7 +177,7 @@ export const resourceQuota: KindBehavior = {
     ];
   },
   validateStatusUpdate: (object) => {
-    const status = (object as unknown as ResourceQuota).status;
+    const status = object.status;
     return [
       ...listErrors(status?.hard as Quantities | undefined, 'status.hard'),
       ...listErrors(status?.used as Quantities | undefined, 'status.used'),
@@ -186,4 +185,4 @@ export const resourceQuota: KindBehavior = {
   },
   columns: columnsOf('Name', 'Request', 'Limit', 'Age'),
   row: (object, nowMs) => ({ cells: [nameOf(object), ...usage(object), age(object, nowMs)] }),
-};
+});

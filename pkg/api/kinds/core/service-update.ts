@@ -50,7 +50,7 @@ function keptPorts(spec: ServiceSpec, before: ServiceSpec): Members {
     const nodePort = byName.get(port.name ?? '');
     return (port.nodePort ?? 0) !== 0 || nodePort === undefined || taken.has(nodePort) ? port : { ...port, nodePort };
   });
-  return { ...health, ...(ports === undefined ? {} : { ports: ports as unknown as JsonValue }) };
+  return { ...health, ...(ports === undefined ? {} : { ports: ports }) };
 }
 
 /**
@@ -73,7 +73,7 @@ function droppedMembers(spec: ServiceSpec, before: ServiceSpec): Members {
     ...lost(needsClusterIp, 'clusterIP', 'clusterIPs'),
     ...lost(needsClusterIp, 'ipFamilies'),
     ...lost(needsClusterIp, 'ipFamilyPolicy'),
-    ...(bare ? { ports: spec.ports?.map(({ nodePort: _, ...port }) => port) as unknown as JsonValue | undefined } : {}),
+    ...(bare ? { ports: spec.ports?.map(({ nodePort: _, ...port }) => port) } : {}),
     ...lost(needsHealthPort, 'healthCheckNodePort'),
     ...lost(balanced, 'allocateLoadBalancerNodePorts'),
     ...lost(balanced, 'loadBalancerClass'),
@@ -81,9 +81,9 @@ function droppedMembers(spec: ServiceSpec, before: ServiceSpec): Members {
   };
 }
 
-export function dropUnneeded(object: JsonObject, old: JsonObject): JsonObject {
-  const { spec: before } = old as unknown as Service;
-  const { spec } = object as unknown as Service;
+export function dropUnneeded(object: Service, old: Service): JsonObject {
+  const { spec: before } = old;
+  const { spec } = object;
   const dropped = mapMember(object, 'spec', (given) => withMembers(given, droppedMembers(spec, before)));
   return spec.type === 'LoadBalancer'
     ? dropped
@@ -94,9 +94,9 @@ export function dropUnneeded(object: JsonObject, old: JsonObject): JsonObject {
 export function keepAllocatedValues(object: JsonObject, old: JsonObject | undefined): JsonObject {
   const before = (old as Service | undefined)?.spec;
   return mapMember(object, 'spec', (given) => {
-    if (before === undefined) return withMembers(given, followClusterIp(given as unknown as ServiceSpec));
+    if (before === undefined) return withMembers(given, followClusterIp(given as ServiceSpec));
     return [keptAddresses, keptPorts, followClusterIp].reduce(
-      (spec, step) => withMembers(spec, step(spec as unknown as ServiceSpec, before)),
+      (spec, step) => withMembers(spec, step(spec as ServiceSpec, before)),
       given,
     );
   });

@@ -1,7 +1,7 @@
 import type { JsonObject } from '../../../base/json.ts';
 import type { Service, ServiceSpec } from '../../../generated/types/core-v1.ts';
 import { ipWarnings } from '../../addresses.ts';
-import type { KindBehavior } from '../../behavior.ts';
+import { behaviorFor } from '../../behavior.ts';
 import { age, cells, columnsOf, nameOf, stringAt } from '../../columns.ts';
 import { formatLabels } from '../../selectors/label-selector.ts';
 import { mapItems, setAbsent, strategy, withMembers, mapMember } from '../../strategy.ts';
@@ -50,7 +50,7 @@ function defaults(object: JsonObject): JsonObject {
         { protocol: 'TCP' },
       );
     });
-    if (isExposed(spec as unknown as ServiceSpec)) spec = setAbsent(spec, { externalTrafficPolicy: 'Cluster' });
+    if (isExposed(spec as ServiceSpec)) spec = setAbsent(spec, { externalTrafficPolicy: 'Cluster' });
     if (type === 'LoadBalancer') spec = setAbsent(spec, { allocateLoadBalancerNodePorts: true });
     if (type === 'ClusterIP' || type === 'NodePort' || type === 'LoadBalancer')
       spec = setAbsent(spec, { internalTrafficPolicy: 'Cluster' });
@@ -64,8 +64,8 @@ const base = strategy({ status: true, initialStatus: { loadBalancer: {} } });
  * Drops a valid internalTrafficPolicy from an ExternalName service, which has none. An invalid one stays for validation
  * to refuse.
  */
-function withoutInternalPolicy(object: JsonObject): JsonObject {
-  const { type, internalTrafficPolicy: policy } = (object as unknown as Service).spec;
+function withoutInternalPolicy(object: Service): JsonObject {
+  const { type, internalTrafficPolicy: policy } = object.spec;
   return type === 'ExternalName' && (policy === 'Cluster' || policy === 'Local')
     ? mapMember(object, 'spec', (spec) => withMembers(spec, { internalTrafficPolicy: undefined }))
     : object;
@@ -96,33 +96,32 @@ function portsCell(spec: ServiceSpec): string {
     .join(',');
 }
 
-export const service: KindBehavior = {
-  prepareForCreate: (object) => withoutInternalPolicy(base.prepareForCreate?.(object) ?? object),
+export const service = behaviorFor<Service>({
+  prepareForCreate: (object) => withoutInternalPolicy((base.prepareForCreate?.(object) ?? object) as Service),
   prepareForUpdate: (object, old) =>
-    withoutInternalPolicy(dropUnneeded(base.prepareForUpdate?.(object, old) ?? object, old)),
+    withoutInternalPolicy(dropUnneeded((base.prepareForUpdate?.(object, old) ?? object) as Service, old) as Service),
   prepareForStatusUpdate: (object, old) => base.prepareForStatusUpdate?.(object, old) ?? object,
   allowUnconditionalUpdate: true,
   allowCreateOnUpdate: true,
   defaults,
-  validate: (object) => validateService(object as unknown as Service),
-  validateUpdate: (object, old) => validateServiceUpdate(object as unknown as Service, old as unknown as Service),
-  validateStatusUpdate: (object) => validateServiceStatus(object as unknown as Service),
-  warnings: (object) => serviceWarnings(object as unknown as Service),
+  validate: (object) => validateService(object),
+  validateUpdate: (object, old) => validateServiceUpdate(object, old),
+  validateStatusUpdate: (object) => validateServiceStatus(object),
+  warnings: (object) => serviceWarnings(object),
   statusWarnings: (object) =>
-    ((object as unknown as Service).status?.loadBalancer?.ingress ?? []).flatMap(({ ip = '' }, index) =>
+    (object.status?.loadBalancer?.ingress ?? []).flatMap(({ ip = '' }, index) =>
       ipWarnings(ip, `status.loadBalancer.ingress[${String(index)}]`),
     ),
   columns: columnsOf('Name', 'Type', 'Cluster-IP', 'External-IP', 'Port(s)', 'Age', '*Selector'),
-  row: (object, nowMs) => {
-    const service = object as unknown as Service;
+  row: (service, nowMs) => {
     const clusterIp = service.spec.clusterIPs?.[0] ?? service.spec.clusterIP ?? '';
     return cells(
-      nameOf(object),
+      nameOf(service),
       service.spec.type ?? '',
       clusterIp === '' ? '<none>' : clusterIp,
       externalIps(service),
       portsCell(service.spec),
-      age(object, nowMs),
+      age(service, nowMs),
       formatLabels(service.spec.selector),
     );
   },
@@ -130,4 +129,4 @@ export const service: KindBehavior = {
     'spec.clusterIP': stringAt(object, 'spec', 'clusterIP'),
     'spec.type': stringAt(object, 'spec', 'type'),
   }),
-};
+});

@@ -226,7 +226,7 @@ const sourceOrder = [
 const secondNames: Readonly<Record<string, string>> = { cephfs: 'cephFS', downwardAPI: 'downwarAPI' };
 
 function sourceErrors(volume: Volume, field: string, rules: typeof sourceRules): readonly FieldError[] {
-  const sources = volume as unknown as Json;
+  const sources = volume as Json;
   const errors: FieldError[] = [];
   let found = 0;
   for (const name of sourceOrder) {

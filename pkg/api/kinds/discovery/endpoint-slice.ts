@@ -1,7 +1,7 @@
 import type { JsonObject } from '../../../base/json.ts';
 import type { Endpoint, EndpointHints, EndpointSlice } from '../../../generated/types/discovery-v1.ts';
 import { checkIp, checkIpStrict, ipFamily, ipWarnings, specialIpMessages } from '../../addresses.ts';
-import type { FieldError, KindBehavior } from '../../behavior.ts';
+import { behaviorFor, type FieldError } from '../../behavior.ts';
 import { listWithMore, stringAt, tableOf } from '../../columns.ts';
 import {
   duplicate,
@@ -110,15 +110,14 @@ function portErrors(slice: EndpointSlice): readonly FieldError[] {
 }
 
 /** Validates a slice. An update may keep invalid endpoints that it does not change. */
-function validate(object: JsonObject, old?: JsonObject): readonly FieldError[] {
-  const slice = object as unknown as EndpointSlice;
+function validate(slice: EndpointSlice, old?: JsonObject): readonly FieldError[] {
   const type: string = slice.addressType ?? '';
   const endpoints = slice.endpoints ?? [];
   const errors =
     endpoints.length > endpointsMax
       ? [tooMany('endpoints', endpoints.length, endpointsMax)]
       : endpoints.flatMap((endpoint, index) => endpointErrors(endpoint, type, `endpoints[${String(index)}]`));
-  const known = errors.length > 0 && old !== undefined && sameTyped(object['endpoints'], old['endpoints']);
+  const known = errors.length > 0 && old !== undefined && sameTyped(slice['endpoints'], old['endpoints']);
   return [...oneOf('addressType', type, ['FQDN', 'IPv4', 'IPv6']), ...portErrors(slice), ...(known ? [] : errors)];
 }
 
@@ -158,7 +157,7 @@ function addressWarnings({ metadata, endpoints = [] }: EndpointSlice): readonly 
   );
 }
 
-export const endpointSlice: KindBehavior = {
+export const endpointSlice = behaviorFor<EndpointSlice>({
   prepareForCreate: (object) => dropEmpty(dropTopology(base.prepareForCreate?.(object) ?? object)),
   prepareForUpdate: (object, old) => base.prepareForUpdate?.(dropEmpty(dropTopology(object, old)), old) ?? object,
   generation: true,
@@ -173,10 +172,10 @@ export const endpointSlice: KindBehavior = {
     ...(object['addressType'] === 'FQDN' && old === undefined
       ? ['spec.addressType: FQDN endpoints are deprecated']
       : []),
-    ...addressWarnings(object as unknown as EndpointSlice),
+    ...addressWarnings(object),
   ],
   ...tableOf(['AddressType', 'Ports', 'Endpoints'], (object) => {
-    const slice = object as unknown as EndpointSlice;
+    const slice = object as EndpointSlice;
     return [
       slice.addressType ?? '',
       listWithMore(
@@ -191,4 +190,4 @@ export const endpointSlice: KindBehavior = {
       ),
     ];
   }),
-};
+});

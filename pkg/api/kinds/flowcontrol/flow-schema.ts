@@ -5,7 +5,7 @@ import type {
   ServiceAccountSubject,
   Subject,
 } from '../../../generated/types/flowcontrol-v1.ts';
-import type { FieldError, KindBehavior } from '../../behavior.ts';
+import { behaviorFor, type FieldError } from '../../behavior.ts';
 import { age, columnsOf, nameOf, numberAt } from '../../columns.ts';
 import { forbidden, invalid, invalidAll, notSupported, required } from '../../field-errors.ts';
 import { findCondition } from '../../meta/conditions.ts';
@@ -138,8 +138,8 @@ function ruleErrors(rule: PolicyRulesWithSubjects, field: string): readonly Fiel
   return errors;
 }
 
-function validate(object: JsonObject): readonly FieldError[] {
-  const { spec } = object as unknown as FlowSchema;
+function validate(object: FlowSchema): readonly FieldError[] {
+  const { spec } = object;
   const precedence = spec?.matchingPrecedence ?? 0;
   const level = spec?.priorityLevelConfiguration?.name ?? '';
   const errors: FieldError[] = [];
@@ -178,7 +178,7 @@ function mandatoryErrors(object: JsonObject): readonly FieldError[] {
       ];
 }
 
-export const flowSchema: KindBehavior = {
+export const flowSchema = behaviorFor<FlowSchema>({
   ...strategy({ generation: true, status: true, keepMetadata: true, initialStatus: {} }),
   generation: true,
   allowUnconditionalUpdate: true,
@@ -196,7 +196,7 @@ export const flowSchema: KindBehavior = {
     compareUtf8(nameOf(a), nameOf(b)),
   columns: columnsOf('Name', 'PriorityLevel', 'MatchingPrecedence', 'DistinguisherMethod', 'Age', 'MissingPL'),
   row: (object, nowMs) => {
-    const { spec, status } = object as unknown as FlowSchema;
+    const { spec, status } = object;
     const dangling = findCondition(status?.conditions as never, 'Dangling') as { readonly status: string } | undefined;
     return {
       cells: [
@@ -209,4 +209,4 @@ export const flowSchema: KindBehavior = {
       ],
     };
   },
-};
+});

@@ -4,7 +4,7 @@ import type {
   PriorityLevelConfiguration,
   QueuingConfiguration,
 } from '../../../generated/types/flowcontrol-v1.ts';
-import type { Cell, FieldError, KindBehavior } from '../../behavior.ts';
+import { behaviorFor, type Cell, type FieldError } from '../../behavior.ts';
 import { age, columnsOf, nameOf } from '../../columns.ts';
 import { forbidden, invalid, notSupported, required } from '../../field-errors.ts';
 import { metadataOf } from '../../meta/accessors.ts';
@@ -94,8 +94,8 @@ function mandatoryErrors(object: JsonObject): readonly FieldError[] {
 
 const exemptMessage = "must be 'Exempt' if and only if `name` is 'exempt'";
 
-function validate(object: JsonObject): readonly FieldError[] {
-  const { spec } = object as unknown as PriorityLevelConfiguration;
+function validate(object: PriorityLevelConfiguration): readonly FieldError[] {
+  const { spec } = object;
   const type: string = spec?.type ?? '';
   const exempt = nameOf(object) === 'exempt';
   const errors: FieldError[] = [];
@@ -141,7 +141,7 @@ function defaults(object: JsonObject): JsonObject {
   });
 }
 
-export const priorityLevelConfiguration: KindBehavior = {
+export const priorityLevelConfiguration = behaviorFor<PriorityLevelConfiguration>({
   ...strategy({ generation: true, status: true, keepMetadata: true, initialStatus: {} }),
   generation: true,
   allowUnconditionalUpdate: true,
@@ -151,7 +151,7 @@ export const priorityLevelConfiguration: KindBehavior = {
   validateStatusUpdate: flowControlStatusErrors,
   columns: columnsOf('Name', 'Type', 'NominalConcurrencyShares', 'Queues', 'HandSize', 'QueueLengthLimit', 'Age'),
   row: (object, nowMs) => {
-    const { spec } = object as unknown as PriorityLevelConfiguration;
+    const { spec } = object;
     const limited = spec?.limited;
     const queuing = limited?.limitResponse?.queuing;
     const values: readonly Cell[] = [
@@ -162,4 +162,4 @@ export const priorityLevelConfiguration: KindBehavior = {
     ];
     return { cells: [nameOf(object), spec?.type ?? '', ...values, age(object, nowMs)] };
   },
-};
+});

@@ -1,6 +1,5 @@
-import type { JsonObject } from '../../../base/json.ts';
 import type { IngressClass, IngressClassSpec } from '../../../generated/types/networking-v1.ts';
-import type { FieldError, KindBehavior } from '../../behavior.ts';
+import { behaviorFor, type FieldError } from '../../behavior.ts';
 import { age, columnsOf, nameOf, stringAt } from '../../columns.ts';
 import { domainPath, forbidden, immutable, invalidAll, notSupported, required, tooLong } from '../../field-errors.ts';
 import { checkDns1123Label } from '../../names.ts';
@@ -9,8 +8,8 @@ import { setAbsent, strategy, mapMember } from '../../strategy.ts';
 
 const controllerMax = 250;
 
-function validate(object: JsonObject): readonly FieldError[] {
-  const spec = (object as unknown as IngressClass).spec;
+function validate(object: IngressClass): readonly FieldError[] {
+  const spec = object.spec;
   const controller = spec?.controller ?? '';
   const errors: FieldError[] = [];
   if (controller.length > controllerMax) errors.push(tooLong('spec.controller', controllerMax));
@@ -36,7 +35,7 @@ function parameterErrors(
   return [...errors, ...invalidAll(`${field}.namespace`, namespace, checkDns1123Label(namespace))];
 }
 
-export const ingressClass: KindBehavior = {
+export const ingressClass = behaviorFor<IngressClass>({
   ...strategy({ generation: true }),
   generation: true,
   allowUnconditionalUpdate: true,
@@ -51,7 +50,7 @@ export const ingressClass: KindBehavior = {
   ],
   columns: columnsOf('Name', 'Controller', 'Parameters', 'Age'),
   row: (object, nowMs) => {
-    const { metadata, spec } = object as unknown as IngressClass;
+    const { metadata, spec } = object;
     const { apiGroup, kind, name } = spec?.parameters ?? {};
     const target =
       spec?.parameters === undefined
@@ -67,4 +66,4 @@ export const ingressClass: KindBehavior = {
       ],
     };
   },
-};
+});

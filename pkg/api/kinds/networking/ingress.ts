@@ -1,7 +1,6 @@
-import type { JsonObject } from '../../../base/json.ts';
 import type { Ingress, IngressBackend, IngressRule } from '../../../generated/types/networking-v1.ts';
 import { checkIp, ipWarnings, parseIp } from '../../addresses.ts';
-import { at, type FieldError, type KindBehavior } from '../../behavior.ts';
+import { at, behaviorFor, type FieldError } from '../../behavior.ts';
 import { invalid, invalidAll, notSupported, required, toleratingOld } from '../../field-errors.ts';
 import {
   checkDns1123Label,
@@ -70,8 +69,8 @@ interface AllowedErrors {
 
 const noneAllowed: AllowedErrors = { secretNames: false, wildcardRules: false };
 
-function allowedErrorsOf(old: JsonObject): AllowedErrors {
-  const { tls = [], rules = [] } = (old as unknown as Ingress).spec ?? {};
+function allowedErrorsOf(old: Ingress): AllowedErrors {
+  const { tls = [], rules = [] } = old.spec ?? {};
   return {
     secretNames: tls.some(({ secretName = '' }) => secretName !== '' && checkDns1123Subdomain(secretName).length > 0),
     wildcardRules: rules.some((rule) => (rule.host ?? '').includes('*') && pathErrors(rule, '').length > 0),
@@ -97,8 +96,8 @@ function ruleErrors(rule: IngressRule, field: string, tolerated: AllowedErrors):
   return tolerated.wildcardRules && host.includes('*') ? errors : [...errors, ...pathErrors(rule, field)];
 }
 
-function validate(object: JsonObject, tolerated: AllowedErrors): readonly FieldError[] {
-  const spec = (object as unknown as Ingress).spec;
+function validate(object: Ingress, tolerated: AllowedErrors): readonly FieldError[] {
+  const spec = object.spec;
   const errors: FieldError[] = [];
   if ((spec?.rules ?? []).length === 0 && spec?.defaultBackend === undefined)
     errors.push(invalid('spec', spec?.rules ?? null, 'either `defaultBackend` or `rules` must be specified'));
@@ -129,8 +128,8 @@ function validate(object: JsonObject, tolerated: AllowedErrors): readonly FieldE
 
 const classAnnotation = 'kubernetes.io/ingress.class';
 
-function validateCreate(object: JsonObject): readonly FieldError[] {
-  const { metadata, spec } = object as unknown as Ingress;
+function validateCreate(object: Ingress): readonly FieldError[] {
+  const { metadata, spec } = object;
   const annotated = metadata.annotations?.[classAnnotation];
   return [
     ...validate(object, noneAllowed),
@@ -141,8 +140,8 @@ function validateCreate(object: JsonObject): readonly FieldError[] {
 }
 
 /** Validates the status set by a controller: addresses, or DNS names. */
-function statusErrors(object: JsonObject): readonly FieldError[] {
-  return ((object as unknown as Ingress).status?.loadBalancer?.ingress ?? []).flatMap(
+function statusErrors(object: Ingress): readonly FieldError[] {
+  return (object.status?.loadBalancer?.ingress ?? []).flatMap(
     ({ ip = '', hostname = '' }, index): readonly FieldError[] => {
       const field = `status.loadBalancer.ingress[${String(index)}]`;
       const errors: FieldError[] = ip === '' ? [] : [...invalidAll(`${field}.ip`, ip, checkIp(ip))];
@@ -167,7 +166,7 @@ function shownHosts(hosts: readonly string[]): string {
   return shown.length === 0 ? '*' : shown.join(',');
 }
 
-export const ingress: KindBehavior = {
+export const ingress = behaviorFor<Ingress>({
   ...strategy({ generation: true, status: true, initialStatus: { loadBalancer: {} } }),
   generation: true,
   allowUnconditionalUpdate: true,
@@ -182,7 +181,7 @@ export const ingress: KindBehavior = {
   validateUpdate: (object, old) => validate(object, allowedErrorsOf(old)),
   validateStatusUpdate: toleratingOld(statusErrors, /\.ip$/),
   warnings: (object, old) => {
-    const { metadata, spec } = object as unknown as Ingress;
+    const { metadata, spec } = object;
     const outdated =
       old === undefined &&
       metadata.annotations?.[classAnnotation] !== undefined &&
@@ -192,11 +191,11 @@ export const ingress: KindBehavior = {
       : [];
   },
   statusWarnings: (object) =>
-    ((object as unknown as Ingress).status?.loadBalancer?.ingress ?? []).flatMap(({ ip = '' }, index) =>
+    (object.status?.loadBalancer?.ingress ?? []).flatMap(({ ip = '' }, index) =>
       ipWarnings(ip, `status.loadBalancer.ingress[${String(index)}]`),
     ),
   ...tableOf(['Class', 'Hosts', 'Address', 'Ports'], (object) => {
-    const { spec, status } = object as unknown as Ingress;
+    const { spec, status } = object as Ingress;
     const rules = spec?.rules ?? [];
     const addresses = new Set(
       (status?.loadBalancer?.ingress ?? [])
@@ -210,4 +209,4 @@ export const ingress: KindBehavior = {
       (spec?.tls ?? []).length > 0 ? '80, 443' : '80',
     ];
   }),
-};
+});

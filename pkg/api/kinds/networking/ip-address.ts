@@ -1,7 +1,6 @@
-import type { JsonObject } from '../../../base/json.ts';
 import type { IPAddress, ServiceCIDR } from '../../../generated/types/networking-v1.ts';
 import { canonicalIp, checkCidrStrict, checkIp, parseCidr } from '../../addresses.ts';
-import type { FieldError, KindBehavior } from '../../behavior.ts';
+import { behaviorFor, type FieldError } from '../../behavior.ts';
 import { age, columnsOf, nameOf, tableOf } from '../../columns.ts';
 import { invalid, invalidAll, required } from '../../field-errors.ts';
 import { checkDns1123Subdomain, checkPathSegment } from '../../names.ts';
@@ -18,8 +17,8 @@ function nameErrors(name: string): readonly FieldError[] {
     : [invalid('metadata.name', name, `must be in canonical form (${JSON.stringify(canonical)})`)];
 }
 
-function validateAddress(object: JsonObject): readonly FieldError[] {
-  const { spec } = object as unknown as IPAddress;
+function validateAddress(object: IPAddress): readonly FieldError[] {
+  const { spec } = object;
   const errors: FieldError[] = [...nameErrors(nameOf(object))];
   const parent = spec?.parentRef;
   if (parent === undefined) return [...errors, required('spec.parentRef')];
@@ -39,15 +38,12 @@ function validateAddress(object: JsonObject): readonly FieldError[] {
     : [...errors, ...invalidAll('spec.parentRef.namespace', namespace, checkPathSegment(namespace))];
 }
 
-export const ipAddress: KindBehavior = {
+export const ipAddress = behaviorFor<IPAddress>({
   allowUnconditionalUpdate: true,
   validate: validateAddress,
   // parentRef is the only field, and it is immutable.
   validateUpdate: (object, old) => {
-    const [next, before] = [
-      (object as unknown as IPAddress).spec?.parentRef,
-      (old as unknown as IPAddress).spec?.parentRef,
-    ];
+    const [next, before] = [object.spec?.parentRef, old.spec?.parentRef];
     return sameTyped(next, before)
       ? []
       : [
@@ -61,7 +57,7 @@ export const ipAddress: KindBehavior = {
   columns: columnsOf('Name', 'ParentRef'),
   // Upstream's row has a cell for the age, but no column.
   row: (object, nowMs) => {
-    const parent = (object as unknown as IPAddress).spec?.parentRef;
+    const parent = object.spec?.parentRef;
     const group = (parent?.group ?? '') === '' ? '' : `.${parent?.group ?? ''}`;
     const namespace = (parent?.namespace ?? '') === '' ? '' : `${parent?.namespace ?? ''}/`;
     return {
@@ -73,7 +69,7 @@ export const ipAddress: KindBehavior = {
     };
   },
   selectableFields: (object) => {
-    const parent = (object as unknown as IPAddress).spec?.parentRef;
+    const parent = object.spec?.parentRef;
     return {
       'parentRef.group': parent?.group ?? '',
       'parentRef.resource': parent?.resource ?? '',
@@ -81,10 +77,10 @@ export const ipAddress: KindBehavior = {
       'parentRef.name': parent?.name ?? '',
     };
   },
-};
+});
 
-function validateCidrs(object: JsonObject): readonly FieldError[] {
-  const cidrs = (object as unknown as ServiceCIDR).spec?.cidrs ?? [];
+function validateCidrs(object: ServiceCIDR): readonly FieldError[] {
+  const cidrs = object.spec?.cidrs ?? [];
   const field = 'spec.cidrs';
   if (cidrs.length === 0) return [required(field, 'at least one CIDR required')];
   if (cidrs.length > 2) return [invalid(field, { CIDRs: cidrs }, 'may only hold up to 2 values')];
@@ -98,22 +94,22 @@ function validateCidrs(object: JsonObject): readonly FieldError[] {
 }
 
 /** The only allowed update adds a range of the other IP family. */
-function validateCidrUpdate(object: JsonObject, old: JsonObject): readonly FieldError[] {
-  const next = (object as unknown as ServiceCIDR).spec?.cidrs ?? [];
-  const before = (old as unknown as ServiceCIDR).spec?.cidrs ?? [];
+function validateCidrUpdate(object: ServiceCIDR, old: ServiceCIDR): readonly FieldError[] {
+  const next = object.spec?.cidrs ?? [];
+  const before = old.spec?.cidrs ?? [];
   const kept = before.flatMap((cidr, index) =>
     cidr === next[index] ? [] : [invalid(`spec.cidrs[${String(index)}]`, next[index], 'field is immutable')],
   );
   if (before.length === next.length) return kept;
   if (before.length !== 1 || next.length !== 2)
-    return [invalid('spec.cidrs', (object as unknown as ServiceCIDR).spec?.cidrs ?? null, 'field is immutable')];
+    return [invalid('spec.cidrs', object.spec?.cidrs ?? null, 'field is immutable')];
   return [...kept, ...validateCidrs(object)];
 }
 
-export const serviceCidr: KindBehavior = {
+export const serviceCidr = behaviorFor<ServiceCIDR>({
   ...strategy({ status: true, keepMetadata: true, initialStatus: {} }),
   allowUnconditionalUpdate: true,
   validate: validateCidrs,
   validateUpdate: validateCidrUpdate,
-  ...tableOf(['CIDRs'], (object) => [((object as unknown as ServiceCIDR).spec?.cidrs ?? []).join(',')]),
-};
+  ...tableOf(['CIDRs'], (object) => [((object as ServiceCIDR).spec?.cidrs ?? []).join(',')]),
+});

@@ -1,7 +1,7 @@
 import type { JsonObject, JsonValue } from '../../../base/json.ts';
 import type { NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort } from '../../../generated/types/networking-v1.ts';
 import { checkCidr, cidrContains, cidrWarnings, parseCidr } from '../../addresses.ts';
-import type { FieldError, KindBehavior } from '../../behavior.ts';
+import { behaviorFor, type FieldError } from '../../behavior.ts';
 import { forbidden, invalid, invalidAll, notSupported, required, toleratingOld } from '../../field-errors.ts';
 import { portErrors as portValueErrors } from '../core/probe-validation.ts';
 import { formatLabelSelector } from '../../selectors/label-selector.ts';
@@ -75,8 +75,8 @@ function peerErrors(peer: NetworkPolicyPeer, field: string): readonly FieldError
   return errors;
 }
 
-function validate(object: JsonObject): readonly FieldError[] {
-  const spec = (object as unknown as NetworkPolicy).spec;
+function validate(object: NetworkPolicy): readonly FieldError[] {
+  const spec = object.spec;
   const errors: FieldError[] = [...validateLabelSelector(spec?.podSelector, 'spec.podSelector')];
   for (const [direction, peers] of [
     ['ingress', 'from'],
@@ -99,8 +99,8 @@ function validate(object: JsonObject): readonly FieldError[] {
   return errors;
 }
 
-function warnings(object: JsonObject): readonly string[] {
-  const { ingress = [], egress = [] } = (object as unknown as NetworkPolicy).spec ?? {};
+function warnings(object: NetworkPolicy): readonly string[] {
+  const { ingress = [], egress = [] } = object.spec ?? {};
   const ofPeers = (peers: readonly NetworkPolicyPeer[] | undefined, field: string): readonly string[] =>
     (peers ?? []).flatMap(({ ipBlock }, index) =>
       ipBlock === undefined
@@ -118,7 +118,7 @@ function warnings(object: JsonObject): readonly string[] {
   ];
 }
 
-export const networkPolicy: KindBehavior = {
+export const networkPolicy = behaviorFor<NetworkPolicy>({
   ...strategy({ generation: true }),
   generation: true,
   allowUnconditionalUpdate: true,
@@ -126,7 +126,5 @@ export const networkPolicy: KindBehavior = {
   validate,
   validateUpdate: toleratingOld(validate, /\.ipBlock\.|Selector\..*\.values\[\d+\]$/),
   warnings,
-  ...tableOf(['Pod-Selector'], (object) => [
-    formatLabelSelector((object as unknown as NetworkPolicy).spec?.podSelector ?? {}),
-  ]),
-};
+  ...tableOf(['Pod-Selector'], (object) => [formatLabelSelector((object as NetworkPolicy).spec?.podSelector ?? {})]),
+});

@@ -1,6 +1,6 @@
 import type { JsonObject } from '../../../base/json.ts';
 import type { RuntimeClass } from '../../../generated/types/node-v1.ts';
-import type { FieldError, KindBehavior } from '../../behavior.ts';
+import { behaviorFor, type FieldError } from '../../behavior.ts';
 import { nodeLabelAdvice } from '../core/node-label-warnings.ts';
 import { validateResources } from '../core/resources-validation.ts';
 import { tolerationErrors } from '../core/scheduling-validation.ts';
@@ -12,8 +12,8 @@ import { structValue } from '../../struct-text.ts';
 import { sortedKeys } from '../../text.ts';
 import { firstIndex } from '../../list-search.ts';
 
-function validate(object: JsonObject): readonly FieldError[] {
-  const { handler, overhead, scheduling } = object as unknown as RuntimeClass;
+function validate(object: RuntimeClass): readonly FieldError[] {
+  const { handler, overhead, scheduling } = object;
   const tolerations = scheduling?.tolerations ?? [];
   // Tolerations that differ only in tolerationSeconds are duplicates.
   const keys = tolerations.map(({ key = '', operator = '', value = '', effect = '' }) =>
@@ -37,15 +37,15 @@ function validate(object: JsonObject): readonly FieldError[] {
   ];
 }
 
-export const runtimeClass: KindBehavior = {
+export const runtimeClass = behaviorFor<RuntimeClass>({
   allowUnconditionalUpdate: false,
   allowCreateOnUpdate: true,
   validate,
   warnings: (object) =>
-    sortedKeys((object as unknown as RuntimeClass).scheduling?.nodeSelector ?? {}).flatMap((key) => {
+    sortedKeys(object.scheduling?.nodeSelector ?? {}).flatMap((key) => {
       const advice = nodeLabelAdvice(key);
       return advice === undefined ? [] : [`scheduling.nodeSelector: ${advice}`];
     }),
   validateUpdate: (object, old) => [...validate(object), ...immutable('handler', object['handler'], old['handler'])],
-  ...tableOf(['Handler'], (object) => [(object as unknown as RuntimeClass).handler]),
-};
+  ...tableOf(['Handler'], (object) => [(object as RuntimeClass).handler]),
+});

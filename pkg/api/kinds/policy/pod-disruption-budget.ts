@@ -1,7 +1,6 @@
-import type { JsonObject } from '../../../base/json.ts';
 import type { PodDisruptionBudget } from '../../../generated/types/policy-v1.ts';
 import { countErrors, notOver100Percent } from '../apps/counts.ts';
-import { at, type FieldError, type KindBehavior } from '../../behavior.ts';
+import { at, behaviorFor, type FieldError } from '../../behavior.ts';
 import { conditionListErrors } from '../../meta/condition-errors.ts';
 import { numberAt } from '../../columns.ts';
 import { invalid, nonNegative, notSupported, toleratingOld } from '../../field-errors.ts';
@@ -10,8 +9,8 @@ import { columnsOf, age, nameOf } from '../../columns.ts';
 import { validateLabelSelector } from '../../selectors/validate-selector.ts';
 import { strategy } from '../../strategy.ts';
 
-function validate(object: JsonObject): readonly FieldError[] {
-  const spec = (object as unknown as PodDisruptionBudget).spec ?? {};
+function validate(object: PodDisruptionBudget): readonly FieldError[] {
+  const spec = object.spec ?? {};
   const errors: FieldError[] = [];
   if (spec.minAvailable !== undefined && spec.maxUnavailable !== undefined) {
     errors.push(
@@ -34,7 +33,7 @@ function validate(object: JsonObject): readonly FieldError[] {
   return errors;
 }
 
-export const podDisruptionBudget: KindBehavior = {
+export const podDisruptionBudget = behaviorFor<PodDisruptionBudget>({
   ...strategy({
     generation: true,
     status: true,
@@ -52,7 +51,7 @@ export const podDisruptionBudget: KindBehavior = {
   ],
   columns: columnsOf('Name', 'Min Available', 'Max Unavailable', 'Allowed Disruptions:integer', 'Age'),
   row: (object, nowMs) => {
-    const spec = (object as unknown as PodDisruptionBudget).spec ?? {};
+    const spec = object.spec ?? {};
     return {
       cells: [
         nameOf(object),
@@ -63,4 +62,4 @@ export const podDisruptionBudget: KindBehavior = {
       ],
     };
   },
-};
+});

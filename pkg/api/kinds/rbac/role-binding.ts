@@ -1,6 +1,6 @@
 import type { RoleBinding, Subject } from '../../../generated/types/rbac-v1.ts';
 import type { JsonObject } from '../../../base/json.ts';
-import type { FieldError, KindBehavior } from '../../behavior.ts';
+import { behaviorFor, type FieldError, type KindBehavior } from '../../behavior.ts';
 import { age, columnsOf, nameOf } from '../../columns.ts';
 import { invalid, invalidAll, notSupported, required } from '../../field-errors.ts';
 import { checkDns1123Subdomain, checkPathSegment } from '../../names.ts';
@@ -40,8 +40,8 @@ function subjectErrors(subject: Subject, field: string, namespaced: boolean): re
   }
 }
 
-function validateBinding(object: JsonObject, namespaced: boolean): readonly FieldError[] {
-  const { roleRef, subjects } = object as unknown as RoleBinding;
+function validateBinding(object: RoleBinding, namespaced: boolean): readonly FieldError[] {
+  const { roleRef, subjects } = object;
   const errors: FieldError[] = [];
   const kinds = namespaced ? ['Role', 'ClusterRole'] : ['ClusterRole'];
   if (roleRef.apiGroup !== group) errors.push(notSupported('roleRef.apiGroup', roleRef.apiGroup, [group]));
@@ -55,7 +55,7 @@ function validateBinding(object: JsonObject, namespaced: boolean): readonly Fiel
 }
 
 function bindingBehavior(namespaced: boolean): KindBehavior {
-  return {
+  return behaviorFor<RoleBinding>({
     allowUnconditionalUpdate: true,
     allowCreateOnUpdate: true,
     defaults,
@@ -68,7 +68,7 @@ function bindingBehavior(namespaced: boolean): KindBehavior {
     ],
     columns: columnsOf('Name', 'Role', 'Age', '*Users', '*Groups', '*ServiceAccounts'),
     row: (object, nowMs) => {
-      const { roleRef, subjects } = object as unknown as RoleBinding;
+      const { roleRef, subjects } = object;
       const named = (kind: string): string =>
         (subjects ?? [])
           .filter((subject) => subject.kind === kind)
@@ -85,11 +85,11 @@ function bindingBehavior(namespaced: boolean): KindBehavior {
         ],
       };
     },
-  };
+  });
 }
 
-function shownRef(object: JsonObject): object {
-  const { roleRef } = object as unknown as RoleBinding;
+function shownRef(object: RoleBinding): object {
+  const { roleRef } = object;
   return { APIGroup: roleRef.apiGroup, Kind: roleRef.kind, Name: roleRef.name };
 }
 

@@ -1,23 +1,22 @@
 import type { ClusterRole, Role } from '../../../generated/types/rbac-v1.ts';
-import type { JsonObject } from '../../../base/json.ts';
-import type { FieldError, KindBehavior } from '../../behavior.ts';
+import { behaviorFor, type FieldError } from '../../behavior.ts';
 import { defaultColumns, defaultRow } from '../../columns.ts';
 import { invalid, required, toleratingOld } from '../../field-errors.ts';
 import { validateLabelSelector } from '../../selectors/validate-selector.ts';
 import { requirementsOfSelector, SelectorError } from '../../selectors/label-selector.ts';
 import { policyRuleErrors } from './rules.ts';
 
-export const role: KindBehavior = {
+export const role = behaviorFor<Role>({
   allowUnconditionalUpdate: true,
   allowCreateOnUpdate: true,
-  validate: (object) => policyRuleErrors((object as unknown as Role).rules, true),
-  validateUpdate: (object) => policyRuleErrors((object as unknown as Role).rules, true),
+  validate: (object) => policyRuleErrors(object.rules, true),
+  validateUpdate: (object) => policyRuleErrors(object.rules, true),
   columns: defaultColumns,
   row: defaultRow,
-};
+});
 
-function validateClusterRole(object: JsonObject): readonly FieldError[] {
-  const { rules, aggregationRule } = object as unknown as ClusterRole;
+function validateClusterRole(object: ClusterRole): readonly FieldError[] {
+  const { rules, aggregationRule } = object;
   const errors: FieldError[] = [...policyRuleErrors(rules, false)];
   if (aggregationRule === undefined) return errors;
   const selectors = aggregationRule.clusterRoleSelectors ?? [];
@@ -37,11 +36,11 @@ function validateClusterRole(object: JsonObject): readonly FieldError[] {
   return errors;
 }
 
-export const clusterRole: KindBehavior = {
+export const clusterRole = behaviorFor<ClusterRole>({
   allowUnconditionalUpdate: true,
   allowCreateOnUpdate: true,
   validate: validateClusterRole,
   validateUpdate: toleratingOld(validateClusterRole, /^aggregationRule\.clusterRoleSelectors\[/),
   columns: defaultColumns,
   row: defaultRow,
-};
+});

@@ -110,9 +110,7 @@ function allocationErrors(allocation: JsonObject, field: string, names: RequestN
       ),
       ...configurationErrors(config, place),
     ]),
-    ...(nodeSelector === undefined
-      ? []
-      : nodeSelectorErrors(nodeSelector as unknown as NodeSelector, `${field}.nodeSelector`)),
+    ...(nodeSelector === undefined ? [] : nodeSelectorErrors(nodeSelector as NodeSelector, `${field}.nodeSelector`)),
   ];
 }
 

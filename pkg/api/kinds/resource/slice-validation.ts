@@ -103,7 +103,7 @@ function placementErrors(spec: JsonObject): readonly FieldError[] {
   }
   if (nodeSelector !== undefined) {
     given.push('`nodeSelector`');
-    const selector = nodeSelector as unknown as NodeSelector;
+    const selector = nodeSelector as NodeSelector;
     const terms = selector.nodeSelectorTerms ?? [];
     errors.push(...nodeSelectorErrors(selector, 'spec.nodeSelector'));
     if (terms.length !== 1)
@@ -252,7 +252,7 @@ function devicePlacementErrors(device: JsonObject, field: string, perDevice: boo
   }
   if (nodeSelector !== undefined) {
     given.push('`nodeSelector`');
-    errors.push(...nodeSelectorErrors(nodeSelector as unknown as NodeSelector, `${field}.nodeSelector`));
+    errors.push(...nodeSelectorErrors(nodeSelector as NodeSelector, `${field}.nodeSelector`));
   }
   if (allNodes === true) given.push('`allNodes`');
   else if (allNodes === false) errors.push(invalid(`${field}.allNodes`, false, 'must be either unset or set to true'));

@@ -1,6 +1,5 @@
-import type { JsonObject } from '../../../base/json.ts';
 import type { PriorityClass } from '../../../generated/types/scheduling-v1.ts';
-import type { FieldError, KindBehavior } from '../../behavior.ts';
+import { behaviorFor, type FieldError } from '../../behavior.ts';
 import { age, columnsOf, nameOf } from '../../columns.ts';
 import { forbidden, invalid, oneOf } from '../../field-errors.ts';
 import { setAbsent, generationOf, strategy, withMetadata } from '../../strategy.ts';
@@ -12,9 +11,8 @@ const systemClasses: Readonly<Record<string, number>> = {
   'system-node-critical': 2_000_001_000,
 };
 
-function validate(object: JsonObject): readonly FieldError[] {
-  const priority = object as unknown as PriorityClass;
-  const name = nameOf(object);
+function validate(priority: PriorityClass): readonly FieldError[] {
+  const name = nameOf(priority);
   const errors: FieldError[] = [];
   if (name.startsWith('system-')) {
     const value = Object.hasOwn(systemClasses, name) ? systemClasses[name] : undefined;
@@ -41,7 +39,7 @@ function validate(object: JsonObject): readonly FieldError[] {
     : [...errors, ...oneOf('preemptionPolicy', preemptionPolicy, ['PreemptLowerPriority', 'Never'])];
 }
 
-export const priorityClass: KindBehavior = {
+export const priorityClass = behaviorFor<PriorityClass>({
   ...strategy({ generation: true }),
   // The generation never changes.
   prepareForUpdate: (object, old) => withMetadata(object, { generation: generationOf(old) }),
@@ -49,8 +47,7 @@ export const priorityClass: KindBehavior = {
   allowUnconditionalUpdate: true,
   defaults: (object) => setAbsent(object, { preemptionPolicy: 'PreemptLowerPriority' }),
   validate,
-  validateUpdate: (object, old) => {
-    const [next, before] = [object as unknown as PriorityClass, old as unknown as PriorityClass];
+  validateUpdate: (next, before) => {
     const errors: FieldError[] = [];
     if (next.value !== before.value) errors.push(forbidden('value', 'may not be changed in an update.'));
     if (next.preemptionPolicy !== before.preemptionPolicy)
@@ -58,16 +55,15 @@ export const priorityClass: KindBehavior = {
     return errors;
   },
   columns: columnsOf('Name', 'Value:integer', 'Global-Default:boolean', 'Age', 'PreemptionPolicy'),
-  row: (object, nowMs) => {
-    const priority = object as unknown as PriorityClass;
+  row: (priority, nowMs) => {
     return {
       cells: [
-        nameOf(object),
+        nameOf(priority),
         priority.value ?? 0,
         priority.globalDefault === true,
-        age(object, nowMs),
+        age(priority, nowMs),
         priority.preemptionPolicy ?? 'PreemptLowerPriority',
       ],
     };
   },
-};
+});

@@ -1,6 +1,6 @@
 import type { JsonObject } from '../../../base/json.ts';
 import type { CSIDriver, CSINode, CSIStorageCapacity, VolumeAttachment } from '../../../generated/types/storage-v1.ts';
-import { type FieldError, type KindBehavior, at } from '../../behavior.ts';
+import { at, behaviorFor, type FieldError } from '../../behavior.ts';
 import { age, columnsOf, defaultColumns, defaultRow, nameOf } from '../../columns.ts';
 import {
   duplicate,
@@ -34,8 +34,8 @@ const nodeIdMax = 256;
 const metadataBytesMax = 262_144;
 const errorBytesMax = 1024;
 
-function validateDriver(object: JsonObject): readonly FieldError[] {
-  const { spec } = object as unknown as CSIDriver;
+function validateDriver(object: CSIDriver): readonly FieldError[] {
+  const { spec } = object;
   const errors: FieldError[] = [];
   if (spec.attachRequired === undefined) errors.push(required('spec.attachedRequired'));
   const audiences = new Set<string>();
@@ -96,12 +96,12 @@ function prepareDriver(object: JsonObject, old: JsonObject): JsonObject {
   return generation === 0 ? next : withMetadata(next, { generation });
 }
 
-export const csiDriver: KindBehavior = {
+export const csiDriver = behaviorFor<CSIDriver>({
   allowUnconditionalUpdate: false,
   prepareForCreate: (object) => withoutDisabled('CSIDriver', object),
   prepareForUpdate: prepareDriver,
   warnings: (object, old) => {
-    const { tokenRequests = [], serviceAccountTokenInSecrets } = (object as unknown as CSIDriver).spec;
+    const { tokenRequests = [], serviceAccountTokenInSecrets } = object.spec;
     return tokenRequests.length > 0 &&
       serviceAccountTokenInSecrets === undefined &&
       !sameTyped(tokenRequests, at(old, 'spec', 'tokenRequests'))
@@ -142,7 +142,7 @@ export const csiDriver: KindBehavior = {
     'Age',
   ),
   row: (object, nowMs) => {
-    const { spec } = object as unknown as CSIDriver;
+    const { spec } = object;
     const tokens = (spec.tokenRequests ?? []).map((request) => request.audience).join(',');
     return {
       cells: [
@@ -157,11 +157,11 @@ export const csiDriver: KindBehavior = {
       ],
     };
   },
-};
+});
 
-function validateNode(object: JsonObject): readonly FieldError[] {
+function validateNode(object: CSINode): readonly FieldError[] {
   const names = new Set<string>();
-  return ((object as unknown as CSINode).spec?.drivers ?? []).flatMap((driver, index): readonly FieldError[] => {
+  return (object.spec?.drivers ?? []).flatMap((driver, index): readonly FieldError[] => {
     const field = `spec.drivers[${String(index)}]`;
     const errors: FieldError[] = [...driverErrors(driver.name, `${field}.name`)];
     if (driver.nodeID === '') errors.push(required(`${field}.nodeID`));
@@ -180,12 +180,12 @@ function validateNode(object: JsonObject): readonly FieldError[] {
   });
 }
 
-export const csiNode: KindBehavior = {
+export const csiNode = behaviorFor<CSINode>({
   allowUnconditionalUpdate: false,
   validate: validateNode,
   validateUpdate: (object, old) => {
-    const before = new Map(((old as unknown as CSINode).spec?.drivers ?? []).map((driver) => [driver.name, driver]));
-    const changed = ((object as unknown as CSINode).spec?.drivers ?? []).filter(
+    const before = new Map((old.spec?.drivers ?? []).map((driver) => [driver.name, driver]));
+    const changed = (object.spec?.drivers ?? []).filter(
       (driver) =>
         before.has(driver.name) &&
         !sameTyped({ ...driver, allocatable: undefined }, { ...before.get(driver.name), allocatable: undefined }),
@@ -203,12 +203,12 @@ export const csiNode: KindBehavior = {
   },
   columns: columnsOf('Name', 'Drivers:integer', 'Age'),
   row: (object, nowMs) => ({
-    cells: [nameOf(object), ((object as unknown as CSINode).spec?.drivers ?? []).length, age(object, nowMs)],
+    cells: [nameOf(object), (object.spec?.drivers ?? []).length, age(object, nowMs)],
   }),
-};
+});
 
-function validateCapacity(object: JsonObject): readonly FieldError[] {
-  const { nodeTopology, storageClassName = '', capacity } = object as unknown as CSIStorageCapacity;
+function validateCapacity(object: CSIStorageCapacity): readonly FieldError[] {
+  const { nodeTopology, storageClassName = '', capacity } = object;
   return [
     ...validateLabelSelector(nodeTopology, 'nodeTopology'),
     ...invalidAll('storageClassName', storageClassName, checkDns1123Subdomain(storageClassName)),
@@ -218,24 +218,25 @@ function validateCapacity(object: JsonObject): readonly FieldError[] {
   ];
 }
 
-export const csiStorageCapacity: KindBehavior = {
+export const csiStorageCapacity = behaviorFor<CSIStorageCapacity>({
   allowUnconditionalUpdate: false,
   validate: validateCapacity,
   validateUpdate: toleratingOld(
     (object, old) => [
       ...validateCapacity(object),
-      ...['nodeTopology', 'storageClassName'].flatMap((field) => immutable(field, object[field], old[field])),
+      ...(['nodeTopology', 'storageClassName'] as const).flatMap((field) =>
+        immutable(field, object[field], old[field]),
+      ),
     ],
     /^nodeTopology\..*\.values\[\d+\]$/,
   ),
-  warnings: (object) =>
-    nodeSelectorWarnings((object as unknown as CSIStorageCapacity).nodeTopology ?? {}, 'nodeTopology'),
+  warnings: (object) => nodeSelectorWarnings(object.nodeTopology ?? {}, 'nodeTopology'),
   columns: defaultColumns,
   row: defaultRow,
-};
+});
 
-function validateAttachment(object: JsonObject): readonly FieldError[] {
-  const { spec } = object as unknown as VolumeAttachment;
+function validateAttachment(object: VolumeAttachment): readonly FieldError[] {
+  const { spec } = object;
   const { attacher = '', nodeName = '', source } = spec;
   const volume = source?.persistentVolumeName;
   const errors: FieldError[] = [...driverErrors(attacher, 'spec.attacher')];
@@ -253,8 +254,8 @@ function validateAttachment(object: JsonObject): readonly FieldError[] {
   return errors;
 }
 
-function attachmentStatusErrors(object: JsonObject): readonly FieldError[] {
-  const status = (object as unknown as VolumeAttachment).status;
+function attachmentStatusErrors(object: VolumeAttachment): readonly FieldError[] {
+  const status = object.status;
   const size = Object.entries(status?.attachmentMetadata ?? {}).reduce(
     (sum, [key, value]) => sum + byteLength(key) + byteLength(value),
     0,
@@ -270,7 +271,7 @@ function attachmentStatusErrors(object: JsonObject): readonly FieldError[] {
   return errors;
 }
 
-export const volumeAttachment: KindBehavior = {
+export const volumeAttachment = behaviorFor<VolumeAttachment>({
   ...strategy({ status: true, keepMetadata: true, initialStatus: { attached: false } }),
   allowUnconditionalUpdate: false,
   validate: validateAttachment,
@@ -285,7 +286,7 @@ export const volumeAttachment: KindBehavior = {
     column.name === 'Attacher' ? { ...column, format: 'name' } : column,
   ),
   row: (object, nowMs) => {
-    const { spec, status } = object as unknown as VolumeAttachment;
+    const { spec, status } = object;
     return {
       cells: [
         nameOf(object),
@@ -297,4 +298,4 @@ export const volumeAttachment: KindBehavior = {
       ],
     };
   },
-};
+});

@@ -1,6 +1,5 @@
-import type { JsonObject } from '../../../base/json.ts';
 import type { StorageClass } from '../../../generated/types/storage-v1.ts';
-import type { FieldError, KindBehavior } from '../../behavior.ts';
+import { behaviorFor, type FieldError } from '../../behavior.ts';
 import { columnsOf, nameOf, age } from '../../columns.ts';
 import { duplicate, immutable, invalid, invalidAll, optionalOneOf, required, tooLong } from '../../field-errors.ts';
 import { nodeLabelAdvice } from '../core/node-label-warnings.ts';
@@ -64,8 +63,7 @@ function topologyErrors(storageClass: StorageClass): readonly FieldError[] {
   });
 }
 
-function validate(object: JsonObject): readonly FieldError[] {
-  const storageClass = object as unknown as StorageClass;
+function validate(storageClass: StorageClass): readonly FieldError[] {
   return [
     ...provisionerErrors(storageClass.provisioner ?? '', 'provisioner'),
     ...classParameterErrors(storageClass.parameters),
@@ -77,18 +75,18 @@ function validate(object: JsonObject): readonly FieldError[] {
   ];
 }
 
-export const storageClass: KindBehavior = {
+export const storageClass = behaviorFor<StorageClass>({
   allowUnconditionalUpdate: true,
   defaults: (object) => setAbsent(object, { reclaimPolicy: 'Delete', volumeBindingMode: 'Immediate' }),
   validate,
   validateUpdate: (object, old) => [
     ...validate(object),
-    ...['parameters', 'provisioner', 'reclaimPolicy', 'volumeBindingMode'].flatMap((field) =>
+    ...(['parameters', 'provisioner', 'reclaimPolicy', 'volumeBindingMode'] as const).flatMap((field) =>
       immutable(field, object[field], old[field]),
     ),
   ],
   warnings: (object) =>
-    ((object as unknown as StorageClass).allowedTopologies ?? []).flatMap(({ matchLabelExpressions = [] }, index) =>
+    (object.allowedTopologies ?? []).flatMap(({ matchLabelExpressions = [] }, index) =>
       matchLabelExpressions.flatMap(({ key }, place) => {
         const advice = nodeLabelAdvice(key);
         return advice === undefined
@@ -97,21 +95,20 @@ export const storageClass: KindBehavior = {
       }),
     ),
   columns: columnsOf('Name', 'Provisioner', 'ReclaimPolicy', 'VolumeBindingMode', 'AllowVolumeExpansion', 'Age'),
-  row: (object, nowMs) => {
-    const own = object as unknown as StorageClass;
+  row: (own, nowMs) => {
     const isDefault = [
       'storageclass.kubernetes.io/is-default-class',
       'storageclass.beta.kubernetes.io/is-default-class',
     ].some((key) => own.metadata.annotations?.[key] === 'true');
     return {
       cells: [
-        isDefault ? `${nameOf(object)} (default)` : nameOf(object),
+        isDefault ? `${nameOf(own)} (default)` : nameOf(own),
         own.provisioner,
         own.reclaimPolicy ?? 'Delete',
         own.volumeBindingMode ?? 'Immediate',
         own.allowVolumeExpansion === true,
-        age(object, nowMs),
+        age(own, nowMs),
       ],
     };
   },
-};
+});

@@ -1,13 +1,12 @@
-import type { JsonObject } from '../../../base/json.ts';
 import type { VolumeAttributesClass } from '../../../generated/types/storage-v1.ts';
-import type { FieldError, KindBehavior } from '../../behavior.ts';
+import { behaviorFor, type FieldError } from '../../behavior.ts';
 import { stringAt, tableOf } from '../../columns.ts';
 import { forbidden, required } from '../../field-errors.ts';
 import { classParameterErrors, provisionerErrors } from './storage-class.ts';
 import { sameTyped } from '../../../base/same-json.ts';
 
-function validate(object: JsonObject): readonly FieldError[] {
-  const { driverName = '', parameters = {} } = object as unknown as VolumeAttributesClass;
+function validate(object: VolumeAttributesClass): readonly FieldError[] {
+  const { driverName = '', parameters = {} } = object;
   return [
     ...provisionerErrors(driverName, 'driverName'),
     ...classParameterErrors(parameters),
@@ -17,7 +16,7 @@ function validate(object: JsonObject): readonly FieldError[] {
   ];
 }
 
-export const volumeAttributesClass: KindBehavior = {
+export const volumeAttributesClass = behaviorFor<VolumeAttributesClass>({
   allowUnconditionalUpdate: true,
   validate,
   validateUpdate: (object, old) => [
@@ -30,4 +29,4 @@ export const volumeAttributesClass: KindBehavior = {
     ...validate(object),
   ],
   ...tableOf(['DriverName'], (object) => [stringAt(object, 'driverName')]),
-};
+});

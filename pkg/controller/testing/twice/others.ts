@@ -53,5 +53,5 @@ function running({ clock, server }: MemoryCluster): PodStatus {
     podIPs: [{ ip: podIP }],
     startTime: now,
     conditions: [{ type: 'Ready', status: 'True', lastTransitionTime: now }],
-  } as unknown as PodStatus;
+  } as PodStatus;
 }

@@ -12,7 +12,7 @@ import { shownBy, timeOf, type Cause, type PodOfWorkload } from './trouble.ts';
 
 /** The Job itself, or the latest of a CronJob: one that failed yesterday and ran today is of no interest. */
 function latestJob({ id, kind, object }: Workload, world: World): readonly [ObjectId, Job & ApiObject] | undefined {
-  if (kind === 'Job' && object !== undefined) return [id, object as unknown as Job & ApiObject];
+  if (kind === 'Job' && object !== undefined) return [id, object as Job & ApiObject];
   if (kind !== 'CronJob') return undefined;
   return objectsOf<Job>(world, 'jobs.batch')
     .filter(([, { metadata }]) => metadata.ownerReferences?.some(({ uid }) => uid === object?.metadata.uid) === true)

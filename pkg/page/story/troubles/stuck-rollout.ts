@@ -5,7 +5,7 @@ import { target, timeOf, type Cause } from './trouble.ts';
 /** A Deployment has made no progress for longer than it allows itself. The cause may be one that no rule knows. */
 export const stuckRollout: Cause = (workload) => {
   if (workload.kind !== 'Deployment') return undefined;
-  const { status, spec } = workload.object as unknown as Deployment;
+  const { status, spec } = workload.object as Deployment;
   const condition = status?.conditions?.find(({ reason }) => reason === 'ProgressDeadlineExceeded');
   if (condition === undefined) return undefined;
   const { ready, wanted } = workload;
