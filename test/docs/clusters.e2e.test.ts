@@ -50,7 +50,7 @@ test('a cluster is created, stopped, started and deleted, and its context goes w
 async function expectSettings(name: string): Promise<void> {
   const kubectl = `kubectl --context=coxswain-${name}`;
   const nodePort = await run(
-    `${kubectl} create service nodeport probe --tcp=80 -o jsonpath='{..nodePort}' --dry-run=server`,
+    `${kubectl} create service nodeport probe --tcp=80 -o jsonpath='{..nodePort}'`,
   );
   expect(nodePort).toMatch(/^310\d\d$/);
   expect(await run(`${kubectl} get nodes -o jsonpath='{..capacity.pods}'`)).toBe('50 50');
