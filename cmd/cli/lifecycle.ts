@@ -1,5 +1,4 @@
 /** The commands that create, change and delete clusters. */
-import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { shellArgument } from '../../pkg/machine/clusters/advice.ts';
@@ -11,6 +10,7 @@ import { entryNames } from '../../pkg/machine/clusters/kubeconfig-text.ts';
 import type { RunningCluster } from '../../pkg/machine/clusters/local-cluster.ts';
 import { defaultName, NamedClusters, type CreateOptions } from '../../pkg/machine/clusters/named-clusters.ts';
 import { hostPathOf } from '../../pkg/machine/clusters/spec-values.ts';
+import { findProgram } from '../../pkg/machine/find-program.ts';
 import { MachineError } from '../../pkg/machine/machine.ts';
 import { readManifest } from '../../pkg/machine/saved/open-cluster.ts';
 import type { CommandLine } from './command-line.ts';
@@ -54,11 +54,7 @@ async function creating(
   };
   reportRunning(session, name, await work({ ...options, onBegin }).finally(() => release()));
   const file = options.kubeconfig === undefined ? '' : ` --kubeconfig=${shellArgument(options.kubeconfig)}`;
-  const directories = (process.env['PATH'] ?? '').split(path.delimiter);
-  const hasKubectl = directories.some((each) =>
-    ['kubectl', 'kubectl.exe'].some((own) => existsSync(path.join(each, own))),
-  );
-  const kubectl = hasKubectl ? 'kubectl' : 'coxswain kubectl';
+  const kubectl = (findProgram('kubectl') ?? findProgram('kubectl.exe')) === undefined ? 'coxswain kubectl' : 'kubectl';
   session.say(`The current context is ${entryNames(name).context}. Try: ${kubectl}${file} get nodes`);
 }
 
