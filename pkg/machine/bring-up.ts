@@ -111,7 +111,11 @@ export async function bringUp(options: BringUpOptions, parts = realParts): Promi
   const workers = machines.filter((machine) => !isControlPlane(machine));
   const endpoint = `${driver.sharedAddress ?? control?.ip}:${apiPort}`;
   if (control === undefined)
-    throw new MachineError('boot-failed', 'there is no control-plane machine', 'run "make down", then "make up"');
+    throw new MachineError(
+      'boot-failed',
+      'there is no control-plane node',
+      'run "coxswain delete", then "coxswain create"',
+    );
   let isOld = false;
   const joining = new JoiningWorkers(workers, (worker, wrap) => join(worker, endpoint, options, wrap));
   const client = await progress.phase('control plane (kubeadm init)', async (detail) => {

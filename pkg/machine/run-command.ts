@@ -29,7 +29,7 @@ export function runCommand(
         new MachineError(
           'missing-program',
           `cannot run ${program}: ${cause.message}`,
-          process.platform === 'linux' ? 'run "make deps" as root' : `install ${program}`,
+          `install ${program}; "coxswain doctor" checks this host`,
           { cause },
         ),
       );

@@ -29,7 +29,7 @@ export async function imagesOf(machine: Machine): Promise<readonly ImageName[]> 
   throw new MachineError(
     'command-failed',
     `the container runtime of ${machine.name} does not list its images: ${stderr.trim()}`,
-    `see /var/log/containerd.log there ("make shell NODE=${machine.name}"); "make up" starts services that have ended`,
+    `see /var/log/containerd.log there ("coxswain shell ${machine.name}"); "coxswain start" restarts stopped services`,
   );
 }
 
