@@ -2,7 +2,7 @@
 //
 // The number in a file's name says what it does to the shared cluster:
 //   1-course-walk  needs a new cluster
-//   1 and 2        clean up after themselves
+//   1, 2 or none   clean up after themselves
 //   3 to 5         damage the cluster, so the next file gets a new one
 //   6 and above    create their own cluster
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -10,7 +10,7 @@ import path from 'node:path';
 import { conditionFile, isClusterUp, recreateCluster } from './cluster.ts';
 
 const name = path.basename(expect.getState().testPath ?? '');
-const number = Number.parseInt(name, 10);
+const number = Number.parseInt(name, 10) || 2;
 const condition = existsSync(conditionFile) ? readFileSync(conditionFile, 'utf8') : 'new';
 const isSuitable = name.startsWith('1-course-walk') ? condition === 'new' : condition !== 'damaged';
 const isKept = process.env['KEEP_CLUSTER'] === '1';
