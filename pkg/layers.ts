@@ -221,6 +221,7 @@ export const rooms: Readonly<Record<string, Room>> = {
       'pkg/pki',
     ],
   },
+  'pkg/etcdctl': { layer: 3, uses: ['pkg/base'] },
   'pkg/etcdclient': { layer: 2, uses: ['pkg/pki', 'pkg/base', 'pkg/generated', 'pkg/grpc'] },
   'pkg/client': { layer: 2, uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/http2', 'pkg/pki'] },
   'pkg/cri': { layer: 2, uses: ['pkg/base', 'pkg/generated', 'pkg/grpc'] },

@@ -1,7 +1,21 @@
+import { isIP } from 'node:net';
 import { buffer } from 'node:stream/consumers';
+import tls from 'node:tls';
 import { runEtcdctlCommand } from '../../pkg/etcdctl/etcdctl.ts';
 
+/**
+ * grpc-js passes an IP address as the TLS server name, about which Node.js warns, and etcd3 has no option for it. Without a
+ * server name, the certificate is verified against the address.
+ */
+function omitAddressAsServerName(): void {
+  const { connect } = tls;
+  const withoutName = (options: tls.ConnectionOptions, listener?: () => void): tls.TLSSocket =>
+    connect(isIP(options.servername ?? '') === 0 ? options : { ...options, servername: '' }, listener);
+  Object.assign(tls, { connect: withoutName });
+}
+
 export async function main(argv: readonly string[]): Promise<void> {
+  omitAddressAsServerName();
   process.exitCode = await runEtcdctlCommand(argv, {
     env: process.env,
     stdout: (chunk) => process.stdout.write(chunk),
