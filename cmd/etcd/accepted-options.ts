@@ -1,7 +1,6 @@
 import type { AcceptedFlag, AcceptedFlags } from '../../pkg/base/accepted-flags.ts';
 
 const inMemory = 'the store is in memory, there is no database file while the member runs';
-const syncsAlways = 'every batch of the log is synced';
 const noDiscovery = 'name the members in --initial-cluster';
 const noTracing = 'there is no tracing';
 const jsonLines = 'the log is JSON lines on stderr; let the service manager store it';
@@ -82,7 +81,6 @@ const warned: readonly AcceptedFlag[] = [
   ['distributed-tracing-instance-id', 'string', '', noTracing],
   ['experimental-distributed-tracing-sampling-rate', 'int', '0', noTracing],
   ['distributed-tracing-sampling-rate', 'int', '0', noTracing],
-  ['unsafe-no-fsync', 'bool', 'false', syncsAlways],
   ['experimental-backend-bbolt-freelist-type', 'string', 'map', inMemory],
   ['debug', 'bool', 'false', 'use --log-level=debug'],
   ['log-package-levels', 'string', '', 'there is one level, --log-level'],

@@ -32,6 +32,12 @@ export const etcdOptions: readonly OptionRow[] = [
       prose: 'Directory of the log alone, such as on a faster disk; in the data directory when not given.',
     },
     {
+      name: 'unsafe-no-fsync',
+      type: 'bool',
+      default: 'false',
+      prose: 'Do not wait for the disk. For tests: a loss of power can lose or corrupt the data.',
+    },
+    {
       name: 'listen-client-urls',
       type: 'list',
       default: 'http://localhost:2379',

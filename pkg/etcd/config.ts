@@ -17,6 +17,8 @@ export interface MemberConfig {
   readonly cluster: ClusterConfig;
   readonly dataDirectory: string;
   readonly walDirectory: string;
+  /** False for --unsafe-no-fsync. */
+  readonly syncs: boolean;
   /** The least that is added to the revision of restored data (see server/restored-revision.ts); 0 adds nothing. */
   readonly restoredBumpRevision: number;
   readonly listenPeerUrls: readonly URL[];
@@ -52,6 +54,7 @@ export function memberConfig(options: Options): MemberConfig {
     dataDirectory: options.optional('data-dir') ?? `${name}.etcd`,
     walDirectory:
       options.optional('wal-dir') ?? path.join(options.optional('data-dir') ?? `${name}.etcd`, 'member', 'wal'),
+    syncs: !options.bool('unsafe-no-fsync'),
     restoredBumpRevision: notNegative(options, 'restored-bump-revision'),
     listenPeerUrls: urls(options, 'listen-peer-urls'),
     listenClientUrls: urls(options, 'listen-client-urls'),

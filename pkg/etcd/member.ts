@@ -153,7 +153,7 @@ export class EtcdMember implements Runnable {
     const { random, logger } = this.#dependencies;
     const { electionTicks, cluster } = config;
     let isAlone = (): boolean => false;
-    const files = new NodeFileSystem(() => isAlone());
+    const files = new NodeFileSystem(() => isAlone(), { syncs: config.syncs });
     const { walDirectory } = config;
     const pause = (): Promise<void> => setImmediate();
     const credentialsFor = (url: string): ChannelCredentials => peerCredentials(url, config.peerTls);

@@ -22,8 +22,10 @@ const zeroBytes = 256 * 1024;
 /** The file system of Node. The log has a writer with its own thread; bulk writes use Node's thread pool. */
 export class NodeFileSystem implements FileSystem {
   readonly #log: LogWriter;
-  /** `isAlone` as for LogWriter. */
-  constructor(isAlone: () => boolean = () => true) {
+  readonly #syncs: boolean;
+  /** `isAlone` as for LogWriter. With `syncs: false` (--unsafe-no-fsync), a loss of power can lose or corrupt data. */
+  constructor(isAlone: () => boolean = () => true, { syncs = true }: { readonly syncs?: boolean } = {}) {
+    this.#syncs = syncs;
     this.#log = new LogWriter(() => performance.now(), isAlone);
   }
 
@@ -74,16 +76,17 @@ export class NodeFileSystem implements FileSystem {
   truncate(path: string, size: number): void {
     withFile(path, 'r+', (fd) => {
       ftruncateSync(fd, size);
-      fsyncSync(fd);
+      if (this.#syncs) fsyncSync(fd);
     });
   }
   syncDirectory(path: string): void {
-    withFile(path, 'r', fsyncSync);
+    // Windows cannot sync a directory; NTFS journals its entries.
+    if (this.#syncs && process.platform !== 'win32') withFile(path, 'r', fsyncSync);
   }
   openLog(path: string): WalFile {
     const fd = openSync(path, 'r+');
     return {
-      write: (bytes, position, sync) => this.#log.write(fd, bytes, position, sync),
+      write: (bytes, position, sync) => this.#log.write(fd, bytes, position, sync && this.#syncs),
       close: () => closeSync(fd),
     };
   }
@@ -92,7 +95,10 @@ export class NodeFileSystem implements FileSystem {
     opened.catch(() => undefined);
     return {
       append: async (bytes) => (await opened).writeFile(bytes),
-      sync: async () => (await opened).sync(),
+      sync: async () => {
+        const file = await opened;
+        if (this.#syncs) await file.sync();
+      },
       close: async () => {
         await opened.then(
           (file) => file.close(),
