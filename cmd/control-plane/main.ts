@@ -7,7 +7,7 @@ import { errorMessage } from '../../pkg/base/errors.ts';
 import type { Logger } from '../../pkg/base/log.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { OptionError, parseOptions, type Options } from '../../pkg/base/options.ts';
-import { shellWord } from '../../pkg/base/program-shell.ts';
+import { setVariable } from '../../pkg/base/set-variable.ts';
 import { replaceFile } from '../../pkg/base/replace-file.ts';
 import { aborted } from '../../pkg/base/signals.ts';
 import { UnknownController } from '../../pkg/controller/registry.ts';
@@ -94,6 +94,10 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
   checkKubeconfigFile(wanted);
   const saved = options.optional('save');
   if (saved !== undefined) checkSaveFile(saved);
+  if (saved !== undefined && process.platform === 'win32' && !options.bool('exit-with-parent'))
+    process.stderr.write(
+      'warning: on Windows, --save needs Ctrl+C, Ctrl+Break or --exit-with-parent: a kill loses the state\n',
+    );
   const end = endOf(options, signal);
   const clock = clockOf(options);
   const from = savedState(options, clock?.nowMs() ?? Date.now());
@@ -114,7 +118,7 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
     try {
       const ready = { url: controlPlane.url, kubeconfig: file.path, pid: process.pid };
       process.stdout.write(
-        output === 'json' ? `${JSON.stringify(ready)}\n` : `export KUBECONFIG=${shellWord(file.path)}\n`,
+        output === 'json' ? `${JSON.stringify(ready)}\n` : `${setVariable('KUBECONFIG', file.path)}\n`,
       );
       await aborted(end);
       if (saved !== undefined) await save(saved, plane);

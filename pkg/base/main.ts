@@ -30,6 +30,8 @@ export async function runMain(logger: Logger, main: (signal: AbortSignal) => Pro
   };
   process.on('SIGTERM', stop);
   process.on('SIGINT', stop);
+  // Windows has no SIGTERM. A parent can send Ctrl+Break, and closing the console sends SIGHUP.
+  if (process.platform === 'win32') process.on('SIGBREAK', stop).on('SIGHUP', stop);
   process.on('uncaughtException', (err) => {
     logger.error({ err }, 'uncaught exception');
     process.exit(1);
