@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
-import { CgroupTree, cpuWeight, sharesOfWeight } from './cgroup-tree.ts';
+import { CgroupTree, cpuWeight, pageBytesIn, sharesOfWeight } from './cgroup-tree.ts';
 import { PodCgroups } from './pod-cgroups.ts';
 
 let root: string;
@@ -229,4 +229,12 @@ test('usage of a cgroup, without the page cache that can be dropped, with v1, v2
   expect(await v2.usage('/p', 'c1')).toMatchObject({ cpuNs: 2000, memoryBytes: 30, workingSetBytes: 20 });
   await expect(v2.usage('/gone')).rejects.toThrow('ENOENT');
   await expect(v2.usage('/p', 'c2')).rejects.toThrow('ENOENT');
+});
+
+test("memory limits are rounded to the kernel's page size", () => {
+  const pageBytes = pageBytesIn('Size:                 64 kB\nKernelPageSize:       64 kB\n');
+  const limits = { cpuShares: 2, cpuQuotaUs: 0, memoryBytes: 100_000_000 };
+  expect(new CgroupTree({ logger: silentLogger, mountinfo: '', pageBytes }).kept(limits).memoryBytes).toBe(
+    1525 * 65_536,
+  );
 });

@@ -94,7 +94,11 @@ export function sharesOfWeight(weight: number): number {
 
 /** The value that v1 shows for a memory cgroup without a limit: the largest number of whole pages. */
 const unlimitedBytes = 2 ** 62;
-const pageBytes = 4096;
+
+/** The kernel's page size, which is 16 or 64 KiB on some arm64 systems. `smaps` is the text of /proc/self/smaps. */
+export function pageBytesIn(smaps: string): number {
+  return Number(/^KernelPageSize:\s+(\d+) kB/m.exec(smaps)?.[1] ?? 4) * 1024;
+}
 
 function limitOf(text: string): number {
   const value = text === 'max' ? Infinity : Number(text);
@@ -114,8 +118,15 @@ export class CgroupTree {
   /** All mounts where runtimes create cgroups: besides v1 controllers also a cgroup2 tree without controllers. */
   readonly #everywhere: readonly CgroupMount[];
   readonly #meminfo: string;
+  #pageBytes: number | undefined;
   readonly version: 1 | 2;
-  constructor(deps: { readonly logger: Logger; readonly mountinfo?: string; readonly meminfoFile?: string }) {
+  constructor(deps: {
+    readonly logger: Logger;
+    readonly mountinfo?: string;
+    readonly meminfoFile?: string;
+    readonly pageBytes?: number;
+  }) {
+    this.#pageBytes = deps.pageBytes;
     this.#logger = deps.logger;
     this.#meminfo = deps.meminfoFile ?? '/proc/meminfo';
     const mounts = parseCgroupMounts(deps.mountinfo ?? readFileSync('/proc/self/mountinfo', 'utf8'));
@@ -204,10 +215,11 @@ export class CgroupTree {
    * whole pages.
    */
   kept(limits: ReadableLimits): ReadableLimits {
+    this.#pageBytes ??= pageBytesIn(existsSync('/proc/self/smaps') ? readFileSync('/proc/self/smaps', 'utf8') : '');
     return {
       ...limits,
       cpuShares: this.version === 1 ? limits.cpuShares : sharesOfWeight(cpuWeight(limits.cpuShares)),
-      memoryBytes: limits.memoryBytes - (limits.memoryBytes % pageBytes),
+      memoryBytes: limits.memoryBytes - (limits.memoryBytes % this.#pageBytes),
     };
   }
 
