@@ -13,6 +13,7 @@ import { nodes } from '../../pkg/client/resources.ts';
 import { Iptables, runSystemProgram, type IptablesBackend } from '../../pkg/iptables/iptables.ts';
 import { BurstLimiter } from '../../pkg/network/burst-limiter.ts';
 import { cniNetworkName } from '../../pkg/network/cni-config.ts';
+import { defaultMtu } from '../../pkg/network/default-mtu.ts';
 import { NodeNetwork } from '../../pkg/network/node-network.ts';
 import { CniResults } from '../../pkg/network/policy/cni-results.ts';
 import { PolicyEnforcer } from '../../pkg/network/policy/policy-enforcer.ts';
@@ -45,7 +46,7 @@ export const optionRows: readonly OptionRow[] = [
     default: '/var/lib/cni/results',
     prose: "Directory in which the container runtime keeps the addresses of this node's pods.",
   },
-  { name: 'mtu', type: 'int', default: '1500', prose: "MTU of the pods' interfaces." },
+  { name: 'mtu', type: 'int', prose: "MTU of the pods' interfaces. Default: that of the default route, at most 1500." },
   {
     name: 'iptables-backend',
     type: 'string',
@@ -95,7 +96,7 @@ export async function main(argv: readonly string[]): Promise<void> {
         tunnel,
         cniConfDir: options.string('cni-conf-dir'),
         bootDir: '/run/coxswain',
-        mtu: options.int('mtu'),
+        mtu: options.has('mtu') ? options.int('mtu') : defaultMtu(),
       },
       {
         client,
