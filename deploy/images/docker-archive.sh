@@ -4,7 +4,7 @@
 set -euo pipefail
 layout=$(readlink -f "$1"); shift
 work=$(mktemp -d); trap 'rm -rf "$work"' EXIT
-[ -e "$layout/index.json" ] || { echo "docker-archive: no images have been built in $layout; run \"make images\" first" >&2; exit 1; }
+[ -e "$layout/index.json" ] || { echo "docker-archive: no images have been built in $layout; run \"coxswain cluster images\" first" >&2; exit 1; }
 jq -r --args '.manifests[] | (.annotations["io.containerd.image.name"]) as $name
   | select($name | contains("@") | not)
   | select(($ARGS.positional | length) == 0 or any($ARGS.positional[]; . as $wanted | $name | endswith("/" + $wanted))) | "\(.digest[7:]) \($name)"' "$@" < "$layout/index.json" > "$work/names"

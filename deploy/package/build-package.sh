@@ -8,7 +8,7 @@ cache=$(readlink -f "$1") bundle=$(readlink -f "$2"); mkdir -p "$3"; out=$(readl
 cd "$(dirname "$(readlink -f "$0")")"
 fail() { printf 'failed: %s\nfix:    %s\n' "$1" "$2" >&2; exit 1; }
 for program in dpkg-deb jq ldd; do command -v $program >/dev/null || fail "$program is not installed" 'build the package on Debian or Ubuntu, after "make deps"'; done
-[ -e "$cache/layout/index.json" ] && [ -e "$cache/coxswain-base.tar.gz" ] || fail 'there are no images yet' 'run "make images"'
+[ -e "$cache/layout/index.json" ] && [ -e "$cache/coxswain-base.tar.gz" ] || fail 'there are no images yet' 'run "coxswain cluster images"'
 version=${COXSWAIN_VERSION:-1.36.0} arch=$(dpkg --print-architecture)
 package=coxswain_${version}_$arch.deb
 programs=(kubeadm kubelet kube-proxy crictl)
@@ -28,6 +28,7 @@ for program in "${programs[@]}"; do
   for file in "$built/$program".{cjs,cache}; do if [ -e "$file" ]; then install -m 644 "$file" "$lib/coxswain/"; fi; done
 done
 install -D -m 644 ../../LICENSE "$root/usr/share/doc/coxswain/copyright"
+notices=${bundle%/*}/THIRD-PARTY-NOTICES.txt; [ ! -e "$notices" ] || install -m 644 "$notices" "$root/usr/share/doc/coxswain/"
 
 # The Node.js of the control plane's image. One that is linked with a distribution's own libraries runs on that one only.
 tar -xOf "$cache/coxswain-base.tar.gz" ./usr/local/bin/node >"$lib/node"; chmod 755 "$lib/node"
@@ -57,6 +58,10 @@ archive control-plane "$own"
 jq -r '.manifests[] | "\(.annotations["io.containerd.image.name"]) \(.digest)"' "$work/control-plane/index.json" >"$lib/images/control-plane.names"
 archive course "$own | not"
 jq -r '.manifests[].annotations["io.containerd.image.name"]' "$work/course/index.json" >"$lib/images/course.names"
+jq -r '.manifests[] | select(.annotations["io.coxswain.image.loaded"] | not) | "\(.annotations["io.containerd.image.name"]) \(.digest[7:])"' "$work/course/index.json" |
+  grep -E '^docker.io/library/(nginx|busybox):' |
+  while read -r name manifest; do jq --arg name "$name" '{($name): .config.digest}' "$cache/layout/blobs/sha256/$manifest"; done |
+  jq -s add >"$lib/images/built-in.json"
 
 mkdir "$root/DEBIAN"
 sed -e "s/@VERSION@/$version/; s/@ARCH@/$arch/; s/@SIZE@/$(du -sk "$root" | cut -f1)/; s/@CLIENT@/${client:+, $client}/" debian/control.in >"$root/DEBIAN/control"

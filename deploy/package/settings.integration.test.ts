@@ -1,6 +1,9 @@
 import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { silentLogger } from '../../pkg/base/log.ts';
+import { HostImages } from '../../pkg/kubelet/images/host-images.ts';
 import { containerdConfig } from '../../pkg/machine/containerd-config.ts';
 import { places, pauseImage } from '../../pkg/kubeadm/config/places.ts';
 
@@ -25,6 +28,24 @@ test('the kubelet starts with the files that kubeadm writes, and when it has wri
     expect(unit).toContain(file);
   expect(read('usr/lib/systemd/system/kubelet.path')).toContain(`PathChanged=${places.kubeletFlags}\n`);
   expect(read('usr/lib/systemd/system/kubelet.service')).toContain(`ConditionPathExists=${places.kubeletFlags}\n`);
+});
+
+test('the kubelet learns the built-in images of this package and of earlier ones, and whether it is offline', async () => {
+  const directory = mkdtempSync(path.join(tmpdir(), 'image-settings-'));
+  const [source, file] = [path.join(directory, 'built-in.json'), path.join(directory, 'images.json')];
+  const name = 'docker.io/library/nginx:latest';
+  for (const [id, offline] of [
+    ['sha256:old', ''],
+    ['sha256:new', '1'],
+  ] as const) {
+    writeFileSync(source, JSON.stringify({ [name]: id }));
+    const script = path.join(__dirname, 'root/usr/lib/coxswain/image-settings.cjs');
+    spawnSync(process.execPath, [script, source, file], { env: { COXSWAIN_OFFLINE: offline } });
+    const images = new HostImages({ logger: silentLogger }, file);
+    expect(await images.builtIn(name, 'sha256:old')).toEqual({ offline: offline === '1' });
+    expect(await images.builtIn(name, 'sha256:pulled')).toBeUndefined();
+  }
+  rmSync(directory, { recursive: true });
 });
 
 const canMount = process.getuid?.() === 0 && spawnSync('unshare', ['-m', 'true']).status === 0;
