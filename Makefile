@@ -96,8 +96,8 @@ status: dist/coxswain.cjs ## show nodes, pods and published ports
 page: dist/coxswain.cjs ## serve the dashboard for any cluster (KUBECONFIG=file CONTEXT=name) or for RECORDING=file
 	@$(COXSWAIN) page $(if $(RECORDING),'$(RECORDING)',--kubeconfig='$(or $(KUBECONFIG),.coxswain/kubeconfig)' $(if $(CONTEXT),--context='$(CONTEXT)'))
 
-shell: ## open a shell on NODE=w1-k8s
-	@$(if $(filter vagrant,$(MACHINES)),cd vagrant && vagrant ssh $(or $(NODE),m-k8s) -- -t 'bash -l; exit 0',$(if $(filter docker,$(MACHINES)),docker exec -it $$(docker ps -qf "label=io.coxswain.cluster=$$(pwd -P)/.coxswain" -f label=io.coxswain.machine=$(or $(NODE),m-k8s)) bash -c 'bash; exit 0',deploy/lab/shell.sh .coxswain/lab $(or $(NODE),m-k8s)))
+shell: dist/coxswain.cjs ## open a shell on NODE=w1-k8s
+	@$(COXSWAIN) shell $(OWN_CLUSTER) $(NODE) || [ -t 0 ]
 
 cut: dist/coxswain.cjs ## disconnect NODE=m-k8s from the network
 	@$(COXSWAIN) cluster cut $(NODE) $(CLUSTER)
@@ -110,7 +110,7 @@ images: dist/coxswain.cjs ## build the images without starting anything, and, on
 
 image: dist/coxswain.cjs ## copy LOAD=name, an archive or an OCI layout to all nodes
 	@[ -n '$(LOAD)' ] || { echo 'say which: make image LOAD=name-or-file' >&2; exit 2; }
-	@$(if $(filter docker,$(MACHINES)),deploy/docker/load-image.sh "$$(pwd -P)/.coxswain",$(COXSWAIN) load --state-dir=.coxswain) '$(LOAD)'
+	@$(COXSWAIN) load $(OWN_CLUSTER) '$(LOAD)'
 
 .PHONY: test-all test-rest line-coverage
 RUN_TESTS := npx tsx test/runner/main.ts

@@ -35,6 +35,9 @@ export const innerCommands: Readonly<Record<string, (options: Options) => Promis
   listen: (options) => handOverPorts(options.args.slice(1)),
   registry: serve,
   uplink: serve,
+  'local-registry': async () => (await import('./docker-processes.ts')).localRegistry(),
+  relay: async () => (await import('./docker-processes.ts')).relay(),
+  'docker-forward': async (options) => (await import('./docker-processes.ts')).forward(options.required('state-dir')),
 };
 
 function serve(options: Options): Promise<void> {

@@ -5,7 +5,9 @@ import path from 'node:path';
 import type { Readable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { errorMessage } from '../../pkg/base/errors.ts';
-import { imageName, nameAnnotation, type LayoutImage } from '../../pkg/machine/lab/layout-images.ts';
+import { replaceFile } from '../../pkg/base/replace-file.ts';
+import { listedImages, markLoaded } from '../../pkg/machine/docker/served-images.ts';
+import { imageName, layoutImages, loadedAnnotation, type LayoutImage } from '../../pkg/machine/lab/layout-images.ts';
 
 const blobs = '/var/lib/containerd/io.containerd.content.v1.content/blobs';
 
@@ -18,11 +20,13 @@ interface Outcome {
 }
 
 /**
- * The images that containerd holds, as an OCI layout. A registry on this machine serves it, so that a pod whose pull
- * policy is Always gets a local image too.
+ * The built-in and loaded images that containerd holds, as an OCI layout. A registry on this node serves it, so that a
+ * pod whose pull policy is Always gets them too. Pulled images are not in it: their tags move, and they may need a login.
  */
 export class ImageIndex {
   #builtIn: readonly LayoutImage[] = [];
+  /** Names and digests. */
+  readonly #loaded = new Set<string>();
   readonly layout: string;
   constructor(layout: string) {
     this.layout = layout;
@@ -35,16 +39,21 @@ export class ImageIndex {
     // This container may have run before, with images of others since.
     await rm(link, { force: true });
     await symlink(blobs, link);
+    // Images of an earlier run of this container.
+    if (existsSync(path.join(this.layout, 'index.json')))
+      for (const row of layoutImages(this.layout))
+        if (row.annotations?.[loadedAnnotation]) this.#loaded.add(keyOf(row));
     const deadline = Date.now() + containerdStartMs;
     let found: readonly LayoutImage[] = [];
     while (found.length === 0)
-      found = await this.#refresh().catch(async (err: unknown) => {
+      found = await list().catch(async (err: unknown) => {
         if (Date.now() > deadline) throw err;
         await delay(askEveryMs);
         return [];
       });
     if (!existsSync(noted)) await writeFile(noted, JSON.stringify(found));
     this.#builtIn = JSON.parse(await readFile(noted, 'utf8')) as readonly LayoutImage[];
+    await this.#publish(found);
   }
 
   /** Names of the images that are part of the container's own. */
@@ -54,24 +63,25 @@ export class ImageIndex {
 
   /** Names of all others: `add` and pods have brought them. */
   async own(): Promise<readonly string[]> {
-    const builtIn = new Set(this.#builtIn.flatMap((row) => [`${imageName(row)} ${row.digest}`, row.digest]));
+    const builtIn = new Set(this.#builtIn.flatMap((row) => [keyOf(row), row.digest]));
     // Of each image that a pod asks for, the runtime notes the digest as a further name.
     const isBuiltIn = (row: LayoutImage): boolean =>
-      builtIn.has(`${imageName(row)} ${row.digest}`) || (imageName(row).includes('@') && builtIn.has(row.digest));
-    return (await this.#refresh()).filter((row) => !isBuiltIn(row)).map(imageName);
+      builtIn.has(keyOf(row)) || (imageName(row).includes('@') && builtIn.has(row.digest));
+    return (await list()).filter((row) => !isBuiltIn(row)).map(imageName);
   }
 
   /** Takes an archive of `docker save` or of `export`, and unpacks its images. `text` names them, or says what is wrong. */
   async add(archive: Readable): Promise<Outcome> {
     const outcome = await ctr(['import', '-'], archive);
-    if (outcome.ok) await this.#refresh();
+    const words = outcome.text.split(/\s+/);
+    if (outcome.ok) await this.#load((name) => words.includes(name));
     return outcome;
   }
 
   /** Gives images further names. */
   async name(aliases: readonly { readonly from: string; readonly to: string }[]): Promise<void> {
     for (const { from, to } of aliases) await asked(['tag', from, to]);
-    if (aliases.length > 0) await this.#refresh();
+    if (aliases.length > 0) await this.#load((name) => aliases.some(({ to }) => to === name));
   }
 
   /**
@@ -85,25 +95,25 @@ export class ImageIndex {
     return names.filter((name) => partial.includes(name));
   }
 
-  async #refresh(): Promise<readonly LayoutImage[]> {
-    const found = manifests(await asked(['ls']));
-    await writeFile(path.join(this.layout, 'index.json'), JSON.stringify({ schemaVersion: 2, manifests: found }));
-    return found;
+  async #load(isLoaded: (name: string) => boolean): Promise<void> {
+    const found = await list();
+    for (const row of found) if (isLoaded(imageName(row))) this.#loaded.add(keyOf(row));
+    await this.#publish(found);
+  }
+
+  async #publish(found: readonly LayoutImage[]): Promise<void> {
+    const builtIn = new Set(this.#builtIn.map(keyOf));
+    const manifests = found.flatMap((row) =>
+      this.#loaded.has(keyOf(row)) ? [markLoaded(row)] : builtIn.has(keyOf(row)) ? [row] : [],
+    );
+    await replaceFile(path.join(this.layout, 'index.json'), JSON.stringify({ schemaVersion: 2, manifests }));
   }
 }
 
-/** From the table of `ctr images ls`: name, media type, digest and more. */
-export function manifests(table: string): readonly LayoutImage[] {
-  return table
-    .split('\n')
-    .slice(1)
-    .map((line) => line.split(/\s+/))
-    .filter(([name = '', , digest = '']) => digest.startsWith('sha256:') && !name.startsWith('sha256:'))
-    .map(([name = '', mediaType = '', digest = '']) => ({
-      mediaType,
-      digest,
-      annotations: { [nameAnnotation]: name },
-    }));
+const keyOf = (row: LayoutImage): string => `${imageName(row)} ${row.digest}`;
+
+async function list(): Promise<readonly LayoutImage[]> {
+  return listedImages(await asked(['ls']));
 }
 
 /** From the table of `ctr images check`: REF TYPE DIGEST STATUS ..., where the status is `complete (4/4)` or another word. */

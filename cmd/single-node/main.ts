@@ -18,6 +18,8 @@ import { NodeFiles } from '../../pkg/kubeadm/node/files.ts';
 import { places } from '../../pkg/kubeadm/config/places.ts';
 import { main as runCloud } from '../cloud-controller-manager/main.ts';
 import { main as runDns } from '../cluster-dns/main.ts';
+import { defaultSettings } from '../../pkg/machine/cluster-settings.ts';
+import { Reachability } from '../../pkg/machine/images/reachability.ts';
 import { LayoutRegistry } from '../../pkg/machine/lab/registry.ts';
 import { ControlServer, type ControlParts } from './control-server.ts';
 import { dnsCorefile, dnsReadyUrl } from './dns.ts';
@@ -103,10 +105,13 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
   const kept = stateFile === undefined ? undefined : new KeptState(stateFile, parts, { clock, logger });
   // A pod that starts before its image is there would wait for the next attempt. With --state, all is on this disk.
   if (from !== stateFile) await disks;
+  const reachability = new Reachability(defaultSettings(process.env).network, process.env);
   const programs = [
     runServices(
       [
-        new LayoutRegistry(images.layout, '127.0.0.1', registryPort),
+        new LayoutRegistry(images.layout, '127.0.0.1', registryPort, {
+          isReachable: (name) => reachability.check(name),
+        }),
         new ControlServer(controlPlace, { identity, admitNode }, ready),
       ],
       signal,

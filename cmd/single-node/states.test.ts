@@ -1,6 +1,7 @@
 import { VirtualClock } from '../../pkg/base/clock.ts';
 import type { Snapshot } from '../../pkg/embedded/control-plane.ts';
-import { manifests, partialImages } from './image-index.ts';
+import { listedImages } from '../../pkg/machine/docker/served-images.ts';
+import { partialImages } from './image-index.ts';
 import { podGroups } from './pod-processes.ts';
 import { States } from './states.ts';
 
@@ -79,7 +80,7 @@ test("containerd's table of images becomes an index by names", () => {
   const table = `REF TYPE DIGEST SIZE PLATFORMS LABELS
 docker.io/library/hello:latest application/vnd.docker.distribution.manifest.v2+json sha256:aa 1.9 MiB linux/amd64 io.cri-containerd.image=managed
 sha256:bb application/vnd.docker.distribution.manifest.v2+json sha256:aa 1.9 MiB linux/amd64 -`;
-  expect(manifests(table)).toEqual([
+  expect(listedImages(table)).toEqual([
     {
       mediaType: 'application/vnd.docker.distribution.manifest.v2+json',
       digest: 'sha256:aa',

@@ -1,9 +1,14 @@
 #!/bin/bash
 # boot.sh cluster [FLAG...]   Runs a cluster of one node ("coxswain single-node" with these flags) in this container.
-# boot.sh machine             Makes this container a machine on which "kubeadm init" and "kubeadm join" work, as under systemd.
+# boot.sh machine             Makes this container a node on which "kubeadm init" and "kubeadm join" work, as under systemd.
 set -euo pipefail
 fail() { printf 'failed: %s\nfix: %s\n' "$1" "$2" >&2; exit 78; }
 here=/usr/lib/coxswain
+warnings=
+warn() { echo "warning: $1" >&2; warnings+=$1$'\n'; }
+# The host's proxy and the cluster's settings, from pkg/machine/docker/node-files.ts.
+if [ -e /etc/coxswain/boot.env ]; then set -a; . /etc/coxswain/boot.env; set +a; fi
+case ${COXSWAIN_OFFLINE:-} in '' | 0 | false) offline=false ;; *) offline=true ;; esac
 
 mount -t tmpfs -o mode=755 tmpfs /run 2> /dev/null ||
   fail 'this container may not mount file systems' 'start it with --cap-add=ALL --security-opt seccomp=unconfined --security-opt apparmor=unconfined'
@@ -21,20 +26,45 @@ if is_unified; then pass_controllers /sys/fs/cgroup; fi
 { echo 1 > /proc/sys/net/ipv4/ip_forward && echo 1 > /proc/sys/net/ipv4/conf/all/route_localnet; } 2> /dev/null ||
   fail '/proc/sys is read-only' 'start the container with --security-opt systempaths=unconfined'
 if [ -e /proc/sys/net/bridge/bridge-nf-call-iptables ]; then echo 1 > /proc/sys/net/bridge/bridge-nf-call-iptables
-else echo 'warning: a pod does not reach a Service that leads to its own node; fix: run "modprobe br_netfilter" on the Docker host' >&2; fi
+else warn "a pod cannot reach a Service whose endpoint is on its own node: run 'sudo modprobe br_netfilter' on the engine's host"; fi
 
-# Service addresses that lead nowhere must not leave for the network of the Docker host.
-iptables-restore --noflush <<'RULES' || fail 'iptables does not work in this container' 'see that the kernel of the Docker host has nf_tables with the compatibility of iptables'
+# Service and pod addresses that lead nowhere must not leave for the host's network, and pods must not reach a cloud's metadata service.
+# Some clouds, and Podman, serve DNS at a link-local address.
+iptables-restore --noflush <<'RULES' || fail 'iptables does not work in this container' "check that the kernel of the engine's host has nf_tables with iptables compatibility"
 *filter
 :COXSWAIN-GUARD - [0:0]
+-A COXSWAIN-GUARD -m conntrack --ctdir REPLY -j RETURN
 -A COXSWAIN-GUARD -d 10.96.0.0/12 -j REJECT
 -A OUTPUT -o eth0 -j COXSWAIN-GUARD
 -A FORWARD -o eth0 -j COXSWAIN-GUARD
 COMMIT
 RULES
+guard() { iptables -A COXSWAIN-GUARD "$@"; }
+for range in $(tr , ' ' <<< "${COXSWAIN_POD_CIDR:-172.16.0.0/16}"); do ip route replace unreachable "$range" metric 4000; done
+if $offline; then
+  # Other containers, and the pods of other nodes, are reached without the engine's gateway.
+  for gateway in $(ip -4 route show default | cut -d' ' -f3); do
+    for hook in output forward; do
+      nft "add table ip coxswain-offline; add chain ip coxswain-offline $hook { type filter hook $hook priority 0; };
+        add rule ip coxswain-offline $hook ct direction original rt ip nexthop $gateway reject" ||
+        fail 'nft cannot isolate this container' "check that the kernel of the engine's host has nf_tables, or leave out --offline"
+    done
+  done
+else
+  for protocol in udp tcp; do guard -p $protocol --dport 53 -j RETURN; done
+  for range in 169.254.0.0/16 100.100.100.200 168.63.129.16; do guard -d $range -j REJECT; done
+  # The node itself may need a proxy or a mirror there.
+  if [ -n "${COXSWAIN_HOST_LOOPBACK:-}" ]; then iptables -A FORWARD -d "$COXSWAIN_HOST_LOOPBACK" -j REJECT 2> /dev/null || true; fi
+fi
+sed -i -E "s/\"offline\":[a-z]+/\"offline\":$offline/" /etc/coxswain/images.json
+# Mirrors that the cluster no longer has.
+for file in /etc/containerd/certs.d/*/hosts.toml; do
+  if [[ $(head -n 1 "$file") = '# Written by Coxswain.' && " ${COXSWAIN_HOSTS_FILES:-} " != *" ${file#*certs.d/} "* ]]; then rm "$file"; fi
+done
 
 # Docker's name server listens on the loopback, where no pod reaches it: pods ask the node's own address instead.
 address=$(hostname -i | cut -d' ' -f1) docker_names=
+if [ -n "${NO_PROXY:-}" ]; then export NO_PROXY=$NO_PROXY,$address no_proxy=$NO_PROXY,$address; fi
 if grep -q '^nameserver 127' /etc/resolv.conf; then
   docker_names=yes; mkdir -p /run/systemd/resolve
   sed "s/^nameserver 127.*/nameserver $address/" /etc/resolv.conf > /run/systemd/resolve/resolv.conf
@@ -70,6 +100,19 @@ check_overlay() {
 }
 if [ ! -e /var/lib/containerd/io.containerd.metadata.v1.bolt ]; then check_overlay; seed_images; fi
 
+# The control plane serves the built-in and loaded images to all nodes, from its containerd's content.
+serve_images() {
+  local served=/var/lib/coxswain/served
+  if [ ! -e $served/index.json ]; then
+    mkdir -p $served; ln -sfn /var/lib/containerd/io.containerd.content.v1.content/blobs $served/blobs; cp $here/index.json $served/
+  fi
+  setsid -f $here/supervise.sh /var/log/registry.log - coxswain cluster registry --layout=$served --listen=0.0.0.0:5000 \
+    ${COXSWAIN_MIRRORS:+"--mirrors=$COXSWAIN_MIRRORS"}
+  if [ -n "${COXSWAIN_LOCAL_REGISTRY:-}" ]; then
+    setsid -f $here/supervise.sh /var/log/local-registry.log - coxswain cluster local-registry
+  fi
+}
+
 case ${1:-} in
   cluster)
     shift
@@ -77,15 +120,11 @@ case ${1:-} in
     exec coxswain single-node "$@" ;;
   machine)
     if [ -n "$docker_names" ]; then forward_names; fi
-    # The machine that has the images of this checkout serves them to all.
-    sed -i 's/127.0.0.1/m-k8s/' /etc/containerd/certs.d/_default/hosts.toml
-    if [ -e /var/lib/coxswain/layout/index.json ]; then
-      setsid -f $here/supervise.sh /var/log/registry.log - coxswain cluster registry --layout=/var/lib/coxswain/layout --listen=0.0.0.0:5000
-    fi
+    if [ "$HOSTNAME" = m-k8s ]; then serve_images; fi
     kubelet='exec kubelet --config=/var/lib/kubelet/config.yaml --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf --kubeconfig=/etc/kubernetes/kubelet.conf $(. /var/lib/kubelet/kubeadm-flags.env; echo "$KUBELET_KUBEADM_ARGS")'
     setsid -f $here/supervise.sh /var/log/containerd.log - containerd
     setsid -f $here/supervise.sh /var/log/kubelet.log /var/lib/kubelet/kubeadm-flags.env sh -c "$kubelet"
-    touch /run/booted
+    printf %s "$warnings" > /run/booting; mv /run/booting /run/booted
     exec sleep infinity ;;
   *) fail "boot.sh: no such role: ${1:-}" 'use cluster or machine' ;;
 esac

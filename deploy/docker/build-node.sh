@@ -1,10 +1,10 @@
 #!/bin/bash
-# build-node.sh CACHE BUNDLE CONTAINERD NAME INPUTS   Makes CACHE/node.tar for "docker load": the image NAME, which is one node of a cluster. It holds the programs of
-# this machine (Debian or Ubuntu), the bundle, and the containerd root CONTAINERD with its images. INPUTS becomes its label. Reads containerd's settings from
-# its input. Needs no image registry.
+# build-node.sh CACHE BUNDLE CONTAINERD NAME INPUTS INDEX IMAGE-SETTINGS   Makes CACHE/node.tar for "docker load": the image NAME, which is one node of a cluster. It holds the programs of
+# this machine (Debian or Ubuntu), the bundle, and the containerd root CONTAINERD with its images. INPUTS becomes its label. INDEX is the index.json of those
+# images, IMAGE-SETTINGS the text that tells the kubelet which are built in. Reads containerd's settings from its input. Needs no image registry.
 set -euo pipefail
 umask 022
-cache=$(readlink -f "$1") bundle=$(readlink -f "$2") containerd=$(readlink -f "$3") name=$4 inputs=$5
+cache=$(readlink -f "$1") bundle=$(readlink -f "$2") containerd=$(readlink -f "$3") name=$4 inputs=$5 index=$(readlink -f "$6") image_settings=$7
 cd "$(dirname "$(readlink -f "$0")")"
 layout=$cache/node; rm -rf "$layout"; mkdir -p "$layout"
 work=$(mktemp -d "$cache/.node.XXXXXX"); trap 'rm -rf "$work"' EXIT
@@ -19,7 +19,8 @@ copy() { # copy PROGRAM...: with the libraries that they load, under the same pa
     done
   done
 }
-copy bash tar mount umount findmnt nsenter setsid containerd containerd-shim-runc-v2 ctr runc tini-static curl kubectl openssl $(command -v crun || true)
+copy bash tar mount umount findmnt nsenter setsid containerd containerd-shim-runc-v2 ctr runc tini-static curl kubectl openssl
+if command -v crun > /dev/null; then copy crun; fi
 mkdir -p "$programs/opt/cni/bin"; cp /usr/lib/cni/{bandwidth,bridge,host-local,loopback,portmap} "$programs/opt/cni/bin/"
 
 own=$work/own
@@ -29,9 +30,12 @@ if [ -d "${bundle%.cjs}" ]; then
   install -D -m644 -t "$own/usr/local/lib/coxswain/coxswain" "${bundle%.cjs}"/*
   . ../images/compiled-code.sh; compile_again "$own/usr/local/lib/coxswain/coxswain"
 fi
-for program in kubeadm kubelet crictl; do printf '#!/bin/sh\nexec coxswain %s "$@"\n' $program > "$own/usr/local/bin/$program"; chmod 755 "$own/usr/local/bin/$program"; done
+for program in kubeadm kubelet crictl etcdctl etcdutl; do printf '#!/bin/sh\nexec coxswain %s "$@"\n' $program > "$own/usr/local/bin/$program"; chmod 755 "$own/usr/local/bin/$program"; done
 mkdir -p "$own"/etc/{containerd/certs.d,cni/net.d,kubernetes} "$own"/var/{log/pods,lib/kubelet,lib/cni}
 cat > "$own/etc/containerd/config.toml"
+install -m644 "$index" "$own/usr/lib/coxswain/index.json"; install -D -m644 /dev/stdin "$own/etc/coxswain/images.json" <<< "$image_settings"
+# Mozilla's CAs, as Node.js has them. The driver and the Testcontainers module replace them with the host's.
+mkdir -p "$own/etc/ssl/certs"; node -p 'tls.rootCertificates.join("\n")' > "$own/etc/ssl/certs/ca-certificates.crt"
 # First this machine's own registry, if one listens, and then the one that the image names.
 install -D -m644 /dev/stdin "$own/etc/containerd/certs.d/_default/hosts.toml" <<< $'[host."http://127.0.0.1:5000"]\n  capabilities = ["pull", "resolve"]'
 

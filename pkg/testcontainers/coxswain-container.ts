@@ -11,7 +11,10 @@ import {
 } from 'testcontainers';
 import { parseKubeconfig } from '../client/kubeconfig.ts';
 import { ensureOwnImage } from '../machine/docker/own-image.ts';
-import { nodeContainer } from '../machine/docker/node-container.ts';
+import { defaultSettings } from '../machine/cluster-settings.ts';
+import { engineFacts, type EngineFacts } from '../machine/docker/engine.ts';
+import { engineSettings, nodeContainer } from '../machine/docker/node-container.ts';
+import { nodeSetup } from '../machine/docker/node-files.ts';
 import { nodeImage } from '../machine/topology.ts';
 import { noteCluster, recordCluster, type RecordOptions } from '../page/record/record-on-failure.ts';
 import { withServer } from '../machine/own-kubeconfig.ts';
@@ -67,6 +70,7 @@ export class CoxswainContainer extends GenericContainer {
     const { dockerode } = runtime.container;
     // Its name must not be looked for in a public registry.
     if (this.#image === nodeImage) await ensureOwnImage(dockerode, (text) => log.info(text.trim()));
+    await this.#applyHostSettings(await engineFacts(dockerode));
     const names = [runtime.info.containerRuntime.host, ...this.networkAliases];
     this.createOpts.Cmd = ['cluster', `--tls-san=${names.join(',')}`, ...savedFlags, ...this.#flags];
     const output: string[] = [];
@@ -81,6 +85,33 @@ export class CoxswainContainer extends GenericContainer {
     return new StartedCoxswainContainer(started, await readKubeconfig(started), (image) =>
       dockerode.getImage(image).get(),
     );
+  }
+
+  /** Gives the node the host's CAs, proxy and registry logins. Files that the user copies to the same paths win. */
+  async #applyHostSettings(engine: EngineFacts): Promise<void> {
+    const { SecurityOpt, ExtraHosts = [], ...others } = engineSettings(engine);
+    const union = (given: unknown, own: readonly string[]): string[] => [
+      ...new Set([...((given ?? []) as string[]), ...own]),
+    ];
+    Object.assign(this.hostConfig, others, {
+      SecurityOpt: union(this.hostConfig.SecurityOpt, SecurityOpt),
+      ExtraHosts: union(this.hostConfig.ExtraHosts, ExtraHosts),
+    });
+    const env = { ...process.env, ...this.environment };
+    const podNetworkCidr = /--pod-network-cidr[= ](\S+)/.exec(this.#flags.join(' '))?.[1];
+    const { network } = defaultSettings(env);
+    const noProxy = podNetworkCidr?.split(',') ?? [];
+    const { files, warnings } = await nodeSetup({
+      network,
+      engine,
+      env,
+      registryAddress: '127.0.0.1',
+      noProxy,
+      podNetworkCidr,
+    });
+    for (const warning of warnings) process.emitWarning(warning, 'CoxswainWarning');
+    const taken = new Set([...this.filesToCopy, ...this.contentsToCopy].map(({ target }) => target));
+    this.withCopyContentToContainer(files.filter(({ target }) => !taken.has(target)));
   }
 
   async #bringSaved(source: string): Promise<readonly string[]> {

@@ -1,5 +1,6 @@
 import path from 'node:path';
 import { DockerDriver } from '../docker/docker-driver.ts';
+import { dockerChecks } from '../docker/host-checks.ts';
 import { isUsable, type HostCheck } from '../host-check.ts';
 import type { Environment } from '../images/host-user.ts';
 import { labHostChecks } from '../lab/host-checks.ts';
@@ -19,6 +20,7 @@ export function driverOfSpec(spec: ClusterSpec, paths: ClusterPaths, env: Enviro
         hostPort: spec.apiPort ?? apiPort,
         machines: nodesOf(spec),
         buildIn: spec.build,
+        podNetworkCidr: spec.podNetworkCidr,
         settings: settingsOf(spec, env),
       });
     case 'vagrant':
@@ -27,6 +29,7 @@ export function driverOfSpec(spec: ClusterSpec, paths: ClusterPaths, env: Enviro
         directory: path.join(paths.deployDirectory, '..', 'vagrant'),
         workers: spec.workers ?? 2,
         network: spec.vagrantNetwork ?? '192.168.1',
+        settings: settingsOf(spec, env),
       });
   }
 }
@@ -41,7 +44,8 @@ export const automaticDrivers = ['lab', 'docker'] as const;
 export type DriverChecks = (driver: DriverName) => Promise<readonly HostCheck[]>;
 
 /** Checks whether this host and this user meet the requirements of a driver. */
-export const checkDriver: DriverChecks = (driver) => Promise.resolve(driver === 'lab' ? labHostChecks() : []);
+export const checkDriver: DriverChecks = (driver) =>
+  driver === 'docker' ? dockerChecks() : Promise.resolve(driver === 'lab' ? labHostChecks() : []);
 
 export interface DriverChoice {
   readonly driver: DriverName;

@@ -1,4 +1,5 @@
 import path from 'node:path';
+import { DockerDriver } from '../docker/docker-driver.ts';
 import { loadImages, type LoadedImage } from '../images/load-images.ts';
 import { MachineError } from '../machine.ts';
 import type { LocalCluster } from './local-cluster.ts';
@@ -10,6 +11,8 @@ export function loadInto(cluster: LocalCluster, sources: readonly string[]): Pro
     const nodes = await driver.machines();
     // Its nodes would keep the image that they have under that name.
     if (driver.isHalted === true) throw new MachineError('not-up', 'the cluster is stopped', 'run "coxswain start"');
+    if (driver instanceof DockerDriver)
+      return progress.phase('images loaded', (detail) => driver.loadImages(sources, detail));
     if (driver.name !== 'lab')
       throw new MachineError(
         'command-failed',

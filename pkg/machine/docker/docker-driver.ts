@@ -1,14 +1,20 @@
-import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type Docker from 'dockerode';
-import type { Container } from 'dockerode';
-import type { ClusterSettings } from '../cluster-settings.ts';
-import { MachineError, type Machine, type MachineDriver } from '../machine.ts';
-import { apiPort, machineSpecs, machinesOf, nodeImage, type MachineSpec } from '../topology.ts';
-import { DockerMachine } from './docker-machine.ts';
+import { errorMessage } from '../../base/errors.ts';
+import { defaultSettings, type ClusterSettings } from '../cluster-settings.ts';
+import type { LoadedImage } from '../images/load-images.ts';
+import { MachineError, type ForwardedPort, type Machine, type MachineDriver } from '../machine.ts';
+import { apiPort, isControlPlane, machineSpecs, machinesOf, nodeImage, type MachineSpec } from '../topology.ts';
+import { createNetwork, subnetOf } from './cluster-network.ts';
 import { removeBuilds } from './container-build.ts';
-import { nodeContainer } from './node-container.ts';
+import { checkSettings, mountsOf, publishedPorts } from './container-settings.ts';
+import { DockerMachine } from './docker-machine.ts';
+import { connectEngine, engineFacts, type EngineFacts } from './engine.ts';
+import { loadIntoNodes } from './load-into-nodes.ts';
+import { engineSettings, nodeContainer } from './node-container.ts';
+import { nodeSetup } from './node-files.ts';
 import { buildPlace, ensureNodeImage, hasNodeImage, type BuildPlace } from './node-image.ts';
+import { PortForwarder } from './port-forwarder.ts';
 
 export interface DockerDriverOptions {
   /** Names the cluster: its containers bear this path as a label. */
@@ -21,15 +27,28 @@ export interface DockerDriverOptions {
   readonly machines?: readonly MachineSpec[] | undefined;
   /** Where the image of a node is built when Docker has none of this build. */
   readonly buildIn?: BuildPlace | undefined;
-  /** Applied when the cluster is created. Without them, a new cluster gets the defaults. */
+  /** Without them, a cluster keeps those it was created with, and a new cluster gets the defaults. */
   readonly settings?: ClusterSettings | undefined;
+  /** If it is not the default. Packets for this range never leave the nodes' network. */
+  readonly podNetworkCidr?: string | undefined;
 }
 
 const clusterLabel = 'io.coxswain.cluster';
 const portLabel = 'io.coxswain.port';
 const workersLabel = 'io.coxswain.workers';
+/** The cluster's settings as JSON. The containers of earlier releases lack it. */
+const settingsLabel = 'io.coxswain.settings';
 
-/** Machines that are containers of a Docker Engine, on a bridge network of their own. */
+interface ContainerPlan {
+  readonly settings: ClusterSettings;
+  readonly engine: EngineFacts;
+  readonly subnet: string;
+}
+
+const addressIn = (subnet: string, { ip }: Pick<MachineSpec, 'ip'>): string =>
+  [...subnet.split('.').slice(0, 3), ip.split('.')[3]].join('.');
+
+/** Nodes that are containers of Docker or Podman, on a bridge network of their own. */
 export class DockerDriver implements MachineDriver {
   readonly name = 'docker';
   readonly #options: DockerDriverOptions;
@@ -38,8 +57,12 @@ export class DockerDriver implements MachineDriver {
   #port: number | undefined;
   /** How many were asked for when the last machine was made. */
   #workers: number | undefined;
+  /** Of the existing containers. Known after a look at them. */
+  #created: ClusterSettings | undefined;
+  readonly #forwarder: PortForwarder;
   constructor(options: DockerDriverOptions) {
     this.#options = options;
+    this.#forwarder = new PortForwarder(options.stateDirectory);
   }
 
   get #hostPort(): number {
@@ -67,23 +90,13 @@ export class DockerDriver implements MachineDriver {
     return path.join(this.#options.stateDirectory, 'cache');
   }
 
-  /** Loaded when it is needed: other drivers start faster without it. */
   async #docker(): Promise<Docker> {
-    if (this.#engine !== undefined) return this.#engine;
-    const { default: Engine } = await import('dockerode');
-    const engine = new Engine();
-    await engine.ping().catch((cause: unknown) => {
-      throw new MachineError(
-        'missing-program',
-        `no Docker Engine answers: ${String((cause as Error).message)}`,
-        (cause as NodeJS.ErrnoException).code === 'EACCES'
-          ? 'add yourself to the group "docker" and log in again, or run the command with sudo'
-          : 'start Docker, or name its address in DOCKER_HOST',
-        { cause },
-      );
-    });
-    this.#engine = engine;
-    return engine;
+    this.#engine ??= (await connectEngine()).docker;
+    return this.#engine;
+  }
+
+  hostPorts(): readonly ForwardedPort[] {
+    return this.#forwarder.ports();
   }
 
   async machines(): Promise<readonly DockerMachine[]> {
@@ -93,6 +106,11 @@ export class DockerDriver implements MachineDriver {
     this.#port = port > 0 ? port : undefined;
     const workers = rows.map(({ Labels }) => Labels[workersLabel]).filter((label) => label !== undefined);
     this.#workers = workers.length > 0 ? Math.max(...workers.map(Number)) : undefined;
+    const settings = rows.map(({ Labels }) => Labels[settingsLabel]);
+    this.#created =
+      settings.every((text) => text !== undefined) && settings[0]
+        ? (JSON.parse(settings[0]) as ClusterSettings)
+        : undefined;
     const found = rows.map(({ Id, State, Labels }) => {
       const name = Labels['io.coxswain.machine'] ?? '';
       const ip = Labels['io.coxswain.ip'] ?? '';
@@ -115,57 +133,55 @@ export class DockerDriver implements MachineDriver {
 
   async up(images: string, progress: (detail: string) => void): Promise<readonly Machine[]> {
     const docker = await this.#docker();
-    await ensureNodeImage(
-      docker,
-      { ...this.#options, cacheDirectory: this.#cacheDirectory, layout: () => Promise.resolve(images) },
-      progress,
-    );
     const existing = await this.machines();
-    const missing = this.wanted.filter((spec) => !existing.some(({ name }) => name === spec.name));
-    if (missing.length > 0) {
-      const network = await this.#network(docker);
-      const workers = this.wanted.filter(({ role }) => role === 'worker').length;
-      for (const spec of missing) await this.#create(docker, spec, { network, images, workers });
-    }
+    const isEarlierRelease = existing.length > 0 && this.#created === undefined;
+    const settings = this.#options.settings ?? this.#created ?? defaultSettings(process.env);
+    checkSettings(settings, isEarlierRelease ? defaultSettings({}) : this.#created);
+    const engine = await engineFacts(docker);
+    const parts = { ...this.#options, cacheDirectory: this.#cacheDirectory, layout: () => Promise.resolve(images) };
+    await ensureNodeImage(docker, parts, progress);
+    const [network] = await docker.listNetworks({ filters: this.#filters });
+    const subnet = await (network ? subnetOf(docker, network.Id) : createNetwork(docker, this.#prefix, this.#labels));
+    const plan = { settings, engine, subnet };
+    for (const spec of this.wanted)
+      if (!existing.some(({ name }) => name === spec.name)) await this.#create(docker, spec, plan);
     const machines = await this.machines();
+    const control = machines.find(isControlPlane);
+    if (isEarlierRelease)
+      control?.warn(
+        'an earlier release created these nodes: create the cluster again for registry settings, --offline and ports at localhost',
+      );
+    else await this.#configure(machines, plan);
+    for (const machine of machines)
+      if (!this.wanted.some(({ name }) => name === machine.name))
+        machine.warn('the docker driver cannot remove a worker: create the cluster again with fewer');
     progress('booting');
-    await Promise.all(machines.map((machine) => (machine.isUp ? undefined : machine.powerOn())));
+    const isBooting = control?.isUp === false;
+    if (isBooting) await this.#forwarder.cleanUp();
+    await Promise.all(machines.map((machine) => machine.powerOn()));
+    if (!isEarlierRelease && (isBooting || !this.#forwarder.isRunning)) this.#forwarder.start(this.#options.bundle);
     return machines;
   }
 
-  /** Returns the first three numbers of the network's addresses. Docker chooses them, so that they are free. */
-  async #network(docker: Docker): Promise<string> {
-    const subnetOf = async (id: string): Promise<string> =>
-      ((await docker.getNetwork(id).inspect()) as { IPAM: { Config: { Subnet: string }[] } }).IPAM.Config[0]?.Subnet ??
-      '';
-    const [present] = await docker.listNetworks({ filters: this.#filters });
-    const create = (subnet?: string): Promise<Docker.Network> =>
-      docker.createNetwork({
-        Name: this.#prefix,
-        Labels: this.#labels,
-        ...(subnet === undefined ? {} : { IPAM: { Driver: 'default', Config: [{ Subnet: subnet }] } }),
-      });
-    let id = present?.Id;
-    if (id === undefined) {
-      // A machine may keep its address only in a range that was asked for.
-      const chosen = await create();
-      const subnet = await subnetOf(chosen.id);
-      await chosen.remove();
-      ({ id } = await create(subnet));
-    }
-    return (await subnetOf(id)).split('.').slice(0, 3).join('.');
+  async #configure(machines: readonly DockerMachine[], { settings, engine, subnet }: ContainerPlan): Promise<void> {
+    const control = machines.find(isControlPlane);
+    const { files, warnings } = await nodeSetup({
+      network: settings.network,
+      engine,
+      env: process.env,
+      registryAddress: control?.ip ?? '',
+      noProxy: [subnet, ...(this.#options.podNetworkCidr?.split(',') ?? [])],
+      podNetworkCidr: this.#options.podNetworkCidr,
+    });
+    control?.warn(...warnings);
+    await Promise.all(machines.map((machine) => machine.configure(files)));
   }
 
-  async #create(
-    docker: Docker,
-    spec: MachineSpec,
-    { network, images, workers }: { readonly network: string; readonly images: string; readonly workers: number },
-  ): Promise<Container> {
-    const ip = `${network}.${spec.ip.split('.')[3] ?? ''}`;
-    const isControl = spec.role === 'control-plane';
-    const port = `${apiPort}/tcp`;
-    return docker
-      .createContainer({
+  async #create(docker: Docker, spec: MachineSpec, { settings, engine, subnet }: ContainerPlan): Promise<void> {
+    const ip = addressIn(subnet, spec);
+    const ports = spec.role === 'control-plane' ? publishedPorts(settings, this.#hostPort) : {};
+    try {
+      await docker.createContainer({
         name: `${this.#prefix}-${spec.name}`,
         Image: nodeImage,
         Cmd: ['machine'],
@@ -175,33 +191,46 @@ export class DockerDriver implements MachineDriver {
           'io.coxswain.machine': spec.name,
           'io.coxswain.ip': ip,
           [portLabel]: String(this.#hostPort),
-          [workersLabel]: String(workers),
+          [workersLabel]: String(this.wanted.filter(({ role }) => role === 'worker').length),
+          [settingsLabel]: JSON.stringify(settings),
         },
+        ExposedPorts: Object.fromEntries(Object.keys(ports).map((port) => [port, {}])),
         HostConfig: {
           ...(nodeContainer.HostConfig as unknown as Docker.HostConfig),
+          ...engineSettings(engine),
           NetworkMode: this.#prefix,
           RestartPolicy: { Name: 'no' },
-          ...(isControl && {
-            PortBindings: { [port]: [{ HostIp: '127.0.0.1', HostPort: String(this.#hostPort) }] },
-            ...(existsSync(images) && { Binds: [`${images}:/var/lib/coxswain/layout:ro`] }),
-          }),
+          PortBindings: ports,
+          Mounts: mountsOf(settings),
         },
         NetworkingConfig: {
           EndpointsConfig: { [this.#prefix]: { Aliases: [spec.name], IPAMConfig: { IPv4Address: ip } } },
         },
-      })
-      .catch((cause: unknown) => {
-        throw new MachineError(
-          'boot-failed',
-          `Docker makes no container for ${spec.name}: ${String((cause as Error).message)}`,
-          'take another port ("make up MACHINES=docker PORT=7443") if this one is in use; "docker ps -a" names the containers that there are',
-          { cause },
-        );
       });
+    } catch (cause) {
+      throw new MachineError(
+        'boot-failed',
+        `${engine.product} cannot create the container of ${spec.name}: ${errorMessage(cause)}`,
+        /already in use/.test(errorMessage(cause))
+          ? 'another cluster has this API port: choose a different one with --api-port'
+          : '"coxswain doctor" checks the engine',
+        { cause },
+      );
+    }
+  }
+
+  /** Puts images on all nodes. `sources` are archives, OCI layouts, and names of images in Docker or Podman. */
+  async loadImages(sources: readonly string[], progress: (detail: string) => void): Promise<readonly LoadedImage[]> {
+    const nodes = await this.machines();
+    if (nodes.length === 0)
+      throw new MachineError('not-up', 'there is no cluster to load images into', 'run "coxswain create" first');
+    const { architecture } = await engineFacts(await this.#docker());
+    return loadIntoNodes(nodes, { sources, architecture, progress });
   }
 
   async halt(): Promise<void> {
     await Promise.all((await this.machines()).map((machine) => machine.powerOff()));
+    await this.#forwarder.cleanUp();
   }
 
   async down({ purge }: { readonly purge: boolean }): Promise<void> {
@@ -209,6 +238,7 @@ export class DockerDriver implements MachineDriver {
     const rows = await docker.listContainers({ all: true, filters: this.#filters });
     await Promise.all(rows.map(({ Id }) => docker.getContainer(Id).remove({ force: true, v: true })));
     for (const { Id } of await docker.listNetworks({ filters: this.#filters })) await docker.getNetwork(Id).remove();
+    await this.#forwarder.cleanUp();
     if (!purge) return;
     await docker
       .getImage(nodeImage)

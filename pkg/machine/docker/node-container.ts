@@ -1,18 +1,41 @@
+import type { EngineFacts } from './engine.ts';
+
 /**
- * What the Docker Engine must allow a container that is a node: mounts, cgroups and iptables of its own. Less than
- * `--privileged`: nothing that would change the host's clock, modules or limits. It is no wall against root in a node, who
- * may make device files of the host's disks.
+ * What an engine must allow a node's container: its own mounts, cgroups and iptables. This is less than `--privileged`:
+ * nothing that changes the host's clock, modules or limits. It does not confine root in a node, who can create device
+ * files for the host's disks.
  */
 export const nodeContainer = {
   HostConfig: {
     CapAdd: ['ALL'],
     CapDrop: ['SYS_RESOURCE', 'SYS_MODULE', 'SYS_BOOT', 'SYS_TIME'],
-    SecurityOpt: ['seccomp=unconfined', 'apparmor=unconfined'],
+    SecurityOpt: ['seccomp=unconfined', 'apparmor=unconfined', 'label=disable'],
     CgroupnsMode: 'private',
-    // As --security-opt systempaths=unconfined: /proc/sys can be written.
+    // As --security-opt systempaths=unconfined: /proc/sys is writable.
     MaskedPaths: [],
     ReadonlyPaths: [],
-    // The devices that pods get are a part of those of their node.
-    DeviceCgroupRules: ['a *:* rwm'],
   },
 } as const;
+
+/** The name by which containers reach the host. */
+export const hostName = 'host.docker.internal';
+
+export interface EngineSettings {
+  readonly SecurityOpt: string[];
+  readonly DeviceCgroupRules?: string[];
+  readonly ExtraHosts?: string[];
+  readonly PidsLimit?: number;
+}
+
+/** The part of a node's HostConfig that depends on the engine. */
+export function engineSettings({ product, isRootless, reachesHostLoopback }: EngineFacts): EngineSettings {
+  return {
+    SecurityOpt: [...nodeContainer.HostConfig.SecurityOpt, ...(product === 'Podman' ? ['unmask=ALL'] : [])],
+    // A pod's devices are a subset of its node's. A rootless engine cannot set device rules.
+    ...(!isRootless && { DeviceCgroupRules: ['a *:* rwm'] }),
+    // Podman limits a container to 2048 threads by default.
+    ...(product === 'Podman' && { PidsLimit: -1 }),
+    // The other engines define this name by themselves.
+    ...(product === 'Docker' && !reachesHostLoopback && { ExtraHosts: [`${hostName}:host-gateway`] }),
+  };
+}

@@ -5,6 +5,7 @@ import path from 'node:path';
 import type Docker from 'dockerode';
 import type { ImageInspectInfo } from 'dockerode';
 import { containerdConfig } from '../containerd-config.ts';
+import { nodeImageSettings } from '../images/built-in-images.ts';
 import { ImageStore } from '../lab/image-store.ts';
 import { imageName, type LayoutImage } from '../lab/layout-images.ts';
 import { toolboxFor } from '../lab/toolbox.ts';
@@ -92,10 +93,12 @@ export async function buildNodeArchive(
       store.template,
       nodeImage,
       inputsOf(parts),
+      path.join(layout, 'index.json'),
+      nodeImageSettings({ layout, offline: false }),
     ],
     {
       input: containerdConfig({ restrictOomScoreAdjust: true, ociRuntime: 'crun' }),
-      fix: 'see that "make deps" has been run, and that the disk has 2 GB free',
+      fix: 'check that the disk has 2 GB free',
     },
   );
   return path.join(parts.cacheDirectory, 'node.tar');

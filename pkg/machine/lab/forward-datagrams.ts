@@ -7,7 +7,7 @@ const idleMs = 120_000;
 const flowsMax = 1_000;
 
 /** What one client sends, and the answers to it. */
-class Flow {
+export class Flow {
   readonly #ask: () => readonly Target[];
   readonly #answer: (data: Buffer) => void;
   /** Those that have not refused yet. */
@@ -63,8 +63,12 @@ class Flow {
 }
 
 /** Passes datagrams on to the first target that takes them, and answers back. `targets` is asked for each new client, and again when all refused. */
-export function passDatagrams(front: Socket, targets: () => readonly Target[]): void {
-  const flows = new Map<string, { readonly flow: Flow; readonly timer: NodeJS.Timeout }>();
+export function passDatagrams(
+  front: Socket,
+  targets: () => readonly Target[],
+  newFlow = (answer: (data: Buffer) => void): Pick<Flow, 'send' | 'close'> => new Flow(targets, answer),
+): void {
+  const flows = new Map<string, { readonly flow: ReturnType<typeof newFlow>; readonly timer: NodeJS.Timeout }>();
   const end = (key: string): void => {
     const row = flows.get(key);
     flows.delete(key);
@@ -76,7 +80,7 @@ export function passDatagrams(front: Socket, targets: () => readonly Target[]): 
     let row = flows.get(key);
     if (row === undefined) {
       if (flows.size >= flowsMax) end(flows.keys().next().value ?? '');
-      const flow = new Flow(targets, (answer) => front.send(answer, port, address));
+      const flow = newFlow((answer) => front.send(answer, port, address));
       row = { flow, timer: setTimeout(() => end(key), idleMs) };
       flows.set(key, row);
     }

@@ -23,6 +23,8 @@ export interface ServiceForwarderOptions {
   readonly stateFile: string;
   readonly machines: readonly string[];
   readonly open: (requests: readonly PortRequest[]) => Promise<readonly (HostListener | undefined)[]>;
+  /** Passes on what arrives at a port, for a process that cannot reach the targets directly. */
+  readonly pass?: (server: HostListener['server'], targets: () => HostPort['targets']) => void;
 }
 
 interface Open {
@@ -99,7 +101,8 @@ export class ServiceForwarder implements Runnable {
       const open: Open = { plan, listener: listeners[index] };
       this.#open.set(idOf(plan), open);
       const server = open.listener?.server;
-      if (server instanceof Socket) passDatagrams(server, () => open.plan.targets);
+      if (server !== undefined && this.#options.pass !== undefined) this.#options.pass(server, () => open.plan.targets);
+      else if (server instanceof Socket) passDatagrams(server, () => open.plan.targets);
       else if (server !== undefined) passOn(server, () => open.plan.targets);
       const { service, servicePort, protocol, candidates } = plan;
       const fields = { service, servicePort, protocol, port: open.listener?.port };

@@ -11,7 +11,7 @@ export interface Target {
 const connectTimeoutMs = 1_000;
 
 /** Connects to the first target that accepts; rejects when none does. */
-async function connectFirst(targets: readonly Target[]): Promise<Socket> {
+export async function connectFirst(targets: readonly Target[]): Promise<Socket> {
   let cause: unknown = new Error('there is no target');
   for (const [index, { host, port }] of targets.entries())
     try {

@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import type { ClusterSettings } from '../cluster-settings.ts';
 import { MachineError, type Machine, type MachineDriver } from '../machine.ts';
 import { mustRun, runCommand } from '../run-command.ts';
 import { VagrantMachine } from './vagrant-machine.ts';
@@ -18,6 +19,25 @@ export interface VagrantDriverOptions {
   readonly workers: number;
   /** The first three numbers of the machines' addresses. */
   readonly network: string;
+  readonly settings?: ClusterSettings | undefined;
+}
+
+/** The Vagrantfile configures the virtual machines, so none of these settings would have an effect. */
+function rejectSettings({ network, mounts }: ClusterSettings): void {
+  const flags = {
+    '--offline (COXSWAIN_OFFLINE)': network.offline,
+    '--mirror': network.mirrors.length > 0,
+    '--ca': network.caFiles.length > 0,
+    '--registry': network.localRegistryPort !== undefined,
+    '--mount': mounts.length > 0,
+  };
+  const given = Object.entries(flags).flatMap(([flag, isGiven]) => (isGiven ? [flag] : []));
+  if (given.length > 0)
+    throw new MachineError(
+      'boot-failed',
+      `the vagrant driver does not support ${given.join(', ')}`,
+      'leave that out, or use another driver',
+    );
 }
 
 /** Virtual machines by VirtualBox or libvirt. The Vagrantfile makes the whole cluster; this class runs it and looks. */
@@ -38,7 +58,8 @@ export class VagrantDriver implements MachineDriver {
   }
 
   async up(_images: string, progress: (detail: string) => void): Promise<readonly Machine[]> {
-    const { deployDirectory, stateDirectory, bundle } = this.#options;
+    const { deployDirectory, stateDirectory, bundle, settings } = this.#options;
+    if (settings !== undefined) rejectSettings(settings);
     progress('making the package');
     const cache = path.join(stateDirectory, 'cache');
     const packages = path.join(path.dirname(bundle), 'package');

@@ -1,0 +1,35 @@
+import { Duplex } from 'node:stream';
+import { SystemClock } from '../../pkg/base/clock.ts';
+import { createLogger } from '../../pkg/base/create-logger.ts';
+import { runMain } from '../../pkg/base/main.ts';
+import { SystemRandom } from '../../pkg/base/random.ts';
+import { DockerDriver } from '../../pkg/machine/docker/docker-driver.ts';
+import { pushPort } from '../../pkg/machine/docker/node-files.ts';
+import { PortForwarder } from '../../pkg/machine/docker/port-forwarder.ts';
+import { serveRelay } from '../../pkg/machine/docker/relay.ts';
+import { LocalRegistry } from '../../pkg/machine/images/local-registry.ts';
+import { apiPort } from '../../pkg/machine/topology.ts';
+
+/** Runs in a Docker node, started by `forward`. */
+export async function relay(): Promise<void> {
+  await serveRelay(Duplex.from({ readable: process.stdin, writable: process.stdout }));
+  // Connections to the targets may still be open.
+  process.exit(0);
+}
+
+/** Runs on the host, and serves the node ports and load balancers of a Docker cluster at 127.0.0.1. */
+export function forward(stateDirectory: string): Promise<void> {
+  const logger = createLogger('docker-forward');
+  return runMain(logger, async (signal) => {
+    const driver = new DockerDriver({ stateDirectory, deployDirectory: '', bundle: '', hostPort: apiPort });
+    const nodes = await driver.machines();
+    const deps = { clock: new SystemClock(), random: new SystemRandom(), logger };
+    await new PortForwarder(stateDirectory).run(nodes, driver.apiServer, deps, signal);
+  });
+}
+
+/** Runs in the control plane's container, which publishes its port: the registry of `--registry`. */
+export function localRegistry(): Promise<void> {
+  const registry = new LocalRegistry('/var/lib/coxswain/pushed', { host: '0.0.0.0', port: pushPort });
+  return runMain(createLogger('local-registry'), (signal) => registry.run(signal));
+}
