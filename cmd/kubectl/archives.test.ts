@@ -1,7 +1,17 @@
-import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { Header, type HeaderData } from 'tar';
 import { archives } from './archives.ts';
 
 let folder: string;
@@ -38,4 +48,72 @@ test('an archive with other names is refused, and a missing file is none', async
   writeFileSync(path.join(folder, 'f'), 'text');
   await expect(copy('f', 'g', 'other')).rejects.toThrow('error: tar contents corrupted');
   expect(archives.pack(path.join(folder, 'none'), 'x')).toBeUndefined();
+});
+
+describe('an archive from a container that the user does not trust', () => {
+  /** Returns a tar archive in which every regular file holds "new". */
+  function archive(...entries: readonly HeaderData[]): Buffer {
+    const blocks = entries.flatMap((entry) => {
+      const [header, isFile] = [Buffer.alloc(512), entry.type === undefined];
+      new Header({ type: 'File', mode: 0o4777, size: isFile ? 3 : 0, ...entry }).encode(header);
+      return isFile ? [header, Buffer.alloc(512).fill('new', 0, 3)] : [header];
+    });
+    return Buffer.concat([...blocks, Buffer.alloc(1024)]);
+  }
+
+  async function unpack(bytes: Buffer): Promise<string> {
+    let warnings = '';
+    const unpacking = archives.unpack(path.join(folder, 'target'), 'src', (text) => void (warnings += text));
+    unpacking.write(bytes);
+    await unpacking.end();
+    return warnings;
+  }
+
+  beforeEach(() => {
+    for (const name of ['outside', 'target']) mkdirSync(path.join(folder, name));
+    writeFileSync(path.join(folder, 'outside/kept'), 'old');
+  });
+
+  const outside = (): unknown => [
+    readdirSync(folder).sort(),
+    readdirSync(path.join(folder, 'outside')),
+    readFileSync(path.join(folder, 'outside/kept'), 'utf8'),
+  ];
+  const untouched = [['outside', 'target'], ['kept'], 'old'];
+  const link = (name: string, linkpath: string): HeaderData => ({ path: name, type: 'SymbolicLink', linkpath });
+
+  test.each<[string, readonly HeaderData[]]>([
+    ['names with ..', [{ path: 'src/../outside/kept' }, { path: 'src/a/../../outside/b' }]],
+    ['a link and then a file below it', [link('src/l', '../outside'), { path: 'src/l/kept' }]],
+    ['a sibling whose name begins like the target', [{ path: 'src/../target-b/c' }, { path: 'src../outside/kept' }]],
+    ['a directory outside', [{ path: 'src/../made', type: 'Directory' }]],
+    ['two links that lead out together', [link('src/a', '.'), link('src/a/b', '../outside'), { path: 'src/b/kept' }]],
+    ['a hard link', [{ path: 'src/h', type: 'Link', linkpath: '../outside/kept' }, { path: 'src/h' }]],
+  ])('writes nothing outside the target: %s', async (_, entries) => {
+    expect(await unpack(archive(...entries))).toContain('warning: ');
+    expect(outside()).toEqual(untouched);
+  });
+
+  test('does not follow links that the target already has', async () => {
+    symlinkSync('../outside', path.join(folder, 'target/directory'));
+    symlinkSync('../outside/kept', path.join(folder, 'target/file'));
+    const warnings = await unpack(
+      archive({ path: 'src/directory/kept' }, { path: 'src/directory/a/b' }, { path: 'src/file' }),
+    );
+    expect(warnings.match(/behind the symlink/g)).toHaveLength(3);
+    expect(outside()).toEqual(untouched);
+  });
+
+  test('rejects an absolute name, and an archive that is cut off', async () => {
+    await expect(unpack(archive({ path: path.join(folder, 'outside/kept') }))).rejects.toThrow(
+      'tar contents corrupted',
+    );
+    await expect(unpack(archive({ path: 'src/a' }).subarray(0, 514))).rejects.toThrow('Truncated');
+    expect(outside()).toEqual(untouched);
+  });
+
+  test('takes no mode from the archive, and prints no control character of a name', async () => {
+    expect(await unpack(archive({ path: 'src/a' }, link('src/\x1b[2J', '\x9b')))).toMatch(/^[ -~\n]+$/);
+    expect(statSync(path.join(folder, 'target/a')).mode & 0o7111).toBe(0);
+  });
 });

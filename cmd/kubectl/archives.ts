@@ -1,8 +1,10 @@
-import { createWriteStream, lstatSync, mkdirSync } from 'node:fs';
+import { closeSync, constants, lstatSync, mkdirSync, openSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { create, Parser, type ReadEntry } from 'tar';
+import { quoteAsGo } from '../../pkg/api/text.ts';
 import { errorMessage } from '../../pkg/base/errors.ts';
 import { Failure } from '../../pkg/kubectl/failure.ts';
+import { escapeTerminal } from '../../pkg/kubectl/output/escape-terminal.ts';
 import type { Archives, Unpacking } from '../../pkg/kubectl/terminal.ts';
 
 /** Files of this computer as tar archives, for `kubectl cp`. */
@@ -26,12 +28,15 @@ export const archives: Archives = {
   unpack: (target, prefix, warn) => new FileWriter(path.resolve(target), prefix, warn),
 };
 
+/** The container chooses the names, so none of their control characters may reach the terminal. */
+const quoted = (name: string): string =>
+  quoteAsGo(name).replace(/[\u0080-\u009f]/g, (character) => `\\u00${character.charCodeAt(0).toString(16)}`);
+
 class FileWriter implements Unpacking {
   readonly #target: string;
   readonly #prefix: string;
   readonly #warn: (text: string) => void;
   readonly #parser: Parser;
-  readonly #written: Promise<void>[] = [];
   readonly #ended: Promise<void>;
   #fault: Error | undefined;
   constructor(target: string, prefix: string, warn: (text: string) => void) {
@@ -39,10 +44,14 @@ class FileWriter implements Unpacking {
     this.#prefix = prefix;
     this.#warn = warn;
     this.#parser = new Parser({ onReadEntry: (entry) => this.#take(entry) });
+    // The parser only warns of an archive that is cut off or damaged.
+    this.#parser.on('warn', (_: string, message: string) => {
+      if (message !== 'Unrecognized archive format') this.#fail(new Error(message));
+    });
     this.#ended = new Promise((resolve) => {
       this.#parser.on('end', () => resolve());
       this.#parser.on('error', (err: unknown) => {
-        this.#fault ??= new Failure(`error: ${errorMessage(err)}`);
+        this.#fail(err);
         resolve();
       });
     });
@@ -55,49 +64,57 @@ class FileWriter implements Unpacking {
   async end(): Promise<void> {
     this.#parser.end();
     await this.#ended;
-    await Promise.all(this.#written);
     if (this.#fault !== undefined) throw this.#fault;
   }
 
   #take(entry: ReadEntry): void {
     try {
-      const file = this.#place(entry);
-      if (file !== undefined) {
-        this.#written.push(this.#writeFile(entry, file));
-        return;
-      }
+      const file = this.#fault === undefined ? this.#place(entry) : undefined;
+      if (file !== undefined) this.#writeFile(entry, file);
     } catch (err) {
-      this.#fault ??= err instanceof Failure ? err : new Failure(`error: ${errorMessage(err)}`);
+      this.#fail(err);
     }
     entry.resume();
   }
 
-  /** Undefined for what is no file, and for what would lie outside of the target. */
+  /** Returns undefined for what is not a regular file, and for what would be written outside the target. */
   #place({ path: name, type, linkpath = '' }: ReadEntry): string | undefined {
     if (!name.startsWith(this.#prefix)) throw new Failure('error: tar contents corrupted');
     const file = path.join(this.#target, name.slice(this.#prefix.length));
-    const inside = path.relative(this.#target, file);
-    if (inside === '..' || inside.startsWith(`..${path.sep}`)) {
-      this.#warn(`warning: file ${JSON.stringify(file)} is outside target destination, skipping\n`);
-      return undefined;
+    const skip = (warning: string): undefined => void this.#warn(`warning: ${warning}\n`);
+    const parts = path
+      .relative(this.#target, file)
+      .split(path.sep)
+      .filter((part) => part !== '');
+    if (parts[0] === '..') return skip(`file ${quoted(file)} is outside target destination, skipping`);
+    // The user has named the target, so it may be a link. The container names everything below it.
+    let below = this.#target;
+    for (const part of parts) {
+      below = path.join(below, part);
+      if (lstatSync(below, { throwIfNoEntry: false })?.isSymbolicLink() === true)
+        return skip(`file ${quoted(file)} is behind the symlink ${quoted(below)}, skipping`);
     }
     mkdirSync(type === 'Directory' ? file : path.dirname(file), { recursive: true });
-    if (type === 'SymbolicLink')
-      this.#warn(`warning: skipping symlink: ${JSON.stringify(file)} -> ${JSON.stringify(linkpath)}\n`);
-    return type === 'Directory' || type === 'SymbolicLink' ? undefined : file;
+    if (type === 'SymbolicLink') return skip(`skipping symlink: ${quoted(file)} -> ${quoted(linkpath)}`);
+    if (type === 'Link') return skip(`skipping hard link: ${quoted(file)} -> ${quoted(linkpath)}`);
+    return type === 'Directory' ? undefined : file;
   }
 
-  #writeFile(entry: ReadEntry, file: string): Promise<void> {
-    return new Promise((resolve) => {
-      const stream = createWriteStream(file);
-      stream.on('finish', () => resolve());
-      stream.on('error', (err) => {
-        this.#fault ??= new Failure(`error: ${errorMessage(err)}`);
-        entry.resume();
-        resolve();
-      });
-      entry.on('data', (chunk: Buffer) => void stream.write(chunk));
-      entry.on('end', () => stream.end());
+  /** Writes at once: the archive then takes no memory while the disk is slower than the network. */
+  #writeFile(entry: ReadEntry, file: string): void {
+    const { O_WRONLY, O_CREAT, O_TRUNC, O_NOFOLLOW } = constants;
+    const descriptor = openSync(file, O_WRONLY | O_CREAT | O_TRUNC | (file === this.#target ? 0 : O_NOFOLLOW));
+    entry.on('end', () => closeSync(descriptor));
+    entry.on('data', (chunk: Buffer) => {
+      try {
+        if (this.#fault === undefined) writeFileSync(descriptor, chunk);
+      } catch (err) {
+        this.#fail(err);
+      }
     });
+  }
+
+  #fail(err: unknown): void {
+    this.#fault ??= err instanceof Failure ? err : new Failure(`error: ${escapeTerminal(errorMessage(err))}`);
   }
 }

@@ -35,22 +35,23 @@ export interface ChosenContext {
 export function chooseContext(files: KubeconfigFiles, flags: Flags): ChosenContext {
   const config = files.read();
   const inCluster = process.env['KUBERNETES_SERVICE_HOST'];
-  if (config.contexts.size === 0 && inCluster !== undefined && !flags.has('server') && existsSync(serviceAccount))
+  if (config.contexts.size === 0 && inCluster !== undefined && !flags.isSet('server') && existsSync(serviceAccount))
     return podContext(inCluster);
   const name = flags.text('context', config.currentContext);
   const context = config.contexts.get(name);
+  if (context === undefined && flags.has('context')) throw new Failure(`error: context "${name}" does not exist`);
   if (context === undefined && name !== '')
     throw new Failure(`Error in configuration: context was not found for specified context: ${name}`);
   const cluster = named(
     config.clusters,
-    flags.text('cluster') ?? text(context, 'cluster'),
+    flags.text('cluster', '') || text(context, 'cluster'),
     'cluster',
-    flags.has('cluster'),
+    flags.isSet('cluster'),
   );
-  const user = named(config.users, flags.text('user') ?? text(context, 'user'), 'auth info', flags.has('user'));
+  const user = named(config.users, flags.text('user', '') || text(context, 'user'), 'auth info', flags.isSet('user'));
   const namespace = text(context, 'namespace');
   return {
-    server: flags.text('server') ?? (text(cluster, 'server') || defaultServer),
+    server: flags.text('server', '') || text(cluster, 'server') || defaultServer,
     config: () => clientConfig(cluster, user, flags),
     namespace: namespace === '' ? 'default' : namespace,
   };
@@ -67,23 +68,33 @@ function named(entries: ReadonlyMap<string, Fields>, name: string, what: string,
   return found ?? {};
 }
 
+/** Flags that set the field of their name, each with the field that would otherwise take precedence. */
 const flagFields = {
   cluster: {
-    server: 'server',
-    'certificate-authority': 'certificate-authority',
+    server: 'tls-server-name',
+    'certificate-authority': 'certificate-authority-data',
     'tls-server-name': 'tls-server-name',
   },
   user: {
-    token: 'token',
-    'client-certificate': 'client-certificate',
-    'client-key': 'client-key',
+    token: 'tokenFile',
+    'client-certificate': 'client-certificate-data',
+    'client-key': 'client-key-data',
     username: 'username',
   },
 } as const;
 
 function clientConfig(cluster: Fields, user: Fields, flags: Flags): ClientConfig {
   const given = (names: Readonly<Record<string, string>>): Fields =>
-    Object.fromEntries(Object.keys(names).flatMap((name) => (flags.has(name) ? [[name, flags.text(name, '')]] : [])));
+    Object.fromEntries(
+      Object.entries(names).flatMap(([name, replaced]) =>
+        flags.isSet(name)
+          ? [
+              [replaced, ''],
+              [name, flags.text(name)],
+            ]
+          : [],
+      ),
+    ) as Fields;
   const chosen: Kubeconfig = {
     currentContext: 'chosen',
     clusters: new Map([
@@ -94,6 +105,7 @@ function clientConfig(cluster: Fields, user: Fields, flags: Flags): ClientConfig
           ...cluster,
           ...(flags.on('insecure-skip-tls-verify') && {
             'insecure-skip-tls-verify': true,
+            'certificate-authority': '',
             'certificate-authority-data': '',
           }),
           ...given(flagFields.cluster),
@@ -104,7 +116,10 @@ function clientConfig(cluster: Fields, user: Fields, flags: Flags): ClientConfig
     contexts: new Map([['chosen', { cluster: 'chosen', user: 'chosen' }]]),
   };
   try {
-    return parseKubeconfig(kubeconfigText(chosen), { file: 'kubeconfig' });
+    const config = parseKubeconfig(kubeconfigText(chosen), { file: 'kubeconfig' });
+    if (/^https?:\/\//.test(config.server)) return config;
+    const usesTls = (config.ca ?? config.cert) !== undefined || config.insecureSkipVerify === true;
+    return { ...config, server: `${usesTls ? 'https' : 'http'}://${config.server}` };
   } catch (err) {
     throw new Failure(`error: ${errorMessage(err)}`);
   }
@@ -143,11 +158,12 @@ export class LazyTransport implements Transport {
   }
 
   send(request: TransportRequest): Promise<TransportResponse> {
-    const { transport, credentials } = this.#open();
+    const { config, transport, credentials } = this.#open();
     const token = credentials.token();
-    return transport.send(
-      token === undefined ? request : { ...request, headers: { ...request.headers, authorization: `Bearer ${token}` } },
-    );
+    const headers = token === undefined ? request.headers : { ...request.headers, authorization: `Bearer ${token}` };
+    // A gateway serves several clusters below paths of one host.
+    const prefix = new URL(config.server).pathname.replace(/\/$/, '');
+    return transport.send({ ...request, path: prefix + request.path, headers });
   }
 
   /** Undefined without a usable configuration. */

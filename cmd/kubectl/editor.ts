@@ -1,21 +1,28 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { shellWord } from '../../pkg/base/program-shell.ts';
+import { readTextFile } from '../../pkg/base/text-file.ts';
 import { Failure } from '../../pkg/kubectl/failure.ts';
 
 /** Opens a text in the user's editor and returns what is there when it is closed. */
 export async function editText(text: string, suffix: string): Promise<string> {
-  const editor = process.env['KUBE_EDITOR'] ?? process.env['EDITOR'] ?? 'vi';
+  const editor = process.env['KUBE_EDITOR'] || process.env['EDITOR'] || 'vi';
   const folder = mkdtempSync(path.join(tmpdir(), 'kubectl-edit-'));
   const file = path.join(folder, `edit${suffix}`);
   try {
     writeFileSync(file, text, { mode: 0o600 });
     const { status } = spawnSync('/bin/sh', ['-c', `${editor} ${shellWord(file)}`], { stdio: 'inherit' });
     if (status !== 0) throw new Failure(`error: there was a problem with the editor ${JSON.stringify(editor)}`);
-    return readFileSync(file, 'utf8');
+    return readTextFile(file);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+export async function keepText(text: string, suffix: string): Promise<string> {
+  const file = path.join(mkdtempSync(path.join(tmpdir(), 'kubectl-edit-')), `edit${suffix}`);
+  writeFileSync(file, text, { mode: 0o600 });
+  return file;
 }

@@ -1,16 +1,18 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, realpathSync, type Stats, statSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
+import { isNotFound } from '../../pkg/base/errors.ts';
 import { isJsonObject, type JsonObject } from '../../pkg/base/json.ts';
+import { replaceFileSync } from '../../pkg/base/replace-file.ts';
 import { Failure } from '../../pkg/kubectl/failure.ts';
 import {
   emptyKubeconfig,
   type Fields,
   type Kubeconfig,
-  kubeconfigText,
   mergeKubeconfigs,
   readKubeconfig,
 } from '../../pkg/kubectl/kubeconfig/kubeconfig.ts';
+import { failedRead } from '../../pkg/kubectl/objects/read-files.ts';
 
 const fileFields = ['certificate-authority', 'client-certificate', 'client-key', 'tokenFile'];
 
@@ -18,10 +20,12 @@ const fileFields = ['certificate-authority', 'client-certificate', 'client-key',
 export class KubeconfigFiles {
   readonly #explicit: boolean;
   readonly #files: readonly string[];
+  /** A pipe, as in --kubeconfig <(...), can be read only once. */
+  readonly #configs = new Map<string, Kubeconfig>();
   constructor(flag: string | undefined) {
     this.#explicit = flag !== undefined && flag !== '';
     const named = (flag ?? '') !== '' ? [flag ?? ''] : (process.env['KUBECONFIG'] ?? '').split(path.delimiter);
-    const files = named.filter((file) => file !== '');
+    const files = [...new Set(named)].filter((file) => file !== '');
     this.#files = files.length > 0 ? files : [path.join(homedir(), '.kube/config')];
   }
 
@@ -29,26 +33,49 @@ export class KubeconfigFiles {
   read(): Kubeconfig {
     const [first = ''] = this.#files;
     if (this.#explicit && !existsSync(first)) throw new Failure(`error: stat ${first}: no such file or directory`);
-    const configs = this.#files
-      .filter((file) => existsSync(file))
-      .map((file) => absolute(readKubeconfig(readFileSync(file, 'utf8')), file));
-    return configs.length === 0 ? emptyKubeconfig : mergeKubeconfigs(configs);
+    return mergeKubeconfigs(this.#files.map((file) => absolute(this.#load(file), file)));
+  }
+
+  /** All files as one, with paths as the user wrote them. */
+  readAsWritten(): Kubeconfig {
+    return mergeKubeconfigs(this.#files.map((file) => this.#load(file)));
+  }
+
+  #load(file: string): Kubeconfig {
+    let config = this.#configs.get(file);
+    try {
+      config ??= readKubeconfig(readFileSync(file), file);
+    } catch (err) {
+      if (!isNotFound(err)) failedRead(`error loading config file ${JSON.stringify(file)}: `, file)(err);
+      config = emptyKubeconfig;
+    }
+    this.#configs.set(file, config);
+    return config;
   }
 
   get name(): string {
     return this.#files[0] ?? '';
   }
 
-  /** One file as the user wrote it, for commands that change it; several as one. */
-  text(): string {
-    const [file = '', ...more] = this.#files;
-    if (more.length > 0) return kubeconfigText(this.read());
-    return existsSync(file) ? readFileSync(file, 'utf8') : '';
+  /** Returns a path relative to the kubeconfig if the file is below it, and an absolute one otherwise. */
+  reference(file: string): string {
+    const relative = path.relative(path.dirname(this.#only()), file);
+    return relative.startsWith('..') ? path.resolve(file) : relative;
   }
+
+  /** Replaces the file at once, so that a full disk or another reader never sees half of it. */
   write(text: string): void {
     const file = this.#only();
-    mkdirSync(path.dirname(path.resolve(file)), { recursive: true });
-    writeFileSync(file, text, { mode: 0o600 });
+    try {
+      mkdirSync(path.dirname(path.resolve(file)), { recursive: true });
+      const stats = statSync(file, { throwIfNoEntry: false });
+      if (stats === undefined) replaceFileSync(file, text, { mode: 0o600 });
+      else if (canReplace(file, stats)) replaceFileSync(realpathSync(file), text, { mode: stats.mode & 0o777 });
+      else writeFileSync(file, text);
+    } catch (err) {
+      failedRead('', file)(err);
+    }
+    this.#configs.clear();
   }
 
   #only(): string {
@@ -57,6 +84,13 @@ export class KubeconfigFiles {
       throw new Failure('error: KUBECONFIG names several files; choose with --kubeconfig which one to change');
     return file;
   }
+}
+
+/** A device, a mount point, and a file that is read-only or belongs to another user must be written in place. */
+function canReplace(file: string, stats: Stats): boolean {
+  const directory = statSync(path.dirname(realpathSync(file)));
+  const isOwn = ({ uid, mode }: Stats): boolean => uid === (process.getuid?.() ?? uid) && (mode & 0o200) !== 0;
+  return stats.isFile() && stats.nlink === 1 && stats.dev === directory.dev && isOwn(stats) && isOwn(directory);
 }
 
 /** One without a slash is found by PATH. */

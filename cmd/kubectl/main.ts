@@ -1,42 +1,62 @@
 import { setMaxListeners } from 'node:events';
+import { existsSync } from 'node:fs';
+import { homedir } from 'node:os';
+import path from 'node:path';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { errorText } from '../../pkg/kubectl/error-text.ts';
 import { splitConnectionFlags } from '../../pkg/kubectl/connection-flags.ts';
 import { complete } from '../../pkg/kubectl/complete.ts';
+import { unsupported } from '../../pkg/kubectl/failure.ts';
 import { runKubectl } from '../../pkg/kubectl/run.ts';
 import { chooseContext, LazyTransport } from './connection.ts';
 import { KubeconfigFiles } from './kubeconfig-files.ts';
-import { processTerminal } from './terminal.ts';
+import { processTerminal, type Streams } from './terminal.ts';
 
 export async function main(argv: readonly string[]): Promise<void> {
   // Each request listens to one signal, and a drain asks all pods of a node at once. Node would warn of a leak.
   setMaxListeners(0);
   const stopping = new AbortController();
   process.once('SIGINT', () => stopping.abort(new Error('interrupted')));
-  process.exitCode = await run(argv, stopping.signal);
+  process.exitCode = await runInProcess(argv, process, stopping.signal);
 }
 
-async function run(argv: readonly string[], signal: AbortSignal): Promise<number> {
+/** Runs one command with the files and environment of this process, and returns its exit code. */
+export async function runInProcess(argv: readonly string[], streams: Streams, signal: AbortSignal): Promise<number> {
   const clock = new SystemClock();
   try {
     const { connection, rest } = splitConnectionFlags(argv);
+    if (connection.on('match-server-version'))
+      throw unsupported('--match-server-version', 'compare the output of "kubectl version"');
+    warnOfPreferences(streams);
     const files = new KubeconfigFiles(connection.text('kubeconfig'));
     const transport = new LazyTransport(() => chooseContext(files, connection), clock);
     try {
-      const terminal = processTerminal({ transport, clock, namespace: namespaceOf(files, connection) }, files);
+      const terminal = processTerminal(
+        { transport, clock, namespace: namespaceOf(files, connection), context: connection.text('context') },
+        files,
+        streams,
+      );
       if (rest[0] !== '__complete') return await runKubectl(rest, terminal, signal);
       for (const word of await complete(rest.slice(1), terminal, signal)) terminal.out(`${word}\n`);
       return 0;
     } finally {
       transport.close();
       // An open standard input would keep the process alive.
-      process.stdin.destroy();
+      streams.stdin.destroy();
     }
   } catch (err) {
     const { text, exitCode } = errorText(err);
-    process.stderr.write(`${text}\n`);
+    streams.stderr.write(`${text}\n`);
     return exitCode;
   }
+}
+
+/** Upstream takes aliases and default flags from this file. */
+function warnOfPreferences({ stderr }: Streams): void {
+  const { KUBERC: named = '', KUBECTL_KUBERC: enabled } = process.env;
+  const file = named === '' ? path.join(homedir(), '.kube/kuberc') : named;
+  if (named !== 'off' && enabled !== 'false' && existsSync(file))
+    stderr.write(`Warning: this kubectl does not read ${file}; set KUBERC=off to hide this warning\n`);
 }
 
 /** A command that needs no server needs no context either; any other one says what is wrong when it connects. */

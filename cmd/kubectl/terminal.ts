@@ -1,16 +1,29 @@
-import { readdirSync, statSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
+import { lstatSync, readdirSync, statSync } from 'node:fs';
+import { readFile, realpath } from 'node:fs/promises';
+import type { Readable, Writable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { compareUtf8 } from '../../pkg/base/bytes.ts';
 import type { Clock } from '../../pkg/base/clock.ts';
+import { decodeText } from '../../pkg/base/decode-text.ts';
+import { errorMessage } from '../../pkg/base/errors.ts';
+import { jsonText } from '../../pkg/base/json-text.ts';
 import { Failure } from '../../pkg/kubectl/failure.ts';
+import { kubeconfigObject, kubeconfigText } from '../../pkg/kubectl/kubeconfig/kubeconfig.ts';
 import type { Workplace } from '../../pkg/kubectl/terminal.ts';
 import type { LazyTransport } from './connection.ts';
-import { editText } from './editor.ts';
+import { editText, keepText } from './editor.ts';
 import type { KubeconfigFiles } from './kubeconfig-files.ts';
+
+export interface Streams {
+  readonly stdin: Readable & { readonly isTTY?: boolean };
+  readonly stdout: Writable & { readonly columns?: number };
+  readonly stderr: Writable;
+}
 
 /** How often a manifest is asked for at its URL. */
 const attemptsMax = 3;
 
-async function download(url: string): Promise<string> {
+async function download(url: string): Promise<Uint8Array> {
   for (let attempt = 1; ; attempt++) {
     const answer = await fetch(url).catch((cause: unknown) => {
       if (attempt < attemptsMax) return undefined;
@@ -20,7 +33,7 @@ async function download(url: string): Promise<string> {
         { cause },
       );
     });
-    if (answer?.ok === true) return answer.text();
+    if (answer?.ok === true) return new Uint8Array(await answer.arrayBuffer());
     if (answer !== undefined && (answer.status < 500 || attempt >= attemptsMax))
       throw new Failure(
         `error: unable to read URL ${JSON.stringify(url)}, server reported ${answer.status} ${answer.statusText}, status code=${answer.status}`,
@@ -28,10 +41,13 @@ async function download(url: string): Promise<string> {
   }
 }
 
-async function readStdin(): Promise<string> {
-  const chunks: Buffer[] = [];
-  for await (const chunk of process.stdin) chunks.push(chunk as Buffer);
-  return Buffer.concat(chunks).toString('utf8');
+function isDirectory(path: string): boolean {
+  try {
+    return statSync(path).isDirectory();
+  } catch {
+    // Reading the path reports the reason.
+    return false;
+  }
 }
 
 function takeOver(onSize: (columns: number, rows: number) => void): () => void {
@@ -51,26 +67,54 @@ export function processTerminal(
     transport,
     clock,
     namespace,
-  }: { readonly transport: LazyTransport; readonly clock: Clock; readonly namespace: string },
+    context,
+  }: {
+    readonly transport: LazyTransport;
+    readonly clock: Clock;
+    readonly namespace: string;
+    readonly context?: string | undefined;
+  },
   files: KubeconfigFiles,
+  { stdin, stdout, stderr }: Streams = process,
 ): Workplace {
+  const readBytes = (path: string): Promise<Uint8Array> =>
+    path === '-' ? buffer(stdin) : /^https?:\/\//.test(path) ? download(path) : readFile(path);
   return {
     transport,
     clock,
     namespace,
-    readFile: (path) =>
-      path === '-' ? readStdin() : /^https?:\/\//.test(path) ? download(path) : readFile(path, 'utf8'),
-    out: (text) => void process.stdout.write(text),
-    outBytes: (bytes) => void process.stdout.write(bytes),
-    err: (text) => void process.stderr.write(text),
-    input: process.stdin,
-    columns: process.stdout.columns,
+    readBytes,
+    readFile: async (path) => {
+      const bytes = await readBytes(path);
+      try {
+        return decodeText(bytes);
+      } catch (err) {
+        throw new Failure(`error: ${path}: ${errorMessage(err)}`);
+      }
+    },
+    environment: process.env,
+    realPath: realpath,
+    isLink: async (path) => lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true,
+    keyPairProblem: async (certificate, key) =>
+      (await import('../../pkg/base/key-pair.ts')).keyPairFaults(certificate, key)[0],
+    out: (text) => void stdout.write(text),
+    outBytes: (bytes) => void stdout.write(bytes),
+    err: (text) => void stderr.write(text),
+    input: stdin,
+    ...(stdout.columns !== undefined && { columns: stdout.columns }),
     processId: process.pid,
     directory: process.cwd(),
-    listDirectory: async (path) =>
-      statSync(path, { throwIfNoEntry: false })?.isDirectory() === true ? readdirSync(path).sort() : undefined,
+    listDirectory: async (path) => (isDirectory(path) ? readdirSync(path).sort(compareUtf8) : undefined),
     edit: editText,
-    kubeconfig: { file: files.name, read: async () => files.text(), write: async (text) => files.write(text) },
+    keepText,
+    kubeconfig: {
+      file: files.name,
+      context,
+      read: async () => jsonText(kubeconfigObject(files.readAsWritten())),
+      readResolved: async () => kubeconfigText(files.read()),
+      reference: (path) => files.reference(path),
+      write: async (text) => files.write(text),
+    },
     forwardPorts: async (...forwarding) => {
       const { forwardPorts } = await import('./forward-ports.ts');
       await forwardPorts(transport, ...forwarding);
@@ -82,6 +126,6 @@ export function processTerminal(
     archives: async () => (await import('./archives.ts')).archives,
     openSocket: (path, protocol, signal) => transport.openSocket(path, protocol, signal),
     ...(transport.address !== undefined && { serverAddress: transport.address }),
-    ...(process.stdin.isTTY && { takeOver }),
+    ...(stdin.isTTY === true && { takeOver }),
   };
 }

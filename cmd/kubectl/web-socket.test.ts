@@ -12,6 +12,8 @@ let server: WebSocketServer;
 let url: string;
 const clock = new SystemClock();
 const pod = {
+  apiVersion: 'v1',
+  kind: 'Pod',
   metadata: { name: 'p', namespace: 'default' },
   spec: { containers: [{ name: 'c' }] },
   status: { phase: 'Running' },

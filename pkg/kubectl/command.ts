@@ -24,10 +24,14 @@ export interface Command {
   /** What follows the command's name. */
   readonly usage?: string;
   readonly flags: FlagTable;
+  /** Flags without which the command does not run. */
+  readonly required?: readonly string[];
   /** What its words name, to complete them. */
   readonly names?: NamedThing;
   /** Whether it changes objects of the server, so that a read-only terminal refuses it. */
   readonly writes?: boolean;
+  /** Whether the words after `--` are a command for a container, and not more arguments. */
+  readonly takesCommand?: boolean;
   readonly aliases?: readonly string[];
   readonly commands?: CommandTable;
   /** Of a command that only upstream has: what to do without it. Its flags are not looked at. */

@@ -27,7 +27,7 @@ import { logs } from './verbs/logs.ts';
 import { cordon, uncordon } from './verbs/nodes/cordon.ts';
 import { drain } from './verbs/nodes/drain.ts';
 import { taint } from './verbs/nodes/taint.ts';
-import { plugin } from './verbs/not-here.ts';
+import { kuberc, plugin } from './verbs/not-here.ts';
 import { options } from './verbs/options.ts';
 import { patch } from './verbs/patch.ts';
 import { portForward } from './verbs/port-forward.ts';
@@ -61,7 +61,7 @@ export const commandGroups: Readonly<Record<string, CommandTable>> = {
   },
   'Advanced Commands': { diff, apply, patch, replace, wait, kustomize },
   'Settings Commands': { label, annotate, completion },
-  'Other Commands': { 'api-resources': apiResources, 'api-versions': apiVersions, config, plugin, version },
+  'Other Commands': { 'api-resources': apiResources, 'api-versions': apiVersions, config, kuberc, plugin, version },
 };
 
 export const commands: CommandTable = Object.assign({ options }, ...Object.values(commandGroups)) as CommandTable;

@@ -1,11 +1,20 @@
 import { errorMessage } from '../base/errors.ts';
-import { Failure, Failures, StatusError } from './failure.ts';
+import { Failure, Failures, isExpected, plainMessage, StatusError } from './failure.ts';
+
+/** Errors of other packages that the user's input causes. */
+const inputErrors = ['CodecError', 'DecodeError', 'PatchError', 'PathError', 'QuantityError', 'SelectorError'];
 
 /** What a command prints when it ends with this error, and its exit code. Bugs are thrown on. */
 export function errorText(err: unknown): { readonly text: string; readonly exitCode: number } {
-  if (err instanceof Failures) return { text: err.causes.map((cause) => withoutPrefix(cause)).join('\n'), exitCode: 1 };
+  if (err instanceof Failures) {
+    const [only] = err.causes;
+    if (err.causes.length === 1 && !(only instanceof Failures)) return errorText(only);
+    const causes = err.causes.length === 1 && only instanceof Failures ? only.causes : err.causes;
+    return { text: causes.map((cause) => `${withoutPrefix(cause)}\n`).join(''), exitCode: 1 };
+  }
   if (err instanceof StatusError) return { text: refusalText(err), exitCode: 1 };
   if (err instanceof Failure) return { text: err.message, exitCode: err.exitCode };
+  if (err instanceof Error && inputErrors.includes(err.name)) return { text: `error: ${err.message}`, exitCode: 1 };
   if (isConnectionError(err)) return { text: connectionText(err), exitCode: 1 };
   throw err;
 }
@@ -13,7 +22,7 @@ export function errorText(err: unknown): { readonly text: string; readonly exitC
 /** Among several, the errors of this program stand without their "error: ". */
 function withoutPrefix(cause: unknown): string {
   if (cause instanceof StatusError) return standardText(cause);
-  return errorText(cause).text.replace(/^error: /, '');
+  return isExpected(cause) ? plainMessage(cause) : errorText(cause).text;
 }
 
 function refusalText(refusal: StatusError): string {

@@ -1,3 +1,4 @@
+import { errorMessage } from '../base/errors.ts';
 import type { Status } from '../generated/types/meta-v1.ts';
 
 /** Ends a command with these words on its error output; an empty text ends it silently. */
@@ -32,14 +33,52 @@ export class StatusError extends Error {
   }
 }
 
-/** Several of a command's objects failed; the others are done. */
+/** An error that upstream prints with its "error: " even in a list of errors. */
+export class PrefixedFailure extends Failure {}
+
+/** Several of a command's objects failed; the others are done. Each cause is printed on a line of its own. */
 export class Failures extends Error {
   override readonly name = 'Failures';
   readonly causes: readonly unknown[];
   constructor(causes: readonly unknown[]) {
-    super(causes.map(String).join('\n'));
+    const messages = [...new Set(flattened(causes).map(plainMessage))];
+    super(messages.length === 1 ? messages[0] : `[${messages.join(', ')}]`);
     this.causes = causes;
   }
+}
+
+export function flattened(causes: readonly unknown[]): readonly unknown[] {
+  return causes.flatMap((cause) => (cause instanceof Failures ? flattened(cause.causes) : [cause]));
+}
+
+/** Returns the message of an error as it appears inside another message. */
+export function plainMessage(err: unknown): string {
+  return err instanceof Failure && !(err instanceof PrefixedFailure)
+    ? err.message.replace(/^error: /, '')
+    : errorMessage(err);
+}
+
+/** Whether a command goes on with its other objects after this error. */
+export function isExpected(err: unknown): err is Failure | Failures | StatusError {
+  return err instanceof StatusError || err instanceof Failures || (err instanceof Failure && !(err instanceof TimeOut));
+}
+
+/** Throws the only error, or all of them as Failures. */
+export function throwAll(causes: readonly unknown[]): void {
+  if (causes.length > 0) throw causes.length === 1 ? causes[0] : new Failures(causes);
+}
+
+/** Throws the message of the first rule that is broken. */
+export function rejectIf(...rules: readonly (readonly [isBroken: boolean, message: string])[]): void {
+  const broken = rules.find(([isBroken]) => isBroken);
+  if (broken !== undefined) throw new Failure(`error: ${broken[1]}`);
+}
+
+/** Returns the error for a feature that only upstream's kubectl has. */
+export function unsupported(feature: string, instead?: string): Failure {
+  return new Failure(
+    `error: ${feature} is not supported by this kubectl${instead === undefined ? '' : `; ${instead}`}`,
+  );
 }
 
 /** A wrong use of a command, with a pointer to its help. */
@@ -47,24 +86,11 @@ export function usageFailure(command: string, message: string): Failure {
   return new Failure(`error: ${message}\nSee 'kubectl ${command} -h' for help and examples`);
 }
 
-/** Runs each, also behind one that failed, and throws at the end. */
-export async function forEachOf<T>(items: readonly T[], run: (item: T) => Promise<void>): Promise<void> {
-  const causes: unknown[] = [];
-  for (const item of items)
-    try {
-      await run(item);
-    } catch (err) {
-      if (!(err instanceof StatusError || err instanceof Failure)) throw err;
-      causes.push(err);
-    }
-  if (causes.length > 0) throw causes.length === 1 ? causes[0] : new Failures(causes);
-}
-
 /** The server's answer with what was being done: error when creating "a.yaml": ... */
 export function whileDoing(doing: string, file: string | undefined): (err: unknown) => never {
   return (err) => {
-    if (!(err instanceof StatusError) || file === undefined) throw err;
-    const named = file === '-' ? 'STDIN' : file;
-    throw new StatusError({ ...err.status, message: `error when ${doing} ${JSON.stringify(named)}: ${err.message}` });
+    if (!isExpected(err) || file === undefined) throw err;
+    const message = `error when ${doing} ${JSON.stringify(file)}: ${plainMessage(err)}`;
+    throw err instanceof StatusError ? new StatusError({ ...err.status, message }) : new Failure(`error: ${message}`);
   };
 }

@@ -4,7 +4,7 @@ import { commandGroups, commands } from './commands.ts';
 import type { Command } from './command.ts';
 import { startDeadline } from './deadline.ts';
 import { errorText } from './error-text.ts';
-import { Failure, TimeOut } from './failure.ts';
+import { Failure, TimeOut, unsupported } from './failure.ts';
 import { findCommand } from './find-command.ts';
 import { connectionFlags, globalFlags } from './flags/flag-sets.ts';
 import { type Flags, parseFlags } from './flags/flags.ts';
@@ -17,13 +17,17 @@ export type { Terminal } from './terminal.ts';
 /** Of a process that SIGINT ended, as shells count it. */
 const interruptedCode = 130;
 
+/** From this level on, upstream logs its requests. */
+const requestLogLevel = 6;
+
 /** Runs one command line as kubectl does, and answers its exit code. Never throws for a refusal of the server. */
 export async function runKubectl(args: readonly string[], terminal: Terminal, signal: AbortSignal): Promise<number> {
   try {
     const { words, command, rest } = findCommand(args, commands);
     const name = words.join(' ');
     if (command.instead !== undefined) throw new Failure(`error: this kubectl has no ${name}: ${command.instead}`);
-    const flags = parseFlags(rest, { ...connectionFlags, ...globalFlags, ...command.flags }, name);
+    const parsed = parseFlags(rest, { ...connectionFlags, ...globalFlags, ...command.flags }, name);
+    const flags = command.takesCommand === true ? parsed : parsed.withoutDashes();
     if (flags.on('help') || name === '') {
       terminal.out(name === '' ? mainHelpText(commandGroups) : helpText(name, command));
       return 0;
@@ -34,15 +38,23 @@ export async function runKubectl(args: readonly string[], terminal: Terminal, si
     }
     refuseConnectionFlags(command, flags);
     refuseWrites(command, flags, terminal);
+    if (flags.int('v', 0) >= requestLogLevel) throw unsupported('logging requests with -v', 'use -v=5 or less');
+    for (const [given] of flags.given) {
+      const reason = command.flags[given]?.deprecated;
+      if (reason !== undefined) terminal.err(`Flag --${given} has been deprecated, ${reason}\n`);
+    }
+    const missing = (command.required ?? []).filter((flag) => !flags.has(flag)).map((flag) => `"${flag}"`);
+    if (missing.length > 0) throw new Failure(`error: required flag(s) ${missing.join(', ')} not set`);
     warnOfDryRun(flags, terminal);
-    if (flags.has('record'))
-      terminal.err('Flag --record has been deprecated, --record will be removed in the future\n');
     const limit = startDeadline(signal, terminal.clock, timeLimitMs(flags), new TimeOut());
     try {
       const server = new Server(terminal, impersonation(flags), limit.signal);
-      const namespace = flags.text('namespace') ?? terminal.namespace;
+      const namespace = flags.text('namespace', '') || terminal.namespace;
       const call = { command: name, flags, server, terminal, signal: limit.signal, namespace };
       const code = await command.run(call);
+      const warnings = server.warningCount;
+      if (flags.on('warnings-as-errors') && warnings > 0 && (code ?? 0) === 0)
+        throw new Failure(`error: ${String(warnings)} warning${warnings === 1 ? '' : 's'} received`);
       return code ?? 0;
     } finally {
       limit.end();
@@ -69,6 +81,8 @@ function impersonation(flags: Flags): Readonly<Record<string, string>> {
   const [group, ...more] = flags.all('as-group');
   const [user, uid] = [flags.text('as'), flags.text('as-uid')];
   if (more.length > 0) throw new Failure('error: --as-group: this kubectl sends one group only');
+  if (user === undefined && (uid ?? group) !== undefined)
+    throw new Failure('error: requesting uid, groups or user-extra without impersonating a user: add --as');
   if (flags.has('as-user-extra')) throw new Failure('error: --as-user-extra is not supported by this kubectl');
   return {
     ...(user !== undefined && { 'impersonate-user': user }),

@@ -10,6 +10,8 @@ export interface Terminal {
   readonly namespace: string;
   /** The text of a file that the user named; '-' is standard input. */
   readFile(path: string): Promise<string>;
+  /** The same file as bytes. Without it, files are the UTF-8 form of what `readFile` returns. */
+  readBytes?(path: string): Promise<Uint8Array>;
   out(text: string): void;
   /** For answers that are no text. */
   outBytes?(bytes: Uint8Array): void;
@@ -79,8 +81,18 @@ export interface Workplace extends Terminal {
   readonly directory?: string;
   /** The files of a directory, by name; undefined when the path is none. */
   readonly listDirectory?: (path: string) => Promise<readonly string[] | undefined>;
+  /** Whether the path itself is a symbolic link. */
+  readonly isLink?: (path: string) => Promise<boolean>;
+  /** Resolves the symbolic links in the path of an existing file. */
+  readonly realPath?: (path: string) => Promise<string>;
+  /** Environment variables, for names without a value in env files. */
+  readonly environment?: Readonly<Record<string, string | undefined>>;
+  /** Returns why a certificate and a private key in PEM are not a pair, or undefined. */
+  readonly keyPairProblem?: (certificate: string, key: string) => Promise<string | undefined>;
   /** Lets the user change a text, and returns it when the editor is closed. */
   readonly edit?: (text: string, suffix: string) => Promise<string>;
+  /** Saves an edit that the server has rejected, and returns the path of the file. */
+  readonly keepText?: (text: string, suffix: string) => Promise<string>;
   /** Joins a running container. Rejects with Refusal when the server refuses. */
   readonly openSocket?: (path: string, protocol: string, signal: AbortSignal) => Promise<MessageSocket>;
   /** Passes every key on unread, and reports the size at once and after each change; returns what ends that. */
@@ -103,7 +115,13 @@ export interface Workplace extends Terminal {
   readonly kubeconfig?: {
     /** Its name, to show it. */
     readonly file: string;
+    /** The value of --context. */
+    readonly context?: string | undefined;
     read(): Promise<string>;
+    /** As `read`, with absolute paths in place of those that are relative to their kubeconfig. */
+    readResolved?(): Promise<string>;
+    /** Returns how the kubeconfig refers to a file that the user has named. */
+    reference?(path: string): string;
     write(text: string): Promise<void>;
   };
 }

@@ -13,6 +13,8 @@ export interface MemberSchema {
   readonly replace: boolean;
   readonly mergeLists: boolean;
   readonly mergeKey: string;
+  /** Whether a patch lists the keys to keep, so that the other members of a union are cleared. */
+  readonly retainKeys?: boolean;
 }
 
 /** For map values and members without a schema: objects are merged, lists are replaced. */
@@ -44,6 +46,7 @@ function memberSchema(field: JsonFieldPlan): MemberSchema {
     replace: strategies.includes('replace'),
     mergeLists: strategies.includes('merge'),
     mergeKey: field.row.mergeKey ?? '',
+    retainKeys: strategies.includes('retainKeys'),
   };
 }
 

@@ -1,6 +1,7 @@
 import type { Call } from '../command.ts';
 import { Failure } from '../failure.ts';
 import { type Flags, truth } from '../flags/flags.ts';
+import { logLine } from '../output/log-line.ts';
 import type { Terminal } from '../terminal.ts';
 
 /** `client` prints what would be sent; `server` sends it to be checked and not kept. */
@@ -19,12 +20,20 @@ export function dryRunOf({ flags }: Pick<Call, 'flags'>): DryRun {
 }
 
 /** --dry-run took no value once. */
-export function warnOfDryRun(flags: Flags, { err }: Terminal): void {
+export function warnOfDryRun(flags: Flags, terminal: Terminal): void {
   const value = flags.text('dry-run', 'none');
   if (value !== alone && truth(value) === undefined) return;
   const shown = value === alone ? '--dry-run is deprecated' : `--dry-run=${value} is deprecated (boolean value)`;
-  err(`${shown} and can be replaced with --dry-run=${dryRunOf({ flags })}.
-`);
+  const message = `${shown} and can be replaced with --dry-run=${dryRunOf({ flags })}.`;
+  terminal.err(logLine(terminal, 'W', 'helpers.go:731', message));
+}
+
+/** The rule for `rejectIf` of commands that have --local. */
+export function localServerDryRun(call: Pick<Call, 'flags'>): readonly [boolean, string] {
+  return [
+    call.flags.on('local') && dryRunOf(call) === 'server',
+    'cannot specify --local and --dry-run=server - did you mean --dry-run=client?',
+  ];
 }
 
 /** What stands behind a result. */

@@ -1,4 +1,5 @@
 import { jsonText } from '../../base/json-text.ts';
+import { typedObject } from '../objects/manifests.ts';
 import { sorted } from '../output/json-path-template.ts';
 import { asJson, type KubeObject } from '../server/object.ts';
 
@@ -16,4 +17,14 @@ export function withAppliedAnnotation(object: KubeObject): KubeObject {
 /** For --save-config; without it, an annotation that is there is renewed. */
 export function withSavedConfig(object: KubeObject, wanted: boolean): KubeObject {
   return wanted || object.metadata.annotations?.[lastApplied] !== undefined ? withAppliedAnnotation(object) : object;
+}
+
+/** For --save-config of objects that a command generates. Their fields keep the order of upstream's Go types. */
+export function withSavedTypedConfig(object: KubeObject, wanted: boolean): KubeObject {
+  if (!wanted) return object;
+  const text = `${jsonText(asJson(typedObject(object) ?? object))}\n`;
+  return {
+    ...object,
+    metadata: { ...object.metadata, annotations: { ...object.metadata.annotations, [lastApplied]: text } },
+  };
 }

@@ -36,9 +36,13 @@ export function withPodSpec(object: KubeObject, change: (spec: PodSpec) => PodSp
 }
 
 /** Whether a name fits a pattern with stars. */
-export function matchesStars(name: string, pattern: string): boolean {
+function matchesStars(name: string, pattern: string): boolean {
   const parts = pattern.split('*').map((part) => part.replace(/[.+?^${}()|[\]\\]/g, '\\$&'));
   return new RegExp(`^${parts.join('.*')}$`).test(name);
+}
+
+export function matchingContainers(spec: PodSpec, pattern: string): readonly Container[] {
+  return [...spec.containers, ...(spec.initContainers ?? [])].filter(({ name }) => matchesStars(name, pattern));
 }
 
 /** Changes the containers that the pattern names, init containers too. */

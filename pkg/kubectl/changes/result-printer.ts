@@ -1,4 +1,5 @@
 import type { Call } from '../command.ts';
+import { typedObject } from '../objects/manifests.ts';
 import { kindLabel, printerOf } from '../output/printer.ts';
 import { type KubeObject, objectName } from '../server/object.ts';
 import { dryRunNote, dryRunOf } from './dry-run.ts';
@@ -6,16 +7,27 @@ import { dryRunNote, dryRunOf } from './dry-run.ts';
 /** Prints what became of an object: a line such as "pod/a created", or the object as --output says. */
 export type ResultPrinter = (object: KubeObject, done: string) => void;
 
-/** `keepsOrder` prints the fields as they stand, for objects that a command makes. */
-export async function resultPrinter(call: Call, keepsOrder = false): Promise<ResultPrinter> {
-  const { flags, terminal } = call;
+/**
+ * `typed` gives objects the form of upstream's Go types. Upstream separates YAML documents only where a command keeps
+ * one printer for all its objects.
+ */
+export async function resultPrinter(call: Call, { typed = false, separates = true } = {}): Promise<ResultPrinter> {
   const note = dryRunNote[dryRunOf(call)];
-  const print = await printerOf(flags, terminal, { keepsOrder });
-  if (print === undefined)
-    return (object, done) => terminal.out(`${kindLabel(object)}/${objectName(object)} ${done}${note}\n`);
+  const { flags, terminal } = call;
+  const print = await printerOf(flags, terminal, { keepsOrder: typed });
   let count = 0;
-  return (object) => {
-    if (flags.text('output') === 'yaml' && count++ > 0) terminal.out('---\n');
-    terminal.out(print(object));
+  return (object, done) => {
+    if (print === undefined)
+      return terminal.out(`${kindLabel(object)}/${objectName(object) || '<unknown>'} ${done}${note}\n`);
+    if (separates && flags.text('output') === 'yaml' && count++ > 0) terminal.out('---\n');
+    terminal.out(print(typed ? (typedObject(object) ?? object) : object));
   };
+}
+
+/** For commands in which upstream rejects a wrong --output only when it prints the first result. */
+export async function lateResultPrinter(call: Call, typed = false): Promise<ResultPrinter> {
+  dryRunOf(call);
+  return resultPrinter(call, { typed, separates: false }).catch((err: unknown) => () => {
+    throw err;
+  });
 }

@@ -1,18 +1,21 @@
 import { typeNameOf } from '../../api/codec/find-type.ts';
+import { readJson } from '../../api/decode/json-text.ts';
+import { PatchError } from '../../api/patch/errors.ts';
 import { applyMergePatch, mergePatchBetween } from '../../api/patch/merge-patch.ts';
-import { strategicMergePatchBetween } from '../../api/patch/strategic-diff.ts';
 import { applyStrategicMergePatch } from '../../api/patch/strategic-merge.ts';
-import type { JsonObject } from '../../base/json.ts';
+import { isJsonObject, type JsonObject } from '../../base/json.ts';
+import { Failure } from '../failure.ts';
 import type { Kind } from '../server/kind.ts';
 import { asJson, fromJson, type KubeObject } from '../server/object.ts';
 import { lastApplied } from './last-applied.ts';
+import { threeWayStrategicPatch, twoWayStrategicPatch } from './strategic-patch.ts';
 import type { PatchType } from './write-requests.ts';
 
 export interface ThreeWayPatch {
   readonly type: Extract<PatchType, 'strategic' | 'merge'>;
   readonly body: JsonObject;
   /** The live object with the patch. */
-  readonly result: KubeObject;
+  result(): KubeObject;
 }
 
 /**
@@ -26,16 +29,71 @@ export interface ThreeWayPatch {
  */
 export function threeWayPatch(live: KubeObject, file: KubeObject, { group, version, kind }: Kind): ThreeWayPatch {
   const typeName = typeNameOf(group, version, kind);
-  const between = (from: JsonObject, to: JsonObject): JsonObject =>
-    typeName === undefined ? mergePatchBetween(from, to) : strategicMergePatchBetween(from, to, typeName);
-  const patched = (object: JsonObject, patch: JsonObject): JsonObject =>
-    typeName === undefined ? applyMergePatch(object, patch) : applyStrategicMergePatch(object, patch, typeName);
   const [present, wanted] = [asJson(live), asJson(file)];
-  const before = JSON.parse(live.metadata.annotations?.[lastApplied] ?? '{}') as JsonObject;
-  const result = patched(patched(present, between(before, wanted)), wanted);
+  const before = appliedBefore(live);
+  if (typeName === undefined) {
+    const body = joinMaps(
+      filterNulls(mergePatchBetween(before, wanted), true),
+      filterNulls(mergePatchBetween(present, wanted), false),
+    );
+    return { type: 'merge', body, result: () => fromJson(applyMergePatch(present, body)) };
+  }
+  const body = asFailure(() => threeWayStrategicPatch(before, wanted, present, typeName));
   return {
-    type: typeName === undefined ? 'merge' : 'strategic',
-    body: between(present, result),
-    result: fromJson(result),
+    type: 'strategic',
+    body,
+    result: () => fromJson(asFailure(() => applyStrategicMergePatch(present, body, typeName))),
   };
+}
+
+/** Returns the patch from one object to another: strategic for built-in kinds. */
+export function twoWayPatch(
+  from: KubeObject,
+  to: KubeObject,
+  { group, version, kind }: Kind,
+): Omit<ThreeWayPatch, 'result'> {
+  const typeName = typeNameOf(group, version, kind);
+  return typeName === undefined
+    ? { type: 'merge', body: mergePatchBetween(asJson(from), asJson(to)) }
+    : { type: 'strategic', body: asFailure(() => twoWayStrategicPatch(asJson(from), asJson(to), typeName)) };
+}
+
+function asFailure(compute: () => JsonObject): JsonObject {
+  try {
+    return compute();
+  } catch (err) {
+    if (err instanceof PatchError) throw new Failure(`error: creating patch: ${err.message}`);
+    throw err;
+  }
+}
+
+/** Returns what the last `apply` sent. */
+export function appliedBefore({ metadata }: KubeObject): JsonObject {
+  try {
+    const value = readJson(metadata.annotations?.[lastApplied] || '{}');
+    if (isJsonObject(value)) return value;
+  } catch {
+    // Reported below.
+  }
+  throw new Failure(`error: invalid JSON document in the annotation ${lastApplied}`);
+}
+
+/** Keeps only the deletions of a merge patch, or only its changes. */
+function filterNulls(patch: JsonObject, keepsNulls: boolean): JsonObject {
+  return Object.fromEntries(
+    Object.entries(patch).flatMap(([key, value]) => {
+      if (!isJsonObject(value) || Object.keys(value).length === 0)
+        return (value === null) === keepsNulls ? [[key, value]] : [];
+      const inner = filterNulls(value, keepsNulls);
+      return Object.keys(inner).length === 0 ? [] : [[key, inner]];
+    }),
+  ) as JsonObject;
+}
+
+function joinMaps(first: JsonObject, second: JsonObject): JsonObject {
+  const joined = Object.entries(second).map(([key, value]) => {
+    const other = first[key];
+    return [key, isJsonObject(other) && isJsonObject(value) ? joinMaps(other, value) : value];
+  });
+  return { ...first, ...(Object.fromEntries(joined) as JsonObject) };
 }

@@ -15,7 +15,7 @@ export const patchTypes: Readonly<Record<PatchType, string>> = {
 };
 
 /** How the server treats fields that it does not know: from --validate, for commands that have it. */
-function validation({ flags }: Call): string {
+export function validationOf({ flags }: Call): string {
   const value = flags.text('validate', 'strict');
   const meaning = truth(value);
   if (meaning !== undefined) return meaning ? 'Strict' : 'Ignore';
@@ -29,38 +29,40 @@ function validation({ flags }: Call): string {
 }
 
 /** `manager` owns the written fields unless --field-manager names another. */
-function writeQuery(call: Call, manager: string, validated: boolean): Query {
+function writeQuery(call: Call, manager: string | undefined, validated: boolean): Query {
   return {
     dryRun: dryRunOf(call) === 'server' ? 'All' : undefined,
-    fieldManager: call.flags.text('field-manager', manager),
-    fieldValidation: validated ? validation(call) : undefined,
+    fieldManager: manager === undefined ? undefined : call.flags.text('field-manager', manager),
+    fieldValidation: validated ? validationOf(call) : undefined,
   };
 }
 
-export function createObject(
+export async function createObject(
   call: Call,
   { kind, namespace }: ObjectPlace,
   object: KubeObject,
-  manager: string,
+  manager: string | undefined,
+  validated = true,
 ): Promise<KubeObject> {
   const { resourceVersion: _, ...metadata } = object.metadata;
   return call.server.json('POST', pathOf({ kind, namespace }), {
     body: { ...object, metadata },
-    query: writeQuery(call, manager, true),
+    query: writeQuery(call, manager, validated),
   });
 }
 
 export interface Patch {
   readonly type: PatchType;
   readonly body: unknown;
-  readonly manager: string;
+  /** Undefined for commands that name no field manager. */
+  readonly manager: string | undefined;
   readonly subresource?: string | undefined;
   readonly force?: boolean;
   /** Whether --validate counts. */
   readonly validated?: boolean;
 }
 
-export function patchObject(call: Call, place: ObjectPlace, patch: Patch): Promise<KubeObject> {
+export async function patchObject(call: Call, place: ObjectPlace, patch: Patch): Promise<KubeObject> {
   return call.server.json('PATCH', pathOf(place, patch.subresource), {
     body: patch.body,
     contentType: patchTypes[patch.type],

@@ -13,11 +13,14 @@ import { labelsAndAnnotations, nameLines } from './metadata.ts';
 
 const unknown = '<unknown>';
 
+const amountText = (current: MetricValueStatus | undefined, field: 'value' | 'averageValue'): string =>
+  current === undefined ? unknown : (current[field] ?? '<nil>');
+
 /** `20% (50m) / 80%`, or an average beside its goal. */
 function loadCells(title: string, target: MetricTarget, current: MetricValueStatus | undefined): readonly string[] {
-  if (target.averageValue) return [`${title}:`, `${current?.averageValue ?? unknown} / ${target.averageValue}`];
+  if (target.averageValue) return [`${title}:`, `${amountText(current, 'averageValue')} / ${target.averageValue}`];
   const share = current?.averageUtilization;
-  const now = typeof share === 'number' ? `${share}% (${current?.averageValue})` : unknown;
+  const now = typeof share === 'number' ? `${share}% (${current?.averageValue ?? '<nil>'})` : unknown;
   const goal = typeof target.averageUtilization === 'number' ? `${target.averageUtilization}%` : '<auto>';
   return [`${title}  (as a percentage of request):`, `${now} / ${goal}`];
 }
@@ -25,22 +28,24 @@ function loadCells(title: string, target: MetricTarget, current: MetricValueStat
 function valueCells(title: string, target: MetricTarget, current: MetricValueStatus | undefined): readonly string[] {
   return target.averageValue
     ? [`${title} (target average value):`, `${current?.averageValue ?? unknown} / ${target.averageValue}`]
-    : [`${title} (target value):`, `${current?.value ?? unknown} / ${target.value}`];
+    : [`${title} (target value):`, `${amountText(current, 'value')} / ${target.value ?? '<nil>'}`];
 }
 
 function metricCells(metric: MetricSpec, status: MetricStatus | undefined): readonly string[] {
   const { type, external, pods, object, resource, containerResource } = metric;
-  if (external) return valueCells(JSON.stringify(external.metric.name), external.target, status?.external?.current);
-  if (pods) {
-    const current = status?.pods?.current.averageValue ?? unknown;
-    return [`${JSON.stringify(pods.metric.name)} on pods:`, `${current} / ${pods.target.averageValue}`];
+  if (type === 'External' && external)
+    return valueCells(JSON.stringify(external.metric.name), external.target, status?.external?.current);
+  if (type === 'Pods' && pods) {
+    const current = amountText(status?.pods?.current, 'averageValue');
+    return [`${JSON.stringify(pods.metric.name)} on pods:`, `${current} / ${pods.target.averageValue ?? '<nil>'}`];
   }
-  if (object) {
+  if (type === 'Object' && object) {
     const { kind, name } = object.describedObject;
     return valueCells(`"${object.metric.name}" on ${kind}/${name}`, object.target, status?.object?.current);
   }
-  if (resource) return loadCells(`resource ${resource.name} on pods`, resource.target, status?.resource?.current);
-  if (containerResource) {
+  if (type === 'Resource' && resource)
+    return loadCells(`resource ${resource.name} on pods`, resource.target, status?.resource?.current);
+  if (type === 'ContainerResource' && containerResource) {
     const { name, container, target } = containerResource;
     const title = `resource ${name} of container "${container}" on pods`;
     return loadCells(title, target, status?.containerResource?.current);

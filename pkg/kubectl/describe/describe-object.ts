@@ -6,10 +6,12 @@ import { anyKind } from './any-kind.ts';
 import { autoscaler } from './autoscaler.ts';
 import { configMap } from './config-map.ts';
 import { cronJob } from './cron-job.ts';
+import { csiNode, volumeAttributesClass } from './csi.ts';
 import { daemonSet } from './daemon-set.ts';
 import { deployment } from './deployment.ts';
 import type { DescribeContext, Describer } from './describer.ts';
 import { endpointSlice } from './endpoint-slice.ts';
+import { endpoints } from './endpoints-object.ts';
 import { type EventSubject, eventLines, eventsOf } from './events.ts';
 import { ingressClass } from './ingress-class.ts';
 import { ingress } from './ingress.ts';
@@ -31,13 +33,16 @@ import { roleBinding } from './role-binding.ts';
 import { role } from './role.ts';
 import { secret } from './secret.ts';
 import { serviceAccount } from './service-account.ts';
+import { ipAddress, serviceCidr } from './service-addresses.ts';
 import { service } from './service.ts';
+import { signingRequest } from './signing-request.ts';
 import { statefulSet } from './stateful-set.ts';
 import { storageClass } from './storage-class.ts';
 
 /** By group and kind. */
 const describers: Readonly<Record<string, Describer>> = {
   '/ConfigMap': configMap,
+  '/Endpoints': endpoints,
   '/LimitRange': limitRange,
   '/Namespace': namespace,
   '/Node': node,
@@ -56,17 +61,22 @@ const describers: Readonly<Record<string, Describer>> = {
   'autoscaling/HorizontalPodAutoscaler': autoscaler,
   'batch/CronJob': cronJob,
   'batch/Job': job,
+  'certificates.k8s.io/CertificateSigningRequest': signingRequest,
   'discovery.k8s.io/EndpointSlice': endpointSlice,
   'networking.k8s.io/Ingress': ingress,
   'networking.k8s.io/IngressClass': ingressClass,
+  'networking.k8s.io/IPAddress': ipAddress,
   'networking.k8s.io/NetworkPolicy': networkPolicy,
+  'networking.k8s.io/ServiceCIDR': serviceCidr,
   'policy/PodDisruptionBudget': podDisruptionBudget,
   'rbac.authorization.k8s.io/ClusterRole': role,
   'rbac.authorization.k8s.io/ClusterRoleBinding': roleBinding,
   'rbac.authorization.k8s.io/Role': role,
   'rbac.authorization.k8s.io/RoleBinding': roleBinding,
   'scheduling.k8s.io/PriorityClass': priorityClass,
+  'storage.k8s.io/CSINode': csiNode,
   'storage.k8s.io/StorageClass': storageClass,
+  'storage.k8s.io/VolumeAttributesClass': volumeAttributesClass,
 };
 
 /** A node reports its own events under its name, and controllers theirs under its uid. */

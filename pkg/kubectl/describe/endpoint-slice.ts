@@ -22,7 +22,7 @@ export const endpointSlice = withEvents<EndpointSlice>((lines, { metadata, addre
     lines.add(2, 'Conditions:');
     lines.add(3, 'Ready:', conditions?.ready ?? unset);
     lines.add(2, 'Hostname:', hostname ?? unset);
-    if (targetRef) lines.add(2, 'TargetRef:', `${targetRef.kind}/${targetRef.name}`);
+    if (targetRef) lines.add(2, 'TargetRef:', `${targetRef.kind ?? ''}/${targetRef.name ?? ''}`);
     lines.add(2, 'NodeName:', nodeName ?? unset);
     lines.add(2, 'Zone:', zone ?? unset);
   }

@@ -54,10 +54,10 @@ function variableLines(lines: Lines, container: Container, variable: EnvVar, rea
   } else if (resourceFieldRef)
     lines.add(3, title, `${resourceText(container, resourceFieldRef)} (${resourceFieldRef.resource})`);
   else if (secretKeyRef) {
-    const { key, name: secret, optional = false } = secretKeyRef;
+    const { key, name: secret = '', optional = false } = secretKeyRef;
     lines.add(3, title, `<set to the key '${key}' in secret '${secret}'>`, `Optional: ${optional}`);
   } else if (configMapKeyRef) {
-    const { key, name: map, optional = false } = configMapKeyRef;
+    const { key, name: map = '', optional = false } = configMapKeyRef;
     lines.add(3, title, `<set to the key '${key}' of config map '${map}'>`, `Optional: ${optional}`);
   }
 }

@@ -1,6 +1,7 @@
 import { alignColumns, describeLayout } from '../output/align-columns.ts';
+import { escapeTerminal } from '../output/escape-terminal.ts';
 
-type Cell = string | number | boolean | undefined;
+type Cell = string | number | bigint | boolean | undefined;
 
 /** What `describe` prints: lines of cells, indented by two blanks a level and aligned at the end. */
 export class Lines {
@@ -12,7 +13,7 @@ export class Lines {
 
   /** With tabs between cells. What a terminal would obey is shown instead. */
   get rawText(): string {
-    return this.#text.replaceAll('\u001b', '^[').replaceAll('\r', '\\r');
+    return escapeTerminal(this.#text);
   }
 
   /** An absent cell is an empty one. */
@@ -26,9 +27,9 @@ export class Lines {
   }
 
   /** The values below each other, the first beside the title. */
-  column(level: number, title: string, values: readonly string[]): void {
+  column(level: number, title: string, values: readonly string[], nextLevel = 0): void {
     this.add(level, title, values[0] ?? '<none>');
-    for (const value of values.slice(1)) this.add(0, '', value);
+    for (const value of values.slice(1)) this.add(nextLevel, '', value);
   }
 
   /** A heading underlined by dashes, as upstream's tables have it. */

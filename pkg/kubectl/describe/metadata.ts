@@ -10,20 +10,20 @@ type Texts = Readonly<Record<string, string>> | undefined;
 const sortedEntries = (texts: Texts): readonly (readonly [string, string])[] =>
   Object.entries(texts ?? {}).sort(([a], [b]) => compareUtf8(a, b));
 
+export function labelTexts(labels: Texts): readonly string[] {
+  return sortedEntries(labels).map(([key, value]) => `${key}=${value}`);
+}
+
 export function labelLines(lines: Lines, level: number, title: string, labels: Texts): void {
-  lines.column(
-    level,
-    title,
-    sortedEntries(labels).map(([key, value]) => `${key}=${value}`),
-  );
+  lines.column(level, title, labelTexts(labels));
 }
 
 const shortened = (text: string): string =>
   text.length > lineLengthMax - 2 ? `${text.slice(0, lineLengthMax - 2)}...` : text;
 
 /** Long values and those of several lines begin below their key. */
-export function annotationLines(lines: Lines, level: number, title: string, annotations: Texts): void {
-  const values = sortedEntries(annotations)
+export function annotationTexts(annotations: Texts): readonly string[] {
+  return sortedEntries(annotations)
     .filter(([key]) => key !== lastApplied)
     .flatMap(([key, whole]) => {
       const value = whole.replace(/\n$/, '');
@@ -31,7 +31,10 @@ export function annotationLines(lines: Lines, level: number, title: string, anno
         ? [`${key}:`, ...value.split('\n').map((line) => `  ${shortened(line)}`)]
         : [`${key}: ${value}`];
     });
-  lines.column(level, title, values);
+}
+
+export function annotationLines(lines: Lines, level: number, title: string, annotations: Texts): void {
+  lines.column(level, title, annotationTexts(annotations));
 }
 
 export function nameLines(lines: Lines, { name, namespace }: ObjectMeta): void {

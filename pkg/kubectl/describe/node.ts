@@ -1,3 +1,4 @@
+import type { ResourceSlice } from '../../generated/types/resource-v1.ts';
 import { formatTaint } from '../changes/taint-text.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 import type { Lease } from '../../generated/types/coordination-v1.ts';
@@ -51,6 +52,25 @@ function amountLines(lines: Lines, title: string, amounts: Readonly<Record<strin
   for (const name of names) lines.add(1, `${name}:`, amounts[name]);
 }
 
+const poolsMax = 10;
+
+/** The devices of the node. Left out if the server has no ResourceSlices, or the user may not read them. */
+async function sliceLines(lines: Lines, server: Server, name: string): Promise<void> {
+  const kind = await server.kindOf({ apiVersion: 'resource.k8s.io/v1', kind: 'ResourceSlice' });
+  const list = kind && (await server.list({ kind }, { fieldSelector: `spec.nodeName=${name}` }).catch(() => undefined));
+  const specs = ((list?.items ?? []) as unknown as readonly ResourceSlice[]).map(({ spec }) => spec);
+  const poolOf = ({ driver, pool }: ResourceSlice['spec']): string => `${driver}/${pool.name}`;
+  const pools = [...new Set(specs.map(poolOf))].sort();
+  if (pools.length === 0) return;
+  lines.add(0, 'Node-Local ResourceSlices:');
+  lines.heading(1, 'Driver', 'Pool', 'Slices', 'Devices');
+  for (const pool of pools.slice(0, poolsMax)) {
+    const own = specs.filter((spec) => poolOf(spec) === pool);
+    lines.add(1, own[0]?.driver, own[0]?.pool.name, own.length, own.flatMap(({ devices = [] }) => devices).length);
+  }
+  if (pools.length > poolsMax) lines.add(1, `...and ${pools.length - poolsMax} more pools`);
+}
+
 function systemLines(lines: Lines, info: Node['status']['nodeInfo']): void {
   lines.add(0, 'System Info:');
   lines.add(1, 'Machine ID:', info?.machineID);
@@ -78,6 +98,7 @@ export const node = withEvents<Node>(async (lines, { metadata, spec, status }, {
   for (const { type, address } of status.addresses ?? []) lines.add(1, `${type}:`, address);
   amountLines(lines, 'Capacity:', status.capacity);
   amountLines(lines, 'Allocatable:', status.allocatable);
+  await sliceLines(lines, server, metadata.name ?? '');
   systemLines(lines, status.nodeInfo);
   lines.addIfSet(0, 'PodCIDR:', spec.podCIDR);
   lines.addIfSet(0, 'PodCIDRs:', spec.podCIDRs?.join(','));

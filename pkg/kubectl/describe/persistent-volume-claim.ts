@@ -5,7 +5,7 @@ import { goValue } from '../output/go-values.ts';
 import { dateText } from './dates.ts';
 import { withEvents } from './describer.ts';
 import type { Lines } from './lines.ts';
-import { labelLines, labelsAndAnnotations, nameLines } from './metadata.ts';
+import { annotationTexts, labelLines, labelsAndAnnotations, labelTexts, nameLines } from './metadata.ts';
 
 const classAnnotation = 'volume.beta.kubernetes.io/storage-class';
 const shortModes: Readonly<Record<string, string>> = {
@@ -44,13 +44,11 @@ export function claimLines(lines: Lines, { metadata, spec }: PersistentVolumeCla
   const indented = (text: string): string => '  '.repeat(level) + text;
   lines.add(level, 'StorageClass:', storageClassOf(metadata, spec));
   lines.add(level, 'Volume:', spec.volumeName);
-  const texts = (map: Readonly<Record<string, string>> = {}, sign: string): readonly string[] => {
-    const entries = Object.keys(map).sort();
-    return entries.length === 0 ? [indented('<none>')] : entries.map((key) => indented(`${key}${sign}${map[key]}`));
-  };
-  lines.column(level, 'Labels:', texts(metadata?.labels, '='));
-  lines.column(level, 'Annotations:', texts(metadata?.annotations, ': '));
-  lines.add(level, 'Capacity:', '');
+  const shown = (texts: readonly string[]): readonly string[] =>
+    (texts.length === 0 ? ['<none>'] : texts).map(indented);
+  lines.column(level, 'Labels:', shown(labelTexts(metadata?.labels)), level);
+  lines.column(level, 'Annotations:', shown(annotationTexts(metadata?.annotations)), level);
+  lines.add(level, 'Capacity:', (spec.volumeName ?? '') === '' ? '' : '0');
   lines.add(level, 'Access Modes:', '');
   claimSpecLines(lines, level, { spec });
 }

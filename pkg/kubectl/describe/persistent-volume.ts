@@ -19,7 +19,7 @@ function affinityLines(lines: Lines, terms: readonly NodeSelectorTerm[] | undefi
       const list = values.length > 0 ? ` [${values.join(', ')}]` : '';
       return `${key} ${operator.toLowerCase()}${list}`;
     });
-    lines.column(2, `Term ${index}:`, texts);
+    lines.column(2, `Term ${index}:`, texts, 2);
   }
 }
 
@@ -35,7 +35,7 @@ export const persistentVolume = withEvents<PersistentVolume>((lines, { metadata,
     'Status:',
     deletionTimestamp === undefined ? status.phase : `Terminating (lasts ${ageOf(deletionTimestamp, nowMs)})`,
   );
-  lines.add(0, 'Claim:', claimRef ? `${claimRef.namespace}/${claimRef.name}` : '');
+  lines.add(0, 'Claim:', claimRef ? `${claimRef.namespace ?? ''}/${claimRef.name ?? ''}` : '');
   lines.add(0, 'Reclaim Policy:', spec.persistentVolumeReclaimPolicy);
   lines.add(0, 'Access Modes:', accessModesText(spec.accessModes));
   if (spec.volumeMode) lines.add(0, 'VolumeMode:', spec.volumeMode);
@@ -43,5 +43,5 @@ export const persistentVolume = withEvents<PersistentVolume>((lines, { metadata,
   affinityLines(lines, spec.nodeAffinity?.required?.nodeSelectorTerms);
   lines.add(0, 'Message:', status.message);
   lines.add(0, 'Source:');
-  volumeSourceLines(lines, spec);
+  volumeSourceLines(lines, spec, true);
 });

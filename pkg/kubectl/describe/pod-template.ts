@@ -1,5 +1,11 @@
 import { formatLabelSelector } from '../../api/selectors/label-selector.ts';
-import type { PodTemplateSpec, Toleration, TopologySpreadConstraint } from '../../generated/types/core-v1.ts';
+import {
+  type PodSpec,
+  type PodTemplateSpec,
+  type Toleration,
+  type TopologySpreadConstraint,
+} from '../../generated/types/core-v1.ts';
+import type { LabelSelector } from '../../generated/types/meta-v1.ts';
 import { formatTaint } from '../changes/taint-text.ts';
 import { containerLines } from './container.ts';
 import type { Lines } from './lines.ts';
@@ -18,6 +24,14 @@ export function tolerationLines(lines: Lines, level: number, tolerations: readon
   lines.column(level, 'Tolerations:', sorted.map(tolerationText));
 }
 
+function selectorText(selector: LabelSelector): string {
+  try {
+    return formatLabelSelector(selector);
+  } catch {
+    return '<error>';
+  }
+}
+
 export function spreadLines(
   lines: Lines,
   level: number,
@@ -26,7 +40,7 @@ export function spreadLines(
   if (constraints === undefined || constraints.length === 0) return;
   const sorted = [...constraints].sort((a, b) => (a.topologyKey < b.topologyKey ? -1 : 1));
   const texts = sorted.map(({ topologyKey, whenUnsatisfiable, maxSkew, labelSelector }) => {
-    const selector = labelSelector ? ` for selector ${formatLabelSelector(labelSelector)}` : '';
+    const selector = labelSelector ? ` for selector ${selectorText(labelSelector)}` : '';
     return `${topologyKey}:${whenUnsatisfiable} when max skew ${maxSkew} is exceeded${selector}`;
   });
   lines.column(level, 'Topology Spread Constraints:', texts);
@@ -41,10 +55,17 @@ export function podTemplateLines(lines: Lines, { metadata = {}, spec }: PodTempl
   lines.addIfSet(1, 'Service Account:', spec.serviceAccountName);
   const init = spec.initContainers ?? [];
   if (init.length > 0) containerLines(lines, 'Init Containers', init, { inTemplate: true });
-  containerLines(lines, 'Containers', spec.containers, { inTemplate: true });
+  containerLines(lines, 'Containers', spec.containers ?? [], { inTemplate: true });
   volumeLines(lines, spec.volumes, true);
   spreadLines(lines, 1, spec.topologySpreadConstraints);
   lines.addIfSet(1, 'Priority Class Name:', spec.priorityClassName);
   labelLines(lines, 1, 'Node-Selectors:', spec.nodeSelector);
   tolerationLines(lines, 1, spec.tolerations);
+  schedulingGroupLines(lines, 1, spec);
+}
+
+export function schedulingGroupLines(lines: Lines, level: number, { schedulingGroup }: PodSpec): void {
+  if (!schedulingGroup) return;
+  lines.add(level, 'SchedulingGroup:');
+  lines.add(1, 'PodGroupName:', schedulingGroup.podGroupName);
 }

@@ -7,7 +7,7 @@ import { withEvents } from './describer.ts';
 import { fieldsOf } from './environment.ts';
 import type { Lines } from './lines.ts';
 import { controllerLine, labelLines, labelsAndAnnotations, nameLines } from './metadata.ts';
-import { spreadLines, tolerationLines } from './pod-template.ts';
+import { schedulingGroupLines, spreadLines, tolerationLines } from './pod-template.ts';
 import { volumeLines } from './volumes.ts';
 
 function statusLines(lines: Lines, { metadata, spec, status }: Pod, nowMs: number): void {
@@ -85,4 +85,5 @@ export const pod = withEvents<Pod>((lines, object, { nowMs }) => {
   labelLines(lines, 0, 'Node-Selectors:', spec.nodeSelector);
   tolerationLines(lines, 0, spec.tolerations);
   spreadLines(lines, 0, spec.topologySpreadConstraints);
+  schedulingGroupLines(lines, 0, spec);
 });

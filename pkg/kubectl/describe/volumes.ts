@@ -20,6 +20,7 @@ type SourceText = readonly [type: string, ...fields: readonly Field[]];
 
 const readOnly: Field = ['ReadOnly', 'readOnly', 'false'];
 const fsType: Field = ['FSType', 'fsType'];
+const secretRef: Field = ['SecretRef', 'secretRef', 'nil'];
 const optional: Field = ['Optional', 'optional', 'false'];
 
 const sourceTexts: Readonly<Record<string, SourceText>> = {
@@ -50,7 +51,7 @@ const sourceTexts: Readonly<Record<string, SourceText>> = {
     ['Portals', 'portals', '[]'],
     ['DiscoveryCHAPAuth', 'chapAuthDiscovery', 'false'],
     ['SessionCHAPAuth', 'chapAuthSession', 'false'],
-    ['SecretRef', 'secretRef', 'nil'],
+    secretRef,
     ['InitiatorName', 'initiatorName', '<none>'],
   ],
   gcePersistentDisk: [
@@ -70,8 +71,98 @@ const sourceTexts: Readonly<Record<string, SourceText>> = {
   azureFile: [
     'AzureFile (an Azure File Service mount on the host and bind mount to the pod)',
     ['SecretName', 'secretName'],
+    ['SecretNamespace', 'secretNamespace'],
     ['ShareName', 'shareName'],
     readOnly,
+  ],
+  glusterfs: [
+    "Glusterfs (a Glusterfs mount on the host that shares a pod's lifetime)",
+    ['EndpointsName', 'endpoints'],
+    ['EndpointsNamespace', 'endpointsNamespace', '<unset>'],
+    ['Path', 'path'],
+    readOnly,
+  ],
+  rbd: [
+    "RBD (a Rados Block Device mount on the host that shares a pod's lifetime)",
+    ['CephMonitors', 'monitors', '[]'],
+    ['RBDImage', 'image'],
+    fsType,
+    ['RBDPool', 'pool'],
+    ['RadosUser', 'user'],
+    ['Keyring', 'keyring'],
+    secretRef,
+    readOnly,
+  ],
+  quobyte: [
+    "Quobyte (a Quobyte mount on the host that shares a pod's lifetime)",
+    ['Registry', 'registry'],
+    ['Volume', 'volume'],
+    readOnly,
+  ],
+  azureDisk: [
+    'AzureDisk (an Azure Data Disk mount on the host and bind mount to the pod)',
+    ['DiskName', 'diskName'],
+    ['DiskURI', 'diskURI'],
+    ['Kind', 'kind'],
+    fsType,
+    ['CachingMode', 'cachingMode'],
+    readOnly,
+  ],
+  vsphereVolume: [
+    'vSphereVolume (a Persistent Disk resource in vSphere)',
+    ['VolumePath', 'volumePath'],
+    fsType,
+    ['StoragePolicyName', 'storagePolicyName'],
+  ],
+  cinder: ['Cinder (a Persistent Disk resource in OpenStack)', ['VolumeID', 'volumeID'], fsType, readOnly, secretRef],
+  photonPersistentDisk: [
+    'PhotonPersistentDisk (a Persistent Disk resource in photon platform)',
+    ['PdID', 'pdID'],
+    fsType,
+  ],
+  portworxVolume: ['PortworxVolume (a Portworx Volume resource)', ['VolumeID', 'volumeID']],
+  scaleIO: [
+    'ScaleIO (a persistent volume backed by a block device in ScaleIO)',
+    ['Gateway', 'gateway'],
+    ['System', 'system'],
+    ['Protection Domain', 'protectionDomain'],
+    ['Storage Pool', 'storagePool'],
+    ['Storage Mode', 'storageMode'],
+    ['VolumeName', 'volumeName'],
+    ['SecretName', 'secretRef.name'],
+    ['SecretNamespace', 'secretRef.namespace'],
+    fsType,
+    readOnly,
+  ],
+  cephfs: [
+    "CephFS (a CephFS mount on the host that shares a pod's lifetime)",
+    ['Monitors', 'monitors', '[]'],
+    ['Path', 'path'],
+    ['User', 'user'],
+    ['SecretFile', 'secretFile'],
+    secretRef,
+    readOnly,
+  ],
+  storageos: [
+    'StorageOS (a StorageOS Persistent Disk resource)',
+    ['VolumeName', 'volumeName'],
+    ['VolumeNamespace', 'volumeNamespace'],
+    fsType,
+    readOnly,
+  ],
+  fc: ['FC (a Fibre Channel disk)', ['TargetWWNs', 'targetWWNs'], ['LUN', 'lun', '<none>'], fsType, readOnly],
+  flexVolume: [
+    'FlexVolume (a generic volume resource that is provisioned/attached using an exec based plugin)',
+    ['Driver', 'driver'],
+    fsType,
+    secretRef,
+    readOnly,
+    ['Options', 'options', 'map[]'],
+  ],
+  flocker: [
+    'Flocker (a Flocker volume mounted by the Flocker agent)',
+    ['DatasetName', 'datasetName'],
+    ['DatasetUUID', 'datasetUUID'],
   ],
   gitRepo: [
     'GitRepo (a volume that is pulled from git when the pod is created)',
@@ -79,6 +170,23 @@ const sourceTexts: Readonly<Record<string, SourceText>> = {
     ['Revision', 'revision'],
   ],
 };
+
+/** Fields that only the source of a PersistentVolume has. */
+const persistentFields = ['endpointsNamespace', 'secretNamespace', 'secretRef.name', 'secretRef.namespace'];
+/** Titles that upstream does not end with a colon. */
+const oddTitles: Readonly<Record<string, string>> = { ISCSIInterface: 'ISCSIInterface', Kind: 'Kind: ' };
+
+function fieldText(source: Source, field: string, isPersistent: boolean): string | undefined {
+  const value =
+    field.split('.').reduce<unknown>((parent, name) => (parent as Source | undefined)?.[name], source) ?? undefined;
+  if (value === undefined || (field === 'sizeLimit' && isZeroQuantity(value as string))) return undefined;
+  if (field === 'targetWWNs') return (value as readonly string[]).join(', ');
+  if (field !== 'secretRef') return goValue(value);
+  const { name = '', namespace = '' } = value as Readonly<Record<string, string>>;
+  return isPersistent
+    ? `&SecretReference{Name:${name},Namespace:${namespace},}`
+    : `&LocalObjectReference{Name:${name},}`;
+}
 
 function projectionLines(lines: Lines, projection: VolumeProjection): void {
   const { secret, downwardAPI, configMap, serviceAccountToken } = projection;
@@ -97,7 +205,8 @@ function projectionLines(lines: Lines, projection: VolumeProjection): void {
 function attributeLines(lines: Lines, attributes: Readonly<Record<string, string>> = {}): void {
   const [first, ...more] = Object.keys(attributes)
     .sort()
-    .map((key) => `    ${key}=${attributes[key]}`);
+    .map((key) => `${key}=${attributes[key]}`)
+    .map((line) => `    ${line.length > 140 ? `${line.slice(0, 140)}...` : line}`);
   lines.add(2, 'VolumeAttributes:', first ?? '<none>');
   for (const text of more) lines.add(2, '    ', text);
 }
@@ -109,13 +218,13 @@ function csiLines(
   lines.add(2, 'Type:', 'CSI (a Container Storage Interface (CSI) volume source)');
   lines.add(2, 'Driver:', driver);
   lines.add(2, 'FSType:', type);
-  if (volumeHandle) lines.add(2, 'VolumeHandle:', volumeHandle);
+  if (volumeHandle !== undefined) lines.add(2, 'VolumeHandle:', volumeHandle);
   lines.add(2, 'ReadOnly:', reads);
   attributeLines(lines, volumeAttributes);
 }
 
-export function volumeSourceLines(lines: Lines, volume: AnyVolume): void {
-  const { csi, projected, downwardAPI, ephemeral, emptyDir } = volume;
+export function volumeSourceLines(lines: Lines, volume: AnyVolume, isPersistent = false): void {
+  const { csi, projected, downwardAPI, ephemeral } = volume;
   if (csi) {
     csiLines(lines, csi);
     return;
@@ -129,7 +238,8 @@ export function volumeSourceLines(lines: Lines, volume: AnyVolume): void {
     lines.add(2, 'Type:', 'DownwardAPI (a volume populated by information about the pod)');
     lines.add(2, 'Items:');
     for (const { fieldRef, resourceFieldRef, path } of downwardAPI.items ?? [])
-      lines.add(3, `${fieldRef?.fieldPath ?? resourceFieldRef?.resource} -> ${path}`);
+      for (const from of [fieldRef?.fieldPath, resourceFieldRef?.resource])
+        if (from !== undefined) lines.add(3, `${from} -> ${path}`);
     return;
   }
   if (ephemeral) {
@@ -150,11 +260,9 @@ export function volumeSourceLines(lines: Lines, volume: AnyVolume): void {
   const [type, ...fields] = text;
   const values = (volume as Source)[known] as Source;
   lines.add(2, 'Type:', type);
-  for (const [title, field, absent = ''] of fields) {
-    const isUnset = emptyDir?.sizeLimit !== undefined && field === 'sizeLimit' && isZeroQuantity(emptyDir.sizeLimit);
-    const value = isUnset ? undefined : values[field];
-    lines.add(2, `${title}:`, value === undefined || value === null ? absent : goValue(value));
-  }
+  for (const [title, field, absent = ''] of fields)
+    if (isPersistent || !persistentFields.includes(field))
+      lines.add(2, oddTitles[title] ?? `${title}:`, fieldText(values, field, isPersistent) ?? absent);
 }
 
 export function volumeLines(lines: Lines, volumes: readonly Volume[] = [], inTemplate = false): void {

@@ -41,9 +41,9 @@ export const printFlags: FlagTable = {
   'allow-missing-template-keys': on(),
 };
 export const writeFlags: FlagTable = { 'dry-run': text(undefined, 'unchanged'), 'field-manager': text() };
-export const choiceFlags: FlagTable = { selector: text('l'), 'field-selector': text(), all: on(), local: on() };
+export const choiceFlags: FlagTable = { selector: text('l'), all: on() };
 export const validateFlags: FlagTable = { validate: text(undefined, 'strict') };
-export const recordFlags: FlagTable = { record: on() };
+export const recordFlags: FlagTable = { record: { ...on(), deprecated: '--record will be removed in the future' } };
 export const deleteFlags: FlagTable = {
   cascade: text(undefined, 'background'),
   force: on(),

@@ -5,6 +5,8 @@ export interface Flag {
   readonly short?: string | undefined;
   /** The value when the flag stands alone, as in `--dry-run`; the next word is then no value. */
   readonly alone?: string | undefined;
+  /** The end of the warning that the flag causes. */
+  readonly deprecated?: string;
 }
 
 export type FlagTable = Readonly<Record<string, Flag>>;

@@ -1,3 +1,5 @@
+import { durationFault } from '../../api/codec/time.ts';
+import { plainScalar } from '../../api/yaml/scalars.ts';
 import { durationMs } from '../../base/duration.ts';
 import { Failure } from '../failure.ts';
 import type { Flag, FlagTable } from './flag.ts';
@@ -39,13 +41,25 @@ export class Flags {
   int(name: string, fallback: number): number;
   int(name: string, fallback?: number): number | undefined {
     const value = this.text(name);
-    return value === undefined ? fallback : Number(value);
+    return value === undefined ? fallback : Number(parseInteger(value));
   }
   ms(name: string, fallback: number): number {
     return durationMs(this.text(name) ?? '') ?? fallback;
   }
   all(name: string): readonly string[] {
     return this.#values.get(name) ?? [];
+  }
+  /** Whether the flag has a value that is not empty. Upstream treats an empty selector or name like none. */
+  isSet(name: string): boolean {
+    return this.text(name, '') !== '';
+  }
+  /** Whether -f or -k names manifests. */
+  get hasFiles(): boolean {
+    return this.has('filename') || this.isSet('kustomize');
+  }
+  /** The same flags, with the words after `--` among the arguments. */
+  withoutDashes(): Flags {
+    return new Flags([...this.args, ...(this.rest ?? [])], undefined, this.given, this.#values);
   }
   /** These words alone, with no flag. */
   only(args: readonly string[]): Flags {
@@ -57,6 +71,23 @@ export function truth(value: string): boolean | undefined {
   if (/^(1|t|T|TRUE|true|True)$/.test(value)) return true;
   return /^(0|f|F|FALSE|false|False)$/.test(value) ? false : undefined;
 }
+
+/** Scripts pass these from variables that may be empty. */
+const unsetWhenEmpty = [
+  'filename',
+  'kustomize',
+  'output',
+  'template',
+  'raw',
+  'sort-by',
+  'subresource',
+  'selector',
+  'field-selector',
+  'container',
+  'context',
+  'as',
+  'resource-version',
+];
 
 /** Tells flags from words. Throws Failure with upstream's text for a flag that is not in the table or has no value. */
 export function parseFlags(words: readonly string[], table: FlagTable, command: string): Flags {
@@ -76,7 +107,8 @@ export function parseFlags(words: readonly string[], table: FlagTable, command: 
       throw fail(`invalid argument ${JSON.stringify(value)} for "${shown}" flag: ${fault}`);
     }
     given.push([name, value]);
-    values.set(name, [...(values.get(name) ?? []), ...(flag.type === 'list' ? value.split(',') : [value])]);
+    if (value === '' && unsetWhenEmpty.includes(name)) return void values.delete(name);
+    values.set(name, [...(values.get(name) ?? []), ...(flag.type === 'list' ? (splitList(value) ?? []) : [value])]);
   };
   for (let at = 0; at < words.length; at++) {
     const word = words[at] ?? '';
@@ -112,10 +144,31 @@ export function parseFlags(words: readonly string[], table: FlagTable, command: 
   return new Flags(args, undefined, given, values);
 }
 
+/** Reads an integer as Go does: 010 is 8, and 0x10 is 16. */
+function parseInteger(value: string): bigint | undefined {
+  const parsed = plainScalar(value);
+  return typeof parsed === 'bigint' ? parsed : undefined;
+}
+
+/** Splits a line of CSV, in which quotes protect commas. Returns undefined for a misplaced quote. */
+function splitList(value: string): readonly string[] | undefined {
+  const items: string[] = [];
+  const item = /(?:"((?:[^"]|"")*)"|([^",]*))(,|$)/y;
+  for (let hasMore = value !== ''; hasMore; ) {
+    const [, quoted, plain = '', comma] = item.exec(value) ?? [];
+    if (comma === undefined) return undefined;
+    items.push(quoted?.replaceAll('""', '"') ?? plain);
+    hasMore = comma === ',';
+  }
+  return items;
+}
+
 function faultOf({ type }: Flag, value: string): string | undefined {
   const quoted = JSON.stringify(value);
-  if (type === 'int' && !/^[+-]?\d+$/.test(value)) return `strconv.ParseInt: parsing ${quoted}: invalid syntax`;
+  if (type === 'list' && splitList(value) === undefined) return 'parse error on line 1: bare " in non-quoted-field';
+  if (type === 'int' && parseInteger(value) === undefined) return `strconv.ParseInt: parsing ${quoted}: invalid syntax`;
   if (type === 'bool' && truth(value) === undefined) return `strconv.ParseBool: parsing ${quoted}: invalid syntax`;
-  if (type === 'duration' && durationMs(value) === undefined) return `time: invalid duration ${quoted}`;
-  return undefined;
+  return type === 'duration' && durationMs(value) === undefined
+    ? (durationFault(value) ?? `time: invalid duration ${quoted}`)
+    : undefined;
 }

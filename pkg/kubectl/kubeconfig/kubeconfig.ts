@@ -1,6 +1,8 @@
+import { YamlError } from '../../api/yaml/errors.ts';
 import { readYaml } from '../../api/yaml/read-yaml.ts';
 import { yamlText } from '../../api/yaml/yaml-text.ts';
-import type { JsonObject } from '../../base/json.ts';
+import { compareUtf8 } from '../../base/bytes.ts';
+import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { Failure } from '../failure.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;
@@ -11,6 +13,8 @@ export interface Kubeconfig {
   readonly clusters: ReadonlyMap<string, Fields>;
   readonly contexts: ReadonlyMap<string, Fields>;
   readonly users: ReadonlyMap<string, Fields>;
+  /** `preferences` and `extensions`, which other tools keep their settings in. */
+  readonly others?: Fields;
 }
 
 export const emptyKubeconfig: Kubeconfig = {
@@ -23,44 +27,143 @@ export const emptyKubeconfig: Kubeconfig = {
 const entryName = { clusters: 'cluster', contexts: 'context', users: 'user' } as const;
 export type ListName = keyof typeof entryName;
 
-/** Throws Failure for a text that is no kubeconfig. */
-export function readKubeconfig(text: string): Kubeconfig {
-  let file: Readonly<Record<string, unknown>> | null;
-  try {
-    file = readYaml(text) as typeof file;
-  } catch {
-    throw new Failure('error: error loading config file: it is not YAML');
+export type FieldType = 'string' | 'boolean' | 'bytes' | 'object';
+
+/** The fields of each entry, in the order in which upstream writes JSON. */
+export const entryFields: Readonly<Record<ListName, Readonly<Record<string, FieldType>>>> = {
+  clusters: {
+    server: 'string',
+    'tls-server-name': 'string',
+    'insecure-skip-tls-verify': 'boolean',
+    'certificate-authority': 'string',
+    'certificate-authority-data': 'bytes',
+    'proxy-url': 'string',
+    'disable-compression': 'boolean',
+    extensions: 'object',
+  },
+  contexts: { cluster: 'string', user: 'string', namespace: 'string', extensions: 'object' },
+  users: {
+    'client-certificate': 'string',
+    'client-certificate-data': 'bytes',
+    'client-key': 'string',
+    'client-key-data': 'bytes',
+    token: 'string',
+    tokenFile: 'string',
+    as: 'string',
+    'as-uid': 'string',
+    'as-groups': 'object',
+    'as-user-extra': 'object',
+    username: 'string',
+    password: 'string',
+    'auth-provider': 'object',
+    exec: 'object',
+    extensions: 'object',
+  },
+};
+
+/** Fields that are written even when they are empty. */
+const alwaysWritten: Readonly<Record<ListName, Fields>> = {
+  clusters: { server: '' },
+  contexts: { cluster: '', user: '' },
+  users: {},
+};
+
+function entriesOf(file: JsonObject, list: ListName, fail: (why: string) => Failure): ReadonlyMap<string, Fields> {
+  const rows = file[list] ?? [];
+  if (!Array.isArray(rows)) throw fail(`${list} is not a list`);
+  const entries = new Map<string, Fields>();
+  for (const row of rows as readonly JsonValue[]) {
+    const fields = isJsonObject(row) ? (row[entryName[list]] ?? {}) : undefined;
+    const name = isJsonObject(row) ? (row['name'] ?? '') : undefined;
+    if (typeof name !== 'string' || !isJsonObject(fields))
+      throw fail(`each of the ${list} needs a name that is a string, and a ${entryName[list]} that is a map`);
+    if (entries.has(name)) throw fail(`duplicate name ${JSON.stringify(name)} in the list of ${list}`);
+    for (const [field, type] of Object.entries(entryFields[list])) {
+      const [value, wanted] = [fields[field] ?? undefined, type === 'bytes' ? 'string' : type];
+      if (value !== undefined && typeof value !== wanted)
+        throw fail(`${field} of the ${entryName[list]} ${JSON.stringify(name)} must be of type ${wanted}`);
+    }
+    entries.set(name, fields);
   }
-  const mapOf = (list: ListName): ReadonlyMap<string, Fields> =>
-    new Map(
-      ((file?.[list] ?? []) as readonly Readonly<Record<string, unknown>>[]).map((row) => [
-        String(row['name']),
-        (row[entryName[list]] ?? {}) as Fields,
-      ]),
-    );
+  return entries;
+}
+
+/** Throws Failure for a file that is not a kubeconfig. */
+export function readKubeconfig(content: Uint8Array | string, name = 'kubeconfig'): Kubeconfig {
+  const fail = (why: string): Failure =>
+    new Failure(`error: error loading config file ${JSON.stringify(name)}: ${why}`);
+  let file: JsonValue;
+  try {
+    file = readYaml(content) ?? {};
+  } catch (err) {
+    throw err instanceof YamlError ? fail(err.message) : err;
+  }
+  if (!isJsonObject(file) || (file['kind'] ?? 'Config') !== 'Config') throw fail('it is not a kubeconfig');
+  const { preferences, extensions } = file;
   return {
-    currentContext: String(file?.['current-context'] ?? ''),
-    clusters: mapOf('clusters'),
-    contexts: mapOf('contexts'),
-    users: mapOf('users'),
+    currentContext: String(file['current-context'] ?? ''),
+    clusters: entriesOf(file, 'clusters', fail),
+    contexts: entriesOf(file, 'contexts', fail),
+    users: entriesOf(file, 'users', fail),
+    others: withoutEmpty({
+      preferences: isJsonObject(preferences) ? withoutEmpty(preferences) : undefined,
+      extensions,
+    }),
   };
 }
 
+function withoutEmpty(fields: Fields): Fields {
+  const isEmpty = (value: unknown): boolean =>
+    typeof value === 'object' && value !== null
+      ? Object.keys(value).length === 0
+      : (value ?? '') === '' || value === false;
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => !isEmpty(value)));
+}
+
+function writtenExec({
+  command = '',
+  args,
+  env,
+  apiVersion,
+  installHint,
+  provideClusterInfo = false,
+  interactiveMode,
+}: JsonObject): Fields {
+  const isOptional = /^client\.authentication\.k8s\.io\/v1(alpha|beta)1$/.test(String(apiVersion));
+  const mode = interactiveMode ?? (isOptional ? 'IfAvailable' : undefined);
+  const before = { command, args: args ?? null, env: env ?? null, ...withoutEmpty({ apiVersion, installHint }) };
+  return { ...before, provideClusterInfo, ...withoutEmpty({ interactiveMode: mode }) };
+}
+
+/** Known fields come first. Unknown ones are kept for the tool that wrote them. */
+function writtenEntry(list: ListName, fields: Fields): Fields {
+  const { exec } = fields;
+  const set = {
+    ...alwaysWritten[list],
+    ...withoutEmpty(fields),
+    ...(isJsonObject(exec) && { exec: writtenExec(exec) }),
+  };
+  const order = Object.keys(entryFields[list]).filter((field) => field in set);
+  return { ...Object.fromEntries(order.map((field) => [field, undefined])), ...set };
+}
+
 /** As an object to print, or to write: entries by name. */
-export function kubeconfigObject({ currentContext, ...lists }: Kubeconfig): JsonObject {
+export function kubeconfigObject({ currentContext, others = {}, ...lists }: Kubeconfig): JsonObject {
   const rows = (list: ListName): readonly unknown[] | null =>
     lists[list].size === 0
       ? null
       : [...lists[list]]
-          .sort(([a], [b]) => (a < b ? -1 : 1))
-          .map(([name, fields]) => ({ [entryName[list]]: fields, name }));
+          .sort(([a], [b]) => compareUtf8(a, b))
+          .map(([name, fields]) => ({ name, [entryName[list]]: writtenEntry(list, fields) }));
   return {
+    kind: 'Config',
     apiVersion: 'v1',
+    preferences: others['preferences'],
     clusters: rows('clusters'),
+    users: rows('users'),
     contexts: rows('contexts'),
     'current-context': currentContext,
-    kind: 'Config',
-    users: rows('users'),
+    extensions: others['extensions'],
   } as unknown as JsonObject;
 }
 
@@ -71,11 +174,12 @@ export function kubeconfigText(config: Kubeconfig): string {
 /** Several files as one: the first that has a name has it for good. */
 export function mergeKubeconfigs(configs: readonly Kubeconfig[]): Kubeconfig {
   const merged = (list: ListName): ReadonlyMap<string, Fields> =>
-    new Map([...configs].reverse().flatMap((config) => [...config[list]]));
+    new Map(configs.toReversed().flatMap((config) => [...config[list]]));
   return {
     currentContext: configs.find(({ currentContext }) => currentContext !== '')?.currentContext ?? '',
     clusters: merged('clusters'),
     contexts: merged('contexts'),
     users: merged('users'),
+    others: Object.fromEntries(configs.toReversed().flatMap(({ others = {} }) => Object.entries(others))),
   };
 }

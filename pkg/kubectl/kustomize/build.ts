@@ -110,7 +110,7 @@ async function addComponent(resources: BuiltObject[], path: string, { folder, wa
 /** It is a file, so nothing is said about folders. */
 class MalformedFile extends BuildError {}
 
-function resourcesOf(text: string, path: string): readonly BuiltObject[] {
+function resourcesOf(text: Uint8Array | string, path: string): readonly BuiltObject[] {
   const doing = `accumulating resources from '${path}'`;
   let documents: readonly JsonValue[];
   try {

@@ -1,4 +1,5 @@
 import { errorCode, errorMessage } from '../../base/errors.ts';
+import { readBytes } from '../objects/read-files.ts';
 import type { Workplace } from '../terminal.ts';
 import { BuildError } from './build-error.ts';
 
@@ -49,20 +50,21 @@ export class Folder {
     return Promise.resolve(this.#terminal.listDirectory?.(this.path)).then((names) => names ?? []);
   }
 
-  /** The text of a file. Throws BuildError. */
-  async read(path: string): Promise<string> {
+  /** Returns the content of a file. Throws BuildError. */
+  async read(path: string): Promise<Uint8Array> {
     if (/^https?:\/\//.test(path))
-      return this.#terminal.readFile(path).catch((err: unknown) => {
+      return readBytes(this.#terminal, path).catch((err: unknown) => {
         throw new BuildError(errorMessage(err));
       });
     const absolute = cleaned(path.startsWith('/') ? path : `${this.path}/${path}`);
     if ((await this.#terminal.listDirectory?.(absolute)) !== undefined)
       throw new BuildError(`'${absolute}' must resolve to a file`);
-    const text = await readOrExplain(this.#terminal, absolute, absolute);
-    if (!isWithin(absolute, this.path))
-      throw new BuildError(`security; file '${absolute}' is not in or below '${this.path}'`);
-    if (text.includes('\uFFFD')) throw new BuildError(`'${path}' is not text, and this kubectl reads text only`);
-    return text;
+    const bytes = await readOrExplain(this.#terminal, absolute, absolute);
+    // A link must not bring another file of the user into the output.
+    const { realPath = (given: string) => Promise.resolve(given) } = this.#terminal;
+    const [target, root] = [await realPath(absolute), await realPath(this.path)];
+    if (!isWithin(target, root)) throw new BuildError(`security; file '${absolute}' is not in or below '${this.path}'`);
+    return bytes;
   }
 }
 
@@ -81,8 +83,8 @@ async function confirm(terminal: Workplace, absolute: string, shown: string): Pr
   throw new BuildError(`${doing}: '${shown}': file is not directory`);
 }
 
-async function readOrExplain(terminal: Workplace, absolute: string, shown: string): Promise<string> {
-  return terminal.readFile(absolute).catch((err: unknown) => {
+async function readOrExplain(terminal: Workplace, absolute: string, shown: string): Promise<Uint8Array> {
+  return readBytes(terminal, absolute).catch((err: unknown) => {
     if (errorCode(err) !== 'ENOENT') throw new BuildError(errorMessage(err));
     throw new BuildError(`evalsymlink failure on '${shown}' : lstat ${absolute}: no such file or directory`);
   });

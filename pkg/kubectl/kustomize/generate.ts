@@ -1,14 +1,14 @@
 import { readEnvLines } from '../objects/env-lines.ts';
 import type { JsonObject, JsonValue } from '../../base/json.ts';
-import { jsonText, markupSafe } from '../../base/json-text.ts';
-import { toBase64 } from '../base64.ts';
+import { jsonText } from '../../base/json-text.ts';
+import { toBase64, utf8Text } from '../base64.ts';
 import { sorted } from '../output/json-path-template.ts';
 import { BuildError, during } from './build-error.ts';
 import type { Folder } from './folder.ts';
 import type { GeneratorRule, GeneratorOptions, Kustomization } from './kustomization.ts';
 import { idText, BuiltObject, sameId } from './resource.ts';
 
-type Pair = readonly [key: string, value: string];
+type Pair = readonly [key: string, value: Uint8Array | string];
 
 /** Adds the ConfigMaps and Secrets that a kustomization describes, or merges them into those that are there. */
 export async function generate(resources: BuiltObject[], kustomization: Kustomization, folder: Folder): Promise<void> {
@@ -40,11 +40,14 @@ async function resourceOf(
 ): Promise<BuiltObject> {
   const { name = '', namespace = '', type = 'Opaque' } = generator;
   if (name === '') throw new BuildError('a configmap must have a name');
-  const data = new Map<string, string>();
+  const [data, binary] = [new Map<string, string>(), new Map<string, string>()];
   for (const [key, value] of await during('loading KV pairs', () => pairsOf(generator, folder))) {
     if (!/^[-._a-zA-Z0-9]+$/.test(key)) throw new BuildError(`${JSON.stringify(key)} is not a valid key name`);
-    if (data.has(key)) throw new BuildError(`configmap ${name} illegally repeats the key \`${key}\``);
-    data.set(key, kind === 'Secret' ? wrappedBase64(value) : value);
+    if (data.has(key) || binary.has(key))
+      throw new BuildError(`configmap ${name} illegally repeats the key \`${key}\``);
+    const text = kind === 'Secret' ? wrappedBase64(value) : typeof value === 'string' ? value : utf8Text(value);
+    if (text === undefined) binary.set(key, wrappedBase64(value));
+    else data.set(key, text);
   }
   const { labels = {}, annotations = {}, immutable, disableNameSuffixHash } = options;
   const resource = new BuiltObject({
@@ -58,6 +61,7 @@ async function resourceOf(
     },
     ...(kind === 'Secret' && { type }),
     ...(data.size > 0 && { data: Object.fromEntries(data) }),
+    ...(binary.size > 0 && { binaryData: Object.fromEntries(binary) }),
     ...(immutable === true && { immutable }),
   });
   resource.needsHash = disableNameSuffixHash !== true;
@@ -65,7 +69,7 @@ async function resourceOf(
 }
 
 /** Upstream breaks long values into lines, and the hash of the name counts the breaks. */
-function wrappedBase64(value: string): string {
+function wrappedBase64(value: Uint8Array | string): string {
   const text = toBase64(value);
   return text.length < 70 ? text : text.replace(/.{1,70}/g, '$&\n');
 }
@@ -76,7 +80,8 @@ async function pairsOf(generator: GeneratorRule, folder: Folder): Promise<readon
   const listed = (sources: readonly string[]): string => `[${sources.join(' ')}]`;
   const all = env === '' ? envs : [...envs, env];
   await during(`env source files: ${listed(all)}`, async () => {
-    for (const file of all) pairs.push(...readEnvLines(await folder.read(file), (message) => new BuildError(message)));
+    for (const file of all)
+      pairs.push(...readEnvLines(await folder.read(file), { file, reject: (message) => new BuildError(message) }));
   });
   await during(`literal sources ${listed(literals)}`, async () => {
     for (const literal of literals) {
@@ -115,12 +120,12 @@ function put(resources: BuiltObject[], made: BuiltObject, behavior: string): voi
     throw new BuildError(
       `id ${idText(made.id)} exists; can not use behavior: '${behavior === '' ? 'unspecified' : behavior}', behavior must be merge or replace`,
     );
-  const { data } = old.object;
-  if (behavior === 'merge' && data !== undefined)
-    made.object = {
-      ...made.object,
-      data: { ...(data as JsonObject), ...(made.object['data'] as JsonObject | undefined) },
-    };
+  for (const field of ['data', 'binaryData'])
+    if (behavior === 'merge' && old.object[field] !== undefined)
+      made.object = {
+        ...made.object,
+        [field]: { ...(old.object[field] as JsonObject), ...(made.object[field] as JsonObject | undefined) },
+      };
   const { name, namespace } = old.id;
   const labels = { ...old.texts('labels'), ...made.texts('labels') };
   const annotations = { ...old.texts('annotations'), ...made.texts('annotations') };
@@ -150,7 +155,11 @@ export async function contentHash({ kind, type, ...rest }: JsonObject): Promise<
     [data]: rest[data] ?? '',
     ...(rest[more] !== undefined && { [more]: rest[more] }),
   };
-  const bytes = new TextEncoder().encode(markupSafe(jsonText(sorted(counted))));
+  return nameHash(jsonText(sorted(counted)));
+}
+
+export async function nameHash(text: string): Promise<string> {
+  const bytes = new TextEncoder().encode(text);
   const digest = new Uint8Array(await crypto.subtle.digest('SHA-256', bytes));
   const hex = Array.from(digest, (byte) => byte.toString(16).padStart(2, '0')).join('');
   return Array.from(hex.slice(0, 10), (digit) => replacedDigits[digit] ?? digit).join('');

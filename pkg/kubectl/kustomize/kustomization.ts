@@ -170,7 +170,7 @@ export async function readKustomization(folder: Folder, warn: (line: string) => 
   return { ...found, kind };
 }
 
-function documentOf(text: string): JsonObject {
+function documentOf(text: Uint8Array | string): JsonObject {
   try {
     const [document = {}] = yamlDocuments(text, 'kustomization');
     if (isJsonObject(document)) return document;

@@ -64,7 +64,7 @@ async function apply(resources: BuiltObject[], patch: PatchRule, folder: Folder)
       merge(resources, resource, each, patch.options);
 }
 
-function documentsOf(text: string, source: string): readonly JsonValue[] {
+function documentsOf(text: Uint8Array | string, source: string): readonly JsonValue[] {
   try {
     return yamlDocuments(text, 'patch');
   } catch (err) {

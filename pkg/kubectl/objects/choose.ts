@@ -1,8 +1,11 @@
+import { type Requirement, SelectorError } from '../../api/selectors/label-selector.ts';
+import { parseLabelSelector } from '../../api/selectors/parse-label-selector.ts';
+import { validationOf } from '../changes/write-requests.ts';
 import type { Call } from '../command.ts';
 import { Failure } from '../failure.ts';
 import type { Kind } from '../server/kind.ts';
 import type { Query } from '../server/server.ts';
-import { type KnownManifest, locate, readManifests } from './manifests.ts';
+import { type ManifestOptions, type Manifests, readManifests } from './manifests.ts';
 
 export interface NamedPlace {
   readonly kind: Kind;
@@ -12,7 +15,7 @@ export interface NamedPlace {
 
 /** Which objects a command line means. */
 export type ObjectChoice =
-  | { readonly by: 'file'; readonly manifests: readonly KnownManifest[] }
+  | ({ readonly by: 'file'; readonly selector: readonly Requirement[] } & Manifests)
   | { readonly by: 'name'; readonly places: readonly NamedPlace[] }
   | {
       readonly by: 'list';
@@ -21,12 +24,15 @@ export type ObjectChoice =
       readonly query: Query;
     };
 
-export interface ChoiceOptions {
+export interface ChoiceOptions extends ManifestOptions {
   /** Words that name objects; by default all of the command. */
   readonly args?: readonly string[];
   /** Whether a kind alone means all its objects, as for `get`. */
   readonly kindMeansAll?: boolean;
   readonly allNamespaces?: boolean;
+  /** Whether --selector and --all choose objects; by default they do. */
+  readonly selects?: boolean;
+  readonly subresource?: string | undefined;
 }
 
 const nothingNamed = `error: You must provide one or more resources by argument or filename.
@@ -36,17 +42,33 @@ Example resource specifications include:
    '<resource> <name>'
    '<resource>'`;
 
+const nothingLocal = `error: you must specify resources by --filename when --local is set.
+Example resource specifications include:
+   '-f rsrc.yaml'
+   '--filename=rsrc.json'`;
+
+/** The rules for `rejectIf` of commands that have --all. */
+export function allWithSelector({ flags }: Call): readonly (readonly [boolean, string])[] {
+  return ['selector', 'field-selector'].map((name) => [
+    flags.on('all') && flags.has(name),
+    `cannot set --all and --${name} at the same time`,
+  ]);
+}
+
 /** Throws Failure, in upstream's words, for words that do not name objects. */
 export async function chooseObjects(call: Call, options: ChoiceOptions = {}): Promise<ObjectChoice> {
   const { flags } = call;
   const args = multiplied(options.args ?? flags.args);
   const pairs = pairsOf(args);
-  const [selector, fieldSelector] = [flags.text('selector', '').trim(), flags.text('field-selector', '').trim()];
+  const selector = options.selects === false ? '' : flags.text('selector', '').trim();
+  const fieldSelector = flags.text('field-selector', '').trim();
   const all = flags.on('all');
-  if (all && (selector !== '' || fieldSelector !== ''))
-    throw new Failure("error: setting 'all' parameter but found a non empty selector. ");
-  if (flags.has('filename') || flags.has('kustomize')) return byFile(call, args, pairs);
-  const selects = all || selector !== '' || fieldSelector !== '';
+  if (flags.on('local') && args.length > 0) throw new Failure(nothingLocal);
+  if (flags.hasFiles) return byFile(call, args, pairs, selector, options);
+  const selects =
+    (all && (call.command === 'delete' || (pairs === undefined && args.length === 1))) ||
+    selector !== '' ||
+    fieldSelector !== '';
   if (selects || (options.kindMeansAll === true && pairs === undefined && args.length === 1))
     return byList(call, args, pairs, { labelSelector: selector, fieldSelector }, options);
   const namespace = options.allNamespaces === true ? undefined : call.namespace;
@@ -68,16 +90,27 @@ export async function chooseObjects(call: Call, options: ChoiceOptions = {}): Pr
   return { by: 'name', places: kinds.flatMap((kind) => names.map((name) => place(kind, name))) };
 }
 
-async function byFile(call: Call, args: readonly string[], pairs: Pairs | undefined): Promise<ObjectChoice> {
+async function byFile(
+  call: Call,
+  args: readonly string[],
+  pairs: Pairs | undefined,
+  selector: string,
+  options: ManifestOptions,
+): Promise<ObjectChoice> {
+  if (options.validates === true) validationOf(call);
+  const manifests = await readManifests(call, options);
   if (pairs !== undefined)
     throw new Failure('error: resource/name arguments cannot be provided when a path is specified');
   if (args.length > 0)
     throw new Failure(
       'error: when paths, URLs, or stdin is provided as input, you may not specify resource arguments as well',
     );
-  const manifests: KnownManifest[] = [];
-  for (const manifest of await readManifests(call)) manifests.push(await locate(manifest, call));
-  return { by: 'file', manifests };
+  try {
+    return { by: 'file', ...manifests, selector: parseLabelSelector(selector) };
+  } catch (err) {
+    if (!(err instanceof SelectorError)) throw err;
+    throw new Failure(`error: the provided selector ${JSON.stringify(selector)} is not valid: ${err.message}`);
+  }
 }
 
 async function byList(
@@ -85,12 +118,14 @@ async function byList(
   args: readonly string[],
   pairs: Pairs | undefined,
   query: Query,
-  { allNamespaces }: ChoiceOptions,
+  { allNamespaces, subresource }: ChoiceOptions,
 ): Promise<ObjectChoice> {
   if (pairs !== undefined)
     throw new Failure('error: selectors and the all flag cannot be used when passing resource/name arguments');
   if (args.length > 1) throw new Failure('error: name cannot be provided when a selector is specified');
   if (args[0] === undefined) throw new Failure('error: at least one resource must be specified to use a selector');
+  if (subresource !== undefined)
+    throw new Failure('error: subresource cannot be used when bulk resources are specified');
   const kinds = await kindsNamed(call, args[0]);
   return { by: 'list', kinds, namespace: allNamespaces === true ? undefined : call.namespace, query };
 }

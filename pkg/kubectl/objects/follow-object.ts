@@ -1,3 +1,4 @@
+import { readJson } from '../../api/decode/json-text.ts';
 import { splitLines } from '../../client/watch-stream.ts';
 import { StatusError } from '../failure.ts';
 import type { KubeList, KubeObject } from '../server/object.ts';
@@ -23,7 +24,7 @@ export async function* followObject(
     const resourceVersion = list.metadata?.resourceVersion;
     const response = await server.open('GET', path, { query: { ...query, watch: true, resourceVersion }, signal });
     for await (const line of splitLines(response.body)) {
-      const event = JSON.parse(line) as { readonly type: string; readonly object: KubeObject };
+      const event = readJson(line) as unknown as { readonly type: string; readonly object: KubeObject };
       if (event.type === 'ERROR') {
         const refusal = new StatusError(event.object as unknown as StatusError['status']);
         // The server has forgotten that state: list again.

@@ -1,75 +1,178 @@
-import { isJsonObject, type JsonValue } from '../../base/json.ts';
+import { orderFields } from '../../api/codec/canonical.ts';
+import { typeNameOf } from '../../api/codec/find-type.ts';
+import { decodeTyped } from '../../api/decode/decode.ts';
+import { DecodeError } from '../../api/decode/errors.ts';
+import { parsedValue } from '../../api/decode/json-text.ts';
+import { splitApiVersion } from '../../api/meta/accessors.ts';
+import { YamlError } from '../../api/yaml/errors.ts';
+import { readYamlDocuments } from '../../api/yaml/read-yaml.ts';
+import { isJsonObject, type JsonObject, type JsonValue, jsonObjects } from '../../base/json.ts';
+import { jsonText } from '../../base/json-text.ts';
+import { validationOf } from '../changes/write-requests.ts';
 import type { Call } from '../command.ts';
 import { Failure } from '../failure.ts';
+import { sorted } from '../output/json-path-template.ts';
 import type { Kind } from '../server/kind.ts';
-import { fromJson, type KubeObject } from '../server/object.ts';
-import { readFiles } from './read-files.ts';
-import { yamlDocuments } from './yaml-documents.ts';
+import { asJson, fromJson, type KubeObject, objectName } from '../server/object.ts';
+import { type InputFile, readFiles } from './read-files.ts';
 
-/** An object of a file. With --local there is no server to ask for its kind. */
+/** An object of a file, and where it belongs on the server. */
 export interface Manifest {
   readonly file: string;
   readonly object: KubeObject;
-}
-export interface KnownManifest extends Manifest {
   readonly kind: Kind;
   readonly namespace: string | undefined;
+  readonly name: string;
 }
 
-/** The objects of all files, those of lists one by one. */
-export async function readManifests(call: Call): Promise<readonly Manifest[]> {
-  const files = await readFiles(call);
-  return files.flatMap(({ path, text }) =>
-    yamlDocuments(text, path)
-      .flatMap(itemsOf)
-      .map((value) => ({ file: path, object: checked(value, path) })),
+export interface ManifestOptions {
+  /** Whether the command has --validate. */
+  readonly validates?: boolean;
+  /** Whether the command works only on built-in kinds. */
+  readonly typed?: boolean;
+}
+
+/** Returns the object in the form of upstream's Go type, without defaults, or undefined for a custom resource. */
+export function typedObject(object: KubeObject): KubeObject | undefined {
+  const { group, version } = splitApiVersion(object.apiVersion);
+  const typeName = typeNameOf(group, version, object.kind);
+  if (object.kind === 'List') return object;
+  return typeName === undefined ? undefined : fromJson(orderFields(typeName, asJson(object)));
+}
+
+/** Throws DecodeError for a field of a built-in kind that has the wrong type. */
+function checkTypes(object: KubeObject): void {
+  const { group, version } = splitApiVersion(object.apiVersion);
+  const typeName = typeNameOf(group, version, object.kind);
+  if (typeName !== undefined) decodeTyped(typeName, parsedValue(sorted(asJson(object))));
+}
+
+export function notRegistered({ kind, apiVersion }: Pick<KubeObject, 'kind' | 'apiVersion'>): string {
+  return `no kind "${kind}" is registered for version "${apiVersion}" in scheme "pkg/scheme/scheme.go:28"`;
+}
+
+function validate(document: JsonValue, file: string): void {
+  const problems = isJsonObject(document)
+    ? ['apiVersion', 'kind'].flatMap((field) => {
+        const value = document[field] ?? null;
+        return typeof value === 'string' ? [] : [value === null ? `${field} not set` : `${field} isn't string type`];
+      })
+    : ['invalid object to validate'];
+  if (problems.length === 0) return;
+  const listed = problems.length === 1 ? problems.join() : `[${problems.join(', ')}]`;
+  throw new Failure(
+    `error: error validating ${JSON.stringify(file)}: error validating data: ${listed}; if you choose to ignore these errors, turn validation off with --validate=false`,
   );
 }
 
-function itemsOf(value: JsonValue): readonly JsonValue[] {
-  if (!isJsonObject(value)) return [value];
-  const { kind, items } = value;
-  return typeof kind === 'string' && kind.endsWith('List') && Array.isArray(items)
-    ? (items as readonly JsonValue[]).flatMap(itemsOf)
-    : [value];
+/** Returns the objects of a document. The items of a typed list take their kind from the list. */
+function objectsOf(document: JsonObject): readonly KubeObject[] {
+  const { kind, apiVersion, items } = document;
+  if (!Array.isArray(items) && items !== null)
+    return [fromJson(isJsonObject(document['metadata']) ? document : { ...document, metadata: {} })];
+  const type = { apiVersion, kind: String(kind).replace(/List$/, '') };
+  return jsonObjects(items).flatMap((item) =>
+    objectsOf((item['kind'] ?? item['apiVersion']) === undefined ? { ...item, ...type } : item),
+  );
 }
 
-/** Refuses what no server could take, in the words of upstream's client. */
-function checked(value: JsonValue, file: string): KubeObject {
-  const source = JSON.stringify(file === '-' ? 'STDIN' : file);
-  if (!isJsonObject(value))
-    throw new Failure(
-      `error: error validating ${source}: error validating data: invalid object to validate; if you choose to ignore these errors, turn validation off with --validate=false`,
-    );
-  const missing = (['apiVersion', 'kind'] as const)
-    .filter((field) => (value[field] ?? '') === '')
-    .map((field) => `${field} not set`);
-  if (missing.length > 0)
-    throw new Failure(
-      `error: error validating ${source}: error validating data: ${missing.length === 1 ? missing[0] : `[${missing.join(', ')}]`}; if you choose to ignore these errors, turn validation off with --validate=false`,
-    );
-  const { metadata } = value;
-  if (metadata !== undefined && metadata !== null && !isJsonObject(metadata))
-    throw new Failure(
-      `error: unable to decode ${source}: json: cannot unmarshal ${typeof metadata} into Go struct field metadataOnlyObject.metadata of type v1.ObjectMeta`,
-    );
-  return fromJson(metadata === undefined || metadata === null ? { ...value, metadata: {} } : value);
+/** Throws DecodeError for a document that is not an object with a kind and valid metadata. */
+function decode(document: JsonValue, { typed }: ManifestOptions): readonly KubeObject[] {
+  if (!isJsonObject(document)) {
+    const type = Array.isArray(document) ? 'array' : typeof document === 'boolean' ? 'bool' : typeof document;
+    throw new DecodeError('type', `json: cannot unmarshal ${type} into Go value of type unstructured.detector`);
+  }
+  if (typeof document['kind'] !== 'string' || document['kind'] === '')
+    throw new DecodeError('value', `Object 'Kind' is missing in '${jsonText(sorted(document))}'`);
+  if (document['items'] === undefined)
+    decodeTyped(typeNameOf('', 'v1', 'Namespace') ?? '', parsedValue({ metadata: sorted(document['metadata']) }));
+  return objectsOf(document).map((given) => {
+    const object = {
+      ...given,
+      apiVersion: (given.apiVersion as unknown) === undefined ? '' : String(given.apiVersion),
+    };
+    if (typed === true) checkTypes(object);
+    const converted = typed === true ? typedObject(object) : object;
+    if (converted === undefined) throw new DecodeError('value', notRegistered(object));
+    return converted;
+  });
 }
 
-/** Finds kind and namespace of a file's object. Throws Failure when the server has no such kind. */
-export async function locate({ object, file }: Manifest, { server, flags, namespace }: Call): Promise<KnownManifest> {
-  const { metadata, apiVersion, kind: name } = object;
-  const kind = await server.kindOf(object);
+/** With --local there is no server to ask for the kind. */
+function localKind({ apiVersion, kind, metadata }: KubeObject): Kind {
+  const names = { plural: kind.toLowerCase(), singular: kind.toLowerCase(), shortNames: [], categories: [] };
+  return {
+    ...splitApiVersion(apiVersion),
+    kind,
+    ...names,
+    namespaced: (metadata.namespace ?? '') !== '',
+    verbs: [],
+    subresources: [],
+  };
+}
+
+async function locate(
+  { server, flags, namespace }: Call,
+  object: KubeObject,
+  file: string,
+): Promise<Manifest | Failure> {
+  const { namespace: given, ...metadata } = object.metadata;
+  const [name, own] = [objectName(object), given ?? ''];
+  const kind = flags.on('local') ? localKind(object) : await server.kindOf(object);
   if (kind === undefined)
-    throw new Failure(
-      `error: resource mapping not found for name: ${JSON.stringify(metadata.name ?? '')} namespace: ${JSON.stringify(metadata.namespace ?? '')} from ${JSON.stringify(file === '-' ? 'STDIN' : file)}: no matches for kind ${JSON.stringify(name)} in version ${JSON.stringify(apiVersion)}\nensure CRDs are installed first`,
+    return new Failure(
+      `error: resource mapping not found for name: ${JSON.stringify(name)} namespace: ${JSON.stringify(own)} from ${JSON.stringify(file)}: no matches for kind ${JSON.stringify(object.kind)} in version ${JSON.stringify(object.apiVersion)}\nensure CRDs are installed first`,
     );
-  const own = metadata.namespace ?? '';
-  if (!kind.namespaced) return { file, object, kind, namespace: undefined };
-  if (flags.has('namespace') && own !== '' && own !== namespace)
-    throw new Failure(
-      `error: the namespace from the provided object ${JSON.stringify(own)} does not match the namespace ${JSON.stringify(namespace)}. You must pass '--namespace=${own}' to perform this operation.`,
+  if (!kind.namespaced) return { file, kind, name, namespace: undefined, object: { ...object, metadata } };
+  if (own === '' && flags.on('all-namespaces'))
+    return new Failure(
+      `error: no namespace set on resource ${kind.group}/${kind.version}, Resource=${kind.plural} "${name}"`,
     );
-  if (own !== '') return { file, object, kind, namespace: own };
-  return { file, kind, namespace, object: { ...object, metadata: { ...metadata, namespace } } };
+  const place = own === '' ? namespace : own;
+  return { file, kind, name, namespace: place, object: { ...object, metadata: { ...metadata, namespace: place } } };
+}
+
+/** Yields the objects of a file. After a syntax or validation error, the rest of the file is skipped. */
+async function* manifestsOf(
+  call: Call,
+  { path, content }: InputFile,
+  options: ManifestOptions,
+): AsyncGenerator<Manifest | Failure> {
+  const validates = options.validates === true && validationOf(call) !== 'Ignore';
+  let hasWarned = false;
+  const onInvalidText = ({ message }: YamlError): void => {
+    if (!hasWarned) call.terminal.err(`Warning: ${path}: ${message}. Invalid bytes were replaced with U+FFFD.\n`);
+    hasWarned = true;
+  };
+  try {
+    for (const document of readYamlDocuments(content, { onInvalidText })) {
+      if (validates) validate(document, path);
+      try {
+        for (const object of decode(document, options)) yield await locate(call, object, path);
+      } catch (err) {
+        if (!(err instanceof DecodeError)) throw err;
+        const reason = err.message.replace('field Namespace.', 'field metadataOnlyObject.');
+        yield new Failure(`error: unable to decode ${JSON.stringify(path)}: ${reason}`);
+      }
+    }
+  } catch (err) {
+    if (err instanceof YamlError) yield new Failure(`error: error parsing ${path}: ${err.kubectlMessage}`);
+    else if (err instanceof Failure && err.message.startsWith('error: error validating ')) yield err;
+    else throw err;
+  }
+}
+
+export interface Manifests {
+  /** The objects of all files, each at its turn, and the errors among them. */
+  readonly entries: AsyncIterable<Manifest | Failure>;
+  readonly isSingle: boolean;
+}
+
+/** Reads what -f or -k names. Throws Failure if a file is missing. */
+export async function readManifests(call: Call, options: ManifestOptions): Promise<Manifests> {
+  const { files, isSingle } = await readFiles(call);
+  async function* entries(): AsyncGenerator<Manifest | Failure> {
+    for (const file of files) yield* manifestsOf(call, file, options);
+  }
+  return { entries: entries(), isSingle };
 }

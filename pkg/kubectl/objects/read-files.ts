@@ -1,56 +1,120 @@
 import { errorCode, errorMessage } from '../../base/errors.ts';
 import type { Call } from '../command.ts';
-import { Failure } from '../failure.ts';
+import { Failure, rejectIf, throwAll } from '../failure.ts';
 import type { Workplace } from '../terminal.ts';
+import { expandPattern } from './file-pattern.ts';
 
-export interface TextFile {
+export interface InputFile {
+  /** The name in messages. */
   readonly path: string;
-  readonly text: string;
+  readonly content: Uint8Array | string;
+}
+
+export interface InputFiles {
+  readonly files: readonly InputFile[];
+  /** Whether the user has named exactly one file, and not a stream or several files of a directory. */
+  readonly isSingle: boolean;
 }
 
 const quoted = (path: string): string => JSON.stringify(path);
 
-/** The text of one file. Throws Failure when there is none. */
-export async function readNamedFile(terminal: Workplace, path: string): Promise<string> {
-  return terminal.readFile(path).catch((err: unknown) => {
+export async function readBytes(terminal: Workplace, path: string): Promise<Uint8Array> {
+  return terminal.readBytes?.(path) ?? new TextEncoder().encode(await terminal.readFile(path));
+}
+
+/** Returns the reason of a file error in Go's words. */
+export function fileErrorReason(err: unknown): string {
+  const reasons: Readonly<Record<string, string>> = {
+    ENOENT: 'no such file or directory',
+    EISDIR: 'is a directory',
+    ENOTDIR: 'not a directory',
+    EACCES: 'permission denied',
+  };
+  return reasons[errorCode(err) ?? ''] ?? errorMessage(err);
+}
+
+/** Returns a function that throws a file error as Go's os.ReadFile reports it, after `prefix`. */
+export function failedRead(prefix: string, path: string): (err: unknown) => never {
+  return (err) => {
     if (err instanceof Failure) throw err;
     throw new Failure(
-      errorCode(err) === 'ENOENT'
-        ? `error: the path ${quoted(path)} does not exist`
-        : `error: the path ${quoted(path)} cannot be accessed: ${errorMessage(err)}`,
+      `error: ${prefix}${errorCode(err) === 'EISDIR' ? 'read' : 'open'} ${path}: ${fileErrorReason(err)}`,
     );
-  });
+  };
 }
 
-/** The files that --filename names: one, a directory's, or standard input. */
-export async function readFiles({ flags, terminal }: Call): Promise<readonly TextFile[]> {
-  const kustomization = flags.text('kustomize', '');
-  if (kustomization !== '') {
-    if (flags.has('filename')) throw new Failure('error: only one of -f or -k can be specified');
-    if (flags.on('recursive')) throw new Failure("error: the -k flag can't be used with -f or -R");
-    const { buildKustomization } = await import('../kustomize/build.ts');
-    return [{ path: kustomization, text: await buildKustomization(kustomization, terminal) }];
-  }
-  const files: TextFile[] = [];
-  for (const path of flags.all('filename')) {
-    const below = path === '-' ? undefined : await directory(terminal, path, flags.on('recursive'));
-    if (below?.length === 0)
-      throw new Failure(`error: error reading [${path}]: recognized file extensions are [.json .yaml .yml]`);
-    for (const each of below ?? [path]) files.push({ path: each, text: await readNamedFile(terminal, each) });
-  }
-  return files;
-}
-
-/** Paths of manifests below a directory; undefined when the path is none. */
-async function directory(terminal: Workplace, path: string, deep: boolean): Promise<readonly string[] | undefined> {
+/** Returns the manifests below a directory, or undefined if the path is not one. */
+async function manifestsIn(terminal: Workplace, path: string, deep: boolean): Promise<readonly string[] | undefined> {
   const names = await terminal.listDirectory?.(path);
   if (names === undefined) return undefined;
   const found: string[] = [];
   for (const name of names) {
-    const place = `${path.replace(/\/$/, '')}/${name}`;
-    const below = await directory(terminal, place, deep);
-    if (below !== undefined) found.push(...(deep ? below : []));
-    else if (/\.(json|yaml|yml)$/.test(name)) found.push(place);
+    const place = `${path.replace(/\/+$/, '')}/${name}`.replace(/^(\.\/)+/, '');
+    // Links to directories are not followed: they may form a loop.
+    const isDirectory = (await terminal.listDirectory?.(place)) !== undefined;
+    if (!isDirectory && /\.(json|yaml|yml)$/.test(name)) found.push(place);
+    else if (isDirectory && deep && (await terminal.isLink?.(place)) !== true)
+      found.push(...((await manifestsIn(terminal, place, deep)) ?? []));
   }
   return found;
+}
+
+/** Reads a file or the manifests of a directory. Returns undefined if the path does not exist. */
+async function readPath(terminal: Workplace, path: string, deep: boolean): Promise<readonly InputFile[] | undefined> {
+  const below = path === '-' ? undefined : await manifestsIn(terminal, path, deep);
+  const files: InputFile[] = [];
+  for (const each of below ?? [path])
+    try {
+      files.push({ path: each === '-' ? 'STDIN' : each, content: await readBytes(terminal, each) });
+    } catch (err) {
+      if (below === undefined && errorCode(err) === 'ENOENT') return undefined;
+      failedRead('', each)(err);
+    }
+  return files;
+}
+
+/** Reads the files, directories, patterns and URLs of --filename, or builds --kustomize. */
+export async function readFiles({ flags, terminal }: Call): Promise<InputFiles> {
+  const kustomization = flags.text('kustomize', '');
+  const [paths, deep] = [flags.all('filename'), flags.on('recursive')];
+  if (kustomization !== '') {
+    rejectIf(
+      [paths.length > 0, 'only one of -f or -k can be specified'],
+      [deep, "the -k flag can't be used with -f or -R"],
+    );
+    const { buildKustomization } = await import('../kustomize/build.ts');
+    return {
+      files: [{ path: kustomization, content: await buildKustomization(kustomization, terminal) }],
+      isSingle: true,
+    };
+  }
+  const files: InputFile[] = [];
+  const problems: Failure[] = [];
+  for (const path of paths) {
+    const literal = await readPath(terminal, path, deep);
+    const matches = literal === undefined ? await expandPattern(terminal, path) : [path];
+    files.push(...(literal ?? []));
+    if (literal === undefined)
+      for (const match of matches) files.push(...((await readPath(terminal, match, deep)) ?? []));
+    if (matches.length === 0) problems.push(new Failure(`error: the path ${quoted(path)} does not exist`));
+    else if (files.length + problems.length === 0)
+      problems.push(
+        new Failure(`error: error reading [${matches.join(' ')}]: recognized file extensions are [.json .yaml .yml]`),
+      );
+  }
+  throwAll(problems);
+  return { files, isSingle: files.length === 1 && !paths.includes('-') };
+}
+
+/** Returns the body for --raw: the one file that --filename names. */
+export async function readRawBody({ flags, terminal }: Call): Promise<string> {
+  const [path = '', ...more] = flags.all('filename');
+  rejectIf(
+    [path === '' || more.length > 0, '--raw can only use a single local file or stdin'],
+    [/^https?:\/\//.test(path), '--raw cannot read from a url'],
+    [flags.on('recursive'), '--raw and --recursive are mutually exclusive'],
+    [flags.has('selector'), '--raw and --selector (-l) are mutually exclusive'],
+    [flags.has('output'), '--raw and --output are mutually exclusive'],
+  );
+  return terminal.readFile(path).catch(failedRead('', path));
 }

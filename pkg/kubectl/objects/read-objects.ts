@@ -1,9 +1,11 @@
+import { matchesLabels } from '../../api/selectors/label-selector.ts';
 import type { Call } from '../command.ts';
-import { Failures, StatusError } from '../failure.ts';
-import type { Kind } from '../server/kind.ts';
+import { Failure, Failures, isExpected, StatusError, throwAll } from '../failure.ts';
+import { type Kind, versionOf } from '../server/kind.ts';
 import { type KubeObject, objectName } from '../server/object.ts';
-import type { Query } from '../server/server.ts';
+import { type ObjectPlace, type Query } from '../server/server.ts';
 import { type ObjectChoice, chooseObjects, type ChoiceOptions } from './choose.ts';
+import { notRegistered, typedObject } from './manifests.ts';
 
 /** An object as it is on the server now. */
 export interface FoundObject {
@@ -15,63 +17,146 @@ export interface FoundObject {
   readonly file?: string;
 }
 
-/** Reads what the command line names, and calls `use` for each, also behind one that failed. */
-export async function forEachObject(
+export interface VisitOptions extends ChoiceOptions {
+  /** Whether objects of files are used as they are written. By default they are read from the server. */
+  readonly asWritten?: boolean;
+  /** Whether objects that are named are used without being read. They then have only a type and a name. */
+  readonly byNameOnly?: boolean;
+  /** Whether objects that do not exist are skipped. */
+  readonly ignoresMissing?: boolean;
+  /** Whether the first error ends the command. By default it goes on with the other objects. */
+  readonly stopsAtError?: boolean;
+  /** Reads one object, or the objects of a list, in another form. */
+  readonly read?: (place: ObjectPlace) => Promise<KubeObject>;
+  readonly list?: (place: ObjectPlace, query: Query) => Promise<readonly KubeObject[]>;
+}
+
+export interface CollectedObjects {
+  readonly objects: readonly FoundObject[];
+  /** What went wrong with other objects. */
+  readonly errors: readonly unknown[];
+  /** Whether the command line names one object, and not a list that may have one item. */
+  readonly isSingle: boolean;
+}
+
+export function isNotFound(err: unknown): err is StatusError {
+  return err instanceof StatusError && err.is('NotFound');
+}
+
+export function isSingleChoice(choice: ObjectChoice): boolean {
+  return choice.by === 'file' ? choice.isSingle : choice.by === 'name' && choice.places.length === 1;
+}
+
+function checkNamespace({ flags, namespace: wanted }: Call, { namespace }: FoundObject): void {
+  if (flags.isSet('namespace') && !flags.on('all-namespaces') && namespace !== undefined && namespace !== wanted)
+    throw new Failure(
+      `error: the namespace from the provided object ${JSON.stringify(namespace)} does not match the namespace ${JSON.stringify(wanted)}. You must pass '--namespace=${namespace}' to perform this operation.`,
+    );
+}
+
+/**
+ * Calls `use` for each chosen object. Returns at most one error, in the shape that upstream gives it and prints it in:
+ * the errors of single objects, then those of files and lists as one.
+ */
+export async function visitChoice(
   call: Call,
-  use: (found: FoundObject) => Promise<void>,
-  options: ChoiceOptions & { readonly subresource?: string | undefined } = {},
-): Promise<number> {
-  const choice = await chooseObjects(call, options);
-  const causes: unknown[] = [];
-  let count = 0;
-  const attempt = async (run: () => Promise<void>): Promise<void> => {
+  choice: ObjectChoice,
+  use: (found: FoundObject) => Promise<void> | void,
+  options: VisitOptions = {},
+): Promise<readonly unknown[]> {
+  const { server, flags } = call;
+  const [ofObjects, ofSources]: [unknown[], unknown[]] = [[], []];
+  const attempt = async (errors: unknown[], run: () => Promise<void> | void): Promise<void> => {
     try {
       await run();
     } catch (err) {
-      causes.push(err);
+      if (options.ignoresMissing === true && isNotFound(err)) return;
+      if (options.stopsAtError === true || !isExpected(err)) throw err;
+      errors.push(err);
     }
   };
-  const useOne = (found: FoundObject): Promise<void> => {
-    count++;
-    return attempt(() => use(found));
+  const checked = (object: KubeObject): KubeObject => {
+    const converted = options.typed === true ? typedObject(object) : object;
+    if (converted === undefined) throw new Failure(`error: ${notRegistered(object)}`);
+    return converted;
   };
-  if (choice.by === 'list')
+  const read = options.read ?? (async (place: ObjectPlace) => checked(await server.get(place, options.subresource)));
+  const listAll = async (place: ObjectPlace, query: Query): Promise<readonly KubeObject[]> =>
+    ((await server.list(place, query, flags.int('chunk-size'))).items ?? []).map(checked);
+  if (choice.by === 'name')
+    for (const place of choice.places)
+      await attempt(ofObjects, async () => {
+        const { kind, name } = place;
+        const named = { apiVersion: versionOf(kind), kind: kind.kind, metadata: { name } };
+        await use({ ...place, object: options.byNameOnly === true ? named : await read(place) });
+      });
+  else if (choice.by === 'list')
     for (const kind of choice.kinds)
-      await attempt(async () => {
-        for (const object of await listObjects(call, choice, kind))
-          await useOne({ kind, object, name: objectName(object), namespace: object.metadata.namespace });
+      await attempt(ofSources, async () => {
+        const { namespace, query } = choice;
+        for (const object of await (options.list ?? listAll)({ kind, namespace }, query).catch(saying(kind, query)))
+          await attempt(ofObjects, () =>
+            use({ kind, object, name: objectName(object), namespace: object.metadata.namespace }),
+          );
       });
   else
-    for (const place of placesOf(choice))
-      await attempt(async () => {
-        const object = await call.server.get(place, options.subresource);
-        await useOne({ ...place, object });
+    for await (const entry of choice.entries)
+      await attempt(ofSources, async () => {
+        if (entry instanceof Failure) throw entry;
+        const isLatest = options.asWritten !== true && !flags.on('local');
+        const found = isLatest ? { ...entry, object: await read(entry) } : entry;
+        if (!matchesLabels(choice.selector, found.object.metadata.labels)) return;
+        await attempt(ofObjects, () => {
+          checkNamespace(call, found);
+          return use(found);
+        });
       });
-  if (causes.length > 0) throw causes.length === 1 ? causes[0] : new Failures(causes);
+  const errors = [...ofObjects, ...(ofSources.length > 0 ? [new Failures(ofSources)] : [])];
+  return errors.length > 1 ? [new Failures(errors)] : errors;
+}
+
+/** Calls `use` for each object that the command line names, and returns their number. Throws errors at the end. */
+export async function forEachObject(
+  call: Call,
+  use: (found: FoundObject) => Promise<void> | void,
+  options: VisitOptions = {},
+): Promise<number> {
+  let count = 0;
+  const counted = (found: FoundObject): Promise<void> | void => {
+    count++;
+    return use(found);
+  };
+  throwAll(await visitChoice(call, await chooseObjects(call, options), counted, options));
   return count;
 }
 
-export function placesOf(choice: Exclude<ObjectChoice, { readonly by: 'list' }>): readonly {
-  readonly kind: Kind;
-  readonly namespace: string | undefined;
-  readonly name: string;
-  readonly file?: string;
-}[] {
-  if (choice.by === 'name') return choice.places;
-  return choice.manifests.map(({ kind, namespace, object, file }) => ({
-    kind,
-    namespace,
-    name: objectName(object),
-    file,
-  }));
+/** Reads all objects that the command line names, before anything is done with them. */
+export async function collectObjects(call: Call, options: VisitOptions = {}): Promise<CollectedObjects> {
+  const choice = await chooseObjects(call, options);
+  const objects: FoundObject[] = [];
+  const errors = await visitChoice(call, choice, (found) => void objects.push(found), options);
+  return { objects, errors, isSingle: isSingleChoice(choice) };
 }
 
-async function listObjects(
-  { server }: Call,
-  { namespace, query }: Extract<ObjectChoice, { readonly by: 'list' }>,
-  kind: Kind,
-): Promise<readonly KubeObject[]> {
-  return (await server.list({ kind, namespace }, query).catch(saying(kind, query))).items ?? [];
+/** As `collectObjects`, for commands that do nothing unless every object can be read. */
+export async function allObjects(call: Call, options: VisitOptions = {}): Promise<readonly FoundObject[]> {
+  const { objects, errors } = await collectObjects(call, options);
+  throwAll(errors);
+  return objects;
+}
+
+/** Runs `use` for each item, and returns the errors. */
+export async function errorsOfEach<T>(
+  items: readonly T[],
+  use: (item: T) => Promise<void>,
+): Promise<readonly unknown[]> {
+  const errors: unknown[] = [];
+  for (const item of items)
+    await use(item).catch((err: unknown) => {
+      if (!isExpected(err)) throw err;
+      errors.push(err);
+    });
+  return errors;
 }
 
 /** Names the list that a server refused, as upstream's client does. */

@@ -9,6 +9,6 @@ export function yamlDocuments(content: Uint8Array | string, file: string): reado
     return [...readYamlDocuments(content)];
   } catch (err) {
     if (!(err instanceof YamlError)) throw err;
-    throw new Failure(`error: error parsing ${file === '-' ? 'STDIN' : file}: ${err.kubectlMessage}`);
+    throw new Failure(`error: error parsing ${file}: ${err.kubectlMessage}`);
   }
 }

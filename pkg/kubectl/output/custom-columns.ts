@@ -1,8 +1,9 @@
 import { Failure } from '../failure.ts';
-import { readNamedFile } from '../objects/read-files.ts';
+import { failedRead } from '../objects/read-files.ts';
 import { asJson, type KubeList, type KubeObject } from '../server/object.ts';
 import type { Workplace } from '../terminal.ts';
 import { alignColumns, type ColumnLayout } from './align-columns.ts';
+import { escapeTerminal } from './escape-terminal.ts';
 import { goValue } from './go-values.ts';
 import { type JsonPathTemplate, relaxedPath } from './json-path-template.ts';
 import { PathSyntaxError } from './path-nodes.ts';
@@ -23,7 +24,7 @@ export async function customColumns(
 ): Promise<((object: KubeObject | KubeList) => string) | undefined> {
   const [, format, argument = ''] = /^(custom-columns|custom-columns-file)(?:=([\s\S]*))?$/.exec(output) ?? [];
   if (format === undefined) return undefined;
-  if (argument === '') throw new Failure(`error: ${format} format specified but no custom columns given`);
+  if (argument === '') throw new Failure(`error: custom-columns format specified but no custom columns given`);
   const columns = format === 'custom-columns' ? columnsOf(argument) : columnsOfFile(await template(terminal, argument));
   const layout: ColumnLayout = { widthMin: 6, blanks: 3, remembered: [] };
   let headers = noHeaders ? '' : `${columns.map(({ header }) => header).join('\t')}\n`;
@@ -38,9 +39,7 @@ export async function customColumns(
 }
 
 async function template(terminal: Workplace, file: string): Promise<string> {
-  return readNamedFile(terminal, file).catch(() => {
-    throw new Failure(`error: error reading template ${file}, open ${file}: no such file or directory`);
-  });
+  return terminal.readFile(file).catch(failedRead(`error reading template ${file}, `, file));
 }
 
 function columnsOf(spec: string): readonly Column[] {
@@ -71,5 +70,5 @@ function pathOf(text: string): JsonPathTemplate {
 
 function cell(path: JsonPathTemplate, object: KubeObject): string {
   const values = path.find(asJson(object)).flat();
-  return values.length === 0 ? '<none>' : values.map(goValue).join(',');
+  return values.length === 0 ? '<none>' : escapeTerminal(values.map(goValue).join(','));
 }

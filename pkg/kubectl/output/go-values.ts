@@ -1,4 +1,5 @@
 import { jsonText } from '../../base/json-text.ts';
+import { formatDouble } from '../../cel/value/text.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -6,6 +7,7 @@ type Fields = Readonly<Record<string, unknown>>;
 export function goValue(value: unknown): string {
   if (value === null) return '<nil>';
   if (Array.isArray(value)) return `[${value.map(goValue).join(' ')}]`;
+  if (typeof value === 'number' && !Number.isSafeInteger(value)) return formatDouble(value);
   if (typeof value !== 'object') return String(value);
   const members = Object.keys(value as Fields).sort();
   return `map[${members.map((key) => `${key}:${goValue((value as Fields)[key])}`).join(' ')}]`;

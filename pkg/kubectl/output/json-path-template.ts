@@ -1,4 +1,4 @@
-import { isJsonObject, type JsonValue } from '../../base/json.ts';
+import { isJsonNumber, isJsonObject, type JsonValue } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { parseTemplate, type PathNode, PathSyntaxError } from './path-nodes.ts';
 
@@ -14,8 +14,10 @@ export type Results = readonly (readonly JsonValue[])[];
 /** `{range .items[*]}{.metadata.name}{"\n"}{end}`, as kubectl's -o jsonpath takes it. A missing field gives nothing. */
 export class JsonPathTemplate {
   readonly #actions: readonly (readonly PathNode[])[];
+  readonly #allowsMissing: boolean;
   /** Throws PathSyntaxError. */
-  constructor(text: string) {
+  constructor(text: string, { allowsMissing = true } = {}) {
+    this.#allowsMissing = allowsMissing;
     this.#actions = parseTemplate(text);
   }
 
@@ -42,12 +44,12 @@ export class JsonPathTemplate {
         return at;
       }
       if (first?.kind === 'range') {
-        const items = value === undefined ? [] : walk([value], path);
+        const items = value === undefined ? [] : walk([value], path, this.#allowsMissing);
         let end = this.#actions.length;
         if (items.length === 0) end = this.#run(at + 1, undefined, [], depth + 1);
         for (const item of items) end = this.#run(at + 1, item, found, depth + 1);
         at = end;
-      } else if (value !== undefined) found.push(walk([value], this.#actions[at] ?? []));
+      } else if (value !== undefined) found.push(walk([value], this.#actions[at] ?? [], this.#allowsMissing));
     }
     return this.#actions.length;
   }
@@ -69,8 +71,13 @@ export function sorted(value: JsonValue | undefined): JsonValue | undefined {
   );
 }
 
-function walk(values: readonly JsonValue[], path: readonly PathNode[]): readonly JsonValue[] {
-  return path.reduce((found, node) => step(found, node), values);
+function walk(values: readonly JsonValue[], path: readonly PathNode[], allowsMissing = true): readonly JsonValue[] {
+  return path.reduce((found, node) => {
+    const next = step(found, node);
+    if (!allowsMissing && node.kind === 'field' && found.length > 0 && next.length === 0)
+      throw new PathError(`${node.name} is not found`);
+    return next;
+  }, values);
 }
 
 function step(values: readonly JsonValue[], node: PathNode): readonly JsonValue[] {
@@ -147,7 +154,7 @@ function passes(item: JsonValue, { left, operator, right }: Extract<PathNode, { 
   const [a] = lefts;
   const [b] = rights;
   if (a === undefined || b === undefined) return false;
-  if (a === null || b === null || typeof a !== typeof b) {
+  if (a === null || b === null || (typeof a !== typeof b && !(isJsonNumber(a) && isJsonNumber(b)))) {
     if (operator === '!=' || operator === '==') throw new PathError('incompatible types for comparison');
     return false;
   }

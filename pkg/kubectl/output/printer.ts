@@ -4,7 +4,7 @@ import { yamlText } from '../../api/yaml/yaml-text.ts';
 import { Failure } from '../failure.ts';
 import type { Flags } from '../flags/flags.ts';
 import { asJson, type KubeList, type KubeObject } from '../server/object.ts';
-import { readNamedFile } from '../objects/read-files.ts';
+import { failedRead } from '../objects/read-files.ts';
 import type { Workplace } from '../terminal.ts';
 import { goSyntax } from './go-values.ts';
 import { JsonPathTemplate, PathError, sorted } from './json-path-template.ts';
@@ -31,7 +31,7 @@ export const formats: readonly string[] = [
 export interface PrinterOptions {
   /** For the message about a format that is none of them. */
   readonly allowed?: readonly string[];
-  /** Whether JSON has the fields as they stand, and not sorted. */
+  /** Whether JSON has the fields as they stand, as for upstream's Go types, and not sorted. */
   readonly keepsOrder?: boolean;
 }
 
@@ -44,18 +44,22 @@ export async function printerOf(
   const output = flags.text('output') ?? (flags.has('template') ? 'go-template' : '');
   if (output === '') return undefined;
   const clean = flags.on('show-managed-fields') ? (object: JsonObject) => object : withoutManagedFields;
-  const [format = '', ...rest] = output.split('=');
-  const argument = rest.length > 0 ? rest.join('=') : flags.text('template', '');
+  const [word = '', ...rest] = output.split('=');
+  const isPlain = /^(json|kyaml|yaml|name)$/i.test(word);
+  const format = isPlain ? output.toLowerCase() : word;
+  const argument = flags.text('template') ?? rest.join('=');
+  const ordered = (object: KubeObject | KubeList): JsonValue | undefined =>
+    keepsOrder ? clean(asJson(object)) : sorted(clean(asJson(object)));
   if (templates.includes(format)) {
     const { templatePrinter } = await import('./template-printer.ts');
-    return templatePrinter({ text: argument, isFile: format.endsWith('file') }, flags, terminal, clean);
+    return templatePrinter({ text: argument, isFile: format.endsWith('file') }, flags, terminal);
   }
   switch (format) {
     case 'json':
-      return (object) => `${jsonText(keepsOrder ? clean(asJson(object)) : sorted(clean(asJson(object))), 4)}\n`;
+      return (object) => `${jsonText(ordered(object), 4)}\n`;
     case 'kyaml': {
       const { kyamlText } = await import('./kyaml.ts');
-      return (object) => `---\n${kyamlText(sorted(clean(asJson(object))))}\n`;
+      return (object) => `---\n${kyamlText(ordered(object))}\n`;
     }
     case 'yaml':
       return (object) => yamlText(clean(asJson(object)));
@@ -64,9 +68,12 @@ export async function printerOf(
     case 'jsonpath':
     case 'jsonpath-as-json':
     case 'jsonpath-file': {
-      const text = format === 'jsonpath-file' ? await readNamedFile(terminal, argument) : argument;
-      if (text === '') throw new Failure(`error: template format specified but no template given`);
-      return pathPrinter(text, format === 'jsonpath-as-json', clean);
+      if (argument === '') throw new Failure('error: template format specified but no template given');
+      const text =
+        format === 'jsonpath-file'
+          ? await terminal.readFile(argument).catch(failedRead(`error reading --template ${argument}, `, argument))
+          : argument;
+      return pathPrinter(text, format === 'jsonpath-as-json', flags.on('allow-missing-template-keys', true));
     }
     default:
       throw new Failure(
@@ -75,10 +82,10 @@ export async function printerOf(
   }
 }
 
-function pathPrinter(text: string, asJsonList: boolean, clean: (object: JsonObject) => JsonObject): Printer {
-  const template = parsePath(text);
+function pathPrinter(text: string, asJsonList: boolean, allowsMissing: boolean): Printer {
+  const template = parsePath(text, allowsMissing);
   return (object) => {
-    const value = clean(asJson(object));
+    const value = asJson(object);
     try {
       if (!asJsonList) return template.text(value);
       return template
@@ -94,9 +101,9 @@ function pathPrinter(text: string, asJsonList: boolean, clean: (object: JsonObje
   };
 }
 
-function parsePath(text: string): JsonPathTemplate {
+function parsePath(text: string, allowsMissing: boolean): JsonPathTemplate {
   try {
-    return new JsonPathTemplate(text);
+    return new JsonPathTemplate(text, { allowsMissing });
   } catch (err) {
     if (err instanceof PathSyntaxError) throw new Failure(`error: error parsing jsonpath ${text}, ${err.message}`);
     throw err;
@@ -106,7 +113,7 @@ function parsePath(text: string): JsonPathTemplate {
 function nameText(object: KubeObject | KubeList): string {
   if (Array.isArray(object['items' as keyof typeof object]))
     return ((object as KubeList).items ?? []).map(nameText).join('');
-  return `${kindLabel(object)}/${(object as KubeObject).metadata.name ?? '<unknown>'}\n`;
+  return `${kindLabel(object)}/${(object as Partial<KubeObject>).metadata?.name || '<unknown>'}\n`;
 }
 
 /** deployment.apps, from the object alone. */

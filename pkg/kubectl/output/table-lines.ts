@@ -1,6 +1,8 @@
 import { formatLabels } from '../../api/selectors/label-selector.ts';
 import type { Table, TableColumnDefinition } from '../../generated/types/meta-v1.ts';
 import type { KubeObject } from '../server/object.ts';
+import { escapeTerminal } from './escape-terminal.ts';
+import { goValue } from './go-values.ts';
 
 export interface TableStyle {
   readonly noHeaders?: boolean;
@@ -80,7 +82,7 @@ export class TableLines {
 /** A cell is one line: what follows the first is cut off. */
 function cellText(cell: unknown): string {
   if (cell === null || cell === undefined) return '';
-  const text = String(cell);
+  const text = goValue(cell);
   const end = text.search(/[\f\n\r]/);
-  return (end < 0 ? text : `${text.slice(0, end)}...`).replaceAll('\t', ' ');
+  return escapeTerminal(end < 0 ? text : `${text.slice(0, end)}...`);
 }

@@ -1,5 +1,4 @@
 import { errorCode, errorMessage } from '../../base/errors.ts';
-import type { JsonObject } from '../../base/json.ts';
 import { jsonText, markupSafe } from '../../base/json-text.ts';
 import { Failure } from '../failure.ts';
 import type { Flags } from '../flags/flags.ts';
@@ -21,13 +20,12 @@ export async function templatePrinter(
   source: Source,
   flags: Flags,
   terminal: Workplace,
-  clean: (object: JsonObject) => JsonObject,
 ): Promise<(object: KubeObject | KubeList) => string> {
   if (source.text === '') throw new Failure('error: template format specified but no template given');
   const text = source.isFile ? await readTemplate(source.text, terminal) : source.text;
   const template = parsed(text, flags.on('allow-missing-template-keys', true));
   return (object) => {
-    const value = clean(asJson(object));
+    const value = asJson(object);
     try {
       return template.fill(value);
     } catch (err) {

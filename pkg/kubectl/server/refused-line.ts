@@ -1,5 +1,5 @@
-import { formatMicroTime } from '../../api/meta/time.ts';
 import { errorMessage } from '../../base/errors.ts';
+import { logLine } from '../output/log-line.ts';
 import type { Terminal } from '../terminal.ts';
 
 /**
@@ -9,10 +9,9 @@ import type { Terminal } from '../terminal.ts';
  *
  * Undefined for other errors, and for terminals that are no program.
  */
-export function refusedLine(err: unknown, { clock, processId }: Terminal): string | undefined {
+export function refusedLine(err: unknown, terminal: Terminal): string | undefined {
   const [, address] = /ECONNREFUSED (\S+:\d+)/.exec(err instanceof Error ? errorMessage(err) : '') ?? [];
-  if (address === undefined || processId === undefined) return undefined;
-  const [, month = '', day = '', time = ''] = /^\d+-(\d+)-(\d+)T([\d:.]+)/.exec(formatMicroTime(clock.nowMs())) ?? [];
+  if (address === undefined || terminal.processId === undefined) return undefined;
   const cause = `couldn't get current server API group list: dial tcp ${address}: connect: connection refused`;
-  return `E${month}${day} ${time} ${String(processId).padStart(7)} memcache.go:265] "Unhandled Error" err=${JSON.stringify(cause)}\n`;
+  return logLine(terminal, 'E', 'memcache.go:265', `"Unhandled Error" err=${JSON.stringify(cause)}`);
 }

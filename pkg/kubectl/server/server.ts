@@ -1,8 +1,11 @@
+import { readJson } from '../../api/decode/json-text.ts';
+import { checkPathSegment } from '../../api/names.ts';
 import { jsonText } from '../../base/json-text.ts';
 import type { APIGroupDiscoveryList } from '../../generated/types/apidiscovery-v2.ts';
 import type { Status } from '../../generated/types/meta-v1.ts';
 import type { TransportResponse } from '../../client/transport.ts';
 import { Failure, StatusError } from '../failure.ts';
+import { escapeTerminal } from '../output/escape-terminal.ts';
 import type { Terminal } from '../terminal.ts';
 import { findKind, type Kind, kindsOf } from './kind.ts';
 import type { KubeList, KubeObject } from './object.ts';
@@ -74,7 +77,7 @@ export class Server {
   }
 
   async json<T>(method: string, path: string, options?: ServerRequest): Promise<T> {
-    return JSON.parse(await this.text(method, path, options)) as T;
+    return readJson(await this.text(method, path, options)) as T;
   }
 
   /**
@@ -101,11 +104,11 @@ export class Server {
   }
 
   /** All pages. Items have their apiVersion and kind. */
-  async list({ kind, namespace }: ObjectPlace, query: Query = {}): Promise<KubeList> {
+  async list({ kind, namespace }: ObjectPlace, query: Query = {}, chunkSize = 500): Promise<KubeList> {
     const items: KubeObject[] = [];
     for (let token: string | undefined; ; ) {
       const page = await this.json<KubeList>('GET', pathOf({ kind, namespace }), {
-        query: { ...query, limit: 500, continue: token },
+        query: { ...query, limit: chunkSize || undefined, continue: token },
       });
       const type = { apiVersion: page.apiVersion, kind: page.kind.replace(/List$/, '') };
       items.push(...(page.items ?? []).map((item) => ({ ...type, ...item })));
@@ -149,18 +152,32 @@ export class Server {
     );
   }
 
+  get warningCount(): number {
+    return this.#warnings.size;
+  }
+
   /** Warnings come as: 299 - "text with \"quotes\"", and several with commas between them. */
   #warn(header: string): void {
     for (const [, quoted = ''] of header.matchAll(/299 \S+ "((?:[^"\\]|\\.)*)"/g)) {
       const warning = quoted.replace(/\\(.)/g, '$1');
       if (this.#warnings.has(warning)) continue;
       this.#warnings.add(warning);
-      this.#terminal.err(`Warning: ${warning}\n`);
+      this.#terminal.err(`Warning: ${escapeTerminal(warning)}\n`);
     }
   }
 }
 
+/** Throws Failure for a name that would make the path that of another object, or of the whole collection. */
 export function pathOf({ kind, namespace, name }: ObjectPlace, subresource?: string): string {
+  if (name === '') throw new Failure('error: resource name may not be empty');
+  for (const [what, segment] of [
+    ['namespace', namespace],
+    ['resource name', name],
+  ] as const) {
+    const problems = checkPathSegment(segment ?? '');
+    if (problems.length > 0)
+      throw new Failure(`error: invalid ${what} ${JSON.stringify(segment)}: [${problems.join(' ')}]`);
+  }
   const root = kind.group === '' ? `/api/${kind.version}` : `/apis/${kind.group}/${kind.version}`;
   const scope =
     kind.namespaced && namespace !== undefined && namespace !== ''

@@ -1,4 +1,7 @@
+import { dryRunOf } from '../changes/dry-run.ts';
 import type { Call } from '../command.ts';
+import { unsupported } from '../failure.ts';
+import { readRawBody } from '../objects/read-files.ts';
 import { bytesOf, type ServerRequest } from '../server/server.ts';
 
 /** Prints what the server answers while it comes, byte for byte where the terminal can. */
@@ -13,4 +16,12 @@ export async function copyAnswer(
   for await (const chunk of body)
     if (isBinary === true) terminal.outBytes?.(bytesOf(chunk));
     else terminal.out(chunk);
+}
+
+/** --raw: sends the file of --filename, and prints the answer. */
+export async function sendRaw(call: Call, method: string, path: string): Promise<void> {
+  // Upstream ignores --dry-run here, and writes.
+  if (dryRunOf(call) !== 'none') throw unsupported('--dry-run with --raw', 'add "?dryRun=All" to the path');
+  const hasBody = method !== 'DELETE' || call.flags.has('filename');
+  await copyAnswer(call, method, path, hasBody ? { body: await readRawBody(call) } : {});
 }

@@ -1,4 +1,3 @@
-import { splitLines } from '../../client/watch-stream.ts';
 import type { Call } from '../command.ts';
 import type { Query } from '../server/server.ts';
 import { copyAnswer } from './copy-answer.ts';
@@ -20,5 +19,12 @@ export async function copyLog(
   const request = { query: { container, ...options }, accept: '*/*' };
   if (prefix === '') return copyAnswer(call, 'GET', path, request);
   const { body } = await call.server.open('GET', path, request);
-  for await (const line of splitLines(body)) call.terminal.out(`${prefix}${line}\n`);
+  let rest = '';
+  for await (const chunk of body) {
+    const lines = chunk.split('\n');
+    lines[0] = rest + (lines[0] ?? '');
+    rest = lines.pop() ?? '';
+    if (lines.length > 0) call.terminal.out(lines.map((line) => `${prefix}${line}\n`).join(''));
+  }
+  if (rest !== '') call.terminal.out(`${prefix}${rest}`);
 }

@@ -1,5 +1,4 @@
 import { changeCause } from '../changes/change-cause.ts';
-import { Failure } from '../failure.ts';
 import { type MetadataChange, metadataCommand } from './metadata-changes.ts';
 
 function parse(pairs: readonly string[]): MetadataChange {
@@ -10,11 +9,6 @@ function parse(pairs: readonly string[]): MetadataChange {
     if (at < 0) removed.push(pair.slice(0, -1));
     else added[pair.slice(0, at)] = pair.slice(at + 1);
   }
-  const both = removed.filter((key) => added[key] !== undefined);
-  if (both.length > 0)
-    throw new Failure(
-      `error: can not both modify and remove the following annotation(s) in the same command: ${both.join(', ')}`,
-    );
   return { added, removed };
 }
 
@@ -26,7 +20,7 @@ export const annotate = metadataCommand('Update the annotations on a resource', 
   overwriting: (taken) => {
     const others = taken.filter(([key]) => key !== changeCause);
     const shown = others.map(([key, value]) => `'${key}' already has a value (${value})`).join('; ');
-    return shown === '' ? '' : `--overwrite is false but found the following declared annotation(s): ${shown}`;
+    return shown === '' ? [] : [`--overwrite is false but found the following declared annotation(s): ${shown}`];
   },
   done: () => 'annotated',
 });

@@ -8,12 +8,12 @@ async function run(call: Call): Promise<number> {
   const [word, ...more] = flags.args;
   if (word === undefined && !flags.has('filename'))
     throw usageFailure(command, 'at least 1 argument is required for attach');
-  if (more.length > 0)
+  if (more.length > 1)
     throw usageFailure(
       command,
       `expected POD, TYPE/NAME, or TYPE NAME, (at most 2 arguments) saw ${flags.args.length}: [${flags.args.join(' ')}]`,
     );
-  const place = await runningContainer(call, word, 'attach');
+  const place = await runningContainer(call, word === undefined ? undefined : [word, ...more].join('/'), 'attach');
   return runRemotely(call, { ...place, stdin: flags.on('stdin'), tty: wantsTty(call) });
 }
 

@@ -1,70 +1,73 @@
-import { withChangeCause } from '../changes/change-cause.ts';
+import { canonicalQuantity, isQuantity } from '../../api/quantity.ts';
+import { createGenerated } from '../changes/create-generated.ts';
 import { dryRunOf } from '../changes/dry-run.ts';
-import { withSavedConfig } from '../changes/last-applied.ts';
-import { resultPrinter } from '../changes/result-printer.ts';
-import { createObject } from '../changes/write-requests.ts';
+import { lateResultPrinter } from '../changes/result-printer.ts';
 import type { Call, Command } from '../command.ts';
-import { Failure } from '../failure.ts';
+import { rejectIf } from '../failure.ts';
 import { fileFlags, printFlags, recordFlags, writeFlags } from '../flags/flag-sets.ts';
 import { int, on, text } from '../flags/flag.ts';
 import { type FoundObject, forEachObject } from '../objects/read-objects.ts';
 import { versionOf } from '../server/kind.ts';
-import type { KubeObject } from '../server/object.ts';
 
-/** `80%` of the request, or an average such as `500m`. */
-function metric(name: string, goal: string): object {
-  const share = /^(\d+)%$/.exec(goal)?.[1];
-  const target =
-    share === undefined
-      ? { type: 'AverageValue', averageValue: goal }
-      : { type: 'Utilization', averageUtilization: Number(share) };
-  return { type: 'Resource', resource: { name, target } };
-}
-
-function autoscalerOf({ flags }: Call, { kind, name }: FoundObject): KubeObject {
-  const [min, max] = [flags.int('min', -1), flags.int('max', -1)];
-  const [cpu, memory] = [flags.text('cpu'), flags.text('memory')];
-  const share = flags.int('cpu-percent', -1);
-  const metrics = [
-    ...(cpu !== undefined ? [metric('cpu', cpu)] : share >= 0 ? [metric('cpu', `${share}%`)] : []),
-    ...(memory === undefined ? [] : [metric('memory', memory)]),
-  ];
+/** `80%` of the request, or an average such as `500m`. A number alone counts millicores or Mi. */
+function metric(name: 'cpu' | 'memory', given: string): object {
+  const goal = given.trim();
+  if (goal.endsWith('%')) {
+    const share = goal.slice(0, -1);
+    rejectIf([!/^\d+$/.test(share) || Number(share) === 0, `invalid percentage value: ${share}`]);
+    return { type: 'Resource', resource: { name, target: { type: 'Utilization', averageUtilization: Number(share) } } };
+  }
+  const amount = /^[\d.]+$/.test(goal) ? `${goal}${name === 'cpu' ? 'm' : 'Mi'}` : goal;
+  rejectIf([!isQuantity(amount), `invalid resource ${name} value: ${goal}`]);
   return {
-    kind: 'HorizontalPodAutoscaler',
-    apiVersion: 'autoscaling/v2',
-    metadata: { name: flags.text('name') ?? name },
-    spec: {
-      scaleTargetRef: { kind: kind.kind, name, apiVersion: versionOf(kind) },
-      ...(min > 0 && { minReplicas: min }),
-      maxReplicas: max,
-      ...(metrics.length > 0 && { metrics }),
-    },
-    status: { desiredReplicas: 0, currentMetrics: null },
+    type: 'Resource',
+    resource: { name, target: { type: 'AverageValue', averageValue: canonicalQuantity(amount) } },
   };
 }
 
+function metricsOf({ flags }: Call): readonly object[] {
+  const share = flags.int('cpu-percent', -1);
+  rejectIf([share > 0 && flags.isSet('cpu'), '--cpu-percent and --cpu are mutually exclusive']);
+  const [cpu, memory] = [share > 0 ? `${share}%` : flags.text('cpu', ''), flags.text('memory', '')];
+  return [...(cpu === '' ? [] : [metric('cpu', cpu)]), ...(memory === '' ? [] : [metric('memory', memory)])];
+}
+
 async function run(call: Call): Promise<undefined> {
-  const { flags, server, terminal, namespace } = call;
+  const { flags, namespace } = call;
   const [min, max] = [flags.int('min', -1), flags.int('max', -1)];
-  if (max < 1) throw new Failure(`error: --max=MAXPODS is required and must be at least 1, max: ${max}`);
-  if (max < min)
-    throw new Failure(`error: --max=MAXPODS must be larger or equal to --min=MINPODS, max: ${max}, min: ${min}`);
-  if (flags.has('cpu-percent'))
-    terminal.err(
-      "Flag --cpu-percent has been deprecated, Use --cpu with percentage or resource quantity format (e.g., '70%' for utilization or '500m' for milliCPU).\n",
+  const print = await lateResultPrinter(call, true);
+  rejectIf(
+    [max < 1, `--max=MAXPODS is required and must be at least 1, max: ${max}`],
+    [max < min, `--max=MAXPODS must be larger or equal to --min=MINPODS, max: ${max}, min: ${min}`],
+  );
+  const metrics = metricsOf(call);
+  const autoscaleOne = async ({ kind, name }: FoundObject): Promise<void> => {
+    const resource = `${kind.group}/${kind.version}, Resource=${kind.plural}`;
+    rejectIf([
+      !kind.subresources.includes('scale'),
+      `cannot autoscale a ${kind.kind}: could not find scale subresource for ${resource} in discovery information`,
+    ]);
+    const autoscaler = {
+      kind: 'HorizontalPodAutoscaler',
+      apiVersion: 'autoscaling/v2',
+      metadata: { name: flags.text('name', '') || name, ...(flags.isSet('namespace') && { namespace }) },
+      spec: {
+        scaleTargetRef: { kind: kind.kind, name, apiVersion: versionOf(kind) },
+        ...(min > 0 && { minReplicas: min }),
+        maxReplicas: max,
+        ...(metrics.length > 0 && { metrics }),
+      },
+    };
+    const created = await createGenerated(
+      call,
+      'horizontalpodautoscalers.autoscaling',
+      autoscaler,
+      'kubectl-autoscale',
     );
-  const print = await resultPrinter(call, true);
-  await forEachObject(call, async (found) => {
-    if (!found.kind.subresources.includes('scale'))
-      throw new Failure(`error: cannot autoscale a ${found.kind.kind}: it has no scale`);
-    const wanted = withChangeCause(call, withSavedConfig(autoscalerOf(call, found), flags.on('save-config')));
-    if (dryRunOf(call) === 'client') {
-      print(wanted, 'autoscaled');
-      return;
-    }
-    const place = { kind: await server.kind('horizontalpodautoscalers.autoscaling'), namespace };
-    print(await createObject(call, place, wanted, 'kubectl-autoscale'), 'autoscaled');
-  });
+    print(created, dryRunOf(call) === 'client' ? 'created' : 'autoscaled');
+  };
+  const count = await forEachObject(call, autoscaleOne, { asWritten: true });
+  rejectIf([count === 0, 'no objects passed to autoscale']);
   return undefined;
 }
 
@@ -73,13 +76,18 @@ export const autoscale: Command = {
   names: 'objects',
   usage: '(-f FILENAME | TYPE NAME | TYPE/NAME) [--min=MINPODS] --max=MAXPODS [--cpu=CPU] [--memory=MEMORY]',
   writes: true,
+  required: ['max'],
   flags: {
     ...fileFlags,
     ...printFlags,
     ...writeFlags,
     ...recordFlags,
     cpu: text(),
-    'cpu-percent': int(),
+    'cpu-percent': {
+      ...int(),
+      deprecated:
+        "Use --cpu with percentage or resource quantity format (e.g., '70%' for utilization or '500m' for milliCPU).",
+    },
     max: int(),
     memory: text(),
     min: int(),

@@ -53,11 +53,11 @@ const judging = (verdict: Verdict, summary: string): Command => ({
   flags: { ...fileFlags, ...printFlags, force: on() },
   run: async (call) => {
     const { flags } = call;
-    const hasFiles = flags.has('filename') || flags.has('kustomize');
+    const hasFiles = flags.hasFiles;
     if (flags.args.length === 0 && !hasFiles)
       throw new Failure('error: one or more CSRs must be specified as <name> or -f <filename>');
     const print = await resultPrinter(call);
-    const args = flags.args.length === 0 ? [] : ['certificatesigningrequests', ...flags.args];
+    const args = flags.args.map((name) => (name.includes('/') ? name : `certificatesigningrequests/${name}`));
     await forEachObject(
       call,
       async (found) => {

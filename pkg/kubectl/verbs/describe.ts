@@ -1,52 +1,59 @@
 import type { Call, Command } from '../command.ts';
 import { describeObject } from '../describe/describe-object.ts';
-import { Failure, StatusError } from '../failure.ts';
+import { Failure, Failures, StatusError } from '../failure.ts';
 import { fileFlags } from '../flags/flag-sets.ts';
 import { int, on, text } from '../flags/flag.ts';
-import { type FoundObject, forEachObject } from '../objects/read-objects.ts';
+import {
+  allObjects,
+  collectObjects,
+  errorsOfEach,
+  type FoundObject,
+  isNotFound,
+  type VisitOptions,
+} from '../objects/read-objects.ts';
+import type { KubeObject } from '../server/object.ts';
+import { pathOf } from '../server/server.ts';
 
-async function found(call: Call, args: readonly string[]): Promise<readonly FoundObject[]> {
-  const objects: FoundObject[] = [];
-  await forEachObject(
-    call,
-    async (object) => {
-      objects.push(object);
-    },
-    { args, kindMeansAll: true, allNamespaces: call.flags.on('all-namespaces') },
-  );
-  return objects;
+const optionsOf = ({ flags }: Call): VisitOptions => ({
+  kindMeansAll: true,
+  allNamespaces: flags.on('all-namespaces'),
+  asWritten: true,
+});
+
+async function textOf({ server, terminal }: Call, found: FoundObject, withEvents: boolean): Promise<string> {
+  const object = found.file === undefined ? found.object : await server.json<KubeObject>('GET', pathOf(found));
+  return describeObject(object, found.kind, { server, nowMs: terminal.clock.nowMs() }, withEvents);
 }
-
-const textOf = ({ server, terminal }: Call, { object, kind }: FoundObject, withEvents: boolean): Promise<string> =>
-  describeObject(object, kind, { server, nowMs: terminal.clock.nowMs() }, withEvents);
 
 /** `describe pod web` also means all pods whose names begin so, when none has just this name. */
 async function runForPrefix(call: Call, missing: StatusError, type: string, prefix: string): Promise<void> {
-  const objects = (await found(call, [type])).filter(({ name }) => name.startsWith(prefix));
+  const objects = (await allObjects(call, { ...optionsOf(call), args: [type] })).filter(({ name }) =>
+    name.startsWith(prefix),
+  );
   if (objects.length === 0) throw missing;
-  for (const object of objects)
-    call.terminal.out(`${await textOf(call, object, call.flags.on('show-events', true))}\n`);
+  for (const object of objects) call.terminal.out(`${await textOf(call, object, call.flags.on('show-events'))}\n`);
 }
 
 async function run(call: Call): Promise<undefined> {
   const { flags, terminal } = call;
   const { args } = flags;
-  if (args.length === 0 && !flags.has('filename') && !flags.has('kustomize'))
+  if (args.length === 0 && !flags.hasFiles)
     throw new Failure(
       'error: You must specify the type of resource to describe. Use "kubectl api-resources" for a complete list of supported resources.',
     );
-  let objects: readonly FoundObject[];
-  try {
-    objects = await found(call, args);
-  } catch (err) {
-    const [type = '', prefix = ''] = args;
-    if (!(err instanceof StatusError && err.is('NotFound') && args.length === 2) || type.includes('/')) throw err;
-    await runForPrefix(call, err, type, prefix);
+  const { objects, errors } = await collectObjects(call, optionsOf(call));
+  const [[error], [type = '', prefix = '']] = [errors, args];
+  if (isNotFound(error) && args.length === 2 && !type.includes('/')) {
+    await runForPrefix(call, error, type, prefix);
     return undefined;
   }
-  const withEvents = flags.on('show-events', objects.length === 1);
-  for (const [index, object] of objects.entries())
-    terminal.out(`${index === 0 ? '' : '\n\n'}${await textOf(call, object, withEvents)}`);
+  const withEvents = flags.on('show-events', objects.length === 1 && errors.length === 0);
+  let count = 0;
+  const failed = await errorsOfEach(objects, async (object) => {
+    const described = await textOf(call, object, withEvents);
+    terminal.out(`${count++ === 0 ? '' : '\n\n'}${described}`);
+  });
+  if (errors.length + failed.length > 0) throw new Failures([...errors, ...failed]);
   if (objects.length === 0)
     terminal.err(
       flags.on('all-namespaces') ? 'No resources found\n' : `No resources found in ${call.namespace} namespace.\n`,

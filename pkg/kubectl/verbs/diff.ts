@@ -1,18 +1,17 @@
 import { unifiedDiff } from '../../api/line-diff.ts';
 import { yamlText } from '../../api/yaml/yaml-text.ts';
 import type { JsonObject } from '../../base/json.ts';
+import { lastApplied } from '../changes/last-applied.ts';
 import { threeWayPatch } from '../changes/three-way-patch.ts';
 import { patchTypes } from '../changes/write-requests.ts';
 import type { Call, Command } from '../command.ts';
 import { errorText } from '../error-text.ts';
-import { Failure, StatusError, usageFailure } from '../failure.ts';
+import { Failure, StatusError, unsupported, usageFailure } from '../failure.ts';
 import { fileFlags } from '../flags/flag-sets.ts';
 import { int, on, text } from '../flags/flag.ts';
-import { type KnownManifest, locate, readManifests } from '../objects/manifests.ts';
+import { forEachObject, type FoundObject } from '../objects/read-objects.ts';
 import { asJson, type KubeObject, objectName } from '../server/object.ts';
 import { pathOf } from '../server/server.ts';
-import { matchesLabels } from '../../api/selectors/label-selector.ts';
-import { parseLabelSelector } from '../../api/selectors/parse-label-selector.ts';
 
 interface Pair {
   readonly live: KubeObject | undefined;
@@ -20,7 +19,7 @@ interface Pair {
 }
 
 /** Asks the server what the object would become. */
-async function pairOf({ server, flags }: Call, { kind, namespace, object }: KnownManifest): Promise<Pair> {
+async function pairOf({ server, flags }: Call, { kind, namespace, object }: FoundObject): Promise<Pair> {
   const place = { kind, namespace, name: objectName(object) };
   const live = await server.json<KubeObject>('GET', pathOf(place)).catch((err: unknown) => {
     if (err instanceof StatusError && err.is('NotFound')) return undefined;
@@ -34,13 +33,36 @@ async function pairOf({ server, flags }: Call, { kind, namespace, object }: Know
     return { live, merged: await server.json('PATCH', pathOf(place), options) };
   }
   if (live === undefined)
-    return { live, merged: await server.json('POST', pathOf({ kind, namespace }), { body: object, query }) };
+    return {
+      live,
+      merged: await server.json('POST', pathOf({ kind, namespace }), {
+        body: { ...object, metadata: { ...object.metadata, resourceVersion: undefined } },
+        query,
+      }),
+    };
   // As `apply` keeps it: an object without annotations has none, which takes none of the others' away.
-  const { annotations = {} } = object.metadata;
+  const { [lastApplied]: _, ...annotations } = object.metadata.annotations ?? {};
   const file = { ...object, metadata: { ...object.metadata, annotations } };
   const { type, body } = threeWayPatch(live, file, kind);
   if (Object.keys(body).length === 0) return { live, merged: live };
-  return { live, merged: await server.json('PATCH', pathOf(place), { body, contentType: patchTypes[type], query }) };
+  const locked = {
+    ...body,
+    metadata: { ...(body['metadata'] as object), resourceVersion: live.metadata.resourceVersion },
+  };
+  return {
+    live,
+    merged: await server.json('PATCH', pathOf(place), { body: locked, contentType: patchTypes[type], query }),
+  };
+}
+
+const attemptsMax = 4;
+
+/** Asks again if the object has changed between the two requests. */
+async function currentPair(call: Call, found: FoundObject, attempt = 1): Promise<Pair> {
+  return pairOf(call, found).catch((err: unknown) => {
+    if (!(err instanceof StatusError && err.is('Conflict')) || attempt === attemptsMax) throw err;
+    return currentPair(call, found, attempt + 1);
+  });
 }
 
 type Texts = Readonly<Record<string, string>>;
@@ -75,29 +97,29 @@ function diffText(name: string, before: string, after: string): string {
 async function compare(call: Call): Promise<number | undefined> {
   const { flags, terminal, command } = call;
   if (flags.args.length > 0) throw usageFailure(command, `Unexpected args: [${flags.args.join(' ')}]`);
-  if (!flags.has('filename') && !flags.has('kustomize')) throw new Failure('error: must specify one of -f and -k');
+  if (!flags.hasFiles) throw new Failure('error: must specify one of -f and -k');
   if (flags.on('force-conflicts') && !flags.on('server-side'))
     throw new Failure('error: --force-conflicts only works with --server-side');
-  const selector = parseLabelSelector(flags.text('selector', ''));
-  let differs = false;
-  for (const manifest of await readManifests(call)) {
-    if (!matchesLabels(selector, manifest.object.metadata.labels)) continue;
-    const known = await locate(manifest, call);
-    const { live, merged } = await pairOf(call, known);
+  if ((terminal.environment?.['KUBECTL_EXTERNAL_DIFF'] ?? '') !== '')
+    throw unsupported('KUBECTL_EXTERNAL_DIFF', 'unset it');
+  const texts = new Map<string, string>();
+  const compareOne = async (known: FoundObject): Promise<void> => {
+    const { live, merged } = await currentPair(call, known);
     const isOpen = flags.on('show-secrets');
     const [before, after] = isOpen ? [live, merged] : [masked(live, merged, 'before'), masked(merged, live, 'after')];
     const { group, version, kind } = known.kind;
     const name = [group, version, kind, known.namespace ?? '', objectName(known.object)];
     const showsOwners = flags.on('show-managed-fields');
-    const changes = diffText(
-      name.filter((part, index) => index > 0 || part !== '').join('.'),
-      textOf(before, showsOwners),
-      textOf(after, showsOwners),
-    );
-    terminal.out(changes);
-    differs ||= changes !== '';
-  }
-  return differs ? 1 : undefined;
+    const file = name.filter((part, index) => index > 0 || part !== '').join('.');
+    texts.set(file, diffText(file, textOf(before, showsOwners), textOf(after, showsOwners)));
+  };
+  await forEachObject(call, compareOne, { asWritten: true, stopsAtError: true });
+  const changes = [...texts.keys()]
+    .sort()
+    .map((file) => texts.get(file))
+    .join('');
+  terminal.out(changes);
+  return changes === '' ? undefined : 1;
 }
 
 /** Code 1 means that there are differences, and so errors count one more. */

@@ -1,18 +1,22 @@
-import { mergePatchBetween } from '../../api/patch/merge-patch.ts';
 import { yamlText } from '../../api/yaml/yaml-text.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { isJsonObject } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
+import { withChangeCause } from '../changes/change-cause.ts';
+import { lastApplied, withAppliedAnnotation } from '../changes/last-applied.ts';
 import { resultPrinter } from '../changes/result-printer.ts';
+import { twoWayPatch } from '../changes/three-way-patch.ts';
 import { patchObject } from '../changes/write-requests.ts';
 import type { Call, Command } from '../command.ts';
 import { errorText } from '../error-text.ts';
-import { Failure, StatusError } from '../failure.ts';
+import { Failure, isExpected, StatusError, throwAll } from '../failure.ts';
 import { fileFlags, printFlags, recordFlags, validateFlags } from '../flags/flag-sets.ts';
 import { on, text } from '../flags/flag.ts';
-import { type FoundObject, forEachObject } from '../objects/read-objects.ts';
+import { allObjects, errorsOfEach, type FoundObject } from '../objects/read-objects.ts';
 import { yamlDocuments } from '../objects/yaml-documents.ts';
-import { asJson, type KubeObject } from '../server/object.ts';
+import { sorted } from '../output/json-path-template.ts';
+import { pluralOf } from '../server/kind.ts';
+import { asJson, fromJson, type KubeObject } from '../server/object.ts';
 
 const introduction = `# Please edit the object below. Lines beginning with a '#' will be ignored,
 # and an empty file will abort the edit. If an error occurs while saving this file will be
@@ -23,8 +27,8 @@ const introduction = `# Please edit the object below. Lines beginning with a '#'
 const withoutComments = (edited: string): string => edited.replace(/^#.*\n?/gm, '');
 
 /** Throws Failure for a text that is no object. */
-function parsed(edited: string, format: string): JsonObject {
-  const [value, ...more] = format === 'json' ? [JSON.parse(edited)] : yamlDocuments(edited, 'edited file');
+function parsed(edited: string): JsonObject {
+  const [value, ...more] = yamlDocuments(edited, 'edited file');
   if (!isJsonObject(value) || more.length > 0) throw new Failure('error: the edited file must hold one object');
   return value;
 }
@@ -34,14 +38,30 @@ function withoutOwners({ metadata, ...object }: KubeObject, isShown: boolean): J
   return asJson({ ...object, metadata: isShown ? metadata : shown } as KubeObject);
 }
 
-async function save(call: Call, found: FoundObject, before: JsonObject, after: JsonObject): Promise<KubeObject> {
+async function save(
+  call: Call,
+  found: FoundObject,
+  before: JsonObject,
+  after: JsonObject,
+): Promise<KubeObject | undefined> {
   const identity = ({ apiVersion, kind, metadata }: JsonObject): string =>
     jsonText([apiVersion, kind, (metadata as JsonObject | undefined)?.['name']] as never);
   if (identity(before) !== identity(after))
     throw new Failure('error: At least one of apiVersion, kind and name was changed');
-  const body = mergePatchBetween(before, after);
-  const subresource = call.flags.text('subresource');
-  return patchObject(call, found, { type: 'merge', body, manager: 'kubectl-edit', subresource, validated: true });
+  const { flags, terminal } = call;
+  const edited = fromJson(after);
+  // Without this, the next `apply` would not remove what the edit has added.
+  const isApplied = flags.on('save-config') && edited.metadata.annotations?.[lastApplied] !== undefined;
+  const wanted = withChangeCause(call, isApplied ? withAppliedAnnotation(edited) : edited);
+  const change = twoWayPatch(fromJson(before), wanted, found.kind);
+  if (Object.keys(change.body).length === 0) return undefined;
+  if (flags.on('output-patch')) terminal.out(`Patch: ${jsonText(sorted(change.body))}\n`);
+  return patchObject(call, found, {
+    ...change,
+    manager: 'kubectl-edit',
+    subresource: flags.text('subresource'),
+    validated: true,
+  });
 }
 
 /** Opens the editor until the object is saved or given up. */
@@ -54,37 +74,45 @@ async function editOne(call: Call, found: FoundObject): Promise<KubeObject | und
   const original = format === 'json' ? `${jsonText(before, 4)}\n` : yamlText(before);
   let [shown, fault] = [original, ''];
   for (;;) {
-    const edited = await terminal.edit(`${introduction}${fault}${shown}`, `.${format}`);
-    const content = withoutComments(edited);
+    const page = `${format === 'yaml' ? introduction : ''}${fault}${shown}`;
+    const edited = await terminal.edit(
+      flags.on('windows-line-endings') ? page.replaceAll('\n', '\r\n') : page,
+      `.${format}`,
+    );
+    const content = withoutComments(edited.replaceAll('\r\n', '\n'));
     if (content.trim() === '' || content === shown) {
       if (fault === '') return undefined;
+      const copy = await terminal.keepText?.(shown, `.${format}`);
+      if (copy !== undefined) terminal.err(`A copy of your changes has been stored to ${JSON.stringify(copy)}\n`);
       throw new Failure('error: Edit cancelled, no valid changes were saved.');
     }
     try {
-      return await save(call, found, before, parsed(content, format));
+      return await save(call, found, before, parsed(content));
     } catch (err) {
-      if (!(err instanceof StatusError || err instanceof Failure || err instanceof SyntaxError)) throw err;
-      const why = err instanceof SyntaxError ? err.message : errorText(err).text;
+      if (!isExpected(err)) throw err;
+      const why = errorText(err).text;
       fault = `${why
         .split('\n')
         .map((line) => `# ${line}`)
         .join('\n')}\n#\n`;
+      if (err instanceof StatusError && err.is('Invalid'))
+        terminal.err(`error: ${pluralOf(found.kind)} "${found.name}" is invalid\n`);
       shown = content;
     }
   }
 }
 
 async function run(call: Call): Promise<undefined> {
-  const print = await resultPrinter({ ...call, flags: call.flags.only([]) });
-  await forEachObject(
-    call,
-    async (found) => {
-      const saved = await editOne(call, found);
-      if (saved === undefined) call.terminal.err('Edit cancelled, no changes made.\n');
-      else print(saved, 'edited');
-    },
-    { kindMeansAll: true },
-  );
+  const print = await resultPrinter(call, { separates: false });
+  const objects = await allObjects(call, { kindMeansAll: true, subresource: call.flags.text('subresource') });
+  if (objects.length === 0) throw new Failure('error: edit cancelled, no objects found');
+  const editAndPrint = async (found: FoundObject): Promise<void> => {
+    const saved = await editOne(call, found);
+    if (saved !== undefined) print(saved, 'edited');
+    else if (objects.length > 1) print(found.object, 'skipped');
+    else call.terminal.err('Edit cancelled, no changes made.\n');
+  };
+  throwAll(await errorsOfEach(objects, editAndPrint));
   return undefined;
 }
 
@@ -99,6 +127,7 @@ export const edit: Command = {
     ...recordFlags,
     ...validateFlags,
     'field-manager': text(),
+    'output-patch': on(),
     'save-config': on(),
     subresource: text(),
     'windows-line-endings': on(),

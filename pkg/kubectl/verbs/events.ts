@@ -1,3 +1,4 @@
+import { readJson } from '../../api/decode/json-text.ts';
 import { parseTime } from '../../api/meta/time.ts';
 import type { Event } from '../../generated/types/core-v1.ts';
 import { splitLines } from '../../client/watch-stream.ts';
@@ -5,10 +6,12 @@ import type { Call, Command } from '../command.ts';
 import { eventAge } from '../describe/events.ts';
 import { Failure } from '../failure.ts';
 import { printFlags } from '../flags/flag-sets.ts';
-import { list, on, text } from '../flags/flag.ts';
+import { int, list, on, text } from '../flags/flag.ts';
+import { typedObject } from '../objects/manifests.ts';
 import { alignColumns, tableLayout } from '../output/align-columns.ts';
+import { escapeTerminal } from '../output/escape-terminal.ts';
 import { printerOf } from '../output/printer.ts';
-import { versionOf } from '../server/kind.ts';
+import { findKind, versionOf } from '../server/kind.ts';
 import type { KubeObject } from '../server/object.ts';
 import { pathOf, type Query } from '../server/server.ts';
 
@@ -32,14 +35,18 @@ function tablePrinter({ flags, terminal }: Call): Print {
     const titles = ['LAST SEEN', 'TYPE', 'REASON', 'OBJECT', 'MESSAGE'];
     if (hasTitles) rows.unshift(all ? ['NAMESPACE', ...titles] : titles);
     hasTitles = false;
-    terminal.out(alignColumns(rows.map((row) => `${row.join('\t')}\n`).join(''), layout));
+    terminal.out(alignColumns(rows.map((row) => `${escapeTerminal(row.join('\t'))}\n`).join(''), layout));
   };
 }
 
 async function printOf(call: Call): Promise<Print> {
-  const print = await printerOf(call.flags, call.terminal);
+  const print = await printerOf(call.flags, call.terminal, { keepsOrder: true });
   if (print === undefined) return tablePrinter(call);
-  return (items) => call.terminal.out(print({ apiVersion: 'v1', kind: 'EventList', metadata: {}, items }));
+  return (events) => {
+    const items = events.map((event) => typedObject(event) ?? event);
+    const list = { kind: 'EventList', apiVersion: 'v1', metadata: {}, items };
+    for (const each of call.flags.on('watch') ? items : [list]) call.terminal.out(print(each));
+  };
 }
 
 /** --for pod/web */
@@ -49,7 +56,8 @@ async function queryOf({ flags, server }: Call): Promise<Query> {
   const [type = '', name, ...more] = subject.split('/');
   if (name === undefined) throw new Failure('error: --for must be in resource/name form');
   if (more.length > 0) throw new Failure('error: arguments in resource/name form may not have more than one slash');
-  const kind = await server.kind(type);
+  const kind = findKind(await server.kinds(), type);
+  if (kind === undefined) throw new Failure(`the server doesn't have a resource type "${type}"`);
   const fields = { kind: kind.kind, apiVersion: versionOf(kind), name };
   return {
     fieldSelector: Object.entries(fields)
@@ -64,8 +72,8 @@ async function run(call: Call): Promise<undefined> {
   if (types.some((type) => type !== 'normal' && type !== 'warning'))
     throw new Failure('error: valid --types are Normal or Warning');
   const isWanted = ({ type }: KubeObject): boolean => types.length === 0 || types.includes(String(type).toLowerCase());
-  const print = await printOf(call);
   const query = await queryOf(call);
+  const print = await printOf(call);
   const place = {
     kind: await server.kind('events'),
     namespace: flags.on('all-namespaces') ? undefined : call.namespace,
@@ -73,12 +81,12 @@ async function run(call: Call): Promise<undefined> {
   if (flags.on('watch')) {
     const { body } = await server.open('GET', pathOf(place), { query: { ...query, watch: true } });
     for await (const line of splitLines(body)) {
-      const { type, object } = JSON.parse(line) as { readonly type: string; readonly object: KubeObject };
+      const { type, object } = readJson(line) as unknown as { readonly type: string; readonly object: KubeObject };
       if (type !== 'DELETED' && type !== 'BOOKMARK' && isWanted(object)) print([object]);
     }
     return undefined;
   }
-  const events = ((await server.list(place, query)).items ?? []).filter(isWanted);
+  const events = ((await server.list(place, query, flags.int('chunk-size'))).items ?? []).filter(isWanted);
   const seen = (event: KubeObject): number => lastSeen(event as unknown as Event);
   if (events.length > 0) print(events.sort((a, b) => seen(a) - seen(b)));
   else
@@ -94,6 +102,7 @@ export const events: Command = {
   flags: {
     ...printFlags,
     'all-namespaces': on('A'),
+    'chunk-size': int(),
     for: text(),
     'no-headers': on(),
     types: list(),

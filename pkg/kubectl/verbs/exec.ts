@@ -22,6 +22,7 @@ export const exec: Command = {
   names: 'pods',
   usage: '(POD | TYPE/NAME) [-c CONTAINER] [flags] -- COMMAND [args...]',
   writes: true,
+  takesCommand: true,
   flags: containerFlags,
   run,
 };

@@ -1,8 +1,7 @@
-import { withChangeCause } from '../changes/change-cause.ts';
+import { createGenerated } from '../changes/create-generated.ts';
 import { dryRunOf } from '../changes/dry-run.ts';
-import { withSavedConfig } from '../changes/last-applied.ts';
+import { overridden, overrideFlags } from '../changes/overrides.ts';
 import { resultPrinter } from '../changes/result-printer.ts';
-import { createObject } from '../changes/write-requests.ts';
 import type { PodSpec, ServicePort, ServiceSpec } from '../../generated/types/core-v1.ts';
 import type { LabelSelector } from '../../generated/types/meta-v1.ts';
 import type { Call, Command } from '../command.ts';
@@ -67,7 +66,7 @@ function portsOf({ kind, object }: FoundObject): readonly KnownPort[] {
       : (spec.template?.spec ?? spec).containers.flatMap(({ ports: own = [] }) =>
           own.map(({ containerPort: port, protocol = 'TCP' }) => ({ port, protocol })),
         );
-  return [...new Set(ports.map(({ port }) => port))].map((port) => ({
+  return ports.map(({ port }) => ({
     port,
     protocols: [...new Set(ports.filter((other) => other.port === port).map(({ protocol }) => protocol))],
   }));
@@ -76,7 +75,7 @@ function portsOf({ kind, object }: FoundObject): readonly KnownPort[] {
 function servicePorts({ flags }: Call, found: FoundObject): readonly ServicePort[] {
   const known = portsOf(found);
   const given = flags.text('port', '');
-  const wanted = given === '' ? known.map(({ port }) => String(port)) : given.split(',');
+  const wanted = given === '' ? [...new Set(known.map(({ port }) => String(port)))] : given.split(',');
   if (wanted.length === 0 && flags.text('cluster-ip') !== 'None')
     throw new Failure("error: couldn't find port via --port flag or introspection");
   const target = flags.text('target-port', '');
@@ -101,14 +100,14 @@ function serviceOf(call: Call, found: FoundObject): KubeObject {
   if (!['', 'None', 'ClientIP'].includes(affinity)) throw new Failure(`error: unknown session affinity: ${affinity}`);
   const selector = flags.text('selector', '') === '' ? selectorOf(found) : labelsOf(flags.text('selector', ''));
   const ports = servicePorts(call, found);
-  const labels = flags.has('labels') ? labelsOf(flags.text('labels', '')) : found.object.metadata.labels;
+  const labels = flags.isSet('labels') ? labelsOf(flags.text('labels', '')) : found.object.metadata.labels;
   const [externalIP, type] = [flags.text('external-ip', ''), flags.text('type', '')];
   const [clusterIP, balancerIP] = [flags.text('cluster-ip', ''), flags.text('load-balancer-ip', '')];
   return {
     kind: 'Service',
     apiVersion: 'v1',
     metadata: {
-      name: flags.text('name') ?? found.name.slice(0, nameLengthMax),
+      name: flags.text('name', '') || found.name.slice(0, nameLengthMax),
       ...(labels !== undefined && { labels }),
     },
     spec: {
@@ -125,21 +124,16 @@ function serviceOf(call: Call, found: FoundObject): KubeObject {
 }
 
 async function run(call: Call): Promise<undefined> {
-  const { flags, server, namespace } = call;
-  const print = await resultPrinter(call, true);
-  await forEachObject(call, async (found) => {
+  const print = await resultPrinter(call);
+  const printTyped = await resultPrinter(call, { typed: true });
+  const exposeOne = async (found: FoundObject): Promise<void> => {
     const { group, kind } = found.kind;
     if (!exposable.includes(`${group}/${kind}`))
       throw new Failure(`error: cannot expose a ${group === '' ? kind : `${kind}.${group}`}`);
-    const wanted = withChangeCause(call, withSavedConfig(serviceOf(call, found), flags.on('save-config')));
-    if (dryRunOf(call) === 'client')
-      print(flags.has('namespace') ? { ...wanted, metadata: { ...wanted.metadata, namespace } } : wanted, 'exposed');
-    else
-      print(
-        await createObject(call, { kind: await server.kind('services'), namespace }, wanted, 'kubectl-expose'),
-        'exposed',
-      );
-  });
+    const service = await createGenerated(call, 'services', overridden(serviceOf(call, found), call), 'kubectl-expose');
+    (dryRunOf(call) === 'client' ? printTyped : print)(service, 'exposed');
+  };
+  await forEachObject(call, exposeOne, { typed: true, asWritten: true, selects: false });
   return undefined;
 }
 
@@ -154,6 +148,7 @@ export const expose: Command = {
     ...printFlags,
     ...writeFlags,
     ...recordFlags,
+    ...overrideFlags,
     'cluster-ip': text(),
     'external-ip': text(),
     labels: text('l'),

@@ -35,7 +35,7 @@ export const label = metadataCommand('Update the labels on a resource', {
   manager: 'kubectl-label',
   parse,
   overwriting: (taken) =>
-    taken.map(([key, value]) => `'${key}' already has a value (${value}), and --overwrite is false`).join('\n'),
+    taken.map(([key, value]) => `'${key}' already has a value (${value}), and --overwrite is false`),
   done: (old, { added, removed }) => {
     const adds = Object.entries(added).some(([key, value]) => old[key] !== value);
     const removes = removed.some((key) => old[key] !== undefined);

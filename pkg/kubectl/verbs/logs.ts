@@ -26,6 +26,7 @@ function optionsOf({ flags }: Call): Query {
     timestamps: flags.on('timestamps') || undefined,
     sinceSeconds: sinceMs === 0 ? undefined : Math.round(sinceMs / 1000),
     sinceTime,
+    insecureSkipTLSVerifyBackend: flags.on('insecure-skip-tls-verify-backend') || undefined,
     tailLines: tail === -1 ? undefined : tail,
     limitBytes: limit === 0 ? undefined : limit,
   };
@@ -44,7 +45,7 @@ async function podsNamed(call: Call): Promise<readonly Pod[]> {
     if (!(err instanceof StatusError && err.is('NotFound'))) throw err;
     throw new Failure(`error: error from server (NotFound): ${err.message} in namespace ${JSON.stringify(namespace)}`);
   });
-  const pods = await podsOf(call, owner);
+  const pods = await podsOf(call, owner, 'get the logs from');
   const [first] = pods;
   if (flags.on('all-pods') || first === undefined) return pods;
   if (pods.length > 1) terminal.err(`Found ${pods.length} pods, using pod/${first.metadata.name}\n`);
@@ -102,6 +103,7 @@ export const logs: Command = {
     container: text('c'),
     follow: on('f'),
     'ignore-errors': on(),
+    'insecure-skip-tls-verify-backend': on(),
     'limit-bytes': int(),
     'max-log-requests': int(),
     'pod-running-timeout': duration(),

@@ -1,15 +1,15 @@
 import { mergePatchBetween } from '../../api/patch/merge-patch.ts';
 import { withChangeCause } from '../changes/change-cause.ts';
-import { dryRunOf } from '../changes/dry-run.ts';
-import { resultPrinter } from '../changes/result-printer.ts';
+import { dryRunOf, localServerDryRun } from '../changes/dry-run.ts';
+import { lateResultPrinter, resultPrinter } from '../changes/result-printer.ts';
 import { patchObject } from '../changes/write-requests.ts';
 import type { Call, Command } from '../command.ts';
-import { Failure } from '../failure.ts';
+import { Failure, rejectIf, throwAll } from '../failure.ts';
 import { choiceFlags, fileFlags, printFlags, recordFlags, writeFlags } from '../flags/flag-sets.ts';
 import { on, text } from '../flags/flag.ts';
-import { readManifests } from '../objects/manifests.ts';
+import { allWithSelector, chooseObjects } from '../objects/choose.ts';
 import { splitPairs } from '../objects/pairs.ts';
-import { type FoundObject, forEachObject } from '../objects/read-objects.ts';
+import { type FoundObject, isSingleChoice, visitChoice } from '../objects/read-objects.ts';
 import { asJson, type KubeObject, objectName } from '../server/object.ts';
 
 type Values = Readonly<Record<string, string>>;
@@ -26,7 +26,7 @@ export interface MetadataField {
   readonly manager: string;
   parse(pairs: readonly string[]): MetadataChange;
   /** The message about values that are there already, and would be overwritten. */
-  overwriting(taken: readonly (readonly [key: string, value: string])[]): string;
+  overwriting(taken: readonly (readonly [key: string, value: string])[]): readonly string[];
   done(old: Values, change: MetadataChange): string;
 }
 
@@ -41,31 +41,34 @@ function changed(
     .filter(([key, value]) => old[key] !== undefined && old[key] !== value)
     .map(([key]) => [key, old[key] ?? ''] as const);
   if (!overwrite && taken.length > 0) {
-    const message = overwriting(taken);
-    if (message !== '') throw new Failure(`error: ${message}`);
+    const messages = overwriting(taken);
+    throwAll(messages.map((message) => new Failure(`error: ${message}`)));
   }
   const kept = Object.entries(old).filter(([key]) => !change.removed.includes(key));
   return { ...object, metadata: { ...object.metadata, [field]: { ...Object.fromEntries(kept), ...change.added } } };
 }
 
-function checkFlags(
-  { flags }: Call,
-  resources: readonly string[],
-  change: MetadataChange,
-  { noun }: MetadataField,
-): void {
-  const hasFiles = flags.has('filename') || flags.has('kustomize');
-  if (flags.on('local')) {
-    if (resources.length > 0)
-      throw new Failure(
-        'error: can only use local files by -f pod.yaml or --filename=pod.json when --local=true is set',
-      );
-    if (!hasFiles)
-      throw new Failure('error: one or more files must be specified as -f pod.yaml or --filename=pod.json');
-  } else if (resources.length === 0 && !hasFiles)
-    throw new Failure('error: one or more resources must be specified as <resource> <name> or <resource>/<name>');
-  if (Object.keys(change.added).length + change.removed.length === 0 && !flags.on('list'))
-    throw new Failure(`error: at least one ${noun} update is required`);
+function checkFlags(call: Call, resources: readonly string[], change: MetadataChange, { noun }: MetadataField): void {
+  const { flags } = call;
+  const [isLocal, example] = [flags.on('local'), noun === 'label' ? 'pod' : 'rsrc'];
+  const files = `-f ${example}.yaml or --filename=${example}.json`;
+  rejectIf(
+    [noun === 'label' && flags.on('list') && flags.has('output'), '--list and --output may not be specified together'],
+    ...allWithSelector(call),
+    localServerDryRun(call),
+    [isLocal && resources.length > 0, `can only use local files by ${files} when --local=true is set`],
+    [isLocal && !flags.hasFiles, `one or more files must be specified as ${files}`],
+    [
+      resources.length === 0 && !flags.hasFiles,
+      'one or more resources must be specified as <resource> <name> or <resource>/<name>',
+    ],
+    [
+      Object.keys(change.added).length + change.removed.length === 0 && !flags.on('list'),
+      `at least one ${noun} update is required`,
+    ],
+  );
+  const both = change.removed.filter((key) => Object.hasOwn(change.added, key)).join(', ');
+  rejectIf([both !== '', `can not both modify and remove the following annotation(s) in the same command: ${both}`]);
 }
 
 function listText(object: KubeObject, { field, noun }: MetadataField, isOnly: boolean): string {
@@ -80,49 +83,36 @@ function listText(object: KubeObject, { field, noun }: MetadataField, isOnly: bo
 async function run(call: Call, kind: MetadataField): Promise<undefined> {
   const { flags, terminal } = call;
   const { resources, pairs } = splitPairs(flags.args, kind.noun);
+  const isLabel = kind.noun === 'label';
+  const print = await (isLabel ? lateResultPrinter(call) : resultPrinter(call));
   const change = kind.parse(pairs);
   checkFlags(call, resources, change, kind);
-  const print = await resultPrinter(call);
   const resourceVersion = flags.text('resource-version');
-  const isOnly =
-    !flags.on('all') &&
-    !flags.has('selector') &&
-    !flags.has('field-selector') &&
-    !flags.has('filename') &&
-    resources.length <= 2;
-  if (resourceVersion !== undefined && !isOnly)
-    throw new Failure('error: --resource-version may only be used with a single resource');
-  const use = async (object: KubeObject, found?: FoundObject): Promise<void> => {
-    const next = changed(object, kind, change, flags.on('overwrite'));
-    if (flags.on('list')) {
-      terminal.out(listText(next, kind, isOnly));
-      return;
-    }
+  const options = { args: resources, allNamespaces: flags.on('all-namespaces'), selects: !flags.on('local') };
+  const choice = await chooseObjects(call, options);
+  const isOnly = isSingleChoice(choice);
+  rejectIf([resourceVersion !== undefined && !isOnly, '--resource-version may only be used with a single resource']);
+  const use = async (found: FoundObject): Promise<void> => {
+    const { object } = found;
     const old = object.metadata[kind.field] ?? {};
-    const done = kind.done(old, change);
-    if (found === undefined || dryRunOf(call) === 'client') {
-      print(next, done);
-      return;
-    }
-    if (kind.noun === 'label')
+    const writes = !flags.on('list') && !flags.on('local') && dryRunOf(call) !== 'client';
+    if (isLabel && writes)
       for (const key of change.removed) if (old[key] === undefined) terminal.out(`label "${key}" not found.\n`);
-    if (done === 'not labeled') {
-      print(next, done);
-      return;
-    }
-    const body = mergePatchBetween(asJson(object), asJson(withChangeCause(call, next)));
+    const edited = changed(object, kind, change, flags.on('overwrite'));
     const guarded =
-      resourceVersion === undefined
-        ? body
-        : { ...body, metadata: { ...(body['metadata'] as object), resourceVersion } };
-    print(await patchObject(call, found, { type: 'merge', body: guarded, manager: kind.manager }), done);
+      resourceVersion === undefined ? edited : { ...edited, metadata: { ...edited.metadata, resourceVersion } };
+    const next = writes ? withChangeCause(call, guarded) : guarded;
+    if (flags.on('list')) return terminal.out(listText(next, kind, isOnly));
+    const done = kind.done(old, change);
+    if (!writes || done === 'not labeled') return print(next, done);
+    const before =
+      resourceVersion === undefined ? object : { ...object, metadata: { ...object.metadata, resourceVersion: '' } };
+    const body = mergePatchBetween(asJson(before), asJson(next));
+    const answer = await patchObject(call, found, { type: 'merge', body, manager: kind.manager });
+    // Upstream's `label` prints its own copy, with the old resourceVersion.
+    print(isLabel ? next : answer, done);
   };
-  if (flags.on('local')) for (const { object } of await readManifests(call)) await use(object);
-  else
-    await forEachObject(call, (found) => use(found.object, found), {
-      args: resources,
-      allNamespaces: flags.on('all-namespaces'),
-    });
+  throwAll(await visitChoice(call, choice, use, options));
   return undefined;
 }
 
@@ -138,7 +128,9 @@ export function metadataCommand(summary: string, kind: MetadataField): Command {
       ...choiceFlags,
       ...recordFlags,
       'all-namespaces': on('A'),
+      'field-selector': text(),
       list: on(),
+      local: on(),
       overwrite: on(),
       'resource-version': text(),
     },

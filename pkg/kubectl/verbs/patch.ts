@@ -1,23 +1,25 @@
 import { typeNameOf } from '../../api/codec/find-type.ts';
+import { readJson } from '../../api/decode/json-text.ts';
 import { applyJsonPatch } from '../../api/patch/json-patch.ts';
 import { applyMergePatch } from '../../api/patch/merge-patch.ts';
 import { applyStrategicMergePatch } from '../../api/patch/strategic-merge.ts';
 import { splitApiVersion } from '../../api/meta/accessors.ts';
+import { YamlError } from '../../api/yaml/errors.ts';
+import { readYaml } from '../../api/yaml/read-yaml.ts';
+import { jsonText } from '../../base/json-text.ts';
 import type { JsonValue } from '../../base/json.ts';
 import { errorMessage } from '../../base/errors.ts';
-import { sameTyped } from '../../base/same-json.ts';
 import { causeOf, changeCause } from '../changes/change-cause.ts';
-import { dryRunOf } from '../changes/dry-run.ts';
-import { resultPrinter } from '../changes/result-printer.ts';
+import { dryRunOf, localServerDryRun } from '../changes/dry-run.ts';
+import { lateResultPrinter } from '../changes/result-printer.ts';
 import { patchObject, patchTypes } from '../changes/write-requests.ts';
 import type { Call, Command } from '../command.ts';
-import { Failure, StatusError } from '../failure.ts';
+import { Failure, rejectIf, StatusError } from '../failure.ts';
 import { fileFlags, printFlags, recordFlags, writeFlags } from '../flags/flag-sets.ts';
 import { on, text } from '../flags/flag.ts';
-import { readManifests } from '../objects/manifests.ts';
-import { readNamedFile } from '../objects/read-files.ts';
+import { failedRead } from '../objects/read-files.ts';
 import { forEachObject } from '../objects/read-objects.ts';
-import { yamlDocuments } from '../objects/yaml-documents.ts';
+import { sorted } from '../output/json-path-template.ts';
 import { asJson, fromJson, type KubeObject } from '../server/object.ts';
 
 type Type = 'strategic' | 'merge' | 'json';
@@ -30,26 +32,36 @@ function typeOf({ flags }: Call): Type {
   return type;
 }
 
+/** Returns the patch as JSON. Text that begins like JSON is sent as it is, and the server says what is wrong with it. */
 async function patchText({ flags, terminal }: Call): Promise<string> {
   const [patch, file] = [flags.text('patch', ''), flags.text('patch-file', '')];
-  if (patch !== '' && file !== '') throw new Failure('error: cannot specify --patch and --patch-file together');
-  if (patch === '' && file === '')
-    throw new Failure('error: must specify --patch or --patch-file containing the contents of the patch');
-  return file === '' ? patch : readNamedFile(terminal, file);
+  const text =
+    file === '' ? patch : await terminal.readFile(file).catch(failedRead('unable to read patch file: ', file));
+  try {
+    return /^\s*\{/.test(text) ? text : jsonText(readYaml(text, { sortKeys: true }));
+  } catch (err) {
+    if (!(err instanceof YamlError)) throw err;
+    throw new Failure(`error: unable to parse ${JSON.stringify(patch)}: ${err.message}`);
+  }
 }
 
-/** A patch may be YAML. What is neither goes to the server, which says what is wrong with it. */
-function asJsonPatch(patch: string): JsonValue | string {
-  if (/^\s*[{[]/.test(patch))
-    try {
-      return JSON.parse(patch) as JsonValue;
-    } catch {
-      return patch;
-    }
-  return yamlDocuments(patch, 'patch')[0] ?? patch;
+function parsePatch(type: Type, text: string): JsonValue {
+  try {
+    const patch = readJson(text);
+    if (Array.isArray(patch) === (type === 'json')) return patch;
+  } catch {
+    // Reported below.
+  }
+  const messages = {
+    strategic: 'invalid JSON document',
+    merge: 'Invalid JSON Patch',
+    json: 'json: cannot unmarshal object into Go value of type jsonpatch.Patch',
+  };
+  throw new Failure(`error: ${messages[type]}`);
 }
 
-function patchedHere(object: KubeObject, type: Type, patch: JsonValue): KubeObject {
+function patchedHere(object: KubeObject, type: Type, body: string): KubeObject {
+  const patch = parsePatch(type, body);
   try {
     if (type === 'json') return fromJson(applyJsonPatch(asJson(object), patch));
     if (type === 'merge') return fromJson(applyMergePatch(asJson(object), patch));
@@ -68,24 +80,25 @@ function patchedHere(object: KubeObject, type: Type, patch: JsonValue): KubeObje
 
 async function run(call: Call): Promise<undefined> {
   const { flags } = call;
-  const body = asJsonPatch(await patchText(call));
+  const print = await lateResultPrinter(call);
+  rejectIf(
+    [flags.isSet('patch') && flags.isSet('patch-file'), 'cannot specify --patch and --patch-file together'],
+    [
+      !flags.isSet('patch') && !flags.isSet('patch-file'),
+      'must specify --patch or --patch-file containing the contents of the patch',
+    ],
+    [flags.on('local') && flags.args.length > 0, 'cannot specify --local and server resources'],
+    localServerDryRun(call),
+  );
   const type = typeOf(call);
-  const print = await resultPrinter(call);
+  const body = await patchText(call);
   const done = (before: KubeObject, after: KubeObject): string =>
-    sameTyped(asJson(before), asJson(after)) ? 'patched (no change)' : 'patched';
-  if (flags.on('local')) {
-    if (flags.args.length > 0) throw new Failure('error: cannot specify --local and server resources');
-    for (const { object } of await readManifests(call)) {
-      const next = patchedHere(object, type, body);
-      print(next, done(object, next));
-    }
-    return undefined;
-  }
+    jsonText(sorted(asJson(before))) === jsonText(sorted(asJson(after))) ? 'patched (no change)' : 'patched';
   const subresource = flags.text('subresource');
-  await forEachObject(
+  const count = await forEachObject(
     call,
     async ({ kind, object, ...place }) => {
-      if (dryRunOf(call) === 'client') {
+      if (dryRunOf(call) === 'client' || flags.on('local')) {
         const next = patchedHere(object, type, body);
         print(next, done(object, next));
         return;
@@ -93,7 +106,7 @@ async function run(call: Call): Promise<undefined> {
       const patch = { type, body, manager, subresource } as const;
       const answer = await patchObject(call, { kind, ...place }, patch).catch((err: unknown) => {
         if (!(err instanceof StatusError) || err.status.code !== 415) throw err;
-        const group = kind.group === '' ? '' : `${kind.group}/`;
+        const group = `${kind.group}/`;
         throw new Failure(
           `error: ${patchTypes[type]} is not supported by ${group}${kind.version}, Kind=${kind.kind}: ${err.message}`,
         );
@@ -103,12 +116,13 @@ async function run(call: Call): Promise<undefined> {
       print(
         cause === undefined
           ? answer
-          : await patchObject(call, { kind, ...place }, { type: 'merge', body: reason, manager }),
+          : await patchObject(call, { kind, ...place }, { type: 'merge', body: reason, manager, subresource }),
         done(object, answer),
       );
     },
-    { subresource },
+    { subresource, asWritten: true },
   );
+  rejectIf([count === 0, 'no objects passed to patch']);
   return undefined;
 }
 

@@ -1,65 +1,67 @@
 import { withChangeCause } from '../changes/change-cause.ts';
 import { dryRunOf } from '../changes/dry-run.ts';
 import { withSavedConfig } from '../changes/last-applied.ts';
-import { resultPrinter } from '../changes/result-printer.ts';
+import { type ResultPrinter, resultPrinter } from '../changes/result-printer.ts';
 import { createObject, replaceObject } from '../changes/write-requests.ts';
 import type { Call, Command } from '../command.ts';
-import { Failure, forEachOf, whileDoing } from '../failure.ts';
+import { Failure, throwAll, whileDoing } from '../failure.ts';
 import { deleteFlags, fileFlags, printFlags, recordFlags, validateFlags, writeFlags } from '../flags/flag-sets.ts';
 import { on, text } from '../flags/flag.ts';
-import { type KnownManifest, locate, readManifests } from '../objects/manifests.ts';
-import { readFiles } from '../objects/read-files.ts';
-import { objectName } from '../server/object.ts';
-import type { ObjectPlace } from '../server/server.ts';
-import { copyAnswer } from '../streams/copy-answer.ts';
-import { deletePlaces, propagationOf } from './delete/delete.ts';
+import { allObjects, errorsOfEach, forEachObject, type FoundObject } from '../objects/read-objects.ts';
+import type { KubeObject } from '../server/object.ts';
+import { sendRaw } from '../streams/copy-answer.ts';
+import { deleteObjects, propagationOf } from './delete/delete.ts';
 
 const manager = 'kubectl-replace';
 
-const placeOf = ({ kind, namespace, object }: KnownManifest): ObjectPlace => ({
-  kind,
-  namespace,
-  name: objectName(object),
-});
+/** --force: deletes the objects, then creates them. Nothing is deleted unless all files can be read. */
+async function recreate(call: Call, print: ResultPrinter): Promise<void> {
+  const objects = await allObjects(call, { asWritten: true, validates: true });
+  const grace = call.flags.int('grace-period', -1);
+  const plan = {
+    propagationPolicy: propagationOf(call),
+    graceSeconds: grace < 0 ? undefined : grace,
+    ignoresMissing: true,
+    waits: true,
+  };
+  await deleteObjects(call, plan, async (use) => throwAll(await errorsOfEach(objects, use)));
+  if (objects.length === 0) throw new Failure('error: no objects passed to replace');
+  throwAll(
+    await errorsOfEach(objects, async (found) =>
+      print(await createObject(call, found, prepared(call, found), manager), 'replaced'),
+    ),
+  );
+}
+
+function prepared(call: Call, { object }: FoundObject): KubeObject {
+  return withChangeCause(call, withSavedConfig(object, call.flags.on('save-config')));
+}
 
 async function run(call: Call): Promise<undefined> {
   const { flags } = call;
   const isForced = flags.on('force');
-  if (!flags.has('filename') && !flags.has('kustomize')) throw new Failure('error: must specify one of -f and -k');
+  if (!flags.hasFiles) throw new Failure('error: must specify one of -f and -k');
   if (!isForced && flags.int('grace-period', -1) >= 0)
     throw new Failure('error: --grace-period must have --force specified');
   if (!isForced && flags.ms('timeout', 0) !== 0) throw new Failure('error: --timeout must have --force specified');
   if (isForced && dryRunOf(call) !== 'none') throw new Failure('error: --dry-run can not be used when --force is set');
   const raw = flags.text('raw');
   if (raw !== undefined) {
-    const [file] = await readFiles(call);
-    await copyAnswer(call, 'PUT', raw, { body: file?.text ?? '' });
+    await sendRaw(call, 'PUT', raw);
     return undefined;
   }
   const print = await resultPrinter(call);
-  const manifests: KnownManifest[] = [];
-  for (const manifest of await readManifests(call)) manifests.push(await locate(manifest, call));
-  if (manifests.length === 0) throw new Failure('error: no objects passed to replace');
-  if (isForced) {
-    const grace = flags.int('grace-period', -1);
-    await deletePlaces(call, manifests.map(placeOf), {
-      propagationPolicy: propagationOf(call),
-      graceSeconds: grace < 0 ? undefined : Math.max(1, grace),
-      ignoresMissing: true,
-      waits: true,
-    });
-  }
-  await forEachOf(manifests, async (manifest) => {
-    const object = withChangeCause(call, withSavedConfig(manifest.object, flags.on('save-config')));
-    const place = placeOf(manifest);
-    if (dryRunOf(call) === 'client') print(object, 'replaced');
-    else if (isForced) print(await createObject(call, place, object, manager), 'replaced');
-    else {
-      const subresource = flags.text('subresource');
-      const sent = replaceObject(call, place, object, { manager, subresource });
-      print(await sent.catch(whileDoing('replacing', manifest.file)), 'replaced');
-    }
-  });
+  const subresource = flags.text('subresource');
+  const replaceOne = async (found: FoundObject): Promise<void> => {
+    const object = prepared(call, found);
+    if (dryRunOf(call) === 'client') return print(object, 'replaced');
+    print(
+      await replaceObject(call, found, object, { manager, subresource }).catch(whileDoing('replacing', found.file)),
+      'replaced',
+    );
+  };
+  if (isForced) await recreate(call, print);
+  else await forEachObject(call, replaceOne, { args: [], asWritten: true, validates: true });
   return undefined;
 }
 

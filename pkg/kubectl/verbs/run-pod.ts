@@ -1,17 +1,16 @@
-import { applyMergePatch } from '../../api/patch/merge-patch.ts';
-import type { JsonObject } from '../../base/json.ts';
-import { withChangeCause } from '../changes/change-cause.ts';
+import { checkRelaxedEnvName } from '../../api/names.ts';
+import { createGenerated } from '../changes/create-generated.ts';
 import { dryRunOf } from '../changes/dry-run.ts';
-import { withSavedConfig } from '../changes/last-applied.ts';
+import { overridden, overrideFlags } from '../changes/overrides.ts';
 import { resultPrinter } from '../changes/result-printer.ts';
-import { createObject } from '../changes/write-requests.ts';
 import type { Call, Command } from '../command.ts';
-import { Failure, usageFailure } from '../failure.ts';
+import { Failure, rejectIf, throwAll, unsupported, usageFailure } from '../failure.ts';
 import { deleteFlags, fileFlags, printFlags, recordFlags, writeFlags } from '../flags/flag-sets.ts';
-import { duration, int, list, many, on, text } from '../flags/flag.ts';
-import { asJson, fromJson, type KubeObject } from '../server/object.ts';
+import { duration, list, many, on, text } from '../flags/flag.ts';
+import { errorsOfEach } from '../objects/read-objects.ts';
+import type { KubeObject } from '../server/object.ts';
 import { followPod } from '../streams/follow-pod.ts';
-import { deletePlaces } from './delete/delete.ts';
+import { deleteObjects, propagationOf } from './delete/delete.ts';
 
 const restartPolicies = ['Always', 'OnFailure', 'Never'];
 const pullPolicies = ['Always', 'IfNotPresent', 'Never', ''];
@@ -30,14 +29,13 @@ function check(call: Call): string {
     flags.text('restart', ''),
     flags.text('image-pull-policy', ''),
   ];
-  if (!flags.has('image')) throw new Failure('error: required flag(s) "image" not set');
   if (name === undefined) throw usageFailure(command, 'NAME is required for run');
   if (image === '') throw new Failure('error: --image is required');
   if (!imageName.test(image))
     throw new Failure(`error: Invalid image name ${JSON.stringify(image)}: invalid reference format`);
   if (flags.on('tty') && !flags.on('stdin'))
     throw usageFailure(command, '-i/--stdin is required for containers with -t/--tty=true');
-  if (flags.on('expose') && !flags.has('port'))
+  if (flags.on('expose') && !flags.isSet('port'))
     throw usageFailure(command, '--port must be set when exposing a service');
   if (policy !== '' && !restartPolicies.includes(policy))
     throw usageFailure(command, `invalid restart policy: ${policy}`);
@@ -62,17 +60,27 @@ function pairs(texts: readonly string[], what: string): Readonly<Record<string, 
   );
 }
 
+function portOf({ flags }: Call): number {
+  const port = flags.text('port', '');
+  rejectIf([!/^[-+]?\d+$/.test(port), `strconv.Atoi: parsing ${JSON.stringify(port)}: invalid syntax`]);
+  return Number(port);
+}
+
 function podOf(call: Call, name: string): KubeObject {
   const { flags } = call;
   const words = [...flags.args.slice(1), ...(flags.rest ?? [])];
   const [labels, annotations] = [flags.all('labels'), flags.all('annotations')];
-  const env = Object.entries(pairs(flags.all('env'), 'env')).map(([key, value]) => ({ name: key, value }));
+  const env = flags.all('env').map((pair) => {
+    const at = pair.indexOf('=');
+    rejectIf([at < 1 || checkRelaxedEnvName(pair.slice(0, at)).length > 0, `invalid env: ${pair}`]);
+    return { name: pair.slice(0, at), value: pair.slice(at + 1) };
+  });
   const stdin = flags.on('stdin');
   const container = {
     name,
     image: flags.text('image'),
     ...(words.length > 0 && { [flags.on('command') ? 'command' : 'args']: words }),
-    ...(flags.has('port') && { ports: [{ containerPort: flags.int('port') }] }),
+    ...(flags.isSet('port') && { ports: [{ containerPort: portOf(call) }] }),
     ...(env.length > 0 && { env }),
     resources: {},
     ...(flags.has('image-pull-policy') && { imagePullPolicy: flags.text('image-pull-policy') }),
@@ -90,28 +98,16 @@ function podOf(call: Call, name: string): KubeObject {
     },
     spec: {
       containers: [container],
-      restartPolicy: flags.text('restart') ?? (stdin ? 'OnFailure' : 'Always'),
+      restartPolicy: flags.text('restart', '') || (stdin ? 'OnFailure' : 'Always'),
       dnsPolicy: 'ClusterFirst',
     },
     status: {},
   };
 }
 
-/** --overrides: a piece of JSON that changes the pod before it is created. */
-function overridden(object: KubeObject, { flags }: Call): KubeObject {
-  const overrides = flags.text('overrides', '');
-  if (overrides === '') return object;
-  const type = flags.text('override-type', 'merge');
-  if (type !== 'merge') throw new Failure(`error: --override-type=${type}: this kubectl knows merge`);
-  try {
-    return fromJson(applyMergePatch(asJson(object), JSON.parse(overrides) as JsonObject));
-  } catch (cause) {
-    throw new Failure('error: Invalid JSON Patch', 1, { cause });
-  }
-}
-
-function serviceOf({ flags }: Call, name: string): KubeObject {
-  const port = flags.int('port', 0);
+function serviceOf(call: Call, name: string): KubeObject {
+  const { flags } = call;
+  const port = portOf(call);
   const labels = flags.all('labels');
   const selector = labels.length === 0 ? { run: name } : pairs(labels, 'label spec');
   return {
@@ -123,15 +119,6 @@ function serviceOf({ flags }: Call, name: string): KubeObject {
   };
 }
 
-async function make(call: Call, wanted: KubeObject): Promise<KubeObject> {
-  const { flags, server, namespace } = call;
-  const object = withChangeCause(call, withSavedConfig(wanted, flags.on('save-config')));
-  if (dryRunOf(call) === 'client')
-    return flags.has('namespace') ? { ...object, metadata: { ...object.metadata, namespace } } : object;
-  const kind = await server.kind(wanted.kind === 'Pod' ? 'pods' : 'services');
-  return createObject(call, { kind, namespace }, object, 'kubectl-run');
-}
-
 /** --rm */
 async function removeMade(call: Call, name: string): Promise<void> {
   const { flags, server, namespace } = call;
@@ -139,17 +126,19 @@ async function removeMade(call: Call, name: string): Promise<void> {
   const places = await Promise.all(
     plurals.map(async (plural) => ({ kind: await server.kind(plural), namespace, name })),
   );
-  const plan = { propagationPolicy: 'Background', graceSeconds: undefined, ignoresMissing: false, waits: true };
-  await deletePlaces(call, places, plan);
+  const plan = { propagationPolicy: propagationOf(call), graceSeconds: undefined, ignoresMissing: true, waits: true };
+  await deleteObjects(call, plan, async (use) => throwAll(await errorsOfEach(places, use)));
 }
 
 async function run(call: Call): Promise<number | undefined> {
   const { flags, terminal } = call;
+  const print = await resultPrinter(call, { typed: true });
   const name = check(call);
-  const print = await resultPrinter(call, true);
-  const pod = await make(call, overridden(podOf(call, name), call));
+  // Upstream accepts these and does not use them.
+  if (flags.hasFiles) throw unsupported('-f or -k with run', 'use create or apply');
+  const pod = await createGenerated(call, 'pods', overridden(podOf(call, name), call), 'kubectl-run');
   if (flags.on('expose')) {
-    print(await make(call, serviceOf(call, name)), 'created');
+    print(await createGenerated(call, 'services', serviceOf(call, name), 'kubectl-run'), 'created');
     // Upstream separates these two twice.
     if (flags.text('output') === 'yaml') terminal.out('---\n');
   }
@@ -169,12 +158,15 @@ export const runPod: Command = {
   usage:
     'NAME --image=image [--env="key=value"] [--port=port] [--dry-run=server|client] [--overrides=inline-json] [--command] -- [COMMAND] [args...]',
   writes: true,
+  required: ['image'],
+  takesCommand: true,
   flags: {
     ...fileFlags,
     ...printFlags,
     ...writeFlags,
     ...recordFlags,
     ...deleteFlags,
+    ...overrideFlags,
     annotations: many(),
     attach: on(),
     command: on(),
@@ -184,10 +176,8 @@ export const runPod: Command = {
     'image-pull-policy': text(),
     labels: list('l'),
     'leave-stdin-open': on(),
-    'override-type': text(),
-    overrides: text(),
     'pod-running-timeout': duration(),
-    port: int(),
+    port: text(),
     privileged: on(),
     quiet: on('q'),
     restart: text(),

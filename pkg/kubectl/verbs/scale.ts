@@ -1,14 +1,15 @@
+import { sleep } from '../../base/clock.ts';
 import { causeOf, changeCause } from '../changes/change-cause.ts';
 import { dryRunOf } from '../changes/dry-run.ts';
 import { resultPrinter } from '../changes/result-printer.ts';
 import { patchObject } from '../changes/write-requests.ts';
 import type { Call, Command } from '../command.ts';
 import { startDeadline } from '../deadline.ts';
-import { Failure } from '../failure.ts';
-import { choiceFlags, fileFlags, printFlags, recordFlags, writeFlags } from '../flags/flag-sets.ts';
+import { Failure, rejectIf, StatusError, throwAll } from '../failure.ts';
+import { choiceFlags, fileFlags, printFlags, recordFlags } from '../flags/flag-sets.ts';
 import { duration, int, text } from '../flags/flag.ts';
 import { followObject } from '../objects/follow-object.ts';
-import { type FoundObject, forEachObject } from '../objects/read-objects.ts';
+import { collectObjects, type FoundObject } from '../objects/read-objects.ts';
 import type { KubeObject } from '../server/object.ts';
 import { pathOf } from '../server/server.ts';
 
@@ -19,39 +20,66 @@ interface Scale extends KubeObject {
 
 async function run(call: Call): Promise<undefined> {
   const { flags } = call;
-  if (!flags.has('replicas')) throw new Failure('error: required flag(s) "replicas" not set');
   const replicas = flags.int('replicas', -1);
-  if (replicas < 0)
-    throw new Failure('error: The --replicas=COUNT flag is required, and COUNT must be greater than or equal to 0');
   const print = await resultPrinter(call);
-  const count = await forEachObject(call, async (found) => {
+  rejectIf(
+    [replicas < 0, 'The --replicas=COUNT flag is required, and COUNT must be greater than or equal to 0'],
+    [flags.int('current-replicas', -1) < -1, 'The --current-replicas must specify an integer of -1 or greater'],
+  );
+  const { objects, errors } = await collectObjects(call, { asWritten: true });
+  rejectIf(
+    [flags.has('resource-version') && objects.length > 1, 'cannot use --resource-version with multiple resources'],
+    [objects.length + errors.length === 0, 'no objects passed to scale'],
+  );
+  for (const found of objects) {
     if (dryRunOf(call) !== 'client') await scaleOne(call, found, replicas);
-    const { spec } = found.object as KubeObject & { readonly spec?: object };
-    print({ ...found.object, spec: { ...spec, replicas } }, 'scaled');
-  });
-  if (count === 0) throw new Failure('error: no objects passed to scale');
+    const scaled = { ...found.object, spec: { ...(found.object['spec'] as object | undefined), replicas } };
+    print(scaled, 'scaled');
+  }
+  throwAll(errors);
   return undefined;
 }
 
-async function scaleOne(call: Call, found: FoundObject, replicas: number): Promise<void> {
-  const { flags, server } = call;
+/** Changes the size only if it is still as expected: the update carries the resourceVersion that was checked. */
+async function scaleIfUnchanged(call: Call, found: FoundObject, replicas: number): Promise<void> {
+  const { flags, server, terminal, signal } = call;
   const [expected, resourceVersion] = [flags.int('current-replicas', -1), flags.text('resource-version')];
-  if (expected !== -1 || resourceVersion !== undefined) {
+  for (;;) {
     const scale = await server.json<Scale>('GET', pathOf(found, 'scale'));
-    const size = scale.spec?.replicas ?? 0;
-    if (expected !== -1 && size !== expected)
-      throw new Failure(`error: Expected replicas to be ${expected}, was ${size}`);
-    if (resourceVersion !== undefined && scale.metadata.resourceVersion !== resourceVersion)
-      throw new Failure(
-        `error: Expected resource version to be ${resourceVersion}, was ${scale.metadata.resourceVersion}`,
-      );
+    const [size, version] = [scale.spec?.replicas ?? 0, scale.metadata.resourceVersion];
+    rejectIf(
+      [expected !== -1 && size !== expected, `Expected replicas to be ${expected}, was ${size}`],
+      [
+        resourceVersion !== undefined && version !== resourceVersion,
+        `Expected resource version to be ${resourceVersion}, was ${version}`,
+      ],
+    );
+    try {
+      const query = { dryRun: dryRunOf(call) === 'server' ? 'All' : undefined };
+      await server.text('PUT', pathOf(found, 'scale'), { body: { ...scale, spec: { replicas } }, query });
+      return;
+    } catch (err) {
+      if (!(err instanceof StatusError && err.is('Conflict'))) throw err;
+      await sleep(terminal.clock, 1000, { signal });
+    }
   }
-  const body = { spec: { replicas } };
-  await patchObject(call, found, { type: 'merge', body, manager: 'kubectl-scale', subresource: 'scale' });
+}
+
+async function scaleOne(call: Call, found: FoundObject, replicas: number): Promise<void> {
+  const { flags } = call;
+  if (flags.int('current-replicas', -1) !== -1 || flags.has('resource-version'))
+    await scaleIfUnchanged(call, found, replicas);
+  else
+    await patchObject(call, found, {
+      type: 'merge',
+      body: { spec: { replicas } },
+      manager: undefined,
+      subresource: 'scale',
+    });
   const cause = causeOf(call);
   if (cause !== undefined) {
     const reason = { metadata: { annotations: { [changeCause]: cause } } };
-    await patchObject(call, found, { type: 'merge', body: reason, manager: 'kubectl-scale' });
+    await patchObject(call, found, { type: 'merge', body: reason, manager: undefined });
   }
   if (flags.ms('timeout', 0) > 0 && dryRunOf(call) === 'none') await waitForSize(call, found, replicas);
 }
@@ -74,13 +102,13 @@ export const scale: Command = {
   names: 'objects',
   usage: '--replicas=COUNT (-f FILENAME | TYPE NAME)',
   writes: true,
+  required: ['replicas'],
   flags: {
     ...fileFlags,
     ...printFlags,
-    ...writeFlags,
+    'dry-run': text(undefined, 'unchanged'),
     ...recordFlags,
-    all: choiceFlags['all'] ?? { type: 'bool' },
-    selector: text('l'),
+    ...choiceFlags,
     'current-replicas': int(),
     replicas: int(),
     'resource-version': text(),

@@ -8,11 +8,12 @@ import { lastApplied, withAppliedAnnotation } from '../../changes/last-applied.t
 import { threeWayPatch } from '../../changes/three-way-patch.ts';
 import { createObject, patchObject } from '../../changes/write-requests.ts';
 import type { Call } from '../../command.ts';
-import { Failure, StatusError, whileDoing } from '../../failure.ts';
-import type { KnownManifest } from '../../objects/manifests.ts';
+import { Failure, plainMessage, StatusError, whileDoing } from '../../failure.ts';
+import type { FoundObject } from '../../objects/read-objects.ts';
 import { sorted } from '../../output/json-path-template.ts';
 import { asJson, fromJson, type KubeObject, objectName } from '../../server/object.ts';
 import { type ObjectPlace, pathOf } from '../../server/server.ts';
+import { deleteOptionsOf } from '../delete/delete.ts';
 
 export interface AppliedObject {
   readonly object: KubeObject;
@@ -25,8 +26,8 @@ const attemptsMax = 5;
 const pauseMs = 1000;
 
 /** Compares the file with the server's object here, and sends the difference. */
-export async function applyClientSide(call: Call, manifest: KnownManifest): Promise<AppliedObject> {
-  const { kind, namespace, file } = manifest;
+export async function applyClientSide(call: Call, manifest: FoundObject): Promise<AppliedObject> {
+  const { kind, namespace, file = '' } = manifest;
   const name = objectName(manifest.object);
   const { generateName = '' } = manifest.object.metadata;
   if (name === '' && generateName !== '')
@@ -50,7 +51,7 @@ export async function applyClientSide(call: Call, manifest: KnownManifest): Prom
 }
 
 async function readLive(call: Call, place: ObjectPlace, file: string): Promise<KubeObject | undefined> {
-  return call.server.json<KubeObject>('GET', pathOf(place)).catch((err: unknown) => {
+  return call.server.get(place).catch((err: unknown) => {
     if (err instanceof StatusError && err.is('NotFound')) return undefined;
     return whileDoing(`retrieving current configuration of:\n${described(place)}\nfrom server for:`, file)(err);
   });
@@ -67,7 +68,7 @@ async function patchLive(call: Call, place: ObjectPlace, { live, object, file }:
   for (let attempt = 1; ; attempt++) {
     const { type, body, result } = threeWayPatch(present, object, place.kind);
     if (Object.keys(body).length === 0) return { object: present, done: 'unchanged' };
-    if (dryRunOf(call) === 'client') return { object: result, done: 'configured' };
+    if (dryRunOf(call) === 'client') return { object: result(), done: 'configured' };
     try {
       return {
         object: await patchObject(call, place, { type, body, manager, validated: true }),
@@ -80,20 +81,22 @@ async function patchLive(call: Call, place: ObjectPlace, { live, object, file }:
         present = await call.server.json<KubeObject>('GET', pathOf(place));
         continue;
       }
-      if (call.flags.on('force') && (err.is('Conflict') || err.is('Invalid'))) return recreate(call, place, object);
+      if (call.flags.on('force') && (err.is('Conflict') || err.is('Invalid')))
+        return recreate(call, place, object, present).catch(
+          whileDoing(`applying patch:\n${jsonText(sorted(asJson(object)))}\n\nto:\n${described(place)}\nfor:`, file),
+        );
       const doing = `applying patch:\n${jsonText(sorted(body))}\nto:\n${described(place)}\nfor:`;
       return whileDoing(doing, file)(new StatusError({ ...err.status, message: patching(err.message, file) }));
     }
   }
 }
 
-const patching = (message: string, file: string): string =>
-  `error when patching ${JSON.stringify(file === '-' ? 'STDIN' : file)}: ${message}`;
+const patching = (message: string, file: string): string => `error when patching ${JSON.stringify(file)}: ${message}`;
 
 /** --force: a field that cannot change is changed by a new object. */
-async function recreate(call: Call, place: ObjectPlace, object: KubeObject): Promise<AppliedObject> {
+async function recreate(call: Call, place: ObjectPlace, object: KubeObject, live: KubeObject): Promise<AppliedObject> {
   await call.server.text('DELETE', pathOf(place), {
-    body: { kind: 'DeleteOptions', apiVersion: 'v1', propagationPolicy: 'Background', gracePeriodSeconds: 0 },
+    body: deleteOptionsOf(call),
   });
   const endMs = call.terminal.clock.monotonicMs() + call.flags.ms('timeout', 0);
   for (;;) {
@@ -109,7 +112,17 @@ async function recreate(call: Call, place: ObjectPlace, object: KubeObject): Pro
       throw new Failure('error: timed out waiting for the condition');
     await sleep(call.terminal.clock, pauseMs, { signal: call.signal });
   }
-  return { object: await createObject(call, place, object, manager), done: 'configured' };
+  try {
+    return { object: await createObject(call, place, object, manager), done: 'configured' };
+  } catch (err) {
+    // The old object is gone, so put it back.
+    await createObject(call, place, live, manager).catch((second: unknown) => {
+      throw new Failure(
+        `error: An error occurred force-replacing the existing object with the newly provided one:\n\n${plainMessage(err)}.\n\nAdditionally, an error occurred attempting to restore the original object:\n\n${plainMessage(second)}`,
+      );
+    });
+    throw err;
+  }
 }
 
 function described({ kind, name, namespace }: ObjectPlace): string {

@@ -3,9 +3,10 @@ import { withChangeCause } from '../../changes/change-cause.ts';
 import { patchObject } from '../../changes/write-requests.ts';
 import type { Call } from '../../command.ts';
 import { Failure, StatusError } from '../../failure.ts';
-import type { KnownManifest } from '../../objects/manifests.ts';
-import { objectName } from '../../server/object.ts';
+import type { FoundObject } from '../../objects/read-objects.ts';
+import { type KubeObject, objectName } from '../../server/object.ts';
 import type { AppliedObject } from './apply-client-side.ts';
+import { migrateFields } from './migrate-fields.ts';
 
 const manager = 'kubectl';
 
@@ -22,7 +23,7 @@ are the ways you can resolve this warning:
 See https://kubernetes.io/docs/reference/using-api/server-side-apply/#conflicts`;
 
 /** Sends the file as it is; the server compares, and knows the owner of each field. */
-export async function applyServerSide(call: Call, manifest: KnownManifest): Promise<AppliedObject> {
+export async function applyServerSide(call: Call, manifest: FoundObject): Promise<AppliedObject> {
   const { kind, namespace } = manifest;
   const object = withChangeCause(call, manifest.object);
   const patch = {
@@ -33,9 +34,11 @@ export async function applyServerSide(call: Call, manifest: KnownManifest): Prom
     subresource: call.flags.text('subresource'),
     validated: true,
   } as const;
-  const answer = await patchObject(call, { kind, namespace, name: objectName(object) }, patch).catch((err: unknown) => {
+  const place = { kind, namespace, name: objectName(object) };
+  const send = (): Promise<KubeObject> => patchObject(call, place, patch);
+  const answer = await send().catch((err: unknown) => {
     if (err instanceof StatusError && err.is('Conflict')) throw new Failure(`error: ${err.message}\n${whatToDo}`);
     throw err;
   });
-  return { object: answer, done: 'serverside-applied' };
+  return { object: await migrateFields(call, place, answer, send), done: 'serverside-applied' };
 }

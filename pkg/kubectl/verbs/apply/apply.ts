@@ -1,16 +1,17 @@
 import type { Call, Command } from '../../command.ts';
 import { dryRunOf } from '../../changes/dry-run.ts';
-import { resultPrinter } from '../../changes/result-printer.ts';
-import { Failure, Failures, usageFailure } from '../../failure.ts';
+import { lateResultPrinter, resultPrinter } from '../../changes/result-printer.ts';
+import { Failure, rejectIf, throwAll, unsupported, usageFailure } from '../../failure.ts';
 import { deleteFlags, fileFlags, printFlags, recordFlags, validateFlags, writeFlags } from '../../flags/flag-sets.ts';
 import { many, on, text } from '../../flags/flag.ts';
-import { locate, readManifests } from '../../objects/manifests.ts';
-import { matchesLabels } from '../../../api/selectors/label-selector.ts';
-import { parseLabelSelector } from '../../../api/selectors/parse-label-selector.ts';
-import type { KubeObject } from '../../server/object.ts';
+import { collectObjects, errorsOfEach } from '../../objects/read-objects.ts';
+import { sorted } from '../../output/json-path-template.ts';
+import { asJson, type KubeObject } from '../../server/object.ts';
+import { absent } from '../not-here.ts';
 import { type AppliedObject, applyClientSide } from './apply-client-side.ts';
 import { applyServerSide } from './apply-server-side.ts';
 import { pruneOthers } from './prune.ts';
+import { setLastApplied } from './set-last-applied.ts';
 import { viewLastApplied } from './view-last-applied.ts';
 
 /** Throws Failure for flags that exclude one another. */
@@ -18,8 +19,8 @@ function checkFlags(call: Call): void {
   const { flags } = call;
   const dryRun = dryRunOf(call);
   const isServerSide = flags.on('server-side');
-  const refused: readonly (readonly [boolean, string])[] = [
-    [!flags.has('filename') && !flags.has('kustomize'), 'must specify one of -f and -k'],
+  rejectIf(
+    [!flags.hasFiles, 'must specify one of -f and -k'],
     [flags.on('force-conflicts') && !isServerSide, '--force-conflicts only works with --server-side'],
     [
       dryRun === 'client' && isServerSide,
@@ -38,37 +39,32 @@ function checkFlags(call: Call): void {
       "--prune is in alpha and doesn't currently work on objects created by server-side apply",
     ],
     [flags.has('subresource') && !isServerSide, '--subresource can only be specified for --server-side'],
-  ];
-  const found = refused.find(([isWrong]) => isWrong);
-  if (found !== undefined) throw new Failure(`error: ${found[1]}`);
+  );
 }
 
 async function run(call: Call): Promise<undefined> {
   const { flags, terminal } = call;
   if (flags.args.length > 0) throw usageFailure('apply', `Unexpected args: [${flags.args.join(' ')}]`);
   checkFlags(call);
-  const print = await resultPrinter(call);
+  if (!flags.on('overwrite', true) && !flags.on('server-side'))
+    throw unsupported('--overwrite=false', 'use --server-side, which reports conflicts');
+  const print = await lateResultPrinter(call);
   const printsAtEnd = !['', 'name'].includes(flags.text('output', ''));
-  const selector = parseLabelSelector(flags.text('selector', ''));
-  const manifests = (await readManifests(call)).filter(({ object }) => matchesLabels(selector, object.metadata.labels));
-  if (manifests.length === 0) throw new Failure('error: no objects passed to apply');
+  const { objects, errors } = await collectObjects(call, { asWritten: true, validates: true });
+  if (objects.length + errors.length === 0) throw new Failure('error: no objects passed to apply');
   const applied: AppliedObject[] = [];
-  const causes: unknown[] = [];
-  for (const manifest of manifests)
-    try {
-      const known = await locate(manifest, call);
-      const result = await (flags.on('server-side') ? applyServerSide(call, known) : applyClientSide(call, known));
-      applied.push(result);
-      if (result.object.metadata.deletionTimestamp !== undefined && dryRunOf(call) !== 'client')
-        terminal.err(
-          `Warning: Detected changes to resource ${result.object.metadata.name} which is currently being deleted.\n`,
-        );
-      if (!printsAtEnd) print(result.object, result.done);
-    } catch (err) {
-      causes.push(err);
-    }
-  if (causes.length > 0) throw causes.length === 1 ? causes[0] : new Failures(causes);
-  if (printsAtEnd) print(together(applied.map(({ object }) => object)), '');
+  const failed = await errorsOfEach(objects, async (found) => {
+    const result = await (flags.on('server-side') ? applyServerSide(call, found) : applyClientSide(call, found));
+    applied.push(result);
+    if (result.object.metadata.deletionTimestamp !== undefined && result.done !== 'created')
+      terminal.err(`Warning: Detected changes to resource ${found.name} which is currently being deleted.\n`);
+    if (!printsAtEnd) print(result.object, result.done);
+  });
+  throwAll([...errors, ...failed]);
+  if (printsAtEnd) {
+    const printAll = await resultPrinter(call, { typed: applied.length > 1 });
+    printAll(together(applied.map(({ object }) => object)), '');
+  }
   if (flags.on('prune')) await pruneOthers(call, applied, print);
   return undefined;
 }
@@ -77,7 +73,7 @@ async function run(call: Call): Promise<undefined> {
 function together(objects: readonly KubeObject[]): KubeObject {
   const [first] = objects;
   if (first !== undefined && objects.length === 1) return first;
-  return { apiVersion: 'v1', items: objects, kind: 'List', metadata: {} };
+  return { kind: 'List', apiVersion: 'v1', metadata: {}, items: objects.map((object) => sorted(asJson(object))) };
 }
 
 export const apply: Command = {
@@ -101,6 +97,13 @@ export const apply: Command = {
     'server-side': on(),
     subresource: text(),
   },
-  commands: { 'view-last-applied': viewLastApplied },
+  commands: {
+    'edit-last-applied': absent(
+      'Edit latest last-applied-configuration annotations of a resource/object',
+      'use view-last-applied and set-last-applied',
+    ),
+    'set-last-applied': setLastApplied,
+    'view-last-applied': viewLastApplied,
+  },
   run,
 };

@@ -3,9 +3,11 @@ import { lastApplied } from '../../changes/last-applied.ts';
 import type { ResultPrinter } from '../../changes/result-printer.ts';
 import type { Call } from '../../command.ts';
 import { Failure } from '../../failure.ts';
+import { logLine } from '../../output/log-line.ts';
 import type { Kind } from '../../server/kind.ts';
 import { objectName } from '../../server/object.ts';
 import { pathOf } from '../../server/server.ts';
+import { deleteOptionsOf } from '../delete/delete.ts';
 import type { AppliedObject } from './apply-client-side.ts';
 
 /** Of these kinds objects are removed unless --prune-allowlist names others. */
@@ -34,7 +36,16 @@ export async function pruneOthers(call: Call, applied: readonly AppliedObject[],
   const { flags, server } = call;
   const uids = new Set(applied.map(({ object }) => object.metadata.uid));
   const namespaces = new Set(applied.flatMap(({ object }) => object.metadata.namespace ?? []));
-  if (flags.has('namespace')) namespaces.add(call.namespace);
+  if (flags.isSet('namespace')) namespaces.add(call.namespace);
+  if (!flags.has('prune-allowlist'))
+    call.terminal.err(
+      logLine(
+        call.terminal,
+        'W',
+        'prune.go:71',
+        'Deprecated: kubectl apply will no longer prune non-namespaced resources by default when used with the --namespace flag in a future release. To preserve the current behaviour, list the resources you want to target explicitly in the --prune-allowlist flag.',
+      ),
+    );
   const query = { labelSelector: flags.text('selector', '') };
   for (const name of flags.has('prune-allowlist') ? flags.all('prune-allowlist') : usualKinds) {
     const kind = await kindNamed(call, name);
@@ -43,8 +54,7 @@ export async function pruneOthers(call: Call, applied: readonly AppliedObject[],
         if (object.metadata.annotations?.[lastApplied] === undefined || uids.has(object.metadata.uid)) continue;
         if (dryRunOf(call) !== 'client')
           await server.text('DELETE', pathOf({ kind, namespace, name: objectName(object) }), {
-            body: { kind: 'DeleteOptions', apiVersion: 'v1', propagationPolicy: 'Background' },
-            query: { dryRun: dryRunOf(call) === 'server' ? 'All' : undefined },
+            body: { ...deleteOptionsOf(call), ...(dryRunOf(call) === 'server' && { dryRun: ['All'] }) },
           });
         print(object, 'pruned');
       }

@@ -36,7 +36,7 @@ async function attributesOf(call: Call, verb: string, subject: string): Promise<
   }
   if (kind?.namespaced === false && !flags.on('all-namespaces'))
     warn(`resource '${kind.plural}' is not namespace scoped${kind.group === '' ? '' : ` in group '${kind.group}'`}`);
-  if (!resourceVerbs.includes(verb)) warn(`verb '${verb}' is not a known verb`);
+  if (!resourceVerbs.includes(verb) && !flags.on('all-namespaces')) warn(`verb '${verb}' is not a known verb`);
   const resourceAttributes = {
     namespace: flags.on('all-namespaces') ? '' : namespace,
     verb,

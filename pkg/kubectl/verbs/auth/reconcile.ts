@@ -1,10 +1,10 @@
 import { dryRunOf } from '../../changes/dry-run.ts';
 import { resultPrinter } from '../../changes/result-printer.ts';
 import type { Call, Command } from '../../command.ts';
-import { Failure, forEachOf, StatusError } from '../../failure.ts';
-import { fileFlags, printFlags, writeFlags } from '../../flags/flag-sets.ts';
-import { on } from '../../flags/flag.ts';
-import { type KnownManifest, locate, readManifests } from '../../objects/manifests.ts';
+import { Failure, StatusError } from '../../failure.ts';
+import { fileFlags, printFlags } from '../../flags/flag-sets.ts';
+import { on, text } from '../../flags/flag.ts';
+import { forEachObject, type FoundObject } from '../../objects/read-objects.ts';
 import { asJson, type KubeObject } from '../../server/object.ts';
 import { type ObjectPlace, pathOf } from '../../server/server.ts';
 import { creation, isBinding, type RbacObject, type Reconciliation, reconciliation } from './reconciliation.ts';
@@ -44,7 +44,7 @@ async function write(call: Call, place: ObjectPlace, { object, operation }: Reco
 }
 
 /** Again when somebody else has changed the object meanwhile. */
-async function reconcileObject(call: Call, manifest: KnownManifest): Promise<Reconciliation> {
+async function reconcileObject(call: Call, manifest: FoundObject): Promise<Reconciliation> {
   const wanted = manifest.object as RbacObject;
   const place = { kind: manifest.kind, namespace: manifest.namespace, name: wanted.metadata.name };
   const removesExtra = call.flags.on(isBinding(wanted) ? 'remove-extra-subjects' : 'remove-extra-permissions');
@@ -74,21 +74,21 @@ function tell({ terminal }: Call, { operation, isProtected, added, removed }: Re
 
 async function run(call: Call): Promise<undefined> {
   const { flags } = call;
-  if (!flags.has('filename') && !flags.has('kustomize')) throw new Failure('error: must specify one of -f and -k');
+  if (!flags.hasFiles) throw new Failure('error: must specify one of -f and -k');
   if (flags.args.length > 0) throw new Failure('error: no arguments are allowed');
   if (dryRunOf(call) === 'server')
     throw new Failure('error: --dry-run=server for command reconcile is not supported yet');
-  const manifests = await readManifests(call);
-  const print = await resultPrinter(call);
-  await forEachOf(manifests, async (manifest) => {
+  const print = await resultPrinter(call, { typed: true });
+  const reconcileOne = async (manifest: FoundObject): Promise<void> => {
     const { apiVersion, kind } = manifest.object;
     if (!apiVersion.startsWith(`${group}/`)) return;
     if (apiVersion !== `${group}/v1`)
       throw new Failure(`error: only ${group}/v1 is supported: not *${apiVersion.slice(group.length + 1)}.${kind}`);
-    const result = await reconcileObject(call, await locate(manifest, call));
+    const result = await reconcileObject(call, manifest);
     print({ ...result.object, apiVersion, kind }, 'reconciled');
     tell(call, result, isBinding(manifest.object) ? 'subjects' : 'rules');
-  });
+  };
+  await forEachObject(call, reconcileOne, { asWritten: true, typed: true });
   return undefined;
 }
 
@@ -99,7 +99,7 @@ export const reconcile: Command = {
   flags: {
     ...fileFlags,
     ...printFlags,
-    ...writeFlags,
+    'dry-run': text(undefined, 'unchanged'),
     'remove-extra-permissions': on(),
     'remove-extra-subjects': on(),
   },

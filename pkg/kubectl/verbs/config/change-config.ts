@@ -16,7 +16,9 @@ export async function currentKubeconfig(call: Call): Promise<Kubeconfig> {
 /** Writes what `change` makes of the kubeconfig. */
 export async function changeConfig(call: Call, change: (config: Kubeconfig) => Kubeconfig): Promise<void> {
   const before = await currentKubeconfig(call);
-  await kubeconfigOf(call).write(kubeconfigText(change(before)));
+  const text = kubeconfigText(change(before));
+  // Writing loses the user's comments.
+  if (text !== kubeconfigText(before)) await kubeconfigOf(call).write(text);
 }
 
 /** The only word of the command. */

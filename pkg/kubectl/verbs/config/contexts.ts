@@ -1,5 +1,5 @@
 import type { Call, Command } from '../../command.ts';
-import { Failure, Failures } from '../../failure.ts';
+import { Failure, throwAll } from '../../failure.ts';
 import { on, text } from '../../flags/flag.ts';
 import { tableText } from '../../output/table-text.ts';
 import { changeConfig, currentKubeconfig, kubeconfigOf, onlyWord } from './change-config.ts';
@@ -35,7 +35,7 @@ async function list(call: Call): Promise<undefined> {
   const missing = wanted
     .filter((name) => !contexts.has(name))
     .map((name) => new Failure(`error: context ${name} not found`));
-  if (missing.length > 0) throw missing.length === 1 ? missing[0] : new Failures(missing);
+  throwAll(missing);
   return undefined;
 }
 

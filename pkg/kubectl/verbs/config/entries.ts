@@ -1,10 +1,11 @@
 import type { Call, Command } from '../../command.ts';
-import { Failure } from '../../failure.ts';
+import { Failure, rejectIf } from '../../failure.ts';
 import { type FlagTable, on, text } from '../../flags/flag.ts';
 import { toBase64 } from '../../base64.ts';
 import type { Fields, Kubeconfig, ListName } from '../../kubeconfig/kubeconfig.ts';
-import { readNamedFile } from '../../objects/read-files.ts';
+import { fileErrorReason, readBytes } from '../../objects/read-files.ts';
 import { changeConfig, currentKubeconfig, kubeconfigOf, onlyWord } from './change-config.ts';
+import { pluginFields, pluginFlags } from './plugin-fields.ts';
 
 /** Adds the fields to an entry; an undefined one is taken away. */
 export function withEntry(config: Kubeconfig, list: ListName, name: string, fields: Fields): Kubeconfig {
@@ -45,16 +46,24 @@ export const deleteCommand = (list: ListName): Command => ({
   },
 });
 
-/** Flags that name a file; with --embed-certs its text is kept instead. */
-async function fieldsOf({ flags, terminal }: Call, texts: FlagTable, files: FlagTable): Promise<Fields> {
+/** Flags that name a file; with --embed-certs its content is kept instead. */
+async function fieldsOf(call: Call, texts: FlagTable, files: FlagTable): Promise<Fields> {
+  const { flags, terminal } = call;
+  const isEmbedded = flags.on('embed-certs');
+  const names = Object.keys(files);
+  rejectIf([
+    isEmbedded && !names.some((name) => flags.isSet(name)),
+    `you must specify a --${names.join(' or --')} to embed`,
+  ]);
   const fields: Record<string, unknown> = {};
   for (const name of Object.keys(texts)) if (flags.has(name)) fields[name] = flags.text(name);
-  for (const name of Object.keys(files)) {
-    if (!flags.has(name)) continue;
+  for (const name of names.filter((each) => flags.has(each))) {
     const file = flags.text(name, '');
-    const isEmbedded = flags.on('embed-certs');
-    fields[`${name}-data`] = isEmbedded ? toBase64(await readNamedFile(terminal, file)) : undefined;
-    fields[name] = isEmbedded ? undefined : file;
+    const unreadable = (err: unknown): never => {
+      throw new Failure(`error: could not stat ${name} file ${file}: stat ${file}: ${fileErrorReason(err)}`);
+    };
+    fields[`${name}-data`] = isEmbedded ? toBase64(await readBytes(terminal, file).catch(unreadable)) : undefined;
+    fields[name] = isEmbedded || file === '' ? undefined : (kubeconfigOf(call).reference?.(file) ?? file);
   }
   return fields;
 }
@@ -72,12 +81,18 @@ export const setCluster: Command = {
   run: async (call) => {
     const { flags, terminal } = call;
     const name = onlyWord(call, 'cluster');
-    const isInsecure = flags.on('insecure-skip-tls-verify');
-    if (isInsecure && flags.text('certificate-authority', '') !== '')
-      throw new Failure('error: you cannot specify a certificate authority and insecure mode at the same time');
-    const fields = await fieldsOf(call, clusterTexts, clusterFiles);
-    const insecure = flags.has('insecure-skip-tls-verify') && { 'insecure-skip-tls-verify': isInsecure || undefined };
-    await changeConfig(call, (config) => withEntry(config, 'clusters', name, { ...fields, ...insecure }));
+    const [isInsecure, hasAuthority] = [flags.on('insecure-skip-tls-verify'), flags.isSet('certificate-authority')];
+    rejectIf([
+      isInsecure && hasAuthority,
+      'you cannot specify a certificate authority and insecure mode at the same time',
+    ]);
+    const fields = {
+      ...(flags.has('server') && { 'tls-server-name': undefined }),
+      ...((hasAuthority || flags.has('insecure-skip-tls-verify')) && { 'insecure-skip-tls-verify': isInsecure }),
+      ...(isInsecure && { 'certificate-authority': undefined, 'certificate-authority-data': undefined }),
+      ...(await fieldsOf(call, clusterTexts, clusterFiles)),
+    };
+    await changeConfig(call, (config) => withEntry(config, 'clusters', name, fields));
     terminal.out(`Cluster ${JSON.stringify(name)} set.\n`);
     return undefined;
   },
@@ -86,12 +101,24 @@ export const setCluster: Command = {
 export const setCredentials: Command = {
   summary: 'Set a user entry in kubeconfig',
   usage: 'NAME [--client-certificate=path/to/certfile] [--client-key=path/to/keyfile] [--token=bearer_token]',
-  flags: { ...userTexts, ...userFiles, 'embed-certs': on() },
+  flags: { ...userTexts, ...userFiles, ...pluginFlags, 'embed-certs': on() },
   run: async (call) => {
+    const { flags, terminal } = call;
     const name = onlyWord(call, 'user');
-    const fields = await fieldsOf(call, userTexts, userFiles);
-    await changeConfig(call, (config) => withEntry(config, 'users', name, fields));
-    call.terminal.out(`User ${JSON.stringify(name)} set.\n`);
+    const [hasToken, hasPassword] = [flags.isSet('token'), flags.isSet('username') || flags.isSet('password')];
+    rejectIf([
+      hasToken && hasPassword,
+      'you cannot specify more than one authentication method at the same time: --token, --username/--password',
+    ]);
+    const fields = {
+      ...(await fieldsOf(call, userTexts, userFiles)),
+      ...(hasToken && { username: undefined, password: undefined }),
+      ...(hasPassword && { token: undefined }),
+    };
+    await changeConfig(call, (config) =>
+      withEntry(config, 'users', name, { ...fields, ...pluginFields(flags, config.users.get(name)) }),
+    );
+    terminal.out(`User ${JSON.stringify(name)} set.\n`);
     return undefined;
   },
 };

@@ -1,30 +1,56 @@
+import { toBase64 } from '../../base64.ts';
 import type { Call, Command } from '../../command.ts';
-import { Failure } from '../../failure.ts';
-import type { Kubeconfig, ListName } from '../../kubeconfig/kubeconfig.ts';
+import { Failure, rejectIf, unsupported } from '../../failure.ts';
+import { on } from '../../flags/flag.ts';
+import { truth } from '../../flags/flags.ts';
+import { entryFields, type FieldType, type Kubeconfig, type ListName } from '../../kubeconfig/kubeconfig.ts';
 import { changeConfig } from './change-config.ts';
 import { withEntry } from './entries.ts';
 
 const lists: readonly string[] = ['clusters', 'contexts', 'users'] satisfies readonly ListName[];
 
-/** `contexts.NAME.FIELD`, whose name may have dots, or `current-context`. */
-function withProperty(config: Kubeconfig, path: string, value: string | undefined): Kubeconfig {
+function typedValue({ flags }: Call, path: string, type: FieldType | undefined, value: string): unknown {
+  if (type === 'string') return value;
+  if (type === 'boolean') {
+    rejectIf([
+      value !== '' && truth(value) === undefined,
+      `strconv.ParseBool: parsing ${JSON.stringify(value)}: invalid syntax`,
+    ]);
+    return truth(value);
+  }
+  if (type !== 'bytes') throw unsupported(`setting ${path}`, 'name a text, boolean or data field, or edit the file');
+  if (flags.on('set-raw-bytes')) return toBase64(value);
+  const wrong = value.search(/[^A-Za-z\d+/=\r\n]/);
+  const joined = value.replace(/[\r\n]/g, '');
+  const at = wrong < 0 ? joined.length - (joined.length % 4) : wrong;
+  rejectIf([
+    wrong >= 0 || joined.length % 4 !== 0,
+    `error decoding input value: illegal base64 data at input byte ${String(at)}`,
+  ]);
+  return joined;
+}
+
+/** `contexts.NAME.FIELD`, whose name may have dots, or `current-context`. Undefined removes the value. */
+function withProperty(call: Call, config: Kubeconfig, path: string, value: string | undefined): Kubeconfig {
   if (path === 'current-context') return { ...config, currentContext: value ?? '' };
-  const [list = '', ...rest] = path.split('.');
-  if (!lists.includes(list) || rest.length === 0)
-    throw new Failure(
-      `error: ${path}: a property is current-context, or clusters, contexts or users with a name and a field`,
-    );
-  const known = list as ListName;
-  if (value === undefined && config[known].has(rest.join('.')))
-    return { ...config, [known]: new Map([...config[known]].filter(([name]) => name !== rest.join('.'))) };
-  const field = rest.at(-1) ?? '';
-  const typed = value === 'true' || value === 'false' ? value === 'true' : value;
-  return withEntry(config, known, rest.slice(0, -1).join('.'), { [field]: typed });
+  const [first = '', ...rest] = path.split('.');
+  if (first === 'preferences' || first === 'extensions') throw unsupported(`changing ${first}`, 'edit the file');
+  rejectIf([!lists.includes(first), `unable to parse ${path} after [] at api.Config`]);
+  const list = first as ListName;
+  const at = rest.findIndex((part, index) => index > 0 && Object.hasOwn(entryFields[list], part));
+  const name = (at < 0 ? rest : rest.slice(0, at)).join('.');
+  if (at < 0 && value === undefined)
+    return { ...config, [list]: new Map([...config[list]].filter(([other]) => name !== '' && other !== name)) };
+  const field = rest[at] ?? '';
+  if (at >= 0 && at < rest.length - 1) throw unsupported(`changing ${path}`, 'use set-credentials, or edit the file');
+  rejectIf([value === undefined && !config[list].has(name), `current map key \`${name}\` is invalid`]);
+  const typed = value === undefined ? undefined : typedValue(call, path, entryFields[list][field], value);
+  return withEntry(config, list, name, { [field]: typed });
 }
 
 async function write(call: Call, value: string | undefined): Promise<undefined> {
   const [path = ''] = call.flags.args;
-  await changeConfig(call, (config) => withProperty(config, path, value));
+  await changeConfig(call, (config) => withProperty(call, config, path, value));
   call.terminal.out(`Property ${JSON.stringify(path)} ${value === undefined ? 'unset' : 'set'}.\n`);
   return undefined;
 }
@@ -32,7 +58,7 @@ async function write(call: Call, value: string | undefined): Promise<undefined> 
 export const setProperty: Command = {
   summary: 'Set an individual value in a kubeconfig file',
   usage: 'PROPERTY_NAME PROPERTY_VALUE',
-  flags: {},
+  flags: { 'set-raw-bytes': on() },
   run: (call) => {
     const [, value, ...more] = call.flags.args;
     if (value === undefined || more.length > 0) throw new Failure('error: a property and its value are needed');

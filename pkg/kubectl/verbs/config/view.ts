@@ -1,13 +1,19 @@
 import { toBase64 } from '../../base64.ts';
 import type { Call, Command } from '../../command.ts';
-import { Failure, usageFailure } from '../../failure.ts';
+import { Failure, rejectIf, unsupported, usageFailure } from '../../failure.ts';
 import { printFlags } from '../../flags/flag-sets.ts';
 import { on } from '../../flags/flag.ts';
-import { type Fields, type Kubeconfig, kubeconfigObject, kubeconfigText } from '../../kubeconfig/kubeconfig.ts';
-import { readNamedFile } from '../../objects/read-files.ts';
+import {
+  type Fields,
+  type Kubeconfig,
+  kubeconfigObject,
+  kubeconfigText,
+  readKubeconfig,
+} from '../../kubeconfig/kubeconfig.ts';
+import { failedRead, readBytes } from '../../objects/read-files.ts';
 import { printerOf } from '../../output/printer.ts';
 import { fromJson } from '../../server/object.ts';
-import { currentKubeconfig } from './change-config.ts';
+import { kubeconfigOf } from './change-config.ts';
 
 const files = ['certificate-authority', 'client-certificate', 'client-key'];
 const secrets: Readonly<Record<string, string>> = {
@@ -29,41 +35,46 @@ function hidden(entries: Entries): Entries {
   );
 }
 
-/** With the files' texts in place of their paths. */
+/** With the content of files in place of their paths. */
 async function flat({ terminal }: Call, entries: Entries): Promise<Entries> {
   const result = new Map<string, Fields>();
   for (const [name, fields] of entries) {
     const own: Record<string, unknown> = {};
     for (const [field, value] of Object.entries(fields))
       if (files.includes(field) && typeof value === 'string' && value !== '')
-        own[`${field}-data`] = toBase64(await readNamedFile(terminal, value));
-      else own[field] = value;
+        own[`${field}-data`] = toBase64(await readBytes(terminal, value).catch(failedRead('', value)));
+      else own[field] ??= value;
     result.set(name, own);
   }
   return result;
 }
 
-/** What the current context uses, and nothing else. */
-function minified(config: Kubeconfig): Kubeconfig {
-  const { currentContext, contexts } = config;
+/** What one context uses, and nothing else. */
+function minified(config: Kubeconfig, currentContext: string): Kubeconfig {
   if (currentContext === '') throw new Failure('error: current-context must exist in order to minify');
-  const context = contexts.get(currentContext);
+  const context = config.contexts.get(currentContext);
   if (context === undefined) throw new Failure(`error: cannot locate context ${currentContext}`);
-  const only = (entries: Entries, name: unknown): Entries => new Map([...entries].filter(([own]) => own === name));
+  const only = (entries: Entries, what: string, name: unknown): Entries => {
+    rejectIf([typeof name === 'string' && name !== '' && !entries.has(name), `cannot locate ${what} ${String(name)}`]);
+    return new Map([...entries].filter(([own]) => own === name));
+  };
   return {
+    ...config,
     currentContext,
-    contexts: only(contexts, currentContext),
-    clusters: only(config.clusters, context['cluster']),
-    users: only(config.users, context['user']),
+    contexts: only(config.contexts, 'context', currentContext),
+    clusters: only(config.clusters, 'cluster', context['cluster']),
+    users: only(config.users, 'user', context['user']),
   };
 }
 
 async function run(call: Call): Promise<undefined> {
   const { flags, terminal, command } = call;
   if (flags.args.length > 0) throw usageFailure(command, `unexpected arguments: [${flags.args.join(' ')}]`);
-  const print = await printerOf(flags, terminal);
-  let config = await currentKubeconfig(call);
-  if (flags.on('minify')) config = minified(config);
+  if (!flags.on('merge', true)) throw unsupported('--merge=false', 'name one file with --kubeconfig');
+  const print = await printerOf(flags, terminal, { keepsOrder: true });
+  const source = kubeconfigOf(call);
+  let config = readKubeconfig(await ((flags.on('flatten') ? source.readResolved?.() : undefined) ?? source.read()));
+  if (flags.on('minify')) config = minified(config, source.context ?? config.currentContext);
   if (flags.on('flatten'))
     config = { ...config, clusters: await flat(call, config.clusters), users: await flat(call, config.users) };
   if (!flags.on('raw') && !flags.on('flatten'))

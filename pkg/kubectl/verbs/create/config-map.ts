@@ -1,4 +1,5 @@
-import { dataFromSources, sourceFlags } from './data-sources.ts';
+import { toBase64, utf8Text } from '../../base64.ts';
+import { dataFromSources, sourceFlags, withHashedName } from './data-sources.ts';
 import { generatorCommand } from './generator.ts';
 
 export const configMap = generatorCommand({
@@ -8,12 +9,21 @@ export const configMap = generatorCommand({
   flags: sourceFlags,
   failure: 'failed to create configmap:',
   draft: async (call, name) => {
-    const data = await dataFromSources(call, 'ConfigMap');
-    return {
+    const entries = (await dataFromSources(call, 'ConfigMap', name)).map(([key, bytes]) => ({
+      key,
+      bytes,
+      text: utf8Text(bytes),
+    }));
+    const data = entries.flatMap(({ key, text }) => (text === undefined ? [] : [[key, text] as const]));
+    const binary = entries.flatMap(({ key, bytes, text }) =>
+      text === undefined ? [[key, toBase64(bytes)] as const] : [],
+    );
+    return withHashedName(call, {
       kind: 'ConfigMap',
       apiVersion: 'v1',
       metadata: { name },
-      ...(data.size > 0 && { data: Object.fromEntries(data) }),
-    };
+      ...(data.length > 0 && { data: Object.fromEntries(data) }),
+      ...(binary.length > 0 && { binaryData: Object.fromEntries(binary) }),
+    });
   },
 });

@@ -4,14 +4,11 @@ import { dryRunOf } from '../../changes/dry-run.ts';
 import { withSavedConfig } from '../../changes/last-applied.ts';
 import { resultPrinter } from '../../changes/result-printer.ts';
 import { createObject } from '../../changes/write-requests.ts';
-import { Failure, forEachOf, usageFailure, whileDoing } from '../../failure.ts';
+import { Failure, unsupported, usageFailure, whileDoing } from '../../failure.ts';
 import { fileFlags, printFlags, recordFlags, validateFlags, writeFlags } from '../../flags/flag-sets.ts';
 import { on, text } from '../../flags/flag.ts';
-import { locate, readManifests } from '../../objects/manifests.ts';
-import { readFiles } from '../../objects/read-files.ts';
-import { copyAnswer } from '../../streams/copy-answer.ts';
-import { parseLabelSelector } from '../../../api/selectors/parse-label-selector.ts';
-import { matchesLabels } from '../../../api/selectors/label-selector.ts';
+import { forEachObject } from '../../objects/read-objects.ts';
+import { sendRaw } from '../../streams/copy-answer.ts';
 import { clusterRole } from './cluster-role.ts';
 import { configMap } from './config-map.ts';
 import { cronJob } from './cron-job.ts';
@@ -32,29 +29,29 @@ import { token } from './token.ts';
 async function run(call: Call): Promise<undefined> {
   const { flags } = call;
   if (flags.args.length > 0) throw usageFailure('create', `Unexpected args: [${flags.args.join(' ')}]`);
-  if (!flags.has('filename') && !flags.has('kustomize')) throw new Failure('error: must specify one of -f and -k');
-  if (flags.has('edit')) throw new Failure('error: --edit: edit the file, or create the object and use "kubectl edit"');
+  if (!flags.hasFiles) throw new Failure('error: must specify one of -f and -k');
+  if (flags.on('edit')) throw unsupported('--edit', 'edit the file, or create the object and use "kubectl edit"');
   const raw = flags.text('raw');
   if (raw !== undefined) {
-    const [file] = await readFiles(call);
-    await copyAnswer(call, 'POST', raw, { body: file?.text ?? '' });
+    await sendRaw(call, 'POST', raw);
     return undefined;
   }
   const print = await resultPrinter(call);
-  const selector = parseLabelSelector(flags.text('selector', ''));
-  const manifests = (await readManifests(call)).filter(({ object }) => matchesLabels(selector, object.metadata.labels));
-  await forEachOf(manifests, async (manifest) => {
-    const { kind, namespace: place, object, file } = await locate(manifest, call);
-    const wanted = withChangeCause(call, withSavedConfig(object, flags.on('save-config')));
-    const created =
-      dryRunOf(call) === 'client'
-        ? wanted
-        : await createObject(call, { kind, namespace: place }, wanted, 'kubectl-create').catch(
-            whileDoing('creating', file),
-          );
-    print(created, 'created');
-  });
-  if (manifests.length === 0) throw new Failure('error: no objects passed to create');
+  const count = await forEachObject(
+    call,
+    async ({ kind, namespace: place, object, file }) => {
+      const wanted = withChangeCause(call, withSavedConfig(object, flags.on('save-config')));
+      const created =
+        dryRunOf(call) === 'client'
+          ? wanted
+          : await createObject(call, { kind, namespace: place }, wanted, 'kubectl-create').catch(
+              whileDoing('creating', file),
+            );
+      print(created, 'created');
+    },
+    { asWritten: true, validates: true },
+  );
+  if (count === 0) throw new Failure('error: no objects passed to create');
   return undefined;
 }
 
@@ -72,6 +69,7 @@ export const create: Command = {
     raw: text(),
     'save-config': on(),
     selector: text('l'),
+    'windows-line-endings': on(),
   },
   commands: {
     clusterrole: clusterRole,

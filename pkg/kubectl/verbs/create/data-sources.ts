@@ -1,7 +1,14 @@
-import { readEnvLines } from '../../objects/env-lines.ts';
+import { checkConfigKey } from '../../../api/names.ts';
+import type { JsonObject } from '../../../base/json.ts';
+import { jsonText } from '../../../base/json-text.ts';
+import { utf8Text } from '../../base64.ts';
 import type { Call } from '../../command.ts';
-import { Failure } from '../../failure.ts';
+import { Failure, rejectIf } from '../../failure.ts';
 import { list, many, on } from '../../flags/flag.ts';
+import { readEnvLines } from '../../objects/env-lines.ts';
+import { fileErrorReason, readBytes } from '../../objects/read-files.ts';
+import { sorted } from '../../output/json-path-template.ts';
+import type { Draft } from './generator.ts';
 
 export const sourceFlags = {
   'from-file': list(),
@@ -10,59 +17,93 @@ export const sourceFlags = {
   'append-hash': on(),
 };
 
-const validKey = /^[-._a-zA-Z0-9]+$/;
+export type Entry = readonly [key: string, value: Uint8Array];
 
-/** Keys and texts of a ConfigMap or Secret, from flags and files. Throws Failure, in upstream's words. */
-export async function dataFromSources(call: Call, owner: string): Promise<ReadonlyMap<string, string>> {
-  const { flags } = call;
-  if (flags.on('append-hash')) throw new Failure('error: --append-hash is not supported by this kubectl');
-  if (flags.has('from-env-file') && (flags.has('from-file') || flags.has('from-literal')))
-    throw new Failure('error: from-env-file cannot be combined with from-file or from-literal');
-  const data = new Map<string, string>();
-  const put = (key: string, value: string): void => {
-    if (!validKey.test(key) || key === '.' || key.startsWith('..'))
-      throw new Failure(
-        `error: ${JSON.stringify(key)} is not a valid key name for a ${owner}: a valid config key must consist of alphanumeric characters, '-', '_' or '.' (e.g. 'key.name',  or 'KEY_NAME',  or 'key-name', regex used for validation is '[-._a-zA-Z0-9]+')`,
+/** Returns the keys and values of a ConfigMap or Secret from flags and files. Throws Failure, in upstream's words. */
+export async function dataFromSources(
+  call: Call,
+  kind: 'ConfigMap' | 'Secret',
+  name: string,
+  files = call.flags.all('from-file'),
+): Promise<readonly Entry[]> {
+  const { flags, terminal } = call;
+  const isMixed = flags.has('from-env-file') && (flags.has('from-file') || flags.has('from-literal'));
+  rejectIf([isMixed, 'from-env-file cannot be combined with from-file or from-literal']);
+  const data = new Map<string, Uint8Array>();
+  const put = (key: string, value: Uint8Array | string): void => {
+    const [problems, other] = [checkConfigKey(key), data.get(key)];
+    const where = `${other !== undefined && utf8Text(other) === undefined ? 'Binary' : ''}Data for ConfigMap "${name}"`;
+    if (kind === 'Secret')
+      rejectIf(
+        [problems.length > 0, `${JSON.stringify(key)} is not valid key name for a Secret ${problems.join(';')}`],
+        [other !== undefined, `cannot add key ${key}, another key by that name already exists`],
       );
-    if (data.has(key))
-      throw new Failure(
-        `error: cannot add key ${JSON.stringify(key)}, another key by that name already exists in Data`,
-      );
-    data.set(key, value);
+    rejectIf(
+      [problems.length > 0, `${JSON.stringify(key)} is not a valid key name for a ConfigMap: ${problems.join(',')}`],
+      [
+        other !== undefined,
+        `cannot add key ${JSON.stringify(key)}, another key by that name already exists in ${where}`,
+      ],
+    );
+    data.set(key, typeof value === 'string' ? new TextEncoder().encode(value) : value);
   };
-  for (const source of flags.all('from-file')) for (const [key, text] of await filesOf(call, source)) put(key, text);
-  for (const literal of flags.all('from-literal')) {
-    const at = literal.indexOf('=');
-    if (at < 1) throw new Failure(`error: invalid literal source ${literal}, expected key=value`);
-    put(literal.slice(0, at), literal.slice(at + 1).replace(/^(["'])([\s\S]*)\1$/, '$2'));
+  const putLiterals = (): void => {
+    for (const literal of flags.all('from-literal')) {
+      const at = literal.indexOf('=');
+      rejectIf([at < 1, `invalid literal source ${literal}, expected key=value`]);
+      put(literal.slice(0, at), literal.slice(at + 1));
+    }
+  };
+  // The order decides which error is reported.
+  if (kind === 'Secret') putLiterals();
+  for (const source of files) for (const [key, bytes] of await filesOf(call, source)) put(key, bytes);
+  if (kind === 'ConfigMap') putLiterals();
+  for (const file of flags.all('from-env-file')) {
+    const isDirectory = (await terminal.listDirectory?.(file)) !== undefined;
+    rejectIf([isDirectory, `env ${kind === 'Secret' ? 'secret' : 'config'} file cannot be a directory`]);
+    const lookUp = (key: string): string | undefined => terminal.environment?.[key];
+    const reject = (message: string): Failure => new Failure(`error: ${message}`);
+    for (const [key, value] of readEnvLines(await readSource(call, file), { file, lookUp, reject })) put(key, value);
   }
-  for (const file of flags.all('from-env-file'))
-    for (const [key, value] of readEnvLines(
-      await readSource(call, file),
-      (message) => new Failure(`error: ${message}`),
-    ))
-      put(key, value);
-  return data;
+  return [...data];
 }
 
-async function readSource({ terminal }: Call, path: string): Promise<string> {
-  return terminal.readFile(path).catch(() => {
-    throw new Failure(`error: error reading ${path}: no such file or directory`);
+async function readSource({ terminal }: Call, path: string): Promise<Uint8Array> {
+  // Unlike --filename, these flags take neither a URL nor standard input.
+  const local = path === '-' || /^https?:\/\//.test(path) ? `./${path}` : path;
+  return readBytes(terminal, local).catch((err: unknown) => {
+    throw new Failure(`error: error reading ${path}: ${fileErrorReason(err)}`);
   });
 }
 
-/** `PATH`, `KEY=PATH`, or a directory with a file for each key. */
-async function filesOf(call: Call, source: string): Promise<readonly (readonly [string, string])[]> {
-  const [key, path, ...more] = source.includes('=') ? source.split('=') : [undefined, source];
-  if (path === undefined || path === '' || key === '' || more.length > 0)
-    throw new Failure("error: key names or file paths cannot contain '='");
-  const names = await call.terminal.listDirectory?.(path);
+/** `PATH`, `KEY=PATH`, or a directory with a file for each key. Links in a directory are skipped. */
+async function filesOf(call: Call, source: string): Promise<readonly Entry[]> {
+  const { terminal } = call;
+  const [key, path = '', ...more] = source.includes('=') ? source.split('=') : [undefined, source];
+  rejectIf(
+    [more.length > 0, "key names or file paths cannot contain '='"],
+    [key === '', `key name for file path ${path} missing`],
+    [key !== undefined && path === '', `file path for key name ${key} missing`],
+  );
+  const names = await terminal.listDirectory?.(path);
   if (names === undefined) return [[key ?? path.split('/').at(-1) ?? '', await readSource(call, path)]];
-  if (key !== undefined) throw new Failure('error: cannot give a key name for a directory path');
-  const found: (readonly [string, string])[] = [];
+  rejectIf([key !== undefined, 'cannot give a key name for a directory path']);
+  const found: Entry[] = [];
   for (const name of names) {
     const below = `${path.replace(/\/$/, '')}/${name}`;
-    if ((await call.terminal.listDirectory?.(below)) === undefined) found.push([name, await readSource(call, below)]);
+    const isSkipped =
+      (await terminal.isLink?.(below)) === true || (await terminal.listDirectory?.(below)) !== undefined;
+    if (!isSkipped) found.push([name, await readSource(call, below)]);
   }
   return found;
+}
+
+/** --append-hash: adds a hash of the content to the name. */
+export async function withHashedName({ flags }: Call, draft: Draft): Promise<Draft> {
+  if (!flags.on('append-hash')) return draft;
+  const { kind, metadata, data = {}, binaryData, type = '' } = draft;
+  const content = { kind, name: metadata['name'], data, binaryData, ...(kind === 'Secret' && { type }) };
+  const { nameHash } = await import('../../kustomize/generate.ts');
+  const hash = await nameHash(jsonText(sorted(content as JsonObject)));
+  return { ...draft, metadata: { ...metadata, name: `${String(metadata['name'])}-${hash}` } };
 }

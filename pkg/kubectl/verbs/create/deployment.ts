@@ -1,3 +1,4 @@
+import { randomName, SystemRandom } from '../../../base/random.ts';
 import type { Call } from '../../command.ts';
 import { Failure } from '../../failure.ts';
 import { int, list } from '../../flags/flag.ts';
@@ -6,7 +7,9 @@ import { type Draft, generatorCommand } from './generator.ts';
 /** The last part of an image's name without tag and digest; a name may hold no dots or underlines. */
 function containerName(image: string): string {
   const last = image.split('/').at(-1) ?? '';
-  return (last.split(':')[0]?.split('@')[0] ?? '').replaceAll(/[_.]/g, '-');
+  const name = last.split(':')[0]?.split('@')[0] ?? '';
+  // As upstream does, add a suffix: `a.b` and `a_b` must not get the same name.
+  return /[_.]/.test(name) ? `${name.replaceAll(/[_.]/g, '-')}-${randomName(new SystemRandom(), 5)}` : name;
 }
 
 function draft({ flags }: Call, name: string): Draft {

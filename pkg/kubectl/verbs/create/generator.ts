@@ -1,8 +1,8 @@
 import type { Call, Command } from '../../command.ts';
 import { dryRunOf } from '../../changes/dry-run.ts';
-import { withSavedConfig } from '../../changes/last-applied.ts';
+import { withSavedTypedConfig } from '../../changes/last-applied.ts';
 import { resultPrinter } from '../../changes/result-printer.ts';
-import { createObject } from '../../changes/write-requests.ts';
+import { createObject, validationOf } from '../../changes/write-requests.ts';
 import { Failure, StatusError, usageFailure } from '../../failure.ts';
 import { printFlags, validateFlags, writeFlags } from '../../flags/flag-sets.ts';
 import { type FlagTable, on } from '../../flags/flag.ts';
@@ -31,12 +31,14 @@ export interface Generator {
 
 /** A command of `create` that makes an object from flags. */
 export function generatorCommand(generator: Generator): Command {
-  const { summary, usage, aliases = [], flags } = generator;
+  const { summary, usage, aliases = [], flags, required = [] } = generator;
   return {
     summary,
     usage,
     aliases,
+    required,
     writes: true,
+    takesCommand: true,
     flags: { ...printFlags, ...writeFlags, ...validateFlags, 'save-config': on(), ...flags },
     run: (call) => generate(call, generator),
   };
@@ -50,20 +52,15 @@ export function onlyName({ flags, command }: Call): string {
   return name;
 }
 
-export function requireFlags({ flags }: Call, names: readonly string[]): void {
-  const missing = names.filter((name) => !flags.has(name)).map((name) => JSON.stringify(name));
-  if (missing.length > 0) throw new Failure(`error: required flag(s) ${missing.join(', ')} not set`);
-}
-
 async function generate(call: Call, generator: Generator): Promise<undefined> {
   const { flags, server, namespace } = call;
-  requireFlags(call, generator.required ?? []);
   const name = onlyName(call);
-  const print = await resultPrinter(call, true);
+  const print = await resultPrinter(call, { typed: true });
+  validationOf(call);
   const draft = await generator.draft(call, name);
-  const isPlaced = flags.has('namespace') && generator.isClusterScoped !== true;
+  const isPlaced = flags.isSet('namespace') && generator.isClusterScoped !== true;
   const metadata = isPlaced ? { ...draft.metadata, namespace } : draft.metadata;
-  const object = withSavedConfig({ ...draft, metadata } as KubeObject, flags.on('save-config'));
+  const object = withSavedTypedConfig({ ...draft, metadata } as KubeObject, flags.on('save-config'));
   if (dryRunOf(call) === 'client') {
     print(object, 'created');
     return undefined;

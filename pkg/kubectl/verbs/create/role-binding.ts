@@ -7,11 +7,11 @@ const apiGroup = 'rbac.authorization.k8s.io';
 export const subjectFlags = { user: many(), group: many(), serviceaccount: many() };
 
 /** Who --user, --group and --serviceaccount name. */
-export function subjectsOf({ flags }: Pick<Call, 'flags'>): readonly object[] {
+export function subjectsOf(all: (flag: string) => readonly string[]): readonly object[] {
   return [
-    ...flags.all('user').map((name) => ({ kind: 'User', apiGroup, name })),
-    ...flags.all('group').map((name) => ({ kind: 'Group', apiGroup, name })),
-    ...flags.all('serviceaccount').map((account) => {
+    ...all('user').map((name) => ({ kind: 'User', apiGroup, name })),
+    ...all('group').map((name) => ({ kind: 'Group', apiGroup, name })),
+    ...all('serviceaccount').map((account) => {
       const [namespace = '', name = '', ...more] = account.split(':');
       if (namespace === '' || name === '' || more.length > 0)
         throw new Failure('error: serviceaccount must be <namespace>:<name>');
@@ -21,7 +21,7 @@ export function subjectsOf({ flags }: Pick<Call, 'flags'>): readonly object[] {
 }
 
 const fields = (call: Call, kind: string, name: string): object => {
-  const subjects = subjectsOf(call);
+  const subjects = subjectsOf((flag) => call.flags.all(flag));
   return { ...(subjects.length > 0 && { subjects }), roleRef: { apiGroup, kind, name } };
 };
 

@@ -3,20 +3,26 @@ import { toBase64 } from '../../base64.ts';
 import type { Call, Command } from '../../command.ts';
 import { Failure } from '../../failure.ts';
 import { text } from '../../flags/flag.ts';
-import { dataFromSources, sourceFlags } from './data-sources.ts';
+import { failedRead, readBytes } from '../../objects/read-files.ts';
+import { dataFromSources, sourceFlags, withHashedName } from './data-sources.ts';
 import { type Draft, generatorCommand } from './generator.ts';
 
 const failure = 'failed to create secret';
 
-function secretOf(name: string, data: ReadonlyMap<string, string>, type?: string): Draft {
-  const encoded = [...data].map(([key, value]) => [key, toBase64(value)]);
-  return {
+function secretOf(
+  call: Call,
+  name: string,
+  data: readonly (readonly [string, Uint8Array | string])[],
+  type?: string,
+): Promise<Draft> {
+  const encoded = data.map(([key, value]) => [key, toBase64(value)]);
+  return withHashedName(call, {
     kind: 'Secret',
     apiVersion: 'v1',
     metadata: { name },
     ...(encoded.length > 0 && { data: Object.fromEntries(encoded) as object }),
     ...(type !== undefined && type !== '' && { type }),
-  };
+  });
 }
 
 const generic = generatorCommand({
@@ -24,7 +30,8 @@ const generic = generatorCommand({
   usage: 'NAME [--type=string] [--from-file=[key=]source] [--from-literal=key1=value1]',
   flags: { ...sourceFlags, type: text() },
   failure,
-  draft: async (call, name) => secretOf(name, await dataFromSources(call, 'Secret'), call.flags.text('type')),
+  draft: async (call, name) =>
+    secretOf(call, name, await dataFromSources(call, 'Secret', name), call.flags.text('type')),
 });
 
 const dockerRegistry = generatorCommand({
@@ -36,14 +43,18 @@ const dockerRegistry = generatorCommand({
     'docker-email': text(),
     'docker-server': text(),
     'from-file': sourceFlags['from-file'],
+    'append-hash': sourceFlags['append-hash'],
   },
   failure,
   draft: async (call, name) => {
     const { flags } = call;
     const type = 'kubernetes.io/dockerconfigjson';
     if (flags.has('from-file')) {
-      const [config = ''] = (await dataFromSources(call, 'Secret')).values();
-      return secretOf(name, new Map([['.dockerconfigjson', config]]), type);
+      const sources = flags.all('from-file');
+      const files = sources.map((source) =>
+        sources.length === 1 && !source.includes('=') ? `.dockerconfigjson=${source}` : source,
+      );
+      return secretOf(call, name, await dataFromSources(call, 'Secret', name, files), type);
     }
     const [username, password, email] = ['username', 'password', 'email'].map((field) =>
       flags.text(`docker-${field}`, ''),
@@ -55,31 +66,37 @@ const dockerRegistry = generatorCommand({
       );
     const auth = toBase64(`${username}:${password}`);
     const entry = { username, password, ...(email !== '' && { email }), auth };
-    return secretOf(name, new Map([['.dockerconfigjson', jsonText({ auths: { [server]: entry } })]]), type);
+    return secretOf(call, name, [['.dockerconfigjson', jsonText({ auths: { [server]: entry } })]], type);
   },
 });
 
-async function readPem({ terminal }: Call, file: string): Promise<string> {
-  const pem = await terminal.readFile(file).catch(() => {
-    throw new Failure(`error: Cannot read file ${file}, open ${file}: no such file or directory`);
-  });
-  if (!pem.includes('-----BEGIN ')) throw new Failure('error: tls: failed to find any PEM data in certificate input');
-  return pem;
+function readPem({ terminal }: Call, file: string): Promise<Uint8Array> {
+  return readBytes(terminal, file).catch(failedRead(`Cannot read file ${file}, `, file));
 }
 
 const tls = generatorCommand({
   summary: 'Create a TLS secret',
   usage: 'NAME --cert=path/to/cert/file --key=path/to/key/file',
-  flags: { cert: text(), key: text() },
+  flags: { cert: text(), key: text(), 'append-hash': sourceFlags['append-hash'] },
   failure,
   draft: async (call, name) => {
     const [cert, key] = [call.flags.text('cert', ''), call.flags.text('key', '')];
     if (cert === '' || key === '') throw new Failure('error: key and cert must be specified');
-    const data = new Map([
-      ['tls.crt', await readPem(call, cert)],
-      ['tls.key', await readPem(call, key)],
-    ]);
-    return secretOf(name, data, 'kubernetes.io/tls');
+    const [certBytes, keyBytes] = [await readPem(call, cert), await readPem(call, key)];
+    const problem = await call.terminal.keyPairProblem?.(
+      new TextDecoder().decode(certBytes),
+      new TextDecoder().decode(keyBytes),
+    );
+    if (problem !== undefined) throw new Failure(`error: ${problem}`);
+    return secretOf(
+      call,
+      name,
+      [
+        ['tls.crt', certBytes],
+        ['tls.key', keyBytes],
+      ],
+      'kubernetes.io/tls',
+    );
   },
 });
 

@@ -20,6 +20,11 @@ async function run(call: Call): Promise<undefined> {
     throw new Failure('error: --bound-object-name can only be set if --bound-object-kind is provided');
   if (kind !== undefined && kind !== '' && !boundKinds.includes(kind))
     throw new Failure(`error: supported --bound-object-kind values are ${boundKinds.join(', ')}`);
+  if (kind !== '' && bound === '')
+    throw new Failure('error: --bound-object-name is required if --bound-object-kind is provided');
+  if (kind === '' && uid !== '')
+    throw new Failure('error: --bound-object-uid can only be set if --bound-object-kind is provided');
+  const print = await printerOf(flags, terminal, { keepsOrder: true });
   const spec = {
     audiences: flags.has('audience') ? flags.all('audience') : null,
     expirationSeconds: seconds > 0 ? seconds : null,
@@ -33,7 +38,6 @@ async function run(call: Call): Promise<undefined> {
       if (err instanceof StatusError) throw new Failure(`error: failed to create token: ${err.message}`);
       throw err;
     });
-  const print = await printerOf(flags, terminal);
   terminal.out(
     print === undefined ? `${answer.status.token}${terminal.columns === undefined ? '' : '\n'}` : print(answer),
   );

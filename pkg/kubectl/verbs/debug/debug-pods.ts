@@ -7,7 +7,7 @@ import type { Call } from '../../command.ts';
 import { Failure } from '../../failure.ts';
 import type { Flags } from '../../flags/flags.ts';
 import { containerNames } from '../../objects/containers.ts';
-import { readNamedFile } from '../../objects/read-files.ts';
+import { failedRead, readBytes } from '../../objects/read-files.ts';
 import { yamlDocuments } from '../../objects/yaml-documents.ts';
 import { withProfile } from './profiles.ts';
 
@@ -73,7 +73,12 @@ async function customized({ flags, terminal }: Call, pod: Pod, name: string, mem
   const file = flags.text('custom', '');
   const type = typeNameOf('', 'v1', 'Pod');
   if (file === '' || type === undefined) return pod;
-  const [custom] = yamlDocuments(await readNamedFile(terminal, file), file);
+  const [custom] = yamlDocuments(
+    await readBytes(terminal, file).catch(
+      failedRead('must pass a container spec json file for custom profile: ', file),
+    ),
+    file,
+  );
   if (!isJsonObject(custom)) throw new Failure(`error: ${file} does not contain a valid container spec`);
   if (['name', 'command', 'image', 'lifecycle', 'volumeDevices'].some((fixed) => custom[fixed] !== undefined))
     throw new Failure(

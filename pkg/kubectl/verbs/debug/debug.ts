@@ -1,17 +1,19 @@
 import type { Container, ContainerStatus, Node, Pod } from '../../../generated/types/core-v1.ts';
+import { twoWayPatch } from '../../changes/three-way-patch.ts';
 import { patchObject } from '../../changes/write-requests.ts';
 import type { Call, Command } from '../../command.ts';
 import { Failure } from '../../failure.ts';
 import { duration, list, on, text } from '../../flags/flag.ts';
 import { followObject } from '../../objects/follow-object.ts';
+import { typedObject } from '../../objects/manifests.ts';
 import { forEachObject, type FoundObject } from '../../objects/read-objects.ts';
+import type { KubeObject } from '../../server/object.ts';
 import { pathOf } from '../../server/server.ts';
 import { copyLog } from '../../streams/copy-log.ts';
 import { runRemotely, wantsTty } from '../../streams/remote-command.ts';
 import { copyOf, type DebugPod, pairsOf, podOnNode, withEphemeralContainer } from './debug-pods.ts';
 import { profileOf } from './profiles.ts';
 
-const manager = 'kubectl-debug';
 const pullPolicies = ['Always', 'IfNotPresent', 'Never', ''];
 const imageName =
   /^[a-z0-9]+(?:[._-]+[a-z0-9]+)*(?::\d+)?(?:\/[a-z0-9]+(?:[._-]+[a-z0-9]+)*)*(?::[\w][\w.-]{0,127})?(?:@[a-z0-9+._-]+:[0-9a-f]{32,})?$/i;
@@ -82,7 +84,7 @@ function warn({ terminal }: Call, { pod, container }: DebugPod): void {
 
 async function create(call: Call, pod: Pod): Promise<Pod> {
   const place = { kind: await call.server.kind('pods'), namespace: pod.metadata.namespace ?? call.namespace };
-  return call.server.json<Pod>('POST', pathOf(place), { body: pod, query: { fieldManager: manager } });
+  return call.server.json<Pod>('POST', pathOf(place), { body: pod });
 }
 
 async function debugPod(call: Call, found: FoundObject): Promise<DebugPod> {
@@ -91,9 +93,9 @@ async function debugPod(call: Call, found: FoundObject): Promise<DebugPod> {
   if (flags.text('copy-to', '') === '') {
     const wanted = await withEphemeralContainer(call, original);
     warn(call, wanted);
-    const added = wanted.pod.spec.ephemeralContainers?.find(({ name }) => name === wanted.container);
-    const body = { spec: { ephemeralContainers: [added] } };
-    const patch = { type: 'strategic', body, manager, subresource: 'ephemeralcontainers' } as const;
+    const after = wanted.pod as unknown as KubeObject;
+    const change = twoWayPatch(typedObject(found.object) ?? found.object, typedObject(after) ?? after, found.kind);
+    const patch = { ...change, manager: undefined, subresource: 'ephemeralcontainers' };
     return { ...wanted, pod: (await patchObject(call, found, patch)) as unknown as Pod };
   }
   const copy = await copyOf(call, original);
@@ -171,6 +173,7 @@ export const debug: Command = {
   names: 'pods',
   usage: '(POD | TYPE[[.VERSION].GROUP]/NAME) [ -- COMMAND [args...] ]',
   writes: true,
+  takesCommand: true,
   flags: {
     'arguments-only': on(),
     attach: on(),

@@ -1,15 +1,15 @@
 import { type DryRun, dryRunNote, dryRunOf } from '../../changes/dry-run.ts';
 import type { Call, Command } from '../../command.ts';
-import { Failure, Failures, StatusError, whileDoing } from '../../failure.ts';
+import { Failure, rejectIf, throwAll, whileDoing } from '../../failure.ts';
 import { choiceFlags, deleteFlags, fileFlags } from '../../flags/flag-sets.ts';
 import { on, text } from '../../flags/flag.ts';
 import { truth } from '../../flags/flags.ts';
-import { chooseObjects } from '../../objects/choose.ts';
-import { placesOf, saying } from '../../objects/read-objects.ts';
+import { allWithSelector, chooseObjects } from '../../objects/choose.ts';
+import { errorsOfEach, isNotFound, visitChoice } from '../../objects/read-objects.ts';
 import { labelOf } from '../../server/kind.ts';
-import { type KubeObject, objectName } from '../../server/object.ts';
+import type { KubeObject } from '../../server/object.ts';
 import { type ObjectPlace, pathOf } from '../../server/server.ts';
-import { copyAnswer } from '../../streams/copy-answer.ts';
+import { sendRaw } from '../../streams/copy-answer.ts';
 import { isConfirmed } from './confirm.ts';
 import { type Gone, waitUntilGone } from './wait-until-gone.ts';
 
@@ -41,8 +41,20 @@ export function propagationOf({ flags, terminal }: Call): string {
   return policies[instead] ?? '';
 }
 
+/** Returns the body of a DELETE for commands that delete as a side effect. */
+export function deleteOptionsOf(call: Call): object {
+  const grace = call.flags.int('grace-period', -1);
+  const propagationPolicy = propagationOf(call);
+  return {
+    kind: 'DeleteOptions',
+    apiVersion: 'v1',
+    ...(grace >= 0 && { gracePeriodSeconds: grace }),
+    propagationPolicy,
+  };
+}
+
 function planOf(call: Call): DeletePlan {
-  const { flags, terminal } = call;
+  const { flags } = call;
   const propagationPolicy = propagationOf(call);
   const isForced = flags.on('force');
   const given = flags.int('grace-period', -1);
@@ -50,13 +62,7 @@ function planOf(call: Call): DeletePlan {
     throw new Failure('error: --now and --grace-period cannot be specified together');
   const wanted = flags.on('now') ? 1 : given;
   const grace = isForced ? Math.max(0, wanted) : wanted === 0 ? 1 : wanted;
-  if (isForced && grace > 0)
-    throw new Failure('error: --force and --grace-period greater than 0 cannot be specified together');
-  if (isForced)
-    terminal.err(
-      'Warning: Immediate deletion does not wait for confirmation that the running resource has been terminated. The resource may continue to run on the cluster indefinitely.\n',
-    );
-  const selects = ['all', 'selector', 'field-selector'].some((name) => flags.has(name));
+  const selects = flags.on('all') || flags.has('selector') || flags.has('field-selector');
   return {
     propagationPolicy,
     graceSeconds: grace < 0 ? undefined : grace,
@@ -65,78 +71,86 @@ function planOf(call: Call): DeletePlan {
   };
 }
 
-async function placesToDelete(call: Call): Promise<readonly (ObjectPlace & { readonly file?: string })[]> {
-  const choice = await chooseObjects(call, { allNamespaces: call.flags.on('all-namespaces') });
-  if (choice.by !== 'list') return placesOf(choice);
-  const places: ObjectPlace[] = [];
-  for (const kind of choice.kinds) {
-    const { namespace, query } = choice;
-    const list = await call.server.list({ kind, namespace }, query).catch(saying(kind, query));
-    places.push(
-      ...(list.items ?? []).map((item) => ({ kind, namespace: item.metadata.namespace, name: objectName(item) })),
-    );
-  }
-  return places;
-}
-
 async function run(call: Call): Promise<undefined> {
   const { flags, terminal } = call;
   const output = flags.text('output', '');
-  if (output !== '' && output !== 'name')
-    throw new Failure(`error: unexpected -o output mode: ${output}. We only support '-o name'`);
-  const raw = flags.text('raw');
-  if (raw !== undefined) {
-    await copyAnswer(call, 'DELETE', raw);
-    return undefined;
-  }
   const plan = planOf(call);
-  const places = await placesToDelete(call);
-  if (places.length > 0 && flags.on('interactive') && !(await isConfirmed(call, places))) {
-    terminal.out('deletion is cancelled\n');
-    return undefined;
-  }
-  await deletePlaces(call, places, plan);
+  dryRunOf(call);
+  const raw = flags.text('raw');
+  const options = {
+    allNamespaces: flags.on('all-namespaces'),
+    asWritten: true,
+    byNameOnly: true,
+    ignoresMissing: plan.ignoresMissing,
+  };
+  const choice = raw === undefined ? await chooseObjects(call, options) : undefined;
+  rejectIf(
+    [output !== '' && output !== 'name', `unexpected -o output mode: ${output}. We only support '-o name'`],
+    ...allWithSelector(call),
+    [
+      flags.on('force') && plan.graceSeconds !== 0,
+      '--force and --grace-period greater than 0 cannot be specified together',
+    ],
+    [raw !== undefined && flags.on('interactive'), '--interactive can not be used with --raw'],
+  );
+  if (flags.on('force'))
+    terminal.err(
+      'Warning: Immediate deletion does not wait for confirmation that the running resource has been terminated. The resource may continue to run on the cluster indefinitely.\n',
+    );
+  if (choice === undefined) await sendRaw(call, 'DELETE', raw ?? '');
+  else if (flags.on('interactive')) {
+    const places: DeletedPlace[] = [];
+    throwAll(await visitChoice(call, choice, (found) => void places.push(found), options));
+    if (places.length > 0 && !(await isConfirmed(call, places))) terminal.out('deletion is cancelled\n');
+    else await deleteObjects(call, plan, async (use) => throwAll(await errorsOfEach(places, use)));
+  } else await deleteObjects(call, plan, async (use) => throwAll(await visitChoice(call, choice, use, options)));
   return undefined;
 }
 
-/** Deletes each, also behind one that failed, and waits until they are gone. */
-export async function deletePlaces(
+type DeletedPlace = ObjectPlace & { readonly file?: string };
+
+/** Deletes each object that `visit` passes on, and waits until they are gone. */
+export async function deleteObjects(
   call: Call,
-  places: readonly (ObjectPlace & { readonly file?: string })[],
   plan: DeletePlan,
+  visit: (use: (place: DeletedPlace) => Promise<void>) => Promise<void>,
 ): Promise<void> {
   const { flags, terminal } = call;
   const dryRun = dryRunOf(call);
-  const [gone, causes]: [Gone[], unknown[]] = [[], []];
+  const gone: Gone[] = [];
   let count = 0;
-  let warns = flags.has('namespace') && !flags.on('all-namespaces');
-  for (const place of places)
+  let warns = flags.isSet('namespace') && !flags.on('all-namespaces');
+  await visit(async (place) => {
+    count++;
+    if (warns && !place.kind.namespaced) {
+      terminal.err('Warning: deleting cluster-scoped resources, not scoped to the provided namespace\n');
+      warns = false;
+    }
     try {
-      if (warns && !place.kind.namespaced) {
-        terminal.err('Warning: deleting cluster-scoped resources, not scoped to the provided namespace\n');
-        warns = false;
-      }
-      const uid = dryRun === 'client' ? undefined : await deleteOne(call, place, plan, dryRun);
-      count++;
-      terminal.out(doneText(call, place, plan, dryRun));
+      const uid =
+        dryRun === 'client'
+          ? undefined
+          : await deleteOne(call, place, plan, dryRun).catch(whileDoing('deleting', place.file));
+      if (!flags.on('quiet')) terminal.out(doneText(call, place, plan, dryRun));
       gone.push({ place, uid });
     } catch (err) {
-      if (!(err instanceof StatusError)) throw err;
-      if (!(plan.ignoresMissing && err.is('NotFound'))) causes.push(err);
+      if (!(plan.ignoresMissing && isNotFound(err))) throw err;
     }
-  if (causes.length > 0) throw causes.length === 1 ? causes[0] : new Failures(causes);
-  if (count === 0 && places.length === 0) terminal.out('No resources found\n');
+  });
+  if (count === 0) terminal.out('No resources found\n');
   else if (plan.waits && dryRun === 'none') await waitUntilGone(call, gone);
 }
 
 async function deleteOne(
   { server }: Call,
-  place: ObjectPlace & { readonly file?: string },
+  place: ObjectPlace,
   { propagationPolicy, graceSeconds }: DeletePlan,
   dryRun: DryRun,
 ): Promise<string | undefined> {
-  const answer = await server
-    .json<KubeObject & { readonly details?: { readonly uid?: string } }>('DELETE', pathOf(place), {
+  const answer = await server.json<KubeObject & { readonly details?: { readonly uid?: string } }>(
+    'DELETE',
+    pathOf(place),
+    {
       body: {
         kind: 'DeleteOptions',
         apiVersion: 'v1',
@@ -144,8 +158,8 @@ async function deleteOne(
         propagationPolicy,
         ...(dryRun === 'server' && { dryRun: ['All'] }),
       },
-    })
-    .catch(whileDoing('deleting', place.file));
+    },
+  );
   return answer.kind === 'Status' ? answer.details?.uid : answer.metadata.uid;
 }
 
@@ -167,6 +181,7 @@ export const remove: Command = {
     ...deleteFlags,
     'all-namespaces': on('A'),
     'dry-run': text(undefined, 'unchanged'),
+    'field-selector': text(),
     'ignore-not-found': on(),
     interactive: on('i'),
     now: on(),

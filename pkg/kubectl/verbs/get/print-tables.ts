@@ -1,13 +1,14 @@
 import type { Table } from '../../../generated/types/meta-v1.ts';
 import type { JsonValue } from '../../../base/json.ts';
 import type { Call } from '../../command.ts';
-import { Failure, Failures, StatusError } from '../../failure.ts';
-import { chooseObjects } from '../../objects/choose.ts';
-import { placesOf, saying } from '../../objects/read-objects.ts';
+import { Failures } from '../../failure.ts';
+import { collectObjects } from '../../objects/read-objects.ts';
 import { alignColumns, tableLayout } from '../../output/align-columns.ts';
 import { sortedBy, sortPath } from '../../output/sort-objects.ts';
 import { TableLines, type TableRows, type TableStyle } from '../../output/table-lines.ts';
 import { type Kind, labelOf } from '../../server/kind.ts';
+import type { KubeObject } from '../../server/object.ts';
+import { getOptions } from './print-objects.ts';
 import { listTables, oneTable } from './table-requests.ts';
 
 interface Part {
@@ -18,40 +19,20 @@ interface Part {
 /** `get` without -o, and with -o wide: a table for each kind, with a blank line between them. */
 export async function printTables(call: Call): Promise<void> {
   const { flags, terminal, namespace } = call;
-  const ignoresMissing = flags.on('ignore-not-found');
-  const { parts, causes } = await readParts(call);
-  const failures = causes.filter((cause) => !(ignoresMissing && cause instanceof StatusError && cause.is('NotFound')));
+  const asObject = (table: TableRows): KubeObject => ({ apiVersion: '', kind: 'Table', metadata: {}, table });
+  const { objects, errors } = await collectObjects(call, {
+    ...getOptions(call),
+    read: async (place) => asObject(await oneTable(call, place)),
+    list: async (place, query) => (await listTables(call, place, query)).map(asObject),
+  });
+  const parts = objects.map(({ kind, object }) => ({ kind, table: object['table'] as TableRows }));
   const text = tablesText(call, parts);
   terminal.out(text);
-  if (text === '' && !ignoresMissing && failures.length === 0) {
+  if (errors.length > 0) throw new Failures(errors);
+  if (parts.every(({ table }) => table.rows.length === 0) && !flags.on('ignore-not-found')) {
     const isOfNamespace = !flags.on('all-namespaces') && parts.every(({ kind }) => kind.namespaced);
     terminal.err(isOfNamespace ? `No resources found in ${namespace} namespace.\n` : 'No resources found\n');
   }
-  if (failures.length > 0) throw failures.length === 1 ? failures[0] : new Failures(failures);
-}
-
-async function readParts(
-  call: Call,
-): Promise<{ readonly parts: readonly Part[]; readonly causes: readonly unknown[] }> {
-  const choice = await chooseObjects(call, { kindMeansAll: true, allNamespaces: call.flags.on('all-namespaces') });
-  const parts: Part[] = [];
-  const causes: unknown[] = [];
-  const attempt = async (kind: Kind, read: () => Promise<readonly TableRows[]>): Promise<void> => {
-    try {
-      parts.push(...(await read()).map((table) => ({ kind, table })));
-    } catch (err) {
-      if (!(err instanceof StatusError || err instanceof Failure)) throw err;
-      causes.push(err);
-    }
-  };
-  if (choice.by === 'list') {
-    if (call.flags.has('subresource'))
-      throw new Failure('error: subresource cannot be used when bulk resources are specified');
-    const { namespace, query } = choice;
-    for (const kind of choice.kinds)
-      await attempt(kind, () => listTables(call, { kind, namespace }, query).catch(saying(kind, query)));
-  } else for (const place of placesOf(choice)) await attempt(place.kind, async () => [await oneTable(call, place)]);
-  return { parts, causes };
 }
 
 export function styleOf({ flags }: Call, kind: Kind, withKind: boolean): TableStyle {
@@ -81,14 +62,14 @@ function tablesText(call: Call, parts: readonly Part[]): string {
       lines = new TableLines(styleOf(call, kind, withKind));
       last = kind;
     }
-    text += lines.add(sorted(call, table));
+    text += lines.add(sortedTable(call, table));
   }
   end();
   return tables.join(call.flags.on('no-headers') ? '' : '\n');
 }
 
 /** Upstream prints nothing when no object has the field to sort by. */
-function sorted({ flags }: Call, table: TableRows): TableRows {
+export function sortedTable({ flags }: Call, table: TableRows): TableRows {
   const by = flags.text('sort-by', '');
   if (by === '') return table;
   const rows = sortedBy(

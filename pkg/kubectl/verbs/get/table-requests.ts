@@ -2,7 +2,6 @@ import type { Table, TableColumnDefinition } from '../../../generated/types/meta
 import { ageOf } from '../../../api/meta/time.ts';
 import type { Call } from '../../command.ts';
 import type { TableRows } from '../../output/table-lines.ts';
-import type { Kind } from '../../server/kind.ts';
 import { type KubeList, type KubeObject, objectName } from '../../server/object.ts';
 import { type ObjectPlace, pathOf, type Query, type ServerRequest } from '../../server/server.ts';
 
@@ -31,7 +30,9 @@ function plainTable(answer: KubeList | KubeObject, nowMs: number): TableRows {
 
 export function tableOfAnswer(answer: unknown, nowMs: number): TableRows {
   const table = answer as Table;
-  return table.kind === 'Table' ? { ...table, rows: table.rows ?? [] } : plainTable(answer as KubeObject, nowMs);
+  return table.kind === 'Table' || 'columnDefinitions' in table
+    ? { ...table, rows: table.rows ?? [] }
+    : plainTable(answer as KubeObject, nowMs);
 }
 
 /** Asks for the server's own table, with whole objects in it when they are to be sorted. */
@@ -41,11 +42,7 @@ export function tableOptions({ flags }: Call, query: Query = {}): ServerRequest 
 }
 
 /** The tables of all pages of a list. */
-export async function listTables(
-  call: Call,
-  place: { readonly kind: Kind; readonly namespace: string | undefined },
-  query: Query,
-): Promise<readonly TableRows[]> {
+export async function listTables(call: Call, place: ObjectPlace, query: Query): Promise<readonly TableRows[]> {
   const tables: TableRows[] = [];
   const limit = call.flags.has('sort-by') ? undefined : call.flags.int('chunk-size', 500) || undefined;
   for (let token: string | undefined; ; ) {

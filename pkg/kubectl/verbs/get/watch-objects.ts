@@ -1,15 +1,16 @@
+import { readJson } from '../../../api/decode/json-text.ts';
 import { splitLines } from '../../../client/watch-stream.ts';
 import type { Call } from '../../command.ts';
-import { Failure, StatusError, TimeOut } from '../../failure.ts';
-import { chooseObjects, type NamedPlace } from '../../objects/choose.ts';
-import { placesOf, saying } from '../../objects/read-objects.ts';
+import { Failure, StatusError, throwAll, TimeOut } from '../../failure.ts';
+import { chooseObjects, type NamedPlace, type ObjectChoice } from '../../objects/choose.ts';
+import { saying, visitChoice } from '../../objects/read-objects.ts';
 import { alignColumns, type ColumnLayout } from '../../output/align-columns.ts';
 import type { Printer } from '../../output/printer.ts';
 import { TableLines } from '../../output/table-lines.ts';
 import type { Kind } from '../../server/kind.ts';
 import type { KubeList, KubeObject } from '../../server/object.ts';
 import { pathOf, type Query, type ServerRequest } from '../../server/server.ts';
-import { styleOf } from './print-tables.ts';
+import { sortedTable, styleOf } from './print-tables.ts';
 import { tableOfAnswer, tableOptions } from './table-requests.ts';
 
 interface Watched {
@@ -19,6 +20,12 @@ interface Watched {
   readonly query: Query;
 }
 
+async function placesOf(call: Call, choice: Exclude<ObjectChoice, { by: 'list' }>): Promise<readonly NamedPlace[]> {
+  const places: NamedPlace[] = [];
+  throwAll(await visitChoice(call, choice, (found) => void places.push(found), { asWritten: true, byNameOnly: true }));
+  return places;
+}
+
 async function whatToWatch(call: Call): Promise<Watched> {
   const choice = await chooseObjects(call, { kindMeansAll: true, allNamespaces: call.flags.on('all-namespaces') });
   if (choice.by === 'list') {
@@ -26,7 +33,7 @@ async function whatToWatch(call: Call): Promise<Watched> {
     if (kind === undefined || more.length > 0) throw new Failure('error: you may only specify a single resource type');
     return { kind, namespace: choice.namespace, query: choice.query };
   }
-  const [place, ...more] = placesOf(choice) as readonly NamedPlace[];
+  const [place, ...more] = await placesOf(call, choice);
   if (place === undefined || more.length > 0)
     throw new Failure(
       `error: watch is only supported on individual resources and resource collections - ${more.length + 1} resources were found`,
@@ -64,7 +71,10 @@ export async function watchObjects(call: Call, printer: Printer | undefined): Pr
       .catch(saying(kind, query));
     resourceVersion = list.metadata?.resourceVersion ?? '0';
     const type = { apiVersion: list.apiVersion, kind: list.kind.replace(/List$/, '') };
-    const answers = printer === undefined ? [list] : (list.items ?? []).map((item) => ({ ...type, ...item }));
+    const answers =
+      printer === undefined
+        ? [sortedTable(call, tableOfAnswer(list, terminal.clock.nowMs()))]
+        : (list.items ?? []).map((item) => ({ ...type, ...item }));
     if (!isQuiet) for (const answer of answers) terminal.out(print(answer, 'ADDED'));
   } else {
     const place = { kind, namespace, name };
@@ -82,7 +92,7 @@ export async function watchObjects(call: Call, printer: Printer | undefined): Pr
   let isRepetition = name !== undefined;
   try {
     for await (const line of splitLines(response.body)) {
-      const { type, object } = JSON.parse(line) as { readonly type: string; readonly object: unknown };
+      const { type, object } = readJson(line) as unknown as { readonly type: string; readonly object: unknown };
       if (type === 'ERROR') throw new StatusError(object as StatusError['status']);
       const text = type === 'BOOKMARK' ? '' : print(object, type);
       if (!isRepetition) terminal.out(text);

@@ -21,8 +21,7 @@ export async function markNodes(
     }
     try {
       const body = { spec: { unschedulable: isClosed ? true : null } };
-      if (dryRunOf(call) !== 'client')
-        await patchObject(call, place, { type: 'strategic', body, manager: 'kubectl-cordon' });
+      if (dryRunOf(call) !== 'client') await patchObject(call, place, { type: 'strategic', body, manager: undefined });
       print(object, done);
     } catch (err) {
       if (!(err instanceof StatusError)) throw err;

@@ -1,8 +1,7 @@
 import { dryRunOf } from '../../changes/dry-run.ts';
 import { resultPrinter } from '../../changes/result-printer.ts';
 import type { Call, Command } from '../../command.ts';
-import { errorText } from '../../error-text.ts';
-import { Failure, Failures, StatusError } from '../../failure.ts';
+import { Failure, Failures, plainMessage, StatusError } from '../../failure.ts';
 import { duration, int, on, text } from '../../flags/flag.ts';
 import { chooseNodes } from './choose-nodes.ts';
 import { markNodes } from './cordon.ts';
@@ -20,13 +19,6 @@ async function drainOne(call: Call, node: string): Promise<void> {
   await evictPods(call, pods);
 }
 
-/** On one line: several are in brackets. */
-function oneLine(err: Failure | Failures | StatusError): string {
-  if (err instanceof StatusError) return err.message;
-  const lines = errorText(err).text.split('\n');
-  return err instanceof Failures ? `[${lines.join(', ')}]` : lines.join('\n').replace(/^error: /, '');
-}
-
 async function run(call: Call): Promise<undefined> {
   const { terminal } = call;
   const print = await resultPrinter(call);
@@ -41,14 +33,14 @@ async function run(call: Call): Promise<undefined> {
     } catch (err) {
       if (!(err instanceof Failure || err instanceof Failures || err instanceof StatusError)) throw err;
       terminal.err(
-        `error: unable to drain node ${JSON.stringify(name)} due to error: ${oneLine(err)}, continuing command...\n`,
+        `error: unable to drain node ${JSON.stringify(name)} due to error: ${plainMessage(err)}, continuing command...\n`,
       );
       causes.push(...(err instanceof Failures ? err.causes : [err]));
       pending.push(name);
     }
   if (pending.length === 0) return undefined;
   terminal.err(`There are pending nodes to be drained:\n${pending.map((name) => ` ${name}\n`).join('')}`);
-  throw new Failures(causes);
+  throw new Failures([new Failures(causes)]);
 }
 
 export const drain: Command = {

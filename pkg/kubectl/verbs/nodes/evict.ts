@@ -3,8 +3,9 @@ import type { Pod } from '../../../generated/types/core-v1.ts';
 import { dryRunOf } from '../../changes/dry-run.ts';
 import type { Call } from '../../command.ts';
 import { startDeadline } from '../../deadline.ts';
-import { Failure, forEachOf, StatusError } from '../../failure.ts';
+import { Failure, StatusError, throwAll } from '../../failure.ts';
 import { followObject } from '../../objects/follow-object.ts';
+import { errorsOfEach } from '../../objects/read-objects.ts';
 import { pathOf } from '../../server/server.ts';
 import { qualifiedPodName } from './pods-to-move.ts';
 
@@ -57,12 +58,13 @@ export async function evictPods(call: Call, pods: readonly Pod[]): Promise<void>
     const { name, namespace, uid } = pod.metadata;
     const place = { kind: await server.kind('pods'), namespace, name };
     for await (const state of followObject(server, place, deadline.signal))
-      if (state === undefined || state.metadata.uid !== uid) return;
+      if (state === undefined || state.metadata.uid !== uid) break;
+    terminal.out(`pod/${name} ${flags.on('disable-eviction') ? 'deleted' : 'evicted'}\n`);
   });
   try {
     // All are asked at once; the loop only gathers what went wrong.
     await Promise.allSettled(asked);
-    await forEachOf(asked, (one) => one);
+    throwAll(await errorsOfEach(asked, (one) => one));
   } finally {
     deadline.end();
   }

@@ -3,7 +3,7 @@ import { parseTime } from '../../../api/meta/time.ts';
 import { isMirrorPod, isPodTerminal } from '../../../api/pod.ts';
 import type { Pod } from '../../../generated/types/core-v1.ts';
 import type { Call } from '../../command.ts';
-import { Failure, Failures, StatusError } from '../../failure.ts';
+import { Failure, StatusError, throwAll } from '../../failure.ts';
 
 /** What a drain does with one pod. */
 interface Verdict {
@@ -71,12 +71,12 @@ export interface PodsToMove {
 export async function podsToMove(call: Call, node: string): Promise<PodsToMove> {
   const { server, flags } = call;
   const query = { labelSelector: flags.text('pod-selector'), fieldSelector: `spec.nodeName=${node}` };
-  const list = await server.list({ kind: await server.kind('pods') }, query);
+  const list = await server.list({ kind: await server.kind('pods') }, query, flags.int('chunk-size'));
   const verdicts: Verdict[] = [];
   for (const pod of (list.items ?? []) as unknown as readonly Pod[])
     verdicts.push({ pod, ...(await verdictOn(call, pod)) });
   const refusals = grouped(verdicts, 'refusal').map((text) => new Failure(`error: cannot delete ${text}`));
-  if (refusals.length > 0) throw refusals.length === 1 ? refusals[0] : new Failures(refusals);
+  throwAll(refusals);
   return {
     pods: verdicts.filter(({ moves }) => moves).map(({ pod }) => pod),
     warnings: grouped(verdicts, 'warning').join('; '),

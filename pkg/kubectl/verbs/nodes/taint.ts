@@ -1,14 +1,15 @@
 import { sameTaint } from '../../../api/tolerations.ts';
 import type { Taint } from '../../../generated/types/core-v1.ts';
 import { dryRunOf } from '../../changes/dry-run.ts';
-import { resultPrinter } from '../../changes/result-printer.ts';
+import { lateResultPrinter } from '../../changes/result-printer.ts';
 import { formatTaint } from '../../changes/taint-text.ts';
 import { patchObject } from '../../changes/write-requests.ts';
 import type { Call, Command } from '../../command.ts';
-import { Failure, Failures, usageFailure } from '../../failure.ts';
+import { Failure, rejectIf, throwAll, usageFailure } from '../../failure.ts';
 import { printFlags, validateFlags, writeFlags } from '../../flags/flag-sets.ts';
 import { on, text } from '../../flags/flag.ts';
 import { forEachObject } from '../../objects/read-objects.ts';
+import { findKind } from '../../server/kind.ts';
 import type { KubeObject } from '../../server/object.ts';
 
 const effects = ['NoSchedule', 'PreferNoSchedule', 'NoExecute'];
@@ -82,7 +83,7 @@ function changed(before: readonly Taint[], { added, removed }: TaintChanges, ove
       missing.push(new Failure(`error: taint ${JSON.stringify(formatTaint({ ...spec, value: '' }))} not found`));
     taints = left;
   }
-  if (missing.length > 0) throw missing.length === 1 ? missing[0] : new Failures(missing);
+  throwAll(missing);
   return { taints, done: (grew && shrank) || overwrites ? 'modified' : grew ? 'tainted' : 'untainted' };
 }
 
@@ -102,12 +103,16 @@ async function run(call: Call): Promise<undefined> {
   if (type === '') throw new Failure('error: one or more resources must be specified as <resource> <name>');
   if (specs.length === 0) throw new Failure('error: at least one taint update is required');
   const changes = changesOf(call, specs);
-  if ((await server.kind(type)).kind !== 'Node')
-    throw new Failure(`error: invalid resource type ${type}, only node types are supported`);
+  const kind = findKind(await server.kinds(), type);
+  if (kind === undefined) throw new Failure(`the server doesn't have a resource type "${type}"`);
+  rejectIf(
+    [kind.kind !== 'Node', `invalid resource type ${type}, only node types are supported`],
+    [flags.on('all') && flags.has('selector'), "setting 'all' parameter with a non empty selector is prohibited"],
+  );
   const selects = flags.on('all') || flags.text('selector', '') !== '';
   if (!selects && names.length === 0)
     throw new Failure("error: at least one resource name must be specified since 'all' parameter is not set");
-  const print = await resultPrinter(call);
+  const print = await lateResultPrinter(call, true);
   const overwrites = flags.on('overwrite');
   await forEachObject(
     call,
@@ -123,10 +128,10 @@ async function run(call: Call): Promise<undefined> {
       const after: KubeObject =
         dryRunOf(call) === 'client'
           ? { ...found.object, spec: { ...(found.object['spec'] as object), taints } }
-          : await patchObject(call, found, { type: 'merge', body, manager: 'kubectl-taint' });
+          : await patchObject(call, found, { type: 'strategic', body, manager: 'kubectl-taint', validated: true });
       print(after, done);
     },
-    { args: ['nodes', ...(selects ? [] : names)] },
+    { args: ['nodes', ...(selects ? [] : names)], typed: true },
   );
   return undefined;
 }

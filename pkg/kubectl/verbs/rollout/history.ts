@@ -1,6 +1,6 @@
+import { resultPrinter } from '../../changes/result-printer.ts';
 import type { Call, Command } from '../../command.ts';
 import { alignColumns, describeLayout } from '../../output/align-columns.ts';
-import { printerOf } from '../../output/printer.ts';
 import { changeCause } from '../../changes/change-cause.ts';
 import { podTemplateLines } from '../../describe/pod-template.ts';
 import { Lines } from '../../describe/lines.ts';
@@ -30,13 +30,13 @@ async function run(call: Call): Promise<undefined> {
   const { flags, terminal } = call;
   const number = flags.int('revision', 0);
   if (number < 0) throw new Failure(`error: revision must be a positive integer: ${number}`);
-  const print = await printerOf(flags, terminal);
+  const print = flags.has('output') ? await resultPrinter(call, { typed: true }) : undefined;
   await forEachRollout(call, async (found) => {
     const revisions = await revisionsOf(call, found);
     const wanted = revisions.find((revision) => revision.number === number);
     if (number > 0 && wanted === undefined) throw new Failure('error: unable to find the specified revision');
     if (print !== undefined) {
-      for (const { source } of wanted === undefined ? revisions : [wanted]) terminal.out(print(source));
+      for (const { source } of wanted === undefined ? revisions : [wanted]) print(source, '');
       return;
     }
     const heading = wanted === undefined ? '' : `with revision #${number}`;

@@ -23,10 +23,13 @@ export interface Revision {
 
 /** The oldest first. Throws Failure for kinds without a history. */
 export async function revisionsOf(call: Call, { kind, object, namespace }: FoundObject): Promise<readonly Revision[]> {
+  const name = kind.group === '' ? kind.kind : `${kind.kind}.${kind.group}`;
   const isDeployment = kind.kind === 'Deployment';
   if (!isDeployment && kind.kind !== 'DaemonSet' && kind.kind !== 'StatefulSet')
     throw new Failure(
-      `error: no history viewer has been implemented for ${JSON.stringify(kind.group === '' ? kind.kind : `${kind.kind}.${kind.group}`)}`,
+      ['Job', 'CronJob', 'Pod', 'ReplicaSet', 'ReplicationController'].includes(kind.kind)
+        ? `error: no history viewer has been implemented for "${name}"`
+        : `error: error retrieving history for "${name}", no visitor method exists for {${kind.group} ${kind.kind}}`,
     );
   const { selector } = object['spec'] as { readonly selector?: LabelSelector };
   const sources = await call.server.list(

@@ -3,9 +3,12 @@ import { Failure } from '../../failure.ts';
 import { type FoundObject, forEachObject } from '../../objects/read-objects.ts';
 
 /** Calls `use` for each named object; a kind alone means all of them. */
-export async function forEachRollout(call: Call, use: (found: FoundObject) => Promise<void>): Promise<void> {
-  if (call.flags.args.length === 0 && !call.flags.has('filename') && !call.flags.has('kustomize'))
-    throw new Failure('error: required resource not specified');
-  const count = await forEachObject(call, use, { kindMeansAll: true });
-  if (count === 0) call.terminal.err(`No resources found in ${call.namespace} namespace.\n`);
+export async function forEachRollout(
+  call: Call,
+  use: (found: FoundObject) => Promise<void>,
+  reportsNone = false,
+): Promise<void> {
+  if (call.flags.args.length === 0 && !call.flags.hasFiles) throw new Failure('error: required resource not specified');
+  const count = await forEachObject(call, use, { kindMeansAll: true, typed: true });
+  if (count === 0 && reportsNone) call.terminal.err(`No resources found in ${call.namespace} namespace.\n`);
 }

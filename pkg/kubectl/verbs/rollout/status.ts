@@ -5,7 +5,6 @@ import { Failure } from '../../failure.ts';
 import { fileFlags } from '../../flags/flag-sets.ts';
 import { duration, int, on, text } from '../../flags/flag.ts';
 import { followObject } from '../../objects/follow-object.ts';
-import { labelOf } from '../../server/kind.ts';
 import { type KubeObject, objectName } from '../../server/object.ts';
 import { forEachRollout } from './rollout-objects.ts';
 
@@ -92,22 +91,32 @@ async function run(call: Call): Promise<undefined> {
   const { flags, server, terminal } = call;
   const revision = flags.int('revision', 0);
   if (revision < 0) throw new Failure(`error: revision must be a positive integer: ${revision}`);
-  await forEachRollout(call, async (found) => {
-    if (!['Deployment', 'DaemonSet', 'StatefulSet'].includes(found.kind.kind))
-      throw new Failure(`error: no status viewer has been implemented for ${labelOf(found.kind)}`);
-    const late = new Failure('error: timed out waiting for the condition');
-    const deadline = startDeadline(call.signal, terminal.clock, flags.ms('timeout', 0), late);
-    try {
-      for await (const object of followObject(server, { ...found, name: objectName(found.object) }, deadline.signal)) {
-        if (object === undefined) throw new Failure('error: object has been deleted');
-        const { text: line, isDone } = progressOf(object, revision);
-        terminal.out(line);
-        if (isDone || !flags.on('watch', true)) break;
+  await forEachRollout(
+    call,
+    async (found) => {
+      if (!['Deployment', 'DaemonSet', 'StatefulSet'].includes(found.kind.kind))
+        throw new Failure(
+          `error: no status viewer has been implemented for ${[found.kind.kind, found.kind.group].filter((part) => part !== '').join('.')}`,
+        );
+      const late = new Failure('error: timed out waiting for the condition');
+      const deadline = startDeadline(call.signal, terminal.clock, flags.ms('timeout', 0), late);
+      try {
+        for await (const object of followObject(
+          server,
+          { ...found, name: objectName(found.object) },
+          deadline.signal,
+        )) {
+          if (object === undefined) throw new Failure('error: object has been deleted');
+          const { text: line, isDone } = progressOf(object, revision);
+          terminal.out(line);
+          if (isDone || !flags.on('watch', true)) break;
+        }
+      } finally {
+        deadline.end();
       }
-    } finally {
-      deadline.end();
-    }
-  });
+    },
+    true,
+  );
   return undefined;
 }
 

@@ -1,13 +1,13 @@
 import { formatTime } from '../../../api/meta/time.ts';
-import { resultPrinter } from '../../changes/result-printer.ts';
+import { lateResultPrinter } from '../../changes/result-printer.ts';
 import { patchObject } from '../../changes/write-requests.ts';
 import type { Call, Command } from '../../command.ts';
-import { Failure } from '../../failure.ts';
+import { Failure, Failures, PrefixedFailure, rejectIf, StatusError } from '../../failure.ts';
 import { fileFlags, printFlags } from '../../flags/flag-sets.ts';
 import { text } from '../../flags/flag.ts';
+import { collectObjects, errorsOfEach } from '../../objects/read-objects.ts';
 import { pluralOf } from '../../server/kind.ts';
 import type { KubeObject } from '../../server/object.ts';
-import { forEachRollout } from './rollout-objects.ts';
 
 interface Switch {
   readonly done: string;
@@ -19,12 +19,21 @@ const isPaused = (object: KubeObject): boolean =>
   (object['spec'] as { readonly paused?: boolean } | undefined)?.paused === true;
 
 async function run(call: Call, { done, patch }: Switch): Promise<undefined> {
-  const print = await resultPrinter(call);
-  await forEachRollout(call, async (found) => {
+  const print = await lateResultPrinter(call, true);
+  rejectIf([call.flags.args.length === 0 && !call.flags.hasFiles, 'required resource not specified']);
+  const { objects, errors } = await collectObjects(call, { kindMeansAll: true, typed: true });
+  if (objects.length + errors.length === 0) call.terminal.err(`No resources found in ${call.namespace} namespace.\n`);
+  const failed = await errorsOfEach(objects, async (found) => {
     const body = patch(found.object, call.terminal.clock.nowMs());
-    if (typeof body === 'string') throw new Failure(`error: ${pluralOf(found.kind)} "${found.name}" ${body}`);
-    print(await patchObject(call, found, { type: 'strategic', body, manager: 'kubectl-rollout' }), done);
+    if (typeof body === 'string') throw new PrefixedFailure(`error: ${pluralOf(found.kind)} "${found.name}" ${body}`);
+    const answer = await patchObject(call, found, { type: 'strategic', body, manager: 'kubectl-rollout' }).catch(
+      (err: unknown) => {
+        throw err instanceof StatusError ? new Failure(`error: failed to patch: ${err.message}`) : err;
+      },
+    );
+    print(answer, done);
   });
+  if (errors.length + failed.length > 0) throw new Failures([...errors, ...failed]);
   return undefined;
 }
 

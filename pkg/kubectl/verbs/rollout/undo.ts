@@ -1,13 +1,13 @@
 import type { PodTemplateSpec } from '../../../generated/types/core-v1.ts';
 import { dryRunOf } from '../../changes/dry-run.ts';
 import { lastApplied } from '../../changes/last-applied.ts';
-import { resultPrinter } from '../../changes/result-printer.ts';
+import { lateResultPrinter } from '../../changes/result-printer.ts';
 import { type Patch, patchObject } from '../../changes/write-requests.ts';
 import type { Call, Command } from '../../command.ts';
 import { Lines } from '../../describe/lines.ts';
 import { podTemplateLines } from '../../describe/pod-template.ts';
 import { Failure, StatusError } from '../../failure.ts';
-import { fileFlags, printFlags, writeFlags } from '../../flags/flag-sets.ts';
+import { fileFlags, printFlags } from '../../flags/flag-sets.ts';
 import { int, text } from '../../flags/flag.ts';
 import { samePodTemplate, withoutHash } from '../../objects/pod-template.ts';
 import type { FoundObject } from '../../objects/read-objects.ts';
@@ -37,7 +37,7 @@ function chosen(revisions: readonly Revision[], number: number, { kind, name }: 
 }
 
 function patchTo({ source, template }: Revision, { object }: FoundObject): Patch {
-  const manager = 'kubectl-rollout';
+  const manager = undefined;
   if (object.kind !== 'Deployment') return { type: 'strategic', body: source['data'], manager };
   const entries = (
     annotations: Readonly<Record<string, string>> = {},
@@ -57,6 +57,9 @@ function patchTo({ source, template }: Revision, { object }: FoundObject): Patch
 
 async function undoOne(call: Call, found: FoundObject): Promise<string> {
   const number = call.flags.int('to-revision', 0);
+  const { kind, group } = found.kind;
+  if (!['Deployment', 'DaemonSet', 'StatefulSet'].includes(kind))
+    throw new Failure(`error: no rollbacker has been implemented for "${group === '' ? kind : `${kind}.${group}`}"`);
   const { template: present, paused } = found.object['spec'] as {
     readonly template: PodTemplateSpec;
     readonly paused?: boolean;
@@ -65,7 +68,7 @@ async function undoOne(call: Call, found: FoundObject): Promise<string> {
   if (dryRunOf(call) === 'client') {
     const lines = new Lines();
     podTemplateLines(lines, revision.template);
-    return lines.rawText;
+    return kind === 'Deployment' ? lines.rawText : `will roll back to ${lines.rawText}`;
   }
   if (paused === true)
     throw new Failure(
@@ -81,7 +84,7 @@ async function undoOne(call: Call, found: FoundObject): Promise<string> {
 }
 
 async function run(call: Call): Promise<undefined> {
-  const print = await resultPrinter(call);
+  const print = await lateResultPrinter(call, true);
   await forEachRollout(call, async (found) => {
     if (found.object.metadata.annotations?.[lastApplied] !== undefined)
       call.terminal.err(
@@ -97,6 +100,12 @@ export const undo: Command = {
   names: 'objects',
   usage: '(TYPE NAME | TYPE/NAME)',
   writes: true,
-  flags: { ...fileFlags, ...printFlags, ...writeFlags, selector: text('l'), 'to-revision': int() },
+  flags: {
+    ...fileFlags,
+    ...printFlags,
+    'dry-run': text(undefined, 'unchanged'),
+    selector: text('l'),
+    'to-revision': int(),
+  },
   run,
 };

@@ -1,11 +1,15 @@
 import type { Container, EnvVar, EnvVarSource } from '../../../generated/types/core-v1.ts';
-import { matchesStars, podSpecOf, withContainers, withPodSpec } from '../../changes/pod-spec.ts';
+import { localServerDryRun } from '../../changes/dry-run.ts';
+import { matchingContainers, podSpecOf, withContainers, withPodSpec } from '../../changes/pod-spec.ts';
+import { resultPrinter } from '../../changes/result-printer.ts';
 import type { Call, Command } from '../../command.ts';
-import { Failure } from '../../failure.ts';
+import { Failure, rejectIf, unsupported } from '../../failure.ts';
 import { list, many, on, text } from '../../flags/flag.ts';
+import { allWithSelector } from '../../objects/choose.ts';
+import { invalidEnvName, isEnvName } from '../../objects/env-lines.ts';
 import { forEachObject } from '../../objects/read-objects.ts';
-import { objectName } from '../../server/object.ts';
-import { changeObjects, setFlags } from './change-objects.ts';
+import { type KubeObject, objectName } from '../../server/object.ts';
+import { changeObjects, objectsToSet, withoutRecord } from './change-objects.ts';
 
 interface EnvChange {
   readonly added: readonly EnvVar[];
@@ -26,38 +30,36 @@ async function parse(call: Call, words: readonly string[]): Promise<EnvChange> {
   const removed: string[] = [];
   for (const spec of specs) {
     const at = spec.indexOf('=');
+    if (at < 0 && !spec.endsWith('-')) throw new Failure(`error: unknown environment variable: ${spec}`);
     if (at < 0) removed.push(spec.slice(0, -1));
-    else if (!/^[-._a-zA-Z][-._a-zA-Z0-9]*$/.test(spec.slice(0, at)))
-      throw new Failure(
-        `error: ${JSON.stringify(spec.slice(0, at))} is not a valid key name: a valid environment variable name must consist only of printable ASCII characters other than '='`,
-      );
+    else if (!isEnvName(spec.slice(0, at))) throw new Failure(`error: ${invalidEnvName(spec.slice(0, at))}`);
     else added.push({ name: spec.slice(0, at), value: spec.slice(at + 1) });
   }
   if (added.some(({ name }) => removed.includes(name)))
     throw new Failure('error: can not both modify and remove the same environment variable in the same command');
-  return { added: [...added, ...(await fromObject(call))], removed };
+  const prefix = flags.text('prefix', '');
+  return {
+    added: [...added, ...(await fromObject(call))].map((each) => ({ ...each, name: prefix + each.name })),
+    removed,
+  };
 }
 
 /** --from: a variable for each key of a ConfigMap or Secret. */
 async function fromObject(call: Call): Promise<readonly EnvVar[]> {
   const { flags, terminal } = call;
-  const [from, prefix, keys] = [flags.text('from'), flags.text('prefix', ''), flags.all('keys')];
-  if (from === undefined) {
-    if (keys.length > 0)
-      throw new Failure('error: when specifying --keys, a configmap or secret must be provided with --from');
-    return [];
-  }
+  const [from, keys] = [flags.text('from', ''), flags.all('keys')];
+  if (from === '') return [];
   const found: EnvVar[] = [];
   await forEachObject(
     { ...call, flags: flags.only([from]) },
-    async ({ object }) => {
+    ({ object }) => {
       const field = { Secret: 'secretKeyRef', ConfigMap: 'configMapKeyRef' }[object.kind];
       if (field === undefined) throw new Failure('error: unsupported resource specified in --from');
-      for (const key of Object.keys((object['data'] ?? {}) as object)) {
+      for (const key of Object.keys((object['data'] ?? {}) as object).sort()) {
         if (keys.length > 0 && !keys.includes(key)) continue;
         const name = key.replaceAll(/[^a-zA-Z0-9_]/g, '_').toUpperCase();
         if (name !== key) terminal.err(`Warning: key ${key} transferred to ${name}\n`);
-        found.push({ name: prefix + name, valueFrom: { [field]: { name: objectName(object), key } } });
+        found.push({ name, valueFrom: { [field]: { name: objectName(object), key } } });
       }
     },
     { args: [from] },
@@ -84,23 +86,10 @@ function sourceText({ configMapKeyRef, secretKeyRef, fieldRef, resourceFieldRef 
   return resourceFieldRef ? `resource field ${owner}${resourceFieldRef.resource}` : 'invalid valueFrom';
 }
 
-async function listEnv(call: Call, args: readonly string[], change: EnvChange): Promise<void> {
-  const { flags, terminal } = call;
-  if (flags.on('resolve')) throw new Failure('error: --resolve is not supported by this kubectl');
-  const pattern = flags.text('containers', '*');
-  await forEachObject(
-    call,
-    async ({ object }) => {
-      const spec = podSpecOf(object);
-      for (const container of [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])]) {
-        if (!matchesStars(container.name, pattern)) continue;
-        terminal.out(`# ${object.kind} ${objectName(object)}, container ${container.name}\n`);
-        for (const { name, value = '', valueFrom } of changed(container, change, true).env ?? [])
-          terminal.out(valueFrom ? `# ${name} from ${sourceText(valueFrom)}\n` : `${name}=${value}\n`);
-      }
-    },
-    { args },
-  );
+function listEnv({ terminal }: Call, object: KubeObject, container: Container): void {
+  terminal.out(`# ${object.kind} ${objectName(object)}, container ${container.name}\n`);
+  for (const { name, value = '', valueFrom } of container.env ?? [])
+    terminal.out(valueFrom ? `# ${name} from ${sourceText(valueFrom)}\n` : `${name}=${value}\n`);
 }
 
 async function run(call: Call): Promise<undefined> {
@@ -112,22 +101,47 @@ async function run(call: Call): Promise<undefined> {
   const words = flags.args.slice(at);
   if (!words.every(isEnv))
     throw new Failure(`error: all resources must be specified before environment changes: ${flags.args.join(' ')}`);
-  if (resources.length === 0 && !flags.has('filename'))
-    throw new Failure('error: one or more resources must be specified as <resource> <name> or <resource>/<name>');
+  const print = await resultPrinter(call, { typed: true });
+  rejectIf(
+    ...allWithSelector(call),
+    localServerDryRun(call),
+    [
+      resources.length === 0 && !flags.has('filename'),
+      'one or more resources must be specified as <resource> <name> or <resource>/<name>',
+    ],
+    [flags.on('list') && flags.has('output'), '--list and --output may not be specified together'],
+    [
+      flags.has('keys') && !flags.isSet('from'),
+      'when specifying --keys, a configmap or secret must be provided with --from',
+    ],
+  );
+  if (flags.on('resolve')) throw unsupported('--resolve');
   const change = await parse(call, words);
+  const objects = await objectsToSet(call, resources);
+  const [pattern, overwrites] = [flags.text('containers', '*'), flags.on('overwrite', true)];
+  const selected = (object: KubeObject): readonly Container[] => {
+    const spec = podSpecOf(object);
+    const containers = spec === undefined ? [] : matchingContainers(spec, pattern);
+    if (spec !== undefined && containers.length === 0)
+      call.terminal.err(
+        `Warning: ${object.kind}/${objectName(object)} does not have any containers matching "${pattern}"\n`,
+      );
+    return containers;
+  };
   if (flags.on('list')) {
-    await listEnv(call, resources, change);
+    for (const { object } of objects)
+      for (const container of selected(object)) listEnv(call, object, changed(container, change, overwrites));
     return undefined;
   }
-  await changeObjects(call, {
-    resources,
+  await changeObjects(call, objects, print, {
     done: 'env updated',
-    change: (object) =>
-      withPodSpec(object, (spec) =>
-        withContainers(spec, flags.text('containers', '*'), (container) =>
-          changed(container, change, flags.on('overwrite', true)),
-        ),
-      ),
+    failure: 'failed to patch env update to pod template:',
+    change: (object) => {
+      selected(object);
+      return withPodSpec(object, (spec) =>
+        withContainers(spec, pattern, (container) => changed(container, change, overwrites)),
+      );
+    },
   });
   return undefined;
 }
@@ -137,7 +151,7 @@ export const setEnv: Command = {
   usage: 'RESOURCE/NAME KEY_1=VAL_1 ... KEY_N=VAL_N',
   writes: true,
   flags: {
-    ...setFlags,
+    ...withoutRecord,
     containers: text('c'),
     env: many('e'),
     from: text(),

@@ -1,24 +1,33 @@
-import { matchesStars, podSpecOf, withContainers, withPodSpec } from '../../changes/pod-spec.ts';
+import { localServerDryRun } from '../../changes/dry-run.ts';
+import { matchingContainers, podSpecOf, withContainers, withPodSpec } from '../../changes/pod-spec.ts';
+import { resultPrinter } from '../../changes/result-printer.ts';
 import type { Call, Command } from '../../command.ts';
-import { Failure } from '../../failure.ts';
+import { rejectIf } from '../../failure.ts';
 import { text } from '../../flags/flag.ts';
+import { allWithSelector } from '../../objects/choose.ts';
 import { parseResourceList } from '../create/quota.ts';
-import { changeObjects, setFlags } from './change-objects.ts';
+import { changeObjects, objectsToSet, setFlags } from './change-objects.ts';
 
 async function run(call: Call): Promise<undefined> {
   const { flags } = call;
   const [limits, requests] = [flags.text('limits', ''), flags.text('requests', '')];
-  if (limits === '' && requests === '')
-    throw new Failure('error: you must specify an update to requests or limits (in the form of --requests/--limits)');
+  const print = await resultPrinter(call, { typed: true });
+  const objects = await objectsToSet(call, flags.args);
+  rejectIf(localServerDryRun(call), ...allWithSelector(call), [
+    limits === '' && requests === '',
+    'you must specify an update to requests or limits (in the form of --requests/--limits)',
+  ]);
   const wanted = { limits: parseResourceList(limits), requests: parseResourceList(requests) };
   const pattern = flags.text('containers', '*');
-  await changeObjects(call, {
-    resources: flags.args,
+  await changeObjects(call, objects, print, {
     done: 'resource requirements updated',
-    change: (object) => {
-      const names = podSpecOf(object)?.containers.map(({ name }) => name) ?? [];
-      if (names.length > 0 && !names.some((name) => matchesStars(name, pattern)))
-        throw new Failure(`error: unable to find container named ${pattern}`);
+    failure: 'failed to patch resources update to pod template',
+    change: (object, complain) => {
+      const present = podSpecOf(object);
+      if (present !== undefined && matchingContainers(present, pattern).length === 0) {
+        complain(`unable to find container named ${pattern}`);
+        return undefined;
+      }
       return withPodSpec(object, (spec) =>
         withContainers(spec, pattern, (container) => {
           const { limits: oldLimits, requests: oldRequests, ...others } = container.resources ?? {};

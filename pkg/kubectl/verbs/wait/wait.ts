@@ -2,9 +2,9 @@ import { sleep } from '../../../base/clock.ts';
 import { resultPrinter } from '../../changes/result-printer.ts';
 import type { Call, Command } from '../../command.ts';
 import { startDeadline } from '../../deadline.ts';
-import { Failure, StatusError } from '../../failure.ts';
-import { choiceFlags, fileFlags, printFlags } from '../../flags/flag-sets.ts';
-import { duration, many, on } from '../../flags/flag.ts';
+import { Failure, unsupported } from '../../failure.ts';
+import { choiceFlags, printFlags } from '../../flags/flag-sets.ts';
+import { duration, list, many, on, text } from '../../flags/flag.ts';
 import { followObject } from '../../objects/follow-object.ts';
 import { type FoundObject, forEachObject } from '../../objects/read-objects.ts';
 import { type Goal, goalOf } from './conditions.ts';
@@ -22,11 +22,7 @@ async function forEachNamed(
   ignoresMissing: boolean,
   use: (found: FoundObject) => Promise<void>,
 ): Promise<number> {
-  const options = { allNamespaces: call.flags.on('all-namespaces') };
-  return forEachObject(call, use, options).catch((err: unknown) => {
-    if (ignoresMissing && err instanceof StatusError && err.is('NotFound')) return 0;
-    throw err;
-  });
+  return forEachObject(call, use, { allNamespaces: call.flags.on('all-namespaces'), ignoresMissing });
 }
 
 async function untilCreated(call: Call, signal: AbortSignal): Promise<void> {
@@ -47,6 +43,7 @@ async function run(call: Call): Promise<undefined> {
   const { flags, terminal, signal } = call;
   const goals = flags.all('for').map(goalOf);
   if (goals.length === 0) throw new Failure('error: unrecognized condition: []');
+  if (flags.on('local')) throw unsupported('--local with wait');
   const print = await resultPrinter(call);
   const given = flags.ms('timeout', defaultMs);
   const limitMs = given < 0 ? weekMs : given;
@@ -83,11 +80,14 @@ export const wait: Command = {
   usage:
     "([-f FILENAME] | resource.group/resource.name | resource.group [(-l label | --all)]) [--for=create|--for=delete|--for condition=available|--for=jsonpath='{}'[=value]]",
   flags: {
-    ...fileFlags,
+    filename: list('f'),
+    recursive: on('R'),
     ...printFlags,
     ...choiceFlags,
     'all-namespaces': on('A'),
+    'field-selector': text(),
     for: many(),
+    local: on(),
     timeout: duration(),
   },
   run,
