@@ -1,13 +1,13 @@
 #!/bin/bash
 # guest.sh   Runs in the machine of user-mode-linux, as root: the lab's scripts make a machine that limits a container, and "coxswain cluster up" a cluster of one
 # node that limits a pod. Neither leaves anything.
-export PATH=/srv/bin:/usr/sbin:/usr/bin HOME=/root KUBECONFIG=/srv/coxswain/.coxswain/kubeconfig
+export COXSWAIN_OFFLINE=1 PATH=/srv/bin:/usr/sbin:/usr/bin HOME=/root KUBECONFIG=/srv/coxswain/.coxswain/kubeconfig
 cd /srv/coxswain || exit
 say() { read -r up _ < /proc/uptime; printf '  %s %-60s %6.0f s\n' "$1" "$2" "$up"; }
 step() { # step TITLE COMMAND...: ends the trial when it fails
   local title=$1; shift
   if "$@" 2>&1 | tee /tmp/step.log | grep '^ *\(ok\|!!\|failed:\) '; [ "${PIPESTATUS[0]}" = 0 ]; then say ok "$title"; return; fi
-  say '!!' "$title"; tail -40 /tmp/step.log; tail -n 20 .coxswain/lab/nodes/*/var-log/*.log 2> /dev/null; finish
+  say '!!' "$title"; tail -40 /tmp/step.log; tail -n 20 {.coxswain,/srv/dev/state}/lab/nodes/*/var-log/*.log 2> /dev/null; finish
 }
 finish() { sync; if [ -d /run/systemd/system ]; then systemctl poweroff -ff; else exit; fi; }
 coxswain() { node dist/coxswain/start.cjs "$@"; }
@@ -35,7 +35,7 @@ no_lab() {
   (. deploy/lab/cgroups.sh; sweep_cgroups "$(< /srv/lab/cgroup)"); rm -rf /srv/lab; ! ls -d /sys/fs/cgroup/coxswain-lab.*
 }
 # Each call goes on where the last one gave up: this machine has one processor, and its system calls are slow.
-up() { for _ in 1 2 3; do coxswain cluster up --workers=0 && return; done; return 1; }
+up() { for _ in 1 2 3; do coxswain cluster up --has-images --workers=0 && return; done; return 1; }
 # run_pod NAME RESOURCES: none for the processor are requested, because the control plane has taken the only one.
 run_pod() {
   kubectl apply -f - << END
@@ -47,7 +47,7 @@ spec:
   containers: [{ name: nginx, image: 'nginx:1.22.1', resources: $2 }]
 END
   kubectl wait "pod/$1" --for=condition=Ready --timeout=10m || { kubectl describe "pod/$1"; return 1; }
-  folder=$(echo /sys/fs/cgroup/coxswain-lab.*/m-k8s/kubepods/{,burstable/}pod"$(kubectl get pod "$1" -o 'jsonpath={.metadata.uid}')" | xargs -n 1 | grep -v '\*')
+  folder=$(find /sys/fs/cgroup -name "pod$(kubectl get pod "$1" -o 'jsonpath={.metadata.uid}')")
 }
 limited() {
   run_pod web '{ limits: { memory: 64Mi, cpu: 500m }, requests: { memory: 64Mi, cpu: 0 } }' || return 1
@@ -64,20 +64,65 @@ swapping() {
     kubectl get node -o 'jsonpath={.items[0].status.nodeInfo.swap.capacity}' | grep -qx 26843.... && kubectl delete pod swapping && swapoff /srv/swap
 }
 control_plane_is_heavier() { [ "$(cat /sys/fs/cgroup/coxswain-lab.*/m-k8s/cpu.weight)" = 800 ]; }
-on_node() { deploy/lab/shell.sh .coxswain/lab m-k8s <<< "$1"; }
+on_node() { coxswain cluster exec m-k8s -- bash -c "$1"; }
 restart_kubelet() { on_node 'systemctl restart kubelet && systemctl status kubelet && cat /proc/self/cgroup'; }
 down() { coxswain cluster down && ! ls -d /sys/fs/cgroup/coxswain-lab.*; }
+
+# From a cgroup that the user does not own, as in a login session.
+as_user() { setpriv --reuid=dev --regid=dev --init-groups env HOME=/srv/dev node dist/coxswain/start.cjs cluster "$@" --state-dir=/srv/dev/state; }
+limited_for_user() {
+  run_pod web '{ limits: { memory: 64Mi, cpu: 500m }, requests: { memory: 64Mi, cpu: 0 } }' || return 1
+  head "$folder"/*/{memory.max,cpu.max}
+  [[ $folder = */user@1000.service/* ]] && grep -qx 67108864 "$folder"/*/memory.max && grep -qx '50000 100000' "$folder"/*/cpu.max &&
+    ! kubectl describe node | grep LimitsNotEnforced
+}
+is_oom_killed() {
+  kubectl apply -f - << END
+apiVersion: v1
+kind: Pod
+metadata: { name: greedy }
+spec:
+  restartPolicy: Never
+  containers:
+    - { name: dd, image: busybox, command: [dd, if=/dev/zero, of=/dev/null, bs=100M, count=1], resources: { limits: { memory: 32Mi } } }
+END
+  kubectl wait pod/greedy --for='jsonpath={.status.containerStatuses[0].state.terminated}' --timeout=5m
+  kubectl get pod greedy | tee /dev/stderr | grep OOMKilled
+}
+reaches_service() {
+  [ ! -e /proc/sys/net/bridge ] && kubectl label pod web app=web && kubectl expose pod web --port=80 &&
+    kubectl run client --image=busybox --restart=Never -- sh -c 'until wget -qO- -T 9 http://web; do sleep 1; done' &&
+    kubectl wait pod/client --for='jsonpath={.status.phase}=Succeeded' --timeout=3m
+}
+down_for_user() {
+  as_user down --purge && [ ! -e /srv/dev/state/lab ] || return 1
+  for _ in $(seq 100); do [ -n "$(find /sys/fs/cgroup -name 'coxswain-lab.*')" ] || return 0; sleep 0.1; done
+  return 1
+}
 
 say ok 'the machine is up'
 # Node.js 24 uses io_uring, over which the kernel of user-mode-linux panics.
 if [ -e /proc/sys/kernel/io_uring_disabled ]; then echo 2 > /proc/sys/kernel/io_uring_disabled; fi
 step 'cgroup v2 alone' unified_alone
+parts=$(< /srv/test/parts)
+if [ -d /run/systemd/system ] && [ "$parts" != scripts ]; then
+  export KUBECONFIG=/srv/dev/state/kubeconfig
+  step "an ordinary user's systemd starts" systemctl start user@1000.service
+  step 'that user starts a quick cluster' as_user up --has-images --quick
+  step 'the kernel has the memory and CPU limits of a pod' limited_for_user
+  step 'a container above its limit is OOMKilled' is_oom_killed
+  step 'without br_netfilter, a pod reaches a Service on its node' reaches_service
+  step 'the user saves the cluster' as_user save /srv/dev/saved.tar
+  step 'coxswain cluster down leaves no cgroup and no file' down_for_user
+  export KUBECONFIG=/srv/coxswain/.coxswain/kubeconfig
+fi
+if [ "$parts" = rootless ]; then echo 'RESULT ok'; finish; fi
 step 'the scripts alone make a machine' one_machine
 step 'its containerd runs nginx, and the kernel has the memory limit' one_container
 step 'the control plane has its weight' control_plane_is_heavier
 step 'the machine boots again after a power-off' boot_again
 step 'nothing is left of it' no_lab
-if [ -e /srv/test/scripts-only ]; then echo 'RESULT ok'; finish; fi
+if [ "$parts" = scripts ]; then echo 'RESULT ok'; finish; fi
 step 'coxswain cluster up --workers=0' up
 step 'a pod of nginx runs, and the kernel has its memory limit' limited
 step 'a service of a machine restarts' restart_kubelet

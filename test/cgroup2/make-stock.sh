@@ -1,11 +1,12 @@
 #!/bin/bash
-# make-stock.sh IMAGE   makes the disk of a stock Debian 13 with what "make deps" installs, but for the packages that only tests need, and the modules of
+# make-stock.sh IMAGE   makes the disk of a stock Debian 13 with kubectl, the user "dev", and the modules of
 # user-mode-linux. Its systemd, or plain-init in place of that, runs /srv/test/guest.sh. Does nothing when it is there already.
 set -euo pipefail
 here=$(dirname "$(readlink -f "$0")") image=$1 root=${1%.img} inputs=$(cat "$0" "$here"/{debian-root,plain-init}.sh <(ls /usr/lib/uml/modules) | sha256sum)
 [ "$(cat "$image.inputs" 2> /dev/null)" != "$inputs" ] || exit 0
-"$here/debian-root.sh" "$root" containerd runc containernetworking-plugins iptables nftables conntrack ipset tini jq curl openssl slirp4netns \
-  kubectl haproxy libjemalloc2
+# The first steps of guest.sh run the lab's scripts without the toolbox, so they need tini.
+"$here/debian-root.sh" "$root" tini kubectl uidmap libpam-systemd dbus-user-session
+chroot "$root" useradd --uid 1000 --no-create-home --home-dir /srv/dev dev
 mkdir -p "$root/lib/modules"; cp -r /usr/lib/uml/modules/. "$root/lib/modules/"
 echo stock > "$root/etc/hostname"; printf '127.0.0.1 localhost stock\n' > "$root/etc/hosts"
 printf '/dev/ubda / ext4 noatime 0 0\n/dev/ubdb /srv ext4 noatime,x-systemd.device-timeout=1h 0 0\n' > "$root/etc/fstab"
@@ -20,8 +21,7 @@ END
 # A machine that cannot start would wait for somebody at its console.
 printf '[Service]\nExecStartPre=\nExecStart=\nExecStart=systemctl poweroff -ff\n' | install -D /dev/stdin "$root/etc/systemd/system/emergency.service.d/end.conf"
 chroot "$root" systemctl -q enable trial.service
-# haproxy's package starts it, and without a site to serve it fails again and again.
-chroot "$root" systemctl -q mask haproxy.service getty@tty1.service apt-daily.timer apt-daily-upgrade.timer
+chroot "$root" systemctl -q mask getty@tty1.service apt-daily.timer apt-daily-upgrade.timer
 install "$here/plain-init.sh" "$root/usr/local/sbin/plain-init"
 truncate -s 3G "$image"; mkfs.ext4 -q -F -m 0 -d "$root" "$image"
 rm -rf "$root"; echo "$inputs" > "$image.inputs"

@@ -1,7 +1,7 @@
 #!/bin/bash
 # run.sh   Tries "make up" on a stock Debian 13, whose systemd mounts cgroup v2 alone, in a machine of user-mode-linux: Debian's kernel as a process, which needs
 # no virtualization and has no network but its own. Needs root, dist/, what "make up" leaves in .coxswain/cache, and the packages that it names. SYSTEMD=no tries it without systemd,
-# and PARTS=scripts the lab's scripts alone, without a cluster.
+# PARTS=scripts the lab's scripts alone, without a cluster, and PARTS=rootless only the cluster of an ordinary user.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../.."
 for program in linux.uml debootstrap mkfs.ext4; do
@@ -16,10 +16,10 @@ srv=$work/srv; mkdir -p "$srv"/{test,bin,coxswain/.coxswain/cache}
 install "$(readlink -f "$(command -v node)")" "$srv/bin/node"
 install test/cgroup2/guest.sh "$srv/test/"
 cp -al deploy dist package.json "$srv/coxswain/"
-cp -al .coxswain/cache/{layout,containerd} "$srv/coxswain/.coxswain/cache/"
-# The images are those of this checkout: the machine has no way to Debian's packages.
-for name in fetch-packages build-images; do ln -sf /bin/true "$srv/coxswain/deploy/images/$name.sh"; done
-if [ "${PARTS:-}" = scripts ]; then touch "$srv/test/scripts-only"; fi
+cp -al .coxswain/cache/{layout,containerd,rootfs*} "$srv/coxswain/.coxswain/cache/"
+ln -s coxswain/.coxswain/cache "$srv/cache"
+mkdir "$srv/dev"; cp -a "$srv/coxswain/.coxswain" "$srv/dev/state"; chown -R 1000:1000 "$srv/dev"
+echo "${PARTS:-all}" > "$srv/test/parts"
 truncate -s 8G "$work/srv.img"; mkfs.ext4 -q -F -m 0 -d "$srv" "$work/srv.img"; rm -rf "$srv"
 
 case ${SYSTEMD:-yes} in no) init=/usr/local/sbin/plain-init ;; *) init=/sbin/init ;; esac

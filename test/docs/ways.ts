@@ -33,6 +33,7 @@ export const ways: Readonly<Record<string, string | Readonly<Record<string, stri
     'coxswain load app:1': 'test/registries/own-images.e2e.test.ts',
     'docker push': 'test/registries/own-images.e2e.test.ts',
   },
+  'docs/installation.md': { 'npm install --global': 'test/hosts/first-cluster.ts' },
   'docs/clusters.md': {
     'coxswain list': 'test/docs/clusters.e2e.test.ts',
     'name: shop': 'test/docs/clusters.e2e.test.ts',

@@ -10,12 +10,11 @@ mkdir -p "$folder"/{written,work,root,clones}
 git clone -q --bare "$(git rev-parse --path-format=absolute --git-common-dir)" "$folder/repository.git"
 git -C "$folder/repository.git" update-ref refs/heads/main "$(git rev-parse HEAD)"; git -C "$folder/repository.git" symbolic-ref HEAD refs/heads/main
 if [ -n "$quick" ]; then
-  mkdir -p "$given"/{.cache,.coxswain/cache} .cache/hosts/archives/partial
+  mkdir -p "$given"/{.cache,.coxswain/cache}
   cp -a node_modules "$given/"; cp -a .cache/clients "$given/.cache/"
   if [ -d .coxswain/cache/debs ]; then cp -a .coxswain/cache/debs "$given/.coxswain/cache/"; fi
 fi
 mount -t overlay overlay -o "lowerdir=$root,upperdir=$folder/written,workdir=$folder/work" "$folder/root"
-if [ -n "$quick" ]; then mount --bind .cache/hosts/archives "$folder/root/var/cache/apt/archives"; fi
 cp test/hosts/newcomer.sh "$folder/root/usr/local/bin/newcomer"; cd "$folder/root"; mkdir -p old repository srv/clones
 mount --rbind /dev dev; mount -t proc proc proc; mount --rbind /sys sys; mount -t tmpfs -o mode=755 run run
 mount -t tmpfs -o mode=1777,nosuid,nodev tmp tmp
@@ -24,5 +23,5 @@ mount --bind "$folder/repository.git" repository
 mount --bind "$folder/clones" srv/clones
 cp -L /etc/resolv.conf etc/resolv.conf
 pivot_root . old; umount -l /old; cd /
-exec env -i ${home:+HOME="$home"} TERM=dumb PATH=/usr/local/bin:/usr/bin:/bin:/usr/games FOLDER="/srv/clones/${clones:?}" THEN="$THEN" \
+exec env -i ${home:+HOME="$home"} COXSWAIN_OFFLINE=1 TERM=dumb PATH=/usr/local/bin:/usr/bin:/bin:/usr/games FOLDER="/srv/clones/${clones:?}" THEN="$THEN" \
   ${NODE_EXTRA_CA_CERTS:+NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt} bash newcomer

@@ -65,6 +65,8 @@ export interface MockOptions {
   /** The registries listen at port 443 of this address. */
   readonly address: string;
   readonly log: (line: string) => void;
+  /** Full names of images in the layout that Docker Hub serves as they are. */
+  readonly realImages?: readonly string[];
 }
 
 const basic = `Basic ${btoa('user:secret')}`;
@@ -87,6 +89,25 @@ class MockRegistries {
   constructor(options: MockOptions) {
     this.#options = options;
     this.#base = busyboxLayers(options.layout);
+  }
+
+  /** Returns the manifest's digest if `id` names one of the real images. */
+  #realImage(id: string): string | undefined {
+    const { layout, realImages = [] } = this.#options;
+    const name = id.replace(/^registry-1\./, '');
+    const row = realImages.includes(name) ? layoutImages(layout).find((image) => imageName(image) === name) : undefined;
+    if (row === undefined) return undefined;
+    const add = (digest: string, mediaType: string): Buffer => {
+      const blob = sampleBlob(readFileSync(blobFile(path.join(layout, 'blobs/sha256'), digest)), mediaType);
+      this.#blobs.set(digest, blob);
+      return blob.bytes;
+    };
+    const { config, layers = [] } = JSON.parse(
+      String(add(row.digest, 'application/vnd.oci.image.manifest.v1+json')),
+    ) as Manifest;
+    for (const part of [...(config === undefined ? [] : [config]), ...layers])
+      add(part.digest, 'application/octet-stream');
+    return row.digest;
   }
 
   #image(id: string): string {
@@ -129,7 +150,7 @@ class MockRegistries {
     if (kind === undefined) return end(pathname === '/v2/' ? 200 : 404);
     const push = existsSync(path.join(this.#options.directory, 'moved')) ? ' (second push)' : ' (first push)';
     const id = `${host}/${repository}:${reference}${reference === 'moving' ? push : ''}`;
-    const digest = reference.startsWith('sha256:') ? reference : this.#image(id);
+    const digest = reference.startsWith('sha256:') ? reference : (this.#realImage(id) ?? this.#image(id));
     const blob = this.#blobs.get(digest);
     if (blob === undefined) return end(404);
     if (blob === this.#shared) await delay(1000);
