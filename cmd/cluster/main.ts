@@ -1,6 +1,8 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { OptionError, parseOptions, type Options } from '../../pkg/base/options.ts';
+import { builtInCommand } from '../../pkg/machine/built-in-kubectl.ts';
+import { findProgram } from '../../pkg/machine/find-program.ts';
 import { buildImages } from '../../pkg/machine/bring-up.ts';
 import { shellArgument } from '../../pkg/machine/clusters/advice.ts';
 import { chooseDriver } from '../../pkg/machine/clusters/drivers.ts';
@@ -31,8 +33,10 @@ function reportUp(session: Session, running: RunningCluster): void {
   const kubeconfig = path.join(stateDirectory, 'kubeconfig');
   giveToUser(kubeconfig);
   reportNotices(session, running);
+  const builtIn = builtInCommand(running.options.bundle, ['kubectl']).map(shellArgument).join(' ');
+  const kubectl = findProgram('kubectl') === undefined ? builtIn : 'kubectl';
   session.say(
-    `up in ${progress.totalSeconds.toFixed(1)} s; try: export KUBECONFIG=${shellArgument(kubeconfig)}; kubectl get pods -A`,
+    `up in ${progress.totalSeconds.toFixed(1)} s; try: export KUBECONFIG=${shellArgument(kubeconfig)}; ${kubectl} get pods -A`,
   );
 }
 

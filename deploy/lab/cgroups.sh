@@ -84,23 +84,17 @@ in_cgroup() {
   return 1
 }
 lab_group() { local group; read -r group 2> /dev/null < "$1/cgroup" && [[ $group == coxswain-lab.* && $group != */* ]] && echo "$group"; }
-# lab_pid ROOT, node_pid ROOT NAME: print the number of the first process, a machine's as the lab counts, and fail if no such process lives.
+# lab_pid ROOT: prints the ID of the lab's first process, and fails if it does not run.
 lab_pid() {
   local pid group
   group=$(lab_group "$1") && read -r pid 2> /dev/null < "$1/pid" &&
-    { in_cgroup "/proc/$pid" "$group" || is_init "/proc/$pid" lab "$1"; } && echo "$pid"
+    { in_cgroup "/proc/$pid" "$group" || is_init "/proc/$pid" "$1"; } && echo "$pid"
 }
-node_pid() {
-  local lab pid
-  lab=$(lab_pid "$1") && read -r pid 2> /dev/null < "$1/nodes/$2/pid" || return
-  in_cgroup "/proc/$lab/root/proc/$pid" "$(lab_group "$1")/$2" || is_init "/proc/$lab/root/proc/$pid" node "$1" "$2" || return
-  echo "$pid"
-}
-# is_init PROCESS lab|node ROOT [NAME]: without cgroups, a first process is recognized by its arguments.
+# is_init PROCESS ROOT: without cgroups, a first process is recognized by its arguments.
 is_init() {
   local words; mapfile -d '' words 2> /dev/null < "$1/cmdline" || return
   while [ ${#words[@]} -gt 0 ] && [[ ${words[0]} != */inside.sh ]]; do words=("${words[@]:1}"); done
-  [ "${words[1]:-}" = "$2" ] && [ "${words[2]:-}" -ef "$3" ] && [ "${words[3]:-}" = "${4:-}" ]
+  [ "${words[1]:-}" = lab ] && [ "${words[2]:-}" -ef "$2" ]
 }
 # Sets $started to the time at which a process began, in ticks since the boot. Together with its number it names a process for good.
 started_at() {

@@ -88,7 +88,7 @@ export async function removeOwn(stateDirectory: string, name: FolderName): Promi
       `run "umount ${mounted}" and the command again`,
     );
   // The root filesystem has the tools that remove the others.
-  const isTools = (entry: string): number => Number(entry.startsWith('rootfs'));
+  const isTools = (entry: string): number => Number(entry.startsWith('rootfs')) + Number(entry === 'rootfs');
   const own = present.filter((entry) => names.test(entry)).sort((a, b) => isTools(a) - isTools(b));
   // Without its proof, what is left after an interruption would be a stranger's.
   for (const entry of [...own.filter((row) => !proof.test(row)), ...own.filter((row) => proof.test(row))])

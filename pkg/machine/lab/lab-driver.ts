@@ -17,7 +17,7 @@ import { checkedMounts, savedMounts, saveMounts } from './host-mounts.ts';
 import { ImageStore } from './image-store.ts';
 import { LabMachine, type LabPaths } from './lab-machine.ts';
 import { LabNetwork } from './lab-network.ts';
-import { bootProcesses, labHasCgroups, labPid } from './lab-process.ts';
+import { bootProcesses, labHasCgroups, labPid, machinePids } from './lab-process.ts';
 import { containerd, prepareBoot } from './services.ts';
 import { startScript } from './start-script.ts';
 import { Toolbox } from './toolbox.ts';
@@ -43,8 +43,6 @@ export interface LabDriverOptions {
   readonly uplink?: boolean;
   /** Flags of `coxswain single-node`, for a new cluster in one process instead of one that kubeadm makes. */
   readonly quick?: readonly string[] | undefined;
-  /** Flags of `up` with which a new cluster begins. They are kept for `reset`. */
-  readonly begunWith?: readonly string[];
   /** Applied when the cluster boots. Without them, an existing cluster keeps its own and a new one gets the defaults. */
   readonly settings?: ClusterSettings | undefined;
 }
@@ -52,7 +50,7 @@ export interface LabDriverOptions {
 const sweep = `set -e; . "$0/cgroups.sh"; . "$0/bridge-filter.sh"
 sweep_cgroups "$(cat "$1/cgroup" 2>/dev/null)"; unload_bridge_filter`;
 
-/** In the lab's folder: a list of flags. */
+/** In the lab's directory: the flags with which a cluster of release 1.36.0 began. Newer clusters have none. */
 export const begunFile = 'begun.json';
 
 /** What people type on a machine of their own, and courses in their notes. */
@@ -178,7 +176,7 @@ export class LabDriver implements MachineDriver {
       throw new MachineError(
         'boot-failed',
         'there is a cluster that is not a quick one',
-        'leave QUICK out, to go on with it; "make down" deletes it',
+        'omit --quick to go on with it; "coxswain delete" deletes it',
       );
   }
 
@@ -191,7 +189,7 @@ export class LabDriver implements MachineDriver {
       throw new MachineError(
         'boot-failed',
         `there is a cluster of other machines: ${names(this.#specs)}, not ${names(machines)}`,
-        `say CONTROL_PLANES=${this.#specs.filter(isControlPlane).length}, or leave it and WORKERS out, to go on with the one that is there; "make down" deletes it`,
+        `pass --control-planes=${this.#specs.filter(isControlPlane).length}, or omit it and --workers, to go on with that cluster; "coxswain delete" deletes it`,
       );
   }
 
@@ -235,7 +233,7 @@ export class LabDriver implements MachineDriver {
     const digest = await store.prepare(images, progress);
     // What machines let their pods see depends on it, so that they boot again, with the disks that they have.
     const hasOtherMounts = JSON.stringify(mounts) !== JSON.stringify(savedMounts(this.#paths.root));
-    if (this.lacksUplink || hasOtherMounts) await this.#powerOff();
+    if (this.lacksUplink || hasOtherMounts || this.#needsNewerLab) await this.#powerOff();
     if (this.#labPid === undefined) await this.#bootLab(images, mounts, progress);
     else await this.#network.repair(images, progress);
     const specs = this.#wantedSpecs;
@@ -258,6 +256,13 @@ export class LabDriver implements MachineDriver {
     return machines;
   }
 
+  /** A lab that an earlier release has booted has the host's tools, which may be too old to boot another node. */
+  get #needsNewerLab(): boolean {
+    const pid = this.#labPid;
+    if (pid === undefined || existsSync(`/proc/${pid}/root/.host`)) return false;
+    return this.#wantedSpecs.some(({ name }) => machinePids(this.#paths.root, name) === undefined);
+  }
+
   #refuseUnsupported(): void {
     requireUsableHost();
     if (!isRoot() && this.runtime === 'docker')
@@ -276,7 +281,7 @@ export class LabDriver implements MachineDriver {
 
   async #installPrograms(): Promise<void> {
     if (!existsSync(this.#options.bundle))
-      throw new MachineError('missing-program', `${this.#options.bundle} does not exist`, 'run "make build"');
+      throw new MachineError('missing-program', `${this.#options.bundle} does not exist`, 'install Coxswain again');
     await mkdir(this.#paths.bin, { recursive: true });
     const bundle = path.join(this.#paths.bin, 'coxswain.cjs');
     await rm(`${bundle}.new`, { force: true });
@@ -322,8 +327,7 @@ export class LabDriver implements MachineDriver {
     await writeFile(path.join(this.#paths.root, 'host-port'), String(this.hostPort));
     const specs = this.#specs;
     if (this.quick !== undefined) await keepQuickFlags(this.#paths.root, this.quick);
-    if (!existsSync(this.#specsFile))
-      await writeFile(path.join(this.#paths.root, begunFile), JSON.stringify(this.#options.begunWith ?? []));
+    if (!existsSync(this.#specsFile)) await writeFile(path.join(this.#paths.root, begunFile), '[]');
     await writeFile(this.#specsFile, JSON.stringify(specs));
     await writeFile(path.join(this.#paths.root, 'runtime'), this.runtime);
     await saveMounts(this.#paths.root, mounts);

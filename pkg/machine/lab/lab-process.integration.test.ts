@@ -44,9 +44,6 @@ test('after a reboot, the numbers in files of a lab are those of strangers, who 
   expect(driver.machines()).toEqual([]);
   writeFileSync(path.join(root, 'host-port'), '7443');
   expect(driver.apiServer).toBe('https://127.0.0.1:7443'); // the port that it had
-  const shell = spawnSync(path.join(scripts, 'shell.sh'), [root, 'm-k8s'], { encoding: 'utf8', input: 'id\n' });
-  expect([shell.status, shell.stdout]).toEqual([1, '']);
-  expect(shell.stderr).toContain('no machine m-k8s is up');
   await driver.down({ purge: false });
   expect([first, uplink].map(isAlive)).toEqual([true, true]);
   expect(existsSync(root)).toBe(false);

@@ -1,6 +1,5 @@
 import { existsSync, lstatSync, realpathSync } from 'node:fs';
 import path from 'node:path';
-import { errorCode } from '../../base/errors.ts';
 import { removeTree } from '../../base/file-tree.ts';
 import { MachineError, type CommandOptions, type CommandResult } from '../machine.ts';
 import { packageDirectory } from '../package-directory.ts';
@@ -75,12 +74,12 @@ export class Toolbox {
 
   /** Removes a tree, including files that belong to the user's subordinate IDs. */
   async remove(target: string): Promise<void> {
-    try {
-      await removeTree(target);
-    } catch (err) {
-      if (isRoot() || !['EACCES', 'EPERM', 'ENOTEMPTY'].includes(errorCode(err) ?? '')) throw err;
-      await this.mustRun(['rm', '-rf', '--one-file-system', '--', target]);
+    // rm is several times as fast. Without it, or without user namespaces, the user's own files can still be removed.
+    if (this.#rootfs !== undefined && lstatSync(target, { throwIfNoEntry: false })?.isDirectory() === true) {
+      const [program, ...args] = this.command(['rm', '-rf', '--one-file-system', '--', target]);
+      if ((await runCommand(program, args)).code === 0) return;
     }
+    await removeTree(target);
   }
 }
 

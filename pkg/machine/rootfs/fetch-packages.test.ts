@@ -75,13 +75,11 @@ test('takes a dropped release from the archive, and reports one that no server h
   expect(await fetch(['a_1'])).toBe(true);
 });
 
-test('follows redirects, and uses the proxy unless no_proxy names the host', async () => {
+test('follows redirects, and uses the proxy', async () => {
   publish('/mirror', 'a_1');
-  expect(await fetch(['a_1'], { mirror: `${base}/moved`, env: { http_proxy: base, no_proxy: '127.0.0.1' } })).toBe(
-    true,
-  );
-  publish(`${base}/proxied`, 'b_1');
-  expect(await fetch(['b_1'], { mirror: `${base}/proxied`, env: { HTTP_PROXY: base } })).toBe(true);
+  expect(await fetch(['a_1'], { mirror: `${base}/moved` })).toBe(true);
+  publish('http://mirror.invalid', 'b_1');
+  expect(await fetch(['b_1'], { mirror: 'http://mirror.invalid', env: { http_proxy: base } })).toBe(true);
 });
 
 test('never trusts an index that came over plain HTTP', () => {

@@ -1,20 +1,19 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { chmod, copyFile, link, mkdir, readdir, readlink, rename, rm, stat, symlink } from 'node:fs/promises';
-import { homedir } from 'node:os';
 import path from 'node:path';
 import { errorCode } from '../../base/errors.ts';
+import { cacheDirectory } from '../images/host-user.ts';
 
 /** What a build leaves in a cluster's cache. Images that a user loaded or pulled are not shared. */
 const built = /^(rootfs(-\w+)?|debs|layout|containerd|state|.+\.inputs|coxswain-base\.tar\.gz|busybox-.+)$/;
 
-/** The same directory as deploy/share.sh uses. */
-function sharedImages(): string {
-  const base = process.env['XDG_CACHE_HOME'] || (process.getuid?.() === 0 ? '/var/cache' : `${homedir()}/.cache`);
-  return path.join(base, 'coxswain/images');
-}
+const sharedImages = (): string => path.join(cacheDirectory(process.env), 'images');
 
 /** Copies a tree as hard links, or as files where it crosses file systems. Both sides replace files and never write. */
 async function linkTree(from: string, to: string, names = /./): Promise<void> {
+  const { mode } = await stat(from);
+  // An overlay leaves an empty work directory that only root can read, and creates it again when it is missing.
+  if ((mode & 0o777) === 0) return;
   await mkdir(to);
   const entries = (await readdir(from, { withFileTypes: true })).filter(({ name }) => names.test(name));
   const results = await Promise.allSettled(
@@ -28,7 +27,7 @@ async function linkTree(from: string, to: string, names = /./): Promise<void> {
     }),
   );
   for (const result of results) if (result.status === 'rejected') throw result.reason;
-  await chmod(to, (await stat(from)).mode);
+  await chmod(to, mode);
 }
 
 /** Replaces `to` with a copy of `from`, or leaves it alone: sharing only saves time, so a failure is not an error. */
