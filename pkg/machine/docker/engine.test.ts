@@ -59,9 +59,9 @@ const factsOf = (component: string, info: object): Promise<EngineFacts> =>
     version: () => Promise.resolve({ Version: '28.0.0', Arch: 'arm64', Components: [{ Name: component }] }),
   });
 
-test('rootless Podman gets no device rules, and no SELinux labels or masked paths', async () => {
+test('rootless Podman gets a privileged container without device rules or SELinux labels', async () => {
   const settings = engineSettings(await factsOf('Podman Engine', { SecurityOptions: ['name=rootless'] }));
-  expect(settings.DeviceCgroupRules).toBeUndefined();
+  expect([settings.DeviceCgroupRules, settings.Privileged]).toEqual([undefined, true]);
   expect(settings.SecurityOpt).toEqual(expect.arrayContaining(['label=disable', 'unmask=ALL']));
   expect(engineSettings(await factsOf('Engine', {})).DeviceCgroupRules).toEqual(['a *:* rwm']);
 });

@@ -24,6 +24,7 @@ export interface EngineSettings {
   readonly SecurityOpt: string[];
   readonly DeviceCgroupRules?: string[];
   readonly ExtraHosts?: string[];
+  readonly Privileged?: boolean;
   readonly PidsLimit?: number;
 }
 
@@ -33,8 +34,8 @@ export function engineSettings({ product, isRootless, reachesHostLoopback }: Eng
     SecurityOpt: [...nodeContainer.HostConfig.SecurityOpt, ...(product === 'Podman' ? ['unmask=ALL'] : [])],
     // A pod's devices are a subset of its node's. A rootless engine cannot set device rules.
     ...(!isRootless && { DeviceCgroupRules: ['a *:* rwm'] }),
-    // Podman limits a container to 2048 threads by default.
-    ...(product === 'Podman' && { PidsLimit: -1 }),
+    // Podman ignores device rules in Docker's API, and limits a container to 2048 threads by default.
+    ...(product === 'Podman' && { Privileged: true, PidsLimit: -1 }),
     // The other engines define this name by themselves.
     ...(product === 'Docker' && !reachesHostLoopback && { ExtraHosts: [`${hostName}:host-gateway`] }),
   };
