@@ -3,7 +3,7 @@ import { acceptedRows, checkAccepted, type AcceptedFlags } from '../../pkg/base/
 import { errorMessage } from '../../pkg/base/errors.ts';
 import { OptionError, type OptionRow, type Options } from '../../pkg/base/options.ts';
 import type { ClusterSpec } from '../../pkg/machine/clusters/cluster-spec.ts';
-import { at } from '../../pkg/machine/clusters/spec-values.ts';
+import { withPlace } from '../../pkg/machine/clusters/spec-values.ts';
 import { componentNames, type ComponentName } from '../../pkg/machine/component-settings.ts';
 import { acceptedFlags as acceptedByEtcd } from '../etcd/accepted-options.ts';
 import { etcdOptions } from '../etcd/options.ts';
@@ -72,7 +72,7 @@ export function checkComponents(spec: ClusterSpec): readonly string[] {
   const warnings = [
     ...readFeatureGates(gates).warnings,
     ...componentNames.flatMap((component) =>
-      at(component, () => checkArgs(spec, component)).map((warning) => `${component}: ${warning}`),
+      withPlace(component, () => checkArgs(spec, component)).map((warning) => `${component}: ${warning}`),
     ),
   ];
   if (spec.quick === true) checkQuickArgs(spec.extraArgs ?? []);

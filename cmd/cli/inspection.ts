@@ -12,7 +12,7 @@ import { entryNames } from '../../pkg/machine/clusters/kubeconfig-text.ts';
 import { loadInto } from '../../pkg/machine/clusters/load-into.ts';
 import { NamedClusters } from '../../pkg/machine/clusters/named-clusters.ts';
 import { isNodeName, runningNode, setNodeLink } from '../../pkg/machine/clusters/running-node.ts';
-import { at, hostPathOf, oneOf } from '../../pkg/machine/clusters/spec-values.ts';
+import { withPlace, hostPathOf, choiceOf } from '../../pkg/machine/clusters/spec-values.ts';
 import { describeLoaded } from '../../pkg/machine/images/load-images.ts';
 import { MachineError } from '../../pkg/machine/machine.ts';
 import { printStatus } from '../../pkg/machine/print-status.ts';
@@ -22,7 +22,7 @@ import type { Session } from './session.ts';
 
 export function outputFormat<T extends string>(line: CommandLine, formats: readonly T[]): T | undefined {
   const text = line.text('output');
-  return text === undefined ? undefined : at('--output', () => oneOf(text, formats));
+  return text === undefined ? undefined : withPlace('--output', () => choiceOf(text, formats));
 }
 
 function table(rows: readonly (readonly string[])[]): string {

@@ -5,7 +5,7 @@ import { driverNames } from '../../pkg/machine/clusters/cluster-spec.ts';
 import { automaticDrivers, checkDriver } from '../../pkg/machine/clusters/drivers.ts';
 import { NamedClusters } from '../../pkg/machine/clusters/named-clusters.ts';
 import { pruneCache } from '../../pkg/machine/clusters/prune-cache.ts';
-import { at, oneOf } from '../../pkg/machine/clusters/spec-values.ts';
+import { withPlace, choiceOf } from '../../pkg/machine/clusters/spec-values.ts';
 import { isUsable, type HostCheck } from '../../pkg/machine/host-check.ts';
 import { cacheDirectory } from '../../pkg/machine/images/host-user.ts';
 import type { CommandLine } from './command-line.ts';
@@ -29,7 +29,7 @@ function checkLines({ name, status, detail, fix }: HostCheck): string {
 
 export async function doctor(line: CommandLine, session: Session): Promise<void> {
   const [asked, format] = [line.text('driver'), outputFormat(line, ['json'])];
-  const names = asked === undefined ? automaticDrivers : [at('--driver', () => oneOf(asked, driverNames))];
+  const names = asked === undefined ? automaticDrivers : [withPlace('--driver', () => choiceOf(asked, driverNames))];
   const drivers = await Promise.all(names.map(async (name) => ({ name, checks: await checkDriver(name) })));
   const chosen = drivers.find(({ checks }) => isUsable(checks))?.name;
   if (chosen === undefined) process.exitCode = 1;

@@ -1,6 +1,6 @@
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { NamedClusters } from '../../pkg/machine/clusters/named-clusters.ts';
-import { at, oneOf } from '../../pkg/machine/clusters/spec-values.ts';
+import { withPlace, choiceOf } from '../../pkg/machine/clusters/spec-values.ts';
 import { parseCommandLine, type CommandLine } from './command-line.ts';
 import { commands, isCommand, shells, type CommandName } from './commands.ts';
 import { complete, completionScripts } from './completion.ts';
@@ -23,7 +23,7 @@ const actions: Readonly<Record<CommandName, (line: CommandLine, session: Session
   ...{ load, kubeconfig, shell, logs, dashboard, disconnect: setLink(false), connect: setLink(true) },
   ...{ doctor, version, prune, help },
   completion: ({ args: [name = ''] }, session) =>
-    session.write(completionScripts[at('SHELL', () => oneOf(name, shells))]),
+    session.write(completionScripts[withPlace('SHELL', () => choiceOf(name, shells))]),
 };
 
 async function printCompletions(words: readonly string[], session: Session): Promise<void> {

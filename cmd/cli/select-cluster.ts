@@ -4,7 +4,7 @@ import { driverNames } from '../../pkg/machine/clusters/cluster-spec.ts';
 import { nearestStateDirectory } from '../../pkg/machine/clusters/home-directories.ts';
 import { LocalCluster, type ClusterHost } from '../../pkg/machine/clusters/local-cluster.ts';
 import { defaultName, NamedClusters } from '../../pkg/machine/clusters/named-clusters.ts';
-import { at, oneOf } from '../../pkg/machine/clusters/spec-values.ts';
+import { withPlace, choiceOf } from '../../pkg/machine/clusters/spec-values.ts';
 import type { CommandLine } from './command-line.ts';
 import type { Session } from './session.ts';
 
@@ -50,7 +50,8 @@ export function selectCluster(
   if (directory !== undefined) {
     if (given !== undefined) throw new OptionError('--state-dir: select the cluster either by name or by directory');
     session.selector = { stateDirectory: directory };
-    const driver = driverName === undefined ? undefined : at('--driver', () => oneOf(driverName, driverNames));
+    const driver =
+      driverName === undefined ? undefined : withPlace('--driver', () => choiceOf(driverName, driverNames));
     return { name: undefined, cluster: new LocalCluster(path.resolve(directory), host, { driver }), clusters, host };
   }
   if (driverName !== undefined) throw new OptionError('--driver: a cluster keeps the driver that created it');

@@ -1,8 +1,8 @@
 import { driverNames, withChanges, type ClusterSpec } from '../../pkg/machine/clusters/cluster-spec.ts';
 import {
-  at,
+  withPlace,
   caFile,
-  oneOf,
+  choiceOf,
   parseComponentArg,
   parseFeatureGates,
   parseMirror,
@@ -13,12 +13,12 @@ import type { CommandLine } from './command-line.ts';
 /** The settings of a config file with those of the flags. A flag replaces a value, and adds to a list. */
 export function specOfFlags(line: CommandLine, directory: string, file: ClusterSpec = {}): ClusterSpec {
   const added = <T>(flag: string, listed: readonly T[] | undefined, parse: (text: string) => T) => {
-    const given = line.all(flag)?.map((text) => at(`--${flag}`, () => parse(text)));
+    const given = line.all(flag)?.map((text) => withPlace(`--${flag}`, () => parse(text)));
     return given === undefined ? undefined : [...(listed ?? []), ...given];
   };
   const choice = <T extends string>(flag: string, choices: readonly T[]): T | undefined => {
     const text = line.text(flag);
-    return text === undefined ? undefined : at(`--${flag}`, () => oneOf(text, choices));
+    return text === undefined ? undefined : withPlace(`--${flag}`, () => choiceOf(text, choices));
   };
   const [gates, disable] = [line.list('feature-gates'), line.list('disable')];
   return withChanges(file, {
@@ -31,7 +31,7 @@ export function specOfFlags(line: CommandLine, directory: string, file: ClusterS
     apiPort: line.integer('api-port'),
     podNetworkCidr: line.text('pod-network-cidr'),
     disable: disable && [...new Set([...(file.disable ?? []), ...disable])],
-    featureGates: gates && { ...file.featureGates, ...at('--feature-gates', () => parseFeatureGates(gates)) },
+    featureGates: gates && { ...file.featureGates, ...withPlace('--feature-gates', () => parseFeatureGates(gates)) },
     extraArgs: added('arg', file.extraArgs, parseComponentArg),
     mounts: added('mount', file.mounts, (text) => parseMount(text, directory)),
     offline: line.boolean('offline'),

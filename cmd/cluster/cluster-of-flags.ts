@@ -2,7 +2,7 @@ import { OptionError, type Options } from '../../pkg/base/options.ts';
 import { addOnsOfPhases } from '../../pkg/machine/clusters/cluster-record.ts';
 import { checkSpec, driverNames, type ClusterSpec } from '../../pkg/machine/clusters/cluster-spec.ts';
 import { defaultStateDirectory, nearestStateDirectory } from '../../pkg/machine/clusters/home-directories.ts';
-import { at, oneOf } from '../../pkg/machine/clusters/spec-values.ts';
+import { withPlace, choiceOf } from '../../pkg/machine/clusters/spec-values.ts';
 
 /** Only add-ons can be skipped: nodes would not join without the other phases. */
 function skippedAddOns(options: Options): readonly string[] | undefined {
@@ -19,7 +19,7 @@ export function specOfOptions(options: Options): ClusterSpec {
     options.optional(name) === undefined ? undefined : options.int(name);
   const choice = <T extends string>(name: string, choices: readonly T[]): T | undefined => {
     const text = options.optional(name);
-    return text === undefined ? undefined : at(`--${name}`, () => oneOf(text, choices));
+    return text === undefined ? undefined : withPlace(`--${name}`, () => choiceOf(text, choices));
   };
   if (options.bool('uplink') && options.bool('offline'))
     throw new OptionError('--uplink and --offline exclude each other');

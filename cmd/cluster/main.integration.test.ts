@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 
 function cluster(...words: readonly string[]): string {
-  const program = path.join(__dirname, '../coxswain/main.ts');
-  const { stdout, stderr } = spawnSync(process.execPath, ['--import', 'tsx', program, 'cluster', ...words]);
+  const program = path.join(__dirname, '../../dist/coxswain/start.cjs');
+  const { stdout, stderr } = spawnSync(process.execPath, [program, 'cluster', ...words]);
   return `${stdout.toString()}${stderr.toString()}`;
 }
 
@@ -28,4 +28,11 @@ test('cutting a machine off asks which one, and refuses where it cannot be done'
   } finally {
     rmSync(empty, { recursive: true });
   }
+});
+
+test("exec passes a command's flags on, and keeps its own", () => {
+  const nowhere = path.join(tmpdir(), 'no-such-cluster');
+  expect(cluster('exec', 'm-k8s', `--state-dir=${nowhere}`, 'crictl', 'ps', '-q')).toContain(
+    `run "coxswain cluster up --state-dir=${nowhere}"`,
+  );
 });

@@ -33,7 +33,10 @@ export function readRecord(stateDirectory: string): ClusterRecord | undefined {
     record = JSON.parse(readFileSync(file, 'utf8')) as typeof record;
   } catch (cause) {
     if (['ENOENT', 'ENOTDIR'].includes(errorCode(cause) ?? '')) return undefined;
-    const fix = 'restore the file, or remove the cluster with "coxswain delete"';
+    const fix =
+      errorCode(cause) === 'EACCES'
+        ? 'run the command as the user who created the cluster, for example with sudo'
+        : 'restore the file, or remove the cluster with "coxswain delete"';
     throw new MachineError('bad-file', `cannot read ${file}: ${errorMessage(cause)}`, fix, { cause });
   }
   if (record?.version === 1 && driverNames.some((name) => name === record.spec?.driver)) return record as ClusterRecord;

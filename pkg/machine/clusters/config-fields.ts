@@ -1,7 +1,7 @@
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { OptionError } from '../../base/option-error.ts';
 import type { ClusterSpec } from './cluster-spec.ts';
-import { at } from './spec-values.ts';
+import { withPlace } from './spec-values.ts';
 
 /** What a config file says. */
 export interface ClusterConfig {
@@ -62,7 +62,7 @@ export class Fields {
   /** A string, converted by `parse`. */
   parsed<T>(name: string, parse: (text: string) => T): T | undefined {
     const text = this.string(name);
-    return text === undefined ? undefined : at(this.pathOf(name), () => parse(text));
+    return text === undefined ? undefined : withPlace(this.pathOf(name), () => parse(text));
   }
 
   number(name: string): number | undefined {
@@ -102,7 +102,7 @@ export class Fields {
   strings<T>(name: string, parse: (text: string, path: string) => T): readonly T[] | undefined {
     return this.list(name, (item, path) => {
       if (typeof item !== 'string') throw new OptionError(`${path}: must be a string`);
-      return at(path, () => parse(item, path));
+      return withPlace(path, () => parse(item, path));
     });
   }
 }

@@ -11,13 +11,13 @@ import { driverNames, type ClusterSpec } from './cluster-spec.ts';
 import { Fields, type ClusterConfig } from './config-fields.ts';
 import { kindApiVersion, kindConfig } from './kind-config.ts';
 import {
-  at,
+  withPlace,
   caFile,
   componentArg,
   defaultRegistryPort,
   hostMount,
   hostPathOf,
-  oneOf,
+  choiceOf,
   parseMount,
   registryMirror,
 } from './spec-values.ts';
@@ -30,11 +30,11 @@ const specFields = [
 ];
 
 function mountOf(item: JsonValue, place: string, directory: string): HostMount {
-  if (typeof item === 'string') return at(place, () => parseMount(item, directory));
+  if (typeof item === 'string') return withPlace(place, () => parseMount(item, directory));
   const fields = new Fields(item, ['hostPath', 'nodePath', 'readOnly'], place);
   const [hostPath, nodePath] = [fields.required('hostPath'), fields.required('nodePath')];
   const readOnly = fields.boolean('readOnly') ?? false;
-  return at(place, () => hostMount({ hostPath, nodePath, readOnly }, directory));
+  return withPlace(place, () => hostMount({ hostPath, nodePath, readOnly }, directory));
 }
 
 /** For each component, a list of flags or a mapping of their names to values. */
@@ -45,7 +45,7 @@ function extraArgsOf(components: Fields): readonly ComponentArg[] {
     const flags = components.mapping(component);
     return flags.names.map((name) => {
       const flag = `${name}=${flags.scalar(name)}`;
-      return at(flags.pathOf(name), () => componentArg(component, flag));
+      return withPlace(flags.pathOf(name), () => componentArg(component, flag));
     });
   });
 }
@@ -56,12 +56,12 @@ export function specOfFields(fields: Fields, directory: string): ClusterSpec {
   const extraArgs = extraArgsOf(fields.mapping('extraArgs', componentNames));
   const mirror = (name: string) => mirrors.parsed(name, (url) => registryMirror(name, url)) ?? [];
   return {
-    driver: fields.parsed('driver', (name) => oneOf(name, driverNames)),
+    driver: fields.parsed('driver', (name) => choiceOf(name, driverNames)),
     controlPlanes: fields.number('controlPlanes'),
     workers: fields.number('workers'),
     quick: fields.boolean('quick'),
     allInOne: fields.boolean('allInOne'),
-    runtime: fields.parsed('runtime', (name) => oneOf(name, ['containerd', 'docker'] as const)),
+    runtime: fields.parsed('runtime', (name) => choiceOf(name, ['containerd', 'docker'] as const)),
     apiPort: fields.number('apiPort'),
     podNetworkCidr: fields.string('podNetworkCidr'),
     disable: fields.strings('disable', (name) => name),
@@ -86,7 +86,7 @@ export function parseConfig(content: Uint8Array | string, directory: string, wor
   const version = heading.string('apiVersion') ?? apiVersion;
   if (version !== apiVersion && version !== kindApiVersion)
     throw new OptionError(`apiVersion: must be ${apiVersion} or ${kindApiVersion}, not "${version}"`);
-  heading.parsed('kind', (kind) => oneOf(kind, ['Cluster']));
+  heading.parsed('kind', (kind) => choiceOf(kind, ['Cluster']));
   if (version === kindApiVersion) return kindConfig(document, workingDirectory);
   const fields = new Fields(document, ['apiVersion', 'kind', 'name', 'from', 'kubeconfig', ...specFields]);
   return {
@@ -100,7 +100,7 @@ export function parseConfig(content: Uint8Array | string, directory: string, wor
 
 /** "-" is the standard input. */
 export function readConfigFile(file: string): ClusterConfig {
-  return at(file === '-' ? 'standard input' : file, () => {
+  return withPlace(file === '-' ? 'standard input' : file, () => {
     let content: Buffer;
     try {
       content = readFileSync(file === '-' ? 0 : file);

@@ -8,7 +8,7 @@ import type { ComponentArg, ComponentName } from '../component-settings.ts';
 import { machinesOf } from '../topology.ts';
 import type { ClusterSpec } from './cluster-spec.ts';
 import { Fields, type ClusterConfig } from './config-fields.ts';
-import { at, hostMount, oneOf } from './spec-values.ts';
+import { withPlace, hostMount, choiceOf } from './spec-values.ts';
 
 export const kindApiVersion = 'kind.x-k8s.io/v1alpha4';
 
@@ -131,7 +131,7 @@ function applyMounts(nodes: readonly KindNode[], directory: string, result: Tran
         result.ignore(mount, 'propagation', 'mount propagation cannot be chosen', 'None');
         const [hostPath, nodePath] = [mount.required('hostPath'), mount.required('containerPath')];
         const readOnly = mount.boolean('readOnly') ?? false;
-        return { place, mount: at(place, () => hostMount({ hostPath, nodePath, readOnly }, directory)) };
+        return { place, mount: withPlace(place, () => hostMount({ hostPath, nodePath, readOnly }, directory)) };
       }) ?? [],
   );
   for (const { place, mount } of ofNodes) {
@@ -174,7 +174,7 @@ function networkingOf(fields: Fields, result: Translation): ClusterSpec {
   const subnets = fields.string('podSubnet')?.split(',') ?? [];
   if (subnets.some((subnet) => subnet.includes(':')))
     result.warnings.push(`the IPv6 range of ${fields.pathOf('podSubnet')} is ignored: clusters have IPv4 only`);
-  const mode = fields.parsed('kubeProxyMode', (text) => oneOf(text, ['iptables', 'ipvs', 'nftables', 'none']));
+  const mode = fields.parsed('kubeProxyMode', (text) => choiceOf(text, ['iptables', 'ipvs', 'nftables', 'none']));
   if (mode === 'ipvs' || mode === 'nftables')
     result.extraArgs.push({ component: 'kube-proxy', name: 'proxy-mode', value: mode });
   const disable = [
@@ -195,7 +195,7 @@ function nodesOf(cluster: Fields): readonly KindNode[] {
   const listed = cluster.list('nodes', (item, place) => new Fields(item, known.node, place)) ?? [];
   const all = listed.length === 0 ? [new Fields({}, [], 'nodes[0]')] : listed;
   const isWorker = (node: Fields): boolean =>
-    node.parsed('role', (role) => oneOf(role, ['control-plane', 'worker'])) === 'worker';
+    node.parsed('role', (role) => choiceOf(role, ['control-plane', 'worker'])) === 'worker';
   const [controls, workers] = [all.filter((node) => !isWorker(node)), all.filter(isWorker)];
   if (![1, 3, 5].includes(controls.length))
     throw new OptionError(`nodes: must have 1, 3 or 5 control-plane nodes, not ${controls.length}`);

@@ -26,7 +26,7 @@ import {
 import { changeableFields, checkSpec, settingsOf, withChanges, type ClusterSpec } from './cluster-spec.ts';
 import { freePort, isFreePort } from './free-port.ts';
 import type { ClusterPaths } from './lab-of-spec.ts';
-import { resetNodes, restoreCluster, saveCluster, withForkFile, type SavedFile } from './snapshots.ts';
+import { resetNodes, restoreCluster, saveCluster, withForkFile, type SaveResult } from './snapshots.ts';
 
 /** What all clusters of one command or program share. */
 export interface ClusterHost extends Omit<ClusterPaths, 'stateDirectory'> {
@@ -230,7 +230,7 @@ export class LocalCluster {
     });
   }
 
-  save(file: string): Promise<SavedFile> {
+  save(file: string): Promise<SaveResult> {
     return this.locked(() => saveCluster(this.open(), file));
   }
 

@@ -53,13 +53,13 @@ function requireWritable(file: string): void {
     throw new MachineError('bad-file', `${file} is not a file`, 'name a file, which may be a new one');
 }
 
-export interface SavedFile {
+export interface SaveResult {
   readonly bytes: number;
   /** For how long the cluster was paused. */
   readonly pausedMs: number;
 }
 
-export async function saveCluster(cluster: BringUpOptions, file: string): Promise<SavedFile> {
+export async function saveCluster(cluster: BringUpOptions, file: string): Promise<SaveResult> {
   const driver = requireLab(cluster, 'save');
   requireWritable(file);
   const copy = await copyOf(cluster, driver);

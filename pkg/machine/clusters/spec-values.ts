@@ -10,7 +10,7 @@ import { componentNames, type ComponentArg, type ComponentName } from '../compon
 export const defaultRegistryPort = 5001;
 
 /** Runs `parse`, and puts the flag or field in front of its error. */
-export function at<T>(place: string, parse: () => T): T {
+export function withPlace<T>(place: string, parse: () => T): T {
   try {
     return parse();
   } catch (cause) {
@@ -19,7 +19,7 @@ export function at<T>(place: string, parse: () => T): T {
   }
 }
 
-export function oneOf<T extends string>(value: string, choices: readonly T[]): T {
+export function choiceOf<T extends string>(value: string, choices: readonly T[]): T {
   const found = choices.find((choice) => choice === value);
   if (found === undefined) throw new OptionError(`must be one of ${choices.join(', ')}, not "${value}"`);
   return found;
@@ -79,7 +79,7 @@ export function caFile(name: string, directory: string): string {
 /** `flag` is --NAME=VALUE. The dashes are optional, and so is the value of a boolean flag. */
 export function componentArg(component: string, flag: string): ComponentArg {
   const short = componentNames.find((name) => name === `kube-${component}`);
-  const known: ComponentName = short ?? at('the component', () => oneOf(component, componentNames));
+  const known: ComponentName = short ?? withPlace('the component', () => choiceOf(component, componentNames));
   const [, name, value = 'true'] = /^-{0,2}([a-z][a-z0-9_-]*)(?:=(.*))?$/is.exec(flag) ?? [];
   if (name === undefined) throw new OptionError(`"${flag}" is not a flag such as --v=4`);
   return { component: known, name, value };
