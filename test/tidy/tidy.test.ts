@@ -151,6 +151,21 @@ describe('the house', () => {
     );
   });
 
+  test('only pkg/api/yaml parses YAML', () => {
+    // The first bundles the package for the browser; the second edits a kubeconfig and keeps its comments.
+    const exceptions = ['pkg/tab/apart/yaml.ts', 'pkg/machine/clusters/kubeconfig-text.ts'];
+    const mayImport = (file: string): boolean =>
+      isTest(file) || /^(test|pkg\/api\/yaml)\//.test(file) || exceptions.includes(file);
+    expectNone(
+      sources
+        .filter(({ file }) => !mayImport(file))
+        .filter(({ text }) =>
+          /(from |import\(|require\()'(js-)?yaml'/.test(text.replace("import { stringify } from 'yaml'", '')),
+        )
+        .map(({ file }) => `${file}: read YAML with pkg/api/yaml/read-yaml.ts`),
+    );
+  });
+
   test('no default exports, no barrels, no enum', () => {
     expectNone(
       sources

@@ -32,6 +32,25 @@ export function upstreamSyntaxError(
   const at = offset + Math.max(toColon, 0);
   const line = lineAt(text, at);
   const scanner = (reason: string, number = line) => ({ reason, line: number === 1 ? 0 : number });
+  const lineEnd = text.includes('\n', offset) ? text.indexOf('\n', offset) : text.length;
+  /** The line of the error, and the two before it. */
+  const previous = text
+    .slice(Math.max(0, lineEnd - 1000), lineEnd)
+    .split('\n')
+    .slice(-3);
+  // The parser takes the lines after a bracket that is not closed for a part of its value.
+  const open = code.endsWith('IMPLICIT_KEY')
+    ? previous.findIndex((each) => /(^|[:-] )[[{][^\]}]*[^\]}\s,]$/.test(each))
+    : -1;
+  if (open >= 0) {
+    const closing = /(^|[:-] )\[/.test(previous[open] ?? '') ? ']' : '}';
+    return {
+      reason: `did not find expected ',' or '${closing}'`,
+      line: lineAt(text, offset) - (previous.length - 1 - open),
+    };
+  }
+  if (message.startsWith('A block sequence may not'))
+    return { reason: 'did not find expected key', line: lineAt(text, offset) - 1 };
   const flow = /flow[ -](map|seq)/i.exec(message)?.[1];
   if (flow !== undefined) {
     const atEnd = text.slice(offset).trim() === '';
@@ -47,6 +66,10 @@ export function upstreamSyntaxError(
   const hasNoKey = /^[ \t]*:/.test(text.slice(text.lastIndexOf('\n', at - 1) + 1));
   const reason = hasNoKey ? undefined : scannerReasons[code];
   if (reason !== undefined) return scanner(reason);
-  const inList = message.startsWith('Sequence item without') || message.startsWith('All sequence items');
+  const indent = /^ +/.exec(previous.at(-1) ?? '')?.[0];
+  const inList =
+    (indent !== undefined && previous.at(-2)?.startsWith(`${indent}- `) === true) ||
+    message.startsWith('Sequence item without') ||
+    message.startsWith('All sequence items');
   return { reason: `did not find expected ${inList ? "'-' indicator" : 'key'}`, line: line - 1 };
 }

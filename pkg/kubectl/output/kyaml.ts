@@ -14,6 +14,7 @@
  *     }],
  *   }
  */
+import { compareUtf8 } from '../../base/bytes.ts';
 import { isJsonObject, type JsonValue } from '../../base/json.ts';
 
 const step = '  ';
@@ -31,6 +32,8 @@ export function kyamlText(value: JsonValue | undefined, indent = ''): string {
   }
   if (!isJsonObject(value)) return String(value);
   const members = Object.entries(value).filter(([, member]) => member !== undefined);
+  // JavaScript puts keys that look like indexes first. Only maps have such keys, and upstream sorts maps.
+  if (members.some(([key]) => /^\d+$/.test(key))) members.sort(([a], [b]) => compareUtf8(a, b));
   if (members.length === 0) return '{}';
   return `{\n${members.map(([key, member]) => `${inner}${keyText(key)}: ${kyamlText(member, inner)},\n`).join('')}${indent}}`;
 }
@@ -52,7 +55,7 @@ const named: Readonly<Record<string, string>> = {
   '\f': '\\f',
   '\n': '\\n',
   '\r': '\\r',
-  '\t': '\\t',
+  '\t': '\t',
   '\v': '\\v',
   '\0': '\\0',
   '\x1b': '\\e',

@@ -1,5 +1,6 @@
 import { compareQuantities, isQuantity } from '../../api/quantity.ts';
-import type { JsonValue } from '../../base/json.ts';
+import { compareUtf8 } from '../../base/bytes.ts';
+import { isJsonNumber, type JsonValue } from '../../base/json.ts';
 import { Failure } from '../failure.ts';
 import { type JsonPathTemplate, relaxedPath } from './json-path-template.ts';
 import { PathSyntaxError } from './path-nodes.ts';
@@ -27,14 +28,14 @@ export function sortedBy<T>(
 
 function compare(a: JsonValue | undefined, b: JsonValue | undefined): number {
   if (a === undefined || a === null || b === undefined || b === null)
-    return Number(b === undefined || b === null) * -1 + Number(a === undefined || a === null) * -1 === -2
-      ? 0
-      : a === undefined || a === null
-        ? -1
-        : 1;
+    return Number((a ?? null) !== null) - Number((b ?? null) !== null);
   if (typeof a === 'string' && typeof b === 'string')
-    return isQuantity(a) && isQuantity(b) ? compareQuantities(a, b) : a < b ? -1 : Number(a > b);
-  if (typeof a === 'object' || typeof b === 'object' || typeof a !== typeof b)
+    return isQuantity(a) && isQuantity(b) ? compareQuantities(a, b) : compareUtf8(a, b);
+  if (
+    typeof a === 'object' ||
+    typeof b === 'object' ||
+    (typeof a !== typeof b && !(isJsonNumber(a) && isJsonNumber(b)))
+  )
     throw new Failure('error: the field to sort by is neither a text nor a number');
   return a < b ? -1 : Number(a > b);
 }

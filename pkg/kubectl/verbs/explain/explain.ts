@@ -65,7 +65,11 @@ async function subjectOf({ server, flags }: Call, word: string): Promise<Subject
   const fixed =
     version === '' ? kind : kinds.find((other) => other.plural === kind.plural && versionOf(other) === version);
   if (fixed === undefined)
-    throw new Failure(`error: couldn't find resource for ${JSON.stringify(`${version}, Resource=${kind.plural}`)}`);
+    throw new Failure(
+      kinds.some((other) => versionOf(other) === version)
+        ? `error: GVR (${version.includes('/') ? '' : '/'}${version}, Resource=${kind.plural}) not found in OpenAPI schema`
+        : `error: couldn't find resource for ${JSON.stringify(`${version}, Resource=${kind.plural}`)}`,
+    );
   return { kind: fixed, path: rest };
 }
 
