@@ -12,7 +12,7 @@ import {
   mergeKubeconfigs,
   readKubeconfig,
 } from '../../pkg/kubectl/kubeconfig/kubeconfig.ts';
-import { failedRead } from '../../pkg/kubectl/objects/read-files.ts';
+import { failedRead } from '../../pkg/kubectl/objects/file-bytes.ts';
 
 const fileFields = ['certificate-authority', 'client-certificate', 'client-key', 'tokenFile'];
 

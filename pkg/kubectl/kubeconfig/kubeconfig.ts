@@ -27,10 +27,10 @@ export const emptyKubeconfig: Kubeconfig = {
 const entryName = { clusters: 'cluster', contexts: 'context', users: 'user' } as const;
 export type ListName = keyof typeof entryName;
 
-export type FieldType = 'string' | 'boolean' | 'bytes' | 'object';
+export type EntryFieldType = 'string' | 'boolean' | 'bytes' | 'object';
 
 /** The fields of each entry, in the order in which upstream writes JSON. */
-export const entryFields: Readonly<Record<ListName, Readonly<Record<string, FieldType>>>> = {
+export const entryFields: Readonly<Record<ListName, Readonly<Record<string, EntryFieldType>>>> = {
   clusters: {
     server: 'string',
     'tls-server-name': 'string',

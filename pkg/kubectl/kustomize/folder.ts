@@ -1,5 +1,5 @@
 import { errorCode, errorMessage } from '../../base/errors.ts';
-import { readBytes } from '../objects/read-files.ts';
+import { readBytes } from '../objects/file-bytes.ts';
 import type { Workplace } from '../terminal.ts';
 import { BuildError } from './build-error.ts';
 

@@ -39,7 +39,7 @@ export interface CollectedObjects {
   readonly isSingle: boolean;
 }
 
-export function isNotFound(err: unknown): err is StatusError {
+export function isNotFoundStatus(err: unknown): err is StatusError {
   return err instanceof StatusError && err.is('NotFound');
 }
 
@@ -70,7 +70,7 @@ export async function visitChoice(
     try {
       await run();
     } catch (err) {
-      if (options.ignoresMissing === true && isNotFound(err)) return;
+      if (options.ignoresMissing === true && isNotFoundStatus(err)) return;
       if (options.stopsAtError === true || !isExpected(err)) throw err;
       errors.push(err);
     }

@@ -1,5 +1,5 @@
 import { Failure } from '../failure.ts';
-import { failedRead } from '../objects/read-files.ts';
+import { failedRead } from '../objects/file-bytes.ts';
 import { asJson, type KubeList, type KubeObject } from '../server/object.ts';
 import type { Workplace } from '../terminal.ts';
 import { alignColumns, type ColumnLayout } from './align-columns.ts';

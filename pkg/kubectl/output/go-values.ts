@@ -1,13 +1,18 @@
 import { jsonText } from '../../base/json-text.ts';
-import { formatDouble } from '../../cel/value/text.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
+
+/** Go's %v writes an exponent, of at least two digits, below 1e-4 and from 1e21 on. */
+function floatText(value: number): string {
+  const size = Math.abs(value);
+  return size >= 1e-4 && size < 1e21 ? String(value) : value.toExponential().replace(/(e[-+])(\d)$/, '$10$2');
+}
 
 /** As Go's %v prints a value that is no text: map[a:b], [a b]. */
 export function goValue(value: unknown): string {
   if (value === null) return '<nil>';
   if (Array.isArray(value)) return `[${value.map(goValue).join(' ')}]`;
-  if (typeof value === 'number' && !Number.isSafeInteger(value)) return formatDouble(value);
+  if (typeof value === 'number' && !Number.isSafeInteger(value)) return floatText(value);
   if (typeof value !== 'object') return String(value);
   const members = Object.keys(value as Fields).sort();
   return `map[${members.map((key) => `${key}:${goValue((value as Fields)[key])}`).join(' ')}]`;

@@ -4,7 +4,7 @@ import { yamlText } from '../../api/yaml/yaml-text.ts';
 import { Failure } from '../failure.ts';
 import type { Flags } from '../flags/flags.ts';
 import { asJson, type KubeList, type KubeObject } from '../server/object.ts';
-import { failedRead } from '../objects/read-files.ts';
+import { failedRead } from '../objects/file-bytes.ts';
 import type { Workplace } from '../terminal.ts';
 import { goSyntax } from './go-values.ts';
 import { JsonPathTemplate, PathError, sorted } from './json-path-template.ts';

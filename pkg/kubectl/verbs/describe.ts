@@ -8,7 +8,7 @@ import {
   collectObjects,
   errorsOfEach,
   type FoundObject,
-  isNotFound,
+  isNotFoundStatus,
   type VisitOptions,
 } from '../objects/read-objects.ts';
 import type { KubeObject } from '../server/object.ts';
@@ -43,7 +43,7 @@ async function run(call: Call): Promise<undefined> {
     );
   const { objects, errors } = await collectObjects(call, optionsOf(call));
   const [[error], [type = '', prefix = '']] = [errors, args];
-  if (isNotFound(error) && args.length === 2 && !type.includes('/')) {
+  if (isNotFoundStatus(error) && args.length === 2 && !type.includes('/')) {
     await runForPrefix(call, error, type, prefix);
     return undefined;
   }

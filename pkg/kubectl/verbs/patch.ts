@@ -17,7 +17,7 @@ import type { Call, Command } from '../command.ts';
 import { Failure, rejectIf, StatusError } from '../failure.ts';
 import { fileFlags, printFlags, recordFlags, writeFlags } from '../flags/flag-sets.ts';
 import { on, text } from '../flags/flag.ts';
-import { failedRead } from '../objects/read-files.ts';
+import { failedRead } from '../objects/file-bytes.ts';
 import { forEachObject } from '../objects/read-objects.ts';
 import { sorted } from '../output/json-path-template.ts';
 import { asJson, fromJson, type KubeObject } from '../server/object.ts';

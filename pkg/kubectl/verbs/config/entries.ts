@@ -3,7 +3,7 @@ import { Failure, rejectIf } from '../../failure.ts';
 import { type FlagTable, on, text } from '../../flags/flag.ts';
 import { toBase64 } from '../../base64.ts';
 import type { Fields, Kubeconfig, ListName } from '../../kubeconfig/kubeconfig.ts';
-import { fileErrorReason, readBytes } from '../../objects/read-files.ts';
+import { fileErrorReason, readBytes } from '../../objects/file-bytes.ts';
 import { changeConfig, currentKubeconfig, kubeconfigOf, onlyWord } from './change-config.ts';
 import { pluginFields, pluginFlags } from './plugin-fields.ts';
 

@@ -3,13 +3,13 @@ import type { Call, Command } from '../../command.ts';
 import { Failure, rejectIf, unsupported } from '../../failure.ts';
 import { on } from '../../flags/flag.ts';
 import { truth } from '../../flags/flags.ts';
-import { entryFields, type FieldType, type Kubeconfig, type ListName } from '../../kubeconfig/kubeconfig.ts';
+import { entryFields, type EntryFieldType, type Kubeconfig, type ListName } from '../../kubeconfig/kubeconfig.ts';
 import { changeConfig } from './change-config.ts';
 import { withEntry } from './entries.ts';
 
 const lists: readonly string[] = ['clusters', 'contexts', 'users'] satisfies readonly ListName[];
 
-function typedValue({ flags }: Call, path: string, type: FieldType | undefined, value: string): unknown {
+function typedValue({ flags }: Call, path: string, type: EntryFieldType | undefined, value: string): unknown {
   if (type === 'string') return value;
   if (type === 'boolean') {
     rejectIf([

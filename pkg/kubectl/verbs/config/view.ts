@@ -10,7 +10,7 @@ import {
   kubeconfigText,
   readKubeconfig,
 } from '../../kubeconfig/kubeconfig.ts';
-import { failedRead, readBytes } from '../../objects/read-files.ts';
+import { failedRead, readBytes } from '../../objects/file-bytes.ts';
 import { printerOf } from '../../output/printer.ts';
 import { fromJson } from '../../server/object.ts';
 import { kubeconfigOf } from './change-config.ts';

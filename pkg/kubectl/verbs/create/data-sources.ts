@@ -6,7 +6,7 @@ import type { Call } from '../../command.ts';
 import { Failure, rejectIf } from '../../failure.ts';
 import { list, many, on } from '../../flags/flag.ts';
 import { readEnvLines } from '../../objects/env-lines.ts';
-import { fileErrorReason, readBytes } from '../../objects/read-files.ts';
+import { fileErrorReason, readBytes } from '../../objects/file-bytes.ts';
 import { sorted } from '../../output/json-path-template.ts';
 import type { Draft } from './generator.ts';
 
@@ -17,7 +17,7 @@ export const sourceFlags = {
   'append-hash': on(),
 };
 
-export type Entry = readonly [key: string, value: Uint8Array];
+type DataEntry = readonly [key: string, value: Uint8Array];
 
 /** Returns the keys and values of a ConfigMap or Secret from flags and files. Throws Failure, in upstream's words. */
 export async function dataFromSources(
@@ -25,7 +25,7 @@ export async function dataFromSources(
   kind: 'ConfigMap' | 'Secret',
   name: string,
   files = call.flags.all('from-file'),
-): Promise<readonly Entry[]> {
+): Promise<readonly DataEntry[]> {
   const { flags, terminal } = call;
   const isMixed = flags.has('from-env-file') && (flags.has('from-file') || flags.has('from-literal'));
   rejectIf([isMixed, 'from-env-file cannot be combined with from-file or from-literal']);
@@ -77,7 +77,7 @@ async function readSource({ terminal }: Call, path: string): Promise<Uint8Array>
 }
 
 /** `PATH`, `KEY=PATH`, or a directory with a file for each key. Links in a directory are skipped. */
-async function filesOf(call: Call, source: string): Promise<readonly Entry[]> {
+async function filesOf(call: Call, source: string): Promise<readonly DataEntry[]> {
   const { terminal } = call;
   const [key, path = '', ...more] = source.includes('=') ? source.split('=') : [undefined, source];
   rejectIf(
@@ -88,7 +88,7 @@ async function filesOf(call: Call, source: string): Promise<readonly Entry[]> {
   const names = await terminal.listDirectory?.(path);
   if (names === undefined) return [[key ?? path.split('/').at(-1) ?? '', await readSource(call, path)]];
   rejectIf([key !== undefined, 'cannot give a key name for a directory path']);
-  const found: Entry[] = [];
+  const found: DataEntry[] = [];
   for (const name of names) {
     const below = `${path.replace(/\/$/, '')}/${name}`;
     const isSkipped =

@@ -3,7 +3,7 @@ import { toBase64 } from '../../base64.ts';
 import type { Call, Command } from '../../command.ts';
 import { Failure } from '../../failure.ts';
 import { text } from '../../flags/flag.ts';
-import { failedRead, readBytes } from '../../objects/read-files.ts';
+import { failedRead, readBytes } from '../../objects/file-bytes.ts';
 import { dataFromSources, sourceFlags, withHashedName } from './data-sources.ts';
 import { type Draft, generatorCommand } from './generator.ts';
 

@@ -7,7 +7,7 @@ import type { Call } from '../../command.ts';
 import { Failure } from '../../failure.ts';
 import type { Flags } from '../../flags/flags.ts';
 import { containerNames } from '../../objects/containers.ts';
-import { failedRead, readBytes } from '../../objects/read-files.ts';
+import { failedRead, readBytes } from '../../objects/file-bytes.ts';
 import { yamlDocuments } from '../../objects/yaml-documents.ts';
 import { withProfile } from './profiles.ts';
 

@@ -5,7 +5,7 @@ import { choiceFlags, deleteFlags, fileFlags } from '../../flags/flag-sets.ts';
 import { on, text } from '../../flags/flag.ts';
 import { truth } from '../../flags/flags.ts';
 import { allWithSelector, chooseObjects } from '../../objects/choose.ts';
-import { errorsOfEach, isNotFound, visitChoice } from '../../objects/read-objects.ts';
+import { errorsOfEach, isNotFoundStatus, visitChoice } from '../../objects/read-objects.ts';
 import { labelOf } from '../../server/kind.ts';
 import type { KubeObject } from '../../server/object.ts';
 import { type ObjectPlace, pathOf } from '../../server/server.ts';
@@ -134,7 +134,7 @@ export async function deleteObjects(
       if (!flags.on('quiet')) terminal.out(doneText(call, place, plan, dryRun));
       gone.push({ place, uid });
     } catch (err) {
-      if (!(plan.ignoresMissing && isNotFound(err))) throw err;
+      if (!(plan.ignoresMissing && isNotFoundStatus(err))) throw err;
     }
   });
   if (count === 0) terminal.out('No resources found\n');
