@@ -107,12 +107,12 @@ export class MockHost {
     return stdout;
   }
 
-  /** Creates a quick cluster from the repository's built-in images. It becomes the current context. */
+  /** Creates a cluster from the repository's built-in images. It becomes the current context. */
   async create(name: string, flags: readonly string[], env: CommandOptions['env'] = {}): Promise<string> {
     const state = path.join(this.directory, 'home/state/coxswain/clusters', name);
     mkdirSync(state, { recursive: true });
     await mustRun('cp', ['-al', path.join(repository, '.coxswain/cache'), state]);
-    return this.coxswain(['create', name, '--quick', '--driver=lab', ...flags], { env });
+    return this.coxswain(['create', name, '--driver=lab', ...flags], { env });
   }
 
   kubectl(args: readonly string[], input?: string): Promise<string> {

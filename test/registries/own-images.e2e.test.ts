@@ -59,12 +59,11 @@ afterAll(async () => {
 });
 
 describe.each([
-  ['containerd', ['--workers=1']],
-  ['docker', []],
-])('with %s', (runtime, flags) => {
-  const nodes = flags.length === 0 ? ['m-k8s'] : ['m-k8s', 'w1-k8s'];
+  ['containerd', ['m-k8s', 'w1-k8s'], ['--quick', '--workers=1']],
+  ['docker', ['m-k8s'], ['--runtime=docker', '--workers=0', '--all-in-one']],
+])('with %s', (_, nodes, flags) => {
   beforeAll(async () => {
-    await host.create('default', ['--registry', `--runtime=${runtime}`, `--ca=${host.caFile}`, ...flags]);
+    await host.create('default', ['--registry', `--ca=${host.caFile}`, ...flags]);
   });
   afterAll(() => host.coxswain(['delete', '--all']));
 

@@ -55,7 +55,7 @@ describe('a cluster behind a proxy on the loopback', () => {
 
   beforeAll(async () => {
     const proxy = { HTTPS_PROXY: 'http://user:secret@127.0.0.1:3128', NO_PROXY: 'plain.test,evil.test' };
-    await host.create('first', [], { NODE_EXTRA_CA_CERTS: host.caFile, ...proxy });
+    await host.create('first', ['--quick'], { NODE_EXTRA_CA_CERTS: host.caFile, ...proxy });
     await createPullSecret();
     const images = [...Object.keys(runs), 'limited.test/team/app:1', 'evil.test/team/app:1'];
     const policy = (image: string): 'Always' | 'IfNotPresent' => (image === 'nginx:1.26' ? 'IfNotPresent' : 'Always');
@@ -126,7 +126,7 @@ describe('a second cluster, with its CA in SSL_CERT_FILE and with mirrors', () =
   beforeAll(async () => {
     await host.coxswain(['delete', 'first']);
     const mirrors = ['--mirror=example.org=https://mirror.test', '--mirror=example.net=http://127.0.0.1:5003'];
-    await host.create('second', ['--workers=1', ...mirrors], { SSL_CERT_FILE: host.caFile });
+    await host.create('second', ['--quick', '--workers=1', ...mirrors], { SSL_CERT_FILE: host.caFile });
     await createPullSecret();
   });
 
@@ -178,7 +178,7 @@ describe('a cluster whose packets to Docker Hub are dropped', () => {
   test('runs the built-in nginx with a warning, and the real one when the network is back', async () => {
     await host.coxswain(['delete', '--all']);
     await drop('-A');
-    await host.create('third', [`--ca=${host.caFile}`]);
+    await host.create('third', ['--quick', `--ca=${host.caFile}`]);
     const pod = { image: 'nginx:1.26', imagePullPolicy: 'IfNotPresent' } as const;
     expect(await host.runPods([pod])).toEqual(['built-in']);
     expect(await host.events('BuiltInImage')).toEqual([
