@@ -8,7 +8,7 @@ import { connect } from 'node:net';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
-import { blobFile, digestOf, type Manifest } from '../../pkg/machine/images/oci.ts';
+import { blobFile, digestOf, type OciManifest } from '../../pkg/machine/images/oci.ts';
 import { imageName, layoutImages } from '../../pkg/machine/lab/layout-images.ts';
 import {
   sampleBlob,
@@ -74,7 +74,7 @@ const basic = `Basic ${btoa('user:secret')}`;
 export function busyboxLayers(layout: string): readonly SampleLayer[] {
   const read = (digest: string): Buffer => readFileSync(blobFile(path.join(layout, 'blobs/sha256'), digest));
   const row = layoutImages(layout).find((image) => imageName(image) === 'docker.io/library/busybox:latest');
-  const { config, layers = [] } = JSON.parse(String(read(row?.digest ?? ''))) as Manifest;
+  const { config, layers = [] } = JSON.parse(String(read(row?.digest ?? ''))) as OciManifest;
   const { rootfs } = JSON.parse(String(read(config?.digest ?? ''))) as { rootfs: { diff_ids: readonly string[] } };
   return layers.map((layer, at) => ({ ...layer, bytes: read(layer.digest), diffId: rootfs.diff_ids[at] ?? '' }));
 }
@@ -104,7 +104,7 @@ class MockRegistries {
     };
     const { config, layers = [] } = JSON.parse(
       String(add(row.digest, 'application/vnd.oci.image.manifest.v1+json')),
-    ) as Manifest;
+    ) as OciManifest;
     for (const part of [...(config === undefined ? [] : [config]), ...layers])
       add(part.digest, 'application/octet-stream');
     return row.digest;

@@ -14,7 +14,7 @@ import {
   nameAnnotation,
   type LayoutImage,
 } from '../lab/layout-images.ts';
-import { blobFile, childrenOf, digestOf, indexType, parseManifest } from './oci.ts';
+import { blobFile, childrenOf, digestOf, indexType, parseOciManifest } from './oci.ts';
 import type { StagedImage } from './read-images.ts';
 
 /** The lock covers a few small files, so an older one was left by a process that was killed. */
@@ -55,7 +55,7 @@ function rowOf({ name, manifest, indexes }: StagedImage, architecture: string): 
 async function removeReplaced(layout: string, replaced: readonly LayoutImage[]): Promise<void> {
   const blobs = path.join(layout, 'blobs/sha256');
   const filesOf = async (image: LayoutImage): Promise<readonly string[]> => {
-    const manifest = parseManifest(await readFile(blobFile(blobs, image.digest), 'utf8').catch(() => ''));
+    const manifest = parseOciManifest(await readFile(blobFile(blobs, image.digest), 'utf8').catch(() => ''));
     return [
       ...[image, ...childrenOf(manifest ?? {})].map(({ digest }) => blobFile(blobs, digest)),
       ...indexesOf(image).map((digest) => blobFile(path.join(layout, 'indexes'), digest)),

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { imageName, layoutImages, loadedAnnotation, loadedNames, type LayoutImage } from '../lab/layout-images.ts';
-import { blobFile, parseManifest } from './oci.ts';
+import { blobFile, parseOciManifest } from './oci.ts';
 
 /** Where a kubelet looks for the result of `nodeImageSettings`, below /etc. */
 export const nodeImageSettingsFile = 'coxswain/images.json';
@@ -40,7 +40,7 @@ function previousIds(text = '{}'): Readonly<Record<string, readonly string[]>> {
 export function nodeImageSettings({ layout, offline, credentials, previous }: NodeImageOptions): string {
   const builtIn = { ...previousIds(previous) };
   for (const image of layoutImages(layout).filter(builtInTest(layout))) {
-    const manifest = parseManifest(readFileSync(blobFile(path.join(layout, 'blobs/sha256'), image.digest), 'utf8'));
+    const manifest = parseOciManifest(readFileSync(blobFile(path.join(layout, 'blobs/sha256'), image.digest), 'utf8'));
     const [name, id] = [imageName(image), manifest?.config?.digest];
     if (id !== undefined) builtIn[name] = [...new Set([...(builtIn[name] ?? []), id])];
   }

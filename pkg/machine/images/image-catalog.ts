@@ -3,7 +3,7 @@ import path from 'node:path';
 import { withoutTag } from '../../cri/image-name.ts';
 import { imageName, indexesOf, layoutImages, loadedNames, type LayoutImage } from '../lab/layout-images.ts';
 import { builtInTest } from './built-in-images.ts';
-import { blobFile, childrenOf, isDigest, mediaTypeOf, parseManifest, type Manifest } from './oci.ts';
+import { blobFile, childrenOf, isDigest, mediaTypeOf, parseOciManifest, type OciManifest } from './oci.ts';
 import type { Content, Wanted } from './registry-api.ts';
 
 /** Where an image in a catalog is from. A component is one of the cluster's own, such as its API server's. */
@@ -27,9 +27,9 @@ function fileIn(layout: string, digest: string): string | undefined {
   return ['blobs/sha256', 'indexes'].map((name) => blobFile(path.join(layout, name), digest)).find(existsSync);
 }
 
-function manifestIn(layout: string, digest: string): Manifest | undefined {
+function manifestIn(layout: string, digest: string): OciManifest | undefined {
   const file = fileIn(layout, digest);
-  return file === undefined ? undefined : parseManifest(readFileSync(file, 'utf8'));
+  return file === undefined ? undefined : parseOciManifest(readFileSync(file, 'utf8'));
 }
 
 /** Returns the manifest or blob with the digest `wanted` among those that the manifest `digest` leads to. */

@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { errorCode, errorMessage } from '../../base/errors.ts';
 import type { Logger } from '../../base/log.ts';
 import { writeBlob } from './blob-writer.ts';
-import { blobFile, childrenOf, manifestBytesMax, parseManifest } from './oci.ts';
+import { blobFile, childrenOf, manifestBytesMax, parseOciManifest } from './oci.ts';
 import type { Content, Wanted } from './registry-api.ts';
 
 type Blob = Wanted & { readonly registry: string };
@@ -139,7 +139,7 @@ export class LayerCache {
   /** containerd does not ask for a layer that it has from another image, but the next cluster may pull only this one. */
   async #adoptChildren(blob: Blob, store: string): Promise<void> {
     if ((await stat(this.#file(blob))).size > manifestBytesMax) return;
-    const manifest = parseManifest(await readFile(this.#file(blob), 'utf8'));
+    const manifest = parseOciManifest(await readFile(this.#file(blob), 'utf8'));
     if (manifest === undefined || manifest.manifests !== undefined) return;
     for (const { digest, urls } of childrenOf(manifest)) {
       const child = { ...blob, kind: 'blobs', reference: digest } as const;

@@ -7,7 +7,7 @@ import { imageName, layoutImages } from '../lab/layout-images.ts';
 import { sampleImage, sampleLayoutFiles, tarOf, writeSampleLayout } from '../testing/sample-images.ts';
 import { ImageCatalog } from './image-catalog.ts';
 import { describeLoaded, loadImages, type LoadOptions } from './load-images.ts';
-import { digestOf, type Manifest } from './oci.ts';
+import { digestOf, type OciManifest } from './oci.ts';
 
 let [folder, layout] = ['', ''];
 beforeEach(() => {
@@ -24,11 +24,11 @@ function write(name: string, content: string | Buffer): string {
 }
 
 /** Returns the manifest that the cluster's registry serves for the nodes' platform. */
-function served(name: string): Manifest | undefined {
+function served(name: string): OciManifest | undefined {
   const [, registry, repository = '', tag = ''] = /^([^/]+)\/(.+):(.+)$/.exec(name) ?? [];
-  const read = (reference: string): Manifest | undefined => {
+  const read = (reference: string): OciManifest | undefined => {
     const found = new ImageCatalog(layout).find({ registry, repository, kind: 'manifests', reference });
-    const manifest = found && (JSON.parse(readFileSync(found.file, 'utf8')) as Manifest);
+    const manifest = found && (JSON.parse(readFileSync(found.file, 'utf8')) as OciManifest);
     return manifest?.manifests === undefined ? manifest : read(manifest.manifests.at(-1)?.digest ?? '');
   };
   return read(tag);

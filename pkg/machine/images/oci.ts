@@ -13,7 +13,7 @@ export interface Descriptor {
 }
 
 /** An image manifest, or an index of manifests. */
-export interface Manifest {
+export interface OciManifest {
   readonly schemaVersion?: number;
   readonly mediaType?: string;
   readonly manifests?: readonly Descriptor[];
@@ -40,7 +40,7 @@ export function blobFile(directory: string, digest: string): string {
 }
 
 /** Returns undefined unless the text is a manifest or an index whose descriptors all have a SHA-256 digest. */
-export function parseManifest(text: string): Manifest | undefined {
+export function parseOciManifest(text: string): OciManifest | undefined {
   let value: unknown;
   try {
     value = JSON.parse(text);
@@ -51,15 +51,15 @@ export function parseManifest(text: string): Manifest | undefined {
   const { manifests, config, layers = [] } = value;
   const parts = manifests ?? (Array.isArray(layers) ? [config, ...(layers as readonly unknown[])] : undefined);
   const isValid = Array.isArray(parts) && parts.every((part) => isJsonObject(part) && isDigest(part['digest']));
-  return isValid ? (value as Manifest) : undefined;
+  return isValid ? (value as OciManifest) : undefined;
 }
 
 /** Returns what a manifest or an index refers to. */
-export function childrenOf({ manifests, config, layers = [] }: Manifest): readonly Descriptor[] {
+export function childrenOf({ manifests, config, layers = [] }: OciManifest): readonly Descriptor[] {
   return manifests ?? [...(config === undefined ? [] : [config]), ...layers];
 }
 
 /** A manifest need not state its media type. */
-export function mediaTypeOf(manifest: Manifest): string {
+export function mediaTypeOf(manifest: OciManifest): string {
   return manifest.mediaType ?? (manifest.manifests === undefined ? manifestType : indexType);
 }

@@ -3,7 +3,7 @@ import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { replaceFile } from '../../base/replace-file.ts';
 import { writeBlob } from './blob-writer.ts';
-import { blobFile, childrenOf, digestOf, isDigest, mediaTypeOf, parseManifest } from './oci.ts';
+import { blobFile, childrenOf, digestOf, isDigest, mediaTypeOf, parseOciManifest } from './oci.ts';
 import { RegistryError, type Content, type Wanted } from './registry-api.ts';
 
 const isTag = (reference: string): boolean => /^\w[\w.-]{0,127}$/.test(reference);
@@ -43,7 +43,7 @@ export class PushedImages {
 
   /** Stores a manifest whose parts have all been pushed. Returns its digest. */
   async putManifest(repository: string, reference: string, bytes: Buffer, contentType?: string): Promise<string> {
-    const [manifest, digest] = [parseManifest(bytes.toString()), digestOf(bytes)];
+    const [manifest, digest] = [parseOciManifest(bytes.toString()), digestOf(bytes)];
     if (manifest === undefined)
       throw new RegistryError(400, 'MANIFEST_INVALID', 'the body is not a manifest or an index');
     if (!isTag(reference) && reference !== digest)

@@ -17,9 +17,9 @@ import {
   manifestBytesMax,
   manifestType,
   mediaTypeOf,
-  parseManifest,
+  parseOciManifest,
   type Descriptor,
-  type Manifest,
+  type OciManifest,
 } from './oci.ts';
 
 /** An image whose blobs are all in one directory. */
@@ -103,8 +103,8 @@ class SourceReader {
     }
   }
 
-  async #manifest(file: string): Promise<Manifest> {
-    const manifest = parseManifest(await this.#text(file));
+  async #manifest(file: string): Promise<OciManifest> {
+    const manifest = parseOciManifest(await this.#text(file));
     if (manifest === undefined) throw sourceError(`${this.#source} has an invalid manifest or index`);
     return manifest;
   }

@@ -35,7 +35,7 @@ export interface NodeImagesOptions {
  * Returns what a request asks for. containerd names the registry in `ns`. Docker cannot, so cri-docker puts it before
  * the repository, with __ for a colon.
  */
-export function wantedBy({ method, url = '/' }: IncomingMessage): Wanted | undefined {
+function wantedBy({ method, url = '/' }: IncomingMessage): Wanted | undefined {
   const { pathname, searchParams } = new URL(url, 'http://registry');
   const [, name = '', kind, reference = ''] = /^\/v2\/(.+)\/(manifests|blobs)\/(\w[\w.:-]*)$/.exec(pathname) ?? [];
   if ((kind !== 'manifests' && kind !== 'blobs') || (method !== 'GET' && method !== 'HEAD')) return undefined;
