@@ -64,7 +64,7 @@ done
 
 # Docker's name server listens on the loopback, where no pod reaches it: pods ask the node's own address instead.
 address=$(hostname -i | cut -d' ' -f1) docker_names=
-if [ -n "${NO_PROXY:-}" ]; then export NO_PROXY=$NO_PROXY,$address no_proxy=$NO_PROXY,$address; fi
+if [ -n "${NO_PROXY:-}" ]; then NO_PROXY+=,$address; export NO_PROXY no_proxy=$NO_PROXY; fi
 if grep -q '^nameserver 127' /etc/resolv.conf; then
   docker_names=yes; mkdir -p /run/systemd/resolve
   sed "s/^nameserver 127.*/nameserver $address/" /etc/resolv.conf > /run/systemd/resolve/resolv.conf
