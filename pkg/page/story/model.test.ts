@@ -1,4 +1,5 @@
 import { recordedHistory } from '../../../test/page/recorded-history.ts';
+import { World } from '../history/world.ts';
 import { modelOf, type Model } from './model.ts';
 import { troublesOf } from './troubles.ts';
 
@@ -35,4 +36,30 @@ test('a change touches its own workload, and no other', () => {
   expect(second.services).toBe(first.services);
   const again = troublesOf(second).filter((trouble) => trouble.workload !== touched[0]?.id);
   expect(troublesOf(first)).toEqual(expect.arrayContaining(again));
+});
+
+test('ReplicaSets that own each other are shown as two workloads', () => {
+  const replicaSet = (name: string, owner: string) => {
+    const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', name: owner, uid: owner, controller: true }];
+    const metadata = { name, namespace: 'shop', uid: name, ownerReferences };
+    return [`replicasets.apps/shop/${name}`, { apiVersion: 'apps/v1', kind: 'ReplicaSet', metadata }] as const;
+  };
+  const { workloads } = modelOf(new World([replicaSet('a', 'b'), replicaSet('b', 'a')]));
+  expect(workloads.map(({ name }) => name)).toEqual(['a', 'b']);
+});
+
+test('pods that have terminated request nothing of their node', () => {
+  const spec = { nodeName: 'n', containers: [{ name: 'c', resources: { requests: { cpu: '1' } } }] };
+  const pods = ['Running', 'Failed', 'Succeeded'].map((phase) => {
+    const pod = {
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata: { name: phase, namespace: 'shop' },
+      spec,
+      status: { phase },
+    };
+    return [`pods/shop/${phase}`, pod] as const;
+  });
+  const world = new World([['nodes//n', { apiVersion: 'v1', kind: 'Node', metadata: { name: 'n' } }], ...pods]);
+  expect(modelOf(world).machines.map(({ asked }) => asked)).toEqual([1]);
 });

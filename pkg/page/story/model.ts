@@ -1,3 +1,4 @@
+import { isPodTerminal } from '../../api/pod.ts';
 import { quantityToNumber } from '../../api/quantity.ts';
 import { matchesLabels, requirementsOfMap } from '../../api/selectors/label-selector.ts';
 import type { ApiObject } from '../../client/resource.ts';
@@ -78,8 +79,9 @@ function askedBy(world: World, pods: Iterable<ObjectId>): ReadonlyMap<string, nu
   for (const id of pods) {
     const pod = world.get(id);
     if (pod === undefined) continue;
-    const { machine, cores, state } = seenPod(id, pod as Pod & ApiObject);
-    if (machine !== '' && state !== 'done') asked.set(machine, (asked.get(machine) ?? 0) + Math.round(cores * milli));
+    const { machine, cores, pod: typed } = seenPod(id, pod as Pod & ApiObject);
+    if (machine !== '' && !isPodTerminal(typed))
+      asked.set(machine, (asked.get(machine) ?? 0) + Math.round(cores * milli));
   }
   return asked;
 }

@@ -1,3 +1,5 @@
+import { controllerOf } from '../../api/meta/accessors.ts';
+import { topController } from '../../api/meta/top-controller.ts';
 import type { ApiObject } from '../../client/resource.ts';
 import type { PodTemplateSpec } from '../../generated/types/core-v1.ts';
 import type { ObjectId } from '../history/change.ts';
@@ -69,12 +71,8 @@ export function ownersOf(world: World): Owners {
 function findOwners(from: readonly Objects[]): Owners {
   const byUid = new Map<string, readonly [ObjectId, Sized]>();
   for (const objects of from) for (const owner of objects) byUid.set(owner[1].metadata.uid ?? owner[0], owner);
-  /** The topmost owner that the page knows. */
-  const topOf = (owner: readonly [ObjectId, Sized]): readonly [ObjectId, Sized] => {
-    const reference = owner[1].metadata.ownerReferences?.find(({ controller }) => controller === true);
-    const above = byUid.get(reference?.uid ?? '');
-    return above === undefined ? owner : topOf(above);
-  };
+  const topOf = (owner: readonly [ObjectId, Sized]): readonly [ObjectId, Sized] =>
+    topController(owner, ([, object]) => byUid.get(controllerOf(object)?.uid ?? ''));
   const tops = new Map<ObjectId, { readonly object: Sized; readonly versions: Version[] }>();
   const places = new Map<string, { readonly top: ObjectId; readonly version: number }>();
   for (const [uid, owner] of byUid) {

@@ -1,4 +1,5 @@
 import { controllerOf } from '../../api/meta/accessors.ts';
+import { topController } from '../../api/meta/top-controller.ts';
 import { isMirrorPod, isPodActive, isPodScheduled, podCondition } from '../../api/pod.ts';
 import type { ApiObject } from '../../client/resource.ts';
 import type { Snapshot } from '../../embedded/plane-contract.ts';
@@ -41,11 +42,12 @@ export class ClusterView {
 
 /** Looks for owners in all views: some are there only before, some only after a change. */
 export function workloadOf(object: ApiObject, views: readonly ClusterView[]): Workload {
-  const { namespace = '', name = '' } = object.metadata;
-  const owner = controllerOf(object);
-  if (owner === undefined) return { kind: object.kind, namespace, name };
-  const found = views.map((view) => view.get(owner.uid)).find((one) => one !== undefined);
-  return found === undefined ? { kind: owner.kind, namespace, name: owner.name } : workloadOf(found, views);
+  const find = (uid: string | undefined): ApiObject | undefined =>
+    uid === undefined ? undefined : views.map((view) => view.get(uid)).find((one) => one !== undefined);
+  const top = topController(object, (one) => find(controllerOf(one)?.uid));
+  const { namespace = '', name = '' } = top.metadata;
+  const owner = controllerOf(top);
+  return owner === undefined ? { kind: top.kind, namespace, name } : { kind: owner.kind, namespace, name: owner.name };
 }
 
 /** By workload, in the order of their names. */
