@@ -38,7 +38,7 @@ describe.each(lessons)('$id', (lesson) => {
   const type = async (step: Step, node: string): Promise<void> => {
     const line = lineOf(step);
     const input = typeof step === 'string' ? '' : step.input;
-    const { code, err } = await kubectl(splitWords(withNode(line, node))?.slice(1) ?? [], input);
+    const { code, err } = await kubectl(splitWords(withNode(line, node)).words?.slice(1) ?? [], input);
     if (code !== 0) throw new Error(`${line}: ${err}`);
   };
 

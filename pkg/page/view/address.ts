@@ -1,4 +1,4 @@
-import type { Language } from '../story/language.ts';
+import { languages, type Language } from '../story/language.ts';
 import { viewNames, type Choice, type Page, type ViewName } from './page.ts';
 
 /** Choices that are a text, and stand in a link as they are. */
@@ -23,7 +23,7 @@ export function readAddress(hash: string): Partial<Choice> {
     time: numberOf('time'),
     journey: numberOf('journey'),
     ...Object.fromEntries(texts.map((key) => [key, given.get(key) ?? undefined])),
-    language: (given.get('language') ?? usualLanguage()) as Language,
+    language: languages.find((language) => language === given.get('language')) ?? usualLanguage(),
   };
 }
 

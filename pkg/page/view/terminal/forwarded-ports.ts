@@ -16,6 +16,9 @@ type Forward = NonNullable<Workplace['forwardPorts']>;
 /** The first port that no command of the system's own is likely to have. */
 const firstFreePort = 49_152;
 
+/** A longer response is shown only up to here: a container may send without end. */
+const responseCharactersMax = 4 * 1024 * 1024;
+
 /**
  * Ports of a computer that is only this page: `kubectl port-forward` opens them, and the browser in the terminal asks at
  * them. The answers come through the API server's proxy for pods.
@@ -59,7 +62,10 @@ export class ForwardedPorts {
       signal,
     });
     let text = '';
-    for await (const part of body) text += part;
+    for await (const part of body) {
+      text += part;
+      if (text.length > responseCharactersMax) break;
+    }
     const [type = ''] = (header('content-type') ?? 'text/plain').split(';');
     const refusal = refusalOf(status, type, text);
     if (refusal === undefined)

@@ -19,3 +19,7 @@ test('it shows what a terminal would', () => {
 test('it keeps the end of a long text', () => {
   expect(shown('a'.repeat(30), 'b'.repeat(30))).toBe('a'.repeat(10) + 'b'.repeat(30));
 });
+
+test('it does not buffer an escape sequence that never ends', () => {
+  expect(shown('\u001b]0;', 'a'.repeat(5000), 'end')).toBe(`${'a'.repeat(37)}end`);
+});

@@ -5,6 +5,8 @@ const sequences = new RegExp(`${escape}(?:\\[[\\d;?<=>]*[@-~]|\\][^\u0007${escap
 const cleared = new RegExp(`^[^]*${escape}\\[(?:H${escape}\\[J|[23]J)`);
 /** A sequence, or the end of a line, of which more is to come. */
 const unfinished = new RegExp(`(?:${escape}(?:\\[[\\d;?<=>]*|\\][^\u0007${escape}]*|[()])?|\r)$`);
+/** A sequence that has not ended after this many characters is shown as text. */
+const sequenceLengthMax = 4096;
 
 /**
  * Text as a terminal without colours shows it, from the bytes for one: a carriage return begins the line anew, a backspace
@@ -25,7 +27,7 @@ export class ScreenText {
 
   write(more: string): void {
     const all = this.#rest + more;
-    this.#rest = unfinished.exec(all)?.[0] ?? '';
+    this.#rest = unfinished.exec(all.slice(-sequenceLengthMax))?.[0] ?? '';
     const whole = all.slice(0, all.length - this.#rest.length);
     if (cleared.test(whole)) this.#text = '';
     const plain = whole.replace(cleared, '').replace(sequences, '').replaceAll('\u0007', '').replace(/\r+\n/g, '\n');

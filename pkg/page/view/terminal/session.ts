@@ -129,22 +129,27 @@ export class Session {
 
   async #answer(line: string, write: (text: string) => void, signal: AbortSignal): Promise<void> {
     const say = (en: string, ko: string): string => this.#page.say({ en, ko });
-    const words = splitWords(line);
-    if (words === undefined) return write(say('a quote is not closed\n', '따옴표가 닫히지 않았습니다\n'));
+    const { words, problem } = splitWords(line);
+    if (problem === 'open-quote') return write(say('a quote is not closed\n', '따옴표가 닫히지 않았습니다\n'));
+    if (words === undefined)
+      return write(
+        say(
+          'this terminal has no pipes and no files, and runs one command per line\n',
+          '이 터미널에는 파이프와 파일이 없고, 한 줄에 명령 하나만 실행합니다\n',
+        ),
+      );
     const [program = '', ...args] = words;
     if (program !== 'kubectl' && program !== 'k')
       return write(
         say(`${program}: this terminal has kubectl only\n`, `${program}: 이 터미널에는 kubectl만 있습니다\n`),
       );
-    if (args.some((word) => word === '|' || word === '>'))
-      return write(say('this terminal has no pipes and no files\n', '이 터미널에는 파이프와 파일이 없습니다\n'));
     const { runKubectl } = await loadKubectl();
     await runKubectl(args, await this.#workplace(write), signal);
   }
 
   /** What the last word of a line may become. */
   async complete(line: string): Promise<readonly string[]> {
-    const [program, ...args] = splitWords(line) ?? [];
+    const [program, ...args] = splitWords(line).words ?? [];
     if (program !== 'kubectl' && program !== 'k') return [];
     const { complete } = await loadKubectl();
     return complete(line.endsWith(' ') ? [...args, ''] : args, await this.#workplace(() => undefined));
