@@ -2,6 +2,7 @@ import type { Event } from '../../generated/types/core-v1.ts';
 import { partsOf, type Change, type ObjectId } from '../history/change.ts';
 import { isBookkeeping, tell } from './tell.ts';
 import type { Trouble } from './troubles.ts';
+import { lookUp } from './look-up.ts';
 
 /** As many as one reads. */
 const linesMax = 8;
@@ -24,7 +25,7 @@ const plurals: Readonly<Record<string, string>> = {
 function subjectOf({ id, after, before }: Change): ObjectId {
   if (!id.startsWith('events/')) return id;
   const { kind = '', namespace = '', name = '' } = ((after ?? before) as Event).involvedObject ?? {};
-  return `${plurals[kind] ?? kind}/${namespace}/${name}`;
+  return `${lookUp(plurals, kind) ?? kind}/${namespace}/${name}`;
 }
 
 /** The changes that show a trouble, the oldest first: those of its objects that are more than counts, and each once. */

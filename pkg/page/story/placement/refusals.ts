@@ -1,11 +1,12 @@
 import { quantityToNumber } from '../../../api/quantity.ts';
 import { podRequests } from '../../../api/resources.ts';
 import { fitsNode } from '../../../api/selectors/node-affinity.ts';
-import { findUntoleratedTaint } from '../../../api/tolerations.ts';
+import { findToleration, findUntoleratedTaint } from '../../../api/tolerations.ts';
 import type { Pod, Taint } from '../../../generated/types/core-v1.ts';
 import type { Text } from '../language.ts';
 import type { Machine, Model } from '../model.ts';
 import { amountText, freeOn } from './amounts.ts';
+import { lookUp } from '../look-up.ts';
 
 /** Filters of the scheduler that the objects alone decide, in its order. */
 export const filters = ['NodeUnschedulable', 'TaintToleration', 'NodeAffinity', 'NodeResourcesFit'] as const;
@@ -24,10 +25,15 @@ const conditions: Readonly<Record<string, Text>> = {
   'node-role.kubernetes.io/control-plane': { en: 'control plane only', ko: '컨트롤 플레인 전용' },
 };
 
+const cordonTaint: Taint = { key: 'node.kubernetes.io/unschedulable', effect: 'NoSchedule' };
+
+const isCordonedFor = ({ node }: Machine, { spec }: Pod): boolean =>
+  node.spec?.unschedulable === true && findToleration(spec?.tolerations, cordonTaint) === undefined;
+
 /** The taint that keeps a pod away from a machine; the one of a cordon counts as NodeUnschedulable. */
 export const closedBy = ({ node }: Machine, { spec }: Pod): Taint | undefined =>
   findUntoleratedTaint(
-    (node.spec?.taints ?? []).filter(({ key }) => key !== 'node.kubernetes.io/unschedulable'),
+    (node.spec?.taints ?? []).filter(({ key }) => key !== cordonTaint.key),
     spec?.tolerations,
   );
 
@@ -71,11 +77,11 @@ export const shortOf = (machine: Machine, pod: Pod, model: Model): readonly stri
 export function refusalOf(filter: Filter, machine: Machine, pod: Pod, model: Model): Text | undefined {
   switch (filter) {
     case 'NodeUnschedulable':
-      return machine.node.spec?.unschedulable === true ? { en: 'cordoned', ko: '배치 중지됨' } : undefined;
+      return isCordonedFor(machine, pod) ? { en: 'cordoned', ko: '배치 중지됨' } : undefined;
     case 'TaintToleration': {
       const taint = closedBy(machine, pod);
       const text = taint && taintText(taint);
-      return taint && (conditions[taint.key] ?? { en: `only for ${text}`, ko: `${text} 전용` });
+      return taint && (lookUp(conditions, taint.key) ?? { en: `only for ${text}`, ko: `${text} 전용` });
     }
     case 'NodeAffinity': {
       const [label] = missingLabels(machine, pod);
@@ -91,7 +97,7 @@ export function refusalOf(filter: Filter, machine: Machine, pod: Pod, model: Mod
 }
 
 const refuses: Readonly<Record<Filter, (machine: Machine, pod: Pod, model: Model) => boolean>> = {
-  NodeUnschedulable: ({ node }) => node.spec?.unschedulable === true,
+  NodeUnschedulable: isCordonedFor,
   TaintToleration: (machine, pod) => closedBy(machine, pod) !== undefined,
   NodeAffinity: (machine, pod) => missingLabels(machine, pod).length > 0,
   NodeResourcesFit: (machine, pod, model) => shortOf(machine, pod, model).length > 0,

@@ -1,6 +1,7 @@
 import type { ContainerState, ContainerStatus } from '../../../generated/types/core-v1.ts';
 import { exitWords } from '../exit-words.ts';
 import { quietly, type Telling } from './telling.ts';
+import { lookUp } from '../look-up.ts';
 
 const waits: Readonly<Record<string, (name: string) => Telling>> = {
   ContainerCreating: (name) => ({ en: `is starting \`${name}\``, ko: `\`${name}\` 시작 중` }),
@@ -28,7 +29,7 @@ const waits: Readonly<Record<string, (name: string) => Telling>> = {
 function toldState(name: string, state: ContainerState, ready: boolean): Telling {
   const { waiting, terminated } = state;
   if (waiting !== undefined) {
-    const told = waits[waiting.reason ?? '']?.(name);
+    const told = lookUp(waits, waiting.reason)?.(name);
     const reason = waiting.reason ?? '';
     return told ?? { en: `cannot start \`${name}\`: ${reason}`, ko: `\`${name}\` 시작할 수 없음: ${reason}` };
   }

@@ -3,6 +3,7 @@ import type { Author } from '../../history/change.ts';
 import { shortName } from '../short-name.ts';
 import { tellContainers } from './container-changes.ts';
 import { quietly, sameJson, sidesOf, type Teller, type Telling } from './telling.ts';
+import { lookUp } from '../look-up.ts';
 
 const conditionOf = (pod: Pod | undefined, type: string): PodCondition | undefined =>
   pod?.status?.conditions?.find((condition) => condition.type === type);
@@ -80,7 +81,7 @@ function readiness(name: string, before: Pod, after: Pod): Telling | undefined {
 
 function followed(name: string, before: Pod, after: Pod): Telling | undefined {
   const disruption = conditionOf(after, 'DisruptionTarget');
-  const disrupted = conditionOf(before, 'DisruptionTarget') === undefined && disruptions[disruption?.reason ?? ''];
+  const disrupted = conditionOf(before, 'DisruptionTarget') === undefined && lookUp(disruptions, disruption?.reason);
   if (disrupted) return disrupted(name);
   const [was, is] = [before.status?.phase, after.status?.phase];
   const byContainer = tellContainers(name, containersOf(before), containersOf(after));

@@ -1,6 +1,7 @@
 import type { Container, PodSpec, PodTemplateSpec } from '../../../generated/types/core-v1.ts';
 import type { Text } from '../language.ts';
 import { changedKeys, sameJson } from './telling.ts';
+import { lookUp } from '../look-up.ts';
 
 const same = (text: string): Text => ({ en: text, ko: text });
 
@@ -23,7 +24,7 @@ function resourceAsks(before: Container, after: Container): readonly Text[] {
         return part === 'requests'
           ? { en: `no fixed amount of ${key}`, ko: `${key} 예약 해제` }
           : { en: `no limit of ${key}`, ko: `${key} 제한 해제` };
-      const text = amountWords[key]?.(amount) ?? { en: `${amount} of ${key}`, ko: `${key} ${amount}` };
+      const text = lookUp(amountWords, key)?.(amount) ?? { en: `${amount} of ${key}`, ko: `${key} ${amount}` };
       return part === 'requests' ? text : { en: `at most ${text.en}`, ko: `최대 ${text.ko}` };
     });
   return [...amounts('requests'), ...amounts('limits')];

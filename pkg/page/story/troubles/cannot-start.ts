@@ -1,6 +1,7 @@
 import { eventsAbout } from '../events-about.ts';
 import { whoStillAnswers } from './earlier-version.ts';
 import { shownBy, timeOf, type Cause } from './trouble.ts';
+import { lookUp } from '../look-up.ts';
 
 /** A kubelet tries all of these again, and what fails once may work the next time. */
 const failuresMin = 3;
@@ -26,9 +27,9 @@ export const cannotStart: Cause = (workload, { world }) => {
     if (pod.state !== 'starting' || pod.machine === '') continue;
     const event = eventsAbout(world, pod.pod).find(
       ({ reason = '', count = 1, series }) =>
-        sentences[reason] !== undefined && (series?.count ?? count) >= failuresMin,
+        lookUp(sentences, reason) !== undefined && (series?.count ?? count) >= failuresMin,
     );
-    const sentence = sentences[event?.reason ?? '']?.(pod.machine);
+    const sentence = lookUp(sentences, event?.reason)?.(pod.machine);
     if (event === undefined || sentence === undefined) continue;
     return {
       key: `start/${workload.id}`,

@@ -9,6 +9,7 @@ import { objectsOf } from '../model.ts';
 import type { Workload } from '../workloads.ts';
 import { joined } from './earlier-version.ts';
 import { shownBy, timeOf, type Cause, type PodOfWorkload } from './trouble.ts';
+import { lookUp } from '../look-up.ts';
 
 /** The Job itself, or the latest of a CronJob: one that failed yesterday and ran today is of no interest. */
 function latestJob({ id, kind, object }: Workload, world: World): readonly [ObjectId, Job & ApiObject] | undefined {
@@ -57,7 +58,7 @@ export const failedJob: Cause = (workload, { world }) => {
     ...(pod !== undefined && { pod: pod.id, ...(container !== undefined && { container }) }),
     evidence: [id, ...(pod === undefined ? [] : [pod.id])],
     sentence: { en: 'It failed for good', ko: '작업이 최종 실패했습니다' },
-    reasoning: joined(limits[condition.reason ?? ''], endText(pod?.pod)),
+    reasoning: joined(lookUp(limits, condition.reason), endText(pod?.pod)),
     message: condition.message ?? '',
     since: timeOf(condition.lastTransitionTime),
   };

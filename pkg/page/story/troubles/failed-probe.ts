@@ -23,12 +23,15 @@ interface FailedProbe {
 /** The probe of a pod that fails for good. Only events say so. */
 export function failedProbe({ pod, state }: PodOfWorkload, world: World): FailedProbe | undefined {
   if (state === 'ready' || state === 'stopping' || state === 'done') return undefined;
-  for (const { reason, message = '', count = 1, series } of eventsAbout(world, pod)) {
+  for (const { reason, message = '', count = 1, series, involvedObject } of eventsAbout(world, pod)) {
     const [, name = '', output = ''] =
       /^(Readiness|Liveness|Startup) probe (?:failed|errored)[^:]*: ([^]*)$/.exec(message) ?? [];
     if (reason !== 'Unhealthy' || name === '') continue;
     const kind = name.toLowerCase() as Kind;
-    const container = pod.spec?.containers.find((own) => own[`${kind}Probe`] !== undefined);
+    const named = /\{(.+)\}$/.exec(involvedObject?.fieldPath ?? '')?.[1];
+    const container = pod.spec?.containers.find(
+      (own) => own[`${kind}Probe`] !== undefined && own.name === (named ?? own.name),
+    );
     const probe = container?.[`${kind}Probe`];
     if ((series?.count ?? count) < (probe?.failureThreshold ?? failuresMin)) continue;
     if (container !== undefined && probe !== undefined) return { kind, container, probe, output: output.trim() };

@@ -1,11 +1,12 @@
 import { checkDns1123Subdomain } from '../../../api/names.ts';
-import { addQuantities, compareQuantities } from '../../../api/quantity.ts';
+import { addQuantities, compareQuantities, formatQuantity, isQuantity, parseQuantity } from '../../../api/quantity.ts';
 import type { ApiObject } from '../../../client/resource.ts';
 import type { ResourceQuota } from '../../../generated/types/core-v1.ts';
 import type { Condition } from '../../../generated/types/meta-v1.ts';
 import type { World } from '../../history/world.ts';
 import { eventsAbout } from '../events-about.ts';
 import type { Text } from '../language.ts';
+import { lookUp } from '../look-up.ts';
 import type { Workload } from '../workloads.ts';
 import { joined } from './earlier-version.ts';
 import { kubectlCommand } from './kubectl-command.ts';
@@ -42,26 +43,40 @@ interface Answer {
   readonly command?: string | undefined;
 }
 
-/** `requests.cpu=2,pods=1` */
-const amountsOf = (text: string): ReadonlyMap<string, string> =>
-  new Map(text.split(',').map((part) => part.split('=') as [string, string]));
+type Amounts = ReadonlyMap<string, string>;
 
-function byQuota(message: string, { name, namespace, wanted, pods }: Workload): Answer | undefined {
+/** Parses `requests.cpu=2,pods=1`. */
+const amountsOf = (text = ''): Amounts => new Map(text.split(',').map((part) => part.split('=') as [string, string]));
+
+interface ExceededQuota {
+  readonly quota: string;
+  readonly requested: Amounts;
+  readonly used: Amounts;
+  readonly limited: Amounts;
+}
+
+/** Returns undefined for any other message. Whoever can create events chooses its text. */
+function parseExceededQuota(message: string): ExceededQuota | undefined {
   const found = /exceeded quota: (\S+), requested: (\S+), used: (\S+), limited: (\S+)/.exec(message);
   if (found === null) return undefined;
-  const [, quota = '', ...parts] = found;
-  const [requested, used, limited] = parts.map(amountsOf);
+  const [requested, used, limited] = [amountsOf(found[2]), amountsOf(found[3]), amountsOf(found[4])];
+  if (![...requested.values(), ...used.values()].every(isQuantity)) return undefined;
+  return { quota: found[1] ?? '', requested, used, limited };
+}
+
+function byQuota(message: string, { name, namespace, wanted, pods }: Workload): Answer | undefined {
+  const exceeded = parseExceededQuota(message);
+  if (exceeded === undefined) return undefined;
+  const { quota, requested, used, limited } = exceeded;
   const missing = Math.max(1, wanted - pods.filter(({ state }) => state !== 'stopping').length);
   const hard = Object.fromEntries(
-    [...(requested ?? [])].map(([resource, amount]) => {
-      const sum = Array.from({ length: missing }).reduce<string>(
-        (total) => addQuantities(total, amount),
-        used?.get(resource) ?? '0',
-      );
-      return [resource, sum];
+    [...requested].map(([resource, amount]) => {
+      const { nano, format } = parseQuantity(amount);
+      const needed = formatQuantity({ nano: nano * BigInt(missing), format });
+      return [resource, addQuantities(used.get(resource) ?? '0', needed)];
     }),
   );
-  const limits = [...(limited ?? [])].map(([resource, amount]) => `${resource} ${amount}`).join(', ');
+  const limits = [...limited].map(([resource, amount]) => `${resource} ${amount}`).join(', ');
   return {
     cause: 'quota',
     sentence: {
@@ -149,12 +164,12 @@ const byRules = (message: string, { namespace }: Workload): Answer => ({
 
 /** Somebody has raised the quota since, and the next try, which may be a minute away, will work. */
 function hasRoomAgain(message: string, namespace: string, world: World): boolean {
-  const found = /exceeded quota: (\S+), requested: (\S+), used: (\S+), limited: (\S+)/.exec(message);
-  if (found === null) return false;
-  const quota = world.get(`resourcequotas/${namespace}/${found[1]}`) as (ResourceQuota & ApiObject) | undefined;
-  const used = amountsOf(found[3] ?? '');
-  return [...amountsOf(found[2] ?? '')].every(([resource, amount]) => {
-    const hard = quota?.spec?.hard?.[resource];
+  const exceeded = parseExceededQuota(message);
+  if (exceeded === undefined) return false;
+  const { requested, used } = exceeded;
+  const quota = world.get(`resourcequotas/${namespace}/${exceeded.quota}`) as (ResourceQuota & ApiObject) | undefined;
+  return [...requested].every(([resource, amount]) => {
+    const hard = lookUp(quota?.spec?.hard ?? {}, resource);
     return hard !== undefined && compareQuantities(hard, addQuantities(used.get(resource) ?? '0', amount)) >= 0;
   });
 }

@@ -6,6 +6,7 @@ import { joined } from './earlier-version.ts';
 import type { Workload } from '../workloads.ts';
 import { kubectlCommand } from './kubectl-command.ts';
 import { timeOf, type PodOfWorkload, type Trouble } from './trouble.ts';
+import { lookUp } from '../look-up.ts';
 
 const idOf = ({ name }: Machine): string => `nodes//${name}`;
 
@@ -72,9 +73,9 @@ const shortages: Readonly<Record<string, Text>> = {
 
 function short(machine: Machine): Trouble | undefined {
   const condition = machine.node.status?.conditions?.find(
-    ({ type, status }) => shortages[type] !== undefined && status === 'True',
+    ({ type, status }) => lookUp(shortages, type) !== undefined && status === 'True',
   );
-  const thing = shortages[condition?.type ?? ''];
+  const thing = lookUp(shortages, condition?.type);
   if (condition === undefined || thing === undefined) return undefined;
   return {
     key: `pressure/${machine.name}`,
