@@ -140,6 +140,21 @@ test('somebody else changes the claim and the volume meanwhile: both are written
   });
 });
 
+test('another scheduler selects a node for the claim meanwhile: its choice stays', async () => {
+  await withBinder(async (rig) => {
+    const selecting = (claim: PersistentVolumeClaim, node: string) => ({
+      ...claim,
+      metadata: { ...claim.metadata, annotations: { [selectedNodeAnnotation]: node } },
+    });
+    const plan = { volumes: [], claims: [selecting(claimIn(rig), 'w1')], nodeName: 'w1', reaches: () => true };
+    rig.server.change(persistentVolumeClaims, 'x/c', (claim) => selecting(claim, 'w2'));
+    await expect(rig.binder.bind(pod, plan, signal)).rejects.toThrow();
+    expect(rig.server.get(persistentVolumeClaims, 'x/c')?.metadata.annotations).toEqual({
+      [selectedNodeAnnotation]: 'w2',
+    });
+  });
+});
+
 test.each([
   [
     'is given to nobody',

@@ -236,8 +236,13 @@ function isOlder({ metadata }: ApiObject, written: ApiObject): boolean {
   return BigInt(metadata.resourceVersion ?? 0) < BigInt(written.metadata.resourceVersion ?? 0);
 }
 
-function annotatedLike(current: PersistentVolumeClaim, { metadata }: PersistentVolumeClaim): PersistentVolumeClaim {
+/** Returns undefined if another node has been selected for the claim by now. */
+function annotatedLike(
+  current: PersistentVolumeClaim,
+  { metadata }: PersistentVolumeClaim,
+): PersistentVolumeClaim | undefined {
   const selected = metadata.annotations?.[selectedNodeAnnotation] ?? '';
+  if ((current.metadata.annotations?.[selectedNodeAnnotation] ?? selected) !== selected) return undefined;
   const annotations = { ...current.metadata.annotations, [selectedNodeAnnotation]: selected };
   return { ...current, metadata: { ...current.metadata, annotations } };
 }
