@@ -21,12 +21,18 @@ export async function findOwnWork(lesson: Lesson, kubectl: Kubectl): Promise<rea
   const { out: listed, err } = await kubectl(['api-resources', '--namespaced', '--verbs=list,delete', '-o', 'name']);
   if (listed === '') throw new LessonError('refused', asIs(err.trim()));
   const resources = listed.split('\n').filter((name) => name !== '' && !records.has(name));
-  // What this user may not list is none of this user's work.
-  const { out } = await kubectl(['get', resources.join(), '-o', 'json', '--show-managed-fields']);
-  const { items } = JSON.parse(out === '' ? '{"items":[]}' : out) as { readonly items: readonly ApiObject[] };
+  const items = await listAllowed<ApiObject>(kubectl, [resources.join(), '--show-managed-fields']);
   const volumes = (await volumesOf(place, kubectl)).map((name) => `persistentvolume/${name}`);
   const own = items.filter(isOfPerson).map(({ kind, metadata }) => `${kind?.toLowerCase()}/${metadata.name}`);
   return [...own.filter((name) => !given.has(name)), ...volumes];
+}
+
+/** Skips resources that the user may not list. Any other failure throws: it does not mean that nothing is there. */
+async function listAllowed<T>(kubectl: Kubectl, args: readonly string[]): Promise<readonly T[]> {
+  const { code, out, err } = await kubectl(['get', ...args, '-o', 'json']);
+  const failures = err.split('\n').filter((line) => !/^$|^Warning:|^Error from server \(Forbidden\)/.test(line));
+  if (code !== 0 && failures.length > 0) throw new LessonError('refused', asIs(failures.join('\n')));
+  return out === '' ? [] : (JSON.parse(out) as { readonly items: readonly T[] }).items;
 }
 
 /** Whether a person wrote it, other than as this lesson's setup. What a controller keeps for others counts as theirs. */
@@ -45,8 +51,7 @@ function isOfPerson(object: ApiObject): boolean {
 
 /** Volumes of the cluster that hold the data of the lesson's claims, and would outlive them. */
 async function volumesOf({ namespace }: Place, kubectl: Kubectl): Promise<readonly string[]> {
-  const { out } = await kubectl(['get', 'persistentvolumes', '-o', 'json']);
-  const { items } = JSON.parse(out === '' ? '{"items":[]}' : out) as { readonly items: readonly PersistentVolume[] };
+  const items = await listAllowed<PersistentVolume>(kubectl, ['persistentvolumes']);
   return items
     .filter(({ spec }) => spec?.claimRef?.namespace === namespace && spec.persistentVolumeReclaimPolicy !== 'Delete')
     .map(({ metadata }) => metadata?.name ?? '');

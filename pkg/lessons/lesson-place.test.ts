@@ -43,6 +43,11 @@ test('only what somebody made or changed is their own work, and a second beginni
     'deployment/cart',
     'service/cart',
   ]);
+  const failingLists: Kubectl = async (words, input) =>
+    words.includes('--show-managed-fields')
+      ? { code: 1, out: '', err: 'Error from server (InternalError): etcdserver: request timed out\n' }
+      : kubectl(words, input);
+  await expect(findOwnWork(lesson, failingLists)).rejects.toThrow('request timed out');
   await beginLesson(lesson, kubectl);
   expect(await specs()).toBe(before);
   expect(await findOwnWork(lesson, kubectl)).toEqual([]);
