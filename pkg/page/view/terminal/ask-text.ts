@@ -1,3 +1,5 @@
+import { decodeText } from '../../../base/decode-text.ts';
+
 /** Lets somebody write or paste a text, or choose a file. Undefined if they close it. */
 export function askText(
   title: string,
@@ -15,7 +17,16 @@ export function askText(
   const file = document.createElement('input');
   file.type = 'file';
   file.setAttribute('aria-label', say('Choose a file', '파일 선택'));
-  file.onchange = () => void file.files?.[0]?.text().then((chosen) => (area.value = chosen));
+  file.onchange = () => {
+    file.setCustomValidity('');
+    file.files?.[0]
+      ?.arrayBuffer()
+      .then((bytes) => (area.value = decodeText(new Uint8Array(bytes))))
+      .catch(({ message }: Error) => {
+        file.setCustomValidity(message);
+        file.reportValidity();
+      });
+  };
   const buttonOf = (label: string, answer: string): HTMLButtonElement => {
     const button = document.createElement('button');
     button.textContent = label;
