@@ -1,4 +1,6 @@
+import { once } from 'node:events';
 import { mkdtempSync, rmSync, symlinkSync, watch, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { NodeFiles } from './files.ts';
@@ -44,4 +46,19 @@ test('a manifest is written under a name that the kubelet skips, and leftovers a
   await files.write('/etcd.yaml', 'b');
   expect(await files.list('/')).toEqual(['etcd.yaml']);
   rmSync(root, { recursive: true });
+});
+
+test('a directory is copied without its sockets', async () => {
+  const root = mkdtempSync(path.join(tmpdir(), 'files-'));
+  const files = new NodeFiles(root);
+  await files.write('/etcd/db', 'data');
+  const lock = createServer().listen(path.join(root, 'etcd/lock'));
+  await once(lock, 'listening');
+  try {
+    await files.copyDirectory('/etcd', '/backup');
+    expect(await files.list('/backup')).toEqual(['db']);
+  } finally {
+    lock.close();
+    rmSync(root, { recursive: true });
+  }
 });

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
-import { cp, mkdir, readdir, readFile, realpath, rm } from 'node:fs/promises';
+import { cp, lstat, mkdir, readdir, readFile, realpath, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { errorCode } from '../../base/errors.ts';
 import { isTemporaryName, replaceFile } from '../../base/replace-file.ts';
@@ -84,11 +84,17 @@ export class NodeFiles {
     await replaceFile(target, content, { mode });
     this.#written.add(file);
   }
-  /** Copies the content of a directory into another one. `from` may be a symbolic link. */
+  /** Copies the content of a directory into another one, except sockets. `from` may be a symbolic link. */
   async copyDirectory(from: string, to: string): Promise<void> {
     const target = path.join(this.overlay ?? this.#root, to);
     await mkdir(target, { recursive: true, mode: 0o700 });
-    await cp(await realpath(this.resolve(from)), await realpath(target), { recursive: true, verbatimSymlinks: true });
+    // A running etcd member locks its data directory with a socket.
+    const filter = async (file: string): Promise<boolean> => !(await lstat(file)).isSocket();
+    await cp(await realpath(this.resolve(from)), await realpath(target), {
+      recursive: true,
+      verbatimSymlinks: true,
+      filter,
+    });
   }
   async remove(file: string): Promise<void> {
     await rm(path.join(this.overlay ?? this.#root, file), { recursive: true, force: true });
