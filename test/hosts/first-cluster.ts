@@ -105,8 +105,9 @@ async function checkWorkloads(): Promise<void> {
 async function fromArchives(): Promise<readonly string[]> {
   const mocks = { layout: '/run/mocks/layout', directory: '/run/mocks', address: '203.0.113.10', log: () => undefined };
   await startMockRegistries({ ...mocks, realImages: ['docker.io/library/nginx:latest'] });
+  // A copy of docs/installation.md.
   const manual = readFileSync('/run/mocks/installation.md', 'utf8');
-  const [, install = '', create = ''] = /```sh\n(npm install .*)\n(coxswain create)\n```/.exec(manual) ?? [];
+  const [, install = '', create = ''] = /```sh\n(npm install --global .*)\n(coxswain create)\n```/.exec(manual) ?? [];
   const times = [
     await timed('npm install of the archives', () => type(`cd given; ${install}`, { isShown: true })),
     await timed('installed archives to nginx', async () => {
