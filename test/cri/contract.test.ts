@@ -46,7 +46,10 @@ describe.each(engines)('%s', (name, start) => {
     const { cri } = engine;
     expect(await cri.version()).toEqual({ runtimeName: name, runtimeVersion: expect.stringMatching(/^\d+\.\d+/) });
     const ready = async (): Promise<readonly (readonly [string, boolean])[]> =>
-      (await cri.status()).conditions.map(({ type, status }) => [type, status]);
+      // containerd 1.7 adds a condition of its own.
+      (await cri.status()).conditions
+        .filter(({ type }) => type.endsWith('Ready'))
+        .map(({ type, status }) => [type, status]);
     expect(await ready()).toEqual([
       ['RuntimeReady', true],
       ['NetworkReady', true],
@@ -138,7 +141,8 @@ describe.each(engines)('%s', (name, start) => {
       image: 'docker.io/library/busybox:1.35',
       logPath: path.join(pod.log_directory, config.log_path),
     });
-    expect(status.finishedAtNs).toBeGreaterThanOrEqual(status.startedAtNs);
+    // containerd notes the start after the process runs, so a short one can have ended by then.
+    expect(status.finishedAtNs).toBeGreaterThanOrEqual(status.createdAtNs);
     expect(status.startedAtNs).toBeGreaterThanOrEqual(status.createdAtNs);
     const lines = readFileSync(status.logPath, 'utf8')
       .trimEnd()
