@@ -232,7 +232,8 @@ bench-startup: node_modules dist/coxswain.cjs ## how long until the cluster and 
 bench-etcd: node_modules dist/coxswain.cjs ## our etcd beside Debian's, as ratios: BENCH_SECONDS, BENCH_ROUNDS, BENCH_MEMBERS, ETCD_BIN
 	@npx tsx test/bench/etcd/main.ts
 
-bench-stalls: node_modules dist/coxswain.cjs ## for how long one request stops kube-apiserver's loop at BENCH_PODS (10000), and what it holds
+bench-stalls: node_modules dist/coxswain.cjs ## measure the API server's longest event-loop stall for the worst inputs (ONLY=regexp), and with BENCH_PODS (10000) pods
+	@npx tsx test/limits/stalls.ts
 	@npx tsx test/bench/apiserver/stalls.ts
 
 bench-memory: node_modules dist/coxswain.cjs ## what kube-apiserver still holds after a load that leaves nothing behind: BENCH_SHARE=0.2, BENCH_SNAPSHOTS=dir
