@@ -63,5 +63,5 @@ export function compilePattern(pattern: string): RE2JS | Error {
  * which keeps megabytes of states and can take microseconds for each character.
  */
 export function spendOnMatch(program: RE2JS, text: string): void {
-  spend(5 + (text.length * (4 + program.programSize())) / 16);
+  spend(5 + (text.length * (4 + Math.min(program.programSize(), 2 * text.length))) / 6);
 }

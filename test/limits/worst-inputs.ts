@@ -248,7 +248,10 @@ const inputs: Readonly<Record<string, Readonly<Record<string, WorstInput['reques
     ],
     comments: () => [[post(maps, `a:\n  b: 1\n${'   #\n'.repeat(350_000)}`, 'yaml'), 422]],
     'anchors without a value': () => [[post(maps, `a:\n${' &a\n'.repeat(350_000)}`, 'yaml'), 400]],
-    'quoted text of 3 MB': () => [[post(maps, `x: "${'a '.repeat(1_500_000)}"`, 'yaml'), 422]],
+    'quoted text': () => [
+      [post(maps, `x: "${'a '.repeat(780_000)}"`, 'yaml'), 422],
+      [post(maps, `x: "${'a '.repeat(1_500_000)}"`, 'yaml'), 413],
+    ],
     'lines of a block': () => [
       [post(maps, `x: >\n${' a\n'.repeat(190_000)}`, 'yaml'), 422],
       [post(maps, `x: |\n${'\r'.repeat(3_000_000)}`, 'yaml'), 413],
@@ -300,7 +303,7 @@ const inputs: Readonly<Record<string, Readonly<Record<string, WorstInput['reques
         patch(
           `${maps}/small`,
           'jsonPatch',
-          list(100, (_, i) => ({ op: 'add', path: '/a'.repeat(200 * i + 1), value: nested(200, 0) })),
+          list(60, (_, i) => ({ op: 'add', path: '/a'.repeat(200 * i + 1), value: nested(200, 0) })),
         ),
         422,
       ],
@@ -392,7 +395,7 @@ const inputs: Readonly<Record<string, Readonly<Record<string, WorstInput['reques
           provisioner: 'a',
           allowedTopologies: list(20_000, (key) => ({ matchLabelExpressions: [{ key, values: ['a'] }] })),
         }),
-        413,
+        201,
       ],
     ],
     'paths of a volume': () => [
@@ -574,7 +577,7 @@ const inputs: Readonly<Record<string, Readonly<Record<string, WorstInput['reques
     ],
     'costly match': () => [
       define('match', { type: 'string', pattern: '[ab]*a[ab]{20}c' }),
-      [post(custom('match'), thing('match', `c${irregular(100_000)}`)), 422],
+      [post(custom('match'), thing('match', `c${irregular(200_000)}`)), 422],
       [post(custom('match'), thing('match', `c${irregular(700_000)}`)), 413],
     ],
   },
@@ -624,7 +627,7 @@ const inputs: Readonly<Record<string, Readonly<Record<string, WorstInput['reques
     'field selector': () => [[get(`${maps}?fieldSelector=${'metadata.name!=a,'.repeat(50_000)}`), 400]],
     'query parameters': () => [[get(`/version?${'a=1&'.repeat(200_000)}`), 200]],
     'long path': () => [[get(`${maps}/${'a/'.repeat(400_000)}`), 404]],
-    Accept: () => [[get(`${maps}/none`, { accept: `${'a/b;q=0.5,'.repeat(90_000)}*/*` }), 404]],
+    Accept: () => [[get(`${maps}/none`, { accept: `*/*,${'a/b;q=0.5,'.repeat(90_000)}` }), 404]],
     'User-Agent': () => [
       [
         {

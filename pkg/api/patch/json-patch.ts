@@ -128,7 +128,7 @@ function apply(draft: Draft, operation: JsonObject): void {
 function pointerOf(operation: JsonObject, member: string): readonly string[] {
   const pointer = operation[member];
   if (typeof pointer !== 'string') throw failed(`operation without ${member}`);
-  spend(pointer.length / 2);
+  spend(pointer.length);
   const parts = pointer
     .split('/')
     .slice(1)
@@ -176,8 +176,8 @@ class Draft {
 
   /** Returns a value that later changes of the original do not reach. */
   copy(value: JsonValue): JsonValue {
-    const { values, depth } = sizeOfObject(value);
-    spend(8 * values);
+    const { values, text, depth } = sizeOfObject([value]);
+    spend(8 * values + text / 8);
     if (depth > objectLimits.depthMax) throw failed('the document is nested too deeply');
     this.#copiedBytes += jsonText(value).length;
     if (this.#copiedBytes > copiedBytesMax) throw failed('too much copied');

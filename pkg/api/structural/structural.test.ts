@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import type { JsonObject, JsonValue } from '../../base/json.ts';
-import { definitionErrors } from '../kinds/apiextensions/definition-errors.ts';
+import { definitionErrors as definitionSteps } from '../kinds/apiextensions/definition-errors.ts';
 import { strict } from '../kinds/apiextensions/strictness.ts';
 import { schemaErrorsOf } from '../kinds/apiextensions/schema-validation.ts';
 import { formatFieldError } from '../field-errors.ts';
@@ -13,11 +13,14 @@ import { compileRules } from './rule-set.ts';
 import { structuralOf } from './schema.ts';
 import { resourceShape } from './shape.ts';
 import { valueErrors } from './validate-value.ts';
+import { finish } from '../../base/work.ts';
+
+const definitionErrors = (...given: Parameters<typeof definitionSteps>) => finish(definitionSteps(...given));
 
 const texts = (errors: readonly { readonly field: string; readonly message: string }[]): readonly string[] =>
   errors.map((error) => formatFieldError(error as never));
 const judge = (schema: JsonObject, hasStatus = false): readonly string[] =>
-  texts(schemaErrorsOf(schema, 's', { hasStatus, unchanged: false, strictness: strict }));
+  texts(finish(schemaErrorsOf(schema, 's', { hasStatus, unchanged: false, strictness: strict })));
 
 describe('pruning', () => {
   const schema = structuralOf({

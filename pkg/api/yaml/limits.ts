@@ -3,6 +3,8 @@ export interface YamlLimits {
   readonly bytesMax: number;
   /** Lexical tokens in one YAML document. The syntax tree takes about 200 bytes for each. */
   readonly tokensMax: number;
+  /** Characters of one scalar in double quotes, which the package reads slowly and in one call. */
+  readonly quotedLengthMax: number;
   /** Levels of nested maps and lists in YAML, also through aliases. JSON has the limit of `decode/json-text.ts`. */
   readonly depthMax: number;
   /** Keys and values in all YAML documents of the input, after aliases are expanded. */
@@ -14,6 +16,7 @@ export interface YamlLimits {
 export const defaultYamlLimits: YamlLimits = {
   bytesMax: 64 * 2 ** 20,
   tokensMax: 2_000_000,
+  quotedLengthMax: Infinity,
   depthMax: 500,
   valuesMax: 4_000_000,
   aliasBytesMax: 16 * 2 ** 20,

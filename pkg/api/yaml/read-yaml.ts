@@ -99,7 +99,12 @@ function prepare(input: Uint8Array | string, options: YamlOptions): { text: stri
     throw error;
   };
   // Files that were joined with `cat` have a byte-order mark at the start of each part.
-  const text = decoded.replace(/\r\n?/g, '\n').replace(/(^|\n|\}(?=\ufeff\{))\ufeff/g, '$1');
+  const text = decoded
+    .split('\r\n')
+    .join('\n')
+    .split('\r')
+    .join('\n')
+    .replace(/(^|\n|\}(?=\ufeff\{))\ufeff/g, '$1');
   const onInvalidText = isValid ? undefined : (options.onInvalidText ?? reject);
   return { text, conversion: { ...options, limits, used: { values: 0, aliasBytes: 0 }, onInvalidText } };
 }

@@ -58,6 +58,8 @@ function* parseFirstDocument(text: string, lines: LineCounter, limits: YamlLimit
     count += lexeme === ',' ? costlyTokens : lexeme.length > 2 ? 1 + costlyTokens * lineBreaks(lexeme) : 1;
     if (count > limits.tokensMax || found.length > directivesMax)
       throw new YamlError('limit', `yaml: document has more than ${String(limits.tokensMax)} tokens`);
+    if (lexeme.length > limits.quotedLengthMax && !isPlain && lexeme.startsWith('"'))
+      throw new YamlError('limit', `yaml: quoted text is longer than ${String(limits.quotedLengthMax)} characters`);
     // go-yaml also knows the escape \'.
     const hasQuoteEscape = !isPlain && lexeme.startsWith('"') && lexeme.includes("\\'");
     isPlain = lexeme === CST.SCALAR;

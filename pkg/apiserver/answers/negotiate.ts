@@ -1,5 +1,8 @@
 import { ApiError } from '../contracts/api-error.ts';
 
+/** Further clauses of an Accept header, and further parameters of a clause, are ignored. */
+const clausesMax = 100;
+
 export type WireFormat = 'json' | 'yaml' | 'protobuf';
 export type Transform = 'Table' | 'PartialObjectMetadata' | 'PartialObjectMetadataList';
 
@@ -25,8 +28,8 @@ interface AcceptClause {
 
 /** Parses `Accept` in order of preference; equal qualities keep the order of the header. */
 export function parseAccept(header: string): readonly AcceptClause[] {
-  const clauses = header.split(',').map((text): AcceptClause => {
-    const [type = '', ...rest] = text.trim().split(';');
+  const clauses = header.split(',', clausesMax).map((text): AcceptClause => {
+    const [type = '', ...rest] = text.trim().split(';', clausesMax);
     const parameters = new Map(
       rest.map((pair): [string, string] => {
         const at = pair.indexOf('=');

@@ -83,20 +83,20 @@ export class EscalationGuard implements AdmissionPlugin {
     if (await this.#allowed(user, 'bind', roles, namespace, binding.roleName)) return;
     const rules = this.#rbac.rulesOfRole(binding);
     if (rules === undefined) throw notFound(resourceName(group, resource), binding.roleName);
-    const refusal = withinWork(() => this.#escalation(user, resource, namespace, rules));
+    const refusal = this.#escalation(user, resource, namespace, rules);
     if (refusal !== undefined) throw forbiddenRequest(resourceName(group, resource), nameOf(object), refusal);
   }
 
   /** `resource` is the resource of the request: upstream uses its name in the message about missing roles. */
   #escalation(user: User, resource: string, namespace: string, wanted: readonly Rule[]): string | undefined {
     const { rules, missing } = this.#rbac.appliedRules(user, namespace);
-    const lacking = uncovered(rules, wanted);
+    const lacking = withinWork(() => ruleTexts(uncovered(rules, wanted)));
     if (lacking.length === 0) return undefined;
     const errors =
       missing.length === 0
         ? ''
         : `; resolution errors: [${aggregate(missing.map(({ roleName }) => notFound(resourceName(group, resource), roleName).message))}]`;
-    return `user "${user.name}" (groups=${goStrings(user.groups)}) is attempting to grant RBAC permissions not currently held:\n${ruleTexts(lacking).join('\n')}${errors}`;
+    return `user "${user.name}" (groups=${goStrings(user.groups)}) is attempting to grant RBAC permissions not currently held:\n${lacking.join('\n')}${errors}`;
   }
 
   async #allowed(user: User, verb: string, resource: string, namespace: string, name: string): Promise<boolean> {

@@ -27,6 +27,7 @@ import { type ExpectedKind, foreignKind, kindMismatch, withKind } from './decode
 import { warn, type Exchange } from '../answers/exchange.ts';
 import type { Steps } from '../../base/work.ts';
 import { checkSize } from './check-size.ts';
+import { isHeavy } from '../answers/slices.ts';
 
 export type PatchType = 'json' | 'merge' | 'strategic' | 'apply';
 
@@ -96,7 +97,7 @@ export class Patch {
     yield;
     const patched = patchErrors(() => this.#apply(document, patch, expected));
     yield;
-    checkSize(patched, document);
+    if (isHeavy(exchange)) checkSize(patched, document);
     const result = this.type === 'strategic' ? expected : resultKind(patched, document, expected);
     const strict =
       validation === 'Ignore' ? [] : this.type === 'json' ? strictJsonPatch(parsed) : repeatedFields(parsed);

@@ -42,7 +42,8 @@ export function* defaultAndTrack(
   const { server, served, exchange } = target;
   const defaulted = setTaintTimes(served, setDefaults(served, given), server.clock.nowMs());
   yield;
-  checkSize(defaulted, old);
+  // An object near the limits makes its request heavy. Only the defaults of a custom kind can add much at no cost.
+  if (isHeavy(exchange) || served.custom !== undefined) checkSize(defaulted, old);
   yield;
   if (isTracked) return defaulted;
   const tracked = yield* withManagedFields(target, defaulted, old, options);

@@ -66,6 +66,7 @@ function checkHead(value: unknown): unknown {
 /** Enough for any object within `objectLimits` as kubectl and Helm write it. */
 export const yamlBodyLimits = {
   tokensMax: 1_200_000,
+  quotedLengthMax: 1536 * 1024,
   // The reader counts keys as values.
   valuesMax: 2 * objectLimits.valuesMax,
   aliasBytesMax: bodyBytesMax,

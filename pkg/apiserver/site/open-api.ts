@@ -30,6 +30,16 @@ interface Document {
 
 type Rest = () => Promise<void> | undefined;
 
+/** Encodes each member by itself: only `paths` has keys that are numbers, which take `jsonText` much longer. */
+async function json(object: JsonObject, rest: Rest): Promise<Buffer> {
+  const members: string[] = [];
+  for (const [name, value] of Object.entries(object)) {
+    if (value !== undefined) members.push(`${jsonText(name)}:${jsonText(value)}`);
+    await rest();
+  }
+  return Buffer.from(`{${members.join(',')}}`);
+}
+
 function documentOf(body: Buffer): Document {
   return { body, etag: `"${sha512Hex(body)}"` };
 }
@@ -70,7 +80,7 @@ export function openApiPages(table: ResourceTable): readonly SitePage[] {
   const keep = async (
     key: string,
     build: (rest: Rest) => JsonObject | Promise<JsonObject>,
-    encode: (object: JsonObject) => Buffer,
+    encode: (object: JsonObject, rest: Rest) => Buffer | Promise<Buffer>,
   ): Promise<Document> => {
     const load = heavyLoad();
     const rest: Rest = () => pause(load);
@@ -82,14 +92,13 @@ export function openApiPages(table: ResourceTable): readonly SitePage[] {
     const builtAt = revision;
     const object = await build(rest);
     await rest();
-    const body = encode(object);
+    const body = await encode(object, rest);
     await rest();
     const document = documentOf(body);
     if (builtAt === table.revision) made.set(key, document);
     dropOldest(made, 'custom ', customBytesMax);
     return document;
   };
-  const json = (object: JsonObject): Buffer => Buffer.from(jsonText(object));
   return [
     {
       path: '/openapi/v2',

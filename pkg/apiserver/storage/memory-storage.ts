@@ -107,10 +107,12 @@ export class MemoryStorage implements Storage {
     object: JsonObject,
     options: { readonly ttlSeconds?: number } = {},
   ): Promise<Stored> {
+    const copied = copyOf(object);
+    const copy = copied instanceof Promise ? await copied : copied;
     this.#checkAvailable();
     if (this.#cache(resource).get(key) !== undefined)
       throw new StorageError('exists', `key exists: ${storeKey(resource, key)}`);
-    return this.#put(resource, key, object, options.ttlSeconds);
+    return this.#put(resource, key, copy, options.ttlSeconds);
   }
 
   async update(
@@ -124,8 +126,10 @@ export class MemoryStorage implements Storage {
       const current = this.#cache(resource).get(key);
       const next = await change(current);
       if (current !== undefined && sameContent(next, current.object)) return current;
+      const copied = copyOf(next);
+      const copy = copied instanceof Promise ? await copied : copied;
       if (this.#cache(resource).get(key)?.revision === current?.revision)
-        return this.#put(resource, key, next, options.ttlSeconds);
+        return this.#put(resource, key, copy, options.ttlSeconds);
     }
   }
 
@@ -259,10 +263,7 @@ export class MemoryStorage implements Storage {
 
   #put(resource: StorageResource, key: ObjectKey, object: JsonObject, ttlSeconds: number | undefined): Stored {
     const cache = this.#cache(resource);
-    // Copied through JSON: later changes by the caller do not reach the store, and undefined fields disappear as they
-    // do in etcd.
-    const text = jsonText(withoutRevision(object));
-    cache.apply([{ key, object: deepFreeze(readJson(text) as JsonObject), revision: ++this.#revision }]);
+    cache.apply([{ key, object, revision: ++this.#revision }]);
     this.#expire(resource, key, ttlSeconds);
     const stored = cache.get(key) as Stored;
     deepFreeze(stored.object);
@@ -296,7 +297,29 @@ export class MemoryStorage implements Storage {
 function deepFreeze(value: JsonObject): JsonObject {
   if (Object.isFrozen(value)) return value;
   Object.freeze(value);
-  for (const member of Object.values(value))
+  for (const key of Object.keys(value)) {
+    const member = value[key];
     if (typeof member === 'object' && member !== null) deepFreeze(member as JsonObject);
+  }
   return value;
+}
+
+const slicedLength = 256 * 1024;
+
+/**
+ * Copies through JSON: later changes by the caller do not reach the store, and undefined fields disappear as they do in
+ * etcd. The event loop runs between the steps for a large object.
+ */
+function copyOf(object: JsonObject): JsonObject | Promise<JsonObject> {
+  const text = jsonText(withoutRevision(object));
+  return text.length < slicedLength ? deepFreeze(readJson(text) as JsonObject) : parseInSlices(text);
+}
+
+async function parseInSlices(text: string): Promise<JsonObject> {
+  await new Promise(setImmediate);
+  const copy = readJson(text) as JsonObject;
+  await new Promise(setImmediate);
+  deepFreeze(copy);
+  await new Promise(setImmediate);
+  return copy;
 }

@@ -9,7 +9,7 @@ import { textOrEmpty, textsOf } from '../../structural/schema.ts';
 import { definitionErrors, definitionStatusErrors } from './definition-errors.ts';
 import { schemaOf, versionsOf } from './definition-parts.ts';
 import { schemasBelow } from './structural-errors.ts';
-import { shouldYield, type Steps } from '../../../base/work.ts';
+import { finish, shouldYield, spend, type Steps } from '../../../base/work.ts';
 import { compilePattern } from '../../../cel/safe-pattern.ts';
 import { compileNodeSteps } from '../../structural/rule-compiler.ts';
 
@@ -68,6 +68,7 @@ function unknownFormats(object: JsonObject): ReadonlySet<string> {
 /** Compiles rules and patterns in steps, so that validation finds them compiled. */
 function* compileAhead(schema: JsonObject, isRoot: boolean): Steps<void> {
   if (shouldYield()) yield;
+  spend(5);
   if (typeof schema['pattern'] === 'string') compilePattern(schema['pattern']);
   yield* compileNodeSteps(schema, isRoot || schema['x-kubernetes-embedded-resource'] === true);
   for (const below of schemasBelow(schema)) yield* compileAhead(below, false);
@@ -91,14 +92,14 @@ export const customResourceDefinition: KindBehavior = {
   generation: true,
   allowUnconditionalUpdate: false,
   defaults,
-  validate: (object) => definitionErrors(object),
-  validateUpdate: definitionErrors,
+  validate: (object) => finish(definitionErrors(object)),
+  validateUpdate: (object, old) => finish(definitionErrors(object, old)),
   validateStatusUpdate: definitionStatusErrors,
   *validateInSteps(object, old, part) {
     if (part === 'status' && old !== undefined) return definitionStatusErrors(object);
     for (const schema of versionsOf(object).map(schemaOf).filter(isJsonObject)) yield* compileAhead(schema, true);
     yield;
-    return definitionErrors(object, old);
+    return yield* definitionErrors(object, old);
   },
   warnings: (object, old) => {
     const before = old === undefined ? new Set<string>() : unknownFormats(old);

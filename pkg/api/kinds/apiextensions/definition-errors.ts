@@ -13,15 +13,16 @@ import { schemasBelow } from './structural-errors.ts';
 import { sharedErrors, versionErrors } from './version-errors.ts';
 import { displayVersions } from './version-shapes.ts';
 import { isListed } from '../../list-search.ts';
+import type { Steps } from '../../../base/work.ts';
 
-export function definitionErrors(object: JsonObject, old?: JsonObject): readonly FieldError[] {
+export function* definitionErrors(object: JsonObject, old?: JsonObject): Steps<readonly FieldError[]> {
   const spec = specOf(object);
   const expected = `${textOrEmpty(at(spec, 'names', 'plural'))}.${textOrEmpty(spec['group'])}`;
   const errors: FieldError[] = [];
   if (old === undefined && nameOf(object) !== expected)
     errors.push(invalid('metadata.name', nameOf(object), 'must be spec.names.plural+"."+spec.group'));
   errors.push(
-    ...specErrors(object, old),
+    ...(yield* specErrors(object, old)),
     ...(old === undefined ? [] : changeErrors(object, old)),
     ...definitionStatusErrors(object),
     ...storedVersionErrors(object),
@@ -39,7 +40,7 @@ export function definitionErrors(object: JsonObject, old?: JsonObject): readonly
   return errors;
 }
 
-function specErrors(object: JsonObject, old: JsonObject | undefined): readonly FieldError[] {
+function* specErrors(object: JsonObject, old: JsonObject | undefined): Steps<readonly FieldError[]> {
   const spec = specOf(object);
   const versions = versionsOf(object);
   const before = old === undefined ? [] : versionsOf(old);
@@ -47,7 +48,8 @@ function specErrors(object: JsonObject, old: JsonObject | undefined): readonly F
     ...groupErrors(textOrEmpty(spec['group'])),
     ...oneOf('spec.scope', textOrEmpty(spec['scope']), ['Cluster', 'Namespaced']),
   ];
-  const strictness = strictnessFor(object, old);
+  const strictness = yield* strictnessFor(object, old);
+  yield;
   versions.forEach((version, index) => {
     if (schemaOf(version) !== undefined) return;
     const field = `spec.versions[${String(index)}].schema.openAPIV3Schema`;
@@ -57,13 +59,13 @@ function specErrors(object: JsonObject, old: JsonObject | undefined): readonly F
   });
   if (spec['preserveUnknownFields'] === true && versions.some((version) => hasDefaults(schemaOf(version))))
     errors.push(invalid('spec.preserveUnknownFields', true, 'must be false in order to use defaults in the schema'));
-  errors.push(...versionErrors(versions, before, strictness), ...versionListErrors(versions));
+  errors.push(...(yield* versionErrors(versions, before, strictness)), ...versionListErrors(versions));
   for (const field of ['plural', 'singular', 'kind', 'listKind'])
     if (textOrEmpty(at(spec, 'names', field)) === '') errors.push(required(`spec.names.${field}`));
   return [
     ...errors,
     ...namesErrors(at(spec, 'names'), 'spec.names'),
-    ...sharedErrors(versions, before, strictness),
+    ...(yield* sharedErrors(versions, before, strictness)),
     ...conversionErrors(spec, old),
   ];
 }

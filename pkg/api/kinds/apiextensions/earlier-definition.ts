@@ -5,6 +5,7 @@ import { schemaOf, specOf, versionsOf } from './definition-parts.ts';
 import { isTypeKnown, mapKeyErrors, setItemErrors } from './schema-keywords.ts';
 import { strict, type Strictness } from './strictness.ts';
 import { hasForeignKeywords, schemasBelow, structuralErrors } from './structural-errors.ts';
+import type { Steps } from '../../../base/work.ts';
 
 const schemasOf = (definition: JsonObject): readonly JsonObject[] =>
   versionsOf(definition).map(schemaOf).filter(isJsonObject);
@@ -35,15 +36,22 @@ function needsStructure(definition: JsonObject): boolean {
 }
 
 /** An update may keep what an earlier release has accepted, but not bring it. */
-export function strictnessFor(definition: JsonObject, old: JsonObject | undefined): Strictness {
+export function* strictnessFor(definition: JsonObject, old: JsonObject | undefined): Steps<Strictness> {
   if (old === undefined) return strict;
   const before = schemasOf(old);
   const none = (holds: (schema: JsonObject) => boolean): boolean => !before.some((one) => anySchema(one, holds));
+  const areStructural = before.map(isStructural);
+  yield;
+  const structural = areStructural.every(Boolean) || needsStructure(definition);
+  const prunedDefaults = !before.some(
+    (schema, i) => areStructural[i] === true && hasUnprunedDefaults(structuralOf(schema)),
+  );
+  yield;
   return {
     allSchemas: before.length === versionsOf(old).length,
     knownTypes: none((schema) => !isTypeKnown(schema)),
-    structural: before.every(isStructural) || needsStructure(definition),
-    prunedDefaults: !before.some((schema) => isStructural(schema) && hasUnprunedDefaults(structuralOf(schema))),
+    structural,
+    prunedDefaults,
     atomicSets: none((schema) => schema['x-kubernetes-list-type'] === 'set' && setItemErrors(schema, '').length > 0),
     presentKeys: none((schema) => mapKeyErrors(schema, '').length > 0),
   };

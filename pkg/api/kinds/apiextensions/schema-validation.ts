@@ -15,6 +15,7 @@ import { extensionErrors, keywordErrors, type KeywordScope } from './schema-keyw
 import { displaySchema } from './display-schema.ts';
 import type { Strictness } from './strictness.ts';
 import { hasForeignKeywords, structuralErrors } from './structural-errors.ts';
+import { finish, shouldYield, spend, type Steps } from '../../../base/work.ts';
 
 export interface SchemaContext {
   /** The kind has a status subresource. */
@@ -24,19 +25,25 @@ export interface SchemaContext {
   readonly strictness: Strictness;
 }
 
-export function schemaErrorsOf(schema: JsonObject, path: string, context: SchemaContext): readonly FieldError[] {
+export function* schemaErrorsOf(
+  schema: JsonObject,
+  path: string,
+  context: SchemaContext,
+): Steps<readonly FieldError[]> {
   const errors: FieldError[] = [];
   if (context.hasStatus) errors.push(...rootErrors(schema, path));
   if (schema['nullable'] === true) errors.push(forbidden(`${path}.nullable`, 'nullable cannot be true at the root'));
   const { strictness } = context;
   const structural = strictness.structural ? structuralErrorsOf(schema, path) : [];
+  yield;
   const foreign = !strictness.structural || hasForeignKeywords(schema);
   const unsound =
     structural.length > 0 ? structural : foreign ? [] : defaultErrors(schema, path, strictness.prunedDefaults);
   errors.push(...unsound);
   const tally = new CostTally();
   const rules = unsound.length === 0 && !foreign;
-  const found = walk(
+  yield;
+  const found = yield* walk(
     schema,
     path,
     { noDefaults: undefined, insideMeta: false, isRoot: true, strictness },
@@ -139,13 +146,13 @@ const metaFields: ReadonlySet<string> = new Set(['metadata', 'kind', 'apiVersion
  * Validates a schema node and those below it. Rules are validated only when there are no other errors at their node or
  * below.
  */
-function walk(schema: JsonObject, path: string, scope: NodeScope, rules: RuleScope | undefined): Found {
+function* walk(schema: JsonObject, path: string, scope: NodeScope, rules: RuleScope | undefined): Steps<Found> {
   const inner = { ...scope, isRoot: false };
   const below = [
-    ...elementWalks(schema, path, inner, rules),
-    ...propertyWalks(schema, path, scope, rules),
+    ...(yield* elementWalks(schema, path, inner, rules)),
+    ...(yield* propertyWalks(schema, path, scope, rules)),
     ...combinationWalks(schema, path, inner),
-    ...itemWalks(schema, path, inner, rules),
+    ...(yield* itemWalks(schema, path, inner, rules)),
   ];
   const own = [
     ...keywordErrors(schema, path, scope),
@@ -159,44 +166,48 @@ function walk(schema: JsonObject, path: string, scope: NodeScope, rules: RuleSco
   };
 }
 
-function propertyWalks(
+function* propertyWalks(
   schema: JsonObject,
   path: string,
   scope: NodeScope,
   rules: RuleScope | undefined,
-): readonly Found[] {
+): Steps<readonly Found[]> {
   const inner = { ...scope, isRoot: false };
   const ofKnownType = ['atomic', 'granular', undefined].includes(schema['x-kubernetes-map-type'] as string | undefined);
   const below =
     rules === undefined
       ? undefined
       : { ...rules, isRoot: false, uncorrelatable: rules.uncorrelatable ?? (ofKnownType ? undefined : path) };
-  return membersOf(schema['properties']).map(([name, property]) => {
+  const found: Found[] = [];
+  for (const [name, property] of membersOf(schema['properties'])) {
+    if (shouldYield()) yield;
+    spend(30);
     const meta = (scope.isRoot || schema['x-kubernetes-embedded-resource'] === true) && metaFields.has(name);
     const own = !meta
       ? inner
       : { ...inner, insideMeta: true, ...(scope.isRoot ? { noDefaults: `in top-level ${name}` } : {}) };
-    return walk(property, `${path}.properties[${name}]`, own, below);
-  });
+    found.push(yield* walk(property, `${path}.properties[${name}]`, own, below));
+  }
+  return found;
 }
 
 function times(cardinality: number | undefined, max: unknown): number | undefined {
   return cardinality === undefined || typeof max !== 'number' ? undefined : cardinality * max;
 }
 
-function elementWalks(
+function* elementWalks(
   schema: JsonObject,
   path: string,
   scope: NodeScope,
   rules: RuleScope | undefined,
-): readonly Found[] {
+): Steps<readonly Found[]> {
   const { additionalProperties } = schema;
   if (!isJsonObject(additionalProperties)) return [];
   const own = scope.insideMeta
     ? { ...scope, noDefaults: 'inside additionalProperties applying to object metadata' }
     : scope;
   return [
-    walk(
+    yield* walk(
       additionalProperties,
       `${path}.additionalProperties`,
       own,
@@ -207,13 +218,18 @@ function elementWalks(
   ];
 }
 
-function itemWalks(schema: JsonObject, path: string, scope: NodeScope, rules: RuleScope | undefined): readonly Found[] {
+function* itemWalks(
+  schema: JsonObject,
+  path: string,
+  scope: NodeScope,
+  rules: RuleScope | undefined,
+): Steps<readonly Found[]> {
   const { items } = schema;
   if (!isJsonObject(items)) return [];
   // `oldSelf` errors name the outermost list whose items cannot be matched.
   const uncorrelatable = rules?.uncorrelatable ?? (schema['x-kubernetes-list-type'] === 'map' ? undefined : path);
   return [
-    walk(
+    yield* walk(
       items,
       `${path}.items`,
       scope,
@@ -225,11 +241,13 @@ function itemWalks(schema: JsonObject, path: string, scope: NodeScope, rules: Ru
 }
 
 function combinationWalks(schema: JsonObject, path: string, scope: NodeScope): readonly Found[] {
-  const not = isJsonObject(schema['not']) ? [walk(schema['not'], `${path}.not`, scope, undefined)] : [];
+  const not = isJsonObject(schema['not']) ? [finish(walk(schema['not'], `${path}.not`, scope, undefined))] : [];
   return [
     ...not,
     ...['allOf', 'oneOf', 'anyOf'].flatMap((key) =>
-      jsonObjects(schema[key]).map((one, index) => walk(one, `${path}.${key}[${String(index)}]`, scope, undefined)),
+      jsonObjects(schema[key]).map((one, index) =>
+        finish(walk(one, `${path}.${key}[${String(index)}]`, scope, undefined)),
+      ),
     ),
   ];
 }

@@ -14,23 +14,25 @@ import type { Strictness } from './strictness.ts';
 import { ownParts, sharedParts } from './version-shapes.ts';
 import { sameTyped } from '../../../base/same-json.ts';
 import { searched } from '../../list-search.ts';
+import type { Steps } from '../../../base/work.ts';
 
 /** Validates the parts that are specific to each version. */
-export function versionErrors(
+export function* versionErrors(
   versions: readonly JsonObject[],
   before: readonly JsonObject[],
   strictness: Strictness,
-): readonly FieldError[] {
+): Steps<readonly FieldError[]> {
   const own = ownParts(versions);
   const earlier = ownParts(before);
-  return versions.flatMap((version, index) => {
+  const errors: FieldError[] = [];
+  for (const [index, version] of versions.entries()) {
     const path = `spec.versions[${String(index)}]`;
     const name = textOrEmpty(version['name']);
     const faults = checkDns1035Label(name);
-    return [
+    errors.push(
       ...(faults.length === 0 ? [] : [invalid(`${path}.name`, name, faults.join(','))]),
       ...warningErrors(version, `${path}.deprecationWarning`),
-      ...partErrors(own[index] ?? {}, {
+      ...(yield* partErrors(own[index] ?? {}, {
         path,
         schemaPath: `${path}.schema`,
         hasStatus: hasStatus(version),
@@ -38,18 +40,19 @@ export function versionErrors(
         strictness,
         before: earlier[searched(before).findIndex((one) => one['name'] === name)],
         noSchema: 'may only be set when `version.schema.openAPIV3Schema` is not included',
-      }),
-    ];
-  });
+      })),
+    );
+  }
+  return errors;
 }
 
 /** Validates the parts that are the same in all versions. */
-export function sharedErrors(
+export function* sharedErrors(
   versions: readonly JsonObject[],
   before: readonly JsonObject[],
   strictness: Strictness,
-): readonly FieldError[] {
-  return partErrors(sharedParts(versions), {
+): Steps<readonly FieldError[]> {
+  return yield* partErrors(sharedParts(versions), {
     path: 'spec',
     schemaPath: 'spec.validation',
     hasStatus: versions.some(hasStatus),
@@ -65,7 +68,9 @@ function hasStatus(version: JsonObject): boolean {
 }
 
 function isUnchanged(version: JsonObject | undefined, before: readonly JsonObject[]): boolean {
-  return before.some((old) => old['name'] === version?.['name'] && sameTyped(schemaOf(old), schemaOf(version)));
+  return searched(before).some(
+    (old) => old['name'] === version?.['name'] && sameTyped(schemaOf(old), schemaOf(version)),
+  );
 }
 
 const warningBytesMax = 256;
@@ -97,13 +102,14 @@ interface Place {
   readonly noSchema: string;
 }
 
-function partErrors(
+function* partErrors(
   parts: JsonObject,
   { path, schemaPath, noSchema, before, ...context }: Place,
-): readonly FieldError[] {
+): Steps<readonly FieldError[]> {
   const schema = schemaOf(parts);
   const selectable = jsonObjects(parts['selectableFields']);
-  const errors = schema === undefined ? [] : [...schemaErrorsOf(schema, `${schemaPath}.openAPIV3Schema`, context)];
+  const errors =
+    schema === undefined ? [] : [...(yield* schemaErrorsOf(schema, `${schemaPath}.openAPIV3Schema`, context))];
   errors.push(...scaleErrors(at(parts, 'subresources', 'scale'), `${path}.subresources.scale`));
   jsonObjects(parts['additionalPrinterColumns']).forEach((column, index) =>
     errors.push(...columnErrors(column, `${path}.additionalPrinterColumns[${String(index)}]`)),

@@ -61,7 +61,7 @@ function dropStopSignal(container: JsonObject): JsonObject {
 }
 
 function containerDefaults(container: JsonObject): JsonObject {
-  spend(30);
+  spend(45);
   const image = typeof container['image'] === 'string' ? container['image'] : '';
   let result = setAbsent(container, {
     terminationMessagePath: '/dev/termination-log',

@@ -37,6 +37,7 @@ function topologyErrors(storageClass: StorageClass): readonly FieldError[] {
         .map(({ key, values }) => [key, [...new Set(values ?? [])].sort()])
         .sort(),
     );
+  const seen = new Map<string, number>();
   return terms.flatMap((term, index): readonly FieldError[] => {
     const field = `allowedTopologies[${String(index)}].matchLabelExpressions`;
     const expressions = term.matchLabelExpressions ?? [];
@@ -54,7 +55,8 @@ function topologyErrors(storageClass: StorageClass): readonly FieldError[] {
           : []),
       ];
     });
-    const same = searched(terms.slice(0, index)).filter((_, other) => shape(other) === shape(index)).length;
+    const same = seen.get(shape(index)) ?? 0;
+    seen.set(shape(index), same + 1);
     // Upstream also compares each term with as many empty terms as the list has terms.
     return [
       ...errors,
