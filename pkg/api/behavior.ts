@@ -1,5 +1,5 @@
 import type { JsonObject, JsonValue } from '../base/json.ts';
-import type { Steps } from '../base/work.ts';
+import type { Sliced } from '../base/work.ts';
 
 /** One cause of a 422, in upstream's words: `reason` is the StatusCause reason. */
 export interface FieldError {
@@ -64,7 +64,11 @@ export interface KindBehavior<T extends JsonObject = JsonObject> {
    * For kinds whose validation can take long: does what `validate`, `validateUpdate` or `validateStatusUpdate` does, and
    * can pause. The API server calls it in their place.
    */
-  readonly validateInSteps?: (object: T, old: T | undefined, part: 'object' | 'status') => Steps<readonly FieldError[]>;
+  readonly validateInSteps?: (
+    object: T,
+    old: T | undefined,
+    part: 'object' | 'status',
+  ) => Sliced<readonly FieldError[]>;
   /** Returns the texts of Warning headers. */
   readonly warnings?: (object: T, old?: T) => readonly string[];
   /** Like `warnings`, for writes to a subresource; most kinds have none. */

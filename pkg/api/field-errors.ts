@@ -16,7 +16,7 @@ let noted: FieldError[] | undefined;
 export const fieldErrorsMax = 1000;
 
 /** Counts an error as work: a small body can have millions of errors, or errors that repeat a long name. */
-export function counted(error: FieldError): FieldError {
+export function countedError(error: FieldError): FieldError {
   if (noted !== undefined && noted.length < fieldErrorsMax) noted.push(error);
   spend(errorSteps + (error.field.length + error.message.length) / 8);
   return error;
@@ -34,7 +34,7 @@ export function noteErrors<T>(errors: FieldError[], validate: () => T): T {
 }
 
 export function invalid(field: string, value: unknown, detail: string): FieldError {
-  return counted({
+  return countedError({
     reason: 'FieldValueInvalid',
     field,
     message: `Invalid value: ${valueText(value)}${detail === '' ? '' : `: ${detail}`}`,
@@ -48,11 +48,11 @@ export function invalidAll(field: string, value: unknown, details: readonly stri
 
 /** Makes an error for an invalid value that the message does not repeat. */
 export function invalidHidden(field: string, detail: string): FieldError {
-  return counted({ reason: 'FieldValueInvalid', field, message: `Invalid value: ${detail}` });
+  return countedError({ reason: 'FieldValueInvalid', field, message: `Invalid value: ${detail}` });
 }
 
 export function required(field: string, detail = ''): FieldError {
-  return counted({
+  return countedError({
     reason: 'FieldValueRequired',
     field,
     message: detail === '' ? 'Required value' : `Required value: ${detail}`,
@@ -60,25 +60,29 @@ export function required(field: string, detail = ''): FieldError {
 }
 
 export function forbidden(field: string, detail: string): FieldError {
-  return counted({ reason: 'FieldValueForbidden', field, message: `Forbidden: ${detail}` });
+  return countedError({ reason: 'FieldValueForbidden', field, message: `Forbidden: ${detail}` });
 }
 
 export function duplicate(field: string, value: unknown): FieldError {
-  return counted({ reason: 'FieldValueDuplicate', field, message: `Duplicate value: ${valueText(value)}` });
+  return countedError({ reason: 'FieldValueDuplicate', field, message: `Duplicate value: ${valueText(value)}` });
 }
 
 export function valueNotFound(field: string, value: unknown): FieldError {
-  return counted({ reason: 'FieldValueNotFound', field, message: `Not found: ${valueText(value)}` });
+  return countedError({ reason: 'FieldValueNotFound', field, message: `Not found: ${valueText(value)}` });
 }
 
 export function notSupported(field: string, value: unknown, supported: readonly string[]): FieldError {
   const list =
     supported.length === 0 ? '' : `: supported values: ${supported.map((item) => quoteAsGo(item)).join(', ')}`;
-  return counted({ reason: 'FieldValueNotSupported', field, message: `Unsupported value: ${valueText(value)}${list}` });
+  return countedError({
+    reason: 'FieldValueNotSupported',
+    field,
+    message: `Unsupported value: ${valueText(value)}${list}`,
+  });
 }
 
 export function tooLong(field: string, maxBytes: number): FieldError {
-  return counted({
+  return countedError({
     reason: 'FieldValueTooLong',
     field,
     message:
@@ -89,7 +93,7 @@ export function tooLong(field: string, maxBytes: number): FieldError {
 }
 
 export function tooMany(field: string, actual: number, max: number): FieldError {
-  return counted({
+  return countedError({
     reason: 'FieldValueTooMany',
     field,
     message: `Too many: ${String(actual)}: must have at most ${String(max)} item${max === 1 ? '' : 's'}`,
@@ -97,7 +101,7 @@ export function tooMany(field: string, actual: number, max: number): FieldError 
 }
 
 export function internalFieldError(field: string, detail: string): FieldError {
-  return counted({ reason: 'InternalError', field, message: `Internal error: ${detail}` });
+  return countedError({ reason: 'InternalError', field, message: `Internal error: ${detail}` });
 }
 
 /** Formats a value for a message: strings quoted, everything else as JSON. */

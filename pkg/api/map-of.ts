@@ -7,7 +7,7 @@ export function setMember<T>(map: Record<string, T>, key: string, value: T): voi
 }
 
 /** Builds a map with the keys in this order. For a large map it takes a fraction of the time of Object.fromEntries. */
-export function mapOf<T>(keys: readonly string[], valueOf: (key: string) => T): Record<string, T> {
+export function mapOfKeys<T>(keys: readonly string[], valueOf: (key: string) => T): Record<string, T> {
   spend(2 * keys.length);
   const map: Record<string, T> = {};
   for (const key of keys) setMember(map, key, valueOf(key));

@@ -16,7 +16,7 @@ export class WorkLimitError extends Error {
 }
 
 /** Work that can pause at each `yield`. */
-export type Steps<T> = Generator<void, T, void>;
+export type Sliced<T> = Generator<void, T, void>;
 
 let left = Infinity;
 
@@ -31,7 +31,7 @@ export function isMetered(): boolean {
   return left !== Infinity;
 }
 
-/** Reports whether work in `Steps` should yield now: a part of the limit is spent. */
+/** Reports whether work in `Sliced` should yield now: a part of the limit is spent. */
 export function shouldYield(): boolean {
   return left < sliceStepsMax - 50_000;
 }
@@ -56,7 +56,7 @@ export function withinWork<T>(work: () => T, meter?: { steps?: number }): T {
 }
 
 /** Runs the steps without pausing. */
-export function finish<T>(steps: Steps<T>): T {
+export function runSliced<T>(steps: Sliced<T>): T {
   for (;;) {
     const step = steps.next();
     if (step.done === true) return step.value;

@@ -19,7 +19,7 @@ import {
   writeExtensions,
   writeSubject,
   type AlternativeNames,
-  type Subject,
+  type SubjectName,
 } from './syntax.ts';
 
 /** PKCS #10 certificate requests. */
@@ -35,7 +35,7 @@ export interface CertificateIdentity {
   readonly keyAlgorithm?: KeyAlgorithm;
 }
 
-export type ParsedSigningRequest = Subject & AlternativeNames;
+export type ParsedSigningRequest = SubjectName & AlternativeNames;
 
 /** Creates a key and a request for a certificate of it. */
 export async function createSigningRequest(

@@ -36,7 +36,7 @@ export interface Extension {
   readonly value: Uint8Array;
 }
 
-export interface Subject {
+export interface SubjectName {
   readonly commonName: string;
   readonly organizations: readonly string[];
 }
@@ -102,12 +102,12 @@ export function pemText(label: string, der: Uint8Array): string {
   return `-----BEGIN ${label}-----\n${lines.join('\n')}\n-----END ${label}-----\n`;
 }
 
-export function writeSubject({ commonName, organizations }: Subject): Uint8Array {
+export function writeSubject({ commonName, organizations }: SubjectName): Uint8Array {
   const part = (kind: string, name: string): Uint8Array => setOf(sequence(oid(kind), text(name)));
   return sequence(...organizations.map((name) => part(oids.organization, name)), part(oids.commonName, commonName));
 }
 
-export function readSubject(block: BaseBlock | undefined): Subject {
+export function readSubject(block: BaseBlock | undefined): SubjectName {
   const values = partsOf(block)
     .flatMap((set) => partsOf(set))
     .map((pair) => {

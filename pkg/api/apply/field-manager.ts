@@ -25,7 +25,7 @@ import {
 } from './managers.ts';
 import { applyOwnership, updateOwnership, type FieldFilter, type Versions, type WriteContext } from './ownership.ts';
 import type { Shape } from './schema.ts';
-import type { Steps } from '../../base/work.ts';
+import type { Sliced } from '../../base/work.ts';
 
 /** The writer, the kind and the request's subresource. */
 export interface WriteScope {
@@ -88,7 +88,7 @@ export function* trackUpdate(
   before: JsonObject,
   after: JsonObject,
   fields: { readonly stored: JsonValue | undefined; readonly sent: JsonValue | undefined },
-): Steps<ManagedFields> {
+): Sliced<ManagedFields> {
   const managers = startingManagers(scope, fields.stored, fields.sent);
   const exists = typeof metadataOf(before)['uid'] === 'string';
   if (managers.size === 0 && exists) return undefined;
@@ -121,7 +121,7 @@ export function* applyConfiguration(
   live: JsonObject,
   applied: JsonObject,
   options: { readonly force: boolean; readonly empty: JsonObject },
-): Steps<AppliedResult> {
+): Sliced<AppliedResult> {
   checkApplied(scope, applied);
   yield;
   const before = withoutManagedFields(live);

@@ -15,10 +15,10 @@ import { parentFieldsOf, scaleFieldsOf } from './scale-fields.ts';
 import { shapeOfType } from './schema.ts';
 import { equalExceptTimes } from './equal-except-times.ts';
 import { recordedFacts } from '../../base/testing/recorded.ts';
-import { finish } from '../../base/work.ts';
+import { runSliced } from '../../base/work.ts';
 
-const applyConfiguration = (...given: Parameters<typeof applyInSteps>) => finish(applyInSteps(...given));
-const trackUpdate = (...given: Parameters<typeof trackInSteps>) => finish(trackInSteps(...given));
+const applyConfiguration = (...given: Parameters<typeof applyInSteps>) => runSliced(applyInSteps(...given));
+const trackUpdate = (...given: Parameters<typeof trackInSteps>) => runSliced(trackInSteps(...given));
 
 const podType = 'io.k8s.api.core.v1.Pod';
 const configMapType = 'io.k8s.api.core.v1.ConfigMap';

@@ -18,7 +18,7 @@ import { fieldsOfObject } from './owned-fields.ts';
 import { removeFields } from './remove-fields.ts';
 import { memberShape, type Shape } from './schema.ts';
 import { sameJson } from '../../base/same-json.ts';
-import type { Steps } from '../../base/work.ts';
+import type { Sliced } from '../../base/work.ts';
 
 /** The versions of one kind. */
 export interface Versions {
@@ -67,7 +67,7 @@ function* releaseChangedFields(
   before: JsonObject,
   after: JsonObject,
   managers: Managers,
-): Steps<Released> {
+): Sliced<Released> {
   const { versions, apiVersion, shape, filter } = writing;
   const self = managerId(writing.writer);
   const comparison = filteredComparison(compareObjects(shape, before, after), filter);
@@ -115,7 +115,7 @@ export function* updateOwnership(
   after: JsonObject,
   managers: Managers,
   now: string,
-): Steps<Managers> {
+): Sliced<Managers> {
   const { managers: next, comparison } = yield* releaseChangedFields(writing, before, after, managers);
   const id = managerId(writing.writer);
   const mine = next.get(id);
@@ -146,7 +146,7 @@ export function* applyOwnership(
   applied: JsonObject,
   managers: Managers,
   options: { readonly force: boolean; readonly now: string },
-): Steps<OwnershipResult> {
+): Sliced<OwnershipResult> {
   const { shape, apiVersion } = writing;
   const id = managerId(writing.writer);
   const last = managers.get(id);
@@ -180,7 +180,7 @@ function* prune(
   merged: JsonObject,
   managers: Managers,
   last: Ownership | undefined,
-): Steps<JsonObject> {
+): Sliced<JsonObject> {
   if (last === undefined || isEmpty(last.fields)) return merged;
   const { versions, apiVersion } = writing;
   const shape = versions.shape(last.apiVersion);
@@ -219,7 +219,7 @@ function* addBackClaimed(
   { whole, pruned, of }: Pruning,
   version: string,
   claimed: FieldSet,
-): Steps<JsonObject> {
+): Sliced<JsonObject> {
   const shape = versions.shape(version);
   if (shape === undefined) return pruned;
   const there = version === of ? whole : versions.convert(whole, of, version);
@@ -231,7 +231,7 @@ function* addBackClaimed(
   return version === of ? result : versions.convert(result, version, of);
 }
 
-function* fieldsWithParents(shape: Shape, object: JsonObject): Steps<FieldSet> {
+function* fieldsWithParents(shape: Shape, object: JsonObject): Sliced<FieldSet> {
   yield;
   const fields = withParents(fieldsOfObject(shape, object), shape);
   yield;

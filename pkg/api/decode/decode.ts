@@ -19,7 +19,7 @@ import { RawNumber } from './raw-number.ts';
 import { jsonKind, numberText, readBase64, readInteger, readQuantity, readTime, wellFormed } from './scalars.ts';
 import { type JsonFieldPlan, type JsonPlan, type Scalar, jsonPlanOf } from './json-plan.ts';
 import { spend } from '../../base/work.ts';
-import { mapOf, setMember } from '../map-of.ts';
+import { mapOfKeys, setMember } from '../map-of.ts';
 
 export interface Decoded {
   readonly object: JsonObject;
@@ -61,7 +61,7 @@ const rawExtension = 'io.k8s.apimachinery.pkg.runtime.RawExtension';
 function inKeyOrder(value: JsonValue): JsonValue {
   if (Array.isArray(value)) return (value as readonly JsonValue[]).map(inKeyOrder);
   if (!isJsonObject(value)) return value;
-  return mapOf(sortedKeys(value), (key) => (value[key] === undefined ? undefined : inKeyOrder(value[key])));
+  return mapOfKeys(sortedKeys(value), (key) => (value[key] === undefined ? undefined : inKeyOrder(value[key])));
 }
 
 class Decoder {

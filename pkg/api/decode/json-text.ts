@@ -5,7 +5,7 @@ import { JsonReader } from './json-reader.ts';
 import { RawNumber } from './raw-number.ts';
 import { isMetered, spend } from '../../base/work.ts';
 import { noSize, objectLimits, sizeFault, type ObjectSize } from '../object-size.ts';
-import { mapOf } from '../map-of.ts';
+import { mapOfKeys } from '../map-of.ts';
 
 export const depthMax = objectLimits.depthMax;
 /** Upstream reports no more errors of strict decoding. */
@@ -71,7 +71,7 @@ function scan(text: string, valuesMax: number): Scan {
   /** The fields so far of each enclosing object. */
   const outer: number[] = [];
   let fields = 0;
-  for (let index = 0; index < text.length && found.values <= valuesMax; index++) {
+  for (let index = 0; index < text.length; index++) {
     const code = text.charCodeAt(index);
     if (code === quoteCode) index = endOfString(text, index);
     else if (code === 0x3a) {
@@ -84,7 +84,7 @@ function scan(text: string, valuesMax: number): Scan {
         // The closing bracket is two code points after the opening one.
         if (text.charCodeAt(index + 1) === code + 2) continue;
       }
-      found.values++;
+      if (++found.values > valuesMax) break;
       found.indentation += outer.length;
     } else if (code === 0x7d || code === 0x5d) fields = outer.pop() ?? 0;
     else if (code >= 0x30 && code <= 0x39) {
@@ -209,5 +209,5 @@ function withNumbers(value: unknown): JsonValue {
   if (value instanceof RawNumber) return value.toValue();
   if (Array.isArray(value)) return value.map(withNumbers);
   if (typeof value !== 'object' || value === null) return value as JsonValue;
-  return mapOf(Object.keys(value), (key) => withNumbers((value as Readonly<Record<string, unknown>>)[key]));
+  return mapOfKeys(Object.keys(value), (key) => withNumbers((value as Readonly<Record<string, unknown>>)[key]));
 }

@@ -5,7 +5,7 @@ import { jsonKind } from '../decode/scalars.ts';
 import { PatchError } from './errors.ts';
 import { sameJson } from '../../base/same-json.ts';
 import { spend } from '../../base/work.ts';
-import { mapOf, setMember } from '../map-of.ts';
+import { mapOfKeys, setMember } from '../map-of.ts';
 import { objectLimits, sizeOfObject } from '../object-size.ts';
 import { sortedKeys } from '../text.ts';
 
@@ -157,7 +157,7 @@ class Draft {
     if (typeof value !== 'object' || value === null) throw failed(missing);
     if (this.#owned.has(value)) return value as Container;
     const copy = isJsonObject(value)
-      ? mapOf(Object.keys(value), (key) => value[key])
+      ? mapOfKeys(Object.keys(value), (key) => value[key])
       : [...(value as readonly JsonValue[])];
     this.#owned.add(copy);
     return copy;
@@ -191,7 +191,7 @@ class Draft {
   sorted(value: JsonValue): JsonValue {
     if (!this.#owned.has(value)) return value;
     if (!isJsonObject(value)) return (value as readonly JsonValue[]).map((item) => this.sorted(item));
-    return mapOf(sortedKeys(value), (key) => this.sorted(value[key] as JsonValue));
+    return mapOfKeys(sortedKeys(value), (key) => this.sorted(value[key] as JsonValue));
   }
 }
 

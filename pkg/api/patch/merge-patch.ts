@@ -3,7 +3,7 @@ import { type JsonObject, type JsonValue, isJsonObject } from '../../base/json.t
 import { jsonText } from '../../base/json-text.ts';
 import { jsonKind } from '../decode/scalars.ts';
 import { PatchError } from './errors.ts';
-import { mapOf } from '../map-of.ts';
+import { mapOfKeys } from '../map-of.ts';
 
 export const invalidMergePatchMessage = 'Invalid JSON Patch';
 
@@ -26,7 +26,7 @@ function merge(document: JsonObject, patch: JsonObject): JsonObject {
   const added = Object.keys(patch).filter((key) => !Object.hasOwn(document, key) && patch[key] !== undefined);
   // Upstream merges Go maps, which are written sorted, and its messages show the result in that order.
   const keys = byteOrdered([...Object.keys(document), ...added].filter((key) => changeOf(key) !== null));
-  return mapOf(keys, (key) => {
+  return mapOfKeys(keys, (key) => {
     const [current, change] = [Object.hasOwn(document, key) ? document[key] : undefined, changeOf(key)];
     if (change === undefined) return current;
     if (isJsonObject(change)) return merge(isJsonObject(current) ? current : {}, change);

@@ -17,7 +17,7 @@ import { checkSetElementOrder, elementIdentity, goText, noMergeKey, orderItems, 
 import { PatchError } from './errors.ts';
 import { type MemberSchema, type PatchSchema, patchSchemaOf } from './patch-schema.ts';
 import { spend } from '../../base/work.ts';
-import { mapOf } from '../map-of.ts';
+import { mapOfKeys } from '../map-of.ts';
 
 const directive = '$patch';
 const retainKeys = '$retainKeys';
@@ -54,7 +54,7 @@ function mergeObject(original: JsonObject, patch: JsonObject, schema: PatchSchem
       deleteFromPrimitives(result, key.slice(deletePrefix.length), change ?? null, schema);
     else mergeMember(result, key, change ?? null, schema);
   }
-  return mapOf([...result.keys()], (key) => result.get(key));
+  return mapOfKeys([...result.keys()], (key) => result.get(key));
 }
 
 function membersOf(object: JsonObject): Map<string, JsonValue | undefined> {
@@ -243,7 +243,7 @@ function withoutDirectives(value: JsonValue): JsonValue | undefined {
   if (!isJsonObject(value)) return value;
   if (Object.hasOwn(value, directive)) return undefined;
   const isDirective = (item: JsonValue | undefined): boolean => isJsonObject(item) && Object.hasOwn(item, directive);
-  return mapOf(
+  return mapOfKeys(
     Object.keys(value).filter((key) => !isDirective(value[key])),
     (key) => withoutDirectives(value[key] ?? null),
   );

@@ -17,12 +17,12 @@ import { listTypeErrors } from './list-types.ts';
 import { scaleErrors, valueAt, type ScalePaths } from './scale.ts';
 import { textsOf, type StructuralSchema } from './schema.ts';
 import { valueErrors } from './validate-value.ts';
-import { finish, type Steps } from '../../base/work.ts';
+import { runSliced, type Sliced } from '../../base/work.ts';
 
 /** The compiled rules of x-kubernetes-validations. */
 export interface ValidationRules {
   errors(object: JsonObject, old: JsonObject | undefined): readonly FieldError[];
-  errorsInSteps(object: JsonObject, old: JsonObject | undefined): Steps<readonly FieldError[]>;
+  errorsInSteps(object: JsonObject, old: JsonObject | undefined): Sliced<readonly FieldError[]>;
 }
 
 export interface CustomVersion {
@@ -42,7 +42,7 @@ export function customBehavior(version: CustomVersion): KindBehavior {
     object: JsonObject,
     old: JsonObject | undefined,
     part: 'object' | 'status',
-  ): Steps<readonly FieldError[]> {
+  ): Sliced<readonly FieldError[]> {
     const errors =
       part === 'status' && old !== undefined
         ? statusErrors(version, object, old)
@@ -64,9 +64,9 @@ export function customBehavior(version: CustomVersion): KindBehavior {
         { ...old, metadata: { ...metadataOf(old), managedFields: metadataOf(object)['managedFields'] } },
         { status: object['status'] },
       ),
-    validate: (object) => finish(validateInSteps(object, undefined, 'object')),
-    validateUpdate: (object, old) => finish(validateInSteps(object, old, 'object')),
-    validateStatusUpdate: (object, old) => finish(validateInSteps(object, old, 'status')),
+    validate: (object) => runSliced(validateInSteps(object, undefined, 'object')),
+    validateUpdate: (object, old) => runSliced(validateInSteps(object, old, 'object')),
+    validateStatusUpdate: (object, old) => runSliced(validateInSteps(object, old, 'status')),
     validateInSteps,
     warnings: (object, old) => finalizerWarnings(object, old),
     ...customTable(version.columns),
@@ -113,7 +113,7 @@ function* objectErrors(
   { schema, scale }: CustomVersion,
   object: JsonObject,
   old: JsonObject | undefined,
-): Steps<readonly FieldError[]> {
+): Sliced<readonly FieldError[]> {
   const lists = listTypeErrors(object, schema);
   yield;
   const values = valueErrors(schema.source, object, { old: old === undefined ? undefined : { value: old } });
@@ -155,7 +155,7 @@ function* withRules(
   errors: readonly FieldError[],
   object: JsonObject,
   old: JsonObject | undefined,
-): Steps<readonly FieldError[]> {
+): Sliced<readonly FieldError[]> {
   if (rules === undefined) return errors;
   if (errors.some(({ reason }) => blocksRules.has(reason))) {
     return [

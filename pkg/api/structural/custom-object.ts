@@ -14,7 +14,7 @@ import { compareUtf8 } from '../../base/bytes.ts';
 import { dropForbiddenNulls } from './defaulting.ts';
 import { pruneObject } from './prune.ts';
 import { anySchema, elementSchema, type StructuralSchema } from './schema.ts';
-import { mapOf } from '../map-of.ts';
+import { mapOfKeys } from '../map-of.ts';
 import { sortedKeys } from '../text.ts';
 import { spend } from '../../base/work.ts';
 
@@ -95,7 +95,7 @@ function withMetadata(
       withMetadata(item, schema.items, `${path}[${String(index)}]`, unknown),
     );
   if (!isJsonObject(value)) return value;
-  return mapOf(Object.keys(value), (key) => {
+  return mapOfKeys(Object.keys(value), (key) => {
     const member = value[key];
     if (member === undefined) return member;
     const below = path === '' ? key : `${path}.${key}`;
@@ -160,7 +160,7 @@ export function sortKeysDeep(value: JsonValue): JsonValue {
     return (value as readonly JsonValue[]).map(sortKeysDeep);
   }
   if (!isJsonObject(value)) return value;
-  return mapOf(
+  return mapOfKeys(
     sortedKeys(value).filter((key) => value[key] !== undefined),
     (key) => sortKeysDeep(value[key] as JsonValue),
   );

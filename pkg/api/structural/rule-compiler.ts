@@ -8,7 +8,7 @@ import type { CelSchema as CelSchema } from '../../cel/schema/cel-schema.ts';
 import { optionalOf, type CelType } from '../../cel/types.ts';
 import { jsonObjects, type JsonObject } from '../../base/json.ts';
 import { textOrEmpty } from './schema.ts';
-import { finish, shouldYield, spend, type Steps } from '../../base/work.ts';
+import { runSliced, shouldYield, spend, type Sliced } from '../../base/work.ts';
 
 export interface CompiledRule {
   readonly source: JsonObject;
@@ -39,7 +39,7 @@ export interface CompiledRules {
  * CEL type.
  */
 export function compileNode(schema: JsonObject, isResource: boolean): NodeRules | undefined {
-  return finish(compileNodeSteps(schema, isResource));
+  return runSliced(compileNodeSteps(schema, isResource));
 }
 
 type NodeRules = CompiledRules | { readonly fault: string };
@@ -48,14 +48,14 @@ type NodeRules = CompiledRules | { readonly fault: string };
 const known = { resource: new WeakMap<JsonObject, NodeRules>(), value: new WeakMap<JsonObject, NodeRules>() };
 
 /** As `compileNode`, which afterwards has the result at no cost. */
-export function* compileNodeSteps(schema: JsonObject, isResource: boolean): Steps<NodeRules | undefined> {
+export function* compileNodeSteps(schema: JsonObject, isResource: boolean): Sliced<NodeRules | undefined> {
   const cache = known[isResource ? 'resource' : 'value'];
   const rules = cache.get(schema) ?? (yield* compileRules(schema, isResource));
   if (rules !== undefined) cache.set(schema, rules);
   return rules;
 }
 
-function* compileRules(schema: JsonObject, isResource: boolean): Steps<NodeRules | undefined> {
+function* compileRules(schema: JsonObject, isResource: boolean): Sliced<NodeRules | undefined> {
   const sources = jsonObjects(schema['x-kubernetes-validations']);
   if (sources.length === 0) return undefined;
   // The compiler of pkg/cel reads the keywords of the apiextensions schema directly.

@@ -9,26 +9,26 @@ import { toCel } from '../../cel/schema/to-cel.ts';
 import { CelOptional, type CelValue } from '../../cel/values.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import type { FieldError } from '../behavior.ts';
-import { counted, duplicate, fieldErrorsMax, forbidden, invalid, required } from '../field-errors.ts';
+import { countedError, duplicate, fieldErrorsMax, forbidden, invalid, required } from '../field-errors.ts';
 import type { ValidationRules } from './custom-kind.ts';
 import { compileNodeSteps, type CompiledRule, type CompiledRules } from './rule-compiler.ts';
 import { anySchema, elementSchema, type StructuralSchema } from './schema.ts';
 import { itemKey } from './validate-value.ts';
 import { sameJson } from '../../base/same-json.ts';
-import { finish, shouldYield, spend, type Steps } from '../../base/work.ts';
+import { runSliced, shouldYield, spend, type Sliced } from '../../base/work.ts';
 
 /** Returns the rules of a schema; undefined when it has none. They are compiled at first use. */
 export function compileRules(schema: StructuralSchema): ValidationRules | undefined {
   if (!anySchema(schema, (one) => one.source['x-kubernetes-validations'] !== undefined)) return undefined;
   let root: RuleNode | undefined;
-  function* errorsInSteps(object: JsonObject, old: JsonObject | undefined): Steps<readonly FieldError[]> {
+  function* errorsInSteps(object: JsonObject, old: JsonObject | undefined): Sliced<readonly FieldError[]> {
     root ??= yield* nodeOf(schema, true);
     if (root === undefined) return [];
     const run = new RuleEvaluation();
     yield* run.visit(root, object, old, '');
     return run.errors;
   }
-  return { errorsInSteps, errors: (object, old) => finish(errorsInSteps(object, old)) };
+  return { errorsInSteps, errors: (object, old) => runSliced(errorsInSteps(object, old)) };
 }
 
 interface RuleNode {
@@ -40,7 +40,7 @@ interface RuleNode {
 }
 
 /** Returns undefined when neither this schema nor one below it has rules. */
-function* nodeOf(schema: StructuralSchema, isRoot: boolean): Steps<RuleNode | undefined> {
+function* nodeOf(schema: StructuralSchema, isRoot: boolean): Sliced<RuleNode | undefined> {
   const compiled = yield* compileNodeSteps(schema.source, isRoot || schema.embeddedResource);
   const own = compiled === undefined || 'fault' in compiled ? undefined : compiled;
   const items = schema.items === undefined ? undefined : yield* nodeOf(schema.items, false);
@@ -61,7 +61,7 @@ const messageCharactersMax = 5120;
 /** Makes an error whose message omits the value of objects and lists. */
 function invalidValue(field: string, value: JsonValue, detail: string): FieldError {
   if (typeof value !== 'object' || value === null) return invalid(field, value, detail);
-  return counted({ reason: 'FieldValueInvalid', field, message: `Invalid value: ${detail}` });
+  return countedError({ reason: 'FieldValueInvalid', field, message: `Invalid value: ${detail}` });
 }
 
 class RuleEvaluation {
@@ -69,7 +69,7 @@ class RuleEvaluation {
   #budget = runtimeCostBudget;
   #ended = false;
 
-  *visit(node: RuleNode, value: JsonValue | undefined, old: JsonValue | undefined, path: string): Steps<void> {
+  *visit(node: RuleNode, value: JsonValue | undefined, old: JsonValue | undefined, path: string): Sliced<void> {
     if (value === undefined || value === null || this.#ended) return;
     if (node.own !== undefined) yield* this.#evaluate(node.own, value, old ?? undefined, path);
     if (Array.isArray(value)) {
@@ -81,7 +81,7 @@ class RuleEvaluation {
       yield* this.#members(node, value, node.schema.mapType !== 'atomic' && isJsonObject(old) ? old : undefined, path);
   }
 
-  *#members(node: RuleNode, map: JsonObject, old: JsonObject | undefined, path: string): Steps<void> {
+  *#members(node: RuleNode, map: JsonObject, old: JsonObject | undefined, path: string): Sliced<void> {
     for (const key of Object.keys(map).sort()) {
       const before = old !== undefined && Object.hasOwn(old, key) ? old[key] : undefined;
       const own = node.properties.get(key);
@@ -91,7 +91,7 @@ class RuleEvaluation {
     }
   }
 
-  *#evaluate({ rules, type }: CompiledRules, value: JsonValue, old: JsonValue | undefined, path: string): Steps<void> {
+  *#evaluate({ rules, type }: CompiledRules, value: JsonValue, old: JsonValue | undefined, path: string): Sliced<void> {
     const field = path === '' ? '<nil>' : path;
     const self = toCel(value, type);
     const oldSelf = old === undefined ? undefined : toCel(old, type);

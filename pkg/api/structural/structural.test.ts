@@ -13,14 +13,14 @@ import { compileRules } from './rule-set.ts';
 import { structuralOf } from './schema.ts';
 import { resourceShape } from './shape.ts';
 import { valueErrors } from './validate-value.ts';
-import { finish } from '../../base/work.ts';
+import { runSliced } from '../../base/work.ts';
 
-const definitionErrors = (...given: Parameters<typeof definitionSteps>) => finish(definitionSteps(...given));
+const definitionErrors = (...given: Parameters<typeof definitionSteps>) => runSliced(definitionSteps(...given));
 
 const texts = (errors: readonly { readonly field: string; readonly message: string }[]): readonly string[] =>
   errors.map((error) => formatFieldError(error as never));
 const judge = (schema: JsonObject, hasStatus = false): readonly string[] =>
-  texts(finish(schemaErrorsOf(schema, 's', { hasStatus, unchanged: false, strictness: strict })));
+  texts(runSliced(schemaErrorsOf(schema, 's', { hasStatus, unchanged: false, strictness: strict })));
 
 describe('pruning', () => {
   const schema = structuralOf({

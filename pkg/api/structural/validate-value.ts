@@ -7,7 +7,7 @@ import { codePointCount } from '../../cel/value/text.ts';
 import { isJsonNumber, isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import type { FieldError } from '../behavior.ts';
-import { counted, invalid, notSupported, required, tooLong, tooMany } from '../field-errors.ts';
+import { countedError, invalid, notSupported, required, tooLong, tooMany } from '../field-errors.ts';
 import { hasFormat, isFormatKnown } from './formats.ts';
 import { numberFaults } from './number-limits.ts';
 import { membersOf, textOrEmpty, textsOf } from './schema.ts';
@@ -138,7 +138,7 @@ class ValueCheck {
   }
 
   #typeError(name: string, shown: string, wanted: string): FieldError {
-    return counted({
+    return countedError({
       reason: 'FieldValueTypeInvalid',
       field: this.#field(name),
       message: `Invalid value: ${jsonText(shown)}: ${name} in body must be of type ${wanted}: ${jsonText(shown)}`,
@@ -281,7 +281,7 @@ class ValueCheck {
     const outcomes: Outcome[] = [];
     const complain = (text: string): Outcome =>
       failed(
-        counted({
+        countedError({
           reason: 'FieldValueInvalid',
           field: this.#field(''),
           message: `Invalid value: "": "${name}" ${text}`,

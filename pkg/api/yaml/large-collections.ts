@@ -1,5 +1,5 @@
 import { type CST, isCollection, isPair, type ParsedNode } from 'yaml';
-import type { Steps } from '../../base/work.ts';
+import type { Sliced } from '../../base/work.ts';
 
 type Collection = CST.BlockMap | CST.BlockSequence | CST.FlowCollection;
 
@@ -22,7 +22,7 @@ export class LargeCollections {
   }
 
   /** Returns the number of items that are left in the token, at all depths. */
-  *reduce(token: CST.Token | null | undefined): Steps<number> {
+  *reduce(token: CST.Token | null | undefined): Sliced<number> {
     if (!isCollectionToken(token)) return 0;
     const all: readonly CST.CollectionItem[] = token.items;
     const { offset } = token;

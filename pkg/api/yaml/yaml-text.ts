@@ -14,15 +14,15 @@ import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.t
 import { formatDouble } from '../../cel/value/text.ts';
 import { naturalOrder } from './natural-order.ts';
 import { scalarText, yamlKey } from './yaml-scalar.ts';
-import { finish, spend, type Steps } from '../../base/work.ts';
+import { runSliced, spend, type Sliced } from '../../base/work.ts';
 
 /** Returns the text with a line break at the end. */
 export function yamlText(value: JsonValue): string {
-  return finish(yamlTextSteps(value));
+  return runSliced(yamlTextSteps(value));
 }
 
 /** As `yamlText`, but yields every few milliseconds. */
-export function* yamlTextSteps(value: JsonValue): Steps<string> {
+export function* yamlTextSteps(value: JsonValue): Sliced<string> {
   const writer = new YamlWriter();
   yield* writer.node(value, 0);
   writer.line(0);
@@ -41,7 +41,7 @@ class YamlWriter {
   #pauseAt = charactersPerStep;
 
   /** Writes a value at the current position; `indent` is the indentation of its members. */
-  *node(value: JsonValue | undefined, indent: number): Steps<void> {
+  *node(value: JsonValue | undefined, indent: number): Sliced<void> {
     if (Array.isArray(value) && value.length > 0) yield* this.#list(value as readonly JsonValue[], indent);
     else if (isJsonObject(value) && !isEmpty(value)) yield* this.#map(value, indent);
     else this.#scalar(value, indent);
@@ -67,7 +67,7 @@ class YamlWriter {
     this.#write(' '.repeat(indent));
   }
 
-  *#map(map: JsonObject, indent: number): Steps<void> {
+  *#map(map: JsonObject, indent: number): Sliced<void> {
     let first = true;
     for (const key of naturalOrder(Object.keys(map))) {
       const value = map[key];
@@ -88,7 +88,7 @@ class YamlWriter {
     }
   }
 
-  *#member(value: JsonValue, indent: number): Steps<void> {
+  *#member(value: JsonValue, indent: number): Sliced<void> {
     const isList = Array.isArray(value) && value.length > 0;
     if (isList || (isJsonObject(value) && !isEmpty(value))) {
       const below = isList ? indent : indent + 2;
@@ -100,7 +100,7 @@ class YamlWriter {
     }
   }
 
-  *#list(list: readonly JsonValue[], indent: number): Steps<void> {
+  *#list(list: readonly JsonValue[], indent: number): Sliced<void> {
     for (const [index, item] of list.entries()) {
       if (this.#isDue()) yield;
       if (index > 0) this.line(indent);

@@ -1,7 +1,7 @@
-import { sliceStepsMax, spend, withinWork, WorkLimitError, type Steps } from '../../base/work.ts';
+import { sliceStepsMax, spend, withinWork, WorkLimitError, type Sliced } from '../../base/work.ts';
 import { heavyLoad, inSlices } from './slices.ts';
 
-function* work(name: string, steps: number, log: string[]): Steps<void> {
+function* work(name: string, steps: number, log: string[]): Sliced<void> {
   for (let part = 0; part < 3; part++) {
     spend(steps);
     log.push(name);

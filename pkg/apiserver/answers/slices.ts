@@ -1,4 +1,4 @@
-import { shouldYield, withinWork, type Steps } from '../../base/work.ts';
+import { shouldYield, withinWork, type Sliced } from '../../base/work.ts';
 
 /**
  * Keeps one request from holding the event loop. Each synchronous part of it runs under a limit of steps, and a request
@@ -46,7 +46,7 @@ function resumeOldest(): void {
 }
 
 /** Runs each step under the limit of work, and pauses between the steps of a heavy request. */
-export async function inSlices<T>(load: Workload, steps: Steps<T>): Promise<T> {
+export async function inSlices<T>(load: Workload, steps: Sliced<T>): Promise<T> {
   const advance = (): IteratorResult<void, T> => {
     let step = steps.next();
     while (step.done !== true && !isHeavy(load) && !shouldYield()) step = steps.next();

@@ -29,7 +29,7 @@ import { isServed, rawResource, servedVersions, type ServingParts } from './serv
 import { withStructuralCondition } from './structural-condition.ts';
 import { compareVersions } from '../../api/compare-versions.ts';
 import { sameJson } from '../../base/same-json.ts';
-import { finish } from '../../base/work.ts';
+import { runSliced } from '../../base/work.ts';
 
 export interface CustomResourcesDeps {
   readonly storage: Storage;
@@ -255,7 +255,7 @@ export class CustomResources implements Runnable {
       table.find('apiextensions.k8s.io', 'v1', 'customresourcedefinitions'),
       'definitions are served',
     );
-    return finish(
+    return runSliced(
       withManagedFields(
         { served, subresource: 'status', server: { table, clock }, exchange: { headers: {} } },
         object,

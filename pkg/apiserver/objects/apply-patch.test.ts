@@ -3,7 +3,7 @@ import type { FieldValidation } from './request-options.ts';
 import { Patch } from './apply-patch.ts';
 import { checkRepeatedKeys, parseAppliedConfig } from './applied-config.ts';
 import type { Exchange } from '../answers/exchange.ts';
-import { finish } from '../../base/work.ts';
+import { runSliced } from '../../base/work.ts';
 
 const expected = { group: '', version: 'v1', kind: 'ConfigMap', schema: builtInSchema('io.k8s.api.core.v1.ConfigMap') };
 const document = { kind: 'ConfigMap', apiVersion: 'v1', metadata: { name: 'a', uid: 'u' }, data: { k: '1' } };
@@ -13,7 +13,7 @@ const apply = (
   body: string,
   validation: FieldValidation = 'Warn',
   to = exchange(),
-): unknown => finish(new Patch(type, Buffer.from(body)).apply(to, document, expected, validation));
+): unknown => runSliced(new Patch(type, Buffer.from(body)).apply(to, document, expected, validation));
 
 test('repeated and unknown fields of a patch cause warnings or an error', () => {
   const to = exchange();

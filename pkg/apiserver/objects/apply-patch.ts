@@ -25,7 +25,7 @@ import type { FieldValidation } from './request-options.ts';
 import { isRetired, shareKind } from '../resources/retired-kinds.ts';
 import { type ExpectedKind, foreignKind, kindMismatch, withKind } from './decode.ts';
 import { warn, type Exchange } from '../answers/exchange.ts';
-import type { Steps } from '../../base/work.ts';
+import type { Sliced } from '../../base/work.ts';
 import { checkSize } from './check-size.ts';
 import { isHeavy } from '../answers/slices.ts';
 
@@ -92,7 +92,7 @@ export class Patch {
     document: JsonObject,
     expected: PatchedKind,
     validation: FieldValidation,
-  ): Steps<JsonObject> {
+  ): Sliced<JsonObject> {
     const { parsed, patch } = this.#read(validation);
     yield;
     const patched = patchErrors(() => this.#apply(document, patch, expected));

@@ -35,7 +35,7 @@ import type { WriteOptions } from './request-options.ts';
 import type { ServedResource } from '../resources/served-resource.ts';
 import { setChangedTimes } from './timestamps.ts';
 import { inSlices, isHeavy, pause } from '../answers/slices.ts';
-import type { Steps } from '../../base/work.ts';
+import type { Sliced } from '../../base/work.ts';
 
 /**
  * An update as a function of the current object. `compute` runs again after each conflict, so it must have no side
@@ -54,7 +54,7 @@ export interface ObjectChange {
 
 export interface ChangeRules {
   prepare(object: JsonObject, old: JsonObject): JsonObject;
-  validate(served: ServedResource, object: JsonObject, old: JsonObject): Steps<void> | void;
+  validate(served: ServedResource, object: JsonObject, old: JsonObject): Sliced<void> | void;
 }
 
 const objectRules = (served: ServedResource): ChangeRules => ({
@@ -187,7 +187,7 @@ async function changeAttempt(
   exchange.stages?.mark('mutation');
   checkPreconditions(target, mutated, current, options);
   const hooks = server.hooks(storageOf(target).group, served.resource);
-  function* prepare(): Steps<JsonObject> {
+  function* prepare(): Sliced<JsonObject> {
     const carried = carryMeta(mutated === owned ? mutated : defaultAgain(served, mutated, old), old);
     const changed = setChangedTimes(served, rules.prepare(carried, old), old, server.clock.nowMs());
     yield;

@@ -12,7 +12,7 @@ import { withoutRepeatedOwners } from './repeated-owners.ts';
 import { setTaintTimes, setStatusTimes } from './timestamps.ts';
 import type { WriteOptions } from './request-options.ts';
 import { inSlice, inSlices, isHeavy, pause } from '../answers/slices.ts';
-import type { Steps } from '../../base/work.ts';
+import type { Sliced } from '../../base/work.ts';
 import { checkSize, exceededLimit } from './check-size.ts';
 import { metadataOf } from '../../api/meta/accessors.ts';
 
@@ -38,7 +38,7 @@ export function* defaultAndTrack(
   old: JsonObject | undefined,
   options: WriteOptions,
   isTracked: boolean,
-): Steps<JsonObject> {
+): Sliced<JsonObject> {
   const { server, served, exchange } = target;
   const defaulted = setTaintTimes(served, setDefaults(served, given), server.clock.nowMs());
   yield;

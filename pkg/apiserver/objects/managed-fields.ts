@@ -14,7 +14,7 @@ import { toServed, toStored } from '../resources/conversion.ts';
 import { metaText, setMeta } from '../contracts/object-meta.ts';
 import type { WriteOptions } from './request-options.ts';
 import { subresourceRow, type ResourceTable, type ServedResource } from '../resources/served-resource.ts';
-import type { Steps } from '../../base/work.ts';
+import type { Sliced } from '../../base/work.ts';
 
 /**
  * Tracks which writer owns which field of an object. The algorithm is in pkg/api/apply; this file gives it the versions
@@ -109,7 +109,7 @@ export function* withManagedFields(
   object: JsonObject,
   old: JsonObject | undefined,
   options: Pick<WriteOptions, 'fieldManager'>,
-): Steps<JsonObject> {
+): Sliced<JsonObject> {
   const { served } = target;
   const after = inVersion(served, served.storedSchema.canonical(object));
   yield;
@@ -132,7 +132,7 @@ export function* applyConfig(
   config: JsonObject,
   current: JsonObject | undefined,
   options: Pick<WriteOptions, 'fieldManager' | 'force'>,
-): Steps<JsonObject> {
+): Sliced<JsonObject> {
   const { served } = target;
   const empty = emptyOf(served);
   const live = current === undefined ? empty : inVersion(served, current);

@@ -1,13 +1,14 @@
 import { DecodeError, TooLargeError } from '../../api/decode/errors.ts';
-import { parseJson, parsedValue, strictMessagesMax, type ParsedJson } from '../../api/decode/json-text.ts';
+import { parseJson, parsedValue, plainValue, strictMessagesMax, type ParsedJson } from '../../api/decode/json-text.ts';
 import { objectLimits } from '../../api/object-size.ts';
 import { YamlError } from '../../api/yaml/errors.ts';
-import { isJsonObject } from '../../base/json.ts';
-import { spend, type Steps } from '../../base/work.ts';
+import { isJsonObject, type JsonValue } from '../../base/json.ts';
+import { spend, type Sliced } from '../../base/work.ts';
 import { inSlice, inSlices, type Workload } from '../answers/slices.ts';
 import { checkSize } from './check-size.ts';
 import { bodyBytesMax } from './read-body.ts';
 import type { WireFormat } from '../answers/negotiate.ts';
+import { sortKeysDeep } from '../../api/structural/custom-object.ts';
 
 /** A parsed body whose kind has not been checked yet. */
 export interface ParsedBody {
@@ -82,6 +83,8 @@ export interface ParsedYaml {
  * because upstream converts YAML to JSON first: that decides which unknown field is reported first.
  */
 export async function parseYaml(body: Buffer | string, load: Workload = {}): Promise<ParsedYaml> {
+  const json = await inSlice(load, () => asJson(body.toString()));
+  if (json !== undefined) return { value: await inSlice(load, () => sortKeysDeep(json)), strict: [] };
   // Most servers never get YAML, and a browser loads the parser separately.
   const { readYamlSteps } = await import('../../api/yaml/read-yaml.ts');
   const strict: string[] = [];
@@ -105,10 +108,23 @@ export async function parseYaml(body: Buffer | string, load: Workload = {}): Pro
   }
 }
 
+/** Returns undefined for other YAML, and for JSON with repeated keys, whose lines only the YAML parser knows. */
+function asJson(text: string): JsonValue | undefined {
+  if (!/^\s*[{[]/.test(text)) return undefined;
+  try {
+    const { value, duplicates, hasRawNumbers } = parseJson(text);
+    if (duplicates !== undefined) return undefined;
+    return hasRawNumbers ? plainValue(value) : (value as JsonValue);
+  } catch (err) {
+    if (err instanceof DecodeError) return undefined;
+    throw err;
+  }
+}
+
 const stepsPerYield = 20_000;
 
 /** The reader yields after a fixed amount of work, and does not count it. */
-function* eachCounted<T>(steps: Steps<T>): Steps<T> {
+function* eachCounted<T>(steps: Sliced<T>): Sliced<T> {
   for (;;) {
     const step = steps.next();
     if (step.done === true) return step.value;

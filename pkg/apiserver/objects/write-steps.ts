@@ -9,7 +9,7 @@ import { withoutNulls } from '../../api/without-nulls.ts';
 import { toServed } from '../resources/conversion.ts';
 import { metaText } from '../contracts/object-meta.ts';
 import { invalidObject } from '../contracts/api-error.ts';
-import { WorkLimitError, type Steps } from '../../base/work.ts';
+import { WorkLimitError, type Sliced } from '../../base/work.ts';
 import { inSlice, inSlices, type Workload } from '../answers/slices.ts';
 import { fieldErrorsMax, noteErrors } from '../../api/field-errors.ts';
 
@@ -61,7 +61,7 @@ async function once(
  * Throws 422 with every cause: metadata first, then the rules of the kind. The metadata of kinds whose rules do not
  * include them are looked at only if the rest is valid.
  */
-export function* validateNew(served: ServedResource, stored: JsonObject): Steps<void> {
+export function* validateNew(served: ServedResource, stored: JsonObject): Sliced<void> {
   const object = validationForm(served, stored);
   const { validate, validateInSteps } = served.behavior;
   const own =
@@ -73,7 +73,7 @@ export function* validateNew(served: ServedResource, stored: JsonObject): Steps<
 /**
  * Throws 422 with every cause. Metadata errors are listed as often as upstream finds them; the message names each once.
  */
-export function* validateChanged(served: ServedResource, stored: JsonObject, before: JsonObject): Steps<void> {
+export function* validateChanged(served: ServedResource, stored: JsonObject, before: JsonObject): Sliced<void> {
   const object = validationForm(served, stored);
   const old = validationForm(served, before);
   const { validate, validateUpdate, validateInSteps } = served.behavior;
@@ -86,7 +86,7 @@ export function* validateChanged(served: ServedResource, stored: JsonObject, bef
   refuse(served, object, [...repeatedMetaErrors(served, object, old), ...own]);
 }
 
-export function* validateStatus(served: ServedResource, stored: JsonObject, before: JsonObject): Steps<void> {
+export function* validateStatus(served: ServedResource, stored: JsonObject, before: JsonObject): Sliced<void> {
   const { validateStatusUpdate, validateInSteps } = served.behavior;
   const errors = validateInSteps === undefined ? undefined : yield* validateInSteps(stored, before, 'status');
   validatePart(served, stored, before, errors === undefined ? validateStatusUpdate : () => errors);
@@ -97,10 +97,10 @@ export async function runValidation(
   load: Workload,
   served: ServedResource,
   object: JsonObject,
-  validate: () => Steps<void> | void,
+  validate: () => Sliced<void> | void,
 ): Promise<void> {
   const errors: FieldError[] = [];
-  function* noting(): Steps<void> {
+  function* noting(): Sliced<void> {
     const steps = noteErrors(errors, validate);
     if (steps !== undefined) while (noteErrors(errors, () => steps.next()).done !== true) yield;
   }

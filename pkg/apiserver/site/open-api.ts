@@ -64,11 +64,7 @@ function emptyBody(status: number, headers: Readonly<Record<string, string>> = {
   return { kind: 'bytes', status, contentType: '', body: '', headers };
 }
 
-/**
- * Serves /openapi/v2 and /openapi/v3. The documents are large, so each is built on the first request and its bytes are
- * cached; the builder is loaded on demand.
- */
-export function openApiPages(table: ResourceTable): readonly SitePage[] {
+function documentCache(table: ResourceTable) {
   const made = new Map<string, Document>();
   let revision = table.revision;
   const refresh = (): void => {
@@ -99,6 +95,15 @@ export function openApiPages(table: ResourceTable): readonly SitePage[] {
     dropOldest(made, 'custom ', customBytesMax);
     return document;
   };
+  return { refresh, keep };
+}
+
+/**
+ * Serves /openapi/v2 and /openapi/v3. The documents are large, so each is built on the first request and its bytes are
+ * cached; the builder is loaded on demand.
+ */
+export function openApiPages(table: ResourceTable): readonly SitePage[] {
+  const { refresh, keep } = documentCache(table);
   return [
     {
       path: '/openapi/v2',

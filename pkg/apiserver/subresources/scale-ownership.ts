@@ -9,7 +9,7 @@ import { withKind, type ExpectedKind } from '../objects/decode.ts';
 import type { Target } from '../objects/target.ts';
 import { applyErrors, managerOf } from '../objects/managed-fields.ts';
 import type { WriteOptions } from '../objects/request-options.ts';
-import { finish } from '../../base/work.ts';
+import { runSliced } from '../../base/work.ts';
 
 /** A Scale after a write, and the managedFields that its workload gets from it. */
 export interface OwnedScale {
@@ -49,7 +49,7 @@ export function updatedScale(
 ): OwnedScale {
   const stored = metadataOf(parent)['managedFields'];
   const scope = scopeOf(target, expected, managerOf(target, options));
-  const fields = finish(
+  const fields = runSliced(
     trackUpdate(scope, live, expected.schema.canonical(scale), {
       stored: scaleFieldsOf(stored, replicasPath(target)),
       sent: undefined,
@@ -74,7 +74,7 @@ export function appliedScale(
   };
   const empty = expected.schema.canonical({ kind: expected.kind, apiVersion: `${expected.group}/${expected.version}` });
   const result = applyErrors(() =>
-    finish(
+    runSliced(
       applyConfiguration(scopeOf(target, expected, options.fieldManager), shown, config, {
         force: options.force === true,
         empty,

@@ -19,7 +19,7 @@ import { qualifiedResource } from '../contracts/stored-resources.ts';
 import { appliedScale, updatedScale, type OwnedScale } from './scale-ownership.ts';
 import type { Subresource } from './subresource.ts';
 import { scaleOf, scaleTypeName } from '../objects/scale-of.ts';
-import { finish, withinWork } from '../../base/work.ts';
+import { runSliced, withinWork } from '../../base/work.ts';
 
 const expected: ExpectedKind = {
   group: 'autoscaling',
@@ -154,7 +154,7 @@ export function scaleSubresource(): Subresource {
       }
       const patch = new Patch(type, body);
       return change(target, options, (live, parent) => {
-        const patched = withinWork(() => finish(patch.apply(exchange, live, expected, options.fieldValidation)));
+        const patched = withinWork(() => runSliced(patch.apply(exchange, live, expected, options.fieldValidation)));
         if (metaText(patched, 'name') !== name) checkName(patched, name);
         return updatedScale(target, expected, parent, live, patched, options);
       });

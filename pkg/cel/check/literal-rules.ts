@@ -1,4 +1,4 @@
-import { compilePattern } from '../library/patterns.ts';
+import { patternProgram } from '../library/patterns.ts';
 import type { CallExpr, Expr } from '../syntax/ast.ts';
 import type { Problems } from '../syntax/problems.ts';
 import { type CelType, formatType, sameType } from '../types.ts';
@@ -54,7 +54,7 @@ export function validateLiterals(checked: CheckedExpr, problems: Problems): void
     const invalid =
       (expr.function === 'duration' && parseDuration(text) === undefined) ||
       (expr.function === 'timestamp' && parseTimestamp(text) === undefined) ||
-      (expr.function === 'matches' && compilePattern(text) instanceof Failure);
+      (expr.function === 'matches' && patternProgram(text) instanceof Failure);
     if (invalid && checked.calls.has(expr)) problems.report(argument.position, `invalid ${expr.function} argument`);
   }
 

@@ -1,24 +1,24 @@
 import type { RE2JS } from 're2js';
 import { spend } from '../../base/work.ts';
-import { compilePattern as compileCached, spendOnMatch } from '../safe-pattern.ts';
+import { compilePattern, spendOnMatch } from '../safe-pattern.ts';
 import { Failure, type Outcome } from '../values.ts';
 
 /** Compiles a pattern, and counts the work of matching `text` with it. */
-export function compilePattern(pattern: string, text = ''): RE2JS | Failure {
-  const program = compileCached(pattern);
+export function patternProgram(pattern: string, text = ''): RE2JS | Failure {
+  const program = compilePattern(pattern);
   if (program instanceof Error) return new Failure(program.message);
   spendOnMatch(program, text);
   return program;
 }
 
 export function matchesPattern(text: string, pattern: string): Outcome {
-  const program = compilePattern(pattern, text);
+  const program = patternProgram(pattern, text);
   return program instanceof Failure ? program : program.matcher(text).find();
 }
 
 /** Returns the first match; an empty text when there is none. */
 export function findPattern(text: string, pattern: string): Outcome {
-  const program = compilePattern(pattern, text);
+  const program = patternProgram(pattern, text);
   if (program instanceof Failure) return program;
   const matcher = program.matcher(text);
   return matcher.find() ? (matcher.group() ?? '') : '';
@@ -26,7 +26,7 @@ export function findPattern(text: string, pattern: string): Outcome {
 
 /** Returns up to `limit` matches from the left; all of them when `limit` is negative. */
 export function findAllPattern(text: string, pattern: string, limit: number): string[] | Failure {
-  const program = compilePattern(pattern, text);
+  const program = patternProgram(pattern, text);
   if (program instanceof Failure) return program;
   const found: string[] = [];
   const matcher = program.matcher(text);

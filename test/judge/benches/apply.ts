@@ -1,4 +1,4 @@
-import { finish } from '../../../pkg/base/work.ts';
+import { runSliced } from '../../../pkg/base/work.ts';
 import { DecodeError } from '../../../pkg/api/decode/errors.ts';
 import { parsedValue } from '../../../pkg/api/decode/json-text.ts';
 import { metadataOf } from '../../../pkg/api/meta/accessors.ts';
@@ -31,13 +31,14 @@ const exchange = { headers: {} };
 function written(target: WriterTarget, write: Write, current: JsonObject | undefined): JsonObject {
   const { served } = target;
   const options = { fieldManager: write.manager, force: write.force };
-  if (write.verb === 'apply') return setDefaults(served, finish(applyConfig(target, write.object, current, options)));
+  if (write.verb === 'apply')
+    return setDefaults(served, runSliced(applyConfig(target, write.object, current, options)));
   const sent = {
     ...served.schema.decode(parsedValue(write.object)).object,
     apiVersion: served.apiVersion,
     kind: served.kind,
   };
-  return finish(withManagedFields(target, setDefaults(served, sent), current, options));
+  return runSliced(withManagedFields(target, setDefaults(served, sent), current, options));
 }
 
 function outcomeOf(target: WriterTarget, write: Write, current: JsonObject | undefined): Outcome {

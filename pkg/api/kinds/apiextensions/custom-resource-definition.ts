@@ -9,7 +9,7 @@ import { textOrEmpty, textsOf } from '../../structural/schema.ts';
 import { definitionErrors, definitionStatusErrors } from './definition-errors.ts';
 import { schemaOf, versionsOf } from './definition-parts.ts';
 import { schemasBelow } from './structural-errors.ts';
-import { finish, shouldYield, spend, type Steps } from '../../../base/work.ts';
+import { runSliced, shouldYield, spend, type Sliced } from '../../../base/work.ts';
 import { compilePattern } from '../../../cel/safe-pattern.ts';
 import { compileNodeSteps } from '../../structural/rule-compiler.ts';
 
@@ -66,7 +66,7 @@ function unknownFormats(object: JsonObject): ReadonlySet<string> {
 }
 
 /** Compiles rules and patterns in steps, so that validation finds them compiled. */
-function* compileAhead(schema: JsonObject, isRoot: boolean): Steps<void> {
+function* compileAhead(schema: JsonObject, isRoot: boolean): Sliced<void> {
   if (shouldYield()) yield;
   spend(5);
   if (typeof schema['pattern'] === 'string') compilePattern(schema['pattern']);
@@ -92,8 +92,8 @@ export const customResourceDefinition: KindBehavior = {
   generation: true,
   allowUnconditionalUpdate: false,
   defaults,
-  validate: (object) => finish(definitionErrors(object)),
-  validateUpdate: (object, old) => finish(definitionErrors(object, old)),
+  validate: (object) => runSliced(definitionErrors(object)),
+  validateUpdate: (object, old) => runSliced(definitionErrors(object, old)),
   validateStatusUpdate: definitionStatusErrors,
   *validateInSteps(object, old, part) {
     if (part === 'status' && old !== undefined) return definitionStatusErrors(object);

@@ -13,9 +13,9 @@ import { schemasBelow } from './structural-errors.ts';
 import { sharedErrors, versionErrors } from './version-errors.ts';
 import { displayVersions } from './version-shapes.ts';
 import { isListed } from '../../list-search.ts';
-import type { Steps } from '../../../base/work.ts';
+import type { Sliced } from '../../../base/work.ts';
 
-export function* definitionErrors(object: JsonObject, old?: JsonObject): Steps<readonly FieldError[]> {
+export function* definitionErrors(object: JsonObject, old?: JsonObject): Sliced<readonly FieldError[]> {
   const spec = specOf(object);
   const expected = `${textOrEmpty(at(spec, 'names', 'plural'))}.${textOrEmpty(spec['group'])}`;
   const errors: FieldError[] = [];
@@ -40,7 +40,7 @@ export function* definitionErrors(object: JsonObject, old?: JsonObject): Steps<r
   return errors;
 }
 
-function* specErrors(object: JsonObject, old: JsonObject | undefined): Steps<readonly FieldError[]> {
+function* specErrors(object: JsonObject, old: JsonObject | undefined): Sliced<readonly FieldError[]> {
   const spec = specOf(object);
   const versions = versionsOf(object);
   const before = old === undefined ? [] : versionsOf(old);

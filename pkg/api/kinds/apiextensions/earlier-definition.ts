@@ -5,7 +5,7 @@ import { schemaOf, specOf, versionsOf } from './definition-parts.ts';
 import { isTypeKnown, mapKeyErrors, setItemErrors } from './schema-keywords.ts';
 import { strict, type Strictness } from './strictness.ts';
 import { hasForeignKeywords, schemasBelow, structuralErrors } from './structural-errors.ts';
-import type { Steps } from '../../../base/work.ts';
+import type { Sliced } from '../../../base/work.ts';
 
 const schemasOf = (definition: JsonObject): readonly JsonObject[] =>
   versionsOf(definition).map(schemaOf).filter(isJsonObject);
@@ -36,7 +36,7 @@ function needsStructure(definition: JsonObject): boolean {
 }
 
 /** An update may keep what an earlier release has accepted, but not bring it. */
-export function* strictnessFor(definition: JsonObject, old: JsonObject | undefined): Steps<Strictness> {
+export function* strictnessFor(definition: JsonObject, old: JsonObject | undefined): Sliced<Strictness> {
   if (old === undefined) return strict;
   const before = schemasOf(old);
   const none = (holds: (schema: JsonObject) => boolean): boolean => !before.some((one) => anySchema(one, holds));

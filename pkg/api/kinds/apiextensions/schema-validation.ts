@@ -15,7 +15,7 @@ import { extensionErrors, keywordErrors, type KeywordScope } from './schema-keyw
 import { displaySchema } from './display-schema.ts';
 import type { Strictness } from './strictness.ts';
 import { hasForeignKeywords, structuralErrors } from './structural-errors.ts';
-import { finish, shouldYield, spend, type Steps } from '../../../base/work.ts';
+import { runSliced, shouldYield, spend, type Sliced } from '../../../base/work.ts';
 
 export interface SchemaContext {
   /** The kind has a status subresource. */
@@ -29,7 +29,7 @@ export function* schemaErrorsOf(
   schema: JsonObject,
   path: string,
   context: SchemaContext,
-): Steps<readonly FieldError[]> {
+): Sliced<readonly FieldError[]> {
   const errors: FieldError[] = [];
   if (context.hasStatus) errors.push(...rootErrors(schema, path));
   if (schema['nullable'] === true) errors.push(forbidden(`${path}.nullable`, 'nullable cannot be true at the root'));
@@ -146,7 +146,7 @@ const metaFields: ReadonlySet<string> = new Set(['metadata', 'kind', 'apiVersion
  * Validates a schema node and those below it. Rules are validated only when there are no other errors at their node or
  * below.
  */
-function* walk(schema: JsonObject, path: string, scope: NodeScope, rules: RuleScope | undefined): Steps<Found> {
+function* walk(schema: JsonObject, path: string, scope: NodeScope, rules: RuleScope | undefined): Sliced<Found> {
   const inner = { ...scope, isRoot: false };
   const below = [
     ...(yield* elementWalks(schema, path, inner, rules)),
@@ -171,7 +171,7 @@ function* propertyWalks(
   path: string,
   scope: NodeScope,
   rules: RuleScope | undefined,
-): Steps<readonly Found[]> {
+): Sliced<readonly Found[]> {
   const inner = { ...scope, isRoot: false };
   const ofKnownType = ['atomic', 'granular', undefined].includes(schema['x-kubernetes-map-type'] as string | undefined);
   const below =
@@ -200,7 +200,7 @@ function* elementWalks(
   path: string,
   scope: NodeScope,
   rules: RuleScope | undefined,
-): Steps<readonly Found[]> {
+): Sliced<readonly Found[]> {
   const { additionalProperties } = schema;
   if (!isJsonObject(additionalProperties)) return [];
   const own = scope.insideMeta
@@ -223,7 +223,7 @@ function* itemWalks(
   path: string,
   scope: NodeScope,
   rules: RuleScope | undefined,
-): Steps<readonly Found[]> {
+): Sliced<readonly Found[]> {
   const { items } = schema;
   if (!isJsonObject(items)) return [];
   // `oldSelf` errors name the outermost list whose items cannot be matched.
@@ -241,12 +241,12 @@ function* itemWalks(
 }
 
 function combinationWalks(schema: JsonObject, path: string, scope: NodeScope): readonly Found[] {
-  const not = isJsonObject(schema['not']) ? [finish(walk(schema['not'], `${path}.not`, scope, undefined))] : [];
+  const not = isJsonObject(schema['not']) ? [runSliced(walk(schema['not'], `${path}.not`, scope, undefined))] : [];
   return [
     ...not,
     ...['allOf', 'oneOf', 'anyOf'].flatMap((key) =>
       jsonObjects(schema[key]).map((one, index) =>
-        finish(walk(one, `${path}.${key}[${String(index)}]`, scope, undefined)),
+        runSliced(walk(one, `${path}.${key}[${String(index)}]`, scope, undefined)),
       ),
     ),
   ];

@@ -14,14 +14,14 @@ import type { Strictness } from './strictness.ts';
 import { ownParts, sharedParts } from './version-shapes.ts';
 import { sameTyped } from '../../../base/same-json.ts';
 import { searched } from '../../list-search.ts';
-import type { Steps } from '../../../base/work.ts';
+import type { Sliced } from '../../../base/work.ts';
 
 /** Validates the parts that are specific to each version. */
 export function* versionErrors(
   versions: readonly JsonObject[],
   before: readonly JsonObject[],
   strictness: Strictness,
-): Steps<readonly FieldError[]> {
+): Sliced<readonly FieldError[]> {
   const own = ownParts(versions);
   const earlier = ownParts(before);
   const errors: FieldError[] = [];
@@ -51,7 +51,7 @@ export function* sharedErrors(
   versions: readonly JsonObject[],
   before: readonly JsonObject[],
   strictness: Strictness,
-): Steps<readonly FieldError[]> {
+): Sliced<readonly FieldError[]> {
   return yield* partErrors(sharedParts(versions), {
     path: 'spec',
     schemaPath: 'spec.validation',
@@ -105,7 +105,7 @@ interface Place {
 function* partErrors(
   parts: JsonObject,
   { path, schemaPath, noSchema, before, ...context }: Place,
-): Steps<readonly FieldError[]> {
+): Sliced<readonly FieldError[]> {
   const schema = schemaOf(parts);
   const selectable = jsonObjects(parts['selectableFields']);
   const errors =
