@@ -43,7 +43,11 @@ export const deployment = withEvents<Deployment>(async (lines, object, { server 
   lines.add(0, 'MinReadySeconds:', spec.minReadySeconds ?? 0);
   const rolling = spec.strategy?.rollingUpdate;
   if (rolling)
-    lines.add(0, 'RollingUpdateStrategy:', `${rolling.maxUnavailable} max unavailable, ${rolling.maxSurge} max surge`);
+    lines.add(
+      0,
+      'RollingUpdateStrategy:',
+      `${rolling.maxUnavailable ?? '<nil>'} max unavailable, ${rolling.maxSurge ?? '<nil>'} max surge`,
+    );
   podTemplateLines(lines, spec.template);
   shortConditionLines(lines, status.conditions);
   if (sets.length === 0) return;

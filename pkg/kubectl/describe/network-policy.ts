@@ -43,7 +43,9 @@ function ruleLines(lines: Lines, { word, title, anyPeer }: Direction, rules: rea
     for (const { port, endPort, protocol = 'TCP' } of ports)
       lines.add(
         2,
-        endPort ? `To Port Range: ${port}-${endPort}/${protocol}` : `To Port: ${port ?? '<nil>'}/${protocol}`,
+        endPort
+          ? `To Port Range: ${port ?? '<nil>'}-${endPort}/${protocol}`
+          : `To Port: ${port ?? '<nil>'}/${protocol}`,
       );
     if (peers.length === 0) lines.add(2, anyPeer);
     for (const peer of peers) {

@@ -3,7 +3,7 @@ import type { JsonObject } from '../../base/json.ts';
 import { isJsonObject } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { withChangeCause } from '../changes/change-cause.ts';
-import { lastApplied, withAppliedAnnotation } from '../changes/last-applied.ts';
+import { withAppliedAnnotation } from '../changes/last-applied.ts';
 import { resultPrinter } from '../changes/result-printer.ts';
 import { twoWayPatch } from '../changes/three-way-patch.ts';
 import { patchObject } from '../changes/write-requests.ts';
@@ -50,9 +50,7 @@ async function save(
     throw new Failure('error: At least one of apiVersion, kind and name was changed');
   const { flags, terminal } = call;
   const edited = fromJson(after);
-  // Without this, the next `apply` would not remove what the edit has added.
-  const isApplied = flags.on('save-config') && edited.metadata.annotations?.[lastApplied] !== undefined;
-  const wanted = withChangeCause(call, isApplied ? withAppliedAnnotation(edited) : edited);
+  const wanted = withChangeCause(call, flags.on('save-config') ? withAppliedAnnotation(edited) : edited);
   const change = twoWayPatch(fromJson(before), wanted, found.kind);
   if (Object.keys(change.body).length === 0) return undefined;
   if (flags.on('output-patch')) terminal.out(`Patch: ${jsonText(sorted(change.body))}\n`);

@@ -84,7 +84,10 @@ function normalize(text: string, directory: string): string {
     .replace(/^([IWE])\d{4} [\d:.]+ +\d+ \w+\.go:\d+\] /gm, '$1 ')
     .replace(/\b20[2-9]\d-\d\d-\d\d(T[\d:]+Z| [\d:.]+ \+0000)/g, 'TIME')
     .replace(/\b[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}\b/g, 'UID')
-    .replace(/(resource ?Version\\*"?: ?\s*\\*"?|resource version to be 1, was )\d+/gi, '$1VERSION')
+    .replace(
+      /(resource ?Version\\*"?: ?\s*\\*"?|resourceVersion","value":"|resource version to be 1, was )\d+/gi,
+      '$1VERSION',
+    )
     .replace(/^((?:---|\+\+\+) \S+)\t.*/gm, '$1')
     .replace(/\S*kubectl-edit-[\w/]+\.\w+/g, 'EDITED')
     .replace(/\b(10\.(?!1\.0)\d+\.\d+\.\d+|3[0-2]\d{3})\b/g, 'ALLOCATED')
@@ -96,7 +99,7 @@ const youngAge = /  (\d+m\d+s|\d+[ms])\b/;
 
 /** Upstream prints these in the order of a Go map, or of goroutines. */
 const unordered =
-  /^(label|annotate) .*--list|^drain |^logs .*(-l|--all-|-f)|^set image .*c=a|config get-clusters|^describe .*LimitRange/;
+  /^(label|annotate) .*--list|^drain |^logs .*(-l|--all-|-f)|^set image .*c=a|^set env .*--from|config get-clusters|^describe .*LimitRange/;
 
 function verdictOf(upstream: Result, own: Result): Verdict {
   if (upstream.code === -1 || upstream.stderr.includes('goroutine ')) return 'unusable';

@@ -8,7 +8,7 @@ import { tableText } from '../../output/table-text.ts';
 import type { KubeObject } from '../../server/object.ts';
 
 async function run({ flags, server, terminal }: Call): Promise<undefined> {
-  const print = await printerOf(flags, terminal);
+  const print = await printerOf(flags, terminal, { keepsOrder: true });
   const review = await server
     .json<SelfSubjectReview>('POST', '/apis/authentication.k8s.io/v1/selfsubjectreviews', {
       body: { apiVersion: 'authentication.k8s.io/v1', kind: 'SelfSubjectReview' },

@@ -99,6 +99,7 @@ function splitWords(args: readonly string[]): readonly [resources: readonly stri
 
 async function run(call: Call): Promise<undefined> {
   const { flags, server } = call;
+  const print = await lateResultPrinter(call, true);
   const [[type = '', ...names], specs] = splitWords(flags.args);
   if (type === '') throw new Failure('error: one or more resources must be specified as <resource> <name>');
   if (specs.length === 0) throw new Failure('error: at least one taint update is required');
@@ -112,7 +113,6 @@ async function run(call: Call): Promise<undefined> {
   const selects = flags.on('all') || flags.text('selector', '') !== '';
   if (!selects && names.length === 0)
     throw new Failure("error: at least one resource name must be specified since 'all' parameter is not set");
-  const print = await lateResultPrinter(call, true);
   const overwrites = flags.on('overwrite');
   await forEachObject(
     call,
