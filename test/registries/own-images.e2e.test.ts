@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { DockerEngine } from '../../pkg/machine/lab/docker-engine.ts';
 import { mustRun } from '../../pkg/machine/run-command.ts';
 import { sampleImage, sampleLayoutFiles, tarOf } from '../../pkg/machine/testing/sample-images.ts';
 import { blockOf, repository } from '../docs/page-blocks.ts';
@@ -46,6 +47,10 @@ while [ ! -e stop ] && [ -e /proc/$! ]; do sleep 0.2; done`;
 beforeAll(async () => {
   await host.start();
   await startEngine();
+  // The mock host cannot reach Debian's packages, so the nodes' Docker Engine is downloaded here.
+  mkdirSync(file('node-bin'));
+  const deployDirectory = path.join(repository, 'deploy');
+  await new DockerEngine({ deployDirectory, cache, bin: file('node-bin') }).installPrograms(() => undefined);
   const start = `exec ${process.execPath} ${repository}/dist/coxswain/start.cjs`;
   writeFileSync(file('bin/coxswain'), `#!/bin/sh\n${start} "$@"\n`, { mode: 0o755 });
   writeFileSync(file('bin/kubectl'), `#!/bin/sh\n${start} kubectl "$@"\n`, { mode: 0o755 });
