@@ -1,4 +1,5 @@
 import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -12,18 +13,22 @@ const stateDirectory = mkdtempSync(path.join(tmpdir(), "host's "));
 const driver = new LabDriver({ stateDirectory, deployDirectory: path.join(repository, 'deploy'), bundle: '' });
 const root = path.join(stateDirectory, 'lab');
 const port = 7643;
-/** A cluster with outbound access probes Docker Hub. This sends the probe to the cluster's own API port instead. */
-const options = { encoding: 'utf8', env: { ...process.env, HTTPS_PROXY: `127.0.0.1:${port}`, NO_PROXY: '-' } } as const;
-beforeAll(() => {
+const options = { encoding: 'utf8' } as const;
+/** The cluster has outbound access, so its host is a network namespace with nothing but a loopback interface. */
+const network = spawn('unshare', ['--net', 'sh', '-c', 'ip link set lo up && echo && read -r _']);
+const onHost = (...command: readonly string[]): string[] => [`--target=${network.pid}`, '--net', '--', ...command];
+beforeAll(async () => {
+  await once(network.stdout, 'data');
   spawnSync('cp', ['-al', path.join(repository, '.coxswain/cache'), stateDirectory]);
 });
 afterAll(async () => {
   await driver.down({ purge: true });
   rmSync(stateDirectory, { recursive: true, force: true });
+  network.stdin.end();
 });
 
 function output(script: string): readonly string[] {
-  return spawnSync('bash', ['-c', script], { encoding: 'utf8', maxBuffer: 2 ** 27 })
+  return spawnSync('nsenter', onHost('bash', '-c', script), { encoding: 'utf8', maxBuffer: 2 ** 27 })
     .stdout.split('\n')
     .filter(Boolean);
 }
@@ -63,13 +68,13 @@ function host(): Readonly<Record<string, readonly string[]>> {
 }
 
 const cluster = (command: string, flags = ['--uplink']): readonly string[] => [
-  path.join(repository, 'dist/coxswain.cjs'),
+  ...onHost(process.execPath, path.join(repository, 'dist/coxswain.cjs')),
   ...['cluster', command, `--state-dir=${stateDirectory}`, `--api-port=${port}`, '--workers=1', ...flags],
 ];
 
 /** Kills "cluster up" once `reached`, as a closed terminal or a full memory would. */
 async function upAndKill(reached: () => boolean): Promise<void> {
-  const command = spawn(process.execPath, cluster('up'), { env: options.env, stdio: 'ignore', detached: true });
+  const command = spawn('nsenter', cluster('up'), { stdio: 'ignore', detached: true });
   const ended = new Promise((resolve) => {
     command.once('close', resolve);
   });
@@ -81,7 +86,7 @@ async function upAndKill(reached: () => boolean): Promise<void> {
 test('a cluster that has run, and was asked by "status", leaves nothing on the host after "down"', () => {
   const before = host();
   const run = (command: string): readonly unknown[] => {
-    const { status, stderr } = spawnSync(process.execPath, cluster(command), options);
+    const { status, stderr } = spawnSync('nsenter', cluster(command), options);
     return [status, stderr];
   };
   expect(run('up')).toEqual([0, '']);
@@ -101,7 +106,7 @@ test.each([
       .machines()
       .find(({ name }) => name === machine)
       ?.powerOff();
-  const { status, stderr } = spawnSync(process.execPath, cluster('down'), options);
+  const { status, stderr } = spawnSync('nsenter', cluster('down'), options);
   expect([status, stderr]).toEqual([0, '']);
   expect(labPid(root)).toBeUndefined();
   expect(readdirSync(stateDirectory).sort()).toEqual(['bin', 'cache', 'kubeconfig']);
@@ -110,12 +115,12 @@ test.each([
 
 test('"up" mends what it finds, and keeps what the cluster holds', async () => {
   const up = (flags?: string[]): void => {
-    const { status, stderr } = spawnSync(process.execPath, cluster('up', flags), options);
+    const { status, stderr } = spawnSync('nsenter', cluster('up', flags), options);
     expect([status, stderr]).toEqual([0, '']);
   };
   const kubectl = (...args: readonly string[]): string => {
     const env = { ...process.env, KUBECONFIG: path.join(stateDirectory, 'kubeconfig') };
-    return spawnSync('kubectl', args, { env, encoding: 'utf8' }).stdout;
+    return spawnSync('nsenter', onHost('kubectl', ...args), { env, encoding: 'utf8' }).stdout;
   };
   up([]);
   expect(kubectl('create', 'configmap', 'kept')).toBe('configmap/kept created\n');
@@ -129,7 +134,7 @@ test('"up" mends what it finds, and keeps what the cluster holds', async () => {
   up();
   expect(existsSync(path.join(root, 'uplink.pid'))).toBe(true);
   const files = ['pid', 'uplink.pid', 'nodes/m-k8s/pid', 'nodes/w1-k8s/pid'].map((name) => path.join(root, name));
-  const stopped = spawnSync(process.execPath, cluster('stop'), options);
+  const stopped = spawnSync('nsenter', cluster('stop'), options);
   expect([stopped.status, stopped.stderr]).toEqual([0, '']);
   expect(labPid(root)).toBeUndefined();
   // As after a reboot: the numbers in files are those of strangers.
@@ -139,5 +144,5 @@ test('"up" mends what it finds, and keeps what the cluster holds', async () => {
   expect(stranger.exitCode ?? stranger.signalCode).toBeNull();
   stranger.kill();
   expect(kubectl('get', 'configmap', 'kept', '-o', 'name')).toBe('configmap/kept\n');
-  spawnSync(process.execPath, cluster('down'));
+  spawnSync('nsenter', cluster('down'));
 }, 600_000);
