@@ -52,7 +52,10 @@ export function writeTypeModules(tables: KubernetesTables): ReadonlyMap<string, 
     [...modules].map(([module, { imports, body }]) => {
       const importLines = [...imports]
         .sort(([a], [b]) => (a < b ? -1 : 1))
-        .map(([from, names]) => `import type { ${[...names].sort().join(', ')} } from '${from.startsWith('.') ? '' : './'}${from}.ts';\n`)
+        .map(
+          ([from, names]) =>
+            `import type { ${[...names].sort().join(', ')} } from '${from.startsWith('.') ? '' : './'}${from}.ts';\n`,
+        )
         .join('');
       return [`${module}.ts`, `// Generated from proto/. Do not edit.\n${importLines}\n${body.join('\n\n')}\n`];
     }),

@@ -5,7 +5,7 @@ import type { Progress } from './progress.ts';
 /** The claims whose data lies on one machine, as NAMESPACE/NAME a line; $0 is its name. */
 const claimsThere = `kubectl get pv -o go-template='{{range .items}}{{$claim := .spec.claimRef}}{{if $claim}}{{with .spec.nodeAffinity}}{{with .required}}{{range .nodeSelectorTerms}}{{range .matchExpressions}}{{range .values}}{{.}} {{$claim.namespace}}/{{$claim.name}}{{"\\n"}}{{end}}{{end}}{{end}}{{end}}{{end}}{{end}}{{end}}' | sed -n "s|^$0 ||p" | sort -u`;
 
-export interface Removal {
+export interface WorkerRemoval {
   readonly control: Machine;
   /** Workers to remove, and how many stay. */
   readonly workers: readonly Machine[];
@@ -19,7 +19,7 @@ export interface Removal {
  * Takes workers out of a running cluster as its administrator would: their pods move to others first. Nothing is lost: a
  * pod that nobody would start again, or a volume whose data lies there, is a reason to stop.
  */
-export async function removeWorkers({ control, workers, left, remove, progress }: Removal): Promise<void> {
+export async function removeWorkers({ control, workers, left, remove, progress }: WorkerRemoval): Promise<void> {
   const kubectl = async (command: readonly string[], machine: Machine, fix: string): Promise<string> => {
     const { code, stdout, stderr } = await control.exec(command);
     if (code === 0) return stdout;

@@ -49,9 +49,7 @@ test('a cluster is created, stopped, started and deleted, and its context goes w
 /** Fails unless the settings of the example in docs/clusters.md are in effect. */
 async function expectSettings(name: string): Promise<void> {
   const kubectl = `kubectl --context=coxswain-${name}`;
-  const nodePort = await run(
-    `${kubectl} create service nodeport probe --tcp=80 -o jsonpath='{..nodePort}'`,
-  );
+  const nodePort = await run(`${kubectl} create service nodeport probe --tcp=80 -o jsonpath='{..nodePort}'`);
   expect(nodePort).toMatch(/^310\d\d$/);
   expect(await run(`${kubectl} get nodes -o jsonpath='{..capacity.pods}'`)).toBe('50 50');
   expect(await run(`${kubectl} api-resources --api-group=resource.k8s.io`)).toContain('devicetaintrules');

@@ -177,7 +177,10 @@ test('a cluster stays what it was made as', () => {
     expect.stringContaining('there is a cluster that is not a quick one'),
     1,
   ]);
-  expect(cluster('upgrade', `--state-dir=${state}`)).toEqual([expect.stringContaining('a quick cluster is one process'), 1]);
+  expect(cluster('upgrade', `--state-dir=${state}`)).toEqual([
+    expect.stringContaining('a quick cluster is one process'),
+    1,
+  ]);
   expect(cluster('up', '--quick', '--all-in-one')).toEqual([
     expect.stringContaining('has one process on each machine'),
     2,

@@ -1,6 +1,6 @@
 import type { Call, Command } from '../command.ts';
 import { describeObject } from '../describe/describe-object.ts';
-import { Failure, Failures, StatusError } from '../failure.ts';
+import { Failure, Failures, type StatusError } from '../failure.ts';
 import { fileFlags } from '../flags/flag-sets.ts';
 import { int, on, text } from '../flags/flag.ts';
 import {

@@ -25,7 +25,7 @@ interface PortRow {
 }
 
 /** A port of a Service that shall answer at 127.0.0.1 of the host. */
-export interface HostPort {
+export interface PlannedPort {
   /** NAMESPACE/NAME of the Service and the port there. */
   readonly service: string;
   readonly servicePort: number;
@@ -37,7 +37,7 @@ export interface HostPort {
   readonly targets: readonly { readonly host: string; readonly port: number }[];
 }
 
-export const idOf = ({ service, servicePort, protocol, kind }: HostPort): string =>
+export const idOf = ({ service, servicePort, protocol, kind }: PlannedPort): string =>
   `${kind} ${service} ${servicePort}/${protocol}`;
 
 /** The Service of the cluster's ingress: pages at http://NAME.localhost come from it. */
@@ -49,10 +49,10 @@ const insteadOffset = 8000;
  * Returns the TCP and UDP ports that the Services want on the host. A node port leads to the machines; a load balancer's port to
  * its address, or to the machines while it has none. The ingress chooses first, then the oldest Service.
  */
-export function hostPorts(services: readonly ServiceRow[], machines: readonly string[]): readonly HostPort[] {
+export function planPorts(services: readonly ServiceRow[], machines: readonly string[]): readonly PlannedPort[] {
   const rank = ({ metadata }: ServiceRow): string =>
     `${metadata.name === ingressName ? 0 : 1} ${metadata.creationTimestamp ?? ''} ${metadata.namespace}/${metadata.name}`;
-  const result: HostPort[] = [];
+  const result: PlannedPort[] = [];
   for (const service of [...services].sort((a, b) => (rank(a) < rank(b) ? -1 : 1))) {
     const { metadata, spec, status } = service;
     if (spec.type !== 'NodePort' && spec.type !== 'LoadBalancer') continue;

@@ -14,7 +14,7 @@ import type { ForwardedPort } from '../machine.ts';
 import { passOn } from './forward.ts';
 import { passDatagrams } from './forward-datagrams.ts';
 import type { HostListener, PortRequest } from './forward-listen.ts';
-import { hostPorts, idOf, type HostPort, type ServiceRow } from './forward-plan.ts';
+import { planPorts, idOf, type PlannedPort, type ServiceRow } from './forward-plan.ts';
 
 export interface ServiceForwarderOptions {
   /** The administrator's kubeconfig on the control-plane machine; it exists once the cluster does. */
@@ -24,11 +24,11 @@ export interface ServiceForwarderOptions {
   readonly machines: readonly string[];
   readonly open: (requests: readonly PortRequest[]) => Promise<readonly (HostListener | undefined)[]>;
   /** Passes on what arrives at a port, for a process that cannot reach the targets directly. */
-  readonly pass?: (server: HostListener['server'], targets: () => HostPort['targets']) => void;
+  readonly pass?: (server: HostListener['server'], targets: () => PlannedPort['targets']) => void;
 }
 
 interface Open {
-  plan: HostPort;
+  plan: PlannedPort;
   readonly listener: HostListener | undefined;
 }
 
@@ -77,7 +77,7 @@ export class ServiceForwarder implements Runnable {
   }
 
   async sync(rows: readonly ServiceRow[]): Promise<void> {
-    const wanted = new Map(hostPorts(rows, this.#options.machines).map((port) => [idOf(port), port]));
+    const wanted = new Map(planPorts(rows, this.#options.machines).map((port) => [idOf(port), port]));
     let isChanged = false;
     for (const [id, { listener }] of this.#open)
       if (!wanted.has(id)) {
@@ -85,7 +85,7 @@ export class ServiceForwarder implements Runnable {
         this.#open.delete(id);
         isChanged = true;
       }
-    const fresh: HostPort[] = [];
+    const fresh: PlannedPort[] = [];
     for (const [id, plan] of wanted) {
       const open = this.#open.get(id);
       if (open === undefined) fresh.push(plan);
@@ -95,7 +95,7 @@ export class ServiceForwarder implements Runnable {
     if (fresh.length > 0 || isChanged) await this.#write();
   }
 
-  async #listen(fresh: readonly HostPort[]): Promise<void> {
+  async #listen(fresh: readonly PlannedPort[]): Promise<void> {
     const listeners = await this.#options.open(fresh);
     for (const [index, plan] of fresh.entries()) {
       const open: Open = { plan, listener: listeners[index] };

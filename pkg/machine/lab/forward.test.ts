@@ -2,7 +2,7 @@ import { createSocket, type Socket } from 'node:dgram';
 import { connect, createServer, type AddressInfo, type Server } from 'node:net';
 import { passOn } from './forward.ts';
 import { passDatagrams } from './forward-datagrams.ts';
-import { hostPorts, type ServiceRow } from './forward-plan.ts';
+import { planPorts, type ServiceRow } from './forward-plan.ts';
 
 const machines = ['192.168.1.10', '192.168.1.101'];
 const service = (name: string, spec: ServiceRow['spec'], ip?: string): ServiceRow => ({
@@ -12,7 +12,7 @@ const service = (name: string, spec: ServiceRow['spec'], ip?: string): ServiceRo
 });
 
 test('node ports lead to the machines, load balancers to their address, and the ingress chooses first', () => {
-  const rows = hostPorts(
+  const rows = planPorts(
     [
       service('web', { type: 'LoadBalancer', ports: [{ port: 80, nodePort: 30001 }] }, '192.168.1.200'),
       service('dns', { type: 'NodePort', ports: [{ port: 53, nodePort: 30002, protocol: 'UDP' }] }),

@@ -1,7 +1,7 @@
 import { isUsable } from '../host-check.ts';
 import { labHostChecks, type HostFacts } from './host-checks.ts';
 import { canLowerOomScore } from './services.ts';
-import { parseRange } from './user-namespace.ts';
+import { parseIdRange } from './user-namespace.ts';
 
 function checks(changes: Partial<HostFacts>, sysctls: Readonly<Record<string, string | undefined>> = {}) {
   const settings = { 'user/max_user_namespaces': '100', 'net/bridge/bridge-nf-call-iptables': '0', ...sysctls };
@@ -44,8 +44,8 @@ test('missing IDs, cgroups, br_netfilter and /dev/net/tun are warnings', () => {
 
 test("a user's range is found by name or ID, and must be large enough", () => {
   const text = 'devon:100000:65536\ndev:200000:10\n1000:300000:65536\n';
-  expect(parseRange(text, ['dev', '1000'])).toEqual({ start: 300000, count: 65536 });
-  expect(parseRange(text, ['dev', '1001'])).toBeUndefined();
+  expect(parseIdRange(text, ['dev', '1000'])).toEqual({ start: 300000, count: 65536 });
+  expect(parseIdRange(text, ['dev', '1001'])).toBeUndefined();
 });
 
 test('OOM scores are restricted only without CAP_SYS_RESOURCE', () => {

@@ -15,7 +15,7 @@ export function isRoot(): boolean {
 }
 
 /** Returns a user's first range in /etc/subuid or /etc/subgid that is large enough. Both name users, not groups. */
-export function parseRange(text: string, owners: readonly string[]): IdRange | undefined {
+export function parseIdRange(text: string, owners: readonly string[]): IdRange | undefined {
   return text
     .split('\n')
     .map((line) => line.trim().split(':'))
@@ -36,7 +36,7 @@ export function userName(): string {
 export function subordinateRanges(): { readonly users: IdRange; readonly groups: IdRange } | undefined {
   const owners = [userName(), String(process.getuid?.())];
   const [users, groups] = ['/etc/subuid', '/etc/subgid'].map((file) =>
-    existsSync(file) ? parseRange(readFileSync(file, 'utf8'), owners) : undefined,
+    existsSync(file) ? parseIdRange(readFileSync(file, 'utf8'), owners) : undefined,
   );
   return users === undefined || groups === undefined ? undefined : { users, groups };
 }

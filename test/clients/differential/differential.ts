@@ -95,7 +95,7 @@ function normalize(text: string, directory: string): string {
     .replace(/\beyJ[\w.-]{100,}/g, 'TOKEN');
 }
 
-const youngAge = /  (\d+m\d+s|\d+[ms])\b/;
+const youngAge = / {2}(\d+m\d+s|\d+[ms])\b/;
 
 /** Upstream prints these in the order of a Go map, or of goroutines. */
 const unordered =
