@@ -1,11 +1,11 @@
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { mkdtemp, readdir, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { everythingTwice } from '../../base/testing/everything-twice.ts';
 import { Life, never } from '../../base/testing/life.ts';
+import { memoryDirectory } from '../../base/testing/memory-directory.ts';
 import { latin1File, makeDeepTree } from '../../base/testing/odd-files.ts';
 import type { PersistentVolume, Pod, Volume } from '../../generated/types/core-v1.ts';
 import type { CsiDriver } from './csi/csi-driver.ts';
@@ -25,7 +25,7 @@ interface World {
 }
 
 async function world(): Promise<World> {
-  const rootDir = await mkdtemp(path.join(tmpdir(), 'again-'));
+  const rootDir = await mkdtemp(path.join(memoryDirectory, 'again-'));
   for (const name of ['pods', 'data']) mkdirSync(path.join(rootDir, name));
   return { rootDir, mounts: new Set(), folder: '' };
 }
