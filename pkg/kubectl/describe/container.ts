@@ -12,7 +12,7 @@ import { type EnvironmentReader, environmentLines } from './environment.ts';
 import type { Lines } from './lines.ts';
 
 function stateLines(lines: Lines, title: string, { running, waiting, terminated }: ContainerState): void {
-  const word = running ? 'Running' : terminated ? 'Terminated' : 'Waiting';
+  const word = running ? 'Running' : terminated && !waiting ? 'Terminated' : 'Waiting';
   lines.add(2, title, word);
   if (running) lines.add(3, 'Started:', dateText(running.startedAt));
   else if (waiting) lines.addIfSet(3, 'Reason:', waiting.reason);

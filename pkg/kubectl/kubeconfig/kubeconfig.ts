@@ -4,6 +4,7 @@ import { yamlText } from '../../api/yaml/yaml-text.ts';
 import { compareUtf8 } from '../../base/bytes.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { Failure } from '../failure.ts';
+import { sorted } from '../output/json-path-template.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
@@ -135,12 +136,20 @@ function writtenExec({
   return { ...before, provideClusterInfo, ...withoutEmpty({ interactiveMode: mode }) };
 }
 
+/** Sorts extensions by name, and puts each name before its content. */
+function writtenExtensions(extensions: unknown): unknown {
+  if (!Array.isArray(extensions) || !extensions.every(isJsonObject)) return extensions;
+  return extensions
+    .map(({ name = '', ...content }) => ({ name, ...(sorted(content) as JsonObject) }))
+    .sort((a, b) => compareUtf8(String(a.name), String(b.name)));
+}
+
 /** Known fields come first. Unknown ones are kept for the tool that wrote them. */
 function writtenEntry(list: ListName, fields: Fields): Fields {
-  const { exec } = fields;
+  const { exec, extensions } = fields;
   const set = {
     ...alwaysWritten[list],
-    ...withoutEmpty(fields),
+    ...withoutEmpty({ ...fields, extensions: writtenExtensions(extensions) }),
     ...(isJsonObject(exec) && { exec: writtenExec(exec) }),
   };
   const order = Object.keys(entryFields[list]).filter((field) => field in set);
@@ -163,7 +172,7 @@ export function kubeconfigObject({ currentContext, others = {}, ...lists }: Kube
     users: rows('users'),
     contexts: rows('contexts'),
     'current-context': currentContext,
-    extensions: others['extensions'],
+    extensions: writtenExtensions(others['extensions']),
   } as unknown as JsonObject;
 }
 

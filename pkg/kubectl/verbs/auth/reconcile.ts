@@ -1,7 +1,7 @@
 import { dryRunOf } from '../../changes/dry-run.ts';
 import { resultPrinter } from '../../changes/result-printer.ts';
 import type { Call, Command } from '../../command.ts';
-import { Failure, StatusError } from '../../failure.ts';
+import { Failure, plainMessage, StatusError } from '../../failure.ts';
 import { fileFlags, printFlags } from '../../flags/flag-sets.ts';
 import { on, text } from '../../flags/flag.ts';
 import { forEachObject, type FoundObject } from '../../objects/read-objects.ts';
@@ -72,12 +72,22 @@ function tell({ terminal }: Call, { operation, isProtected, added, removed }: Re
     if (texts.length > 0) terminal.err(`\t${what}:\n${texts.map((text) => `\t\t${text}\n`).join('')}`);
 }
 
+function checkDryRun(call: Call): void {
+  try {
+    if (dryRunOf(call) !== 'server') return;
+  } catch (cause) {
+    throw new Failure(`error: error accessing --dry-run flag for command reconcile: ${plainMessage(cause)}`, 1, {
+      cause,
+    });
+  }
+  throw new Failure('error: --dry-run=server for command reconcile is not supported yet');
+}
+
 async function run(call: Call): Promise<undefined> {
   const { flags } = call;
   if (!flags.hasFiles) throw new Failure('error: must specify one of -f and -k');
   if (flags.args.length > 0) throw new Failure('error: no arguments are allowed');
-  if (dryRunOf(call) === 'server')
-    throw new Failure('error: --dry-run=server for command reconcile is not supported yet');
+  checkDryRun(call);
   const print = await resultPrinter(call, { typed: true });
   const reconcileOne = async (manifest: FoundObject): Promise<void> => {
     const { apiVersion, kind } = manifest.object;

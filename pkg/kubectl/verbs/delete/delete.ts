@@ -83,6 +83,10 @@ async function run(call: Call): Promise<undefined> {
     byNameOnly: true,
     ignoresMissing: plan.ignoresMissing,
   };
+  rejectIf([
+    raw === undefined && flags.on('all') && (flags.has('selector') || flags.has('field-selector')),
+    "setting 'all' parameter but found a non empty selector. ",
+  ]);
   const choice = raw === undefined ? await chooseObjects(call, options) : undefined;
   rejectIf(
     [output !== '' && output !== 'name', `unexpected -o output mode: ${output}. We only support '-o name'`],

@@ -29,7 +29,7 @@ export async function printTables(call: Call): Promise<void> {
   const text = tablesText(call, parts);
   terminal.out(text);
   if (errors.length > 0) throw new Failures(errors);
-  if (parts.every(({ table }) => table.rows.length === 0) && !flags.on('ignore-not-found')) {
+  if (text === '' && !flags.on('ignore-not-found')) {
     const isOfNamespace = !flags.on('all-namespaces') && parts.every(({ kind }) => kind.namespaced);
     terminal.err(isOfNamespace ? `No resources found in ${namespace} namespace.\n` : 'No resources found\n');
   }

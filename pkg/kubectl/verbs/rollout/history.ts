@@ -34,12 +34,14 @@ async function run(call: Call): Promise<undefined> {
   await forEachRollout(call, async (found) => {
     const revisions = await revisionsOf(call, found);
     const wanted = revisions.find((revision) => revision.number === number);
-    if (number > 0 && wanted === undefined) throw new Failure('error: unable to find the specified revision');
+    const saysEmpty = print === undefined && revisions.length === 0;
+    if (number > 0 && wanted === undefined && !saysEmpty)
+      throw new Failure('error: unable to find the specified revision');
     if (print !== undefined) {
       for (const { source } of wanted === undefined ? revisions : [wanted]) print(source, '');
       return;
     }
-    const heading = wanted === undefined ? '' : `with revision #${number}`;
+    const heading = number === 0 ? '' : `with revision #${number}`;
     const body = wanted === undefined ? listText(revisions) : templateText(wanted);
     terminal.out(`${labelOf(found.kind)}/${found.name} ${heading}\n${body}\n`);
   });
