@@ -12,7 +12,7 @@ import type { Transport, TransportRequest, TransportResponse } from '../../pkg/c
 import { Failure } from '../../pkg/kubectl/failure.ts';
 import type { Flags } from '../../pkg/kubectl/flags/flags.ts';
 import { type Fields, type Kubeconfig, kubeconfigText } from '../../pkg/kubectl/kubeconfig/kubeconfig.ts';
-import type { MessageSocket } from '../../pkg/kubectl/terminal.ts';
+import type { MessageSocket, RequestSettings } from '../../pkg/kubectl/terminal.ts';
 import { withExecCredential } from './exec-credential.ts';
 import type { KubeconfigFiles } from './kubeconfig-files.ts';
 import { openWebSocket } from './web-socket.ts';
@@ -150,6 +150,7 @@ interface Opened {
 export class LazyTransport implements Transport {
   readonly #choose: () => ChosenContext;
   readonly #clock: Clock;
+  #settings: RequestSettings = { headers: {} };
   #opened: Opened | undefined;
   #failure: { readonly cause: unknown } | undefined;
   constructor(choose: () => ChosenContext, clock: Clock) {
@@ -157,13 +158,42 @@ export class LazyTransport implements Transport {
     this.#clock = clock;
   }
 
-  send(request: TransportRequest): Promise<TransportResponse> {
+  configure(settings: RequestSettings): void {
+    this.#settings = settings;
+  }
+
+  async send(request: TransportRequest): Promise<TransportResponse> {
     const { config, transport, credentials } = this.#open();
     const token = credentials.token();
-    const headers = token === undefined ? request.headers : { ...request.headers, authorization: `Bearer ${token}` };
+    // The HTTP/1.1 and HTTP/2 transports both send a list as one header for each value.
+    const headers = {
+      ...request.headers,
+      ...this.#settings.headers,
+      ...(token !== undefined && { authorization: `Bearer ${token}` }),
+    } as TransportRequest['headers'];
     // A gateway serves several clusters below paths of one host.
     const prefix = new URL(config.server).pathname.replace(/\/$/, '');
-    return transport.send({ ...request, path: prefix + request.path, headers });
+    const log = this.#startLog(request.method, request.path);
+    const response = await transport
+      .send({ ...request, path: prefix + request.path, headers })
+      .catch((err: unknown) => {
+        log();
+        throw err;
+      });
+    log(response.status);
+    return response;
+  }
+
+  /** Returns the function that logs the response for -v. A request that failed has no status. */
+  #startLog(method: string, path: string): (status?: number) => void {
+    const [url, startMs] = [this.#open().config.server.replace(/\/$/, '') + path, this.#clock.monotonicMs()];
+    return (status) => {
+      const words = status === undefined ? '' : `${String(status)} ${http.STATUS_CODES[status] ?? ''}`;
+      const ms = String(Math.floor(this.#clock.monotonicMs() - startMs));
+      this.#settings.log?.(
+        `"Response" verb="${method}" url=${JSON.stringify(url)} status="${words}" milliseconds=${ms}`,
+      );
+    };
   }
 
   /** Undefined without a usable configuration. */
@@ -177,7 +207,7 @@ export class LazyTransport implements Transport {
 
   openSocket(path: string, protocol: string, signal: AbortSignal): Promise<MessageSocket> {
     const { config, credentials } = this.#open();
-    return openWebSocket({ config, credentials, path, protocol }, signal);
+    return openWebSocket({ config, credentials, path, protocol, headers: this.#settings.headers }, signal);
   }
 
   /** A request of Node's own, for connections that turn into something else than HTTP. The caller ends it. */
@@ -187,7 +217,11 @@ export class LazyTransport implements Transport {
     const address = new URL(config.server.replace(/\/$/, '') + path);
     const options = {
       method,
-      headers: { ...(token !== undefined && { authorization: `Bearer ${token}` }), ...headers },
+      headers: {
+        ...(token !== undefined && { authorization: `Bearer ${token}` }),
+        ...headers,
+        ...this.#settings.headers,
+      },
     };
     if (address.protocol === 'http:') return http.request(address, options);
     return https.request(address, {

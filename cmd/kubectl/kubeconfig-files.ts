@@ -18,12 +18,13 @@ const fileFields = ['certificate-authority', 'client-certificate', 'client-key',
 
 /** The files that kubectl reads: --kubeconfig, else those of KUBECONFIG, else the one in the home directory. */
 export class KubeconfigFiles {
-  readonly #explicit: boolean;
+  /** Whether --kubeconfig names the file. */
+  readonly isExplicit: boolean;
   readonly #files: readonly string[];
   /** A pipe, as in --kubeconfig <(...), can be read only once. */
   readonly #configs = new Map<string, Kubeconfig>();
   constructor(flag: string | undefined) {
-    this.#explicit = flag !== undefined && flag !== '';
+    this.isExplicit = flag !== undefined && flag !== '';
     const named = (flag ?? '') !== '' ? [flag ?? ''] : (process.env['KUBECONFIG'] ?? '').split(path.delimiter);
     const files = [...new Set(named)].filter((file) => file !== '');
     this.#files = files.length > 0 ? files : [path.join(homedir(), '.kube/config')];
@@ -32,7 +33,7 @@ export class KubeconfigFiles {
   /** All files as one. Their own paths are made absolute, because they begin at their file. */
   read(): Kubeconfig {
     const [first = ''] = this.#files;
-    if (this.#explicit && !existsSync(first)) throw new Failure(`error: stat ${first}: no such file or directory`);
+    if (this.isExplicit && !existsSync(first)) throw new Failure(`error: stat ${first}: no such file or directory`);
     return mergeKubeconfigs(this.#files.map((file) => absolute(this.#load(file), file)));
   }
 

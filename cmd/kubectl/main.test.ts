@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import {
   mkdirSync,
   mkdtempSync,
@@ -8,6 +9,8 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
@@ -197,14 +200,109 @@ describe('text from the cluster', () => {
   });
 });
 
+describe('global flags', () => {
+  test('-v=6 logs each request, and higher levels say that they add nothing', async () => {
+    const line =
+      /^I\d{4} .*\] "Response" verb="GET" url="https:.*\/nodes\/nope" status="404 Not Found" milliseconds=\d+$/m;
+    expect((await kubectl('get node nope -v=5')).err).not.toMatch(line);
+    expect((await kubectl('get node nope -v=6')).err).toMatch(line);
+    expect((await kubectl('get node nope -v=8')).err).toMatch(/^Warning: this kubectl does not log headers/);
+  });
+
+  test('impersonation sends every group and extra value', async () => {
+    const flags = '--as=bob --as-group=a --as-group=b --as-user-extra=x.io/k=1 --as-user-extra=x.io/k=2=3';
+    expect(await printed(`auth whoami ${flags}`)).toMatchObject({
+      status: { userInfo: { groups: ['a', 'b', 'system:authenticated'], extra: { 'x.io/k': ['1', '2=3'] } } },
+    });
+  });
+
+  test.each(['exec p -- true', 'port-forward p :80'])('--as applies to the stream of %s', async (line) => {
+    const pod = `{apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {containers: [{name: c, image: a}]}}`;
+    await kubectl('create serviceaccount default');
+    await kubectl(`apply -f ${file('pod.yaml', pod)}`);
+    await kubectl('patch pod p --subresource=status -p {"status":{"phase":"Running"}}');
+    await kubectl('create role reader --verb=get --resource=pods');
+    await kubectl('create rolebinding reader --role=reader --user=reader');
+    expect((await kubectl(`--as=reader ${line}`)).err).toMatch(/User "reader" cannot \w+ resource "pods\/\w+"/);
+  });
+
+  test('--match-server-version rejects only another version', async () => {
+    expect((await kubectl('get namespaces --match-server-version')).code).toBe(0);
+    const server = createServer((_, response) => response.end('{"gitVersion":"v1.2.3"}'));
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const flags = `--match-server-version --server=http://127.0.0.1:${String((server.address() as AddressInfo).port)}`;
+    const [online, offline] = [await kubectl(`get pods ${flags}`), await kubectl(`config view ${flags}`)];
+    server.close();
+    expect(online.err).toContain('server version (v1.2.3) differs from client version');
+    expect(offline.code).toBe(0);
+  });
+});
+
+test('apply --overwrite=false keeps a field that another client changed', async () => {
+  const apply = `apply --overwrite=false -f ${file('kept.yaml', configMap('kept', '{a: b}'))}`;
+  expect((await kubectl(apply)).out).toBe('configmap/kept created\n');
+  await kubectl('patch configmap kept -p {"data":{"other":"c"}}');
+  expect((await kubectl(apply)).out).toBe('configmap/kept unchanged\n');
+  await kubectl('patch configmap kept -p {"data":{"a":"c"}}');
+  expect((await kubectl(apply)).err).toContain('conflicts with changes made from original to current');
+  expect(await printed('get configmap kept')).toMatchObject({ data: { a: 'c' } });
+});
+
+test('config view --merge=false needs --kubeconfig, and prints the names of extensions first', async () => {
+  const config = file('extended', 'extensions: [{extension: {b: 1, a: 2}, name: z}, {extension: {}, name: k}]');
+  const { out } = await kubectl(`--kubeconfig=${config} config view --merge=false -o json`);
+  expect(out.replace(/\s/g, '')).toContain('[{"name":"k","extension":{}},{"name":"z","extension":{"a":2,"b":1}}]');
+  process.env['KUBECONFIG'] = config;
+  const { err } = await kubectl('--kubeconfig= config view --merge=false');
+  delete process.env['KUBECONFIG'];
+  expect(err).toBe('error: if merge==false a precise file must be specified\n');
+});
+
 test.each([
-  'apply -f - --overwrite=false',
-  'get pods -v=6',
-  'get pods --match-server-version',
-  'config view --merge=false',
-])('rejects %s instead of ignoring the flag', async (line) => {
-  expect(await kubectl(line)).toMatchObject({
-    code: 1,
-    err: expect.stringContaining('not supported by this kubectl') as string,
+  ['get pods --context=nope', 'Error in configuration: context was not found for specified context: nope'],
+  ['get pods --context=nope -n a', 'error: context "nope" does not exist'],
+  ['get namespaces --sort-by=.nope', 'No resources found'],
+  ['delete pods --all -l a=b', "error: setting 'all' parameter but found a non empty selector. "],
+  ['auth reconcile -f - --dry-run=server', 'error: --dry-run=server for command reconcile is not supported yet'],
+])('%s prints the message of upstream', async (line, message) => {
+  expect((await kubectl(line)).err).toBe(`${message}\n`);
+});
+
+test('api-resources prints an APIResourceList', async () => {
+  expect(await printed('api-resources --api-group=policy')).toMatchObject({
+    kind: 'APIResourceList',
+    resources: [{ name: 'poddisruptionbudgets', group: 'policy', version: 'v1', shortNames: ['pdb'] }],
+  });
+});
+
+test('set env --list --resolve prints the values of references', async () => {
+  const env = `[{name: A, valueFrom: {secretKeyRef: {name: s, key: k}}}, {name: B, valueFrom: {secretKeyRef: {name: s, key: x}}},
+    {name: C, valueFrom: {fieldRef: {fieldPath: metadata.name}}}]`;
+  const pod = `{apiVersion: v1, kind: Pod, metadata: {name: e}, spec: {containers: [{name: c, env: ${env}}]}}`;
+  await kubectl('create secret generic s --from-literal=k=v');
+  expect(await kubectl(`set env --local -f ${file('env.yaml', pod)} --list --resolve`)).toEqual({
+    code: 0,
+    out: '# Pod e, container c\nA=v\n# B from secret s, key x\nC=e\n',
+    err: 'error retrieving reference for B: key x not found in secret s\n',
+  });
+});
+
+describe('a StatefulSet without revisions', () => {
+  const manifest = file(
+    'db.yaml',
+    `{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: db}, spec: {selector: {matchLabels: {a: b}},
+      template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c, image: a}]}}}}`,
+  );
+
+  test('has no rollout history, also with --revision', async () => {
+    await kubectl(`create -f ${manifest}`);
+    expect((await kubectl('rollout history sts/db --revision=1')).out).toBe(
+      'statefulset.apps/db with revision #1\nNo rollout history found.\n',
+    );
+  });
+
+  test('set env --local does not read --from from the server', async () => {
+    const { err } = await kubectl(`set env -f ${manifest} --local --from=cm/nope`);
+    expect(err).toBe('error: unsupported resource specified in --from\n');
   });
 });

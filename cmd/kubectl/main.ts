@@ -6,7 +6,6 @@ import { SystemClock } from '../../pkg/base/clock.ts';
 import { errorText } from '../../pkg/kubectl/error-text.ts';
 import { splitConnectionFlags } from '../../pkg/kubectl/connection-flags.ts';
 import { complete } from '../../pkg/kubectl/complete.ts';
-import { unsupported } from '../../pkg/kubectl/failure.ts';
 import { runKubectl } from '../../pkg/kubectl/run.ts';
 import { chooseContext, LazyTransport } from './connection.ts';
 import { KubeconfigFiles } from './kubeconfig-files.ts';
@@ -25,8 +24,6 @@ export async function runInProcess(argv: readonly string[], streams: Streams, si
   const clock = new SystemClock();
   try {
     const { connection, rest } = splitConnectionFlags(argv);
-    if (connection.on('match-server-version'))
-      throw unsupported('--match-server-version', 'compare the output of "kubectl version"');
     warnOfPreferences(streams);
     const files = new KubeconfigFiles(connection.text('kubeconfig'));
     const transport = new LazyTransport(() => chooseContext(files, connection), clock);
@@ -36,7 +33,11 @@ export async function runInProcess(argv: readonly string[], streams: Streams, si
         files,
         streams,
       );
-      if (rest[0] !== '__complete') return await runKubectl(rest, terminal, signal);
+      const chosen = {
+        requiresSameVersion: connection.on('match-server-version'),
+        missingContext: missingContextOf(files, connection.text('context')),
+      };
+      if (rest[0] !== '__complete') return await runKubectl(rest, { ...terminal, ...chosen }, signal);
       for (const word of await complete(rest.slice(1), terminal, signal)) terminal.out(`${word}\n`);
       return 0;
     } finally {
@@ -57,6 +58,15 @@ function warnOfPreferences({ stderr }: Streams): void {
   const file = named === '' ? path.join(homedir(), '.kube/kuberc') : named;
   if (named !== 'off' && enabled !== 'false' && existsSync(file))
     stderr.write(`Warning: this kubectl does not read ${file}; set KUBERC=off to hide this warning\n`);
+}
+
+function missingContextOf(files: KubeconfigFiles, name: string | undefined): string | undefined {
+  try {
+    return name === undefined || name === '' || files.read().contexts.has(name) ? undefined : name;
+  } catch {
+    // The command reports a kubeconfig that cannot be read.
+    return undefined;
+  }
 }
 
 /** A command that needs no server needs no context either; any other one says what is wrong when it connects. */

@@ -83,6 +83,7 @@ export function processTerminal(
     transport,
     clock,
     namespace,
+    configureRequests: (settings) => transport.configure(settings),
     readBytes,
     readFile: async (path) => {
       const bytes = await readBytes(path);
@@ -109,6 +110,7 @@ export function processTerminal(
     keepText,
     kubeconfig: {
       file: files.name,
+      isExplicit: files.isExplicit,
       context,
       read: async () => jsonText(kubeconfigObject(files.readAsWritten())),
       readResolved: async () => kubeconfigText(files.read()),

@@ -1,5 +1,5 @@
 import { on } from 'node:events';
-import type { IncomingMessage } from 'node:http';
+import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { WebSocket } from 'ws';
 import { verifyingAgent } from '../../pkg/pki/verify-peer.ts';
@@ -14,6 +14,7 @@ export interface SocketRequest {
   readonly credentials: CredentialFiles;
   readonly path: string;
   readonly protocol: string;
+  readonly headers?: OutgoingHttpHeaders;
 }
 
 /** How many messages wait unread before the server has to. */
@@ -34,7 +35,7 @@ async function* messagesOf(events: AsyncIterable<unknown>): AsyncGenerator<Uint8
 
 /** Opens a stream of messages both ways. Rejects with Refusal when the server does not want it. */
 export async function openWebSocket(
-  { config, credentials, path, protocol }: SocketRequest,
+  { config, credentials, path, protocol, headers }: SocketRequest,
   signal: AbortSignal,
 ): Promise<MessageSocket> {
   const token = credentials.token();
@@ -43,7 +44,7 @@ export async function openWebSocket(
     ...credentials.tls(),
     rejectUnauthorized: config.insecureSkipVerify !== true,
     ...(config.serverName !== undefined && { servername: config.serverName }),
-    headers: token === undefined ? {} : { authorization: `Bearer ${token}` },
+    headers: { ...headers, ...(token !== undefined && { authorization: `Bearer ${token}` }) },
   });
   // The first messages may come with the answer.
   const events = on(socket, 'message', { close: ['close'], highWaterMark: waitingMax, signal });

@@ -4,21 +4,20 @@ import { commandGroups, commands } from './commands.ts';
 import type { Command } from './command.ts';
 import { startDeadline } from './deadline.ts';
 import { errorText } from './error-text.ts';
-import { Failure, TimeOut, unsupported } from './failure.ts';
+import { Failure, TimeOut } from './failure.ts';
 import { findCommand } from './find-command.ts';
 import { connectionFlags, globalFlags } from './flags/flag-sets.ts';
 import { type Flags, parseFlags } from './flags/flags.ts';
 import { helpText, mainHelpText } from './help-text.ts';
+import { applyRequestFlags } from './request-flags.ts';
 import { Server } from './server/server.ts';
-import type { Terminal } from './terminal.ts';
+import type { Terminal, Workplace } from './terminal.ts';
+import { checkServerVersion } from './verbs/version.ts';
 
 export type { Terminal } from './terminal.ts';
 
 /** Of a process that SIGINT ended, as shells count it. */
 const interruptedCode = 130;
-
-/** From this level on, upstream logs its requests. */
-const requestLogLevel = 6;
 
 /** Runs one command line as kubectl does, and answers its exit code. Never throws for a refusal of the server. */
 export async function runKubectl(args: readonly string[], terminal: Terminal, signal: AbortSignal): Promise<number> {
@@ -38,7 +37,6 @@ export async function runKubectl(args: readonly string[], terminal: Terminal, si
     }
     refuseConnectionFlags(command, flags);
     refuseWrites(command, flags, terminal);
-    if (flags.int('v', 0) >= requestLogLevel) throw unsupported('logging requests with -v', 'use -v=5 or less');
     for (const [given] of flags.given) {
       const reason = command.flags[given]?.deprecated;
       if (reason !== undefined) terminal.err(`Flag --${given} has been deprecated, ${reason}\n`);
@@ -46,11 +44,13 @@ export async function runKubectl(args: readonly string[], terminal: Terminal, si
     const missing = (command.required ?? []).filter((flag) => !flags.has(flag)).map((flag) => `"${flag}"`);
     if (missing.length > 0) throw new Failure(`error: required flag(s) ${missing.join(', ')} not set`);
     warnOfDryRun(flags, terminal);
+    rejectMissingContext(name, flags, terminal);
     const limit = startDeadline(signal, terminal.clock, timeLimitMs(flags), new TimeOut());
     try {
-      const server = new Server(terminal, impersonation(flags), limit.signal);
+      const server = new Server(terminal, applyRequestFlags(flags, terminal), limit.signal);
       const namespace = flags.text('namespace', '') || terminal.namespace;
       const call = { command: name, flags, server, terminal, signal: limit.signal, namespace };
+      await checkServerVersion(call);
       const code = await command.run(call);
       const warnings = server.warningCount;
       if (flags.on('warnings-as-errors') && warnings > 0 && (code ?? 0) === 0)
@@ -72,23 +72,19 @@ function refuseConnectionFlags(command: Command, flags: Flags): void {
   if (given !== undefined) throw new Failure(`error: --${given}: this terminal has one server and one user`);
 }
 
+/** In upstream, these commands look up their namespace before they connect, which words the error differently. */
+const readsNamespaceFirst =
+  /^(annotate|attach|auth reconcile|cp|create token|debug|delete|describe|edit|events|exec|get|label|logs|patch|port-forward|rollout .*|scale|set (?!env).*|taint|top pod)$/;
+
+function rejectMissingContext(command: string, flags: Flags, { missingContext }: Workplace): void {
+  if (missingContext === undefined || !readsNamespaceFirst.test(command)) return;
+  if (!flags.isSet('namespace') && !flags.has('raw') && !flags.on('local'))
+    throw new Failure(`Error in configuration: context was not found for specified context: ${missingContext}`);
+}
+
 function refuseWrites({ writes }: Command, flags: Flags, { readOnly }: Terminal): void {
   if (writes === true && readOnly !== undefined && !flags.on('local') && flags.text('dry-run') !== 'client')
     throw new Failure(readOnly);
-}
-
-function impersonation(flags: Flags): Readonly<Record<string, string>> {
-  const [group, ...more] = flags.all('as-group');
-  const [user, uid] = [flags.text('as'), flags.text('as-uid')];
-  if (more.length > 0) throw new Failure('error: --as-group: this kubectl sends one group only');
-  if (user === undefined && (uid ?? group) !== undefined)
-    throw new Failure('error: requesting uid, groups or user-extra without impersonating a user: add --as');
-  if (flags.has('as-user-extra')) throw new Failure('error: --as-user-extra is not supported by this kubectl');
-  return {
-    ...(user !== undefined && { 'impersonate-user': user }),
-    ...(uid !== undefined && { 'impersonate-uid': uid }),
-    ...(group !== undefined && { 'impersonate-group': group }),
-  };
 }
 
 /** --request-timeout: of the whole command, which for most is one request. */

@@ -75,8 +75,22 @@ export interface Archives {
   unpack(target: string, prefix: string, warn: (text: string) => void): Unpacking;
 }
 
+/** What the global flags ask of every request, also of the streams of `exec`, `port-forward` and `proxy`. */
+export interface RequestSettings {
+  /** A list is sent as one header for each value. */
+  readonly headers: Readonly<Record<string, string[]>>;
+  /** Takes one line for each response. */
+  readonly log?: ((line: string) => void) | undefined;
+}
+
 /** What only some terminals have. A command that needs a missing one fails with a message. */
 export interface Workplace extends Terminal {
+  /** Called before the first request. */
+  readonly configureRequests?: (settings: RequestSettings) => void;
+  /** The value of --context, if the kubeconfig has no such context. */
+  readonly missingContext?: string | undefined;
+  /** The value of --match-server-version. */
+  readonly requiresSameVersion?: boolean;
   /** Where paths of files begin that are not absolute. */
   readonly directory?: string;
   /** The files of a directory, by name; undefined when the path is none. */
@@ -115,6 +129,8 @@ export interface Workplace extends Terminal {
   readonly kubeconfig?: {
     /** Its name, to show it. */
     readonly file: string;
+    /** Whether --kubeconfig names it. */
+    readonly isExplicit?: boolean;
     /** The value of --context. */
     readonly context?: string | undefined;
     read(): Promise<string>;

@@ -120,6 +120,31 @@ export function twoWayStrategicPatch(from: JsonObject, to: JsonObject, typeName:
   return diffMaps(from, to, patchSchemaOf(typeName), { changes: true, deletions: true });
 }
 
+/** Whether two patches give one field different values. */
+export function patchesConflict(left: JsonObject, right: JsonObject, schema: PatchSchema): boolean {
+  if (left['$patch'] !== right['$patch']) return true;
+  return keysOf(left).some((key) => {
+    if (key.startsWith('$') || !has(right, key)) return false;
+    const [a, b] = [left[key], right[key]];
+    if (isJsonObject(a) && isJsonObject(b))
+      return !schema.member(key).replace && patchesConflict(a, b, schema.member(key).schema);
+    if (!Array.isArray(a) || !Array.isArray(b)) return !isSame(a, b);
+    return listsConflict(a as readonly JsonValue[], b as readonly JsonValue[], schema.member(key));
+  });
+}
+
+function listsConflict(left: readonly JsonValue[], right: readonly JsonValue[], member: MemberSchema): boolean {
+  const { mergeLists, mergeKey, schema } = member;
+  const [items, others] = [left.filter(isJsonObject), right.filter(isJsonObject)];
+  if (mergeLists) {
+    const byKey = new Map(others.map((other) => [other[mergeKey], other]));
+    return items.some((item) => patchesConflict(item, byKey.get(item[mergeKey]) ?? item, schema));
+  }
+  if (left.length !== right.length) return true;
+  if (items.length === 0) return !isSame([...new Set(left)].sort(), [...new Set(right)].sort());
+  return items.some((item, at) => patchesConflict(item, others[at] ?? item, schema));
+}
+
 /** Returns the patch that gives `live` everything in `wanted`, and removes what only `before` has. Throws PatchError. */
 export function threeWayStrategicPatch(
   before: JsonObject,

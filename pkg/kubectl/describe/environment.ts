@@ -12,7 +12,7 @@ const mapText = (texts: Readonly<Record<string, string>> = {}): string =>
 
 /** Only fields of the metadata are shown; the others stay empty. */
 export const fieldsOf =
-  ({ metadata }: Pod): EnvironmentReader =>
+  ({ metadata }: Pick<Pod, 'metadata'>): EnvironmentReader =>
   (fieldPath) => {
     const [, map, key] = /^metadata\.(labels|annotations)\['(.*)'\]$/.exec(fieldPath) ?? [];
     if (key !== undefined) return (map === 'labels' ? metadata.labels : metadata.annotations)?.[key] ?? '';
@@ -26,7 +26,11 @@ export const fieldsOf =
     return fields[fieldPath]?.() ?? '';
   };
 
-function resourceText({ resources }: Container, { resource, divisor = '1' }: ResourceFieldSelector): string {
+/** Returns a request or limit of a container in units of the divisor, rounded up. */
+export function resourceFieldValue(
+  { resources }: Container,
+  { resource, divisor = '1' }: ResourceFieldSelector,
+): string {
   const [part = '', name = ''] = resource.split('.');
   const amount = (part === 'limits' ? resources?.limits : resources?.requests)?.[name] ?? '0';
   const unit = isZeroQuantity(divisor) ? '1' : divisor;
@@ -34,8 +38,12 @@ function resourceText({ resources }: Container, { resource, divisor = '1' }: Res
     name === 'cpu'
       ? [quantityToMilli(amount), quantityToMilli(unit)]
       : [quantityToInteger(amount), quantityToInteger(unit)];
-  const value = String((whole + by - 1n) / by);
-  return value === '0' && part === 'limits' && name !== 'ephemeral-storage' ? 'node allocatable' : value;
+  return String((whole + by - 1n) / by);
+}
+
+function resourceText(container: Container, selector: ResourceFieldSelector): string {
+  const value = resourceFieldValue(container, selector);
+  return value === '0' && ['limits.cpu', 'limits.memory'].includes(selector.resource) ? 'node allocatable' : value;
 }
 
 function variableLines(lines: Lines, container: Container, variable: EnvVar, readField?: EnvironmentReader): void {

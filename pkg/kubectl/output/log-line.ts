@@ -2,7 +2,12 @@ import { formatMicroTime } from '../../api/meta/time.ts';
 import type { Terminal } from '../terminal.ts';
 
 /** Returns a line in the format of upstream's logger; only the message if the terminal is not a process. */
-export function logLine({ clock, processId }: Terminal, level: 'W' | 'E', source: string, message: string): string {
+export function logLine(
+  { clock, processId }: Terminal,
+  level: 'I' | 'W' | 'E',
+  source: string,
+  message: string,
+): string {
   if (processId === undefined) return `${message}\n`;
   const [, month = '', day = '', time = ''] = /^\d+-(\d+)-(\d+)T([\d:.]+)/.exec(formatMicroTime(clock.nowMs())) ?? [];
   return `${level}${month}${day} ${time} ${String(processId).padStart(7)} ${source}] ${message}\n`;

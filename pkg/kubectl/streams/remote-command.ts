@@ -1,5 +1,5 @@
 import type { Call } from '../command.ts';
-import { Failure } from '../failure.ts';
+import { Failure, unsupported } from '../failure.ts';
 import type { Status } from '../../generated/types/meta-v1.ts';
 import type { MessageSocket } from '../terminal.ts';
 
@@ -72,6 +72,7 @@ export async function runRemotely(
 ): Promise<number> {
   if (terminal.openSocket === undefined)
     throw new Failure(`error: ${verb} needs a connection that stays open both ways, and this terminal has none`);
+  if (flags.isSet('as') && terminal.configureRequests === undefined) throw unsupported(`${verb} with --as`);
   if (remote.command === undefined && !flags.on('quiet')) terminal.err(attachNote);
   const socket = await terminal.openSocket(pathOf(remote), protocol, signal);
   const resize = (Width: number, Height: number): void =>

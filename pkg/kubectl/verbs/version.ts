@@ -9,6 +9,15 @@ import { on, text } from '../flags/flag.ts';
 /** Of upstream's kustomize, which this program does not hold; scripts read the line. */
 const kustomizeVersion = 'v5.8.1';
 
+/** Implements --match-server-version. This kubectl has no commit of its own, so it compares only the version. */
+export async function checkServerVersion({ command, flags, server, terminal }: Call): Promise<void> {
+  const isOffline = /^(config|completion|kustomize|options)\b/.test(command) || flags.on('local') || flags.on('client');
+  if (terminal.requiresSameVersion !== true || isOffline) return;
+  const { gitVersion } = await server.json<JsonObject>('GET', '/version');
+  if (gitVersion !== serverVersion)
+    throw new Failure(`error: server version (${String(gitVersion)}) differs from client version (${serverVersion})`);
+}
+
 async function run({ flags, server, terminal }: Call): Promise<undefined> {
   const output = flags.text('output', '');
   if (!['', 'yaml', 'json'].includes(output)) throw new Failure("error: --output must be 'yaml' or 'json'");

@@ -14,6 +14,7 @@ import { sorted } from '../../output/json-path-template.ts';
 import { asJson, fromJson, type KubeObject, objectName } from '../../server/object.ts';
 import { type ObjectPlace, pathOf } from '../../server/server.ts';
 import { deleteOptionsOf } from '../delete/delete.ts';
+import { overwriteConflict } from './overwrite-conflict.ts';
 
 export interface AppliedObject {
   readonly object: KubeObject;
@@ -68,6 +69,7 @@ async function patchLive(call: Call, place: ObjectPlace, { live, object, file }:
   for (let attempt = 1; ; attempt++) {
     const { type, body, result } = threeWayPatch(present, object, place.kind);
     if (Object.keys(body).length === 0) return { object: present, done: 'unchanged' };
+    if (!call.flags.on('overwrite', true)) rejectConflict(call, place, { live: present, object, file }, body);
     if (dryRunOf(call) === 'client') return { object: result(), done: 'configured' };
     try {
       return {
@@ -89,6 +91,19 @@ async function patchLive(call: Call, place: ObjectPlace, { live, object, file }:
       return whileDoing(doing, file)(new StatusError({ ...err.status, message: patching(err.message, file) }));
     }
   }
+}
+
+function rejectConflict(call: Call, place: ObjectPlace, { live, object, file }: Change, patch: JsonObject): void {
+  const conflict = overwriteConflict(live, patch, place.kind);
+  if (conflict === undefined) return;
+  // Upstream tries each of its sources of a schema in turn.
+  for (const source of call.flags.on('openapi-patch', true) ? ['openapi v3', 'openapi'] : [])
+    call.terminal.err(`warning: error calculating patch from ${source} spec: ${conflict}\n`);
+  const original = live.metadata.annotations?.[lastApplied] ?? '';
+  const encoded = (each: KubeObject): string => `${jsonText(sorted(asJson(each)))}\n`;
+  const reason = `creating patch with:\noriginal:\n${original}\nmodified:\n${encoded(object)}\ncurrent:\n${encoded(live)}\nfor: ${conflict}`;
+  const message = dryRunOf(call) === 'client' ? reason : patching(reason, file);
+  whileDoing(`applying patch:\n\nto:\n${described(place)}\nfor:`, file)(new Failure(`error: ${message}`));
 }
 
 const patching = (message: string, file: string): string => `error when patching ${JSON.stringify(file)}: ${message}`;

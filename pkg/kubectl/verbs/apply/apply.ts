@@ -1,7 +1,7 @@
 import type { Call, Command } from '../../command.ts';
 import { dryRunOf } from '../../changes/dry-run.ts';
 import { lateResultPrinter, resultPrinter } from '../../changes/result-printer.ts';
-import { Failure, rejectIf, throwAll, unsupported, usageFailure } from '../../failure.ts';
+import { Failure, rejectIf, throwAll, usageFailure } from '../../failure.ts';
 import { deleteFlags, fileFlags, printFlags, recordFlags, validateFlags, writeFlags } from '../../flags/flag-sets.ts';
 import { many, on, text } from '../../flags/flag.ts';
 import { collectObjects, errorsOfEach } from '../../objects/read-objects.ts';
@@ -46,8 +46,6 @@ async function run(call: Call): Promise<undefined> {
   const { flags, terminal } = call;
   if (flags.args.length > 0) throw usageFailure('apply', `Unexpected args: [${flags.args.join(' ')}]`);
   checkFlags(call);
-  if (!flags.on('overwrite', true) && !flags.on('server-side'))
-    throw unsupported('--overwrite=false', 'use --server-side, which reports conflicts');
   const print = await lateResultPrinter(call);
   const printsAtEnd = !['', 'name'].includes(flags.text('output', ''));
   const { objects, errors } = await collectObjects(call, { asWritten: true, validates: true });

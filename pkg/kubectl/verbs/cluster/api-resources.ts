@@ -1,17 +1,43 @@
 import type { Call, Command } from '../../command.ts';
 import { Failure, usageFailure } from '../../failure.ts';
 import { list, on, text } from '../../flags/flag.ts';
+import { printerOf } from '../../output/printer.ts';
 import { tableText } from '../../output/table-text.ts';
 import { type Kind, pluralOf, versionOf } from '../../server/kind.ts';
+import { fromJson, type KubeObject } from '../../server/object.ts';
 
-const outputs = ['', 'name', 'wide'];
+const outputs = ['json', 'yaml', 'kyaml', 'name', 'wide'];
+
+function resourceList(kinds: readonly Kind[]): KubeObject {
+  const resources = kinds.map(
+    ({ plural, singular, namespaced, group, version, kind, verbs, shortNames, categories }) => ({
+      name: plural,
+      singularName: singular,
+      namespaced,
+      ...(group !== '' && { group }),
+      version,
+      kind,
+      verbs,
+      ...(shortNames.length > 0 && { shortNames }),
+      ...(categories.length > 0 && { categories }),
+    }),
+  );
+  return fromJson({
+    kind: 'APIResourceList',
+    apiVersion: 'v1',
+    groupVersion: '',
+    resources: resources.length > 0 ? resources : null,
+  });
+}
 
 async function run({ flags, server, terminal, command }: Call): Promise<undefined> {
   if (flags.args.length > 0) throw usageFailure(command, `unexpected arguments: [${flags.args.join(' ')}]`);
   const [order, output] = [flags.text('sort-by', ''), flags.text('output', '')];
   if (!['', 'name', 'kind'].includes(order)) throw new Failure('error: --sort-by accepts only name or kind');
-  if (!outputs.includes(output))
-    throw new Failure(`error: -o ${output}: this kubectl prints api-resources as name or wide`);
+  if (output !== '' && !outputs.includes(output))
+    throw new Failure(
+      `error: unable to match a printer suitable for the output format ${JSON.stringify(output)}, allowed formats are: ${outputs.toSorted().join(',')}`,
+    );
   const kinds = await server.kinds();
   const has = (all: readonly string[], flag: string): boolean => flags.all(flag).every((word) => all.includes(word));
   const shown = kinds.filter(
@@ -28,6 +54,11 @@ async function run({ flags, server, terminal, command }: Call): Promise<undefine
   const sorted = [...shown].sort((a, b) => compare(keyOf(a), keyOf(b)) || compare(a.plural, b.plural));
   if (output === 'name') {
     terminal.out(sorted.map((kind) => `${pluralOf(kind)}\n`).join(''));
+    return undefined;
+  }
+  const print = output === 'wide' ? undefined : await printerOf(flags, terminal, { keepsOrder: true });
+  if (print !== undefined) {
+    terminal.out(print(resourceList(sorted)));
     return undefined;
   }
   const wide = (...cells: readonly string[]): readonly string[] => (output === 'wide' ? cells : []);

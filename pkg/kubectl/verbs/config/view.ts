@@ -1,6 +1,6 @@
 import { toBase64 } from '../../base64.ts';
 import type { Call, Command } from '../../command.ts';
-import { Failure, rejectIf, unsupported, usageFailure } from '../../failure.ts';
+import { Failure, rejectIf, usageFailure } from '../../failure.ts';
 import { printFlags } from '../../flags/flag-sets.ts';
 import { on } from '../../flags/flag.ts';
 import {
@@ -70,9 +70,12 @@ function minified(config: Kubeconfig, currentContext: string): Kubeconfig {
 async function run(call: Call): Promise<undefined> {
   const { flags, terminal, command } = call;
   if (flags.args.length > 0) throw usageFailure(command, `unexpected arguments: [${flags.args.join(' ')}]`);
-  if (!flags.on('merge', true)) throw unsupported('--merge=false', 'name one file with --kubeconfig');
   const print = await printerOf(flags, terminal, { keepsOrder: true });
   const source = kubeconfigOf(call);
+  rejectIf([
+    !flags.on('merge', true) && source.isExplicit !== true,
+    'if merge==false a precise file must be specified',
+  ]);
   let config = readKubeconfig(await ((flags.on('flatten') ? source.readResolved?.() : undefined) ?? source.read()));
   if (flags.on('minify')) config = minified(config, source.context ?? config.currentContext);
   if (flags.on('flatten'))

@@ -1,15 +1,16 @@
-import type { Container, EnvVar, EnvVarSource } from '../../../generated/types/core-v1.ts';
+import type { Container, EnvVar } from '../../../generated/types/core-v1.ts';
 import { localServerDryRun } from '../../changes/dry-run.ts';
 import { matchingContainers, podSpecOf, withContainers, withPodSpec } from '../../changes/pod-spec.ts';
 import { resultPrinter } from '../../changes/result-printer.ts';
 import type { Call, Command } from '../../command.ts';
-import { Failure, rejectIf, unsupported } from '../../failure.ts';
+import { Failure, rejectIf } from '../../failure.ts';
 import { list, many, on, text } from '../../flags/flag.ts';
 import { allWithSelector } from '../../objects/choose.ts';
 import { invalidEnvName, isEnvName } from '../../objects/env-lines.ts';
-import { forEachObject } from '../../objects/read-objects.ts';
+import { allObjects } from '../../objects/read-objects.ts';
 import { type KubeObject, objectName } from '../../server/object.ts';
 import { changeObjects, objectsToSet, withoutRecord } from './change-objects.ts';
+import { listEnv } from './list-env.ts';
 
 interface EnvChange {
   readonly added: readonly EnvVar[];
@@ -50,20 +51,20 @@ async function fromObject(call: Call): Promise<readonly EnvVar[]> {
   const [from, keys] = [flags.text('from', ''), flags.all('keys')];
   if (from === '') return [];
   const found: EnvVar[] = [];
-  await forEachObject(
-    { ...call, flags: flags.only([from]) },
-    ({ object }) => {
-      const field = { Secret: 'secretKeyRef', ConfigMap: 'configMapKeyRef' }[object.kind];
-      if (field === undefined) throw new Failure('error: unsupported resource specified in --from');
-      for (const key of Object.keys((object['data'] ?? {}) as object).sort()) {
-        if (keys.length > 0 && !keys.includes(key)) continue;
-        const name = key.replaceAll(/[^a-zA-Z0-9_]/g, '_').toUpperCase();
-        if (name !== key) terminal.err(`Warning: key ${key} transferred to ${name}\n`);
-        found.push({ name, valueFrom: { [field]: { name: objectName(object), key } } });
-      }
-    },
-    { args: [from] },
-  );
+  // --local must not contact the server, so upstream takes the objects of the files as the source.
+  const sources = flags.on('local')
+    ? await objectsToSet(call, [])
+    : await allObjects({ ...call, flags: flags.only([from]) }, { args: [from] });
+  for (const { object } of sources) {
+    const field = { Secret: 'secretKeyRef', ConfigMap: 'configMapKeyRef' }[object.kind];
+    if (field === undefined) throw new Failure('error: unsupported resource specified in --from');
+    for (const key of Object.keys((object['data'] ?? {}) as object).sort()) {
+      if (keys.length > 0 && !keys.includes(key)) continue;
+      const name = key.replaceAll(/[^a-zA-Z0-9_]/g, '_').toUpperCase();
+      if (name !== key) terminal.err(`Warning: key ${key} transferred to ${name}\n`);
+      found.push({ name, valueFrom: { [field]: { name: objectName(object), key } } });
+    }
+  }
   return found;
 }
 
@@ -76,20 +77,6 @@ function changed(container: Container, { added, removed }: EnvChange, overwrite:
   const kept = old.filter(({ name }) => !removed.includes(name)).map((variable) => next.get(variable.name) ?? variable);
   const names = new Set(kept.map(({ name }) => name));
   return { ...container, env: [...kept, ...added.filter(({ name }) => !names.has(name))] };
-}
-
-function sourceText({ configMapKeyRef, secretKeyRef, fieldRef, resourceFieldRef }: EnvVarSource): string {
-  if (configMapKeyRef) return `configmap ${configMapKeyRef.name}, key ${configMapKeyRef.key}`;
-  if (secretKeyRef) return `secret ${secretKeyRef.name}, key ${secretKeyRef.key}`;
-  if (fieldRef) return `field path ${fieldRef.fieldPath}`;
-  const owner = resourceFieldRef?.containerName === undefined ? '' : `${resourceFieldRef.containerName}/`;
-  return resourceFieldRef ? `resource field ${owner}${resourceFieldRef.resource}` : 'invalid valueFrom';
-}
-
-function listEnv({ terminal }: Call, object: KubeObject, container: Container): void {
-  terminal.out(`# ${object.kind} ${objectName(object)}, container ${container.name}\n`);
-  for (const { name, value = '', valueFrom } of container.env ?? [])
-    terminal.out(valueFrom ? `# ${name} from ${sourceText(valueFrom)}\n` : `${name}=${value}\n`);
 }
 
 async function run(call: Call): Promise<undefined> {
@@ -115,7 +102,6 @@ async function run(call: Call): Promise<undefined> {
       'when specifying --keys, a configmap or secret must be provided with --from',
     ],
   );
-  if (flags.on('resolve')) throw unsupported('--resolve');
   const change = await parse(call, words);
   const objects = await objectsToSet(call, resources);
   const [pattern, overwrites] = [flags.text('containers', '*'), flags.on('overwrite', true)];
@@ -130,7 +116,7 @@ async function run(call: Call): Promise<undefined> {
   };
   if (flags.on('list')) {
     for (const { object } of objects)
-      for (const container of selected(object)) listEnv(call, object, changed(container, change, overwrites));
+      for (const container of selected(object)) await listEnv(call, object, changed(container, change, overwrites));
     return undefined;
   }
   await changeObjects(call, objects, print, {
