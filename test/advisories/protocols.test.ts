@@ -50,14 +50,20 @@ test.each([
 
 test('DNS: an answer without checks is not given to who asks for checks', async () => {
   const asked: boolean[] = [];
-  const options = { zones: [''], successSeconds: 30, denialSeconds: 30 };
-  const plugin = cachePlugin(options as never, new VirtualClock(), { hit: () => undefined, miss: () => undefined });
+  const keep = { entriesMax: 10, ttlMin: 5, ttlMax: 30, disabled: [] };
+  const options = { zones: [''], success: keep, denial: keep, failureMs: 0, staleMs: 0, keepTtl: false };
+  const plugin = cachePlugin({ ...options, staleMode: 'verify' }, new VirtualClock(), {
+    hit: () => undefined,
+    miss: () => undefined,
+  });
   const resolve = plugin((query) => {
     asked.push(query.checkingDisabled);
-    return { rcode: 'NOERROR', authoritative: false, answers: [], authorities: [], additionals: [] } satisfies Reply;
+    const answers = [{ name: 'a.example', type: 'A', ttl: 30, data: '192.0.2.1' } as const];
+    return { rcode: 'NOERROR', authoritative: false, answers, authorities: [], additionals: [] } satisfies Reply;
   });
   const query = { question: { name: 'a.example', type: 'A', class: 'IN' }, name: 'a.example', dnssecOk: false };
-  for (const checkingDisabled of [true, false]) await resolve({ ...query, checkingDisabled } as unknown as Query);
+  for (const checkingDisabled of [true, true, false, false])
+    await resolve({ ...query, checkingDisabled } as unknown as Query);
   expect(asked).toEqual([true, false]);
 });
 
