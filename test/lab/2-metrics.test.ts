@@ -42,14 +42,11 @@ const asked = {
   ],
 } as const;
 
-const pki = '/etc/kubernetes/pki/apiserver-kubelet-client';
+/** Requests the URL in $0 with the administrator's client certificate. */
+const curlAsAdmin = `sed -nE 's/^ *client-(certificate|key)-data: *"?([^"]*)"?$/\\2/p' /etc/kubernetes/admin.conf |
+  while read -r pem; do base64 -d <<< "$pem"; done > /run/admin.pem; curl -sk --cert /run/admin.pem "$0"`;
 const read = async (port: number, scheme: 'http' | 'https', page: string): Promise<string> =>
-  (
-    await machine('m-k8s').exec([
-      ...['curl', '-sk', '--cert', `${pki}.crt`, '--key', `${pki}.key`],
-      `${scheme}://127.0.0.1:${port}/${page}`,
-    ])
-  ).stdout;
+  (await machine('m-k8s').exec(['bash', '-c', curlAsAdmin, `${scheme}://127.0.0.1:${port}/${page}`])).stdout;
 const scrape = (port: number, scheme: 'http' | 'https' = 'https'): Promise<string> => read(port, scheme, 'metrics');
 const sources: Readonly<Record<keyof typeof asked, () => Promise<string>>> = {
   'kube-apiserver': () => kubectl('get', '--raw', '/metrics'),
