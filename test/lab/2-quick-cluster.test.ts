@@ -182,7 +182,7 @@ test('a cluster stays what it was made as', () => {
     1,
   ]);
   expect(cluster('up', '--quick', '--all-in-one')).toEqual([
-    expect.stringContaining('has one process on each machine'),
+    expect.stringContaining('has one process on each node'),
     2,
   ]);
 });
