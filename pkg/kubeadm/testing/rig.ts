@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
 import { SeededRandom } from '../../base/random.ts';
+import { memoryDirectory } from '../../base/testing/memory-directory.ts';
 import type { MachineDefaults } from '../config/defaults.ts';
 import { initSettings, type InitSettings } from '../config/load.ts';
 import { readDocuments } from '../config/read-documents.ts';
@@ -71,7 +71,7 @@ export function plainKubeconfig(server: string): string {
 
 /** A node whose disk is a temporary directory. */
 export function makeRig(host: Partial<Host> = {}): Rig {
-  const directory = mkdtempSync(path.join(tmpdir(), 'kubeadm-test-'));
+  const directory = mkdtempSync(path.join(memoryDirectory, 'kubeadm-test-'));
   const files = new NodeFiles(directory);
   const lines: string[] = [];
   const tell = (line: string): void => {
