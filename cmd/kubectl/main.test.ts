@@ -262,10 +262,30 @@ test.each([
   ['get pods --context=nope', 'Error in configuration: context was not found for specified context: nope'],
   ['get pods --context=nope -n a', 'error: context "nope" does not exist'],
   ['get namespaces --sort-by=.nope', 'No resources found'],
+  ['taint pod p a=b:NoSchedule a-', 'error: invalid resource type pod, only node types are supported'],
+  [
+    'rollout undo ns/default',
+    'error: error retrieving rollbacker for "Namespace", no visitor method exists for { Namespace}',
+  ],
   ['delete pods --all -l a=b', "error: setting 'all' parameter but found a non empty selector. "],
   ['auth reconcile -f - --dry-run=server', 'error: --dry-run=server for command reconcile is not supported yet'],
 ])('%s prints the message of upstream', async (line, message) => {
   expect((await kubectl(line)).err).toBe(`${message}\n`);
+});
+
+test.each([
+  ['patch namespace default -p {"metadata":{"labels":{"a":"b"}}} --dry-run=client', 'namespace/default patched\n'],
+  ['get namespace default --sort-by=.nope --no-headers', 'default '],
+])('%s prints the result of upstream', async (line, start) => {
+  expect((await kubectl(line)).out.slice(0, start.length)).toBe(start);
+});
+
+test('describe shows an IPv6 host of a probe in brackets', async () => {
+  const pod = `{apiVersion: v1, kind: Pod, metadata: {name: probed},
+    spec: {containers: [{name: c, image: a, livenessProbe: {httpGet: {host: "::1", port: 80}}}]}}`;
+  await kubectl('create serviceaccount default');
+  await kubectl(`create -f ${file('probed.yaml', pod)}`);
+  expect((await kubectl('describe pod probed')).out).toContain('http-get http://[::1]:80/ ');
 });
 
 test('api-resources prints an APIResourceList', async () => {

@@ -43,7 +43,8 @@ export async function runKubectl(args: readonly string[], terminal: Terminal, si
     }
     const missing = (command.required ?? []).filter((flag) => !flags.has(flag)).map((flag) => `"${flag}"`);
     if (missing.length > 0) throw new Failure(`error: required flag(s) ${missing.join(', ')} not set`);
-    warnOfDryRun(flags, terminal);
+    // delete warns by itself, after its warning about --cascade.
+    if (name !== 'delete') warnOfDryRun(flags, terminal);
     rejectMissingContext(name, flags, terminal);
     const limit = startDeadline(signal, terminal.clock, timeLimitMs(flags), new TimeOut());
     try {

@@ -12,7 +12,9 @@ export type ResultPrinter = (object: KubeObject, done: string) => void;
  * one printer for all its objects.
  */
 export async function resultPrinter(call: Call, { typed = false, separates = true } = {}): Promise<ResultPrinter> {
-  const note = dryRunNote[dryRunOf(call)];
+  const dryRun = dryRunOf(call);
+  // Upstream's patch and taint lose the note when they choose their word for the result.
+  const note = ['patch', 'taint'].includes(call.command) ? '' : dryRunNote[dryRun];
   const { flags, terminal } = call;
   const print = await printerOf(flags, terminal, { keepsOrder: typed });
   let count = 0;

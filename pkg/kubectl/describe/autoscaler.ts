@@ -41,7 +41,12 @@ function metricCells(metric: MetricSpec, status: MetricStatus | undefined): read
   }
   if (type === 'Object' && object) {
     const { kind, name } = object.describedObject;
-    return valueCells(`"${object.metric.name}" on ${kind}/${name}`, object.target, status?.object?.current);
+    const [word, field] =
+      object.target.type === 'AverageValue'
+        ? (['average value', 'averageValue'] as const)
+        : (['value', 'value'] as const);
+    const amounts = `${amountText(status?.object?.current, field)} / ${object.target[field] ?? '<nil>'}`;
+    return [`"${object.metric.name}" on ${kind}/${name} (target ${word}):`, amounts];
   }
   if (type === 'Resource' && resource)
     return loadCells(`resource ${resource.name} on pods`, resource.target, status?.resource?.current);

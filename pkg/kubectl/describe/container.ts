@@ -55,7 +55,11 @@ function probeTarget({ exec, httpGet, tcpSocket, grpc }: Probe): string {
   if (httpGet) {
     const { scheme = 'HTTP', host = '', port, path = '' } = httpGet;
     const escaped = encodeURI(path).replaceAll('?', '%3F').replaceAll('#', '%23');
-    return `http-get ${scheme.toLowerCase()}://${host}:${port}${escaped === '' || escaped.startsWith('/') ? escaped : `/${escaped}`}`;
+    const address = `${host.includes(':') ? `[${host}]` : host}:${port}`.replace(
+      /[^\w!$&'()*+,;=:[\]<>".~-]+/g,
+      encodeURIComponent,
+    );
+    return `http-get ${scheme.toLowerCase()}://${address}${escaped === '' || escaped.startsWith('/') ? escaped : `/${escaped}`}`;
   }
   if (tcpSocket) return `tcp-socket ${tcpSocket.host ?? ''}:${tcpSocket.port}`;
   return grpc ? `grpc <pod>:${grpc.port} ${grpc.service ?? ''}` : 'unknown';

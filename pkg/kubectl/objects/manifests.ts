@@ -112,7 +112,7 @@ function localKind({ apiVersion, kind, metadata }: KubeObject): Kind {
 }
 
 async function locate(
-  { server, flags, namespace }: Call,
+  { command, server, flags, namespace }: Call,
   object: KubeObject,
   file: string,
 ): Promise<Manifest | Failure> {
@@ -126,7 +126,9 @@ async function locate(
   if (!kind.namespaced) return { file, kind, name, namespace: undefined, object: { ...object, metadata } };
   if (own === '' && flags.on('all-namespaces'))
     return new Failure(
-      `error: no namespace set on resource ${kind.group}/${kind.version}, Resource=${kind.plural} "${name}"`,
+      command === 'delete'
+        ? `error: error when deleting ${JSON.stringify(file)}: an empty namespace may not be set when a resource name is provided`
+        : `error: no namespace set on resource ${kind.group}/${kind.version}, Resource=${kind.plural} "${name}"`,
     );
   const place = own === '' ? namespace : own;
   return { file, kind, name, namespace: place, object: { ...object, metadata: { ...metadata, namespace: place } } };
@@ -163,16 +165,13 @@ async function* manifestsOf(
 }
 
 export interface Manifests {
-  /** The objects of all files, each at its turn, and the errors among them. */
-  readonly entries: AsyncIterable<Manifest | Failure>;
+  /** For each file its objects, each at its turn, and the errors among them. */
+  readonly files: readonly AsyncIterable<Manifest | Failure>[];
   readonly isSingle: boolean;
 }
 
 /** Reads what -f or -k names. Throws Failure if a file is missing. */
 export async function readManifests(call: Call, options: ManifestOptions): Promise<Manifests> {
   const { files, isSingle } = await readFiles(call);
-  async function* entries(): AsyncGenerator<Manifest | Failure> {
-    for (const file of files) yield* manifestsOf(call, file, options);
-  }
-  return { entries: entries(), isSingle };
+  return { files: files.map((file) => manifestsOf(call, file, options)), isSingle };
 }

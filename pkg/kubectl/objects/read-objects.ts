@@ -5,7 +5,7 @@ import { type Kind, versionOf } from '../server/kind.ts';
 import { type KubeObject, objectName } from '../server/object.ts';
 import { type ObjectPlace, type Query } from '../server/server.ts';
 import { type ObjectChoice, chooseObjects, type ChoiceOptions } from './choose.ts';
-import { notRegistered, typedObject } from './manifests.ts';
+import { notRegistered, typedObject, type Manifests } from './manifests.ts';
 
 /** An object as it is on the server now. */
 export interface FoundObject {
@@ -99,18 +99,23 @@ export async function visitChoice(
             use({ kind, object, name: objectName(object), namespace: object.metadata.namespace }),
           );
       });
-  else
-    for await (const entry of choice.entries)
-      await attempt(ofSources, async () => {
-        if (entry instanceof Failure) throw entry;
-        const isLatest = options.asWritten !== true && !flags.on('local');
-        const found = isLatest ? { ...entry, object: await read(entry) } : entry;
-        if (!matchesLabels(choice.selector, found.object.metadata.labels)) return;
-        await attempt(ofObjects, () => {
-          checkNamespace(call, found);
-          return use(found);
+  else {
+    const visitFile = async (entries: Manifests['files'][number]): Promise<void> => {
+      for await (const entry of entries)
+        await attempt(ofSources, async () => {
+          if (entry instanceof Failure) throw entry;
+          const isLatest = options.asWritten !== true && !flags.on('local') && entry.name !== '';
+          const found = isLatest ? { ...entry, object: await read(entry) } : entry;
+          if (!matchesLabels(choice.selector, found.object.metadata.labels)) return;
+          await attempt(ofObjects, () => {
+            checkNamespace(call, found);
+            return use(found);
+          });
         });
-      });
+    };
+    // As in upstream, `stopsAtError` ends only the file that has the error.
+    throwAll((await errorsOfEach(choice.files, visitFile)).slice(0, 1));
+  }
   const errors = [...ofObjects, ...(ofSources.length > 0 ? [new Failures(ofSources)] : [])];
   return errors.length > 1 ? [new Failures(errors)] : errors;
 }

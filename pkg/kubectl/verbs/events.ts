@@ -68,12 +68,12 @@ async function queryOf({ flags, server }: Call): Promise<Query> {
 
 async function run(call: Call): Promise<undefined> {
   const { flags, server, terminal } = call;
+  const query = await queryOf(call);
+  const print = await printOf(call);
   const types = flags.all('types').map((type) => type.toLowerCase());
   if (types.some((type) => type !== 'normal' && type !== 'warning'))
     throw new Failure('error: valid --types are Normal or Warning');
   const isWanted = ({ type }: KubeObject): boolean => types.length === 0 || types.includes(String(type).toLowerCase());
-  const query = await queryOf(call);
-  const print = await printOf(call);
   const place = {
     kind: await server.kind('events'),
     namespace: flags.on('all-namespaces') ? undefined : call.namespace,

@@ -1,5 +1,4 @@
 import { createGenerated } from '../changes/create-generated.ts';
-import { dryRunOf } from '../changes/dry-run.ts';
 import { overridden, overrideFlags } from '../changes/overrides.ts';
 import { resultPrinter } from '../changes/result-printer.ts';
 import type { PodSpec, ServicePort, ServiceSpec } from '../../generated/types/core-v1.ts';
@@ -124,14 +123,13 @@ function serviceOf(call: Call, found: FoundObject): KubeObject {
 }
 
 async function run(call: Call): Promise<undefined> {
-  const print = await resultPrinter(call);
-  const printTyped = await resultPrinter(call, { typed: true });
+  const print = await resultPrinter(call, { typed: true });
   const exposeOne = async (found: FoundObject): Promise<void> => {
     const { group, kind } = found.kind;
     if (!exposable.includes(`${group}/${kind}`))
       throw new Failure(`error: cannot expose a ${group === '' ? kind : `${kind}.${group}`}`);
     const service = await createGenerated(call, 'services', overridden(serviceOf(call, found), call), 'kubectl-expose');
-    (dryRunOf(call) === 'client' ? printTyped : print)(service, 'exposed');
+    print(service, 'exposed');
   };
   await forEachObject(call, exposeOne, { typed: true, asWritten: true, selects: false });
   return undefined;

@@ -40,11 +40,12 @@ function prepared(call: Call, { object }: FoundObject): KubeObject {
 async function run(call: Call): Promise<undefined> {
   const { flags } = call;
   const isForced = flags.on('force');
+  const dryRun = dryRunOf(call);
   if (!flags.hasFiles) throw new Failure('error: must specify one of -f and -k');
   if (!isForced && flags.int('grace-period', -1) >= 0)
     throw new Failure('error: --grace-period must have --force specified');
   if (!isForced && flags.ms('timeout', 0) !== 0) throw new Failure('error: --timeout must have --force specified');
-  if (isForced && dryRunOf(call) !== 'none') throw new Failure('error: --dry-run can not be used when --force is set');
+  if (isForced && dryRun !== 'none') throw new Failure('error: --dry-run can not be used when --force is set');
   const raw = flags.text('raw');
   if (raw !== undefined) {
     await sendRaw(call, 'PUT', raw);

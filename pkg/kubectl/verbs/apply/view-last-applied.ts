@@ -12,6 +12,7 @@ async function run(call: Call): Promise<undefined> {
   const output = call.flags.text('output', 'yaml');
   if (output !== 'yaml' && output !== 'json')
     throw new Failure(`error: Unexpected -o output mode: ${output}, the flag 'output' must be one of yaml|json`);
+  const texts: string[] = [];
   for (const { object, name, file } of await allObjects(call, {
     stopsAtError: true,
     kindMeansAll: call.flags.isSet('namespace'),
@@ -24,8 +25,9 @@ async function run(call: Call): Promise<undefined> {
       );
     }
     const value = appliedBefore(object);
-    call.terminal.out(output === 'yaml' ? yamlText(value) : `${jsonText(value, 2)}\n`);
+    texts.push(output === 'yaml' ? yamlText(value) : `${jsonText(value, 2)}\n`);
   }
+  call.terminal.out(texts.join(''));
   return undefined;
 }
 

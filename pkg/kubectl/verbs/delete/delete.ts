@@ -1,4 +1,4 @@
-import { type DryRun, dryRunNote, dryRunOf } from '../../changes/dry-run.ts';
+import { type DryRun, dryRunNote, dryRunOf, warnOfDryRun } from '../../changes/dry-run.ts';
 import type { Call, Command } from '../../command.ts';
 import { Failure, rejectIf, throwAll, whileDoing } from '../../failure.ts';
 import { choiceFlags, deleteFlags, fileFlags } from '../../flags/flag-sets.ts';
@@ -75,6 +75,7 @@ async function run(call: Call): Promise<undefined> {
   const { flags, terminal } = call;
   const output = flags.text('output', '');
   const plan = planOf(call);
+  warnOfDryRun(flags, terminal);
   dryRunOf(call);
   const raw = flags.text('raw');
   const options = {

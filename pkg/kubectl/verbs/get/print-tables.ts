@@ -68,10 +68,10 @@ function tablesText(call: Call, parts: readonly Part[]): string {
   return tables.join(call.flags.on('no-headers') ? '' : '\n');
 }
 
-/** Upstream prints nothing when no object has the field to sort by. */
+/** Upstream prints nothing when none of several objects has the field to sort by. */
 export function sortedTable({ flags }: Call, table: TableRows): TableRows {
   const by = flags.text('sort-by', '');
-  if (by === '') return table;
+  if (by === '' || table.rows.length < 2) return table;
   const rows = sortedBy(
     table.rows,
     sortPath(by),

@@ -55,6 +55,10 @@ function changesOf(call: Call, specs: readonly string[]): TaintChanges {
       throw fail(`duplicated taints with the same key and effect: ${formatTaint(taint)}`);
     added.push(taint);
   }
+  return { added, removed };
+}
+
+function rejectContradictions({ added, removed }: TaintChanges): void {
   const both = removed.filter(({ key, effect }) =>
     added.some((taint) => taint.key === key && (effect === '' || taint.effect === effect)),
   );
@@ -62,7 +66,6 @@ function changesOf(call: Call, specs: readonly string[]): TaintChanges {
     throw new Failure(
       `error: can not both modify and remove the following taint(s) in the same command: ${both.map(({ key, effect }) => `${key}=${effect}`).join(', ')}`,
     );
-  return { added, removed };
 }
 
 interface Outcome {
@@ -106,10 +109,12 @@ async function run(call: Call): Promise<undefined> {
   const changes = changesOf(call, specs);
   const kind = findKind(await server.kinds(), type);
   if (kind === undefined) throw new Failure(`the server doesn't have a resource type "${type}"`);
-  rejectIf(
-    [kind.kind !== 'Node', `invalid resource type ${type}, only node types are supported`],
-    [flags.on('all') && flags.has('selector'), "setting 'all' parameter with a non empty selector is prohibited"],
-  );
+  rejectIf([kind.kind !== 'Node', `invalid resource type ${type}, only node types are supported`]);
+  rejectContradictions(changes);
+  rejectIf([
+    flags.on('all') && flags.has('selector'),
+    "setting 'all' parameter with a non empty selector is prohibited",
+  ]);
   const selects = flags.on('all') || flags.text('selector', '') !== '';
   if (!selects && names.length === 0)
     throw new Failure("error: at least one resource name must be specified since 'all' parameter is not set");

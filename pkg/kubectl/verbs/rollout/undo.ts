@@ -58,8 +58,13 @@ function patchTo({ source, template }: Revision, { object }: FoundObject): Patch
 async function undoOne(call: Call, found: FoundObject): Promise<string> {
   const number = call.flags.int('to-revision', 0);
   const { kind, group } = found.kind;
-  if (!['Deployment', 'DaemonSet', 'StatefulSet'].includes(kind))
-    throw new Failure(`error: no rollbacker has been implemented for "${group === '' ? kind : `${kind}.${group}`}"`);
+  const name = group === '' ? kind : `${kind}.${group}`;
+  if (['Job.batch', 'CronJob.batch', 'Pod', 'ReplicaSet.apps', 'ReplicationController'].includes(name))
+    throw new Failure(`error: no rollbacker has been implemented for "${name}"`);
+  if (!['Deployment.apps', 'DaemonSet.apps', 'StatefulSet.apps'].includes(name))
+    throw new Failure(
+      `error: error retrieving rollbacker for "${name}", no visitor method exists for {${group} ${kind}}`,
+    );
   const { template: present, paused } = found.object['spec'] as {
     readonly template: PodTemplateSpec;
     readonly paused?: boolean;

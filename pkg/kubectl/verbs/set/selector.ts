@@ -34,7 +34,7 @@ async function run(call: Call): Promise<undefined> {
       'selector updated',
     );
   };
-  await forEachObject(call, changeOne, { args: flags.args.slice(0, -1), typed: true, asWritten: true });
+  await forEachObject(call, changeOne, { args: flags.args.slice(0, -1), typed: true });
   return undefined;
 }
 
