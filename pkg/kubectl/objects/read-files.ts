@@ -50,13 +50,14 @@ async function readPath(terminal: Workplace, path: string, deep: boolean): Promi
 }
 
 /** Reads the files, directories, patterns and URLs of --filename, or builds --kustomize. */
-export async function readFiles({ flags, terminal }: Call): Promise<InputFiles> {
+export async function readFiles({ command, flags, terminal }: Call): Promise<InputFiles> {
   const kustomization = flags.text('kustomize', '');
-  const [paths, deep] = [flags.all('filename'), flags.on('recursive')];
+  // In upstream, --recursive is the default of these two commands.
+  const [paths, deep] = [flags.all('filename'), flags.on('recursive', ['set selector', 'wait'].includes(command))];
   if (kustomization !== '') {
     rejectIf(
       [paths.length > 0, 'only one of -f or -k can be specified'],
-      [deep, "the -k flag can't be used with -f or -R"],
+      [flags.on('recursive'), "the -k flag can't be used with -f or -R"],
     );
     const { buildKustomization } = await import('../kustomize/build.ts');
     return {
