@@ -90,7 +90,7 @@ test('an image that no pod had when the cluster was saved is there for those tha
 
 test('the same file opened twice leaves what has changed alone, and a reset brings it back', async () => {
   await there('patch', 'configmap', 'words', '-p', '{"data":{"greeting":"mine"}}');
-  expect(must('up', `--from=${file}`, `--state-dir=${other}`)).toContain('keeps what has changed in it');
+  expect(must('up', `--from=${file}`, `--state-dir=${other}`)).toContain('keeps its changes');
   expect(await there(...greeting)).toBe('mine');
   must('reset', `--state-dir=${other}`);
   expect(await there(...greeting)).toBe('saved');
