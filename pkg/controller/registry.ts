@@ -1,4 +1,4 @@
-import type { KeyPair } from '../pki/certificates.ts';
+import type { KeyPair } from '../pki/pem-pair.ts';
 import type { ControllerFactory } from './contracts.ts';
 import { policyStatusController } from './admissionpolicy/policy-status-controller.ts';
 import { bootstrapSignerController, tokenCleanerController } from './bootstrap/bootstrap-controllers.ts';
