@@ -50,7 +50,8 @@ afterAll(async () => {
 
 test('a node has Debian 13 and none of the files of the host', async () => {
   expect(await on(one, '. /etc/os-release; echo $VERSION_CODENAME')).toBe('trixie');
-  expect(await on(two, 'ls -A /home /root /tmp | grep -v :; ls -d /.host /usr/bin/git 2> /dev/null')).toBe('');
+  // -xdev skips the checkout, which is mounted at its own path.
+  expect(await on(two, 'find /home /root /tmp -xdev -type f; ls -d /.host /usr/bin/git 2> /dev/null')).toBe('');
   expect(await on(one, `touch '${paths.scripts}/new'`)).toContain('Read-only file system');
 });
 
