@@ -7,6 +7,7 @@ import { ApiError } from '../../../pkg/apiserver/contracts/api-error.ts';
 import { carryMeta } from '../../../pkg/apiserver/contracts/object-meta.ts';
 import { setDefaults, validateChanged, validateNew } from '../../../pkg/apiserver/objects/write-steps.ts';
 import type { ServedResource } from '../../../pkg/apiserver/resources/served-resource.ts';
+import { runSliced } from '../../../pkg/base/work.ts';
 import type { JsonObject, JsonValue } from '../../../pkg/base/json.ts';
 import { attempt } from '../attempt.ts';
 import { sorted } from '../compare.ts';
@@ -32,7 +33,7 @@ function decoded(served: ServedResource, object: JsonObject): JsonObject {
 function created(served: ServedResource, sent: JsonObject): JsonObject {
   const object = setDefaults(served, decoded(served, sent));
   const stored = served.storedSchema.canonical(served.behavior.prepareForCreate?.(object) ?? object);
-  validateNew(served, stored);
+  runSliced(validateNew(served, stored));
   return stored;
 }
 
@@ -40,7 +41,7 @@ function updated(served: ServedResource, sent: JsonObject, before: JsonObject): 
   const old = served.storedSchema.canonical(decoded(served, before));
   const object = carryMeta(setDefaults(served, decoded(served, sent)), old);
   const stored = served.storedSchema.canonical(served.behavior.prepareForUpdate?.(object, old) ?? object);
-  validateChanged(served, stored, old);
+  runSliced(validateChanged(served, stored, old));
   return stored;
 }
 
