@@ -1,3 +1,4 @@
+import { gunzipSync } from 'node:zlib';
 import { startControlPlane, type ControlPlane, type Snapshot } from '../../../pkg/embedded/control-plane.ts';
 import { connectClient } from '../../../pkg/client/connect-client.ts';
 import { parseKubeconfig } from '../../../pkg/client/kubeconfig.ts';
@@ -10,8 +11,8 @@ import type { ApiClient } from '../../../pkg/client/api-client.ts';
 import { until } from '../../../pkg/client/testing/until.ts';
 import { dnsObjects } from '../dns.ts';
 import { expectedOf } from './expected.ts';
-import { isInternal, movedObjects } from './moved-objects.ts';
-import { ObjectPacker, unpackObjects } from './packed-objects.ts';
+import { movedObjects, packObjects, unpackObjects } from './moved-objects.ts';
+import { isInternal, ObjectPacker } from './packed-objects.ts';
 
 const clock = new SystemClock();
 const place = { address: '172.17.0.3', podNetworkCidr: '172.16.0.0/16' };
@@ -34,7 +35,9 @@ async function begin<T>(work: (client: ApiClient) => Promise<T>, from?: Snapshot
 }
 
 const reopened = async (snapshot: Snapshot): Promise<Snapshot> => {
-  const { snapshot: read, leftOut } = unpackObjects(Buffer.concat(await new ObjectPacker().pack(snapshot)), 0);
+  const packed = Buffer.concat(await new ObjectPacker().pack(snapshot));
+  expect(gunzipSync(packed).toString()).toBe(gunzipSync(packObjects(snapshot)).toString());
+  const { snapshot: read, leftOut } = unpackObjects(packed, 0);
   expect(leftOut).toEqual([]);
   return read;
 };

@@ -5,9 +5,7 @@ import { dnsServiceName } from '../dns.ts';
 
 const part = (value: JsonValue | undefined): JsonObject => (isJsonObject(value) ? value : {});
 
-/** What API servers keep for themselves: which ports are taken, which servers there are. They make it anew. */
-export const isInternal = (prefix: string): boolean =>
-  /^\/registry\/(ranges|masterleases|peerserverleases)\b/.test(prefix);
+export { packObjects, unpackObjects } from './packed-objects.ts';
 
 /** All objects of a resource, such as "pods" or "jobs.batch". */
 export const objectsOf = <T>(snapshot: Snapshot, name: string): readonly T[] =>

@@ -8,7 +8,10 @@ import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../.
 import type { Snapshot } from '../../../pkg/embedded/control-plane.ts';
 import type { SavedState } from '../../../pkg/embedded/state/saved-state.ts';
 import { stateOfObjects } from '../../../pkg/embedded/state/state-of-objects.ts';
-import { isInternal } from './moved-objects.ts';
+
+/** API servers rebuild these records, which list allocated ports and running servers. */
+export const isInternal = (prefix: string): boolean =>
+  /^\/registry\/(ranges|masterleases|peerserverleases)\b/.test(prefix);
 
 /**
  * `objects.json.gz` is a List as `kubectl get -o json` writes it, which every release reads. It has one object on each
@@ -67,14 +70,25 @@ function isSameRun(one: Run, other: Run | undefined): boolean {
   return one.objects.every((object, index) => isSameObject(object, other.objects[index]));
 }
 
+function* linesOf({ type, objects }: Run): Generator<string> {
+  for (const [index, object] of objects.entries())
+    yield `${index === 0 ? '' : comma}${jsonText({ ...type, ...object })}\n`;
+}
+
+/** Adds the start, the separators and the end of the List to compressed runs. */
+function listOf(runs: readonly Buffer[]): readonly Buffer[] {
+  const separator = gzipSync(comma);
+  return [gzipSync(head), ...runs.flatMap((run, index) => (index === 0 ? [run] : [separator, run])), gzipSync(tail)];
+}
+
+/** Packs a snapshot synchronously. A process that serves requests uses `ObjectPacker` instead. */
+export const packObjects = (snapshot: Snapshot): Buffer =>
+  Buffer.concat(listOf([...runsOf(snapshot).values()].map((run) => gzipSync([...linesOf(run)].join('')))));
+
 /** Serializes one object at a time, and compresses off the main thread. */
-async function compress({ type, objects }: Run): Promise<Buffer> {
-  function* lines(): Generator<string> {
-    for (const [index, object] of objects.entries())
-      yield `${index === 0 ? '' : comma}${jsonText({ ...type, ...object })}\n`;
-  }
+async function compress(run: Run): Promise<Buffer> {
   // A copy: zlib returns slices of larger buffers.
-  return Buffer.from(await pipeline(lines, createGzip({ level: 1 }), buffer));
+  return Buffer.from(await pipeline(linesOf(run), createGzip({ level: 1 }), buffer));
 }
 
 /** Packs successive snapshots of one cluster. The work depends on what has changed, not on the cluster's size. */
@@ -96,9 +110,7 @@ export class ObjectPacker {
       packed.set(key, known !== undefined && isSameRun(run, known) ? known : { ...run, bytes: await compress(run) });
     }
     this.#packed = packed;
-    const separator = gzipSync(comma);
-    const runs = [...packed.values()].flatMap(({ bytes }, index) => (index === 0 ? [bytes] : [separator, bytes]));
-    return [gzipSync(head), ...runs, gzipSync(tail)];
+    return listOf([...packed.values()].map(({ bytes }) => bytes));
   }
 }
 
