@@ -44,3 +44,11 @@ const escapes: Readonly<Record<string, string>> = {
   '\v': '\\v',
   '\f': '\\f',
 };
+
+const anySurrogate = /[\ud800-\udfff]/;
+const loneSurrogate = /\p{Surrogate}/gu;
+
+/** Replaces lone surrogates, which UTF-8 cannot encode, by U+FFFD. */
+export function wellFormed(text: string): string {
+  return anySurrogate.test(text) ? text.replace(loneSurrogate, '\ufffd') : text;
+}

@@ -11,12 +11,12 @@
 import { isJsonNumber, isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { keepText } from '../../base/json-text.ts';
 import { roundUpToMilli } from '../quantity.ts';
-import { sortedKeys } from '../text.ts';
+import { sortedKeys, wellFormed } from '../text.ts';
 import { DecodeError } from './errors.ts';
 import { type ParsedJson, plainValue, strictMessagesMax } from './json-text.ts';
 import { memberText } from './member-text.ts';
 import { RawNumber } from './raw-number.ts';
-import { jsonKind, numberText, readBase64, readInteger, readQuantity, readTime, wellFormed } from './scalars.ts';
+import { jsonKind, numberText, readBase64, readInteger, readQuantity, readTime } from './scalars.ts';
 import { type JsonFieldPlan, type JsonPlan, type Scalar, jsonPlanOf } from './json-plan.ts';
 import { spend } from '../../base/work.ts';
 import { mapOfKeys, setMember } from '../map-of.ts';

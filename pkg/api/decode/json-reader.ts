@@ -1,7 +1,6 @@
-import { quoteAsGo } from '../text.ts';
+import { quoteAsGo, wellFormed } from '../text.ts';
 import { DecodeError } from './errors.ts';
 import { RawNumber } from './raw-number.ts';
-import { wellFormed } from './scalars.ts';
 import { setMember } from '../map-of.ts';
 
 /**

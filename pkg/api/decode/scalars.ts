@@ -32,14 +32,6 @@ export function numberText(value: unknown): string {
   return value instanceof RawNumber ? value.text : String(value);
 }
 
-const anySurrogate = /[\ud800-\udfff]/;
-const loneSurrogate = /\p{Surrogate}/gu;
-
-/** Replaces lone surrogates, which UTF-8 cannot encode, by U+FFFD. */
-export function wellFormed(text: string): string {
-  return anySurrogate.test(text) ? text.replace(loneSurrogate, '\ufffd') : text;
-}
-
 /** Returns the canonical text of a quantity. Throws DecodeError. */
 export function readQuantity(value: unknown): string {
   try {

@@ -1,6 +1,5 @@
 import { isPodTerminal } from '../../api/pod.ts';
 import { quantityToNumber } from '../../api/quantity.ts';
-import { matchesLabels, requirementsOfMap } from '../../api/selectors/label-selector.ts';
 import type { ApiObject } from '../../client/resource.ts';
 import type { Node, Pod, Service } from '../../generated/types/core-v1.ts';
 import type { EndpointSlice } from '../../generated/types/discovery-v1.ts';
@@ -128,7 +127,7 @@ export function servicesFor({ namespace, labels }: Workload, services: readonly 
   return services.filter(({ service: { metadata, spec } }) => {
     const selector = spec?.selector ?? {};
     const asks = Object.keys(selector).length > 0 && metadata.namespace === namespace;
-    return asks && matchesLabels(requirementsOfMap(selector), labels);
+    return asks && Object.entries(selector).every(([key, value]) => labels[key] === value);
   });
 }
 

@@ -1,4 +1,3 @@
-import { controllerOf } from '../../api/meta/accessors.ts';
 import { topController } from '../../api/meta/top-controller.ts';
 import type { ApiObject } from '../../client/resource.ts';
 import type { PodTemplateSpec } from '../../generated/types/core-v1.ts';
@@ -72,7 +71,9 @@ function findOwners(from: readonly Objects[]): Owners {
   const byUid = new Map<string, readonly [ObjectId, Sized]>();
   for (const objects of from) for (const owner of objects) byUid.set(owner[1].metadata.uid ?? owner[0], owner);
   const topOf = (owner: readonly [ObjectId, Sized]): readonly [ObjectId, Sized] =>
-    topController(owner, ([, object]) => byUid.get(controllerOf(object)?.uid ?? ''));
+    topController(owner, ([, { metadata }]) =>
+      byUid.get(metadata.ownerReferences?.find(({ controller }) => controller === true)?.uid ?? ''),
+    );
   const tops = new Map<ObjectId, { readonly object: Sized; readonly versions: Version[] }>();
   const places = new Map<string, { readonly top: ObjectId; readonly version: number }>();
   for (const [uid, owner] of byUid) {

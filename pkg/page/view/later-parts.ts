@@ -22,5 +22,6 @@ export function loadEverything(): Promise<unknown> {
     import('./lessons/lesson-drawer.tsx'),
     import('../source/past-transport.ts'),
     import('./terminal/browser.tsx'),
+    import('./terminal/ask-text.ts'),
   ]);
 }

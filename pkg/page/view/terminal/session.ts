@@ -3,7 +3,6 @@ import type { Transport } from '../../../client/transport.ts';
 import type { Workplace } from '../../../kubectl/terminal.ts';
 import { clockText } from '../clock-text.ts';
 import type { Page } from '../page.ts';
-import { askText } from './ask-text.ts';
 import type { Browser } from './browser.tsx';
 import type { ForwardedPorts } from './forwarded-ports.ts';
 import { loadKubectl } from './load-kubectl.ts';
@@ -158,6 +157,7 @@ export class Session {
   async #workplace(write: (text: string) => void): Promise<Workplace> {
     const say = (en: string, ko: string): string => this.#page.say({ en, ko });
     const text = async (name: string, content = ''): Promise<string> => {
+      const { askText } = await import('./ask-text.ts');
       const given = await askText(name === '-' ? say('Standard input', '표준 입력') : name, content, say);
       if (given === undefined) throw new Error(say('nothing was given', '입력이 없습니다'));
       return given;
