@@ -146,8 +146,15 @@ export class Images {
     };
     try {
       await download(source).catch((err: unknown) => {
-        if (source === full || !this.#isMirrorOptional || runtimeError(err).code !== 'notFound') throw err;
-        return download(full);
+        const atMirror = runtimeError(err);
+        // Docker answers 404 only if the registry explains why an image is missing, and otherwise 500.
+        const isExplained = atMirror.code === 'notFound';
+        if (source === full || !this.#isMirrorOptional || !(isExplained || /manifest unknown/.test(atMirror.message)))
+          throw err;
+        return download(full).catch((cause: unknown) => {
+          const { code, message } = runtimeError(cause);
+          throw isExplained ? new RuntimeError(code, `${message}; the mirror: ${atMirror.message}`, { cause }) : cause;
+        });
       });
     } catch (err) {
       const cause = runtimeError(err);
