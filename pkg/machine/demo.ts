@@ -53,7 +53,7 @@ async function localPage(driver: MachineDriver, title: string): Promise<string |
     const page =
       port === undefined
         ? undefined
-        : await fetch(url).then(
+        : await fetch(`http://127.0.0.1:${port}/`).then(
             (answer) => answer.text(),
             () => undefined,
           );
