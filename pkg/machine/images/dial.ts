@@ -57,6 +57,8 @@ export interface DialOptions {
   readonly isTrusted: boolean;
   /** The CAs for a proxy that speaks HTTPS. */
   readonly ca?: string | undefined;
+  /** Resolves the names of the proxy and of a trusted target. */
+  readonly lookup?: LookupFunction;
 }
 
 /** Waits for an event of a socket. The socket is destroyed if the event does not come. */
@@ -139,11 +141,11 @@ export async function dial(
   target: URL,
   options: DialOptions,
 ): Promise<{ readonly socket: Socket; readonly via?: URL }> {
-  const { env, signal, isTrusted, ca } = options;
+  const { env, signal, isTrusted, ca, lookup } = options;
   if (!isTrusted && isHostOnly(hostnameOf(target))) throw forbidden(hostnameOf(target));
   const proxy = proxyFor(target, env);
-  if (proxy === undefined) return { socket: await connectTo(target, signal, isTrusted ? undefined : guardedLookup) };
-  const plain = await connectTo(proxy, signal);
+  if (proxy === undefined) return { socket: await connectTo(target, signal, isTrusted ? lookup : guardedLookup) };
+  const plain = await connectTo(proxy, signal, lookup);
   const socket = proxy.protocol === 'https:' ? await secure(plain, proxy, signal, { ca }) : plain;
   const isSocks = proxy.protocol.startsWith('socks');
   if (!isSocks && target.protocol === 'http:') return { socket, via: proxy };

@@ -1,13 +1,31 @@
+import type { LookupAddress } from 'node:dns';
+import { lookup as lookUp } from 'node:dns/promises';
 import { request, type IncomingMessage } from 'node:http';
+import type { LookupFunction } from 'node:net';
 import { dial, proxyLogin, secure } from '../images/dial.ts';
 import type { Environment } from '../images/host-user.ts';
 
 const timeoutMs = 30_000;
 const redirectsMax = 5;
 
+const addresses = new Map<string, Promise<LookupAddress[]>>();
+
+/** Resolves each name once. A first cluster downloads 180 files, and each query that a resolver drops costs 5 s. */
+const lookup: LookupFunction = (hostname, options, callback) => {
+  const found = addresses.get(hostname) ?? lookUp(hostname, { ...options, all: true });
+  addresses.set(hostname, found);
+  found.then(
+    (all) => callback(null, options.all === true ? all : (all[0]?.address ?? ''), all[0]?.family),
+    (err: NodeJS.ErrnoException) => {
+      addresses.delete(hostname);
+      callback(err, []);
+    },
+  );
+};
+
 async function getOnce(url: URL, env: Environment): Promise<IncomingMessage> {
   const signal = AbortSignal.timeout(timeoutMs);
-  const { socket: plain, via } = await dial(url, { env, signal, isTrusted: true });
+  const { socket: plain, via } = await dial(url, { env, signal, isTrusted: true, lookup });
   const socket = url.protocol === 'https:' ? await secure(plain, url, signal, {}) : plain;
   socket.setTimeout(timeoutMs, () => socket.destroy(new Error(`no answer for ${timeoutMs / 1000} s`)));
   const headers = { host: url.host, ...(via && proxyLogin(via)) };
