@@ -36,6 +36,8 @@ describe('malicious expressions', () => {
     ['calls', `${'size('.repeat(5000)}x${')'.repeat(5000)}`],
   ])('%s nested without end are refused', (_, source) => expect(refusal(source)).toBe(tooDeep));
 
+  test('a type variable is never bound to itself', () => expect(refusal('[].filter(x, x)')).toBe('compiled'));
+
   test('a long chain of || is balanced, not nested', () => {
     expect(compile(`false${' || false'.repeat(5000)} || true`, environment).evaluate({})).toBe(true);
   });

@@ -86,7 +86,8 @@ export class Unifier {
     if (bound !== undefined) {
       if (sameType(type, bound)) return { valid: true, bound: true };
       if (!this.#one(type, bound)) return { valid: false, bound: true };
-      this.#bind(name, moreGeneral(type, bound));
+      const general = moreGeneral(type, bound);
+      if (!this.#mentions(general, name)) this.#bind(name, general);
       return { valid: true, bound: true };
     }
     if (this.#mentions(type, name)) return { valid: false, bound: false };
@@ -107,6 +108,8 @@ export class Unifier {
         return this.#mentions(type.key, name) || this.#mentions(type.value, name);
       case 'optional':
         return this.#mentions(type.value, name);
+      case 'type':
+        return this.#mentions(type.of, name);
       default:
         return false;
     }
