@@ -168,7 +168,7 @@ export function isFormatKnown(schema: JsonObject): boolean {
   const type = schema['x-kubernetes-int-or-string'] === true ? '' : textOrEmpty(schema['type']);
   return type === '' || type === 'string'
     ? checks.has(format.replaceAll('-', ''))
-    : numberFormats[type]?.includes(format) === true;
+    : Object.hasOwn(numberFormats, type) && numberFormats[type]?.includes(format) === true;
 }
 
 /** Reports whether the text matches the format; true for an unknown format. */
