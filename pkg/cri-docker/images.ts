@@ -132,7 +132,7 @@ export class Images {
     const progress = new PullProgress();
     this.#pulls.set(full, progress);
     const download = async (fromImage: string): Promise<void> => {
-      const stream = await this.#docker.createImage(auth === undefined ? {} : { authconfig: credentials(auth) }, {
+      const stream = await this.#docker.createImage(auth === undefined ? {} : credentials(auth), {
         fromImage,
         ...(signal === undefined ? {} : { abortSignal: signal }),
       });
