@@ -46,7 +46,7 @@ const keys = (taints: readonly Taint[] | undefined): string =>
 
 test('a node without heartbeats becomes Unknown and is tainted, and its pods become unready; the taints are removed when heartbeats return', async () => {
   await withRig(
-    [nodeLifecycleController({ ...rates, perSecond: 1000, monitorPeriodMs: 10, graceMs: 60, startupGraceMs: 60 })],
+    [nodeLifecycleController({ ...rates, perSecond: 1000, monitorPeriodMs: 10, graceMs: 2000, startupGraceMs: 2000 })],
     async (rig) => {
       rig.server.seed(pods, pod('p', 'dead'));
       rig.server.seed(nodes, node('alive', 'True'));
