@@ -23,5 +23,7 @@ export function loadEverything(): Promise<unknown> {
     import('../source/past-transport.ts'),
     import('./terminal/browser.tsx'),
     import('./terminal/ask-text.ts'),
+    import('./terminal/split-words.ts'),
+    import('./terminal/message-socket.ts'),
   ]);
 }

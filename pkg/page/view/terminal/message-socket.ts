@@ -11,6 +11,7 @@ export function openMessageSocket(
   protocol: string,
   signal: AbortSignal,
 ): Promise<MessageSocket> {
+  signal.throwIfAborted();
   const socket = transport.openSocket(path, protocol);
   if (socket.send === undefined) {
     socket.close();

@@ -6,9 +6,7 @@ import type { Page } from '../page.ts';
 import type { Browser } from './browser.tsx';
 import type { ForwardedPorts } from './forwarded-ports.ts';
 import { loadKubectl } from './load-kubectl.ts';
-import { openMessageSocket } from './message-socket.ts';
 import { ScreenText } from './screen-text.ts';
-import { splitWords } from './split-words.ts';
 import { TypedInput } from './typed-input.ts';
 
 export interface Entry {
@@ -128,6 +126,7 @@ export class Session {
 
   async #answer(line: string, write: (text: string) => void, signal: AbortSignal): Promise<void> {
     const say = (en: string, ko: string): string => this.#page.say({ en, ko });
+    const { splitWords } = await import('./split-words.ts');
     const { words, problem } = splitWords(line);
     if (problem === 'open-quote') return write(say('a quote is not closed\n', '따옴표가 닫히지 않았습니다\n'));
     if (words === undefined)
@@ -148,6 +147,7 @@ export class Session {
 
   /** What the last word of a line may become. */
   async complete(line: string): Promise<readonly string[]> {
+    const { splitWords } = await import('./split-words.ts');
     const [program, ...args] = splitWords(line).words ?? [];
     if (program !== 'kubectl' && program !== 'k') return [];
     const { complete } = await loadKubectl();
@@ -197,8 +197,8 @@ export class Session {
       return {
         transport,
         clock: clockAt(now),
-        openSocket: (path: string, protocol: string, signal: AbortSignal) =>
-          openMessageSocket(transport, path, protocol, signal),
+        openSocket: async (path: string, protocol: string, signal: AbortSignal) =>
+          (await import('./message-socket.ts')).openMessageSocket(transport, path, protocol, signal),
         forwardPorts: (...asked: Parameters<Forward>) => this.#forward(transport, ...asked),
       };
     const { PastTransport } = await import('../../source/past-transport.ts');
