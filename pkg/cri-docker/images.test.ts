@@ -75,3 +75,22 @@ test('a read-only mount leaves alone what is mounted below it', () => {
   });
   expect(bindMount(mount).BindOptions).toEqual({ Propagation: 'rprivate' });
 });
+
+test('an image that an optional mirror lacks is pulled from its registry, with the credentials', async () => {
+  const pulls: unknown[] = [];
+  const docker = {
+    createImage: (auth: object, { fromImage }: { fromImage: string }) => {
+      pulls.push([fromImage, auth]);
+      const missing = Object.assign(new Error('(HTTP code 500) server error - manifest unknown '), { statusCode: 500 });
+      return fromImage.startsWith('mirror.test/') ? Promise.reject(missing) : Promise.resolve(Readable.from([]));
+    },
+    getImage: () => ({ inspect: () => Promise.resolve({ Id: 'sha256:1', Config: {} }) }),
+  };
+  const images = new Images(docker as unknown as Docker, new VirtualClock(), 'mirror.test', '', true);
+  const auth = { username: 'user', password: 'secret' };
+  await images.pull({ image: { image: 'private.test/app:1' }, auth }, undefined);
+  expect(pulls).toMatchObject([
+    ['mirror.test/private.test/app:1', auth],
+    ['private.test/app:1', auth],
+  ]);
+});

@@ -145,17 +145,8 @@ export class Images {
       if (fromImage !== full) await this.#rename(fromImage, full);
     };
     try {
-      await download(source).catch((err: unknown) => {
-        const atMirror = runtimeError(err);
-        // Docker answers 404 only if the registry explains why an image is missing, and otherwise 500.
-        const isExplained = atMirror.code === 'notFound';
-        if (source === full || !this.#isMirrorOptional || !(isExplained || /manifest unknown/.test(atMirror.message)))
-          throw err;
-        return download(full).catch((cause: unknown) => {
-          const { code, message } = runtimeError(cause);
-          throw isExplained ? new RuntimeError(code, `${message}; the mirror: ${atMirror.message}`, { cause }) : cause;
-        });
-      });
+      if (source !== full && this.#isMirrorOptional) await mirrorThenRegistry(download, source, full);
+      else await download(source);
     } catch (err) {
       const cause = runtimeError(err);
       throw new RuntimeError(cause.code, `failed to pull and unpack image "${full}": ${cause.message}`, { cause });
@@ -263,4 +254,24 @@ function take(line: PullLine, progress: PullProgress, image: string): void {
   if (fault === undefined) return;
   const missing = /manifest unknown|not found|does not exist/i.test(fault);
   throw new RuntimeError(missing ? 'notFound' : 'failed', missing ? `${image}: not found: ${fault}` : fault);
+}
+
+/** Downloads from the mirror, or from the image's own registry if the mirror does not have it. */
+async function mirrorThenRegistry(
+  download: (image: string) => Promise<void>,
+  mirrored: string,
+  original: string,
+): Promise<void> {
+  try {
+    await download(mirrored);
+  } catch (err) {
+    const atMirror = runtimeError(err);
+    // Docker answers 404 only if the registry explains why an image is missing, and otherwise 500.
+    const isExplained = atMirror.code === 'notFound';
+    if (!isExplained && !atMirror.message.includes('manifest unknown')) throw err;
+    await download(original).catch((cause: unknown) => {
+      const { code, message } = runtimeError(cause);
+      throw isExplained ? new RuntimeError(code, `${message}; the mirror: ${atMirror.message}`, { cause }) : cause;
+    });
+  }
 }
