@@ -4,7 +4,7 @@ import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { errorCode, errorMessage, isNotFound } from '../../base/errors.ts';
 import { replaceFile } from '../../base/replace-file.ts';
-import { decodeText } from '../../base/text-file.ts';
+import { readTextFile } from '../../base/text-file.ts';
 import type { Environment, HostUser } from '../images/host-user.ts';
 import { MachineError } from '../machine.ts';
 import { ownHome, sudoUser } from './home-directories.ts';
@@ -41,7 +41,7 @@ function readText(file: string): string {
   const stats = fs.statSync(file, { throwIfNoEntry: false });
   if (stats === undefined) return '';
   if (!stats.isFile()) throw new KubeconfigTextError('it is not a regular file');
-  return decodeText(fs.readFileSync(file));
+  return readTextFile(file);
 }
 
 function failure(file: string, cause: unknown): MachineError {
