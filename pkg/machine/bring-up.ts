@@ -98,7 +98,7 @@ export function connectedNodes({ stateDirectory, clock }: BringUpOptions): {
 }
 
 /**
- * Makes images and machines, runs kubeadm init and join, and returns when every node has reported Ready since its boot. A second call does what
+ * Builds images, starts the nodes, runs kubeadm init and join, and returns when every node has reported Ready since its boot. A second call does what
  * is missing.
  */
 export async function bringUp(options: BringUpOptions, parts = realParts): Promise<readonly Machine[]> {

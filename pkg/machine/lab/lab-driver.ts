@@ -56,7 +56,7 @@ export const begunFile = 'begun.json';
 /** What people type on a machine of their own, and courses in their notes. */
 const systemTools = ['systemctl', 'service', 'journalctl', 'poweroff', 'halt', 'shutdown', 'sudo'];
 
-/** Three nodes on one Linux machine, made of namespaces on a bridge. See README.md. */
+/** Three nodes on one Linux host, made of namespaces on a bridge. See README.md. */
 export class LabDriver implements MachineDriver {
   readonly name = 'lab';
   readonly #options: LabDriverOptions;
