@@ -10,7 +10,7 @@ MAKEFLAGS += --no-builtin-rules
 export PATH := $(PATH):/usr/local/sbin:/usr/sbin:/sbin
 export HOME := $(or $(HOME),$(shell getent passwd "$$(id -u)" | cut -d: -f6))
 
-SOURCES := $(shell find cmd pkg \( -name '*.ts' -o -name '*.tsx' -o -name '*.css' -o -name '*.html' \) ! -name '*.test.ts' 2>/dev/null) package.json $(wildcard deploy/*.mjs)
+SOURCES := $(shell find cmd pkg \( -name '*.ts' -o -name '*.tsx' -o -name '*.css' -o -name '*.html' \) ! -name '*.test.ts' 2>/dev/null) package.json $(wildcard deploy/build/*.mjs)
 COXSWAIN := node dist/coxswain/start.cjs
 # The cluster targets call "coxswain cluster", which keeps its cluster in .coxswain. docs/clusters.md lists their variables.
 MACHINES := $(or $(DRIVER),$(MACHINES))
@@ -40,7 +40,7 @@ dist/coxswain.cjs: package-lock.json $(SOURCES)
 	@deploy/programs.sh
 
 dist/index.cjs: dist/coxswain.cjs | node_modules
-	@deploy/step.sh 'library' node deploy/build.mjs library
+	@deploy/step.sh 'library' node deploy/build/build.mjs library
 
 build: node_modules dist/coxswain.cjs dist/index.cjs ## bundle every process into dist/coxswain.cjs, and the library
 
@@ -134,34 +134,34 @@ lab: node_modules dist/coxswain.cjs ## real kubectl, containers and iptables on 
 	@npx jest --selectProjects lab
 
 costs: node_modules ## counts what the hot paths cost and compares it with the last release: COST=scheduler for one program, FUNCTIONS=20 for where, WRITE=1 to accept
-	@node --no-opt --no-sparkplug --min-semi-space-size=512 --max-semi-space-size=512 --expose-gc --import tsx test/cost/run.ts $(if $(WRITE),--write)
+	@node --no-opt --no-sparkplug --min-semi-space-size=512 --max-semi-space-size=512 --expose-gc --import tsx test/bench/cost/run.ts $(if $(WRITE),--write)
 
 vagrant-test: dist/coxswain.cjs ## the Vagrantfile's machines under software emulation, and the course's first steps on them: half an hour, as root
 	@apt-get -q install -y --no-install-recommends vagrant vagrant-libvirt libvirt-daemon-system dnsmasq-base qemu-system-x86 qemu-utils debootstrap openssh-client > /dev/null
 	@for test in vagrant/lib/*_test.rb; do ruby "$$test"; done
-	@nice -n 15 test/vagrant/run.sh
+	@nice -n 15 test/platforms/vagrant/run.sh
 
 ipvs: node_modules dist/coxswain.cjs ## kube-proxy's mode ipvs in an emulated machine with Debian's kernel: some minutes
-	@test/ipvs/run.sh
+	@test/platforms/ipvs/run.sh
 
 cgroup2: dist/coxswain.cjs ## "make up" on a stock Debian 13, which has cgroup v2 alone, in a machine of user-mode-linux, as root: some minutes
 	@$(COXSWAIN) cluster images
-	@test/cgroup2/run.sh
+	@test/platforms/cgroup2/run.sh
 
 hosts: ## README's first commands on Debian and Ubuntu as their installers leave them, with other versions of Node.js, as root: HOSTS="trixie ..."
-	@test/hosts/run.sh $(or $(HOSTS),trixie trixie-24 bookworm-22 ubuntu-24 testing)
+	@test/platforms/hosts/run.sh $(or $(HOSTS),trixie trixie-24 bookworm-22 ubuntu-24 testing)
 
 contract: node_modules dist/coxswain.cjs ## what real controllers, schedulers and kubelets ask, in JSON and protobuf; stores that a real API server wrote
-	@npx jest test/contract/
+	@npx jest test/integration/contract/
 
 runtimes: node_modules dist/coxswain.cjs ## one contract against containerd and against a Docker Engine with cri-docker, as root
-	@test/cri/run.sh
+	@test/e2e/cri/run.sh
 
 clients: node_modules dist/coxswain.cjs ## clients that others wrote against real processes on loopback: kubectl, helm, JavaScript, Python, Java, curl, a browser
 	@npx jest --selectProjects clients
 
 site: node_modules ## a static site into dist/site, for any web server: the page, with a cluster in the visitor's browser
-	@npx tsx deploy/build-site.ts
+	@npx tsx deploy/build/build-site.ts
 
 play: dist/coxswain.cjs site ## serve the playground at a port of 127.0.0.1
 	@$(COXSWAIN) play
@@ -170,19 +170,19 @@ page-test: node_modules dist/coxswain.cjs ## the page in a real Chromium, beside
 	@npx jest --selectProjects page
 
 page-shots: node_modules dist/coxswain.cjs ## take the pictures of README.md anew
-	@npx tsx test/page/shots.ts
+	@npx tsx test/integration/dashboard/shots.ts
 
 page-bench: node_modules dist/coxswain.cjs ## how soon the page shows 2,000 pods, and what a step of its cursor costs: BENCH_ROUNDS, BENCH_OTHER=dist of another build
-	@npx tsx test/page/bench.ts
+	@npx tsx test/integration/dashboard/bench.ts
 
 examples: build ## the tests of README.md in a project of their own, with Jest and Vitest; CONTROL_PLANES=200 in parallel workers
 	@CONTROL_PLANES=$(or $(CONTROL_PLANES),24) npx jest --selectProjects examples
 
 containers: build ## a cluster in a container, beside a real etcd and a Prometheus; starts a Docker Engine where none runs
-	@test/containers/run.sh
+	@test/e2e/containers/run.sh
 
 sim: node_modules ## simulate etcd clusters on virtual time: make sim SEED=first SEEDS=how-many
-	@npx esbuild test/sim/main.ts --bundle --platform=node --format=esm --target=node20 --sourcemap=inline --log-level=warning --banner:js='import { createRequire } from "node:module"; const require = createRequire(import.meta.url);' --outfile=.cache/sim/main.mjs
+	@npx esbuild test/simulation/main.ts --bundle --platform=node --format=esm --target=node20 --sourcemap=inline --log-level=warning --banner:js='import { createRequire } from "node:module"; const require = createRequire(import.meta.url);' --outfile=.cache/sim/main.mjs
 	@node --enable-source-maps .cache/sim/main.mjs $(or $(SEED),1) $(or $(SEEDS),1)
 
 .PHONY: fuzz
@@ -193,7 +193,7 @@ tidy: node_modules ## layers, cycles, names, sizes
 	@npx jest --selectProjects tidy
 
 size: node_modules ## lines of each program, for the table in pkg/README.md
-	@npx tsx test/tidy/print-sizes.ts
+	@npx tsx test/lint/print-sizes.ts
 
 types: node_modules ## strict type check
 	@npm run --silent typecheck
@@ -203,26 +203,26 @@ lint: node_modules ## check formatting and run the linter
 	@npm run --silent lint
 
 fix-lint: node_modules ## format the sources and apply the linter's fixes
-	@npx oxlint --fix pkg cmd test deploy
+	@npx oxlint --fix pkg cmd test deploy proto
 	@npx biome format --write .
 
 generate: node_modules ## types, tables, codecs and descriptors from proto/
-	@npx tsx pkg/generator/main.ts
+	@npx tsx proto/generator/main.ts
 
 verify-generate: node_modules ## fail when generated files are stale
-	@npx tsx pkg/generator/main.ts --check
+	@npx tsx proto/generator/main.ts --check
 
 verify: node_modules ## run the static checks and the in-process tests
 	@$(RUN_TESTS) verify unit
 
 oracle: node_modules dist/coxswain.cjs ## replay recorded answers of a real API server: make oracle ORACLE_DIRS="dir ..." ONLY=glob
-	@npx tsx test/oracle/run.ts
+	@npx tsx test/parity/replay/run.ts
 
 judge: node_modules ## compare the product's decisions with recorded ones of upstream's functions: make judge RECORDED="dir ..." ONLY=job,cron.next SHOW=3
-	@npx tsx test/judge/main.ts
+	@npx tsx test/parity/decisions/main.ts
 
 coverage: node_modules dist/coxswain.cjs ## ask every path and verb of the API, and write pkg/apiserver/COVERAGE.md
-	@npx tsx test/coverage/run.ts
+	@npx tsx test/parity/coverage/run.ts
 
 bench: bench-startup bench-etcd bench-apiserver bench-dns bench-scheduler bench-controllers bench-proxy bench-nodes ## all benchmarks
 
@@ -233,7 +233,7 @@ bench-etcd: node_modules dist/coxswain.cjs ## our etcd beside Debian's, as ratio
 	@npx tsx test/bench/etcd/main.ts
 
 bench-stalls: node_modules dist/coxswain.cjs ## measure the API server's longest event-loop stall for the worst inputs (ONLY=regexp), and with BENCH_PODS (10000) pods
-	@npx tsx test/limits/stalls.ts
+	@npx tsx test/integration/limits/stalls.ts
 	@npx tsx test/bench/apiserver/stalls.ts
 
 bench-memory: node_modules dist/coxswain.cjs ## what kube-apiserver still holds after a load that leaves nothing behind: BENCH_SHARE=0.2, BENCH_SNAPSHOTS=dir

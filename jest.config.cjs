@@ -11,7 +11,7 @@ function project(displayName, testMatch, { timeoutMs = 120_000, exclude = [], ..
   return {
     displayName,
     rootDir: __dirname,
-    roots: ['<rootDir>/pkg', '<rootDir>/cmd', '<rootDir>/test', '<rootDir>/deploy'],
+    roots: ['<rootDir>/pkg', '<rootDir>/cmd', '<rootDir>/test', '<rootDir>/deploy', '<rootDir>/proto'],
     testMatch: testMatch.map((pattern) => `<rootDir>/${pattern}`),
     testPathIgnorePatterns: ['/node_modules/', ...exclude],
     testEnvironment: '<rootDir>/test/runner/environment.cjs',
@@ -25,10 +25,22 @@ function project(displayName, testMatch, { timeoutMs = 120_000, exclude = [], ..
   };
 }
 
-const directory = (name) => `test/${name}/**/*.test.ts`;
+/** The directories under test/ that belong to a project other than `unit`. */
+const directories = {
+  tidy: 'lint',
+  contract: 'integration/contract',
+  hostile: 'integration/hostile',
+  clients: 'integration/clients',
+  examples: 'integration/examples',
+  page: 'integration/dashboard',
+  containers: 'e2e/containers',
+  cri: 'e2e/cri',
+  lab: 'e2e/cluster',
+};
+const directory = (name) => `test/${directories[name]}/**/*.test.ts`;
 const suffix = (name) => `**/*.${name}.test.ts`;
 const hasSuffix = '\\.(integration|smoke|slow|e2e)\\.test\\.ts$';
-const ownProject = '<rootDir>/test/(bench|clients|containers|contract|cri|examples|hostile|lab|page|tidy)/';
+const ownProject = `<rootDir>/test/(bench|${Object.values(directories).join('|')})/`;
 const documentation = 'test/docs/page*.test.ts';
 
 const parallel = [
@@ -46,30 +58,32 @@ const serial = [
   project('clients', [directory('clients')], {
     timeoutMs: 180_000,
     exclude: [hasSuffix],
-    globalSetup: '<rootDir>/test/clients/fetch-clients.cjs',
+    globalSetup: '<rootDir>/test/integration/clients/fetch-clients.cjs',
   }),
   project('examples', [directory('examples')], { timeoutMs: 600_000, exclude: [hasSuffix] }),
   project('page', [directory('page')], { exclude: [hasSuffix] }),
-  // test/containers/run.sh provides Docker. The walks need a node on loopback.
+  // test/e2e/containers/run.sh provides Docker. The walks need a node on loopback.
   project('containers', [directory('containers'), directory('clients')], {
     timeoutMs: 300_000,
-    exclude: [hasSuffix, '<rootDir>/test/clients/walks/'],
+    exclude: [hasSuffix, '<rootDir>/test/integration/clients/walks/'],
   }),
-  // test/cri/run.sh provides the node.
+  // test/e2e/cri/run.sh provides the node.
   project('cri', [directory('cri')], { timeoutMs: 90_000, exclude: [hasSuffix] }),
   project('lab', [directory('lab')], {
     timeoutMs: 180_000,
     exclude: [hasSuffix],
-    globalSetup: '<rootDir>/test/lab/set-up.ts',
-    setupFilesAfterEnv: ['<rootDir>/test/lab/prepare-cluster.ts'],
-    globalTeardown: '<rootDir>/test/lab/tear-down.ts',
+    globalSetup: '<rootDir>/test/e2e/cluster/set-up.ts',
+    setupFilesAfterEnv: ['<rootDir>/test/e2e/cluster/prepare-cluster.ts'],
+    globalTeardown: '<rootDir>/test/e2e/cluster/tear-down.ts',
   }),
 ];
 
 // A serial project starts clusters, browsers or installers. It runs only if an argument names it or one of its files.
-const named = serial.filter(({ displayName }) =>
-  process.argv.slice(2).some((arg) => new RegExp(`(^|=|test/|\\.)${displayName}($|/|\\.test)`).test(arg)),
-);
+const named = serial.filter(({ displayName: name }) => {
+  const inDirectory = name in directories ? `|test/${directories[name]}($|/)` : '';
+  const pattern = new RegExp(`(^|=)${name}$|\\.${name}\\.test${inDirectory}`);
+  return process.argv.slice(2).some((arg) => pattern.test(arg));
+});
 
 module.exports = {
   projects: [...parallel, ...named],
@@ -77,5 +91,7 @@ module.exports = {
   maxWorkers: named.length > 0 ? 1 : Math.min(require('node:os').availableParallelism(), 8),
   // Jest retains part of what each file loads. A worker with gigabytes of that mostly collects garbage.
   ...(named.length === 0 && { workerIdleMemoryLimit: '500MB' }),
-  ...(named.some(({ displayName }) => displayName === 'lab') && { testSequencer: '<rootDir>/test/lab/by-name.cjs' }),
+  ...(named.some(({ displayName }) => displayName === 'lab') && {
+    testSequencer: '<rootDir>/test/e2e/cluster/by-name.cjs',
+  }),
 };

@@ -21,7 +21,7 @@ const servers: Readonly<Record<string, 'asked' | 'everybody'>> = {
   'cmd/kube-proxy/main.ts': 'everybody',
   'cmd/node-network/main.ts': 'everybody',
   'cmd/vpa/main.ts': 'everybody',
-  'pkg/dns/server/http-endpoints.ts': 'everybody',
+  'pkg/addons/dns/server/http-endpoints.ts': 'everybody',
   // Only health: the kubelet's other pages have a server of their own, which asks too.
   'pkg/kubelet/kubelet-services.ts': 'everybody',
 };

@@ -1,5 +1,5 @@
 /**
- * One row per room: its layer, whether it is PURE, and the rooms it may import. test/tidy reads this table; see
+ * One row per room: its layer, whether it is PURE, and the rooms it may import. test/lint reads this table; see
  * README.md for the picture.
  */
 export interface Room {
@@ -37,14 +37,14 @@ const floor = floorsOf('pkg/apiserver', 'pkg/base', 'pkg/generated', 'pkg/api', 
 const apiserver: Readonly<Record<string, Room>> = {
   'pkg/apiserver/request': floor(
     'steps subresources verbs aggregation flow-control site authentication authorization objects answers resources audit contracts storage',
-    'pkg/http2',
-    'pkg/page/files',
+    'pkg/transport/http2',
+    'pkg/dashboard/files',
   ),
   'pkg/apiserver/subresources': floor('verbs objects answers resources contracts outgoing storage'),
   'pkg/apiserver/steps': floor('site verbs aggregation services objects answers contracts storage'),
   'pkg/apiserver/verbs': floor('streams objects answers resources contracts storage'),
   'pkg/apiserver/aggregation': floor('streams site services objects answers contracts outgoing files storage'),
-  'pkg/apiserver/streams': floor('services objects answers resources contracts', 'pkg/spdy'),
+  'pkg/apiserver/streams': floor('services objects answers resources contracts', 'pkg/transport/spdy'),
   'pkg/apiserver/flow-control': floor('site contracts storage'),
   'pkg/apiserver/site': floor('custom answers resources contracts storage'),
   'pkg/apiserver/bootstrap': floor('authorization objects contracts storage'),
@@ -68,7 +68,7 @@ const apiserver: Readonly<Record<string, Room>> = {
   'pkg/apiserver/contracts': floor('storage'),
   'pkg/apiserver/outgoing': floor('contracts', 'pkg/pki'),
   'pkg/apiserver/files': floor(''),
-  'pkg/apiserver/storage': floor('', 'pkg/etcdclient'),
+  'pkg/apiserver/storage': floor('', 'pkg/etcd/client'),
 };
 
 const kubeletFloor = floorsOf('pkg/kubelet', 'pkg/base', 'pkg/generated', 'pkg/api');
@@ -78,46 +78,46 @@ const kubelet: Readonly<Record<string, Room>> = {
   'pkg/kubelet/work': kubeletFloor(
     'eviction settings runtime node volumes images placement observed cgroups cluster logs pinning probes shutdown pod sources contracts machine',
     'pkg/client',
-    'pkg/cri',
+    'pkg/cri/client',
   ),
   'pkg/kubelet/server': kubeletFloor(
     'settings node volumes observed cgroups logs probes pod contracts machine',
     'pkg/client',
-    'pkg/cri',
+    'pkg/cri/client',
     'pkg/pki',
   ),
   'pkg/kubelet/eviction': kubeletFloor('settings node observed cgroups pod contracts machine'),
   'pkg/kubelet/settings': kubeletFloor('runtime node images pinning shutdown pod contracts'),
   'pkg/kubelet/runtime': kubeletFloor(
     'volumes images placement observed cgroups cluster logs probes pod contracts',
-    'pkg/cri',
+    'pkg/cri/client',
   ),
   'pkg/kubelet/node': kubeletFloor(
     'volumes observed pod contracts machine',
     'pkg/client',
-    'pkg/cri',
+    'pkg/cri/client',
     'pkg/iptables',
     'pkg/pki',
   ),
-  'pkg/kubelet/volumes': kubeletFloor('images observed cluster plugins pod contracts', 'pkg/client', 'pkg/cri'),
-  'pkg/kubelet/images': kubeletFloor('observed cluster pod contracts machine', 'pkg/cri'),
-  'pkg/kubelet/placement': kubeletFloor('observed pinning pod contracts', 'pkg/cri'),
-  'pkg/kubelet/observed': kubeletFloor('cgroups logs pod contracts', 'pkg/cri'),
+  'pkg/kubelet/volumes': kubeletFloor('images observed cluster plugins pod contracts', 'pkg/client', 'pkg/cri/client'),
+  'pkg/kubelet/images': kubeletFloor('observed cluster pod contracts machine', 'pkg/cri/client'),
+  'pkg/kubelet/placement': kubeletFloor('observed pinning pod contracts', 'pkg/cri/client'),
+  'pkg/kubelet/observed': kubeletFloor('cgroups logs pod contracts', 'pkg/cri/client'),
   'pkg/kubelet/devices': {
-    ...kubeletFloor('pinning plugins pod contracts', 'pkg/api/devices', 'pkg/client', 'pkg/cri'),
+    ...kubeletFloor('pinning plugins pod contracts', 'pkg/api/devices', 'pkg/client', 'pkg/cri/client'),
     wing: 'Nodes with GPUs or other devices that belong to one container each.',
   },
   'pkg/kubelet/cgroups': kubeletFloor('pod contracts machine'),
   'pkg/kubelet/cluster': kubeletFloor('pod contracts', 'pkg/client'),
   'pkg/kubelet/logs': kubeletFloor('pod contracts'),
   'pkg/kubelet/pinning': kubeletFloor('pod contracts machine'),
-  'pkg/kubelet/probes': kubeletFloor('pod contracts', 'pkg/cri'),
+  'pkg/kubelet/probes': kubeletFloor('pod contracts', 'pkg/cri/client'),
   'pkg/kubelet/shutdown': kubeletFloor('pod contracts'),
   'pkg/kubelet/sources': kubeletFloor('contracts', 'pkg/client'),
-  'pkg/kubelet/pod': kubeletFloor('contracts', 'pkg/cri'),
-  'pkg/kubelet/plugins': kubeletFloor('', 'pkg/cri', 'pkg/grpc'),
-  'pkg/kubelet/contracts': kubeletFloor('', 'pkg/client', 'pkg/cri'),
-  'pkg/kubelet/machine': kubeletFloor(''),
+  'pkg/kubelet/pod': kubeletFloor('contracts', 'pkg/cri/client'),
+  'pkg/kubelet/plugins': kubeletFloor('', 'pkg/cri/client', 'pkg/transport/grpc'),
+  'pkg/kubelet/contracts': kubeletFloor('', 'pkg/client', 'pkg/cri/client'),
+  'pkg/kubelet/host': kubeletFloor(''),
 };
 
 const kubeadmFloor = floorsOf('pkg/kubeadm', 'pkg/base', 'pkg/generated', 'pkg/api');
@@ -159,7 +159,14 @@ const controllerWing = (wing: string): Room => ({
 
 const outsideScheduler = ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/client'];
 
-const outsideEtcd = ['pkg/base', 'pkg/generated', 'pkg/grpc', 'pkg/raft', 'pkg/etcd/mvcc', 'pkg/etcd/lease'];
+const outsideEtcd = [
+  'pkg/base',
+  'pkg/generated',
+  'pkg/transport/grpc',
+  'pkg/etcd/raft',
+  'pkg/etcd/mvcc',
+  'pkg/etcd/lease',
+];
 const etcdWing = (wing: string, ...others: readonly string[]): Room => ({
   layer: 2,
   wing,
@@ -169,11 +176,11 @@ const etcdWing = (wing: string, ...others: readonly string[]): Room => ({
 export const rooms: Readonly<Record<string, Room>> = {
   'pkg/base': { layer: 0, uses: [] },
   'pkg/generated': { layer: 0, uses: ['pkg/base'] },
-  'pkg/generator': { layer: 0, uses: ['pkg/base', 'pkg/generated'] },
-  'pkg/http2': { layer: 1, uses: ['pkg/base'] },
-  'pkg/grpc': { layer: 1, uses: ['pkg/base', 'pkg/http2'] },
-  'pkg/spdy': { layer: 1, uses: ['pkg/base'] },
-  'pkg/raft': { layer: 1, pure: true, uses: ['pkg/base'] },
+  'proto/generator': { layer: 0, uses: ['pkg/base', 'pkg/generated'] },
+  'pkg/transport/http2': { layer: 1, uses: ['pkg/base'] },
+  'pkg/transport/grpc': { layer: 1, uses: ['pkg/base', 'pkg/transport/http2'] },
+  'pkg/transport/spdy': { layer: 1, uses: ['pkg/base'] },
+  'pkg/etcd/raft': { layer: 1, pure: true, uses: ['pkg/base'] },
   'pkg/cel': { layer: 1, pure: true, uses: ['pkg/base'] },
   'pkg/cel/extensions': {
     layer: 1,
@@ -213,24 +220,24 @@ export const rooms: Readonly<Record<string, Room>> = {
     uses: [
       'pkg/base',
       'pkg/generated',
-      'pkg/grpc',
-      'pkg/raft',
+      'pkg/transport/grpc',
+      'pkg/etcd/raft',
       'pkg/etcd/mvcc',
       'pkg/etcd/lease',
       'pkg/etcd/bbolt',
       'pkg/pki',
     ],
   },
-  'pkg/etcdctl': { layer: 3, uses: ['pkg/base'] },
-  'pkg/etcdclient': { layer: 2, uses: ['pkg/pki', 'pkg/base', 'pkg/generated', 'pkg/grpc'] },
-  'pkg/client': { layer: 2, uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/http2', 'pkg/pki'] },
-  'pkg/cri': { layer: 2, uses: ['pkg/base', 'pkg/generated', 'pkg/grpc'] },
+  'pkg/etcd/ctl': { layer: 3, uses: ['pkg/base'] },
+  'pkg/etcd/client': { layer: 2, uses: ['pkg/pki', 'pkg/base', 'pkg/generated', 'pkg/transport/grpc'] },
+  'pkg/client': { layer: 2, uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/transport/http2', 'pkg/pki'] },
+  'pkg/cri/client': { layer: 2, uses: ['pkg/base', 'pkg/generated', 'pkg/transport/grpc'] },
   'pkg/iptables': { layer: 2, uses: ['pkg/base'] },
   'pkg/pki': { layer: 2, uses: ['pkg/base', 'pkg/api'] },
   ...apiserver,
   'pkg/apiserver': {
     layer: 3,
-    uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/api/kinds', 'pkg/page/files', ...Object.keys(apiserver)],
+    uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/api/kinds', 'pkg/dashboard/files', ...Object.keys(apiserver)],
   },
   'pkg/controller': { layer: 3, uses: [...outsideController, 'pkg/api/kinds', 'pkg/pki'] },
   'pkg/controller/snapshot': controllerWing('Clusters that take snapshots of volumes.'),
@@ -250,12 +257,12 @@ export const rooms: Readonly<Record<string, Room>> = {
   ...kubelet,
   'pkg/kubelet': {
     layer: 3,
-    uses: ['pkg/base', 'pkg/generated', 'pkg/cri', ...Object.keys(kubelet)],
+    uses: ['pkg/base', 'pkg/generated', 'pkg/cri/client', ...Object.keys(kubelet)],
   },
-  'pkg/cri-docker': {
+  'pkg/cri/docker': {
     layer: 3,
     wing: 'Nodes whose containers a Docker Engine runs, instead of containerd.',
-    uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/grpc', 'pkg/spdy', 'pkg/cri'],
+    uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/transport/grpc', 'pkg/transport/spdy', 'pkg/cri/client'],
   },
   'pkg/proxy': { layer: 3, uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/client', 'pkg/iptables'] },
   'pkg/proxy/ipvs': {
@@ -263,48 +270,59 @@ export const rooms: Readonly<Record<string, Room>> = {
     wing: 'Nodes whose kube-proxy has the mode ipvs.',
     uses: ['pkg/base', 'pkg/api', 'pkg/iptables', 'pkg/proxy'],
   },
-  'pkg/network': { layer: 3, uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/client', 'pkg/iptables'] },
-  'pkg/cloud': { layer: 3, uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/client'] },
-  'pkg/dns': { layer: 3, uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/client'] },
-  'pkg/metrics': { layer: 3, uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/client'] },
-  'pkg/ingress': { layer: 3, uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/client'] },
-  'pkg/ingress/gateway': {
+  'pkg/addons/pod-network': { layer: 3, uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/client', 'pkg/iptables'] },
+  'pkg/addons/cloud': { layer: 3, uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/client'] },
+  'pkg/addons/dns': { layer: 3, uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/client'] },
+  'pkg/addons/metrics-server': { layer: 3, uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/client'] },
+  'pkg/addons/ingress': { layer: 3, uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/client'] },
+  'pkg/addons/ingress/gateway': {
     layer: 3,
     wing: 'Clusters whose requests come in by the Gateway API; Ingresses do without.',
-    uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/client', 'pkg/ingress'],
+    uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/client', 'pkg/addons/ingress'],
   },
   'pkg/kubectl': { layer: 3, uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/client'] },
-  'pkg/vpa': {
+  'pkg/addons/vpa': {
     layer: 3,
     wing: 'Clusters in which somebody writes VerticalPodAutoscalers.',
     uses: ['pkg/base', 'pkg/pki', 'pkg/generated', 'pkg/api', 'pkg/client'],
   },
   ...kubeadm,
   'pkg/kubeadm': { layer: 3, uses: Object.keys(kubeadm) },
-  'pkg/machine': { layer: 3, uses: ['pkg/base', 'pkg/api', 'pkg/client', 'pkg/cri', 'pkg/pki'] },
-  'pkg/page/files': { layer: 1, uses: [] },
-  'pkg/page/proxy': { layer: 3, uses: ['pkg/base', 'pkg/api', 'pkg/client', 'pkg/pki', 'pkg/page/files'] },
-  'pkg/page/history': { layer: 2, pure: true, uses: ['pkg/base', 'pkg/client'] },
-  'pkg/page/story': {
+  'pkg/cluster': { layer: 3, uses: ['pkg/base', 'pkg/api', 'pkg/client', 'pkg/cri/client', 'pkg/pki'] },
+  'pkg/dashboard/files': { layer: 1, uses: [] },
+  'pkg/dashboard/proxy': { layer: 3, uses: ['pkg/base', 'pkg/api', 'pkg/client', 'pkg/pki', 'pkg/dashboard/files'] },
+  'pkg/dashboard/history': { layer: 2, pure: true, uses: ['pkg/base', 'pkg/client'] },
+  'pkg/dashboard/model': {
     layer: 2,
     pure: true,
-    uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/client', 'pkg/page/history'],
+    uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/client', 'pkg/dashboard/history'],
   },
-  'pkg/lessons': {
+  'pkg/dashboard/lessons': {
     layer: 3,
     pure: true,
-    uses: ['pkg/generated', 'pkg/client', 'pkg/page/history', 'pkg/page/story'],
+    uses: ['pkg/generated', 'pkg/client', 'pkg/dashboard/history', 'pkg/dashboard/model'],
   },
-  'pkg/page/record': { layer: 3, uses: ['pkg/base', 'pkg/client', 'pkg/page/history', 'pkg/page/source'] },
-  'pkg/page/source': {
+  'pkg/dashboard/record': {
     layer: 3,
-    uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/api/kinds', 'pkg/client', 'pkg/page/history'],
+    uses: ['pkg/base', 'pkg/client', 'pkg/dashboard/history', 'pkg/dashboard/source'],
   },
-  'pkg/page/packet': {
+  'pkg/dashboard/source': {
+    layer: 3,
+    uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/api/kinds', 'pkg/client', 'pkg/dashboard/history'],
+  },
+  'pkg/dashboard/packet': {
     layer: 4,
-    uses: ['pkg/generated', 'pkg/api', 'pkg/client', 'pkg/proxy', 'pkg/dns', 'pkg/page/history', 'pkg/page/story'],
+    uses: [
+      'pkg/generated',
+      'pkg/api',
+      'pkg/client',
+      'pkg/proxy',
+      'pkg/addons/dns',
+      'pkg/dashboard/history',
+      'pkg/dashboard/model',
+    ],
   },
-  'pkg/page/view': {
+  'pkg/dashboard/view': {
     layer: 4,
     uses: [
       'pkg/base',
@@ -312,33 +330,35 @@ export const rooms: Readonly<Record<string, Room>> = {
       'pkg/api',
       'pkg/client',
       'pkg/kubectl',
-      'pkg/lessons',
-      'pkg/page/history',
-      'pkg/page/story',
-      'pkg/page/source',
-      'pkg/page/packet',
-      'pkg/tab/node',
+      'pkg/dashboard/lessons',
+      'pkg/dashboard/history',
+      'pkg/dashboard/model',
+      'pkg/dashboard/source',
+      'pkg/dashboard/packet',
+      'pkg/embedded/browser/node',
     ],
   },
-  'pkg/testcontainers': { layer: 4, uses: ['pkg/client', 'pkg/machine', 'pkg/page/record'] },
-  'pkg/played': {
+  'pkg/cluster/testcontainers': { layer: 4, uses: ['pkg/client', 'pkg/cluster', 'pkg/dashboard/record'] },
+  'pkg/embedded/simulator': {
     layer: 4,
     uses: [
       'pkg/base',
       'pkg/generated',
       'pkg/api',
       'pkg/client',
-      'pkg/cri',
+      'pkg/cri/client',
       'pkg/apiserver/contracts',
       'pkg/apiserver/outgoing',
-      'pkg/metrics',
+      'pkg/addons/metrics-server',
       ...['cluster', 'contracts', 'images', 'pod', 'probes', 'runtime', 'volumes'].map((name) => `pkg/kubelet/${name}`),
     ],
   },
   'pkg/embedded': { layer: 4, uses: ['*'] },
+  'pkg/cluster/quick/node': { layer: 4, uses: ['*'] },
+  'pkg/cluster/snapshot/node': { layer: 4, uses: ['*'] },
   'pkg/what-if': { layer: 4, uses: ['*'] },
-  'pkg/tab/node': { layer: 1, uses: ['pkg/base'] },
-  'pkg/tab': { layer: 4, uses: ['*'] },
+  'pkg/embedded/browser/node': { layer: 1, uses: ['pkg/base'] },
+  'pkg/embedded/browser': { layer: 4, uses: ['*'] },
   cmd: { layer: 4, uses: ['*'] },
   deploy: { layer: 4, uses: ['*'] },
   test: { layer: 4, uses: ['*'] },

@@ -1,5 +1,5 @@
-import { addOnNames, driverNames } from '../../pkg/machine/clusters/cluster-spec.ts';
-import { defaultRegistryPort } from '../../pkg/machine/clusters/spec-values.ts';
+import { addOnNames, driverNames } from '../../pkg/cluster/named/cluster-spec.ts';
+import { defaultRegistryPort } from '../../pkg/cluster/named/spec-values.ts';
 import type { CommandRow, FlagRow } from './command-line.ts';
 
 const name: FlagRow = { name: 'name', short: 'n', value: 'NAME', completes: 'cluster', prose: 'Select the cluster.' };

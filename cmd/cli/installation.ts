@@ -1,13 +1,13 @@
 /** The commands about this host and this installation. */
 import { version as coxswainVersion } from '../../package.json';
 import { gitVersion } from '../../pkg/apiserver/site/version.ts';
-import { driverNames } from '../../pkg/machine/clusters/cluster-spec.ts';
-import { automaticDrivers, checkDriver } from '../../pkg/machine/clusters/drivers.ts';
-import { NamedClusters } from '../../pkg/machine/clusters/named-clusters.ts';
-import { pruneCache } from '../../pkg/machine/clusters/prune-cache.ts';
-import { withPlace, choiceOf } from '../../pkg/machine/clusters/spec-values.ts';
-import { isUsable, type HostCheck } from '../../pkg/machine/host-check.ts';
-import { cacheDirectory } from '../../pkg/machine/images/host-user.ts';
+import { driverNames } from '../../pkg/cluster/named/cluster-spec.ts';
+import { automaticDrivers, checkDriver } from '../../pkg/cluster/named/drivers.ts';
+import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
+import { pruneCache } from '../../pkg/cluster/named/prune-cache.ts';
+import { withPlace, choiceOf } from '../../pkg/cluster/named/spec-values.ts';
+import { isUsable, type HostCheck } from '../../pkg/cluster/host-check.ts';
+import { cacheDirectory } from '../../pkg/cluster/images/host-user.ts';
 import type { CommandLine } from './command-line.ts';
 import { outputFormat } from './inspection.ts';
 import { driverTitle } from './reports.ts';

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
-import { lockHolderVariable } from '../../pkg/machine/clusters/cluster-lock.ts';
+import { lockHolderVariable } from '../../pkg/cluster/named/cluster-lock.ts';
 
 /** Until the returned function is called, a signal runs `cleanUp` and ends the process, unless that returns 'ignore'. */
 export function onInterruption(cleanUp: () => 'ignore' | undefined): () => void {

@@ -13,7 +13,7 @@ import {
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { version } from '../../package.json';
-import { withContext } from '../../pkg/machine/clusters/kubeconfig-text.ts';
+import { withContext } from '../../pkg/cluster/named/kubeconfig-text.ts';
 
 const root = mkdtempSync(path.join(tmpdir(), 'cli-'));
 const [home, state] = [path.join(root, 'home'), path.join(root, 'state')];

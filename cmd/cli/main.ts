@@ -1,6 +1,6 @@
 import { OptionError } from '../../pkg/base/option-error.ts';
-import { NamedClusters } from '../../pkg/machine/clusters/named-clusters.ts';
-import { withPlace, choiceOf } from '../../pkg/machine/clusters/spec-values.ts';
+import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
+import { withPlace, choiceOf } from '../../pkg/cluster/named/spec-values.ts';
 import { parseCommandLine, type CommandLine } from './command-line.ts';
 import { commands, isCommand, shells, type CommandName } from './commands.ts';
 import { complete, completionScripts } from './completion.ts';

@@ -1,13 +1,13 @@
 /** Output that `coxswain cluster` shares with the commands for named clusters. */
 import { chownSync } from 'node:fs';
 import path from 'node:path';
-import { settingsOf } from '../../pkg/machine/clusters/cluster-spec.ts';
-import type { DriverChoice } from '../../pkg/machine/clusters/drivers.ts';
-import type { LocalCluster, RunningCluster } from '../../pkg/machine/clusters/local-cluster.ts';
-import { discardSave } from '../../pkg/machine/clusters/snapshots.ts';
-import { invokingUser } from '../../pkg/machine/images/host-user.ts';
-import { networkNotice } from '../../pkg/machine/lab/lab-network.ts';
-import { notices } from '../../pkg/machine/print-status.ts';
+import { settingsOf } from '../../pkg/cluster/named/cluster-spec.ts';
+import type { DriverChoice } from '../../pkg/cluster/named/drivers.ts';
+import type { LocalCluster, RunningCluster } from '../../pkg/cluster/named/local-cluster.ts';
+import { discardSave } from '../../pkg/cluster/named/snapshots.ts';
+import { invokingUser } from '../../pkg/cluster/images/host-user.ts';
+import { networkNotice } from '../../pkg/cluster/drivers/namespaces/lab-network.ts';
+import { notices } from '../../pkg/cluster/print-status.ts';
 import { onInterruption } from './interruption.ts';
 import type { Session } from './session.ts';
 

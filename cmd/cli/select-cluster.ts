@@ -1,10 +1,10 @@
 import path from 'node:path';
 import { OptionError } from '../../pkg/base/option-error.ts';
-import { driverNames } from '../../pkg/machine/clusters/cluster-spec.ts';
-import { nearestStateDirectory } from '../../pkg/machine/clusters/home-directories.ts';
-import { LocalCluster, type ClusterHost } from '../../pkg/machine/clusters/local-cluster.ts';
-import { defaultName, NamedClusters } from '../../pkg/machine/clusters/named-clusters.ts';
-import { withPlace, choiceOf } from '../../pkg/machine/clusters/spec-values.ts';
+import { driverNames } from '../../pkg/cluster/named/cluster-spec.ts';
+import { nearestStateDirectory } from '../../pkg/cluster/named/home-directories.ts';
+import { LocalCluster, type ClusterHost } from '../../pkg/cluster/named/local-cluster.ts';
+import { defaultName, NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
+import { withPlace, choiceOf } from '../../pkg/cluster/named/spec-values.ts';
 import type { CommandLine } from './command-line.ts';
 import type { Session } from './session.ts';
 

@@ -1,10 +1,10 @@
 import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
-import { adviceFor, type ClusterSelector } from '../../pkg/machine/clusters/advice.ts';
-import { driverOfSpec } from '../../pkg/machine/clusters/drivers.ts';
-import type { ClusterHost } from '../../pkg/machine/clusters/local-cluster.ts';
-import { MachineError } from '../../pkg/machine/machine.ts';
-import { Progress } from '../../pkg/machine/progress.ts';
+import { adviceFor, type ClusterSelector } from '../../pkg/cluster/named/advice.ts';
+import { driverOfSpec } from '../../pkg/cluster/named/drivers.ts';
+import type { ClusterHost } from '../../pkg/cluster/named/local-cluster.ts';
+import { MachineError } from '../../pkg/cluster/machine.ts';
+import { Progress } from '../../pkg/cluster/progress.ts';
 
 export interface Installation {
   readonly bundle?: string | undefined;

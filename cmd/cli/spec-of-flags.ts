@@ -1,4 +1,4 @@
-import { driverNames, withChanges, type ClusterSpec } from '../../pkg/machine/clusters/cluster-spec.ts';
+import { driverNames, withChanges, type ClusterSpec } from '../../pkg/cluster/named/cluster-spec.ts';
 import {
   withPlace,
   caFile,
@@ -7,7 +7,7 @@ import {
   parseFeatureGates,
   parseMirror,
   parseMount,
-} from '../../pkg/machine/clusters/spec-values.ts';
+} from '../../pkg/cluster/named/spec-values.ts';
 import type { CommandLine } from './command-line.ts';
 
 /** The settings of a config file with those of the flags. A flag replaces a value, and adds to a list. */

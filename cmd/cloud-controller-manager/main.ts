@@ -9,7 +9,7 @@ import type { ApiClient, ClientDependencies } from '../../pkg/client/api-client.
 import { connectClient } from '../../pkg/client/connect-client.ts';
 import { EventRecorder } from '../../pkg/client/event-recorder.ts';
 import { InformerSet } from '../../pkg/client/informer-set.ts';
-import { localControllers, type CloudController } from '../../pkg/cloud/controllers.ts';
+import { localControllers, type CloudController } from '../../pkg/addons/cloud/controllers.ts';
 import { clientConfig } from '../kube-controller-manager/config.ts';
 import { healthService, lead } from '../kube-controller-manager/serving.ts';
 import { optionRows, programName } from './options.ts';

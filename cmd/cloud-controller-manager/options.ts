@@ -1,5 +1,5 @@
 import type { OptionRow } from '../../pkg/base/options.ts';
-import { localControllers } from '../../pkg/cloud/controllers.ts';
+import { localControllers } from '../../pkg/addons/cloud/controllers.ts';
 import { accessRows } from '../kube-controller-manager/access.ts';
 import { optionRows as managerRows } from '../kube-controller-manager/options.ts';
 

@@ -6,10 +6,10 @@ import { createLogger } from '../../pkg/base/create-logger.ts';
 import { createRegistry } from '../../pkg/base/metrics.ts';
 import { parseOptions, type OptionRow } from '../../pkg/base/options.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
-import { ClusterSources } from '../../pkg/dns/cluster/cluster-sources.ts';
-import { loadCorefile } from '../../pkg/dns/corefile/load.ts';
-import { DnsServer } from '../../pkg/dns/dns-server.ts';
-import { systemExchange } from '../../pkg/dns/server/exchange.ts';
+import { ClusterSources } from '../../pkg/addons/dns/cluster/cluster-sources.ts';
+import { loadCorefile } from '../../pkg/addons/dns/corefile/load.ts';
+import { DnsServer } from '../../pkg/addons/dns/dns-server.ts';
+import { systemExchange } from '../../pkg/addons/dns/server/exchange.ts';
 
 /** CoreDNS's flags, which start with a single dash. */
 const rows: readonly OptionRow[] = [

@@ -1,8 +1,8 @@
 import { OptionError, type Options } from '../../pkg/base/options.ts';
-import { addOnsOfPhases } from '../../pkg/machine/clusters/cluster-record.ts';
-import { checkSpec, driverNames, type ClusterSpec } from '../../pkg/machine/clusters/cluster-spec.ts';
-import { defaultStateDirectory, nearestStateDirectory } from '../../pkg/machine/clusters/home-directories.ts';
-import { withPlace, choiceOf } from '../../pkg/machine/clusters/spec-values.ts';
+import { addOnsOfPhases } from '../../pkg/cluster/named/cluster-record.ts';
+import { checkSpec, driverNames, type ClusterSpec } from '../../pkg/cluster/named/cluster-spec.ts';
+import { defaultStateDirectory, nearestStateDirectory } from '../../pkg/cluster/named/home-directories.ts';
+import { withPlace, choiceOf } from '../../pkg/cluster/named/spec-values.ts';
 
 /** Only add-ons can be skipped: nodes would not join without the other phases. */
 function skippedAddOns(options: Options): readonly string[] | undefined {

@@ -3,12 +3,12 @@ import { SystemClock } from '../../pkg/base/clock.ts';
 import { createLogger } from '../../pkg/base/create-logger.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
-import { DockerDriver } from '../../pkg/machine/docker/docker-driver.ts';
-import { pushPort } from '../../pkg/machine/docker/node-files.ts';
-import { PortForwarder } from '../../pkg/machine/docker/port-forwarder.ts';
-import { serveRelay } from '../../pkg/machine/docker/relay.ts';
-import { LocalRegistry } from '../../pkg/machine/images/local-registry.ts';
-import { apiPort } from '../../pkg/machine/topology.ts';
+import { DockerDriver } from '../../pkg/cluster/drivers/docker/docker-driver.ts';
+import { pushPort } from '../../pkg/cluster/drivers/docker/node-files.ts';
+import { PortForwarder } from '../../pkg/cluster/drivers/docker/port-forwarder.ts';
+import { serveRelay } from '../../pkg/cluster/drivers/docker/relay.ts';
+import { LocalRegistry } from '../../pkg/cluster/images/local-registry.ts';
+import { apiPort } from '../../pkg/cluster/topology.ts';
 
 /** Runs in a Docker node, started by `forward`. */
 export async function relay(): Promise<void> {

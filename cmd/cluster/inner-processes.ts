@@ -7,26 +7,26 @@ import type { Logger } from '../../pkg/base/log.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import type { Options } from '../../pkg/base/options.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
-import { defaultSettings } from '../../pkg/machine/cluster-settings.ts';
-import { LocalRegistry } from '../../pkg/machine/images/local-registry.ts';
-import { Reachability } from '../../pkg/machine/images/reachability.ts';
-import { handOverPorts, hostNetworkFd, openHostPorts } from '../../pkg/machine/lab/forward-listen.ts';
-import { ServiceForwarder } from '../../pkg/machine/lab/forward-services.ts';
-import { uplinkForwarder } from '../../pkg/machine/lab/forward-uplink.ts';
-import { SocketForwarder } from '../../pkg/machine/lab/forward.ts';
-import type { PageState } from '../../pkg/machine/lab/page-port.ts';
+import { defaultSettings } from '../../pkg/cluster/cluster-settings.ts';
+import { LocalRegistry } from '../../pkg/cluster/images/local-registry.ts';
+import { Reachability } from '../../pkg/cluster/images/reachability.ts';
+import { handOverPorts, hostNetworkFd, openHostPorts } from '../../pkg/cluster/drivers/namespaces/forward-listen.ts';
+import { ServiceForwarder } from '../../pkg/cluster/drivers/namespaces/forward-services.ts';
+import { uplinkForwarder } from '../../pkg/cluster/drivers/namespaces/forward-uplink.ts';
+import { SocketForwarder } from '../../pkg/cluster/drivers/namespaces/forward.ts';
+import type { PageState } from '../../pkg/cluster/drivers/namespaces/page-port.ts';
 import {
   localRegistryDirectory,
   nodeImagesOptions,
   pullsFromOutside,
   readRegistryConfig,
   registryAddress,
-} from '../../pkg/machine/lab/registry-config.ts';
-import { LayoutRegistry } from '../../pkg/machine/lab/registry.ts';
-import { Uplink } from '../../pkg/machine/lab/uplink.ts';
-import { findPageFiles, PageFiles } from '../../pkg/page/files/page-files.ts';
-import { KubeconfigCluster } from '../../pkg/page/proxy/kubeconfig-cluster.ts';
-import { PageServer } from '../../pkg/page/proxy/page-server.ts';
+} from '../../pkg/cluster/drivers/namespaces/registry-config.ts';
+import { LayoutRegistry } from '../../pkg/cluster/drivers/namespaces/registry.ts';
+import { Uplink } from '../../pkg/cluster/drivers/namespaces/uplink.ts';
+import { findPageFiles, PageFiles } from '../../pkg/dashboard/files/page-files.ts';
+import { KubeconfigCluster } from '../../pkg/dashboard/proxy/kubeconfig-cluster.ts';
+import { PageServer } from '../../pkg/dashboard/proxy/page-server.ts';
 
 /** The hidden subcommands of `coxswain cluster`: the processes that a cluster starts itself. */
 export const innerCommands: Readonly<Record<string, (options: Options) => Promise<void>>> = {

@@ -1,4 +1,4 @@
-import { handOverPorts, servePorts } from '../../pkg/machine/lab/forward-listen.ts';
+import { handOverPorts, servePorts } from '../../pkg/cluster/drivers/namespaces/forward-listen.ts';
 
 /** listen.cjs PORTS/PROTOCOL...   Opens ports for the process that started it. A file of its own, because it starts often. */
 const [first, inherited, ...command] = process.argv.slice(2);

@@ -12,10 +12,10 @@ import { replaceFile } from '../../pkg/base/replace-file.ts';
 import { aborted } from '../../pkg/base/signals.ts';
 import { UnknownController } from '../../pkg/controller/registry.ts';
 import type { Snapshot } from '../../pkg/embedded/control-plane.ts';
-import { checkKubeconfigFile, writeKubeconfig } from './kubeconfig-file.ts';
+import { checkKubeconfigFile, writeKubeconfig } from '../../pkg/embedded/server/kubeconfig-file.ts';
 import { controlPlaneOptions } from './options.ts';
-import { ServedPlane } from './served-plane.ts';
-import { readSavedState } from './state/read-state.ts';
+import { ServedPlane } from '../../pkg/embedded/server/served-plane.ts';
+import { readSavedState } from '../../pkg/embedded/state/read-state.ts';
 
 const outputs = ['text', 'json'];
 

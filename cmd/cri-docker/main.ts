@@ -4,10 +4,10 @@ import { runMain } from '../../pkg/base/main.ts';
 import { runServices } from '../../pkg/base/lifecycle.ts';
 import { createLogger } from '../../pkg/base/create-logger.ts';
 import { OptionError, parseOptions, type OptionRow } from '../../pkg/base/options.ts';
-import { socketPath } from '../../pkg/cri/cri-channel.ts';
-import { CriServer } from '../../pkg/cri-docker/cri-server.ts';
-import { Runtime } from '../../pkg/cri-docker/runtime.ts';
-import { readSite } from '../../pkg/cri-docker/site.ts';
+import { socketPath } from '../../pkg/cri/client/cri-channel.ts';
+import { CriServer } from '../../pkg/cri/docker/cri-server.ts';
+import { Runtime } from '../../pkg/cri/docker/runtime.ts';
+import { readSite } from '../../pkg/cri/docker/site.ts';
 
 const rows: readonly OptionRow[] = [
   {

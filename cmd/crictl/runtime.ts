@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { readYaml } from '../../pkg/api/yaml/read-yaml.ts';
 import { type Clock, SystemClock } from '../../pkg/base/clock.ts';
 import { OptionError, type Options } from '../../pkg/base/options.ts';
-import { CriChannel, criServices } from '../../pkg/cri/cri-channel.ts';
+import { CriChannel, criServices } from '../../pkg/cri/client/cri-channel.ts';
 
 const defaultEndpoint = 'unix:///run/containerd/containerd.sock';
 const slowMs = 30 * 60_000;

@@ -1,6 +1,6 @@
 import { parseDurationMs } from '../../pkg/base/duration.ts';
 import { type Options, OptionError } from '../../pkg/base/options.ts';
-import { SpdyClient, type SpdyStream } from '../../pkg/spdy/client.ts';
+import { SpdyClient, type SpdyStream } from '../../pkg/transport/spdy/client.ts';
 import { nodeOutgoing } from '../../pkg/apiserver/outgoing/node-outgoing.ts';
 import { readUpgrade } from '../../pkg/apiserver/streams/upgrade.ts';
 import type { ContainerStatusResponse, ExecResponse } from '../../pkg/generated/grpc/cri.ts';

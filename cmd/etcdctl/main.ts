@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import tls from 'node:tls';
-import { runEtcdctlCommand } from '../../pkg/etcdctl/etcdctl.ts';
+import { runEtcdctlCommand } from '../../pkg/etcd/ctl/etcdctl.ts';
 
 /**
  * grpc-js passes an IP address as the TLS server name, about which Node.js warns, and etcd3 has no option for it. Without a

@@ -3,7 +3,7 @@ import { parseOptions, type OptionRow, type Options } from '../../pkg/base/optio
 import { hashRevisions } from '../../pkg/etcd/mvcc/hash.ts';
 import { decodeDatabase, openDatabase } from '../../pkg/etcd/snapshot/database-format.ts';
 import { databaseStatus } from '../../pkg/etcd/snapshot/database-status.ts';
-import { humanBytes } from '../../pkg/etcdctl/go-format.ts';
+import { humanBytes } from '../../pkg/etcd/ctl/go-format.ts';
 import { hashOptions, restoreOptions, statusOptions } from './options.ts';
 import { formatColumns, outputFormats, type PrintedValue, type OutputFormat } from './print.ts';
 import { CommandError, openSnapshotFile } from './snapshot-file.ts';

@@ -2,7 +2,7 @@ import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync } from 'node:fs';
 import path from 'node:path';
 
-/** For tests: upstream's programs, installed or in .cache/etcd-tools (fetched by node test/fetch-etcd.mjs). */
+/** For tests: upstream's programs, installed or in .cache/etcd-tools (fetched by node test/support/fetch-etcd.mjs). */
 export interface RealTools {
   readonly version: string;
   readonly etcd: string;
@@ -23,7 +23,7 @@ export const realTools: readonly RealTools[] = candidates.flatMap((tools) => {
   return version === undefined ? [] : [{ ...tools, version }];
 });
 if (!existsSync(fetched))
-  process.stderr.write('etcd 3.5 is not here (node test/fetch-etcd.mjs fetches it): its tests are skipped\n');
+  process.stderr.write('etcd 3.5 is not here (node test/support/fetch-etcd.mjs fetches it): its tests are skipped\n');
 
 /** A single-member cluster. */
 export class TestServer {

@@ -2,8 +2,8 @@ import { SystemClock } from '../../pkg/base/clock.ts';
 import { silentLogger } from '../../pkg/base/log.ts';
 import { ApiClient } from '../../pkg/client/api-client.ts';
 import { startControlPlane } from '../../pkg/embedded/control-plane.ts';
-import { gatewayDefinitions, versionAnnotation } from '../../pkg/ingress/gateway/crds/definitions.ts';
-import { disownGatewayApi, installGatewayApi } from '../../pkg/ingress/gateway/install.ts';
+import { gatewayDefinitions, versionAnnotation } from '../../pkg/addons/ingress/gateway/crds/definitions.ts';
+import { disownGatewayApi, installGatewayApi } from '../../pkg/addons/ingress/gateway/install.ts';
 
 test('another release of the Gateway API can be applied server-side over the built-in one', async () => {
   const controlPlane = await startControlPlane({ controllers: [], scheduler: false });

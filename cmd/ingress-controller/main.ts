@@ -10,14 +10,14 @@ import { SystemRandom } from '../../pkg/base/random.ts';
 import { connectClient } from '../../pkg/client/connect-client.ts';
 import { EventRecorder } from '../../pkg/client/event-recorder.ts';
 import { inClusterConfig, loadKubeconfig } from '../../pkg/client/kubeconfig.ts';
-import { ClusterState } from '../../pkg/ingress/cluster/cluster-state.ts';
-import { leaveStartAlone } from '../../pkg/ingress/cluster/leave-start-alone.ts';
-import { GatewayApi, withoutGateways } from '../../pkg/ingress/gateway/gateway-api.ts';
-import { disownGatewayApi, installGatewayApi } from '../../pkg/ingress/gateway/install.ts';
-import { askSocket } from '../../pkg/ingress/haproxy/ask-socket.ts';
-import { Proxy } from '../../pkg/ingress/haproxy/proxy.ts';
-import { IngressController } from '../../pkg/ingress/ingress-controller.ts';
-import type { Certificate } from '../../pkg/ingress/model.ts';
+import { ClusterState } from '../../pkg/addons/ingress/cluster/cluster-state.ts';
+import { leaveStartAlone } from '../../pkg/addons/ingress/cluster/leave-start-alone.ts';
+import { GatewayApi, withoutGateways } from '../../pkg/addons/ingress/gateway/gateway-api.ts';
+import { disownGatewayApi, installGatewayApi } from '../../pkg/addons/ingress/gateway/install.ts';
+import { askSocket } from '../../pkg/addons/ingress/haproxy/ask-socket.ts';
+import { Proxy } from '../../pkg/addons/ingress/haproxy/proxy.ts';
+import { IngressController } from '../../pkg/addons/ingress/ingress-controller.ts';
+import type { Certificate } from '../../pkg/addons/ingress/model.ts';
 
 const rows: readonly OptionRow[] = [
   { name: 'kubeconfig', type: 'string', prose: 'Kubeconfig for the API server; not needed in a pod.' },

@@ -12,7 +12,7 @@ import type { ClientConfig } from '../../pkg/client/kubeconfig.ts';
 import { runControllers } from '../../pkg/controller/controller-manager.ts';
 import { controllers, selectControllers, type ControllerEntry } from '../../pkg/controller/registry.ts';
 import { ServiceAccountClients } from '../../pkg/controller/service-account-clients.ts';
-import { localControllers } from '../../pkg/cloud/controllers.ts';
+import { localControllers } from '../../pkg/addons/cloud/controllers.ts';
 import { readFeatureGates } from '../kube-apiserver/feature-gates.ts';
 import { clientConfig, controllerOptions } from './config.ts';
 import { optionRows } from './options.ts';

@@ -6,7 +6,7 @@ import { errorMessage } from '../../pkg/base/errors.ts';
 import type { Status } from '../../pkg/generated/types/meta-v1.ts';
 import { Failure } from '../../pkg/kubectl/failure.ts';
 import type { ForwardingNotes, PortPair, Workplace } from '../../pkg/kubectl/terminal.ts';
-import { SpdyClient } from '../../pkg/spdy/client.ts';
+import { SpdyClient } from '../../pkg/transport/spdy/client.ts';
 import type { LazyTransport } from './connection.ts';
 
 type Forward = NonNullable<Workplace['forwardPorts']>;

@@ -11,11 +11,11 @@ import { OptionError, parseOptions, type Options } from '../../pkg/base/options.
 import { SystemRandom } from '../../pkg/base/random.ts';
 import { connectClient } from '../../pkg/client/connect-client.ts';
 import { StepSender } from '../../pkg/client/step-sender.ts';
-import { CriClient } from '../../pkg/cri/cri-client.ts';
-import type { AuthConfig } from '../../pkg/cri/messages.ts';
-import { EventClient } from '../../pkg/cri/event-client.ts';
-import { PullClient } from '../../pkg/cri/pull-client.ts';
-import { SnapshotClient } from '../../pkg/cri/snapshot-client.ts';
+import { CriClient } from '../../pkg/cri/client/cri-client.ts';
+import type { AuthConfig } from '../../pkg/cri/client/messages.ts';
+import { EventClient } from '../../pkg/cri/client/event-client.ts';
+import { PullClient } from '../../pkg/cri/client/pull-client.ts';
+import { SnapshotClient } from '../../pkg/cri/client/snapshot-client.ts';
 import { CgroupTree } from '../../pkg/kubelet/cgroups/cgroup-tree.ts';
 import { SystemdUnits } from '../../pkg/kubelet/cgroups/systemd-units.ts';
 import { CommandShell } from '../../pkg/kubelet/contracts/command-shell.ts';
@@ -24,7 +24,7 @@ import { parseTaint, type KubeletSettings } from '../../pkg/kubelet/settings/con
 import { Iptables } from '../../pkg/iptables/iptables.ts';
 import { CredentialProviders } from '../../pkg/kubelet/images/credential-providers.ts';
 import { keyringEntries } from '../../pkg/kubelet/images/docker-config.ts';
-import { hostCredentials } from '../../pkg/machine/images/host-credentials.ts';
+import { hostCredentials } from '../../pkg/cluster/images/host-credentials.ts';
 import { HostImages } from '../../pkg/kubelet/images/host-images.ts';
 import { nodeCredentials } from '../../pkg/kubelet/images/node-credentials.ts';
 import { readProviderConfig } from '../../pkg/kubelet/images/provider-config.ts';
@@ -40,16 +40,16 @@ import {
   nodeArchitecture,
   processIds,
   readMachine,
-} from '../../pkg/kubelet/machine/machine.ts';
+} from '../../pkg/kubelet/host/machine.ts';
 import { assertKernelFlags } from '../../pkg/kubelet/node/kernel-flags.ts';
-import { networkCounters } from '../../pkg/kubelet/machine/network-counters.ts';
+import { networkCounters } from '../../pkg/kubelet/host/network-counters.ts';
 import type { NodeIdentity } from '../../pkg/kubelet/node/node-registration.ts';
 import { ServingRotation } from '../../pkg/kubelet/node/serving-rotation.ts';
 import { machineNodes } from '../../pkg/kubelet/pinning/machine-nodes.ts';
 import { machineProcessors } from '../../pkg/kubelet/pinning/machine-processors.ts';
 import { PacketRules } from '../../pkg/kubelet/node/packet-rules.ts';
-import { countOpenFiles } from '../../pkg/kubelet/machine/open-files.ts';
-import { SystemCgroups } from '../../pkg/kubelet/machine/system-cgroups.ts';
+import { countOpenFiles } from '../../pkg/kubelet/host/open-files.ts';
+import { SystemCgroups } from '../../pkg/kubelet/host/system-cgroups.ts';
 import { ProcessGroups } from '../../pkg/kubelet/cgroups/process-groups.ts';
 import { countMappedIds } from '../../pkg/kubelet/pod/unenforced-settings.ts';
 import { podDefaults } from '../../pkg/api/kinds/core/pod-defaults.ts';

@@ -1,5 +1,5 @@
 import type { ProgramOptions } from '../../pkg/base/options.ts';
-import { kubeletVersion } from '../../pkg/kubelet/machine/machine.ts';
+import { kubeletVersion } from '../../pkg/kubelet/host/machine.ts';
 
 /**
  * The flags are upstream's unless their description says otherwise. Settings that KubeletConfiguration supports should

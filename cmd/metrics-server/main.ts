@@ -12,10 +12,10 @@ import { connectClient } from '../../pkg/client/connect-client.ts';
 import { Informer } from '../../pkg/client/informer.ts';
 import { inClusterConfig, loadKubeconfig } from '../../pkg/client/kubeconfig.ts';
 import { nodes, pods } from '../../pkg/client/resources.ts';
-import { kubeletReader } from '../../pkg/metrics/kubelet-reader.ts';
-import { MetricsServer } from '../../pkg/metrics/metrics-server.ts';
-import { Scraper } from '../../pkg/metrics/scraper.ts';
-import { UsageStore } from '../../pkg/metrics/usage-store.ts';
+import { kubeletReader } from '../../pkg/addons/metrics-server/kubelet-reader.ts';
+import { MetricsServer } from '../../pkg/addons/metrics-server/metrics-server.ts';
+import { Scraper } from '../../pkg/addons/metrics-server/scraper.ts';
+import { UsageStore } from '../../pkg/addons/metrics-server/usage-store.ts';
 import { accessRows, delegatedAccess } from '../kube-controller-manager/access.ts';
 
 const addressTypes = 'Hostname,InternalDNS,InternalIP,ExternalDNS,ExternalIP';

@@ -11,12 +11,12 @@ import { Informer } from '../../pkg/client/informer.ts';
 import { loadKubeconfig } from '../../pkg/client/kubeconfig.ts';
 import { nodes } from '../../pkg/client/resources.ts';
 import { Iptables, runSystemProgram, type IptablesBackend } from '../../pkg/iptables/iptables.ts';
-import { BurstLimiter } from '../../pkg/network/burst-limiter.ts';
-import { cniNetworkName } from '../../pkg/network/cni-config.ts';
-import { defaultMtu } from '../../pkg/network/default-mtu.ts';
-import { NodeNetwork } from '../../pkg/network/node-network.ts';
-import { CniResults } from '../../pkg/network/policy/cni-results.ts';
-import { PolicyEnforcer } from '../../pkg/network/policy/policy-enforcer.ts';
+import { BurstLimiter } from '../../pkg/addons/pod-network/burst-limiter.ts';
+import { cniNetworkName } from '../../pkg/addons/pod-network/cni-config.ts';
+import { defaultMtu } from '../../pkg/addons/pod-network/default-mtu.ts';
+import { NodeNetwork } from '../../pkg/addons/pod-network/node-network.ts';
+import { CniResults } from '../../pkg/addons/pod-network/policy/cni-results.ts';
+import { PolicyEnforcer } from '../../pkg/addons/pod-network/policy/policy-enforcer.ts';
 
 export const optionRows: readonly OptionRow[] = [
   { name: 'kubeconfig', type: 'string', prose: 'Kubeconfig for the API server.' },

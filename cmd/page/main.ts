@@ -11,11 +11,11 @@ import { runServices } from '../../pkg/base/lifecycle.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { OptionError, parseOptions, type OptionRow, type Options } from '../../pkg/base/options.ts';
 import { KubeconfigError } from '../../pkg/client/kubeconfig.ts';
-import { findPageFiles, PageFiles } from '../../pkg/page/files/page-files.ts';
-import { KubeconfigCluster } from '../../pkg/page/proxy/kubeconfig-cluster.ts';
-import { pageAddress } from '../../pkg/page/proxy/page-address.ts';
-import { PageServer } from '../../pkg/page/proxy/page-server.ts';
-import { RecordedCluster } from '../../pkg/page/proxy/recorded-cluster.ts';
+import { findPageFiles, PageFiles } from '../../pkg/dashboard/files/page-files.ts';
+import { KubeconfigCluster } from '../../pkg/dashboard/proxy/kubeconfig-cluster.ts';
+import { pageAddress } from '../../pkg/dashboard/proxy/page-address.ts';
+import { PageServer } from '../../pkg/dashboard/proxy/page-server.ts';
+import { RecordedCluster } from '../../pkg/dashboard/proxy/recorded-cluster.ts';
 
 const rows: readonly OptionRow[] = [
   {

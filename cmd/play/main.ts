@@ -47,7 +47,7 @@ export async function main(argv: readonly string[]): Promise<void> {
   const site = findSite(__dirname);
   if (site === undefined)
     throw new Error(
-      `this installation has no playground in ${__dirname}; in a clone, build it with "npx tsx deploy/build-site.ts"`,
+      `this installation has no playground in ${__dirname}; in a clone, build it with "npx tsx deploy/build/build-site.ts"`,
     );
   const given = options.optional('port');
   const socket = await listen(given === undefined ? undefined : options.int('port'));

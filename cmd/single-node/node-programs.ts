@@ -7,16 +7,16 @@ import { loadKubeconfig } from '../../pkg/client/kubeconfig.ts';
 import { completeCluster, defaultCriSocket } from '../../pkg/kubeadm/config/defaults.ts';
 import { instanceConfiguration, kubeletConfiguration } from '../../pkg/kubeadm/kubelet/kubelet-files.ts';
 import { NodeFiles } from '../../pkg/kubeadm/node/files.ts';
-import { nodeAddresses } from '../../pkg/kubelet/machine/machine.ts';
-import { argsOf, type ComponentArg } from '../../pkg/machine/component-settings.ts';
-import { rootlessKubeletFlags } from '../../pkg/machine/rootless-kubelet.ts';
-import { sharedDiskSettings } from '../../pkg/machine/shared-disk.ts';
+import { nodeAddresses } from '../../pkg/kubelet/host/machine.ts';
+import { argsOf, type ComponentArg } from '../../pkg/cluster/component-settings.ts';
+import { rootlessKubeletFlags } from '../../pkg/cluster/rootless-kubelet.ts';
+import { sharedDiskSettings } from '../../pkg/cluster/shared-disk.ts';
 import { main as runProxy } from '../kube-proxy/main.ts';
 import { main as runKubelet } from '../kubelet/main.ts';
 import { main as runNetwork } from '../node-network/main.ts';
-import { type NodeKubeconfigs, splitKubeconfig } from './node-credentials.ts';
+import { type NodeKubeconfigs, splitKubeconfig } from '../../pkg/cluster/quick/node/node-credentials.ts';
 import { extraArgsOf } from './options.ts';
-import { ownNode } from './own-node.ts';
+import { ownNode } from '../../pkg/cluster/quick/node/own-node.ts';
 
 const kubeletConfig = '/var/lib/kubelet/config.yaml';
 

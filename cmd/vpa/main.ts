@@ -8,9 +8,9 @@ import { OptionError, parseOptions, type OptionRow, type Options } from '../../p
 import { SystemRandom } from '../../pkg/base/random.ts';
 import { connectClient } from '../../pkg/client/connect-client.ts';
 import { inClusterConfig, loadKubeconfig } from '../../pkg/client/kubeconfig.ts';
-import { webhookCertificate } from '../../pkg/vpa/admission/serving-certificate.ts';
-import { admissionWebhook } from '../../pkg/vpa/admission/webhook.ts';
-import { vpaRoles } from '../../pkg/vpa/roles.ts';
+import { webhookCertificate } from '../../pkg/addons/vpa/admission/serving-certificate.ts';
+import { admissionWebhook } from '../../pkg/addons/vpa/admission/webhook.ts';
+import { vpaRoles } from '../../pkg/addons/vpa/roles.ts';
 
 const rows: readonly OptionRow[] = [
   { name: 'kubeconfig', type: 'string', prose: 'Kubeconfig for the API server; not needed in a pod.' },

@@ -6,7 +6,7 @@ fail() { printf 'failed: %s\nfix: %s\n' "$1" "$2" >&2; exit 78; }
 here=/usr/lib/coxswain
 warnings=
 warn() { echo "warning: $1" >&2; warnings+=$1$'\n'; }
-# The host's proxy and the cluster's settings, from pkg/machine/docker/node-files.ts.
+# The host's proxy and the cluster's settings, from pkg/cluster/drivers/docker/node-files.ts.
 if [ -e /etc/coxswain/boot.env ]; then set -a; . /etc/coxswain/boot.env; set +a; fi
 case ${COXSWAIN_OFFLINE:-} in '' | 0 | false) offline=false ;; *) offline=true ;; esac
 

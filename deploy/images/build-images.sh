@@ -1,7 +1,7 @@
 #!/bin/bash
 # build-images.sh CACHE BUNDLE   Builds all images of the local cluster from Debian packages into the OCI layout CACHE/layout, without a registry.
 # Skips images that are up to date; prints one line for each image that it builds.
-# It runs in the toolbox (pkg/machine/lab/toolbox.ts), so the programs that it copies are those of the nodes' root filesystem.
+# It runs in the toolbox (pkg/cluster/drivers/namespaces/toolbox.ts), so the programs that it copies are those of the nodes' root filesystem.
 # build-images.sh CACHE          Does what needs no bundle, so that both can be made side by side.
 set -euo pipefail
 umask 022 # the programs in the images are not root's

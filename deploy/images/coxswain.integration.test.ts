@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { launch } from '../../test/control-plane/launcher.ts';
+import { launch } from '../../test/support/control-plane/launcher.ts';
 
 let folder = '';
 let bundle = '';

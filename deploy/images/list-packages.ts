@@ -1,8 +1,8 @@
 // npx tsx deploy/images/list-packages.ts   Rewrites packages.list with the current versions of Debian's packages.
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { currentPackages, packageSources } from '../../pkg/machine/rootfs/fetch-packages.ts';
-import { groupSuites, type IndexedPackage, type PackageGroup } from '../../pkg/machine/rootfs/package-list.ts';
+import { currentPackages, packageSources } from '../../pkg/cluster/rootfs/fetch-packages.ts';
+import { groupSuites, type IndexedPackage, type PackageGroup } from '../../pkg/cluster/rootfs/package-list.ts';
 
 const nginx = 'nginx-common libc6 libcrypt1 zlib1g bash libtinfo6';
 const wanted: Readonly<Record<PackageGroup, string>> = {

@@ -2,7 +2,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { linkTestRootfs } from '../../pkg/machine/rootfs/rootfs.fixture.ts';
+import { linkTestRootfs } from '../../pkg/cluster/rootfs/rootfs.fixture.ts';
 
 const isRoot = process.getuid?.() === 0;
 const controller = existsSync('/sys/fs/cgroup')

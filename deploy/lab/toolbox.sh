@@ -1,6 +1,6 @@
 # shellcheck shell=dash
 # toolbox.sh ROOTFS PACKAGE STATE COMMAND...   Runs a command with the host's files and the /usr of ROOTFS. The host's
-# own root is at /.host. Called by pkg/machine/lab/toolbox.ts in a new mount namespace, with the static busybox of
+# own root is at /.host. Called by pkg/cluster/drivers/namespaces/toolbox.ts in a new mount namespace, with the static busybox of
 # ROOTFS as its shell: mount, mkdir and the others are its applets, so the host needs none of them.
 set -e
 rootfs=$1 package=$2 state=$3 new=$1/mnt directory=$PWD

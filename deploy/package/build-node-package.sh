@@ -1,7 +1,7 @@
 #!/bin/bash
 # build-node-package.sh CACHE BUNDLE OUT   Writes OUT/coxswain-node-linux-ARCH-VERSION.tgz, an npm package with the
 # nodes' root filesystem and the built-in images of CACHE ("coxswain cluster images"), and prints its name.
-# pkg/machine/rootfs/node-package.ts finds it when it is installed beside coxswain.
+# pkg/cluster/rootfs/node-package.ts finds it when it is installed beside coxswain.
 set -euo pipefail
 umask 022
 cache=$(readlink -f "$1") bundle=$(readlink -f "$2"); mkdir -p "$3"; out=$(readlink -f "$3")

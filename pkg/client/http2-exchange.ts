@@ -1,8 +1,8 @@
 import { StringDecoder } from 'node:string_decoder';
-import { ClientStream } from '../http2/client-stream.ts';
-import type { ClientConnection } from '../http2/client-connection.ts';
-import type { HeaderField } from '../http2/header-decoder.ts';
-import { requestBlock } from '../http2/header-encoder.ts';
+import { ClientStream } from '../transport/http2/client-stream.ts';
+import type { ClientConnection } from '../transport/http2/client-connection.ts';
+import type { HeaderField } from '../transport/http2/header-decoder.ts';
+import { requestBlock } from '../transport/http2/header-encoder.ts';
 import { connectionError } from './client-error.ts';
 import type { TransportRequest, TransportResponse } from './transport.ts';
 

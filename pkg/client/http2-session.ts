@@ -1,6 +1,6 @@
 import type { TLSSocket } from 'node:tls';
 import { afterSilence, type Clock, type Timer } from '../base/clock.ts';
-import { ClientConnection } from '../http2/client-connection.ts';
+import { ClientConnection } from '../transport/http2/client-connection.ts';
 import { Http2Exchange, StreamRefused } from './http2-exchange.ts';
 import type { TransportRequest, TransportResponse } from './transport.ts';
 

@@ -17,7 +17,7 @@ export interface PlaneOptions {
   readonly nodes?: number;
   /**
    * `played`: the containers of these nodes start, log, answer, crash and end as their image and command say, as
-   * `pkg/played` describes. `known`: the same, and images that it does not know cannot be pulled. Default: no containers.
+   * `pkg/embedded/simulator` describes. `known`: the same, and images that it does not know cannot be pulled. Default: no containers.
    */
   readonly containers?: 'played' | 'known';
   /** Time for everything in the control plane; a VirtualClock is moved by `advance`. Default: the time of day. */

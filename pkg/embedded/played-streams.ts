@@ -4,12 +4,12 @@ import { text } from 'node:stream/consumers';
 import type { OutgoingRequest, Upgraded } from '../apiserver/contracts/outgoing.ts';
 import { SystemClock } from '../base/clock.ts';
 import { errorMessage } from '../base/errors.ts';
-import type { PlayedNodes } from '../played/played-nodes.ts';
-import type { Input } from '../played/process.ts';
-import { runSession, sessionWish } from '../played/run-session.ts';
-import { acceptSpdyCommand } from '../spdy/accept-spdy-command.ts';
-import { failureText, finish, statusText } from '../spdy/remote-streams.ts';
-import { SpdyServer } from '../spdy/server.ts';
+import type { PlayedNodes } from './simulator/played-nodes.ts';
+import type { Input } from './simulator/process.ts';
+import { runSession, sessionWish } from './simulator/run-session.ts';
+import { acceptSpdyCommand } from '../transport/spdy/accept-spdy-command.ts';
+import { failureText, finish, statusText } from '../transport/spdy/remote-streams.ts';
+import { SpdyServer } from '../transport/spdy/server.ts';
 
 /** Both ends of a connection. Each closes with the other, as those of a socket do. */
 function connection(): readonly [Duplex, Duplex] {

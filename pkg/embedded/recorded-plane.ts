@@ -1,4 +1,4 @@
-import { noteCluster, recordCluster, type RecordOptions } from '../page/record/record-on-failure.ts';
+import { noteCluster, recordCluster, type RecordOptions } from '../dashboard/record/record-on-failure.ts';
 import { startControlPlane as start, type ControlPlane as Plane, type ControlPlaneOptions } from './control-plane.ts';
 
 /** A control plane whose past can be kept as a file. */

@@ -6,7 +6,7 @@ import type { Runnable } from '../base/lifecycle.ts';
 import type { Logger } from '../base/log.ts';
 import { randomInt, type Random } from '../base/random.ts';
 import { aborted, linkSignal } from '../base/signals.ts';
-import { noMember, type Message } from '../raft/types.ts';
+import { noMember, type Message } from './raft/types.ts';
 import type { MemberConfig } from './config.ts';
 import { lockMember } from './directory-lock.ts';
 import { collectWhenMemberIdle } from './idle-collection.ts';

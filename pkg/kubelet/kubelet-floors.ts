@@ -15,7 +15,7 @@ import { PressureWatch } from './eviction/pressure-watch.ts';
 import { ImageCollector } from './images/image-collector.ts';
 import { ImagePuller } from './images/image-puller.ts';
 import { PullRecords } from './images/pull-records.ts';
-import { swapCapacityBytes } from './machine/machine.ts';
+import { swapCapacityBytes } from './host/machine.ts';
 import { NodeAgent } from './node/node-agent.ts';
 import { reserved } from './node/node-settings.ts';
 import { keptMemoryBytes, nodeResources, podsMemoryBytes } from './node/node-status.ts';

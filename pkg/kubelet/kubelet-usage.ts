@@ -1,16 +1,16 @@
 import { uptime } from 'node:os';
 import path from 'node:path';
 import type { Clock } from '../base/clock.ts';
-import type { ContainerStats } from '../cri/messages.ts';
+import type { ContainerStats } from '../cri/client/messages.ts';
 import type { Pod } from '../generated/types/core-v1.ts';
 import type { CgroupDetails } from './cgroups/cgroup-details.ts';
 import type { PodCgroups } from './cgroups/pod-cgroups.ts';
-import type { Pressures } from './machine/pressure.ts';
+import type { Pressures } from './host/pressure.ts';
 import type { SwapUsage } from './cgroups/swap-usage.ts';
 import { type DiskAmount, diskAmount } from './observed/pod-meter.ts';
 import type { Kubelet } from './kubelet.ts';
-import { swapCapacityBytes } from './machine/machine.ts';
-import type { NetworkCounters } from './machine/network-counters.ts';
+import { swapCapacityBytes } from './host/machine.ts';
+import type { NetworkCounters } from './host/network-counters.ts';
 import {
   containerNameLabel,
   podName,

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { freePorts } from '../../pkg/base/testing/free-ports.ts';
-import { ControlPlane } from '../control-plane/control-plane.ts';
-import { writeCredentials, type Credentials } from '../control-plane/credentials.ts';
-import { endWithParent } from '../control-plane/end-with-parent.ts';
-import { launch } from '../control-plane/launcher.ts';
+import { ControlPlane } from '../support/control-plane/control-plane.ts';
+import { writeCredentials, type Credentials } from '../support/control-plane/credentials.ts';
+import { endWithParent } from '../support/control-plane/end-with-parent.ts';
+import { launch } from '../support/control-plane/launcher.ts';
 import { ApiConnection } from './apiserver/api.ts';
 import type { Target } from './apiserver/workloads.ts';
 

@@ -1,5 +1,5 @@
-import { Raft } from '../../pkg/raft/raft.ts';
-import { plainConf, type MemberId, type Message } from '../../pkg/raft/types.ts';
+import { Raft } from '../../pkg/etcd/raft/raft.ts';
+import { plainConf, type MemberId, type Message } from '../../pkg/etcd/raft/types.ts';
 
 /**
  * Measures the cost of Raft alone per entry, from propose to applied by all: three members in one thread, without disk

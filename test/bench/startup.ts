@@ -4,7 +4,7 @@ import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { silentLogger } from '../../pkg/base/log.ts';
 import { CgroupTree } from '../../pkg/kubelet/cgroups/cgroup-tree.ts';
-import { curl, driver, eventually, json, kubectl, machine, repository, tryKubectl } from '../lab/cluster.ts';
+import { curl, driver, eventually, json, kubectl, machine, repository, tryKubectl } from '../e2e/cluster/cluster.ts';
 
 /**
  * Measures how long a cluster and an application in it take to start, and the resources of each idle process, similar

@@ -36,7 +36,7 @@ async function follow(page: string): Promise<string> {
 test(
   'a controller',
   async () => {
-    expect(await follow('pkg/guide/controller.md')).toMatch(/Tests: +\d+ passed, \d+ total/);
+    expect(await follow('docs/development/controller.md')).toMatch(/Tests: +\d+ passed, \d+ total/);
   },
   limitMs,
 );
@@ -44,7 +44,7 @@ test(
 test(
   'a kind',
   async () => {
-    expect(await follow('pkg/guide/kind.md')).toMatch(/Tests: +\d+ passed, \d+ total/);
+    expect(await follow('docs/development/kind.md')).toMatch(/Tests: +\d+ passed, \d+ total/);
   },
   limitMs,
 );
@@ -52,7 +52,7 @@ test(
 test(
   'an admission check',
   async () => {
-    expect(await follow('pkg/guide/admission-check.md')).toContain('Tests:       1 passed, 1 total');
+    expect(await follow('docs/development/admission-check.md')).toContain('Tests:       1 passed, 1 total');
   },
   limitMs,
 );
@@ -60,7 +60,9 @@ test(
 test(
   'a flag',
   async () => {
-    expect(await follow('pkg/guide/flag.md')).toMatch(/--pidfile <string> +File that holds the number of this process/);
+    expect(await follow('docs/development/flag.md')).toMatch(
+      /--pidfile <string> +File that holds the number of this process/,
+    );
   },
   limitMs,
 );
@@ -68,7 +70,7 @@ test(
 test(
   'a lesson',
   async () => {
-    expect(await follow('pkg/guide/lesson.md')).toMatch(/Tests: +\d+ skipped, 3 passed/);
+    expect(await follow('docs/development/lesson.md')).toMatch(/Tests: +\d+ skipped, 3 passed/);
   },
   limitMs,
 );

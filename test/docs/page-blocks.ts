@@ -11,7 +11,7 @@ export interface PageBlock {
   readonly text: string;
 }
 
-/** How a page of pkg/guide names a file that its reader makes of the next block. */
+/** How a page of docs/development names a file that its reader makes of the next block. */
 export const newFile = /^New file `([^`]+)`:$/gm;
 
 /** The blocks of a page in its order. */

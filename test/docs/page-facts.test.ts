@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { listFiles } from '../tidy/source-tree.ts';
+import { listFiles } from '../lint/source-tree.ts';
 import { newFile, repository } from './page-blocks.ts';
 
 const pages = listFiles(/\.md$/);
@@ -30,7 +30,7 @@ test('every link of a page leads somewhere', () => {
 test('the files that the guide names are there', () => {
   const files = listFiles(/^(pkg|cmd|test|proto|deploy)\//);
   const lost = pages
-    .filter((page) => page.startsWith('pkg/guide/'))
+    .filter((page) => page.startsWith('docs/development/'))
     .flatMap((page) => {
       const text = read(page);
       const created = [...text.matchAll(newFile)].map(([, file = '']) => file);

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { listFiles } from '../tidy/source-tree.ts';
+import { listFiles } from '../lint/source-tree.ts';
 import { blocksOf, newFile, repository } from './page-blocks.ts';
 import { ways } from './ways.ts';
 

@@ -3,7 +3,7 @@ import { type ControlPlane, startControlPlane } from '../../pkg/embedded/control
 import { blockOf } from './page-blocks.ts';
 
 test('the control plane of the page has two nodes that play containers', async () => {
-  const example = blockOf('pkg/played/README.md', "containers: 'played'");
+  const example = blockOf('pkg/embedded/simulator/README.md', "containers: 'played'");
   const start = vm.runInThisContext(`async (startControlPlane) => { ${example}; return controlPlane; }`) as (
     start: typeof startControlPlane,
   ) => Promise<ControlPlane>;

@@ -1,4 +1,4 @@
-// Does what a debugger does for the reader of pkg/TOUR.md: stops in `create` while COMMAND sends its request, and prints
+// Does what a debugger does for the reader of docs/development/tour.md: stops in `create` while COMMAND sends its request, and prints
 // where. Usage: stop-in-create.ts COMMAND
 import { exec } from 'node:child_process';
 import { readFileSync } from 'node:fs';

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { shellWord } from '../../pkg/base/program-shell.ts';
 import { blockOf, repository } from './page-blocks.ts';
 
-const page = 'pkg/TOUR.md';
+const page = 'docs/development/tour.md';
 const asRoot = process.getuid?.() === 0 ? test : test.skip;
 
 asRoot(

@@ -1,4 +1,4 @@
-// coverage.ts [PACKAGE...]   Runs the unit tests and prints their line coverage by package, such as pkg/raft.
+// coverage.ts [PACKAGE...]   Runs the unit tests and prints their line coverage by package, such as pkg/etcd/raft.
 // With packages, it runs and reports only those. Files that no test loads count as uncovered.
 import { spawnSync } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';

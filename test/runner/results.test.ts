@@ -36,10 +36,10 @@ test('"test" and "rest" run each stage once', () => {
 });
 
 test('files run in Jest, or through the script that prepares their stage', () => {
-  const selected = selectStages(['pkg/raft', 'test/cri/contract.test.ts']);
+  const selected = selectStages(['pkg/etcd/raft', 'test/e2e/cri/contract.test.ts']);
   expect(selected.map(({ command }) => command.slice(-2))).toEqual([
-    ['node_modules/jest/bin/jest.js', 'pkg/raft'],
-    ['test/cri/run.sh', 'test/cri/contract.test.ts'],
+    ['node_modules/jest/bin/jest.js', 'pkg/etcd/raft'],
+    ['test/e2e/cri/run.sh', 'test/e2e/cri/contract.test.ts'],
   ]);
 });
 

@@ -35,23 +35,23 @@ const seedOfToday = Math.floor(Date.now() / 86_400_000) * 1000;
 
 export const stages: readonly Stage[] = [
   check('types', 'verify', tsc('tsconfig.json')),
-  check('lint', 'verify', [node, 'node_modules/oxlint/bin/oxlint', 'pkg', 'cmd', 'test', 'deploy']),
-  check('dashboard-types', 'verify', tsc('pkg/page/tsconfig.json')),
+  check('lint', 'verify', [node, 'node_modules/oxlint/bin/oxlint', 'pkg', 'cmd', 'test', 'deploy', 'proto']),
+  check('dashboard-types', 'verify', tsc('pkg/dashboard/tsconfig.json')),
   check('format', 'verify', [node, 'node_modules/@biomejs/biome/bin/biome', 'format', '.']),
   check('shellcheck', 'verify', script('test/runner/shellcheck.ts')),
-  check('generated', 'verify', script('pkg/generator/main.ts', '--check')),
+  check('generated', 'verify', script('proto/generator/main.ts', '--check')),
   jestStage('tidy', 'verify'),
 
   { ...jestStage('unit', 'test'), forbidsSkips: true },
   jestStage('integration', 'test'),
   check('fuzz', 'test', script('test/fuzz/main.ts')),
-  check('judge', 'test', script('test/judge/main.ts')),
-  check('api-coverage', 'test', script('test/coverage/run.ts', '--check')),
-  { name: 'oracle', tier: 'test', command: script('test/oracle/run.ts', '--gate') },
+  check('judge', 'test', script('test/parity/decisions/main.ts')),
+  check('api-coverage', 'test', script('test/parity/coverage/run.ts', '--check')),
+  { name: 'oracle', tier: 'test', command: script('test/parity/replay/run.ts', '--gate') },
   jestStage('smoke', 'test'),
 
   jestStage('slow', 'rest'),
-  // test/sim/sim.test.ts has seeds 1 to 25.
+  // test/simulation/sim.test.ts has seeds 1 to 25.
   { name: 'simulation', tier: 'rest', command: make('sim', 'SEED=26', 'SEEDS=275') },
   check('new-seeds', 'rest', make('sim', `SEED=${seedOfToday}`, 'SEEDS=100')),
   check('costs', 'rest', make('costs')),
@@ -59,11 +59,11 @@ export const stages: readonly Stage[] = [
   jestStage('examples', 'rest'),
   jestStage('page', 'rest'),
   jestStage('e2e', 'rest'),
-  { name: 'containers', tier: 'rest', command: ['test/containers/run.sh'], isJest: true },
-  { name: 'cri', tier: 'rest', command: ['test/cri/run.sh'], isJest: true },
+  { name: 'containers', tier: 'rest', command: ['test/e2e/containers/run.sh'], isJest: true },
+  { name: 'cri', tier: 'rest', command: ['test/e2e/cri/run.sh'], isJest: true },
   jestStage('lab', 'rest'),
   // Last, because it reuses what the other stages have downloaded.
-  { name: 'hosts', tier: 'rest', command: ['test/hosts/run.sh', 'quick'] },
+  { name: 'hosts', tier: 'rest', command: ['test/platforms/hosts/run.sh', 'quick'] },
 ];
 
 const groups: Readonly<Record<string, readonly Tier[]>> = {
@@ -90,7 +90,7 @@ export function selectStages(names: readonly string[]): readonly Stage[] {
 /** Files of a stage with a wrapper script run through that script, which provides Docker or a node. */
 function fileStages(paths: readonly string[]): readonly Stage[] {
   const wrapped = stages.filter(({ isJest, command }) => isJest && command[0] !== node);
-  const pathsOf = ({ name }: Stage): string[] => paths.filter((file) => file.includes(`test/${name}/`));
+  const pathsOf = ({ name }: Stage): string[] => paths.filter((file) => file.includes(`test/e2e/${name}/`));
   const plain = paths.filter((file) => !wrapped.some((stage) => pathsOf(stage).includes(file)));
   return [
     ...(plain.length > 0 ? [jestStage('files', 'test', plain)] : []),

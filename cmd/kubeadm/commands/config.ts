@@ -108,7 +108,7 @@ function listImages(invocation: Invocation): void {
 async function pullImages(invocation: Invocation): Promise<void> {
   const { names, criSocket } = images(invocation);
   // No other command talks gRPC, and loading it takes longer than most of them.
-  const { CriClient } = await import('../../../pkg/cri/cri-client.ts');
+  const { CriClient } = await import('../../../pkg/cri/client/cri-client.ts');
   const runtime = new CriClient(criSocket, { clock });
   try {
     for (const name of names) {

@@ -1,7 +1,7 @@
 import { SystemClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
-import { EtcdClient } from '../../etcdclient/etcd-client.ts';
-import { EtcdCluster, etcdAvailable } from '../../etcdclient/etcd-cluster.fixture.ts';
+import { EtcdClient } from '../../etcd/client/etcd-client.ts';
+import { EtcdCluster, etcdAvailable } from '../../etcd/client/etcd-cluster.fixture.ts';
 import { compactRound } from './compactor.ts';
 import type { StoreContext } from './store-context.ts';
 import { createValueCodec } from './value-codec.ts';

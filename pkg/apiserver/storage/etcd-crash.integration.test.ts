@@ -2,7 +2,7 @@ import { must } from '../../base/assert.ts';
 import { SystemClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
 import { randomInt, SeededRandom } from '../../base/random.ts';
-import { EtcdCluster, etcdAvailable } from '../../etcdclient/etcd-cluster.fixture.ts';
+import { EtcdCluster, etcdAvailable } from '../../etcd/client/etcd-cluster.fixture.ts';
 import { openStorage } from './open-storage.ts';
 import { contractPod, contractPods } from './storage.contract.ts';
 import { StorageError, type Storage, type StorageEvent } from './storage.ts';

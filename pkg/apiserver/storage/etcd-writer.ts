@@ -1,6 +1,6 @@
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
-import { EtcdError } from '../../etcdclient/errors.ts';
-import type { KeyValue, TxnOperation, TxnResult } from '../../etcdclient/etcd-client.ts';
+import { EtcdError } from '../../etcd/client/errors.ts';
+import type { KeyValue, TxnOperation, TxnResult } from '../../etcd/client/etcd-client.ts';
 import type { KeyReader } from './key-reader.ts';
 import { LeasePool } from './lease-pool.ts';
 import { sameContent } from './keys.ts';

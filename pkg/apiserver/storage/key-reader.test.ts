@@ -1,5 +1,5 @@
-import { EtcdError } from '../../etcdclient/errors.ts';
-import type { EtcdClient, KeyValue, RangeResult } from '../../etcdclient/etcd-client.ts';
+import { EtcdError } from '../../etcd/client/errors.ts';
+import type { EtcdClient, KeyValue, RangeResult } from '../../etcd/client/etcd-client.ts';
 import { KeyReader } from './key-reader.ts';
 
 const item = (key: string): KeyValue => ({ key, value: Buffer.from(key), modRevision: 1, version: 1 });

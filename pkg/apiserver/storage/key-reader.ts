@@ -1,5 +1,5 @@
-import { EtcdError } from '../../etcdclient/errors.ts';
-import type { EtcdClient, KeyValue } from '../../etcdclient/etcd-client.ts';
+import { EtcdError } from '../../etcd/client/errors.ts';
+import type { EtcdClient, KeyValue } from '../../etcd/client/etcd-client.ts';
 
 /**
  * Concurrent calls. One call costs the client library as much as decoding ten objects, so keys requested while this

@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
-import type { EtcdClient } from '../../etcdclient/etcd-client.ts';
+import type { EtcdClient } from '../../etcd/client/etcd-client.ts';
 
 /**
  * A lease is shared by the objects written within a minute, or within a twentieth of the time to live if that is

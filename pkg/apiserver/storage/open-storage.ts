@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/log.ts';
-import { EtcdClient } from '../../etcdclient/etcd-client.ts';
-import type { TlsOptions } from '../../etcdclient/member-calls.ts';
+import { EtcdClient } from '../../etcd/client/etcd-client.ts';
+import type { TlsOptions } from '../../etcd/client/member-calls.ts';
 import { EtcdStorage } from './etcd-storage.ts';
 import { defaultCacheLimits, type CacheLimits } from './resource-cache.ts';
 import type { Encryption } from './encryption/encryption.ts';

@@ -1,4 +1,4 @@
-import { EtcdError } from '../../etcdclient/errors.ts';
+import { EtcdError } from '../../etcd/client/errors.ts';
 import { StorageError } from './storage.ts';
 
 /** Converts an error of the etcd client to a StorageError, and returns any other error unchanged. */

@@ -1,7 +1,7 @@
 import type { WebSocket } from 'ws';
 import type { UpgradeAnswer } from './upgrade.ts';
 import type { ExecOptions } from './pod-location.ts';
-import { SpdyClient, type SpdyStream } from '../../spdy/client.ts';
+import { SpdyClient, type SpdyStream } from '../../transport/spdy/client.ts';
 import { messageBuffer } from '../../base/web-socket.ts';
 
 /** The first byte of every WebSocket message. */

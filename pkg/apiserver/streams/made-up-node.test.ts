@@ -1,6 +1,6 @@
 import { duplexPair, type Duplex } from 'node:stream';
-import { SpdyClient, type SpdyStream } from '../../spdy/client.ts';
-import { SpdyServer } from '../../spdy/server.ts';
+import { SpdyClient, type SpdyStream } from '../../transport/spdy/client.ts';
+import { SpdyServer } from '../../transport/spdy/server.ts';
 import { put, testDeps, user } from '../authentication/testdata/deps.ts';
 import type { ConnectHandler, ConnectRequest } from '../contracts/handlers.ts';
 import type { HttpResponse } from '../contracts/http.ts';

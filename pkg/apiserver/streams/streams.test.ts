@@ -10,7 +10,13 @@ import { put, testDeps, user } from '../authentication/testdata/deps.ts';
 import { type ConnectHandler } from '../contracts/handlers.ts';
 import { ApiError } from '../contracts/api-error.ts';
 import { serviceTarget, splitProxyName } from './proxy-target.ts';
-import { SpdyFrameReader, encodeData, encodePing, encodeRstStream, HeaderBlockWriter } from '../../spdy/frames.ts';
+import {
+  SpdyFrameReader,
+  encodeData,
+  encodePing,
+  encodeRstStream,
+  HeaderBlockWriter,
+} from '../../transport/spdy/frames.ts';
 import { streamHandlers } from './stream-handlers.ts';
 import { startFakeKubelet, type FakeKubelet } from './testdata/fake-kubelet.ts';
 

@@ -3,7 +3,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { status } from '@grpc/grpc-js';
 import { must } from '../../base/assert.ts';
 import type { LeaderRequest, LeaseKeepAliveRequest, WatchRequest } from '../../generated/grpc/etcd.ts';
-import { noMember } from '../../raft/types.ts';
+import { noMember } from '../raft/types.ts';
 import type { CallerCredentials } from '../rpc/access.ts';
 import { observeElection } from '../locks/election-observe.ts';
 import { keepAlive } from '../rpc/lease-keep-alive.ts';

@@ -1,5 +1,5 @@
 import type { LeaderRequest, LeaderResponse } from '../../generated/grpc/etcd.ts';
-import type { CallHandler } from '../../grpc/grpc-server.ts';
+import type { CallHandler } from '../../transport/grpc/grpc-server.ts';
 import type { Caller } from '../server/access-rules.ts';
 import { keyOfBytes } from '../mvcc/types.ts';
 import { EtcdError } from '../wire/errors.ts';

@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { OptionError } from '../../base/options.ts';
-import { plainConf, type Entry, type HardState } from '../../raft/types.ts';
+import { plainConf, type Entry, type HardState } from '../raft/types.ts';
 import { identityInLog } from '../server/bootstrap.ts';
 import type { Member } from '../snapshot/membership.ts';
 import { DatabaseFormat, decodeDatabase } from '../snapshot/database-format.ts';

@@ -1,6 +1,6 @@
 import path from 'node:path';
 import type { Logger } from '../../base/log.ts';
-import type { Entry, HardState } from '../../raft/types.ts';
+import type { Entry, HardState } from '../raft/types.ts';
 import { DatabaseFormat } from '../snapshot/database-format.ts';
 import type { MemberState } from '../snapshot/member-state.ts';
 import { writeMember } from '../snapshot/restore-directory.ts';

@@ -1,5 +1,5 @@
 import type { InternalRaftRequest, Request } from '../../generated/grpc/etcd.ts';
-import type { Entry } from '../../raft/types.ts';
+import type { Entry } from '../raft/types.ts';
 import { requestCodec } from '../server/proposals.ts';
 import { codec } from '../wire/codec.ts';
 import type { UpstreamEntry } from './upstream-log.ts';

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import type { Clock, Timer } from '../../base/clock.ts';
-import { frameMessage, MessageReader } from '../../grpc/message-reader.ts';
+import { frameMessage, MessageReader } from '../../transport/grpc/message-reader.ts';
 import { peerGreeting, peerMessageBytesMax, type PeerRefusal } from '../wire/definitions.ts';
 import { decodeReply, encodePeerFrame, type PeerFrame, type PeerReply } from '../wire/raft-codec.ts';
 

@@ -3,7 +3,7 @@ import { credentials, Server } from '@grpc/grpc-js';
 import { SystemClock, VirtualClock, type Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/log.ts';
 import { SeededRandom } from '../../base/random.ts';
-import type { Message } from '../../raft/types.ts';
+import type { Message } from '../raft/types.ts';
 import { RunningClock } from '../running-clock.ts';
 import type { PeerIdentity } from '../wire/definitions.ts';
 import { PeerLink } from './peer-link.ts';

@@ -6,7 +6,7 @@ import { relaxed } from '../../base/shared-beats.ts';
 import { must } from '../../base/assert.ts';
 import type { Logger } from '../../base/log.ts';
 import type { Random } from '../../base/random.ts';
-import type { Message } from '../../raft/types.ts';
+import type { Message } from '../raft/types.ts';
 import type { MemberState } from '../snapshot/member-state.ts';
 import { peerMessageBytesMax, type PeerIdentity } from '../wire/definitions.ts';
 import { PeerConnection, type ConnectionEnd } from './peer-connection.ts';

@@ -3,7 +3,7 @@ import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { Logger } from '../../base/log.ts';
 import type { Message as WireMessage, SnapshotAnswer, SnapshotChunk } from '../../generated/grpc/raft.ts';
-import type { Message } from '../../raft/types.ts';
+import type { Message } from '../raft/types.ts';
 import type { SnapshotDirectory } from '../snapshot/snapshot-directory.ts';
 import { codec } from '../wire/codec.ts';
 import { snapshotMethod, type PeerIdentity } from '../wire/definitions.ts';

@@ -1,8 +1,8 @@
 import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
-import { frameMessage } from '../../grpc/message-reader.ts';
+import { frameMessage } from '../../transport/grpc/message-reader.ts';
 import { silentLogger } from '../../base/log.ts';
-import type { Message } from '../../raft/types.ts';
+import type { Message } from '../raft/types.ts';
 import { PeerStreams } from './peer-stream.ts';
 import { encodePeerFrame, type PeerFrame } from '../wire/raft-codec.ts';
 

@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net';
 import { errorMessage } from '../../base/errors.ts';
 import type { Logger } from '../../base/log.ts';
-import { frameMessage, MessageReader } from '../../grpc/message-reader.ts';
-import type { Message } from '../../raft/types.ts';
+import { frameMessage, MessageReader } from '../../transport/grpc/message-reader.ts';
+import type { Message } from '../raft/types.ts';
 import { peerMessageBytesMax, type PeerIdentity, type PeerRefusal } from '../wire/definitions.ts';
 import { decodePeerFrame, encodePeerReply, type PeerFrame, type PeerReply } from '../wire/raft-codec.ts';
 

@@ -1,5 +1,5 @@
 import type { Client } from '@grpc/grpc-js';
-import type { Message } from '../../raft/types.ts';
+import type { Message } from '../raft/types.ts';
 import type { MessageTransport, Peer } from '../server/raft-node.ts';
 import { PeerLink, type PeerLinkOptions } from './peer-link.ts';
 

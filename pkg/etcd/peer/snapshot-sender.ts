@@ -2,7 +2,7 @@ import type { Client } from '@grpc/grpc-js';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/log.ts';
 import type { Message as WireMessage, SnapshotChunk } from '../../generated/grpc/raft.ts';
-import type { Message } from '../../raft/types.ts';
+import type { Message } from '../raft/types.ts';
 import { codec } from '../wire/codec.ts';
 import { snapshotMethod, type PeerIdentity } from '../wire/definitions.ts';
 import { encodeRaftMessage } from '../wire/raft-codec.ts';

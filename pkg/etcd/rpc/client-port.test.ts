@@ -2,7 +2,7 @@ import { connect } from 'node:http2';
 import { connect as dial, createServer, Socket, type AddressInfo, type Server as NetServer } from 'node:net';
 import { SystemClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
-import { GrpcServer } from '../../grpc/grpc-server.ts';
+import { GrpcServer } from '../../transport/grpc/grpc-server.ts';
 import { ClientPort } from './client-port.ts';
 import type { ClientTls } from './client-tls.ts';
 import { RpcCounters } from './rpc-counters.ts';

@@ -6,7 +6,7 @@ import { relaxed } from '../../base/shared-beats.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { endStalledClients, httpLimits } from '../../base/http-limits.ts';
 import type { Logger } from '../../base/log.ts';
-import type { GrpcServer } from '../../grpc/grpc-server.ts';
+import type { GrpcServer } from '../../transport/grpc/grpc-server.ts';
 import { connectionLimits, endIfSilent } from '../connection-limits.ts';
 import type { ClientTls } from './client-tls.ts';
 import type { RpcCounters } from './rpc-counters.ts';

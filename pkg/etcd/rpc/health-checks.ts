@@ -1,5 +1,5 @@
 import { errorMessage } from '../../base/errors.ts';
-import { noMember } from '../../raft/types.ts';
+import { noMember } from '../raft/types.ts';
 import type { RpcMember } from './member.ts';
 import { isLearner } from './unary.ts';
 

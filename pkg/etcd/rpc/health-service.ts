@@ -1,5 +1,5 @@
 import { status } from '@grpc/grpc-js';
-import type { GrpcServer } from '../../grpc/grpc-server.ts';
+import type { GrpcServer } from '../../transport/grpc/grpc-server.ts';
 
 /** grpc.health.v1, whose two messages are one field each: request {1: service}, response {1: status}. */
 const serving = Buffer.from([0x08, 1]);

@@ -1,6 +1,6 @@
 import { status, type handleBidiStreamingCall, type ServerDuplexStream } from '@grpc/grpc-js';
 import type { LeaseKeepAliveRequest, LeaseKeepAliveResponse } from '../../generated/grpc/etcd.ts';
-import type { CallHandler } from '../../grpc/grpc-server.ts';
+import type { CallHandler } from '../../transport/grpc/grpc-server.ts';
 import type { Caller } from '../server/access-rules.ts';
 import { EtcdError } from '../wire/errors.ts';
 import { checkLeaseChange, checkNow } from '../server/permissions.ts';

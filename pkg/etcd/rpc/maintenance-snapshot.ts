@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { SnapshotResponse } from '../../generated/grpc/etcd.ts';
-import type { CallHandler } from '../../grpc/grpc-server.ts';
+import type { CallHandler } from '../../transport/grpc/grpc-server.ts';
 import { decodeMetaPage } from '../bbolt/page.ts';
 import type { CallerCredentials } from './access.ts';
 import type { RpcMember } from './member.ts';

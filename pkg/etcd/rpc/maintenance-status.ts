@@ -1,5 +1,5 @@
 import type { StatusRequest, StatusResponse } from '../../generated/grpc/etcd.ts';
-import { noMember } from '../../raft/types.ts';
+import { noMember } from '../raft/types.ts';
 import { listAlarms } from '../server/state-machine.ts';
 import type { RpcMember } from './member.ts';
 

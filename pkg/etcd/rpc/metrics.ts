@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { Histogram, reading, type Instrument, type Reading } from '../../base/instruments.ts';
 import type { Registry } from '../../base/registry.ts';
-import { noMember } from '../../raft/types.ts';
+import { noMember } from '../raft/types.ts';
 import type { RpcMember } from './member.ts';
 import { codeName } from './rpc-counters.ts';
 import { isLearner } from './unary.ts';

@@ -1,5 +1,5 @@
 import { raftStatePath, type RaftState } from '../../base/raft-state.ts';
-import { noMember, type MemberId } from '../../raft/types.ts';
+import { noMember, type MemberId } from '../raft/types.ts';
 import { checkNow } from '../server/permissions.ts';
 import type { Method } from './request.ts';
 import type { UnaryRpc } from './unary.ts';

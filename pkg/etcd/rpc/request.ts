@@ -1,6 +1,6 @@
 import { status, type MethodDefinition } from '@grpc/grpc-js';
 import { errorMessage } from '../../base/errors.ts';
-import type { ServerCall } from '../../grpc/server-call.ts';
+import type { ServerCall } from '../../transport/grpc/server-call.ts';
 
 /** The path and the codecs of a method. */
 export type Method = MethodDefinition<unknown, unknown>;

@@ -1,5 +1,5 @@
 import { must } from '../../base/assert.ts';
-import type { CallHandler, GrpcServer } from '../../grpc/grpc-server.ts';
+import type { CallHandler, GrpcServer } from '../../transport/grpc/grpc-server.ts';
 import { serviceDefinition } from '../wire/codec.ts';
 import { leaseKeepAlive } from './lease-keep-alive.ts';
 import { snapshot } from './maintenance-snapshot.ts';

@@ -1,6 +1,6 @@
 import { varintBytes, writeVarint } from '../../base/varints.ts';
 import type { ResponseHeader, WatchResponse } from '../../generated/grpc/etcd.ts';
-import type { WritableMessage } from '../../grpc/message-reader.ts';
+import type { WritableMessage } from '../../transport/grpc/message-reader.ts';
 import { encodeRecord } from '../mvcc/record.ts';
 import type { Version } from '../mvcc/types.ts';
 import type { WatchEvent } from '../mvcc/watch-hub.ts';

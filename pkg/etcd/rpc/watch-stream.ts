@@ -1,8 +1,8 @@
 import type { Timer } from '../../base/clock.ts';
 import { relaxed } from '../../base/shared-beats.ts';
 import type { WatchCreateRequest, WatchRequest, WatchResponse } from '../../generated/grpc/etcd.ts';
-import { noMember } from '../../raft/types.ts';
-import type { WritableMessage } from '../../grpc/message-reader.ts';
+import { noMember } from '../raft/types.ts';
+import type { WritableMessage } from '../../transport/grpc/message-reader.ts';
 import type { Caller } from '../server/access-rules.ts';
 import type { WatchEvent, Watcher } from '../mvcc/watch-hub.ts';
 import { EtcdError } from '../wire/errors.ts';

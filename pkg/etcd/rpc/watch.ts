@@ -1,8 +1,8 @@
 import { status, type ServiceError } from '@grpc/grpc-js';
 import type { WatchRequest } from '../../generated/grpc/etcd.ts';
-import type { CallHandler } from '../../grpc/grpc-server.ts';
-import type { WritableMessage } from '../../grpc/message-reader.ts';
-import type { ServerCall } from '../../grpc/server-call.ts';
+import type { CallHandler } from '../../transport/grpc/grpc-server.ts';
+import type { WritableMessage } from '../../transport/grpc/message-reader.ts';
+import type { ServerCall } from '../../transport/grpc/server-call.ts';
 import { EtcdError } from '../wire/errors.ts';
 import type { RpcMember } from './member.ts';
 import { decodeRequest, type Method } from './request.ts';

@@ -1,6 +1,6 @@
 import type { Client, ServiceError } from '@grpc/grpc-js';
 import { sleep } from '../../base/clock.ts';
-import { noMember } from '../../raft/types.ts';
+import { noMember } from '../raft/types.ts';
 import type { Codec } from '../wire/codec.ts';
 import { EtcdError, errorCodeOfText } from '../wire/errors.ts';
 import type { EtcdServer } from './etcd-server.ts';

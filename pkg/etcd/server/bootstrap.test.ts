@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { plainConf } from '../../raft/types.ts';
+import { plainConf } from '../raft/types.ts';
 import { NodeFileSystem } from '../wal/node-file-system.ts';
 import { Wal } from '../wal/wal.ts';
 import { identityInLog } from './bootstrap.ts';

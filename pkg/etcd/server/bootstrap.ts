@@ -1,4 +1,4 @@
-import { plainConf, type Entry, type HardState, type RestoredState } from '../../raft/types.ts';
+import { plainConf, type Entry, type HardState, type RestoredState } from '../raft/types.ts';
 import { WalError } from '../wal/errors.ts';
 import type { FileSystem } from '../wal/file-system.ts';
 import { decodeFrame } from '../wal/frame.ts';

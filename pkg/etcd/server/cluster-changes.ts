@@ -1,4 +1,4 @@
-import { noMember } from '../../raft/types.ts';
+import { noMember } from '../raft/types.ts';
 import { EtcdError } from '../wire/errors.ts';
 import type { EtcdServer } from './etcd-server.ts';
 import { computeJoinerId, type Member } from '../snapshot/membership.ts';

@@ -1,7 +1,7 @@
 import { sleep, type Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { AlarmRequest } from '../../generated/grpc/etcd.ts';
-import type { RestoredState } from '../../raft/types.ts';
+import type { RestoredState } from '../raft/types.ts';
 import { EtcdError } from '../wire/errors.ts';
 import type { EtcdServer } from './etcd-server.ts';
 import { hashUpTo, type KvHash } from './hash-kv.ts';

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, renameSync, rmSync } from 'node:f
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { silentLogger } from '../../base/log.ts';
-import { plainConf } from '../../raft/types.ts';
+import { plainConf } from '../raft/types.ts';
 import { DatabaseFormat } from '../snapshot/database-format.ts';
 import { SnapshotDirectory } from '../snapshot/snapshot-directory.ts';
 import type { FileSystem } from '../wal/file-system.ts';

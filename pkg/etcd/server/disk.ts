@@ -1,6 +1,6 @@
 import path from 'node:path';
 import type { Logger } from '../../base/log.ts';
-import { plainConf, type RestoredState } from '../../raft/types.ts';
+import { plainConf, type RestoredState } from '../raft/types.ts';
 import { SnapshotError, type MemberState } from '../snapshot/member-state.ts';
 import type { SnapshotDirectory } from '../snapshot/snapshot-directory.ts';
 import { WalError } from '../wal/errors.ts';

@@ -3,7 +3,7 @@ import type { Clock, Timer } from '../../base/clock.ts';
 import { relaxed } from '../../base/shared-beats.ts';
 import type { Logger } from '../../base/log.ts';
 import type { InternalRaftRequest, ResponseHeader } from '../../generated/grpc/etcd.ts';
-import { Raft } from '../../raft/raft.ts';
+import { Raft } from '../raft/raft.ts';
 import {
   noMember,
   type Entry,
@@ -11,7 +11,7 @@ import {
   type RaftStatus,
   type ReadState,
   type SnapshotMark,
-} from '../../raft/types.ts';
+} from '../raft/types.ts';
 import { Lessor } from '../lease/lessor.ts';
 import { Store } from '../mvcc/store.ts';
 import { WatchHub } from '../mvcc/watch-hub.ts';

@@ -1,5 +1,5 @@
 import { assert } from '../../base/assert.ts';
-import type { Entry, HardState } from '../../raft/types.ts';
+import type { Entry, HardState } from '../raft/types.ts';
 import { bootstrapTerm } from './bootstrap.ts';
 import type { OpenedDisk } from './disk.ts';
 import { encodeMemberChange, replayMemberChanges } from './member-change.ts';

@@ -1,5 +1,5 @@
 import type { Clock, Timer } from '../../base/clock.ts';
-import type { ReadState } from '../../raft/types.ts';
+import type { ReadState } from '../raft/types.ts';
 import { EtcdError } from '../wire/errors.ts';
 
 /** A round without a response is retried after this time, because the message or the leader may be lost. */

@@ -1,5 +1,5 @@
 import { assert, must } from '../../base/assert.ts';
-import type { ConfChange, ConfChangeSet, ConfChangeTransition } from '../../raft/types.ts';
+import type { ConfChange, ConfChangeSet, ConfChangeTransition } from '../raft/types.ts';
 import { decodeConfChange, encodeConfChange } from '../wire/raft-codec.ts';
 import type { Member, MemberChange, Membership } from '../snapshot/membership.ts';
 

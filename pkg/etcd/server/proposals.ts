@@ -1,7 +1,7 @@
 import { BriefMap } from '../../base/brief-map.ts';
 import { atTime, type Clock, type Timer } from '../../base/clock.ts';
 import type { InternalRaftRequest } from '../../generated/grpc/etcd.ts';
-import type { EntryType } from '../../raft/types.ts';
+import type { EntryType } from '../raft/types.ts';
 import { peerMessageBytesMax } from '../wire/definitions.ts';
 import { codec, storedCodec } from '../wire/codec.ts';
 import { EtcdError } from '../wire/errors.ts';

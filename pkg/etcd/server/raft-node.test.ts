@@ -1,6 +1,6 @@
 import { VirtualClock, type Timer } from '../../base/clock.ts';
-import { Raft } from '../../raft/raft.ts';
-import { plainConf, type Entry, type Message } from '../../raft/types.ts';
+import { Raft } from '../raft/raft.ts';
+import { plainConf, type Entry, type Message } from '../raft/types.ts';
 import type { Wal } from '../wal/wal.ts';
 import { RaftNode } from './raft-node.ts';
 

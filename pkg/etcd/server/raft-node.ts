@@ -1,6 +1,6 @@
 import { assert, AssertionError, must } from '../../base/assert.ts';
 import { atTime, type Clock, type Timer } from '../../base/clock.ts';
-import type { Raft } from '../../raft/raft.ts';
+import type { Raft } from '../raft/raft.ts';
 import type {
   ConfChange,
   ConfChangeSet,
@@ -12,7 +12,7 @@ import type {
   RaftStatus,
   ReadState,
   SnapshotMark,
-} from '../../raft/types.ts';
+} from '../raft/types.ts';
 import type { Wal } from '../wal/wal.ts';
 
 /** The longest time for applying entries before the event loop handles messages, requests and timers. */

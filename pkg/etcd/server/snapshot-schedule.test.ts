@@ -1,4 +1,4 @@
-import type { Entry } from '../../raft/types.ts';
+import type { Entry } from '../raft/types.ts';
 import { SnapshotSchedule } from './snapshot-schedule.ts';
 
 const limits = { snapshotCount: 100, catchUpEntries: 20 };

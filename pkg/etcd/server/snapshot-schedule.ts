@@ -1,4 +1,4 @@
-import type { Entry } from '../../raft/types.ts';
+import type { Entry } from '../raft/types.ts';
 import type { Store } from '../mvcc/store.ts';
 
 /** A snapshot writes at most this many changes for each one in the log since the last snapshot. */

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { checkDatabase } from '../bbolt/check.ts';
 import { Store } from '../mvcc/store.ts';
-import { plainConf } from '../../raft/types.ts';
+import { plainConf } from '../raft/types.ts';
 import { DatabaseFormat, openDatabase } from './database-format.ts';
 import { encodeRecord, revisionKey } from '../mvcc/record.ts';
 import type { Version } from '../mvcc/types.ts';

@@ -1,4 +1,4 @@
-import type { SnapshotMark } from '../../raft/types.ts';
+import type { SnapshotMark } from '../raft/types.ts';
 import type { StoreState } from '../mvcc/store.ts';
 import type { Member } from './membership.ts';
 

@@ -1,6 +1,6 @@
 import path from 'node:path';
 import type { Logger } from '../../base/log.ts';
-import { plainConf, type ConfState, type Entry, type HardState, type SnapshotMark } from '../../raft/types.ts';
+import { plainConf, type ConfState, type Entry, type HardState, type SnapshotMark } from '../raft/types.ts';
 import type { StoreState } from '../mvcc/store.ts';
 import type { InitialMembers } from './membership.ts';
 import type { FileSystem } from '../wal/file-system.ts';

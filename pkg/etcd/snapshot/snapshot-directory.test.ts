@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { silentLogger } from '../../base/log.ts';
-import { plainConf, type SnapshotMark } from '../../raft/types.ts';
+import { plainConf, type SnapshotMark } from '../raft/types.ts';
 import { NodeFileSystem } from '../wal/node-file-system.ts';
 import { DatabaseFormat } from './database-format.ts';
 import { SnapshotDirectory, snapshotName } from './snapshot-directory.ts';

@@ -1,6 +1,6 @@
 import path from 'node:path';
 import type { Logger } from '../../base/log.ts';
-import type { SnapshotMark } from '../../raft/types.ts';
+import type { SnapshotMark } from '../raft/types.ts';
 import type { FileSystem } from '../wal/file-system.ts';
 import { SnapshotError, type MemberState, type SnapshotFormat, type SnapshotSource } from './member-state.ts';
 

@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib';
-import { plainConf } from '../../raft/types.ts';
+import { plainConf } from '../raft/types.ts';
 import { decodeFrame, encodeFrame, headerBytes } from './frame.ts';
 
 const body = headerBytes + 5;

@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib';
-import type { ConfState, Entry, HardState } from '../../raft/types.ts';
+import type { ConfState, Entry, HardState } from '../raft/types.ts';
 import { WalError } from './errors.ts';
 
 /**

@@ -1,4 +1,4 @@
-import type { Entry, HardState, SnapshotMark } from '../../raft/types.ts';
+import type { Entry, HardState, SnapshotMark } from '../raft/types.ts';
 import { WalError } from './errors.ts';
 import type { Segment, SegmentContent } from './wal-reader.ts';
 

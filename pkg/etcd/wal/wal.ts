@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { assert, must } from '../../base/assert.ts';
 import { errorMessage } from '../../base/errors.ts';
-import type { Entry, HardState, SnapshotMark } from '../../raft/types.ts';
+import type { Entry, HardState, SnapshotMark } from '../raft/types.ts';
 import { WalError } from './errors.ts';
 import { isDiskFull, type FileSystem, type WalFile } from './file-system.ts';
 import { encodeFrame, entryRecordBytes, type WalRecord } from './frame.ts';

@@ -1,5 +1,5 @@
 import { FieldReader, varintBytes, wideVarint, writeVarint } from '../../base/varints.ts';
-import type { Entry, MemberId, Message, MessageType } from '../../raft/types.ts';
+import type { Entry, MemberId, Message, MessageType } from '../raft/types.ts';
 
 /**
  * A handwritten codec for the most frequent frame between members: a PeerFrame with a batch (proto/raft/peer.proto).

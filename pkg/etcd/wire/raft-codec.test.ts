@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { leaveJoint, type ConfChange, type ConfChangeSet, type Message } from '../../raft/types.ts';
+import { leaveJoint, type ConfChange, type ConfChangeSet, type Message } from '../raft/types.ts';
 import {
   decodeAnyFrame,
   decodeConfChange,

@@ -9,7 +9,7 @@ import {
   type Message,
   type MessageType,
   type SnapshotMark,
-} from '../../raft/types.ts';
+} from '../raft/types.ts';
 import { messageType } from './codec.ts';
 import { decodeBatch, encodeBatch, messageNumbers } from './batch-codec.ts';
 import type { PeerRefusal } from './definitions.ts';

@@ -21,7 +21,7 @@ export const places = {
   /** There while an init or join is under way, or was ended in the middle. */
   progress: '/etc/kubernetes/tmp/kubeadm-progress.json',
   cni: '/etc/cni/net.d',
-  /** What pkg/network writes there. Other files are those of other programs, such as Podman. */
+  /** What pkg/addons/pod-network writes there. Other files are those of other programs, such as Podman. */
   cniConfig: '/etc/cni/net.d/10-coxswain.conflist',
   /** What that configuration names: the bridge, and where addresses in use are noted. */
   bridge: 'cni0',
@@ -30,7 +30,7 @@ export const places = {
 } as const;
 
 export const kubernetesVersion = 'v1.36.2';
-/** deploy/build.mjs writes it into the bundle. Plain sources, as tests run them, have none. */
+/** deploy/build/build.mjs writes it into the bundle. Plain sources, as tests run them, have none. */
 declare const coxswainRelease: string | undefined;
 /**
  * Ends the tags of what kubeadm deploys: a node that has the image of one release would not fetch that of the next under

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { type DeviceUsage, readDevices } from './device-usage.ts';
-import { type Pressures, readCgroupPressures } from '../machine/pressure.ts';
+import { type Pressures, readCgroupPressures } from '../host/pressure.ts';
 
 /** How a cgroup used its processors and memory. */
 export interface CgroupDetails {

@@ -5,7 +5,7 @@ import { errorCode } from '../../base/errors.ts';
 import type { Logger } from '../../base/log.ts';
 import { type CgroupDetails, containerFolder, readDetails } from './cgroup-details.ts';
 import { type CgroupUsage, readUsage } from './cgroup-usage.ts';
-import { type Pressures, readCgroupPressures } from '../machine/pressure.ts';
+import { type Pressures, readCgroupPressures } from '../host/pressure.ts';
 import { readMachineSwap, readSwap, type SwapUsage } from './swap-usage.ts';
 
 /** Limits of one cgroup. Absent limits are not changed. */

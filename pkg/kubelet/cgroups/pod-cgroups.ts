@@ -7,7 +7,7 @@ import { cpuPeriodUs, cpuQuotaUs, cpuShares, cpuSharesMin, podResources } from '
 import type { CgroupTree, ContainerCgroup, ReadableLimits } from './cgroup-tree.ts';
 import type { CgroupDetails } from './cgroup-details.ts';
 import type { CgroupUsage } from './cgroup-usage.ts';
-import type { Pressures } from '../machine/pressure.ts';
+import type { Pressures } from '../host/pressure.ts';
 import type { SwapUsage } from './swap-usage.ts';
 
 const parents: Readonly<Record<QosClass, string>> = {

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import path from 'node:path';
 import type { Clock } from '../../base/clock.ts';
-import type { Pressures } from '../machine/pressure.ts';
+import type { Pressures } from '../host/pressure.ts';
 import type { CgroupDetails } from './cgroup-details.ts';
 import type { CgroupLimits, ContainerCgroup, ReadableLimits } from './cgroup-tree.ts';
 import { figure, type CgroupUsage } from './cgroup-usage.ts';

@@ -6,7 +6,7 @@ import type { CgroupUsage } from './cgroup-usage.ts';
 import type { Cgroups } from './pod-cgroups.ts';
 import { nameInSlice, sliceName, slicePath } from './systemd-names.ts';
 import type { SliceUnits } from './systemd-units.ts';
-import type { Pressures } from '../machine/pressure.ts';
+import type { Pressures } from '../host/pressure.ts';
 import type { SwapUsage } from './swap-usage.ts';
 
 const checkMs = 2;

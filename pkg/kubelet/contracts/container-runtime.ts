@@ -1,4 +1,4 @@
-import type { CriClient } from '../../cri/cri-client.ts';
+import type { CriClient } from '../../cri/client/cri-client.ts';
 
 /**
  * The container runtime of the node. Components declare which of these calls they use. Implemented by `CriClient` and

@@ -1,4 +1,4 @@
-import type { ContainerConfig, Mount } from '../../cri/messages.ts';
+import type { ContainerConfig, Mount } from '../../cri/client/messages.ts';
 import type { ContainerEdits } from './cdi-files.ts';
 
 /** Edits that the runtime's API has fields for. The others need a runtime that reads CDI files itself. */

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import type { ContainerConfig } from '../../cri/messages.ts';
+import type { ContainerConfig } from '../../cri/client/messages.ts';
 import { withCdiEdits } from './cdi-config.ts';
 import { cdiEdits } from './cdi-files.ts';
 

@@ -1,4 +1,4 @@
-import type { ContainerConfig, Mount } from '../../cri/messages.ts';
+import type { ContainerConfig, Mount } from '../../cri/client/messages.ts';
 import type { ContainerAllocateResponse } from '../../generated/grpc/kubelet.ts';
 import { withCdiEdits } from './cdi-config.ts';
 import type { ContainerEdits } from './cdi-files.ts';

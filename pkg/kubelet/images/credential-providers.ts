@@ -4,8 +4,8 @@ import { errorMessage } from '../../base/errors.ts';
 import { isJsonObject, type JsonValue } from '../../base/json.ts';
 import type { Logger } from '../../base/log.ts';
 import { parseDurationMs } from '../../base/duration.ts';
-import type { AuthConfig } from '../../cri/messages.ts';
-import { withoutTag } from '../../cri/image-name.ts';
+import type { AuthConfig } from '../../cri/client/messages.ts';
+import { withoutTag } from '../../cri/client/image-name.ts';
 import { keyringEntries, lookUp, matchesImage } from './docker-config.ts';
 import type { CredentialProvider } from './provider-config.ts';
 

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
-import type { Image } from '../../cri/messages.ts';
+import type { Image } from '../../cri/client/messages.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
 import { PodEvents } from '../contracts/events.ts';
 import { HostImages } from './host-images.ts';

@@ -3,10 +3,10 @@ import { get } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { errorMessage, isNotFound } from '../../base/errors.ts';
 import type { Logger } from '../../base/log.ts';
-import type { AuthConfig } from '../../cri/messages.ts';
+import type { AuthConfig } from '../../cri/client/messages.ts';
 import { dockerConfigEntries, lookUp } from './docker-config.ts';
 
-/** The file that a local cluster's driver writes to each node (pkg/machine/images/built-in-images.ts). */
+/** The file that a local cluster's driver writes to each node (pkg/cluster/images/built-in-images.ts). */
 interface Settings {
   readonly offline?: boolean;
   /** Image IDs by full name. */

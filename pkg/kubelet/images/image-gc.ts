@@ -1,5 +1,5 @@
-import type { Image } from '../../cri/messages.ts';
-import type { DiskUse } from '../machine/machine.ts';
+import type { Image } from '../../cri/client/messages.ts';
+import type { DiskUse } from '../host/machine.ts';
 
 export interface ImageUse {
   readonly image: Pick<Image, 'id' | 'sizeBytes' | 'pinned'>;

@@ -1,10 +1,10 @@
 import type { Clock, Timer } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
-import { CriError } from '../../cri/cri-error.ts';
-import { normalizeImage } from '../../cri/image-name.ts';
-import type { PullClient } from '../../cri/pull-client.ts';
-import type { AuthConfig, Image, SandboxConfig } from '../../cri/messages.ts';
+import { CriError } from '../../cri/client/cri-error.ts';
+import { normalizeImage } from '../../cri/client/image-name.ts';
+import type { PullClient } from '../../cri/client/pull-client.ts';
+import type { AuthConfig, Image, SandboxConfig } from '../../cri/client/messages.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
 import { CrashBackoff, goDuration } from '../pod/crash-backoff.ts';
 import { podUid } from '../contracts/labels.ts';

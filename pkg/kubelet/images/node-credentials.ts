@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
-import type { AuthConfig } from '../../cri/messages.ts';
+import type { AuthConfig } from '../../cri/client/messages.ts';
 import { dockerConfigEntries, lookUp } from './docker-config.ts';
 
 /**

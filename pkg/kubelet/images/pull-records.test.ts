@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
-import type { Image } from '../../cri/messages.ts';
+import type { Image } from '../../cri/client/messages.ts';
 import { PullRecords, type VerificationRules } from './pull-records.ts';
 import type { PullCredential } from './pull-secrets.ts';
 

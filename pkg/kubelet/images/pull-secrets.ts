@@ -1,5 +1,5 @@
-import type { AuthConfig } from '../../cri/messages.ts';
-import { normalizeImage } from '../../cri/image-name.ts';
+import type { AuthConfig } from '../../cri/client/messages.ts';
+import { normalizeImage } from '../../cri/client/image-name.ts';
 import type { Pod, Secret } from '../../generated/types/core-v1.ts';
 import type { ClusterObjects } from '../cluster/cluster-objects.ts';
 import type { PodEvents } from '../contracts/events.ts';

@@ -1,10 +1,10 @@
-import type { Image, RuntimeCondition, RuntimeStatus, RuntimeVersion } from '../../cri/messages.ts';
+import type { Image, RuntimeCondition, RuntimeStatus, RuntimeVersion } from '../../cri/client/messages.ts';
 import type { NodeCondition, NodeStatus } from '../../generated/types/core-v1.ts';
 import { quantityOfInteger, quantityOfMilli } from '../../api/quantity.ts';
 import { type NodeSettings, reserved } from './node-settings.ts';
 import { formatTime } from '../../api/meta/time.ts';
 import { hugePagesName } from '../pod/resources.ts';
-import type { MachineInfo } from '../machine/machine.ts';
+import type { MachineInfo } from '../host/machine.ts';
 import type { Pressure } from './node-pressure.ts';
 import { type Signal, thresholdAmount } from './thresholds.ts';
 

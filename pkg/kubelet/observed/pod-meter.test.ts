@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import type { ContainerStats } from '../../cri/messages.ts';
+import type { ContainerStats } from '../../cri/client/messages.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { containerNameLabel } from '../contracts/labels.ts';
 import { diskAmount, noDisk, PodMeter } from './pod-meter.ts';

@@ -6,8 +6,8 @@ import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import { relistDuration, relistInterval } from '../contracts/instruments.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
-import { isCriError } from '../../cri/cri-error.ts';
-import type { Container, Sandbox, SandboxStatus } from '../../cri/messages.ts';
+import { isCriError } from '../../cri/client/cri-error.ts';
+import type { Container, Sandbox, SandboxStatus } from '../../cri/client/messages.ts';
 import { terminationMessage } from './termination-message.ts';
 import {
   containerHashAnnotation,

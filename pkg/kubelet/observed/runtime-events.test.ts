@@ -1,6 +1,6 @@
 import { VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
-import { CriError } from '../../cri/cri-error.ts';
+import { CriError } from '../../cri/client/cri-error.ts';
 import { RuntimeCache } from './runtime-cache.ts';
 import { RuntimeEvents } from './runtime-events.ts';
 

@@ -1,8 +1,8 @@
 import { Backoff } from '../../base/backoff.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
-import { isCriError } from '../../cri/cri-error.ts';
-import type { EventClient } from '../../cri/event-client.ts';
+import { isCriError } from '../../cri/client/cri-error.ts';
+import type { EventClient } from '../../cri/client/event-client.ts';
 import type { RuntimeCache } from './runtime-cache.ts';
 
 /** A runtime without events refuses the stream within this time. */

@@ -1,7 +1,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import type { ContainerStatus } from '../../cri/messages.ts';
+import type { ContainerStatus } from '../../cri/client/messages.ts';
 import { messagePathAnnotation } from '../contracts/labels.ts';
 import { terminationMessage } from './termination-message.ts';
 

@@ -1,6 +1,6 @@
 import { open } from 'node:fs/promises';
 import { isNotFound } from '../../base/errors.ts';
-import type { ContainerStatus } from '../../cri/messages.ts';
+import type { ContainerStatus } from '../../cri/client/messages.ts';
 import { messagePathAnnotation, messagePolicyAnnotation } from '../contracts/labels.ts';
 import { lastLines } from '../logs/log-reader.ts';
 

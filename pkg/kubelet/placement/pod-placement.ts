@@ -4,7 +4,7 @@ import { errorMessage } from '../../base/errors.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import { aborted } from '../../base/signals.ts';
-import type { LinuxResources } from '../../cri/messages.ts';
+import type { LinuxResources } from '../../cri/client/messages.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
 import type { PodRefusal } from '../pod/admission.ts';
 import type { DeviceProvider, Place } from '../pod/device-provider.ts';

@@ -1,6 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 import { linkSignal } from '../../base/signals.ts';
-import { type CallOptions, CriChannel } from '../../cri/cri-channel.ts';
+import { type CallOptions, CriChannel } from '../../cri/client/cri-channel.ts';
 import { kubeletDescriptor } from '../../generated/grpc/kubelet.ts';
 
 /** Calls to one service of a plugin, such as `v1beta1` `DevicePlugin`. Rejects with CriError. */

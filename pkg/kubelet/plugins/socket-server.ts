@@ -7,7 +7,7 @@ import { errorMessage } from '../../base/errors.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import { aborted } from '../../base/signals.ts';
 import { kubeletDescriptor } from '../../generated/grpc/kubelet.ts';
-import { GrpcServer } from '../../grpc/grpc-server.ts';
+import { GrpcServer } from '../../transport/grpc/grpc-server.ts';
 
 /** gRPC's code for an error that has none: as a Go server answers when its handler returns a plain error. */
 const unknownCode = 2;

@@ -1,5 +1,5 @@
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
-import type { SandboxStatus } from '../../cri/messages.ts';
+import type { SandboxStatus } from '../../cri/client/messages.ts';
 import { computeActions, type ProbeVerdicts } from './actions.ts';
 import { containerHash } from '../contracts/labels.ts';
 import { emptyRuntimeState, type PodRuntimeState, type RuntimeContainer } from './runtime-state.ts';

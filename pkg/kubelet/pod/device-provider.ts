@@ -1,4 +1,4 @@
-import type { ContainerConfig } from '../../cri/messages.ts';
+import type { ContainerConfig } from '../../cri/client/messages.ts';
 import type { Container, Pod, PodStatus } from '../../generated/types/core-v1.ts';
 import type { PodRefusal } from './admission.ts';
 

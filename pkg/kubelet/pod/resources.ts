@@ -7,7 +7,7 @@ import {
   quantityToMilli,
 } from '../../api/quantity.ts';
 import { podLimits, podRequests, qosClass } from '../../api/resources.ts';
-import type { LinuxResources } from '../../cri/messages.ts';
+import type { LinuxResources } from '../../cri/client/messages.ts';
 import type { Container, Pod, ResourceRequirements } from '../../generated/types/core-v1.ts';
 
 type ResourceList = Readonly<Record<string, string>> | undefined;

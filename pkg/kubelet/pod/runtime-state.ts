@@ -1,4 +1,4 @@
-import type { ContainerStatus, SandboxStatus } from '../../cri/messages.ts';
+import type { ContainerStatus, SandboxStatus } from '../../cri/client/messages.ts';
 
 /** One container in the runtime, with the kubelet's annotations. */
 export interface RuntimeContainer extends ContainerStatus {

@@ -7,7 +7,7 @@ import type {
   SandboxSecurityContext,
   SecurityProfile,
   UserNamespace,
-} from '../../cri/messages.ts';
+} from '../../cri/client/messages.ts';
 import { podLabels, podName, podNamespace, podUid } from '../contracts/labels.ts';
 
 export interface DnsConfig {

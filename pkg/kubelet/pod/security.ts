@@ -1,5 +1,5 @@
 import type { AppArmorProfile, Container, EphemeralContainer, Pod } from '../../generated/types/core-v1.ts';
-import type { ContainerSecurityContext, SecurityProfile } from '../../cri/messages.ts';
+import type { ContainerSecurityContext, SecurityProfile } from '../../cri/client/messages.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 import { formatPod } from '../contracts/labels.ts';
 import { latestContainer, type PodRuntimeState } from './runtime-state.ts';

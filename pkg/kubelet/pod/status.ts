@@ -6,7 +6,7 @@ import type {
   PodCondition,
   PodStatus,
 } from '../../generated/types/core-v1.ts';
-import type { ContainerUser } from '../../cri/messages.ts';
+import type { ContainerUser } from '../../cri/client/messages.ts';
 import { isSidecar } from '../../api/pod.ts';
 import { type PodRuntimeState, type RuntimeContainer, readySandbox } from './runtime-state.ts';
 import { qosClass } from '../../api/resources.ts';

@@ -1,7 +1,7 @@
 import { createServer as createWebServer } from 'node:http';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { SystemClock } from '../../base/clock.ts';
-import { CriError } from '../../cri/cri-error.ts';
+import { CriError } from '../../cri/client/cri-error.ts';
 import { dialError } from './http-get.ts';
 import { httpProbe } from './http-probe.ts';
 import { type ProbeDeps, runProbe } from './run-probe.ts';

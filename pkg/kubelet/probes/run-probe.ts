@@ -2,7 +2,7 @@ import { connect } from 'node:net';
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
-import { isCriError } from '../../cri/cri-error.ts';
+import { isCriError } from '../../cri/client/cri-error.ts';
 import type { Container, Probe } from '../../generated/types/core-v1.ts';
 import { expand } from '../pod/expand.ts';
 import { dialError } from './http-get.ts';

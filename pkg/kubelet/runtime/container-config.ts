@@ -1,6 +1,6 @@
 import { jsonText } from '../../base/json-text.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
-import type { ContainerConfig, ContainerSecurityContext, LinuxResources, Mount } from '../../cri/messages.ts';
+import type { ContainerConfig, ContainerSecurityContext, LinuxResources, Mount } from '../../cri/client/messages.ts';
 import { expand } from '../pod/expand.ts';
 import {
   containerHash,

@@ -5,7 +5,7 @@ import { sleep, VirtualClock } from '../../base/clock.ts';
 import { play } from '../../client/testing/play.ts';
 import { silentLogger } from '../../base/log.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
-import type { ContainerState } from '../../cri/messages.ts';
+import type { ContainerState } from '../../cri/client/messages.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { portsAnnotation, preStopAnnotation, stopSignalAnnotation } from '../contracts/labels.ts';
 import type { PodRuntimeState, RuntimeContainer } from '../pod/runtime-state.ts';

@@ -2,7 +2,7 @@ import { type Clock, sleep, type Timer } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { Logger } from '../../base/log.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
-import { isCriError } from '../../cri/cri-error.ts';
+import { isCriError } from '../../cri/client/cri-error.ts';
 import type { Container, LifecycleHandler, Pod } from '../../generated/types/core-v1.ts';
 import { isSidecar } from '../../api/pod.ts';
 import { podGraceAnnotation, portsAnnotation, preStopAnnotation, stopSignalAnnotation } from '../contracts/labels.ts';

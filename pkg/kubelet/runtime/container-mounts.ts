@@ -3,7 +3,7 @@ import { chmod, mkdir, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { Random } from '../../base/random.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
-import type { ContainerConfig, Mount, MountPropagation } from '../../cri/messages.ts';
+import type { ContainerConfig, Mount, MountPropagation } from '../../cri/client/messages.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 import { expandSubPath } from '../pod/expand.ts';
 import type { ImageMounts } from '../volumes/image-volumes.ts';

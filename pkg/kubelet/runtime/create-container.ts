@@ -5,7 +5,7 @@ import { errorMessage } from '../../base/errors.ts';
 import type { Logger } from '../../base/log.ts';
 import type { Random } from '../../base/random.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
-import type { SandboxConfig } from '../../cri/messages.ts';
+import type { SandboxConfig } from '../../cri/client/messages.ts';
 import type { PullCredential } from '../images/pull-secrets.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
 import type { ClusterObjects } from '../cluster/cluster-objects.ts';

@@ -1,4 +1,4 @@
-import type { ContainerStats } from '../../cri/messages.ts';
+import type { ContainerStats } from '../../cri/client/messages.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
 import type { ReadableLimits } from '../cgroups/cgroup-tree.ts';
 import type { ContainerResize } from '../pod/container-resize.ts';

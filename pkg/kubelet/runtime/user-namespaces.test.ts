@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import type { RuntimeHandler } from '../../cri/messages.ts';
+import type { RuntimeHandler } from '../../cri/client/messages.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { KubeletRig } from '../testing/kubelet-rig.ts';
 import { type IdRange, parseSubordinateIds, subordinateIds } from './id-ranges.ts';

@@ -1,7 +1,7 @@
 import { podCgroupName } from '../cgroups/pod-cgroups.ts';
 import { KubeletRig } from '../testing/kubelet-rig.ts';
 import { noUsage } from '../testing/memory-cgroups.ts';
-import { parseNetDev } from '../machine/network-counters.ts';
+import { parseNetDev } from '../host/network-counters.ts';
 import { containerMetrics, probeMetrics } from './container-metrics.ts';
 import { KubeletUsage } from '../kubelet-usage.ts';
 

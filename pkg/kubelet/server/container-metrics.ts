@@ -1,12 +1,12 @@
-import type { ContainerStats } from '../../cri/messages.ts';
+import type { ContainerStats } from '../../cri/client/messages.ts';
 import { containerNameLabel, podName, podNamespace, podUid, podUidLabel } from '../contracts/labels.ts';
 import type { RuntimeContainer } from '../pod/runtime-state.ts';
 import type { ProbeCount } from '../probes/prober.ts';
 import type { CgroupDetails } from '../cgroups/cgroup-details.ts';
 import type { ReadableLimits } from '../cgroups/cgroup-tree.ts';
-import type { OpenFiles } from '../machine/open-files.ts';
+import type { OpenFiles } from '../host/open-files.ts';
 import { cpuPeriodUs } from '../pod/resources.ts';
-import type { NetworkCounters } from '../machine/network-counters.ts';
+import type { NetworkCounters } from '../host/network-counters.ts';
 import { metric, type UsageInputs } from './stats-summary.ts';
 
 /** What a container may use, and what its processes hold. */

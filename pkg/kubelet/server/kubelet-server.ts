@@ -11,7 +11,7 @@ import { endStalledClients, httpLimits } from '../../base/http-limits.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import type { TlsLimits } from '../../base/tls-limits.ts';
-import { isCriError } from '../../cri/cri-error.ts';
+import { isCriError } from '../../cri/client/cri-error.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { podUid } from '../contracts/labels.ts';

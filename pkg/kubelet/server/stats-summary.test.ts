@@ -1,6 +1,6 @@
-import type { ContainerStats } from '../../cri/messages.ts';
+import type { ContainerStats } from '../../cri/client/messages.ts';
 import { containerNameLabel, podNameLabel, podNamespaceLabel, podUidLabel } from '../contracts/labels.ts';
-import { parseNetDev } from '../machine/network-counters.ts';
+import { parseNetDev } from '../host/network-counters.ts';
 import { CpuRates, resourceMetrics, statsSummary, type SummaryInputs } from './stats-summary.ts';
 
 const nowMs = Date.parse('2026-11-20T14:00:00Z');

@@ -1,12 +1,12 @@
-import type { ContainerStats } from '../../cri/messages.ts';
+import type { ContainerStats } from '../../cri/client/messages.ts';
 import type { CgroupUsage, MemoryUsage } from '../cgroups/cgroup-usage.ts';
-import type { Pressures } from '../machine/pressure.ts';
+import type { Pressures } from '../host/pressure.ts';
 import type { SwapUsage } from '../cgroups/swap-usage.ts';
 import { addDisk, type DiskAmount } from '../observed/pod-meter.ts';
 import { type PodRuntimeState, runningContainers } from '../pod/runtime-state.ts';
 import { containerNameLabel, podNameLabel, podNamespaceLabel, podUidLabel } from '../contracts/labels.ts';
-import type { DiskUse } from '../machine/machine.ts';
-import type { NetworkCounters } from '../machine/network-counters.ts';
+import type { DiskUse } from '../host/machine.ts';
+import type { NetworkCounters } from '../host/network-counters.ts';
 import type { ClaimUsage, FileSystemUsage, MountedVolume, OwnVolumeUsage } from '../volumes/volume-usage.ts';
 
 interface Usage {

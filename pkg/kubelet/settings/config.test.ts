@@ -1,7 +1,7 @@
 import { parseTaint, settingsFrom } from './config.ts';
 import { cpuWeight, parseCgroupMounts } from '../cgroups/cgroup-tree.ts';
 import { removableImages } from '../images/image-gc.ts';
-import { normalizeImage } from '../../cri/image-name.ts';
+import { normalizeImage } from '../../cri/client/image-name.ts';
 import { pullCredentials } from '../images/pull-secrets.ts';
 import { removableParts } from '../runtime/dead-containers.ts';
 import { requestedAction } from '../server/request-auth.ts';

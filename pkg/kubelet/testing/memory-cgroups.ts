@@ -1,7 +1,7 @@
 import type { CgroupLimits, ContainerCgroup, ReadableLimits } from '../cgroups/cgroup-tree.ts';
 import type { CgroupDetails } from '../cgroups/cgroup-details.ts';
 import type { CgroupUsage } from '../cgroups/cgroup-usage.ts';
-import type { Pressures } from '../machine/pressure.ts';
+import type { Pressures } from '../host/pressure.ts';
 import type { SwapUsage } from '../cgroups/swap-usage.ts';
 import type { Cgroups } from '../cgroups/pod-cgroups.ts';
 

@@ -2,8 +2,8 @@ import fs, { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { Clock } from '../../base/clock.ts';
 import { aborted } from '../../base/signals.ts';
-import type { CallOptions } from '../../cri/cri-channel.ts';
-import { CriError } from '../../cri/cri-error.ts';
+import type { CallOptions } from '../../cri/client/cri-channel.ts';
+import { CriError } from '../../cri/client/cri-error.ts';
 import type {
   AuthConfig,
   Container,
@@ -21,7 +21,7 @@ import type {
   Sandbox,
   SandboxConfig,
   SandboxStatus,
-} from '../../cri/messages.ts';
+} from '../../cri/client/messages.ts';
 import { unlessAborted } from '../contracts/unless-aborted.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 

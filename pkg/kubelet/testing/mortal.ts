@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { type Life, never } from '../../base/testing/life.ts';
 import type { Transport } from '../../client/transport.ts';
-import { CriError } from '../../cri/cri-error.ts';
+import { CriError } from '../../cri/client/cri-error.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 
 /** Timers that end with their process. */

@@ -1,8 +1,8 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import type { LayerMount } from '../../cri/snapshot-client.ts';
-import type { SandboxConfig } from '../../cri/messages.ts';
+import type { LayerMount } from '../../cri/client/snapshot-client.ts';
+import type { SandboxConfig } from '../../cri/client/messages.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
 import { ImageError } from '../images/image-puller.ts';
 import { type ImageMounts, ImageVolumes, mountsImages, volumeImages } from './image-volumes.ts';

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import type { LayerMount } from '../../cri/snapshot-client.ts';
+import type { LayerMount } from '../../cri/client/snapshot-client.ts';
 
 /**
  * Returns the arguments of mount(8) for a view of layers. Paths are relative to their common folder, because the kernel

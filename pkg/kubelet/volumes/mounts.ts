@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rmdir, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
-import type { LayerMount } from '../../cri/snapshot-client.ts';
+import type { LayerMount } from '../../cri/client/snapshot-client.ts';
 import { CommandShell } from '../contracts/command-shell.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 import { layerArguments } from './layer-arguments.ts';

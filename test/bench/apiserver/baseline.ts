@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { createSecureServer } from 'node:http2';
 import type { AddressInfo } from 'node:net';
-import type { Credentials } from '../../control-plane/credentials.ts';
+import type { Credentials } from '../../support/control-plane/credentials.ts';
 import type { Target } from './workloads.ts';
 
 /**

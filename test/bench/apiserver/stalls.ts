@@ -5,10 +5,10 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { SystemClock } from '../../../pkg/base/clock.ts';
 import { silentLogger } from '../../../pkg/base/log.ts';
 import type { JsonObject } from '../../../pkg/base/json.ts';
-import { EtcdClient } from '../../../pkg/etcdclient/etcd-client.ts';
+import { EtcdClient } from '../../../pkg/etcd/client/etcd-client.ts';
 import { encodeObject } from '../../../pkg/api/codec/codec.ts';
-import { ControlPlane } from '../../control-plane/control-plane.ts';
-import { writeCredentials } from '../../control-plane/credentials.ts';
+import { ControlPlane } from '../../support/control-plane/control-plane.ts';
+import { writeCredentials } from '../../support/control-plane/credentials.ts';
 import { ApiConnection } from './api.ts';
 import {
   createPods,

@@ -1,11 +1,11 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { systemExchange } from '../../../pkg/dns/server/exchange.ts';
+import { systemExchange } from '../../../pkg/addons/dns/server/exchange.ts';
 import { SystemClock } from '../../../pkg/base/clock.ts';
 import { encode } from 'dns-packet';
 import { freePort } from '../../../pkg/base/testing/free-ports.ts';
-import { endWithParent } from '../../control-plane/end-with-parent.ts';
+import { endWithParent } from '../../support/control-plane/end-with-parent.ts';
 
 export const zone = 'cluster.local';
 const startMaxMs = 30_000;

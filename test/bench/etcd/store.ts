@@ -4,10 +4,10 @@ import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { MoveLeaderRequest, StatusResponse } from '../../../pkg/generated/grpc/etcd.ts';
 import { codec } from '../../../pkg/etcd/wire/codec.ts';
-import { launch } from '../../control-plane/launcher.ts';
+import { launch } from '../../support/control-plane/launcher.ts';
 import { Connection, frame } from './wire.ts';
 import { freePort } from '../../../pkg/base/testing/free-ports.ts';
-import { endWithParent } from '../../control-plane/end-with-parent.ts';
+import { endWithParent } from '../../support/control-plane/end-with-parent.ts';
 
 export type Implementation = 'ours' | 'etcd';
 

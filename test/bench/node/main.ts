@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { isClusterUp, kubeconfig, repository } from '../../lab/cluster.ts';
+import { isClusterUp, kubeconfig, repository } from '../../e2e/cluster/cluster.ts';
 import { BenchPods } from './pods.ts';
 import { kubeletUse, machineCpuMs, machineRoot, type ProcessUse } from './processes.ts';
 import { RuntimeCopies } from './runtime-copies.ts';

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { stateDirectory } from '../../lab/cluster.ts';
+import { stateDirectory } from '../../e2e/cluster/cluster.ts';
 
 const lab = path.join(stateDirectory, 'lab');
 const read = (...parts: readonly string[]): string => readFileSync(path.join(...parts), 'utf8').trim();

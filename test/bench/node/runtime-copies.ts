@@ -1,8 +1,8 @@
 import { SystemClock } from '../../../pkg/base/clock.ts';
 import { isJsonObject, type JsonObject } from '../../../pkg/base/json.ts';
-import { CriChannel } from '../../../pkg/cri/cri-channel.ts';
-import { CriClient } from '../../../pkg/cri/cri-client.ts';
-import type { ContainerConfig, SandboxConfig } from '../../../pkg/cri/messages.ts';
+import { CriChannel } from '../../../pkg/cri/client/cri-channel.ts';
+import { CriClient } from '../../../pkg/cri/client/cri-client.ts';
+import type { ContainerConfig, SandboxConfig } from '../../../pkg/cri/client/messages.ts';
 
 const callMs = 20_000;
 const uidLabel = 'io.kubernetes.pod.uid';

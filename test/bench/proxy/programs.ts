@@ -1,9 +1,9 @@
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
-import { launch } from '../../control-plane/launcher.ts';
+import { launch } from '../../support/control-plane/launcher.ts';
 import { backendRange, nodeName } from './services.ts';
-import { endWithParent } from '../../control-plane/end-with-parent.ts';
+import { endWithParent } from '../../support/control-plane/end-with-parent.ts';
 
 /** How rules are written: by iptables for one of the two interfaces of the kernel, or by nft. */
 export const ways = ['iptables-legacy', 'iptables-nft', 'nftables'] as const;

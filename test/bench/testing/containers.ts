@@ -1,5 +1,5 @@
 import { CoreV1Api, KubeConfig } from '@kubernetes/client-node';
-import { CoxswainContainer, type StartedCoxswainContainer } from '../../../pkg/testcontainers/library.ts';
+import { CoxswainContainer, type StartedCoxswainContainer } from '../../../pkg/cluster/testcontainers/library.ts';
 
 const podCount = 10;
 

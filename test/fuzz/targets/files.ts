@@ -4,22 +4,22 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { crc32 } from 'node:zlib';
 import { create, Header } from 'tar';
-import { readBlocks } from '../../../pkg/dns/corefile/blocks.ts';
-import { CorefileError } from '../../../pkg/dns/corefile/corefile-error.ts';
-import { serverConfigs } from '../../../pkg/dns/corefile/server-config.ts';
+import { readBlocks } from '../../../pkg/addons/dns/corefile/blocks.ts';
+import { CorefileError } from '../../../pkg/addons/dns/corefile/corefile-error.ts';
+import { serverConfigs } from '../../../pkg/addons/dns/corefile/server-config.ts';
 import { WalError } from '../../../pkg/etcd/wal/errors.ts';
 import type { FileSystem } from '../../../pkg/etcd/wal/file-system.ts';
 import { alignedBytes, encodeFrame, headerBytes, type WalRecord } from '../../../pkg/etcd/wal/frame.ts';
 import { readSegment } from '../../../pkg/etcd/wal/wal-reader.ts';
 import { replay } from '../../../pkg/etcd/wal/wal-replay.ts';
-import { MachineError } from '../../../pkg/machine/machine.ts';
-import { listArchive, readMember } from '../../../pkg/machine/saved/archive.ts';
-import { plainConf } from '../../../pkg/raft/types.ts';
+import { MachineError } from '../../../pkg/cluster/machine.ts';
+import { listArchive, readMember } from '../../../pkg/cluster/snapshot/archive.ts';
+import { plainConf } from '../../../pkg/etcd/raft/types.ts';
 import { rejection, utf8, type Target } from '../target.ts';
 
 export function corefile(): Target {
   const transcripts = ['corefile', 'corefile-refused'].map((name) =>
-    readFileSync(`pkg/dns/testdata/${name}.txt`, 'utf8'),
+    readFileSync(`pkg/addons/dns/testdata/${name}.txt`, 'utf8'),
   );
   const seeds = transcripts.flatMap((text) =>
     [...text.matchAll(/\n\n((?:.+\n)+?)----\n/g)].map((match) => match[1] as string),

@@ -1,8 +1,8 @@
 import { SystemClock } from '../../../base/clock.ts';
 import { silentLogger } from '../../../base/log.ts';
 import { SystemRandom } from '../../../base/random.ts';
-import { EtcdClient } from '../../../etcdclient/etcd-client.ts';
-import { EtcdCluster, etcdAvailable } from '../../../etcdclient/etcd-cluster.fixture.ts';
+import { EtcdClient } from '../../../etcd/client/etcd-client.ts';
+import { EtcdCluster, etcdAvailable } from '../../../etcd/client/etcd-cluster.fixture.ts';
 import { storageResource } from '../../contracts/stored-resources.ts';
 import { openStorage } from '../open-storage.ts';
 import type { EtcdStorage } from '../etcd-storage.ts';

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { SystemClock } from '../../../base/clock.ts';
 import { silentLogger } from '../../../base/log.ts';
 import { SeededRandom, randomInt } from '../../../base/random.ts';
-import type { Message } from '../../../raft/types.ts';
+import type { Message } from '../../raft/types.ts';
 import { DatabaseFormat } from '../../snapshot/database-format.ts';
 import { SnapshotDirectory } from '../../snapshot/snapshot-directory.ts';
 import { NodeFileSystem } from '../../wal/node-file-system.ts';

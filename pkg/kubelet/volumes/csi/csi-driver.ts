@@ -1,5 +1,5 @@
 import type { Clock } from '../../../base/clock.ts';
-import { type CallOptions, CriChannel } from '../../../cri/cri-channel.ts';
+import { type CallOptions, CriChannel } from '../../../cri/client/cri-channel.ts';
 import {
   csiDescriptor,
   type NodeExpandVolumeRequest,

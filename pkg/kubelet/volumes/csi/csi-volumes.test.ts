@@ -7,7 +7,7 @@ import type { ApiClient } from '../../../client/api-client.ts';
 import type { NodePublishVolumeRequest, NodeServiceCapability_RPC_Type } from '../../../generated/grpc/csi.ts';
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from '../../../generated/types/core-v1.ts';
 import type { CSIDriver, VolumeAttachment } from '../../../generated/types/storage-v1.ts';
-import { CriError } from '../../../cri/cri-error.ts';
+import { CriError } from '../../../cri/client/cri-error.ts';
 import { ClusterObjects } from '../../cluster/cluster-objects.ts';
 import type { CsiDriver } from './csi-driver.ts';
 import { CsiDrivers } from './csi-drivers.ts';

@@ -1,7 +1,7 @@
 import { compareQuantities, quantityToInteger } from '../../../api/quantity.ts';
 import { formatTime } from '../../../api/meta/time.ts';
 import { errorMessage } from '../../../base/errors.ts';
-import { CriError } from '../../../cri/cri-error.ts';
+import { CriError } from '../../../cri/client/cri-error.ts';
 import type { PersistentVolumeClaim, PersistentVolumeClaimCondition } from '../../../generated/types/core-v1.ts';
 import type { ClusterObjects } from '../../cluster/cluster-objects.ts';
 

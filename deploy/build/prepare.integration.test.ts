@@ -1,0 +1,44 @@
+import { execFileSync } from 'node:child_process';
+import { copyFileSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+
+/** Runs prepare.mjs between scripts that print their names, and returns what ran. */
+function prepare(installed: readonly string[], environment: (checkout: string) => NodeJS.ProcessEnv): string[] {
+  const checkout = realpathSync(mkdtempSync(path.join(tmpdir(), 'coxswain-prepare-')));
+  const inCheckout = (file: string): string => path.join(checkout, file);
+  try {
+    for (const directory of ['deploy/package', ...installed.map((name) => `node_modules/${name}`)])
+      mkdirSync(inCheckout(directory), { recursive: true });
+    copyFileSync(path.join(__dirname, 'prepare.mjs'), inCheckout('deploy/build/prepare.mjs'));
+    writeFileSync(inCheckout('npm.cjs'), "console.log('npm', ...process.argv.slice(2, 6))");
+    writeFileSync(inCheckout('deploy/build/build.mjs'), "console.log('build')");
+    writeFileSync(
+      inCheckout('deploy/build/build-programs.mjs'),
+      "export const buildPrograms = () => console.log('programs')",
+    );
+    writeFileSync(inCheckout('deploy/package/pack-programs.mjs'), "console.log('pack')");
+    const env = { npm_execpath: inCheckout('npm.cjs'), ...environment(checkout) };
+    const args = ['-c', '"$0" deploy/build/prepare.mjs 2>&1', process.execPath];
+    return execFileSync('/bin/sh', args, { cwd: checkout, env, encoding: 'utf8' }).trim().split('\n');
+  } finally {
+    rmSync(checkout, { recursive: true, force: true });
+  }
+}
+
+test.each([
+  ['without packages', []],
+  ['with only its runtime dependencies', ['esbuild']],
+])('a checkout %s installs its tools locally when npm installs it globally', (_, installed) => {
+  expect(prepare(installed, () => ({ INIT_CWD: '/', npm_command: 'install', npm_config_global: 'true' }))).toEqual([
+    'npm ci --include=dev --ignore-scripts --no-global',
+    'build',
+    'pack',
+  ]);
+});
+
+test('"npm ci" builds everything, and "npm ci --omit=dev" only the commands', () => {
+  const inCheckout = (checkout: string): NodeJS.ProcessEnv => ({ INIT_CWD: checkout, npm_command: 'ci' });
+  expect(prepare(['esbuild', '@typescript/native'], inCheckout)).toEqual(['build', 'pack']);
+  expect(prepare(['esbuild'], inCheckout)).toEqual(['programs']);
+});

@@ -1,0 +1,43 @@
+import { createHash } from 'node:crypto';
+import { cpSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { build } from 'esbuild';
+import { securityPolicy } from '../../pkg/dashboard/files/page-files.ts';
+import { bundleForTab } from '../../pkg/embedded/browser/bundle-for-tab.ts';
+
+const hashOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 8).toUpperCase();
+
+/** Returns the name of the file, which changes with the text. */
+function writeScript(site: string, name: string, text: string): string {
+  const file = `${name}-${hashOf(text)}.js`;
+  writeFileSync(`${site}/${file}`, text);
+  return file;
+}
+
+/** The page names the worker. A server of static files may send no headers, and the one that forbids frames is no other way. */
+function changeIndex(site: string, worker: string): void {
+  const policy = securityPolicy.replace(/; frame-ancestors [^;]*/, '');
+  const index = readFileSync(`${site}/index.html`, 'utf8')
+    .replace('<html ', `<html data-worker="${worker}" `)
+    .replace('<head>', `<head>\n    <meta http-equiv="Content-Security-Policy" content="${policy}" />`);
+  writeFileSync(`${site}/index.html`, index);
+}
+
+/** Writes the site into an empty folder: the page of dist/page, and the cluster behind it. */
+export async function writeSite(site: string): Promise<void> {
+  cpSync('dist/page', site, { recursive: true });
+  const apart = {
+    schemaDocs: writeScript(site, 'docs', await bundleForTab('pkg/embedded/browser/apart/schema-docs.ts')),
+    yaml: writeScript(site, 'yaml', await bundleForTab('pkg/embedded/browser/apart/yaml.ts')),
+    re2js: writeScript(site, 'patterns', await bundleForTab('pkg/embedded/browser/apart/re2js.ts')),
+  };
+  changeIndex(site, writeScript(site, 'cluster', await bundleForTab('pkg/embedded/browser/worker.ts', apart)));
+  const files = readdirSync(site);
+  const version = hashOf(files.map((name) => readFileSync(`${site}/${name}`, 'utf8')).join(''));
+  await build({
+    entryPoints: ['pkg/embedded/browser/offline.ts'],
+    outfile: `${site}/offline.js`,
+    bundle: true,
+    minify: true,
+    define: { siteFiles: JSON.stringify(files), siteVersion: JSON.stringify(version) },
+  });
+}

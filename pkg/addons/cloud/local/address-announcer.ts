@@ -1,0 +1,152 @@
+import { compareUtf8 } from '../../../base/bytes.ts';
+import type { Runnable } from '../../../base/lifecycle.ts';
+import { WorkQueue } from '../../../base/workqueue.ts';
+import { nodes, services } from '../../../client/resources.ts';
+import type { Node, Service } from '../../../generated/types/core-v1.ts';
+import type { CloudContext } from '../contracts.ts';
+import { assignAddresses } from './assignment.ts';
+import { balancerAddresses, localClass } from './local-provider.ts';
+
+/** Annotation of a node with the addresses that its machine answers for. `node-network` gives them to the machine. */
+export const addressesAnnotation = 'coxswain.io/load-balancer-addresses';
+const excludedLabel = 'node.kubernetes.io/exclude-from-external-load-balancers';
+/** kube-proxy's own health port, which load balancers of clouds ask too. */
+const proxyHealthPort = 10256;
+const probePeriodMs = 5_000;
+/** After a probe that has failed. */
+const suspicionPeriodMs = 1_000;
+const failuresMax = 2;
+
+/** Whether http://ADDRESS:PORT/healthz answers with 200. */
+export type ProbeHealth = (address: string, port: number) => Promise<boolean>;
+
+/**
+ * Chooses the machine that answers for each load-balancer address, and another one when it no longer does. Machines are
+ * asked as a cloud's load balancer asks them: kube-proxy's health port, or the Service's own when only machines with
+ * endpoints may serve it. Only machines with an address are asked regularly.
+ */
+export class AddressAnnouncer implements Runnable {
+  readonly name = 'load-balancer-address-controller';
+  readonly #context: CloudContext;
+  readonly #probe: ProbeHealth;
+  readonly #queue: WorkQueue;
+  /** Failed probes in a row, by address and port. */
+  readonly #failures = new Map<string, number>();
+  /** Probes of this round: Services share machines, and each is asked once. */
+  #asked = new Map<string, Promise<boolean>>();
+  /** Whether a probe of this round has failed. */
+  #hasFailed = false;
+  constructor(context: CloudContext, probe: ProbeHealth) {
+    this.#context = context;
+    this.#probe = probe;
+    this.#queue = new WorkQueue({ name: this.name, clock: context.clock, logger: context.logger, workers: 1 });
+    context.informers.informer(services).onChange(({ object, previous }) => {
+      const text = (service: Service | undefined): string =>
+        service === undefined || balancerAddresses(service).length === 0
+          ? ''
+          : [...balancerAddresses(service), healthPort(service)].join();
+      if (text(object) !== text(previous)) this.#queue.add('assign');
+    });
+    context.informers.informer(nodes).onChange(({ object, previous }) => {
+      if (previous === undefined || isEligible(object) !== isEligible(previous)) this.#queue.add('assign');
+    });
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    const { informers } = this.#context;
+    await Promise.all([
+      informers.informer(services).waitForSync({ signal }),
+      informers.informer(nodes).waitForSync({ signal }),
+    ]).catch(() => undefined);
+    await this.#queue.run(async () => {
+      const isBusy = await this.#assign();
+      return isBusy ? { requeueAfterMs: this.#hasFailed ? suspicionPeriodMs : probePeriodMs } : {};
+    }, signal);
+  }
+
+  /** Returns whether there is an address to watch over. */
+  async #assign(): Promise<boolean> {
+    const { informers, logger } = this.#context;
+    this.#asked = new Map();
+    this.#hasFailed = false;
+    const machines = informers.informer(nodes).list();
+    const owners = new Map(machines.flatMap((node) => announced(node).map((address) => [address, node] as const)));
+    const balanced = informers
+      .informer(services)
+      .list()
+      .filter(({ spec }) => spec.type === 'LoadBalancer' && (spec.loadBalancerClass ?? localClass) === localClass);
+    const needs = await Promise.all(
+      balanced.flatMap((service) =>
+        balancerAddresses(service).map(async (address) => {
+          const owner = owners.get(address);
+          const usable = await this.#usable(machines, owner, healthPort(service));
+          return { address, current: owner?.metadata.name, usable };
+        }),
+      ),
+    );
+    const assigned = assignAddresses(needs);
+    for (const node of machines) {
+      const wanted = [...assigned]
+        .filter(([, name]) => name === node.metadata.name)
+        .map(([address]) => address)
+        .sort(compareUtf8);
+      if (wanted.join() === announced(node).join()) continue;
+      await this.#context.client.patch(
+        nodes,
+        { name: node.metadata.name ?? '' },
+        { type: 'merge', body: { metadata: { annotations: { [addressesAnnotation]: wanted.join() || null } } } },
+      );
+      logger.info(
+        { node: node.metadata.name, addresses: wanted, had: announced(node) },
+        'assigned load-balancer addresses',
+      );
+    }
+    return needs.length > 0;
+  }
+
+  /** The present machine alone while it answers; all that answer when it does not. */
+  async #usable(machines: readonly Node[], owner: Node | undefined, port: number): Promise<readonly string[]> {
+    const names = (list: readonly Node[]): readonly string[] => list.map(({ metadata }) => metadata.name ?? '');
+    if (owner !== undefined && isEligible(owner) && (await this.#answers(owner, port, failuresMax)))
+      return names([owner]);
+    const others = machines.filter((node) => node !== owner && isEligible(node));
+    const answers = await Promise.all(others.map((node) => this.#answers(node, port, 1)));
+    return names(others.filter((_, index) => answers[index]));
+  }
+
+  /** Whether the machine answered, or has failed less than `failures` times in a row. */
+  async #answers(node: Node, port: number, failures: number): Promise<boolean> {
+    const address = node.status.addresses?.find(({ type }) => type === 'InternalIP')?.address;
+    if (address === undefined) return false;
+    const key = `${address} ${String(port)}`;
+    const answer = this.#asked.get(key) ?? this.#ask(key, address, port);
+    this.#asked.set(key, answer);
+    return (await answer) || (this.#failures.get(key) ?? 0) < failures;
+  }
+
+  async #ask(key: string, address: string, port: number): Promise<boolean> {
+    const answers = await this.#probe(address, port);
+    if (answers) this.#failures.delete(key);
+    else {
+      this.#hasFailed = true;
+      this.#failures.set(key, (this.#failures.get(key) ?? 0) + 1);
+    }
+    return answers;
+  }
+}
+
+function announced({ metadata }: Node): readonly string[] {
+  return (metadata.annotations?.[addressesAnnotation] ?? '').split(',').filter((address) => address !== '');
+}
+
+function healthPort({ spec }: Service): number {
+  return spec.externalTrafficPolicy === 'Local' ? (spec.healthCheckNodePort ?? proxyHealthPort) : proxyHealthPort;
+}
+
+function isEligible({ metadata, status }: Node): boolean {
+  return (
+    metadata.labels?.[excludedLabel] === undefined &&
+    metadata.deletionTimestamp === undefined &&
+    status.conditions?.some(({ type, status: is }) => type === 'Ready' && is === 'True') === true
+  );
+}

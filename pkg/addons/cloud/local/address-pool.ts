@@ -1,0 +1,75 @@
+import { canonicalIp, ipFamily, type IpFamily } from '../../../api/addresses.ts';
+import { addressText, parseRange, type AddressRange } from '../../../api/address-ranges.ts';
+import { BalancerError } from '../provider.ts';
+
+export interface PoolRange extends AddressRange {
+  readonly family: IpFamily;
+}
+
+/** Reads a list like "192.168.1.200-192.168.1.250, 10.1.0.0/28, fd00::100". Throws BalancerError. */
+export function parsePool(text: string): readonly PoolRange[] {
+  return text
+    .split(/[,\n]/)
+    .map((part) => part.trim())
+    .filter((part) => part !== '')
+    .map((part) => {
+      const range = parseRange(part);
+      if (range === undefined)
+        throw new BalancerError(`the pool has "${part}", which is neither FIRST-LAST nor a CIDR block nor an address`);
+      return range;
+    });
+}
+
+export function poolHas(pool: readonly PoolRange[], address: string): boolean {
+  const range = parseRange(address);
+  return (
+    range !== undefined &&
+    pool.some(({ family, first, last }) => family === range.family && first <= range.first && range.last <= last)
+  );
+}
+
+export interface AddressClaim {
+  /** Families that the Service has, in its order. */
+  readonly families: readonly IpFamily[];
+  /** What it has now. */
+  readonly current: readonly string[];
+  /** `spec.loadBalancerIP` */
+  readonly asked: string | undefined;
+}
+
+/**
+ * Returns one address for each family of the Service that the pool has: the one that it asks for, else the one that it
+ * has, else the lowest free one. Throws BalancerError when there is none.
+ */
+export function allocateAddresses(
+  pool: readonly PoolRange[],
+  claim: AddressClaim,
+  taken: ReadonlySet<string>,
+): readonly string[] {
+  const asked = claim.asked === undefined ? undefined : canonicalIp(claim.asked);
+  if (claim.asked !== undefined && (asked === undefined || !poolHas(pool, asked)))
+    throw new BalancerError(`the address ${claim.asked} is not in the pool`);
+  if (asked !== undefined && taken.has(asked))
+    throw new BalancerError(`the address ${asked} belongs to another Service`);
+  const found = claim.families.flatMap((family) => {
+    if (asked !== undefined && ipFamily(asked) === family) return [asked];
+    const current = claim.current.find((address) => ipFamily(address) === family);
+    if (current !== undefined && poolHas(pool, current) && !taken.has(current)) return [current];
+    return lowestFree(pool, family, taken) ?? [];
+  });
+  if (found.length > 0) return found;
+  const has = pool.some(({ family }) => claim.families.includes(family));
+  throw new BalancerError(
+    has ? 'all addresses of the pool are taken' : `the pool has no ${claim.families.join(' or ')} address`,
+  );
+}
+
+function lowestFree(pool: readonly PoolRange[], family: IpFamily, taken: ReadonlySet<string>): string | undefined {
+  // Ends after as many steps as addresses are taken, however large the range is.
+  for (const range of pool.filter((row) => row.family === family))
+    for (let value = range.first; value <= range.last; value++) {
+      const address = addressText(value, family);
+      if (!taken.has(address)) return address;
+    }
+  return undefined;
+}

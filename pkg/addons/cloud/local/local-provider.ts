@@ -1,0 +1,103 @@
+import type { Logger } from '../../../base/log.ts';
+import type { Informer } from '../../../client/informer.ts';
+import { keyOf } from '../../../client/resource.ts';
+import type { ConfigMap, LoadBalancerStatus, Service } from '../../../generated/types/core-v1.ts';
+import { BalancerError, type Balancers, type CloudProvider } from '../provider.ts';
+import { allocateAddresses, parsePool, type PoolRange } from './address-pool.ts';
+
+/** The ConfigMap in kube-system whose key `addresses` is the pool. Without it, Services without a class are left alone. */
+export const poolName = 'load-balancer-addresses';
+/** The class that always means this provider. */
+export const localClass = 'coxswain.io/local';
+
+/**
+ * Machines on a network that has no load balancer: Services get addresses of a pool, and one machine answers for each
+ * (see AddressAnnouncer).
+ */
+export class LocalProvider implements CloudProvider, Balancers {
+  readonly name = 'local';
+  readonly balancers = this;
+  readonly #services: Informer<Service>;
+  readonly #logger: Logger;
+  readonly #listeners: (() => void)[] = [];
+  /** Addresses that were given out and that the informer may not show yet, by the Service's key. */
+  readonly #given = new Map<string, readonly string[]>();
+  /** Undefined: no pool is configured, and only Services with this provider's class are served. */
+  #pool: readonly PoolRange[] | undefined;
+  /** Why the pool's text cannot be used; the pool before it stays in `#pool`. */
+  #fault: BalancerError | undefined;
+  #configMaps: Informer<ConfigMap> | undefined;
+  constructor(services: Informer<Service>, logger: Logger) {
+    this.#services = services;
+    this.#logger = logger;
+  }
+
+  /** Reads the pool again whenever its ConfigMap changes. */
+  follow(configMaps: Informer<ConfigMap>): void {
+    this.#configMaps = configMaps;
+    configMaps.onChange(({ kind, object }) => {
+      if (object.metadata.name === poolName && object.metadata.namespace === 'kube-system')
+        this.setPool(kind === 'deleted' ? undefined : (object.data?.['addresses'] ?? ''));
+    });
+  }
+
+  setPool(text: string | undefined): void {
+    this.#fault = undefined;
+    try {
+      this.#pool = text === undefined ? undefined : parsePool(text);
+    } catch (err) {
+      if (!(err instanceof BalancerError)) throw err;
+      // Services keep their addresses until the text is right again.
+      this.#fault = err;
+    }
+    this.#logger.info({ pool: text, cause: this.#fault?.message }, 'pool of load-balancer addresses');
+    for (const listener of this.#listeners) listener();
+  }
+
+  async waitUntilReady(signal: AbortSignal): Promise<void> {
+    await this.#configMaps?.waitForSync({ signal });
+  }
+
+  onChange(listener: () => void): void {
+    this.#listeners.push(listener);
+  }
+
+  serves(loadBalancerClass: string | undefined): boolean {
+    return loadBalancerClass === localClass || (loadBalancerClass === undefined && this.#pool !== undefined);
+  }
+
+  ensure(service: Service): Promise<LoadBalancerStatus> {
+    const key = keyOf(service);
+    if (this.#fault !== undefined) return Promise.reject(this.#fault);
+    if (this.#pool === undefined)
+      return Promise.reject(new BalancerError(`there is no ConfigMap ${poolName} in kube-system with a pool`));
+    const taken = new Set<string>();
+    for (const other of this.#services.list()) {
+      const id = keyOf(other);
+      if (id !== key) for (const address of this.#given.get(id) ?? balancerAddresses(other)) taken.add(address);
+    }
+    try {
+      const current = this.#given.get(key) ?? balancerAddresses(service);
+      const { loadBalancerIP } = service.spec;
+      const families = (service.spec.ipFamilies ?? ['IPv4']).flatMap((family) => (family === '' ? [] : [family]));
+      const asked = loadBalancerIP === '' ? undefined : loadBalancerIP;
+      const addresses = allocateAddresses(this.#pool, { families, current, asked }, taken);
+      this.#given.set(key, addresses);
+      return Promise.resolve({ ingress: addresses.map((ip) => ({ ip, ipMode: 'VIP' })) });
+    } catch (err) {
+      return Promise.reject(err as Error);
+    }
+  }
+
+  release(service: Service): Promise<void> {
+    this.#given.delete(keyOf(service));
+    // A Service may be waiting for a free address.
+    for (const listener of this.#listeners) listener();
+    return Promise.resolve();
+  }
+}
+
+/** The addresses in the status of a Service. */
+export function balancerAddresses({ status }: Service): readonly string[] {
+  return (status?.loadBalancer?.ingress ?? []).flatMap(({ ip }) => (ip === undefined || ip === '' ? [] : [ip]));
+}

@@ -1,0 +1,76 @@
+import type { Runnable } from '../../base/lifecycle.ts';
+import { WorkQueue } from '../../base/workqueue.ts';
+import { hasCode } from '../../client/client-error.ts';
+import { nodes } from '../../client/resources.ts';
+import type { Node } from '../../generated/types/core-v1.ts';
+import type { CloudContext } from './contracts.ts';
+import type { InstanceMetadata, Machines } from './provider.ts';
+
+/** The taint that a kubelet with --cloud-provider=external puts on its node. */
+const uninitialized = 'node.cloudprovider.kubernetes.io/uninitialized';
+const lookAgainMs = 5_000;
+
+/** Writes what the provider knows into nodes that wait for it, and deletes nodes whose machines are gone. */
+export class NodeController implements Runnable {
+  readonly name = 'cloud-node-controller';
+  readonly #context: CloudContext;
+  readonly #machines: Machines;
+  readonly #queue: WorkQueue;
+  constructor(context: CloudContext, machines: Machines) {
+    this.#context = context;
+    this.#machines = machines;
+    this.#queue = new WorkQueue({ name: this.name, clock: context.clock, logger: context.logger, workers: 2 });
+    context.informers.informer(nodes).onChange(({ kind, object }) => {
+      if (kind !== 'deleted' && (isWaiting(object) || !isReady(object))) this.#queue.add(object.metadata.name ?? '');
+    });
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    const informer = this.#context.informers.informer(nodes);
+    await informer.waitForSync({ signal }).catch(() => undefined);
+    await this.#queue.run(async (name) => {
+      const node = informer.get(name);
+      if (node === undefined || !(isWaiting(node) || !isReady(node))) return {};
+      const facts = await this.#machines.find(node);
+      if (isWaiting(node)) {
+        if (facts !== undefined) await this.#initialize(node, facts);
+      } else if (facts === undefined) await this.#remove(node);
+      return { requeueAfterMs: lookAgainMs };
+    }, signal);
+  }
+
+  async #initialize(node: Node, facts: InstanceMetadata): Promise<void> {
+    const { name = '', resourceVersion } = node.metadata;
+    const labels = {
+      ...(facts.instanceType !== undefined && { 'node.kubernetes.io/instance-type': facts.instanceType }),
+      ...(facts.zone !== undefined && { 'topology.kubernetes.io/zone': facts.zone }),
+      ...(facts.region !== undefined && { 'topology.kubernetes.io/region': facts.region }),
+    };
+    const taints = (node.spec.taints ?? []).filter(({ key }) => key !== uninitialized);
+    const spec = { taints, ...((node.spec.providerID ?? '') === '' && { providerID: facts.providerId }) };
+    const body = { metadata: { resourceVersion, labels }, spec };
+    await this.#context.client.patch(nodes, { name }, { type: 'merge', body });
+    this.#context
+      .recorder('cloud-node-controller')
+      .record(node, { type: 'Normal', reason: 'Synced', message: 'Node synced successfully' });
+  }
+
+  async #remove(node: Node): Promise<void> {
+    const { name = '', uid } = node.metadata;
+    const message = `Deleting node ${name} because it does not exist in the cloud provider`;
+    this.#context
+      .recorder('cloud-node-lifecycle-controller')
+      .record(node, { type: 'Normal', reason: 'DeletingNode', message });
+    await this.#context.client.delete(nodes, { name }, { preconditions: { uid } }).catch((err: unknown) => {
+      if (!hasCode(err, 'notFound', 'conflict')) throw err;
+    });
+  }
+}
+
+function isWaiting({ spec }: Node): boolean {
+  return spec.taints?.some(({ key }) => key === uninitialized) === true;
+}
+
+function isReady({ status }: Node): boolean {
+  return status.conditions?.some(({ type, status: is }) => type === 'Ready' && is === 'True') === true;
+}

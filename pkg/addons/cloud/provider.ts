@@ -1,0 +1,59 @@
+import type { LoadBalancerStatus, Node, Service } from '../../generated/types/core-v1.ts';
+
+/** What a provider knows about the machine of a node. */
+export interface InstanceMetadata {
+  /** PROVIDER://ID, for `spec.providerID`. */
+  readonly providerId: string;
+  readonly instanceType?: string;
+  readonly zone?: string;
+  readonly region?: string;
+}
+
+export interface Machines {
+  /** Returns undefined when there is no such machine any more. Throws when the provider does not know. */
+  find(node: Node): Promise<InstanceMetadata | undefined>;
+}
+
+export interface Route {
+  readonly name: string;
+  readonly nodeName: string;
+  readonly destination: string;
+}
+
+/** Routes between machines that the provider's network needs to carry the traffic of pods. */
+export interface Routes {
+  list(): Promise<readonly Route[]>;
+  create(route: Route): Promise<void>;
+  delete(route: Route): Promise<void>;
+}
+
+export interface Balancers {
+  /** Written into the Services that it serves. */
+  readonly name: string;
+  /** Whether Services of this class (undefined: without a class) are this provider's. */
+  serves(loadBalancerClass: string | undefined): boolean;
+  /**
+   * Makes or changes the load balancer of a Service and returns where it listens. Idempotent. Throws BalancerError for
+   * what the user can mend.
+   */
+  ensure(service: Service): Promise<LoadBalancerStatus>;
+  /** Removes the load balancer; does nothing if there is none. */
+  release(service: Service): Promise<void>;
+  /** Resolves when `serves` knows the provider's configuration. */
+  waitUntilReady(signal: AbortSignal): Promise<void>;
+  /** Reports that other Services than the changed one may get another answer, for example after a pool has grown. */
+  onChange(listener: () => void): void;
+}
+
+/** A cloud, as the controllers use it. A part that a provider lacks is absent, and its controller does not run. */
+export interface CloudProvider {
+  readonly name: string;
+  readonly machines?: Machines;
+  readonly routes?: Routes;
+  readonly balancers?: Balancers;
+}
+
+export class BalancerError extends Error {
+  override readonly name = 'BalancerError';
+  readonly code = 'refused';
+}

@@ -1,0 +1,161 @@
+import type { Clock } from '../../../base/clock.ts';
+import type { CacheOptions } from '../corefile/cache-options.ts';
+import type { DnsRecord, Query, Reply } from '../message.ts';
+import { isInZone } from '../names.ts';
+import { mapReply, type Plugin } from './plugin.ts';
+import { BoundedCache } from '../../../base/bounded-cache.ts';
+
+type Kind = 'success' | 'denial' | 'failure';
+
+interface Entry {
+  readonly reply: Reply;
+  readonly storedMs: number;
+  readonly expiresMs: number;
+}
+
+export interface CacheMetrics {
+  hit(kind: 'success' | 'denial'): void;
+  miss(): void;
+}
+
+/**
+ * Caches answers of other servers for as long as their TTL allows. Answers with invalidation tokens are not cached,
+ * because their source already keeps them up to date. Identical queries share one pending request.
+ */
+export function cachePlugin(options: CacheOptions, clock: Clock, metrics: CacheMetrics): Plugin {
+  const cache = new AnswerCache(options, clock);
+  const inFlight = new Map<string, Promise<Reply>>();
+  return (next) => (query) => {
+    if (!options.zones.some((zone) => isInZone(query.name, zone))) return next(query);
+    const key = `${query.name} ${query.question.type} ${query.dnssecOk ? 'd' : ''}${query.checkingDisabled ? 'c' : ''}`;
+    const fetch = (): Reply | Promise<Reply> => {
+      const pending = inFlight.get(key);
+      if (pending !== undefined) return pending;
+      const reply = next(query);
+      if (!(reply instanceof Promise)) return cache.keep(key, query, reply);
+      const kept = reply.then((answer) => cache.keep(key, query, answer)).finally(() => inFlight.delete(key));
+      inFlight.set(key, kept);
+      return kept;
+    };
+    const found = cache.find(key);
+    if (found !== undefined && !found.stale) {
+      metrics.hit(found.reply.answers.length > 0 ? 'success' : 'denial');
+      return withQuestionCase(found.reply, query);
+    }
+    metrics.miss();
+    if (found === undefined) return mapReply(fetch(), (reply) => withQuestionCase(reply, query));
+    const fresh = fetch();
+    if (options.staleMode === 'immediate') {
+      // The refresh runs in the background; its failure does not matter, because the stale answer is served.
+      if (fresh instanceof Promise) fresh.catch(() => undefined);
+      return withQuestionCase(found.reply, query);
+    }
+    return mapReply(fresh, (reply) => withQuestionCase(reply.rcode === 'SERVFAIL' ? found.reply : reply, query));
+  };
+}
+
+/** The limit of the replies of each kind. One reply of another server can have thousands of records. */
+const replyBytesMax = 16 * 1024 * 1024;
+
+/** Estimates the memory of decoded records. */
+function sizeOf(value: unknown): number {
+  if (typeof value === 'string' || value instanceof Uint8Array) return 16 + value.length;
+  if (typeof value !== 'object' || value === null) return 8;
+  return Object.values(value).reduce((sum: number, part) => sum + sizeOf(part), 16);
+}
+
+class AnswerCache {
+  readonly #options: CacheOptions;
+  readonly #clock: Clock;
+  readonly #entries: Readonly<Record<Kind, BoundedCache<string, Entry>>>;
+  constructor(options: CacheOptions, clock: Clock) {
+    this.#options = options;
+    this.#clock = clock;
+    const cacheOf = ({ entriesMax }: CacheOptions['success']): BoundedCache<string, Entry> =>
+      new BoundedCache(entriesMax, replyBytesMax);
+    this.#entries = {
+      success: cacheOf(options.success),
+      denial: cacheOf(options.denial),
+      failure: cacheOf(options.denial),
+    };
+  }
+
+  find(key: string): { readonly reply: Reply; readonly stale: boolean } | undefined {
+    const nowMs = this.#clock.monotonicMs();
+    for (const entries of Object.values(this.#entries)) {
+      const entry = entries.get(key);
+      if (entry === undefined) continue;
+      if (nowMs < entry.expiresMs) return { reply: this.#aged(entry, nowMs), stale: false };
+      if (nowMs < entry.expiresMs + this.#options.staleMs) return { reply: withTtl(entry.reply, () => 0), stale: true };
+      entries.delete(key);
+    }
+    return undefined;
+  }
+
+  keep(key: string, query: Query, reply: Reply): Reply {
+    const kind = kindOf(reply);
+    if (kind === undefined || (reply.freshness?.tokens.length ?? 0) > 0) return reply;
+    const seconds = kind === 'failure' ? this.#options.failureMs / 1000 : this.#seconds(kind, query, reply);
+    const entries = this.#entries[kind];
+    if (seconds <= 0) return reply;
+    const storedMs = this.#clock.monotonicMs();
+    if (kind !== 'failure') for (const others of Object.values(this.#entries)) others.delete(key);
+    entries.set(
+      key,
+      { reply, storedMs, expiresMs: storedMs + seconds * 1000 },
+      sizeOf([reply.answers, reply.authorities, reply.additionals]),
+    );
+    return reply;
+  }
+
+  #seconds(kind: 'success' | 'denial', query: Query, reply: Reply): number {
+    const limits = this.#options[kind];
+    if (limits.disabled.some((zone) => isInZone(query.name, zone))) return 0;
+    const ttls = (kind === 'success' ? reply.answers : reply.authorities).map((record) =>
+      record.type === 'SOA' ? Math.min(record.ttl ?? 0, record.data.minimum ?? 0) : (record.ttl ?? 0),
+    );
+    return Math.min(limits.ttlMax, Math.max(limits.ttlMin, Math.min(...ttls)));
+  }
+
+  /** Returns the answer with reduced TTLs. It can be reused until the TTL decreases by another second. */
+  #aged({ reply, storedMs, expiresMs }: Entry, nowMs: number): Reply {
+    const age = this.#options.keepTtl ? 0 : Math.floor((nowMs - storedMs) / 1000);
+    const left = Math.ceil((expiresMs - nowMs) / 1000);
+    return {
+      ...withTtl(reply, (ttl) => Math.max(0, Math.min(ttl - age, left))),
+      freshness: { tokens: [], untilMs: Math.min(expiresMs, storedMs + (age + 1) * 1000) },
+    };
+  }
+}
+
+function kindOf({ rcode, answers, authorities, truncated }: Reply): Kind | undefined {
+  if (truncated === true) return undefined;
+  if (rcode === 'SERVFAIL' || rcode === 'NOTIMP') return 'failure';
+  if (rcode !== 'NOERROR' && rcode !== 'NXDOMAIN') return undefined;
+  if (answers.length > 0) return 'success';
+  // A negative answer without an SOA record has no TTL and must not be cached (RFC 2308).
+  return authorities.some((record) => record.type === 'SOA') ? 'denial' : undefined;
+}
+
+function withTtl(reply: Reply, change: (ttl: number) => number): Reply {
+  const each = (records: readonly DnsRecord[]): readonly DnsRecord[] =>
+    records.map((record) => ({ ...record, ttl: change(record.ttl ?? 0) }));
+  return {
+    ...reply,
+    answers: each(reply.answers),
+    authorities: each(reply.authorities),
+    additionals: each(reply.additionals),
+  };
+}
+
+/** Writes the name in the answers with the same case as in this client's question. */
+export function withQuestionCase(reply: Reply, { question, name }: Query): Reply {
+  if (reply.answers.every((record) => record.name === question.name || record.name.toLowerCase() !== name))
+    return reply;
+  return {
+    ...reply,
+    answers: reply.answers.map((record) =>
+      record.name.toLowerCase() === name ? { ...record, name: question.name } : record,
+    ),
+  };
+}

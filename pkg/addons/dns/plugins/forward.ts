@@ -1,0 +1,182 @@
+import {
+  CHECKING_DISABLED,
+  decode,
+  DNSSEC_OK,
+  encode,
+  RECURSION_AVAILABLE,
+  RECURSION_DESIRED,
+  TRUNCATED_RESPONSE,
+  type Answer,
+  type Packet,
+  type Question,
+} from 'dns-packet';
+import { Backoff } from '../../../base/backoff.ts';
+import { sleep, type Clock } from '../../../base/clock.ts';
+import { errorMessage } from '../../../base/errors.ts';
+import { randomInt, type Random } from '../../../base/random.ts';
+import type { ForwardOptions, Upstream } from '../corefile/forward-options.ts';
+import { udpBytesMax } from '../codec/encode.ts';
+import { failedReply, rcodes, type DnsRecord, type Query, type Rcode, type Reply } from '../message.ts';
+import { isInZone } from '../names.ts';
+import type { Plugin } from './plugin.ts';
+import { UpstreamHealth } from './upstream-health.ts';
+
+/**
+ * Sends a message to a resolver and returns its answer: the first message with the same id and question. Rejects on a
+ * timeout, when the address is unreachable, and when `signal` aborts.
+ */
+export type AskResolver = (
+  upstream: Upstream,
+  message: Buffer,
+  transport: 'udp' | 'tcp',
+  options: { readonly timeoutMs: number; readonly signal: AbortSignal },
+) => Promise<Buffer>;
+
+export interface ForwarderDependencies {
+  readonly exchange: AskResolver;
+  readonly clock: Clock;
+  readonly random: Random;
+  /** Aborts pending queries and health checks. */
+  readonly signal: AbortSignal;
+  readonly reportFailure: (query: Query, cause: string) => void;
+}
+
+/** Total time limit for all upstreams: clients retry after five seconds. */
+const queryMs = 5000;
+/**
+ * The longest time between two checks of an upstream that does not answer: on a machine without a network none ever does.
+ * Queries try it meanwhile, after all others.
+ */
+const checkEveryMsMax = 15_000;
+
+/** Forwards queries to other resolvers, one after the other until one answers. */
+export class Forwarder {
+  readonly #options: ForwardOptions;
+  readonly #deps: ForwarderDependencies;
+  readonly #health: UpstreamHealth;
+  #inFlight = 0;
+  constructor(options: ForwardOptions, deps: ForwarderDependencies) {
+    this.#options = options;
+    this.#deps = deps;
+    this.#health = new UpstreamHealth(options, deps.random);
+  }
+
+  readonly plugin: Plugin = (next) => (query) => {
+    const { from, to, except, concurrentMax } = this.#options;
+    const isOurs =
+      from.some((zone) => isInZone(query.name, zone)) && !except.some((zone) => isInZone(query.name, zone));
+    if (!isOurs) return next(query);
+    if (concurrentMax > 0 && this.#inFlight >= concurrentMax) {
+      this.#deps.reportFailure(query, `more than ${concurrentMax} concurrent queries (max_concurrent)`);
+      return failedReply('REFUSED');
+    }
+    if (to.length === 0) {
+      this.#deps.reportFailure(query, 'this machine has no name servers to forward to');
+      return failedReply('SERVFAIL');
+    }
+    this.#inFlight++;
+    return this.#ask(query).finally(() => {
+      this.#inFlight--;
+    });
+  };
+
+  async #ask(query: Query): Promise<Reply> {
+    const { clock, reportFailure } = this.#deps;
+    const startMs = clock.monotonicMs();
+    let cause = 'no upstream available';
+    for (const upstream of this.#health.order()) {
+      const timeoutMs = Math.min(this.#options.readTimeoutMs, startMs + queryMs - clock.monotonicMs());
+      if (timeoutMs <= 0) break;
+      try {
+        const reply = await this.#exchange(upstream, query, timeoutMs);
+        this.#health.succeeded(upstream);
+        return reply;
+      } catch (err) {
+        cause = `${upstream.address}:${upstream.port}: ${errorMessage(err)}`;
+        if (this.#deps.signal.aborted) break;
+        if (this.#health.failed(upstream) && this.#options.failsMax > 0) void this.#checkUntilHealthy(upstream);
+      }
+    }
+    reportFailure(query, cause);
+    return failedReply('SERVFAIL');
+  }
+
+  async #exchange(upstream: Upstream, query: Query, timeoutMs: number): Promise<Reply> {
+    const { transport } = this.#options;
+    const first = transport === 'force tcp' ? 'tcp' : transport === 'prefer udp' ? 'udp' : query.transport;
+    const send = async (over: 'udp' | 'tcp'): Promise<Reply> =>
+      replyOf(
+        decode(
+          await this.#deps.exchange(upstream, this.#message(query), over, { timeoutMs, signal: this.#deps.signal }),
+        ),
+      );
+    const reply = await send(first);
+    return reply.truncated === true && transport === 'prefer udp' && first === 'udp' ? send('tcp') : reply;
+  }
+
+  #message({
+    question,
+    recursionDesired,
+    checkingDisabled,
+    dnssecOk,
+  }: Pick<Query, 'question' | 'recursionDesired' | 'checkingDisabled' | 'dnssecOk'>): Buffer {
+    const option: Answer = {
+      type: 'OPT',
+      name: '.',
+      udpPayloadSize: udpBytesMax,
+      extendedRcode: 0,
+      ednsVersion: 0,
+      flags: dnssecOk ? DNSSEC_OK : 0,
+      flag_do: dnssecOk,
+      options: [],
+    };
+    return encode({
+      type: 'query',
+      id: randomInt(this.#deps.random, 0, 0x10000),
+      flags: (recursionDesired ? RECURSION_DESIRED : 0) | (checkingDisabled ? CHECKING_DISABLED : 0),
+      questions: [question as Question],
+      additionals: [option],
+    });
+  }
+
+  /** Queries the name servers of the root until the upstream answers; any answer counts. */
+  async #checkUntilHealthy(upstream: Upstream): Promise<void> {
+    const { clock, signal, exchange } = this.#deps;
+    const check = {
+      question: { name: '', type: 'NS', class: 'IN' },
+      recursionDesired: true,
+      checkingDisabled: false,
+      dnssecOk: false,
+    };
+    const { checkEveryMs } = this.#options;
+    const maxMs = Math.max(checkEveryMs, checkEveryMsMax);
+    const backoff = new Backoff({ baseMs: checkEveryMs, factor: 2, maxMs, jitter: 0 });
+    while (!signal.aborted) {
+      try {
+        await sleep(clock, backoff.nextMs(), { signal });
+        await exchange(upstream, this.#message(check), 'udp', { timeoutMs: this.#options.readTimeoutMs, signal });
+        this.#health.succeeded(upstream);
+        return;
+      } catch {
+        this.#health.failed(upstream);
+      }
+    }
+  }
+}
+
+const names = new Map<number, Rcode>(Object.entries(rcodes).map(([name, code]) => [code, name as Rcode]));
+
+function replyOf(packet: Packet): Reply {
+  const flags = packet.flags ?? 0;
+  const plain = (records: readonly Answer[] | undefined): readonly DnsRecord[] =>
+    (records ?? []).filter((record): record is DnsRecord => record.type !== 'OPT');
+  return {
+    rcode: names.get(flags & 15) ?? 'SERVFAIL',
+    authoritative: false,
+    recursionAvailable: (flags & RECURSION_AVAILABLE) !== 0,
+    truncated: (flags & TRUNCATED_RESPONSE) !== 0,
+    answers: plain(packet.answers),
+    authorities: plain(packet.authorities),
+    additionals: plain(packet.additionals),
+  };
+}

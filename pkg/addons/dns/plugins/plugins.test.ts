@@ -1,0 +1,244 @@
+import { describe, expect, test } from '@jest/globals';
+import { decode, encode } from 'dns-packet';
+import { VirtualClock } from '../../../base/clock.ts';
+import { SeededRandom } from '../../../base/random.ts';
+import { readBlocks } from '../corefile/blocks.ts';
+import { serverConfigs, type ServerConfig } from '../corefile/server-config.ts';
+import { failedReply, type DnsRecord, type Query, type Reply } from '../message.ts';
+import { cachePlugin } from './cache.ts';
+import { Forwarder, type AskResolver } from './forward.ts';
+import { LoopCheck } from './loop.ts';
+import { rewritePlugin } from './rewrite.ts';
+
+function config(lines: string): ServerConfig {
+  const [row] = serverConfigs(
+    readBlocks({ file: 'Corefile', text: `. {\n${lines}\n}` }, { environment: {}, importFiles: () => [] }),
+    { defaultPort: 53, readNameservers: (file) => (file === '/offline' ? [] : undefined) },
+  );
+  return row as ServerConfig;
+}
+
+function query(name: string, type = 'A'): Query {
+  return {
+    question: { name, type, class: 'IN' },
+    name: name.toLowerCase(),
+    transport: 'udp',
+    client: '',
+    recursionDesired: true,
+    checkingDisabled: false,
+    dnssecOk: false,
+  };
+}
+
+function found(name: string, ttl: number, data = '192.0.2.1'): Reply {
+  return {
+    rcode: 'NOERROR',
+    authoritative: false,
+    answers: [{ type: 'A', name, ttl, data }],
+    authorities: [],
+    additionals: [],
+  };
+}
+
+describe('cache', () => {
+  const clock = new VirtualClock();
+  const metrics = { hit: () => undefined, miss: () => undefined };
+
+  test('caches an answer for its TTL, reduces the TTL, and reports how long the bytes can be reused', () => {
+    let asked = 0;
+    const resolve = cachePlugin(
+      config('cache 30').cache as never,
+      clock,
+      metrics,
+    )((row) => {
+      asked++;
+      return found(row.question.name, 60);
+    });
+    void resolve(query('a.example'));
+    clock.advance(10_500);
+    const reply = resolve(query('A.example')) as Reply;
+    expect(reply.answers).toMatchObject([{ name: 'A.example', ttl: 20 }]);
+    expect((reply.freshness?.untilMs ?? 0) - clock.monotonicMs()).toBe(500);
+    expect(asked).toBe(1);
+    clock.advance(20_000);
+    void resolve(query('a.example'));
+    expect(asked).toBe(2);
+  });
+
+  test('does not cache answers with invalidation tokens or of disabled zones', () => {
+    let asked = 0;
+    const live = cachePlugin(
+      config('cache').cache as never,
+      clock,
+      metrics,
+    )((row) => {
+      asked++;
+      return { ...found(row.question.name, 60), freshness: { tokens: [{ valid: true }], untilMs: Infinity } };
+    });
+    void live(query('web'));
+    void live(query('web'));
+    const off = cachePlugin(
+      config('cache {\ndisable success example\n}').cache as never,
+      clock,
+      metrics,
+    )((row) => {
+      asked++;
+      return found(row.question.name, 60);
+    });
+    void off(query('a.example'));
+    void off(query('a.example'));
+    expect(asked).toBe(4);
+  });
+
+  test('serves a stale answer when the refresh fails', () => {
+    let answers: Reply = found('a.example', 5);
+    const resolve = cachePlugin(
+      config('cache {\nserve_stale 1h verify\nservfail 0\n}').cache as never,
+      clock,
+      metrics,
+    )(() => answers);
+    void resolve(query('a.example'));
+    answers = failedReply('SERVFAIL');
+    clock.advance(60_000);
+    expect(resolve(query('a.example'))).toMatchObject({ rcode: 'NOERROR', answers: [{ ttl: 0 }] });
+    clock.advance(3_600_000);
+    expect(resolve(query('a.example'))).toMatchObject({ rcode: 'SERVFAIL' });
+  });
+});
+
+describe('rewrite', () => {
+  const shown = (
+    lines: string,
+    asked: string,
+    answers: (name: string) => readonly DnsRecord[] = (name) => found(name, 5).answers,
+  ): readonly unknown[] => {
+    const resolve = rewritePlugin(config(lines).rewrite)((row) => ({
+      ...found(row.name, 5),
+      answers: answers(row.name),
+    }));
+    return (resolve(query(asked)) as Reply).answers.map((record) => [record.name, record.data]);
+  };
+
+  test('resolves the other name, and answers with the original one', () => {
+    expect(shown('rewrite name old.example new.example', 'Old.example')).toEqual([['Old.example', '192.0.2.1']]);
+    expect(shown('rewrite name suffix .old.example .new.example', 'a.old.example')).toEqual([
+      ['a.new.example', '192.0.2.1'],
+    ]);
+    expect(shown('rewrite name suffix .old.example .new.example answer auto', 'a.old.example')).toEqual([
+      ['a.old.example', '192.0.2.1'],
+    ]);
+  });
+
+  test('rewrites names and values with regular expressions', () => {
+    const pointer = (name: string): readonly DnsRecord[] => [{ type: 'CNAME', name, ttl: 5, data: 'x.inner.example' }];
+    expect(
+      shown(
+        'rewrite name regex (.*)\\.old\\.example {1}.inner.example answer name (.*)\\.inner\\.example {1}.old.example value (.*)\\.inner\\.example {1}.outer.example',
+        'a.old.example',
+        pointer,
+      ),
+    ).toEqual([['a.old.example', 'x.outer.example']]);
+  });
+});
+
+describe('forward', () => {
+  const answer = (message: Buffer): Buffer =>
+    encode({
+      type: 'response',
+      id: decode(message).id ?? 0,
+      questions: decode(message).questions ?? [],
+      answers: [{ type: 'A', name: 'a.example', ttl: 5, data: '192.0.2.1' }],
+    });
+  const rig = (
+    lines: string,
+    exchange: AskResolver,
+  ): {
+    readonly ask: () => Promise<Reply>;
+    readonly clock: VirtualClock;
+    readonly stop: AbortController;
+    readonly causes: string[];
+  } => {
+    const clock = new VirtualClock();
+    const stop = new AbortController();
+    const causes: string[] = [];
+    const forwarder = new Forwarder(config(lines).forward[0] as never, {
+      exchange,
+      clock,
+      random: new SeededRandom(1),
+      signal: stop.signal,
+      reportFailure: (_, cause) => causes.push(cause),
+    });
+    const resolve = forwarder.plugin(() => failedReply('REFUSED'));
+    return { ask: async () => resolve(query('a.example')), clock, stop, causes };
+  };
+
+  test('without a resolver, only names of other plugins have answers', async () => {
+    const { ask, causes } = rig('forward . /offline', () => Promise.reject(new Error('nobody to ask')));
+    expect((await ask()).rcode).toBe('SERVFAIL');
+    expect(causes).toEqual(['this machine has no name servers to forward to']);
+  });
+
+  test('tries the next resolver after a failure, and an unhealthy one last until it recovers', async () => {
+    const asked: string[] = [];
+    let well = false;
+    const { ask, clock, stop } = rig(
+      'forward . 192.0.2.1 192.0.2.2 {\npolicy sequential\n}',
+      ({ address }, message) => {
+        asked.push(address);
+        return address === '192.0.2.1' && !well ? Promise.reject(new Error('down')) : Promise.resolve(answer(message));
+      },
+    );
+    expect((await ask()).answers).toHaveLength(1);
+    expect(asked).toEqual(['192.0.2.1', '192.0.2.2']);
+    await clock.advanceAsync(1100);
+    asked.length = 0;
+    await ask();
+    expect(asked).toEqual(['192.0.2.2']);
+    well = true;
+    await clock.advanceAsync(600);
+    asked.length = 0;
+    await ask();
+    expect(asked).toEqual(['192.0.2.1']);
+    stop.abort(new Error('test over'));
+  });
+
+  test('a resolver that does not answer for long is checked four times a minute', async () => {
+    let asked = 0;
+    const { ask, clock, stop } = rig('forward . 192.0.2.1', () => {
+      asked++;
+      return Promise.reject(new Error('down'));
+    });
+    await ask();
+    await clock.advanceAsync(60_000);
+    asked = 0;
+    await clock.advanceAsync(600_000);
+    expect(asked).toBe(40);
+    stop.abort(new Error('test over'));
+  });
+
+  test('reports why no upstream answered, and refuses queries above the limit', async () => {
+    const { ask, causes, stop } = rig('forward . 192.0.2.1 {\nmax_concurrent 1\nmax_fails 0\n}', () =>
+      Promise.reject(new Error('unreachable')),
+    );
+    const both = await Promise.all([ask(), ask()]);
+    expect(both.map((reply) => reply.rcode)).toEqual(['SERVFAIL', 'REFUSED']);
+    expect(causes).toEqual(['more than 1 concurrent queries (max_concurrent)', '192.0.2.1:53: unreachable']);
+    stop.abort(new Error('test over'));
+  });
+});
+
+test('loop: a forwarded query that comes back is detected', async () => {
+  let found = 0;
+  const check = new LoopCheck('', new SeededRandom(1), () => {
+    found++;
+  });
+  const resolve = (row: Query): Reply | Promise<Reply> => check.plugin(resolve)(row);
+  await check.run(check.plugin(() => failedReply('NXDOMAIN')));
+  expect(found).toBe(0);
+  const looping = new LoopCheck('example', new SeededRandom(1), () => {
+    found++;
+  });
+  const back = (row: Query): Reply | Promise<Reply> => looping.plugin(back)(row);
+  await looping.run(back);
+  expect(found).toBe(1);
+});

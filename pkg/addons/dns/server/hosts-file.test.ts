@@ -1,0 +1,30 @@
+import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { VirtualClock } from '../../../base/clock.ts';
+import { play, settled } from '../../../client/testing/play.ts';
+import { followHostsFile } from './hosts-file.ts';
+
+test('names stay while their file is away', async () => {
+  const folder = mkdtempSync(path.join(tmpdir(), 'hosts-'));
+  const file = path.join(folder, 'hosts');
+  const clock = new VirtualClock(0);
+  const stop = new AbortController();
+  const tables: string[] = [];
+  const table = {
+    replace: (rows: readonly { readonly names: readonly string[] }[]): void =>
+      void tables.push(rows.flatMap(({ names }) => names).join()),
+  };
+  writeFileSync(file, '192.0.2.1 printer\n');
+  const following = followHostsFile(table, { file, everyMs: 5000 }, { clock, signal: stop.signal });
+  await settled();
+  renameSync(file, `${file}.old`);
+  await play(clock, 10);
+  expect(tables).toEqual(['printer']);
+  writeFileSync(file, '192.0.2.1 scanner\n');
+  await play(clock, 5);
+  expect(tables).toEqual(['printer', 'scanner']);
+  stop.abort();
+  await following;
+  rmSync(folder, { recursive: true });
+});

@@ -1,0 +1,114 @@
+import type { Clock } from '../../../base/clock.ts';
+import type { Logger } from '../../../base/log.ts';
+import type { Random } from '../../../base/random.ts';
+import { ClusterZone } from '../cluster/cluster-zone.ts';
+import type { ClusterNames } from '../cluster/cluster-names.ts';
+import type { HostsOptions } from '../corefile/hosts-options.ts';
+import type { ClusterSource } from '../corefile/kubernetes-options.ts';
+import type { ServerConfig } from '../corefile/server-config.ts';
+import { failedReply, type Query, type Reply, type Resolve } from '../message.ts';
+import { zoneOf } from '../names.ts';
+import { cachePlugin } from '../plugins/cache.ts';
+import { Forwarder, type AskResolver } from '../plugins/forward.ts';
+import { hostsPlugin, HostsTable } from '../plugins/hosts.ts';
+import { ErrorLog, logPlugin } from '../plugins/log.ts';
+import { LoopCheck } from '../plugins/loop.ts';
+import { chain, type Plugin } from '../plugins/plugin.ts';
+import { rewritePlugin } from '../plugins/rewrite.ts';
+import { Responder, type Zone } from './responder.ts';
+import type { DnsMetrics } from './dns-metrics.ts';
+
+export interface ZonesDependencies {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  readonly metrics: DnsMetrics;
+  readonly exchange: AskResolver;
+  readonly cluster: (source: ClusterSource) => ClusterNames;
+  readonly ownAddresses: readonly string[];
+  /** Stops the background work of these zones. */
+  readonly signal: AbortSignal;
+  readonly loopFound: (config: ServerConfig) => void;
+}
+
+/** The server blocks for one address and port. A name is answered by the most specific zone. */
+export class Zones {
+  readonly responder: Responder;
+  readonly #zones = new Map<string, Zone>();
+  readonly #checks: (readonly [LoopCheck, Resolve])[] = [];
+  /** Hosts tables, whose files the caller must read. */
+  readonly hosts: (readonly [HostsTable, HostsOptions])[] = [];
+  constructor(port: number, configs: readonly ServerConfig[], deps: ZonesDependencies) {
+    const server = `dns://:${port}`;
+    for (const config of configs) {
+      const resolve = this.#chain(config, server, deps);
+      for (const row of config.listen)
+        if (row.port === port) this.#zones.set(row.zone, { zone: row.zone, rotate: config.loadbalance, resolve });
+    }
+    this.responder = new Responder(
+      { server, zoneFor: (name) => this.#zoneFor(name) },
+      {
+        ...deps,
+        reportError: ({ question }, err) =>
+          deps.logger.error(
+            { name: question.name, type: question.type, err },
+            'internal error while answering a query',
+          ),
+      },
+    );
+  }
+
+  /** Checks for forwarding loops in blocks with the plugin loop. */
+  async checkLoops(): Promise<void> {
+    await Promise.all(this.#checks.map(([check, resolve]) => check.run(resolve)));
+  }
+
+  #zoneFor(name: string): Zone | undefined {
+    const zone = zoneOf(name, [...this.#zones.keys()]);
+    return zone === undefined ? undefined : this.#zones.get(zone);
+  }
+
+  #resolve(query: Query): Reply | Promise<Reply> {
+    return this.#zoneFor(query.name)?.resolve(query) ?? failedReply('REFUSED');
+  }
+
+  /** Returns the plugin chain of a block in upstream's order, regardless of the order in the file. */
+  #chain(config: ServerConfig, server: string, deps: ZonesDependencies): Resolve {
+    const { clock, random, logger, metrics } = deps;
+    const errors = config.errors ? new ErrorLog(logger, clock) : undefined;
+    const reportFailure = (query: Query, cause: string): void => {
+      metrics.count('coredns_forward_failures_total', { server });
+      errors?.report(query, cause);
+    };
+    const plugins: Plugin[] = [];
+    // Before the cache, because there a query that comes back would wait for its own answer.
+    const check =
+      config.loop && config.forward.length > 0
+        ? new LoopCheck(config.listen[0]?.zone ?? '', random, () => deps.loopFound(config))
+        : undefined;
+    if (check !== undefined) plugins.push(check.plugin);
+    if (config.log !== undefined) plugins.push(logPlugin(config.log, clock, logger));
+    if (config.rewrite.length > 0) plugins.push(rewritePlugin(config.rewrite));
+    if (config.cache !== undefined) {
+      plugins.push(
+        cachePlugin(config.cache, clock, {
+          hit: (type) => metrics.count('coredns_cache_hits_total', { server, type }),
+          miss: () => metrics.count('coredns_cache_misses_total', { server }),
+        }),
+      );
+    }
+    if (config.hosts !== undefined) {
+      const table = new HostsTable(config.hosts);
+      this.hosts.push([table, config.hosts]);
+      plugins.push(hostsPlugin(config.hosts, table));
+    }
+    if (config.kubernetes !== undefined) {
+      const zone = new ClusterZone(config.kubernetes, deps.cluster(config.kubernetes.source), deps.ownAddresses);
+      plugins.push((next) => (query) => zone.answer(query, (other) => this.#resolve(other)) ?? next(query));
+    }
+    for (const forward of config.forward) plugins.push(new Forwarder(forward, { ...deps, reportFailure }).plugin);
+    const resolve = chain(plugins, () => failedReply('SERVFAIL'));
+    if (check !== undefined) this.#checks.push([check, resolve]);
+    return resolve;
+  }
+}

@@ -1,0 +1,43 @@
+import { createSecureContext } from 'node:tls';
+import { keyPairFaults } from '../../../base/key-pair.ts';
+import type { Secret } from '../../../generated/types/core-v1.ts';
+import type { ClusterView } from './cluster-view.ts';
+
+/** A value, or what is wrong with the reference to it. */
+export type Resolved<T> = { readonly value: T } | { readonly fault: string };
+
+/** Secrets are replaced, never changed: each is checked once. */
+const checked = new WeakMap<Secret, Resolved<string>>();
+
+/** A certificate with its chain and key in one text, as the proxy reads it. */
+export function certificateOf(view: ClusterView, namespace: string, name: string): Resolved<string> {
+  const secret = view.secret(namespace, name);
+  if (secret === undefined) return { fault: `Secret ${namespace}/${name} of type kubernetes.io/tls does not exist` };
+  const found = checked.get(secret) ?? check(secret);
+  checked.set(secret, found);
+  return 'fault' in found ? { fault: `Secret ${namespace}/${name}: ${found.fault}` } : found;
+}
+
+function check({ data }: Secret): Resolved<string> {
+  const decoded = (key: string): string =>
+    Buffer.from(data?.[key] ?? '', 'base64')
+      .toString('utf8')
+      .trim();
+  const [cert, key] = [decoded('tls.crt'), decoded('tls.key')];
+  const fault = keyPairFaults(cert, key)[0] ?? openSslFault(cert, key);
+  return fault === undefined ? { value: `${cert}\n${key}\n` } : { fault };
+}
+
+/**
+ * What OpenSSL has against a certificate, its chain or key: a key of 1024 bits, for example. The proxy would refuse its whole
+ * configuration for it. The level is Debian's default, which the proxy has; Node's own is lower.
+ */
+function openSslFault(cert: string, key: string): string | undefined {
+  try {
+    createSecureContext({ cert, key, ca: [], ciphers: 'DEFAULT@SECLEVEL=2' });
+    return undefined;
+  } catch (err) {
+    const { reason, message } = err as Error & { readonly reason?: string };
+    return reason ?? message;
+  }
+}

@@ -1,0 +1,119 @@
+import type { Runnable as LifecycleService } from '../../../base/lifecycle.ts';
+import { runServices } from '../../../base/lifecycle.ts';
+import type { ApiClient, ClientDependencies } from '../../../client/api-client.ts';
+import { Informer } from '../../../client/informer.ts';
+import type { ApiObject, Resource } from '../../../client/resource.ts';
+import { endpointSlices, ingressClasses, ingresses, namespaces, secrets, services } from '../../../client/resources.ts';
+import type { EndpointSlice } from '../../../generated/types/discovery-v1.ts';
+import type { Server, ServicePortKey } from '../model.ts';
+import type { Watch } from '../route-source.ts';
+import { serversOf, type ClusterView } from './cluster-view.ts';
+import { slim } from './slim.ts';
+
+const serviceLabel = 'kubernetes.io/service-name';
+const byService = 'service';
+
+/**
+ * What the controller reads, kept current by watches. `onChange` hears whether more than endpoints changed; endpoints of
+ * Services that nobody routes to are not reported.
+ */
+export class ClusterState implements LifecycleService {
+  readonly name = 'cluster state';
+  readonly #ingresses;
+  readonly #classes;
+  readonly #services;
+  readonly #slices;
+  readonly #secrets;
+  readonly #namespaces;
+  readonly #all: readonly Watch[];
+  #used: ReadonlySet<string> = new Set();
+  /** `others` are run with its own, and their changes reported. */
+  constructor(client: ApiClient, others: readonly Watch[], deps: ClientDependencies) {
+    const informer = <T extends ApiObject>(resource: Resource<T>, fieldSelector?: string): Informer<T> =>
+      new Informer(client, resource, { transform: slim, ...(fieldSelector !== undefined && { fieldSelector }) }, deps);
+    this.#ingresses = informer(ingresses);
+    this.#classes = informer(ingressClasses);
+    this.#services = informer(services);
+    this.#slices = informer(endpointSlices);
+    this.#slices.addIndexes({ [byService]: (slice) => [serviceKey(slice)] });
+    this.#secrets = informer(secrets, 'type=kubernetes.io/tls');
+    this.#namespaces = informer(namespaces);
+    const own = [this.#ingresses, this.#classes, this.#services, this.#slices, this.#secrets, this.#namespaces];
+    this.#all = [...own.map((row) => ({ informer: row as unknown as Informer<never> })), ...others];
+  }
+
+  get synced(): boolean {
+    return this.#all.every(({ informer }) => informer.synced);
+  }
+
+  async waitForSync(signal: AbortSignal): Promise<void> {
+    await Promise.all(this.#all.map(({ informer }) => informer.waitForSync({ signal })));
+  }
+
+  run(signal: AbortSignal): Promise<void> {
+    return runServices(
+      this.#all.map(({ informer }) => informer),
+      signal,
+    );
+  }
+
+  onChange(listener: () => void): void {
+    for (const { informer, isNews } of this.#all)
+      (informer as unknown as Informer<ApiObject>).onChange((event) => {
+        if (informer.resource.plural === endpointSlices.plural && !this.#used.has(serviceKey(event.object))) return;
+        if (isNews?.(event) === false) return;
+        // A status is written by controllers, and says nothing about what is wanted.
+        if (event.kind === 'updated' && isOnlyStatus(event.previous, event.object)) return;
+        listener();
+      });
+  }
+
+  /** From now on only changes of these Services' endpoints are reported. */
+  use(keys: Iterable<ServicePortKey>): void {
+    this.#used = new Set([...keys].map(({ namespace, name }) => `${namespace}/${name}`));
+  }
+
+  get view(): ClusterView {
+    return {
+      service: (namespace, name) => this.#services.get(`${namespace}/${name}`),
+      secret: (namespace, name) => this.#secrets.get(`${namespace}/${name}`),
+      namespaceLabels: (name) => this.#namespaces.get(name)?.metadata.labels,
+    };
+  }
+
+  serversOf({ namespace, name, port }: ServicePortKey): readonly Server[] {
+    const service = this.#services.get(`${namespace}/${name}`);
+    return service === undefined
+      ? []
+      : serversOf(service, port, this.#slices.byIndex(byService, `${namespace}/${name}`));
+  }
+
+  ingresses(): ReturnType<Informer<(typeof ingresses)['type'] & ApiObject>['list']> {
+    return this.#ingresses.list();
+  }
+
+  classes(): ReturnType<Informer<(typeof ingressClasses)['type'] & ApiObject>['list']> {
+    return this.#classes.list();
+  }
+
+  services(namespace: string): ReturnType<Informer<(typeof services)['type'] & ApiObject>['list']> {
+    return this.#services.list(namespace);
+  }
+}
+
+function serviceKey({ metadata }: Pick<EndpointSlice, 'metadata'> | ApiObject): string {
+  return `${metadata.namespace ?? ''}/${metadata.labels?.[serviceLabel] ?? ''}`;
+}
+
+function isOnlyStatus(before: ApiObject, after: ApiObject): boolean {
+  const { generation } = after.metadata;
+  // Only objects with a status subresource count generations, and annotations and labels do not raise them.
+  return (
+    generation !== undefined &&
+    generation === before.metadata.generation &&
+    after.kind !== 'EndpointSlice' &&
+    after.kind !== 'Service' &&
+    JSON.stringify([before.metadata.annotations, before.metadata.labels, before.metadata.deletionTimestamp]) ===
+      JSON.stringify([after.metadata.annotations, after.metadata.labels, after.metadata.deletionTimestamp])
+  );
+}

@@ -1,0 +1,28 @@
+import { formatTime } from '../../../api/meta/time.ts';
+import { VirtualClock } from '../../../base/clock.ts';
+import type { ApiClient } from '../../../client/api-client.ts';
+import { leaveStartAlone } from './leave-start-alone.ts';
+
+const { signal } = new AbortController();
+
+test.each([
+  ['a cluster of this moment, without an Ingress', 0, Infinity, 30],
+  ['one with an Ingress after some seconds', 0, 3, 3],
+  ['one of 20 seconds ago', 20, Infinity, 10],
+  ['one of yesterday', 86_400, Infinity, 0],
+])('the proxy waits for the start of %s', async (_, age, ingressAt, seconds) => {
+  const clock = new VirtualClock(Date.UTC(2026, 0, 1));
+  const begunMs = clock.monotonicMs();
+  const passed = (): number => (clock.monotonicMs() - begunMs) / 1_000;
+  const creationTimestamp = formatTime(clock.nowMs() - age * 1_000);
+  const client = {
+    get: () => Promise.resolve({ metadata: { creationTimestamp } }),
+    list: () => Promise.resolve({ items: passed() >= ingressAt ? [{}] : [] }),
+  } as unknown as ApiClient;
+  let endedAt: number | undefined;
+  void leaveStartAlone(client, { clock, signal }).then(() => (endedAt = passed()));
+  for (let second = 0; second <= 60 && endedAt === undefined; second++) await clock.advanceAsync(1_000);
+  // The clock is moved by a second at a time.
+  expect((endedAt ?? 0) - seconds).toBeLessThanOrEqual(1);
+  expect(endedAt).toBeGreaterThanOrEqual(seconds);
+});

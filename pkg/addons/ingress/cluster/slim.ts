@@ -1,0 +1,9 @@
+import { dropManagedFields } from '../../../client/informer.ts';
+import type { ApiObject } from '../../../client/resource.ts';
+
+/** Drops what is large and unused. */
+export function slim<T extends ApiObject>(object: T): T {
+  const { annotations, ...metadata } = dropManagedFields(object).metadata;
+  const { 'kubectl.kubernetes.io/last-applied-configuration': _, ...kept } = annotations ?? {};
+  return { ...object, metadata: { ...metadata, annotations: kept } };
+}

@@ -1,0 +1,68 @@
+import { sameJson } from '../../../base/same-json.ts';
+import type { ApiClient } from '../../../client/api-client.ts';
+import { hasCode } from '../../../client/client-error.ts';
+import type { ApiObject, Resource } from '../../../client/resource.ts';
+import { ingresses } from '../../../client/resources.ts';
+import type { Service } from '../../../generated/types/core-v1.ts';
+import type { Ingress, IngressLoadBalancerIngress } from '../../../generated/types/networking-v1.ts';
+
+export interface StatusRow {
+  readonly resource: Resource;
+  readonly object: ApiObject;
+  readonly status: object;
+}
+
+/** Gives the Ingresses the addresses of the Service, where they have others. */
+export async function writeIngresses(
+  client: ApiClient,
+  served: readonly Ingress[],
+  service: Service | undefined,
+  signal: AbortSignal,
+): Promise<void> {
+  const addresses = service === undefined ? [] : addressesOf(service);
+  const ingress = addresses.map(
+    ({ type, value }): IngressLoadBalancerIngress => (type === 'Hostname' ? { hostname: value } : { ip: value }),
+  );
+  if (ingress.length === 0) return;
+  const rows = served
+    .filter(({ status }) => !sameJson(status.loadBalancer?.ingress, ingress))
+    .map((object) => ({ resource: ingresses as Resource, object, status: { loadBalancer: { ingress } } }));
+  await writeStatuses(client, rows, signal);
+}
+
+/** Where a Service is reached: the load balancer's addresses, or that inside of the cluster while it has none. */
+export function addressesOf({ spec, status }: Service): readonly { readonly type: string; readonly value: string }[] {
+  const outside = (status?.loadBalancer?.ingress ?? []).map(({ ip, hostname }) =>
+    ip === undefined || ip === '' ? { type: 'Hostname', value: hostname ?? '' } : { type: 'IPAddress', value: ip },
+  );
+  if (outside.length > 0) return outside;
+  return (spec.clusterIPs ?? []).map((value) => ({ type: 'IPAddress', value }));
+}
+
+/** Writes one after another. One that fails does not keep the others from being written. */
+export async function writeStatuses(client: ApiClient, rows: readonly StatusRow[], signal: AbortSignal): Promise<void> {
+  const failures: unknown[] = [];
+  for (const { resource, object, status } of rows)
+    await changeObject(client, resource, object, { status }, signal, 'status')
+      .catch(ignoreMissing)
+      .catch((err: unknown) => failures.push(err));
+  if (failures.length > 0) throw failures[0];
+}
+
+/** Fails when the object has changed since it was read: the plan is then made again. */
+export async function changeObject<T extends ApiObject>(
+  client: ApiClient,
+  resource: Resource<T>,
+  { metadata }: ApiObject,
+  change: { readonly metadata?: object; readonly [field: string]: unknown },
+  signal: AbortSignal,
+  subresource?: 'status',
+): Promise<T> {
+  const { name = '', namespace, resourceVersion } = metadata;
+  const body = { ...change, metadata: { ...change.metadata, resourceVersion } };
+  return client.patch(resource, { name, namespace }, { type: 'merge', body, subresource }, { signal });
+}
+
+export function ignoreMissing(err: unknown): void {
+  if (!hasCode(err, 'notFound')) throw err;
+}

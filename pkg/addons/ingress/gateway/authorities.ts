@@ -1,0 +1,27 @@
+import { X509Certificate } from 'node:crypto';
+import type { ConfigMap } from '../../../generated/types/core-v1.ts';
+import type { Resolved } from '../cluster/certificates.ts';
+import type { ClusterView } from '../cluster/cluster-view.ts';
+
+/** Where a ConfigMap has the certificates of authorities. */
+export const authoritiesKey = 'ca.crt';
+
+export interface GatewayView extends ClusterView {
+  /** Only those with a key `ca.crt`, and only that key. */
+  configMap(namespace: string, name: string): ConfigMap | undefined;
+}
+
+const certificateBlock = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
+
+/** The certificates of the authorities in a ConfigMap's key `ca.crt`, without other text, for which the proxy would refuse them. */
+export function authoritiesOf(view: GatewayView, namespace: string, name: string): Resolved<string> {
+  const text = view.configMap(namespace, name)?.data?.[authoritiesKey];
+  if (text === undefined) return { fault: `ConfigMap ${namespace}/${name} with a key ca.crt does not exist` };
+  try {
+    const certificates = (text.match(certificateBlock) ?? []).map((pem) => new X509Certificate(pem).toString());
+    if (certificates.length > 0) return { value: [...new Set(certificates)].join('') };
+  } catch {
+    return { fault: `ConfigMap ${namespace}/${name} has a malformed certificate in ca.crt` };
+  }
+  return { fault: `ConfigMap ${namespace}/${name} has no certificate in ca.crt` };
+}

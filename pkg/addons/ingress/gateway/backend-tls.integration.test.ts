@@ -1,0 +1,155 @@
+import { existsSync } from 'node:fs';
+import { createServer, type Server } from 'node:https';
+import type { AddressInfo } from 'node:net';
+import type { TLSSocket } from 'node:tls';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { createSelfSigned } from '../../../pki/certificates.ts';
+import { configMaps, services } from '../../../client/resources.ts';
+import { EdgeRig } from '../testing/edge-rig.ts';
+import { exact, GatewayCases, infra, rule } from '../testing/gateway-cases.ts';
+import { backendTlsPolicies } from './types.ts';
+
+const rig = new EdgeRig();
+const it = new GatewayCases(rig);
+const serverName = 'abc.example.com';
+let server: Server;
+
+function authorities(name: string, text: string): void {
+  rig.server.seed(configMaps, { metadata: { namespace: infra, name }, data: { 'ca.crt': text } } as never);
+}
+
+/** Seeds a Service of the TLS server with a route of its own, /NAME. */
+async function serveTls(name: string): Promise<void> {
+  await rig.serve(infra, name, 443);
+  rig.setEndpoints(infra, name, [(server.address() as AddressInfo).port]);
+  it.route(name, 'same', [rule([exact(`/${name}`)], [{ name, port: 443 }])]);
+}
+
+function policy(
+  service: string,
+  validation: object,
+  more: { readonly name?: string; readonly port?: string } = {},
+): void {
+  const { name = service, port } = more;
+  rig.server.seed(backendTlsPolicies, {
+    metadata: { namespace: infra, name },
+    spec: {
+      targetRefs: [{ group: '', kind: 'Service', name: service, ...(port !== undefined && { sectionName: port }) }],
+      validation: {
+        hostname: serverName,
+        caCertificateRefs: [{ group: '', kind: 'ConfigMap', name: 'ca' }],
+        ...validation,
+      },
+    },
+  } as never);
+}
+
+const has = (name: string, ...wanted: readonly string[]): Promise<void> =>
+  rig.until(`${name}: ${wanted.join(', ')}`, () => {
+    const [ancestor] = rig.object(backendTlsPolicies, infra, name)?.status?.ancestors ?? [];
+    const found = (ancestor?.conditions ?? []).map(({ type, status, reason }) => `${type}=${status} ${reason}`);
+    return ancestor?.ancestorRef.name === 'same' && wanted.every((row) => found.includes(row));
+  });
+
+/** Cases of the public conformance suite, named after their files there. */
+(existsSync('/usr/sbin/haproxy') ? describe : describe.skip)('BackendTLSPolicy, with a real proxy', () => {
+  beforeAll(async () => {
+    const { cert, key } = await createSelfSigned(serverName, rig.clock.nowMs());
+    server = createServer({ cert, key }, (asked, response) => {
+      response.setHeader('content-type', 'application/json');
+      response.end(JSON.stringify({ backend: (asked.socket as TLSSocket & { servername?: string }).servername }));
+    });
+    await new Promise<void>((resolve) => {
+      server.listen(0, '127.0.0.1', resolve);
+    });
+    rig.namespace(infra);
+    authorities('ca', `What our servers have:\n${cert}`);
+    authorities('other', (await createSelfSigned(serverName, rig.clock.nowMs())).cert);
+    authorities('malformed', '-----BEGIN CERTIFICATE-----\nTm90IG9uZQ==\n-----END CERTIFICATE-----\n');
+    it.class('coxswain');
+    it.gateway('same');
+    await rig.start();
+  });
+  afterAll(async () => {
+    server.closeAllConnections();
+    server.close();
+    await rig.stop();
+  });
+
+  test('backendtlspolicy, backendtlspolicy-san', async () => {
+    const ca = (name: string): object => ({ caCertificateRefs: [{ group: '', kind: 'ConfigMap', name }] });
+    const hostname = 'mismatch.example.com';
+    const cases = {
+      valid: {},
+      'other-host': { hostname },
+      'other-authority': ca('other'),
+      san: { subjectAltNames: [{ type: 'Hostname', hostname: serverName }] },
+    };
+    for (const [name, validation] of Object.entries(cases)) {
+      await serveTls(name);
+      policy(name, validation, { port: 'web' });
+      await has(name, 'Accepted=True Accepted', 'ResolvedRefs=True ResolvedRefs');
+    }
+    expect(await it.ask('same', '/valid')).toBe(serverName);
+    expect(await it.ask('same', '/san')).toBe(serverName);
+    expect(await it.ask('same', '/other-host')).toBe('503');
+    expect(await it.ask('same', '/other-authority')).toBe('503');
+  });
+
+  test('backendtlspolicy-invalid-ca-certificate-ref, -invalid-kind, and what is not supported', async () => {
+    const ref = (name: string, kind = 'ConfigMap'): object => ({ caCertificateRefs: [{ group: '', kind, name }] });
+    const cases: Readonly<Record<string, readonly [validation: object, ...conditions: readonly string[]]>> = {
+      absent: [ref('absent'), 'Accepted=False NoValidCACertificate', 'ResolvedRefs=False InvalidCACertificateRef'],
+      malformed: [
+        ref('malformed'),
+        'Accepted=False NoValidCACertificate',
+        'ResolvedRefs=False InvalidCACertificateRef',
+      ],
+      kind: [ref('ca', 'Strange'), 'Accepted=False NoValidCACertificate', 'ResolvedRefs=False InvalidKind'],
+      system: [{ caCertificateRefs: [], wellKnownCACertificates: 'System' }, 'Accepted=False Invalid'],
+      uri: [{ subjectAltNames: [{ type: 'URI', uri: 'spiffe://a/b' }] }, 'Accepted=False Invalid'],
+    };
+    for (const [name, [validation, ...conditions]] of Object.entries(cases)) {
+      await serveTls(name);
+      policy(name, validation);
+      await has(name, ...conditions);
+      expect([name, await it.ask('same', `/${name}`)]).toEqual([name, '500']);
+    }
+  });
+
+  test('backendtlspolicy-conflict-resolution', async () => {
+    await serveTls('disputed');
+    policy('disputed', {}, { name: 'all-ports' });
+    policy('disputed', { hostname: 'late.example.com' }, { name: 'all-ports-too' });
+    policy('disputed', { hostname: 'localhost' }, { name: 'one-port', port: 'web' });
+    policy('disputed', {}, { name: 'strange-port', port: 'strange' });
+    await has('all-ports', 'Accepted=True Accepted');
+    await has('all-ports-too', 'Accepted=False Conflicted');
+    await has('one-port', 'Accepted=True Accepted');
+    await has('strange-port', 'Accepted=False TargetNotFound');
+    expect(await it.ask('same', '/disputed')).toBe('localhost');
+  });
+
+  test('requests are not mirrored to a Service that wants TLS', async () => {
+    await serveTls('secret');
+    policy('secret', {});
+    const requestMirror = { backendRef: { name: 'secret', port: 443 } };
+    it.route('mirrored', 'same', [
+      rule([exact('/mirrored')], [{ name: 'secret', port: 443 }], {
+        filters: [{ type: 'RequestMirror', requestMirror }],
+      }),
+    ]);
+    await it.routeHas('mirrored', 'ResolvedRefs=False UnsupportedProtocol');
+  });
+
+  test('a policy that no Gateway uses any more says so', async () => {
+    await serveTls('left');
+    policy('left', {});
+    await has('left', 'Accepted=True Accepted');
+    rig.server.remove(services, `${infra}/left`);
+    await rig.until(
+      'no ancestors',
+      () => rig.object(backendTlsPolicies, infra, 'left')?.status?.ancestors?.length === 0,
+    );
+  });
+});

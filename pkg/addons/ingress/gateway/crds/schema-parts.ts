@@ -1,0 +1,126 @@
+import type { JsonObject, JsonValue } from '../../../../base/json.ts';
+
+/** A part of an OpenAPI schema. */
+export type Schema = JsonObject;
+type Rule = readonly [rule: string, message: string];
+
+const label = '[a-z0-9]([-a-z0-9]*[a-z0-9])?';
+export const subdomain = `${label}(\\.${label})*`;
+const hostPattern = `^(\\*\\.)?${subdomain}$`;
+const headerToken = "^[A-Za-z0-9!#$%&'*+\\-.^_\\x60|~]+$";
+/** DOMAIN/PATH, as controllers name themselves. */
+export const domainPath = `${subdomain}\\/[A-Za-z0-9\\/\\-._~%!$&'()*+,;=:]+$`;
+export const gatewayGroupName = 'gateway.networking.k8s.io';
+
+/** `rules` are checked by the API server: an expression, and what to tell when it is false. */
+export function withRules(schema: Schema, ...rules: readonly Rule[]): Schema {
+  return { ...schema, 'x-kubernetes-validations': rules.map(([rule, message]) => ({ message, rule })) };
+}
+
+export function object(properties: Readonly<Record<string, Schema>>, required: readonly string[] = []): Schema {
+  return { type: 'object', properties, ...(required.length > 0 && { required: [...required].sort() }) };
+}
+
+export function text(maxLength: number, more: Schema = {}): Schema {
+  return { type: 'string', maxLength, ...more };
+}
+
+export function oneOf(values: readonly string[], more: Schema = {}): Schema {
+  return { type: 'string', enum: values, ...more };
+}
+
+export function integer(minimum: number, maximum?: number, more: Schema = {}): Schema {
+  return { type: 'integer', format: 'int32', minimum, ...(maximum !== undefined && { maximum }), ...more };
+}
+
+export function list(items: Schema, maxItems: number, more: Schema = {}): Schema {
+  return { type: 'array', items, maxItems, 'x-kubernetes-list-type': 'atomic', ...more };
+}
+
+/** A list whose items are told apart by one field. */
+export function listBy(key: string, items: Schema, maxItems: number, more: Schema = {}): Schema {
+  return list(items, maxItems, { 'x-kubernetes-list-type': 'map', 'x-kubernetes-list-map-keys': [key], ...more });
+}
+
+const nonEmpty = { minLength: 1 };
+export const name = text(253, nonEmpty);
+export const namespace = text(63, { ...nonEmpty, pattern: `^${label}$` });
+export const kind = text(63, { ...nonEmpty, pattern: '^[a-zA-Z]([-a-zA-Z0-9]*[a-zA-Z0-9])?$' });
+export const group = text(253, { pattern: `^$|^${subdomain}$` });
+export const sectionName = text(253, { ...nonEmpty, pattern: `^${subdomain}$` });
+export const hostname = text(253, { ...nonEmpty, pattern: hostPattern });
+export const preciseHostname = text(253, { ...nonEmpty, pattern: `^${subdomain}$` });
+export const port = integer(1, 65535);
+export const headerName = text(256, { ...nonEmpty, pattern: headerToken });
+export const controllerName = text(253, { ...nonEmpty, pattern: `^${domainPath}` });
+export const ownGroup = { ...group, default: gatewayGroupName };
+export const localReference = object({ group, kind, name }, ['group', 'kind', 'name']);
+export const isHostname = `matches(r"""${hostPattern}""")`;
+
+const condition = object(
+  {
+    lastTransitionTime: { type: 'string', format: 'date-time' },
+    message: text(32768),
+    observedGeneration: { type: 'integer', format: 'int64', minimum: 0 },
+    reason: text(1024, { ...nonEmpty, pattern: '^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$' }),
+    status: oneOf(['True', 'False', 'Unknown']),
+    type: text(316, { pattern: `^(${subdomain}/)?(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])$` }),
+  },
+  ['lastTransitionTime', 'message', 'reason', 'status', 'type'],
+);
+
+export function conditions(more: Schema = {}): Schema {
+  return listBy('type', condition, 8, more);
+}
+
+/** Conditions of an object that no controller has looked at. */
+export function pending(...types: readonly string[]): JsonValue {
+  return types.map((type) => ({
+    lastTransitionTime: '1970-01-01T00:00:00Z',
+    message: 'Waiting for controller',
+    reason: 'Pending',
+    status: 'Unknown',
+    type,
+  }));
+}
+
+const parent = {
+  group: ownGroup,
+  kind: { ...kind, default: 'Gateway' },
+  name,
+  namespace,
+  port,
+  sectionName,
+};
+
+export const parentReference = object(parent, ['name']);
+
+const sameParent = `p.group == q.group && p.kind == q.kind && p.name == q.name &&
+(has(p.__namespace__) ? p.__namespace__ : '') == (has(q.__namespace__) ? q.__namespace__ : '')`;
+const section = (of: string): string => `(has(${of}.sectionName) ? ${of}.sectionName : '')`;
+
+export const parentRefs = withRules(
+  list(parentReference, 32),
+  [
+    `self.all(p, self.all(q, ${sameParent} ? (${section('p')} == '') == (${section('q')} == '') : true))`,
+    'several references to one parent must all have a sectionName',
+  ],
+  [
+    `self.all(p, self.exists_one(q, ${sameParent} && ${section('p')} == ${section('q')}))`,
+    'several references to one parent must differ in sectionName',
+  ],
+);
+
+export const routeStatus = object(
+  {
+    parents: list(
+      object({ conditions: conditions({ minItems: 1 }), controllerName, parentRef: parentReference }, [
+        'conditions',
+        'controllerName',
+        'parentRef',
+      ]),
+      32,
+    ),
+  },
+  ['parents'],
+);

@@ -1,0 +1,97 @@
+import { formatTime } from '../../../api/meta/time.ts';
+import type { ApiClient, ClientDependencies } from '../../../client/api-client.ts';
+import { Informer, type InformerEvent } from '../../../client/informer.ts';
+import type { ApiObject, Resource } from '../../../client/resource.ts';
+import { configMaps } from '../../../client/resources.ts';
+import type { ConfigMap, Service } from '../../../generated/types/core-v1.ts';
+import type { ClusterView } from '../cluster/cluster-view.ts';
+import { slim } from '../cluster/slim.ts';
+import type { RoutePlan, RouteSource, Watch } from '../route-source.ts';
+import { authoritiesKey } from './authorities.ts';
+import type { ServiceOptions } from './gateway-services.ts';
+import { planGateways } from './plan-gateways.ts';
+import { ensureServices, publishPlan } from './publish-plan.ts';
+import { backendTlsPolicies, gatewayClasses, gateways, grpcRoutes, httpRoutes, referenceGrants } from './types.ts';
+
+/** Gateways and their routes, for an `IngressController`. */
+export class GatewayApi implements RouteSource {
+  readonly watches: readonly Watch[];
+  readonly #options: ServiceOptions;
+  readonly #clock: ClientDependencies['clock'];
+  readonly #client: ApiClient;
+  readonly #objects;
+  readonly #configMaps: Informer<ConfigMap>;
+  constructor(client: ApiClient, options: ServiceOptions, deps: ClientDependencies) {
+    const informer = <T extends ApiObject>(resource: Resource<T>): Informer<T> =>
+      new Informer(client, resource, { transform: slim }, deps);
+    this.#options = options;
+    this.#clock = deps.clock;
+    this.#client = client;
+    this.#objects = {
+      classes: informer(gatewayClasses),
+      gateways: informer(gateways),
+      httpRoutes: informer(httpRoutes),
+      grpcRoutes: informer(grpcRoutes),
+      grants: informer(referenceGrants),
+      tlsPolicies: informer(backendTlsPolicies),
+    };
+    this.#configMaps = new Informer(client, configMaps, { transform: onlyAuthorities }, deps);
+    this.watches = [
+      ...Object.values(this.#objects).map((row) => ({ informer: row as unknown as Informer<never> })),
+      { informer: this.#configMaps as unknown as Informer<never>, isNews: changesAuthorities },
+    ];
+  }
+
+  plan(cluster: ClusterView, services: readonly Service[]): RoutePlan {
+    const { classes, httpRoutes: http, grpcRoutes: grpc, grants, tlsPolicies } = this.#objects;
+    const view = {
+      ...cluster,
+      configMap: (namespace: string, name: string) => this.#configMaps.get(`${namespace}/${name}`),
+    };
+    const objects = {
+      classes: classes.list(),
+      gateways: this.#objects.gateways.list(),
+      httpRoutes: http.list(),
+      grpcRoutes: grpc.list(),
+      grants: grants.list(),
+      tlsPolicies: tlsPolicies.list(),
+    };
+    const now = formatTime(this.#clock.nowMs());
+    const plan = planGateways(objects, view, services, { ...this.#options, now });
+    return {
+      frontends: plan.frontends,
+      publish: (signal) => publishPlan(this.#client, plan, services, signal),
+    };
+  }
+}
+
+/** Takes the place of a `GatewayApi` that is switched off: the Services that it had for Gateways go. */
+export function withoutGateways(client: ApiClient): RouteSource {
+  return {
+    watches: [],
+    plan: (_, services) => ({
+      frontends: [],
+      publish: async (signal) => {
+        await ensureServices(client, [], services, signal);
+      },
+    }),
+  };
+}
+
+function onlyAuthorities({ apiVersion, kind, metadata, data = {} }: ConfigMap): ConfigMap {
+  const { namespace, name, resourceVersion, uid } = metadata;
+  const { [authoritiesKey]: authorities } = data;
+  return {
+    apiVersion,
+    kind,
+    metadata: { namespace, name, resourceVersion, uid },
+    ...(authorities !== undefined && { data: { [authoritiesKey]: authorities } }),
+  };
+}
+
+/** Many ConfigMaps change often, and few have such a key. */
+function changesAuthorities(event: InformerEvent<ApiObject>): boolean {
+  const of = (object: ApiObject | undefined): string | undefined =>
+    (object as ConfigMap | undefined)?.data?.[authoritiesKey];
+  return of(event.object) !== (event.kind === 'updated' ? of(event.previous) : undefined);
+}

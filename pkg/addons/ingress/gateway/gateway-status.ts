@@ -1,0 +1,73 @@
+import type { Service } from '../../../generated/types/core-v1.ts';
+import { addressesOf } from '../cluster/write-status.ts';
+import type { CheckedGateway } from './attach-routes.ts';
+import { conditionsOf, type Finding } from './conditions.ts';
+import type { PlannedService } from './gateway-services.ts';
+import type { CheckedListener } from './listeners.ts';
+import type { Gateway, GatewayAddress } from './types.ts';
+
+/** What is true of a Gateway, given the Services that exist. */
+export function gatewayStatus(
+  { gateway, listeners }: CheckedGateway,
+  planned: readonly PlannedService[],
+  present: readonly Service[],
+  routesAt: ReadonlyMap<CheckedListener, readonly unknown[]>,
+  now: string,
+): NonNullable<Gateway['status']> {
+  const { generation = 0 } = gateway.metadata;
+  const wanted = planned.find((row) => row.gateway.gateway === gateway)?.service.metadata.name;
+  const service = present.find(({ metadata }) => metadata.name === wanted);
+  const addresses = service === undefined ? [] : addressesOf(service);
+  return {
+    addresses,
+    conditions: conditionsOf(
+      [acceptedFinding(gateway.spec, listeners), programmedFinding(gateway.spec, listeners, addresses)],
+      gateway.status?.conditions,
+      generation,
+      now,
+    ),
+    listeners: listeners.map((row) => {
+      const previous = gateway.status?.listeners?.find(({ name }) => name === row.listener.name);
+      return {
+        name: row.listener.name,
+        supportedKinds: row.supportedKinds,
+        attachedRoutes: (routesAt.get(row) ?? []).length,
+        conditions: conditionsOf(row.findings, previous?.conditions, generation, now),
+      };
+    }),
+  };
+}
+
+function acceptedFinding(
+  { addresses = [], infrastructure }: Gateway['spec'],
+  listeners: readonly CheckedListener[],
+): Finding {
+  const accepted = (status: boolean, reason: string, message?: string): Finding => ({
+    type: 'Accepted',
+    status,
+    reason,
+    ...(message !== undefined && { message }),
+  });
+  const strange = addresses.find(({ type = 'IPAddress' }) => type !== 'IPAddress');
+  if (strange !== undefined)
+    return accepted(false, 'UnsupportedAddress', `addresses of type ${strange.type ?? ''} are not supported`);
+  if (infrastructure?.parametersRef !== undefined)
+    return accepted(false, 'InvalidParameters', 'infrastructure.parametersRef is not supported');
+  const refused = listeners.filter(({ findings }) => !findings.some((row) => row.type === 'Accepted' && row.status));
+  if (refused.length === 0) return accepted(true, 'Accepted');
+  const names = refused.map(({ listener }) => listener.name).join(', ');
+  return accepted(refused.length < listeners.length, 'ListenersNotValid', `not accepted: ${names}`);
+}
+
+function programmedFinding(
+  { addresses = [] }: Gateway['spec'],
+  listeners: readonly CheckedListener[],
+  assigned: readonly GatewayAddress[],
+): Finding {
+  const refuse = (reason: string, message: string): Finding => ({ type: 'Programmed', status: false, reason, message });
+  if (!listeners.some(({ usable }) => usable)) return refuse('Invalid', 'no listener is valid');
+  if (assigned.length === 0) return refuse('AddressNotAssigned', 'the Service of this Gateway has no address yet');
+  const missing = addresses.find(({ value }) => value !== undefined && !assigned.some((row) => row.value === value));
+  if (missing !== undefined) return refuse('AddressNotUsable', `address ${missing.value ?? ''} was not assigned`);
+  return { type: 'Programmed', status: true, reason: 'Programmed' };
+}

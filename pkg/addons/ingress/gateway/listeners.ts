@@ -1,0 +1,137 @@
+import { selectorMatches } from '../../../api/selectors/label-selector.ts';
+import { certificateOf } from '../cluster/certificates.ts';
+import type { ClusterView } from '../cluster/cluster-view.ts';
+import { coversHost } from '../haproxy/route-table.ts';
+import type { Certificate } from '../model.ts';
+import type { Finding } from './conditions.ts';
+import { isPermitted } from './reference-grants.ts';
+import { gatewayGroup, type Gateway, type Listener, type ReferenceGrant, type RouteKind } from './types.ts';
+
+/** One listener, and what can be said about it without its routes. */
+export interface CheckedListener {
+  readonly listener: Listener;
+  readonly supportedKinds: readonly RouteKind[];
+  readonly certificates: readonly Certificate[];
+  readonly findings: readonly Finding[];
+  /** Whether the proxy listens for it. */
+  readonly usable: boolean;
+}
+
+const protocols = new Set(['HTTP', 'HTTPS']);
+const routeKinds = ['HTTPRoute', 'GRPCRoute'];
+
+export function checkListeners(
+  gateway: Gateway,
+  view: ClusterView,
+  grants: readonly ReferenceGrant[],
+): readonly CheckedListener[] {
+  return gateway.spec.listeners.map((listener) => {
+    const supported = protocols.has(listener.protocol);
+    const conflict = conflictOf(listener, gateway.spec.listeners);
+    const { kinds, fault: kindFault } = kindsOf(listener);
+    const { certificates, fault: certificateFault } = readCertificates(gateway, listener, view, grants);
+    const fault = certificateFault ?? kindFault;
+    const overlap = overlapOf(listener, gateway.spec.listeners);
+    const usable = supported && conflict === undefined && certificateFault === undefined && kinds.length > 0;
+    return {
+      listener,
+      supportedKinds: supported ? kinds : [],
+      certificates,
+      usable,
+      findings: [
+        supported
+          ? { type: 'Accepted', status: conflict === undefined, reason: conflict ?? 'Accepted' }
+          : {
+              type: 'Accepted',
+              status: false,
+              reason: 'UnsupportedProtocol',
+              message: `protocol ${listener.protocol} is not supported; use HTTP or HTTPS`,
+            },
+        { type: 'Conflicted', status: conflict !== undefined, reason: conflict ?? 'NoConflicts' },
+        fault ?? { type: 'ResolvedRefs', status: true, reason: 'ResolvedRefs' },
+        { type: 'Programmed', status: usable, reason: usable ? 'Programmed' : 'Invalid' },
+        ...(overlap === undefined ? [] : [overlap]),
+      ],
+    };
+  });
+}
+
+/** A port speaks one protocol, and each of its hosts belongs to one listener. */
+function conflictOf(listener: Listener, all: readonly Listener[]): string | undefined {
+  const others = all.filter((row) => row !== listener && row.port === listener.port);
+  if (others.some(({ protocol }) => protocol !== listener.protocol)) return 'ProtocolConflict';
+  return others.some(({ hostname = '' }) => hostname === (listener.hostname ?? '')) ? 'HostnameConflict' : undefined;
+}
+
+/** A client may send requests for one listener on a connection that it made to another, with the other's certificate. */
+function overlapOf(listener: Listener, all: readonly Listener[]): Finding | undefined {
+  if (listener.protocol !== 'HTTPS') return undefined;
+  const { hostname: own = '', port } = listener;
+  const others = all.filter(
+    ({ hostname = '', ...row }) =>
+      row.name !== listener.name &&
+      row.protocol === 'HTTPS' &&
+      row.port === port &&
+      (coversHost(hostname, own, 'many') || coversHost(own, hostname, 'many')),
+  );
+  if (others.length === 0) return undefined;
+  const message = `hosts are also those of listeners ${others.map(({ name }) => name).join(', ')}`;
+  return { type: 'OverlappingTLSConfig', status: true, reason: 'OverlappingHostnames', message };
+}
+
+function kindsOf({ allowedRoutes }: Listener): { readonly kinds: readonly RouteKind[]; readonly fault?: Finding } {
+  const wanted = allowedRoutes?.kinds ?? [];
+  if (wanted.length === 0) return { kinds: routeKinds.map((kind) => ({ group: gatewayGroup, kind })) };
+  const isKnown = ({ group = gatewayGroup, kind }: RouteKind): boolean =>
+    group === gatewayGroup && routeKinds.includes(kind);
+  const kinds = wanted.filter(isKnown).map(({ kind }) => ({ group: gatewayGroup, kind }));
+  const unknown = wanted.filter((row) => !isKnown(row)).map(({ kind }) => kind);
+  if (unknown.length === 0) return { kinds };
+  const message = `not supported: ${unknown.join(', ')}`;
+  return { kinds, fault: { type: 'ResolvedRefs', status: false, reason: 'InvalidRouteKinds', message } };
+}
+
+function readCertificates(
+  { metadata }: Gateway,
+  { protocol, tls, hostname }: Listener,
+  view: ClusterView,
+  grants: readonly ReferenceGrant[],
+): { readonly certificates: readonly Certificate[]; readonly fault?: Finding } {
+  if (protocol !== 'HTTPS') return { certificates: [] };
+  const { namespace = '' } = metadata;
+  const certificates: Certificate[] = [];
+  const refuse = (reason: string, message: string): { certificates: readonly Certificate[]; fault: Finding } => ({
+    certificates: [],
+    fault: { type: 'ResolvedRefs', status: false, reason, message },
+  });
+  for (const { group = '', kind = 'Secret', name, ...ref } of tls?.certificateRefs ?? []) {
+    const to = { kind: 'Secret', namespace: ref.namespace ?? namespace, name } as const;
+    if (group !== '' || kind !== 'Secret')
+      return refuse('InvalidCertificateRef', `${group}/${kind} ${name} is not a Secret`);
+    if (!isPermitted(grants, { kind: 'Gateway', namespace }, to))
+      return refuse('RefNotPermitted', `no ReferenceGrant in ${to.namespace} permits the use of Secret ${name}`);
+    const found = certificateOf(view, to.namespace, name);
+    if ('fault' in found) return refuse('InvalidCertificateRef', found.fault);
+    certificates.push({ pem: found.value, hosts: hostname === undefined ? [] : [hostname] });
+  }
+  return certificates.length > 0 ? { certificates } : refuse('InvalidCertificateRef', 'no certificate is given');
+}
+
+/** Whether the listener takes routes of this kind from this namespace. */
+export function admits(
+  { listener, supportedKinds }: CheckedListener,
+  gatewayNamespace: string,
+  route: { readonly kind: string; readonly namespace: string },
+  view: ClusterView,
+): boolean {
+  if (!supportedKinds.some(({ kind }) => kind === route.kind)) return false;
+  const { from = 'Same', selector } = listener.allowedRoutes?.namespaces ?? {};
+  if (from === 'All') return true;
+  if (from === 'Same') return route.namespace === gatewayNamespace;
+  try {
+    return selectorMatches(selector, view.namespaceLabels(route.namespace));
+  } catch {
+    // An operator that does not exist selects nothing.
+    return false;
+  }
+}

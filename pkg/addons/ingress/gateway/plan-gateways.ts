@@ -1,0 +1,126 @@
+import type { Service } from '../../../generated/types/core-v1.ts';
+import type { Frontend, Route } from '../model.ts';
+import { attachRoute, gatewayControllerName } from './attach-routes.ts';
+import type { GatewayView } from './authorities.ts';
+import { checkTlsPolicies } from './backend-tls.ts';
+import { conditionsOf, type Finding } from './conditions.ts';
+import { planServices, type PlannedService, type ServiceOptions } from './gateway-services.ts';
+import { gatewayStatus } from './gateway-status.ts';
+import { checkListeners, type CheckedListener } from './listeners.ts';
+import { policyStatus, servicesOf } from './policy-status.ts';
+import { fromGrpc, fromHttp } from './route-rules.ts';
+import { supportedFeatures } from './supported-features.ts';
+import type {
+  BackendTlsPolicy,
+  Gateway,
+  GatewayClass,
+  GrpcRoute,
+  HttpRoute,
+  ReferenceGrant,
+  RouteStatus,
+} from './types.ts';
+
+export interface GatewayObjects {
+  readonly classes: readonly GatewayClass[];
+  readonly gateways: readonly Gateway[];
+  readonly httpRoutes: readonly HttpRoute[];
+  readonly grpcRoutes: readonly GrpcRoute[];
+  readonly grants: readonly ReferenceGrant[];
+  readonly tlsPolicies: readonly BackendTlsPolicy[];
+}
+
+export interface GatewayPlan {
+  readonly frontends: readonly Frontend[];
+  /** Of these, the addresses are read when the statuses are written. */
+  readonly services: readonly PlannedService[];
+  readonly classes: readonly StatusOf<GatewayClass>[];
+  readonly routes: readonly { readonly object: HttpRoute | GrpcRoute; readonly status: RouteStatus }[];
+  readonly tlsPolicies: readonly StatusOf<BackendTlsPolicy>[];
+  /** Returns what is true of the Gateways, given the Services that exist. */
+  readonly gateways: (services: readonly Service[]) => readonly StatusOf<Gateway>[];
+}
+
+export interface StatusOf<T extends { readonly status?: unknown }> {
+  readonly object: T;
+  readonly status: NonNullable<T['status']>;
+}
+
+/** What the Gateways of our classes and their routes mean for the proxy, and the status of each object. */
+export function planGateways(
+  objects: GatewayObjects,
+  view: GatewayView,
+  existing: readonly Service[],
+  options: ServiceOptions & { readonly now: string },
+): GatewayPlan {
+  const { now } = options;
+  const classes = objects.classes.filter(({ spec }) => spec.controllerName === gatewayControllerName);
+  const names = new Set(classes.map(({ metadata }) => metadata.name));
+  const checked = objects.gateways
+    .filter(({ spec, metadata }) => names.has(spec.gatewayClassName) && metadata.deletionTimestamp === undefined)
+    .map((gateway) => ({ gateway, listeners: checkListeners(gateway, view, objects.grants) }));
+  const byKey = new Map(checked.map((row) => [`${row.gateway.metadata.namespace}/${row.gateway.metadata.name}`, row]));
+  const policies = checkTlsPolicies(objects.tlsPolicies, view);
+  const context = {
+    view,
+    grants: objects.grants,
+    policies,
+    now,
+    findGateway: (namespace: string, name: string) => byKey.get(`${namespace}/${name}`),
+  };
+  const routesAt = new Map<CheckedListener, (readonly Route[])[]>();
+  const routes = [...objects.httpRoutes.map(fromHttp), ...objects.grpcRoutes.map(fromGrpc)].flatMap((route) => {
+    const { parents, attached } = attachRoute(route, context);
+    // Two references of one route to a listener are one route there.
+    const seen = new Map(attached.map((row) => [row.listener, row.routes]));
+    for (const [listener, rows] of seen) routesAt.set(listener, [...(routesAt.get(listener) ?? []), rows]);
+    const others = (route.object.status?.parents ?? []).filter((row) => row.controllerName !== gatewayControllerName);
+    if (parents.length === 0 && others.length === (route.object.status?.parents ?? []).length) return [];
+    return [{ object: route.object, status: { parents: [...others, ...parents] } satisfies RouteStatus }];
+  });
+  const usedBy = checked.map(({ gateway, listeners }) => ({
+    gateway,
+    services: servicesOf(listeners.flatMap((row) => routesAt.get(row) ?? []).flat()),
+  }));
+  const services = planServices(checked, existing, options);
+  return {
+    services,
+    routes,
+    tlsPolicies: policies.all.flatMap((row) => policyStatus(row, usedBy, now)),
+    frontends: services.flatMap((service) => frontendsOf(service, routesAt)),
+    classes: classes.map((object) => ({ object, status: classStatus(object, now) })),
+    gateways: (present) =>
+      checked.map((row) => ({ object: row.gateway, status: gatewayStatus(row, services, present, routesAt, now) })),
+  };
+}
+
+function frontendsOf(
+  { gateway: { gateway, listeners }, proxyPorts }: PlannedService,
+  routesAt: ReadonlyMap<CheckedListener, readonly (readonly Route[])[]>,
+): readonly Frontend[] {
+  const { namespace = '', name = '' } = gateway.metadata;
+  return [...proxyPorts].map(([port, proxyPort]) => {
+    const own = listeners.filter((row) => row.usable && row.listener.port === port);
+    const certificates = own.flatMap((row) => row.certificates);
+    return {
+      name: `${namespace}_${name}_${port}`,
+      ports: [{ port: proxyPort, ...(certificates.length > 0 && { certificates }) }],
+      wildcardLabels: 'many',
+      forwarded: 'append',
+      sections: own.map((row) => ({
+        hostname: row.listener.hostname ?? '',
+        routes: (routesAt.get(row) ?? []).flat(),
+      })),
+    };
+  });
+}
+
+function classStatus({ metadata, spec, status }: GatewayClass, now: string): NonNullable<GatewayClass['status']> {
+  const finding: Finding =
+    spec.parametersRef === undefined
+      ? { type: 'Accepted', status: true, reason: 'Accepted' }
+      : { type: 'Accepted', status: false, reason: 'InvalidParameters', message: 'parametersRef is not supported' };
+  return {
+    conditions: conditionsOf([finding], status?.conditions, metadata.generation ?? 0, now),
+    supportedFeatures: supportedFeatures.map((name) => ({ name })),
+  };
+}

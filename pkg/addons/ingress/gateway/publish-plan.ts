@@ -1,0 +1,89 @@
+import { sameJson } from '../../../base/same-json.ts';
+import type { ApiClient } from '../../../client/api-client.ts';
+import { hasCode } from '../../../client/client-error.ts';
+import type { Resource } from '../../../client/resource.ts';
+import { services } from '../../../client/resources.ts';
+import type { Service } from '../../../generated/types/core-v1.ts';
+import { changeObject, ignoreMissing, writeStatuses } from '../cluster/write-status.ts';
+import { isGatewayService, type PlannedService } from './gateway-services.ts';
+import type { GatewayPlan } from './plan-gateways.ts';
+import { backendTlsPolicies, gatewayClasses, gateways, grpcRoutes, httpRoutes } from './types.ts';
+
+/** Writes to the API what the plan has and the API has not: the Services of Gateways, then what is true of each object. */
+export async function publishPlan(
+  client: ApiClient,
+  plan: GatewayPlan,
+  existing: readonly Service[],
+  signal: AbortSignal,
+): Promise<void> {
+  const present = await ensureServices(client, plan.services, existing, signal);
+  const rows = [
+    ...plan.classes.map((row) => ({ ...row, resource: gatewayClasses as Resource })),
+    ...plan.gateways(present).map((row) => ({ ...row, resource: gateways as Resource })),
+    ...plan.tlsPolicies.map((row) => ({ ...row, resource: backendTlsPolicies as Resource })),
+    ...plan.routes.map((row) => ({
+      ...row,
+      resource: (row.object.kind === 'HTTPRoute' ? httpRoutes : grpcRoutes) as Resource,
+    })),
+  ];
+  await writeStatuses(
+    client,
+    rows.filter(({ object, status }) => !sameJson(object.status, status)),
+    signal,
+  );
+}
+
+/** Creates, changes and deletes the Services of Gateways. Returns those that exist now. */
+export async function ensureServices(
+  client: ApiClient,
+  planned: readonly PlannedService[],
+  existing: readonly Service[],
+  signal: AbortSignal,
+): Promise<readonly Service[]> {
+  const own = new Map(existing.filter(isGatewayService).map((service) => [service.metadata.name, service]));
+  const present: Service[] = [];
+  for (const { service } of planned) {
+    const former = own.get(service.metadata.name);
+    own.delete(service.metadata.name);
+    if (former === undefined) present.push(await createService(client, service, signal));
+    else if (isSameService(former, service)) present.push(former);
+    else {
+      // Null: a merge patch keeps what it does not name.
+      const spec = { ...service.spec, loadBalancerIP: service.spec.loadBalancerIP ?? null };
+      present.push(await changeObject(client, services, former, { metadata: service.metadata, spec }, signal));
+    }
+  }
+  for (const { metadata } of own.values()) {
+    const { name = '', namespace } = metadata;
+    await client.delete(services, { name, namespace }, undefined, { signal }).catch(ignoreMissing);
+  }
+  return present;
+}
+
+async function createService(
+  client: ApiClient,
+  service: PlannedService['service'],
+  signal: AbortSignal,
+): Promise<Service> {
+  const { name = '', namespace } = service.metadata;
+  try {
+    return await client.create(services, service, { signal });
+  } catch (err) {
+    // Created a moment ago, and not seen yet.
+    if (!hasCode(err, 'alreadyExists')) throw err;
+    return client.get(services, { name, namespace }, { signal });
+  }
+}
+
+function isSameService({ metadata, spec }: Service, wanted: PlannedService['service']): boolean {
+  const ports = (rows: Service['spec']['ports']): unknown =>
+    rows?.map(({ name, port, targetPort }) => ({ name, port, targetPort }));
+  const has = (all: Readonly<Record<string, string>> = {}, some: Readonly<Record<string, string>> = {}): boolean =>
+    Object.entries(some).every(([key, value]) => all[key] === value);
+  return (
+    sameJson(ports(spec.ports), ports(wanted.spec.ports)) &&
+    spec.loadBalancerIP === wanted.spec.loadBalancerIP &&
+    has(metadata.labels, wanted.metadata.labels) &&
+    has(metadata.annotations, wanted.metadata.annotations)
+  );
+}

@@ -1,0 +1,186 @@
+import { createHash } from 'node:crypto';
+import { mkdir, readdir, rename, rm, symlink, writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import { sleep, type Clock } from '../../../base/clock.ts';
+import { errorMessage } from '../../../base/errors.ts';
+import type { Logger } from '../../../base/log.ts';
+import type { ProxyModel, Server, ServicePortKey } from '../model.ts';
+import { backendsOf, render, type Rendered } from './render.ts';
+import { assignSlots, slotCommands, type Slot } from './server-slots.ts';
+
+/** Sends one line to a socket of the proxy and returns its answer. Rejects when nobody listens. */
+export type AskSocket = (socket: string, command: string) => Promise<string>;
+
+export interface ProxyOptions {
+  /** Shared with the proxy's container, which starts with `current/haproxy.cfg` below it. */
+  readonly directory: string;
+  readonly ipv6: boolean;
+  readonly accessLog: boolean;
+  readonly healthPort?: number;
+}
+
+export interface ProxyDependencies {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly ask: AskSocket;
+}
+
+const loadDeadlineMs = 10_000;
+const askAgainMs = 20;
+/** HAProxy reads at most 16 KiB at once. */
+const commandsMax = 50;
+
+/**
+ * One HAProxy in master-worker mode. `apply` gives it a model: endpoints change in the running process; everything else
+ * takes a reload, after which the former process answers what it has begun. The files always describe the present
+ * state, so a proxy that is started again needs no help.
+ */
+export class Proxy {
+  readonly #options: ProxyOptions;
+  readonly #deps: ProxyDependencies;
+  #slots = new Map<string, readonly Slot[]>();
+  #loaded: { readonly version: string; readonly id: string } | undefined;
+  constructor(options: ProxyOptions, deps: ProxyDependencies) {
+    this.#options = options;
+    this.#deps = deps;
+  }
+
+  /** Whether a configuration is in effect. */
+  get ready(): boolean {
+    return this.#loaded !== undefined;
+  }
+
+  /** Resolves when the proxy works by this model. Rejects when it refuses it, and keeps working by the former one. */
+  async apply(
+    model: ProxyModel,
+    serversOf: (service: ServicePortKey) => readonly Server[],
+    signal?: AbortSignal,
+  ): Promise<'unchanged' | 'endpoints' | 'reloaded'> {
+    const slots = new Map<string, readonly Slot[]>();
+    const commands: string[] = [];
+    let grown = false;
+    for (const [name, { service }] of backendsOf(model)) {
+      const before = this.#slots.get(name) ?? [];
+      const after = service === undefined ? [] : assignSlots(before, serversOf(service));
+      slots.set(name, after);
+      grown ||= after.length > before.length;
+      if (this.#slots.has(name)) commands.push(...slotCommands(name, before, after));
+    }
+    const version = createHash('sha256').update(JSON.stringify(model)).digest('hex').slice(0, 12);
+    if (this.#loaded?.version === version && !grown) {
+      if (commands.length === 0) return 'unchanged';
+      if (await this.#change(model, slots, commands, this.#loaded.id)) return 'endpoints';
+    }
+    // The present process answers until the new one has started, and a stopping one takes no changes.
+    if (this.#loaded !== undefined) await this.#send(commands).catch(() => '');
+    const id = `${version}-${this.#deps.clock.nowMs().toString(36)}`;
+    await this.#load(this.#render(model, slots, id), id, signal);
+    this.#slots = slots;
+    this.#loaded = { version, id };
+    return 'reloaded';
+  }
+
+  #render(model: ProxyModel, slots: ReadonlyMap<string, readonly Slot[]>, id: string): Rendered {
+    const { directory, ...options } = this.#options;
+    return render(model, {
+      ...options,
+      directory: path.join(directory, id),
+      socketDirectory: directory,
+      slotsOf: (name) => slots.get(name) ?? [],
+    });
+  }
+
+  /** Returns false when the running proxy does not know what is to be changed. */
+  async #change(
+    model: ProxyModel,
+    slots: Map<string, readonly Slot[]>,
+    commands: readonly string[],
+    id: string,
+  ): Promise<boolean> {
+    try {
+      const answer = await this.#send(commands);
+      if (/^(?:No such|Invalid|Unknown|Require|Permission|Proxy is)/m.test(answer)) {
+        this.#deps.logger.warn({ answer: answer.trim() }, 'the proxy refused new endpoints; reloading');
+        return false;
+      }
+    } catch (err) {
+      this.#deps.logger.warn({ cause: errorMessage(err) }, 'the proxy does not answer; reloading');
+      return false;
+    }
+    this.#slots = slots;
+    const text = this.#render(model, slots, id).files['haproxy.cfg'] ?? '';
+    await replaceFile(path.join(this.#options.directory, id, 'haproxy.cfg'), text);
+    return true;
+  }
+
+  async #send(commands: readonly string[]): Promise<string> {
+    let answers = '';
+    for (let at = 0; at < commands.length; at += commandsMax)
+      answers += await this.#ask('admin.sock', commands.slice(at, at + commandsMax).join('; '));
+    return answers;
+  }
+
+  async #load({ files }: Rendered, id: string, signal: AbortSignal | undefined): Promise<void> {
+    const { directory } = this.#options;
+    await mkdir(path.join(directory, id), { recursive: true, mode: 0o700 });
+    for (const [name, text] of Object.entries(files))
+      await writeFile(path.join(directory, id, name), text, { mode: 0o600 });
+    const former = this.#loaded?.id;
+    await this.#point(id);
+    try {
+      await this.#reload(id, signal);
+    } catch (err) {
+      // A proxy that starts again must find the configuration that worked.
+      if (former !== undefined) {
+        await this.#point(former);
+        await rm(path.join(directory, id), { recursive: true, force: true });
+      }
+      throw err;
+    }
+    for (const entry of await readdir(directory, { withFileTypes: true }))
+      if (entry.isDirectory() && entry.name !== id)
+        await rm(path.join(directory, entry.name), { recursive: true, force: true });
+  }
+
+  async #point(id: string): Promise<void> {
+    const link = path.join(this.#options.directory, 'current');
+    await rm(`${link}.new`, { force: true });
+    await symlink(id, `${link}.new`);
+    await rename(`${link}.new`, link);
+  }
+
+  /**
+   * The master counts its reloads. One that is asked while it starts or reloads may not hear it, so it is asked again
+   * until the count has changed; one that was started a moment ago has read the new files already.
+   */
+  async #reload(id: string, signal: AbortSignal | undefined): Promise<void> {
+    const { clock } = this.#deps;
+    const endMs = clock.monotonicMs() + loadDeadlineMs;
+    let askedAt: string | undefined;
+    for (;;) {
+      const running = await this.#ask('admin.sock', 'show info').catch(() => '');
+      if (running.includes(`description: ${id}\n`)) return;
+      const state = /master\s+(\d+) \[failed: (\d+)\]/.exec(
+        await this.#ask('master.sock', 'show proc').catch(() => ''),
+      );
+      const [, reloads, failed] = state ?? [];
+      if (reloads !== undefined && (askedAt === undefined || askedAt === reloads)) {
+        const isFirst = askedAt === undefined;
+        askedAt = reloads;
+        await this.#ask('master.sock', 'reload').catch(() => '');
+        if (isFirst) continue;
+      } else if ((reloads !== undefined && failed !== '0') || clock.monotonicMs() > endMs)
+        throw new Error('the proxy did not take its configuration; the log of its container says why');
+      await sleep(clock, askAgainMs, signal === undefined ? {} : { signal });
+    }
+  }
+
+  #ask(socket: 'admin.sock' | 'master.sock', command: string): Promise<string> {
+    return this.#deps.ask(path.join(this.#options.directory, socket), command);
+  }
+}
+
+async function replaceFile(file: string, text: string): Promise<void> {
+  await writeFile(`${file}.new`, text, { mode: 0o600 });
+  await rename(`${file}.new`, file);
+}

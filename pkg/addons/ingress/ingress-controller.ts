@@ -1,0 +1,102 @@
+import type { Runnable as LifecycleService } from '../../base/lifecycle.ts';
+import { WorkQueue } from '../../base/workqueue.ts';
+import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
+import type { EventRecorder } from '../../client/event-recorder.ts';
+import type { Ingress } from '../../generated/types/networking-v1.ts';
+import type { ClusterState } from './cluster/cluster-state.ts';
+import { writeIngresses } from './cluster/write-status.ts';
+import { backendsOf } from './haproxy/render.ts';
+import type { Proxy } from './haproxy/proxy.ts';
+import type { IngressFault } from './ingress/plan-ingresses.ts';
+import type { Certificate, ProxyModel } from './model.ts';
+import { planIngressFrontend, type IngressPorts } from './plan.ts';
+import type { RouteSource } from './route-source.ts';
+
+export interface IngressControllerOptions {
+  /** Namespace of the proxy's pods and Services. */
+  readonly namespace: string;
+  /** The Service whose address is written into Ingresses. */
+  readonly service: string;
+  readonly ports: IngressPorts;
+}
+
+export interface IngressControllerDependencies extends ClientDependencies {
+  readonly client: ApiClient;
+  readonly state: ClusterState;
+  /** Routes besides those of Ingresses; `state` has their watches. */
+  readonly others: readonly RouteSource[];
+  readonly proxy: Proxy;
+  readonly events: EventRecorder;
+  /** Makes a certificate for clients that ask for a host without one. */
+  readonly makeCertificate: () => Promise<Certificate>;
+}
+
+/** Changes that come together are one change for the proxy. */
+const collectMs = 20;
+const everything = 'everything';
+
+/**
+ * Keeps one proxy working by the cluster's Ingresses and other routes, and tells their owners. The whole plan is
+ * computed anew after each change: it is cheap, and only what differs reaches the proxy and the API server.
+ */
+export class IngressController implements LifecycleService {
+  readonly name = 'ingress controller';
+  readonly #options: IngressControllerOptions;
+  readonly #deps: IngressControllerDependencies;
+  readonly #queue: WorkQueue;
+  #certificate: Certificate | undefined;
+  #reported = new Set<string>();
+  constructor(options: IngressControllerOptions, deps: IngressControllerDependencies) {
+    this.#options = options;
+    this.#deps = deps;
+    this.#queue = new WorkQueue({ name: this.name, clock: deps.clock, logger: deps.logger, workers: 1 });
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    const { state } = this.#deps;
+    try {
+      await state.waitForSync(signal);
+    } catch (err) {
+      if (signal.aborted) return;
+      throw err;
+    }
+    state.onChange(() => this.#queue.addAfter(everything, collectMs));
+    this.#queue.add(everything);
+    await this.#queue.run((_, stop) => this.#reconcile(stop), signal);
+  }
+
+  async #reconcile(signal: AbortSignal): Promise<void> {
+    const { client, state, others, proxy, logger } = this.#deps;
+    const { namespace, service } = this.#options;
+    const ingresses = state.ingresses();
+    if (ingresses.length > 0) this.#certificate ??= await this.#deps.makeCertificate();
+    const ingress = planIngressFrontend(ingresses, state.classes(), state.view, this.#options.ports, this.#certificate);
+    const services = state.services(namespace);
+    const plans = others.map((source) => source.plan(state.view, services));
+    const model: ProxyModel = { frontends: [ingress.frontend, ...plans.flatMap(({ frontends }) => frontends)] };
+    state.use([...backendsOf(model).values()].flatMap((row) => (row.service === undefined ? [] : [row.service])));
+    const result = await proxy.apply(model, (key) => state.serversOf(key), signal);
+    if (result !== 'unchanged') logger.info({ result, frontends: model.frontends.length }, 'the proxy is up to date');
+    this.#report(ingress.faults);
+    await writeIngresses(
+      client,
+      ingress.served,
+      state.services(namespace).find(({ metadata }) => metadata.name === service),
+      signal,
+    );
+    for (const plan of plans) await plan.publish(signal);
+  }
+
+  /** Each fault is an event once, and again when it comes back. */
+  #report(faults: readonly IngressFault[]): void {
+    const found = new Map(faults.map((fault) => [faultKey(fault), fault]));
+    for (const [key, { ingress, reason, message }] of found)
+      if (!this.#reported.has(key)) this.#deps.events.record(ingress, { type: 'Warning', reason, message });
+    this.#reported = new Set(found.keys());
+  }
+}
+
+function faultKey({ ingress, reason, message }: IngressFault): string {
+  const { uid = '' } = (ingress satisfies Ingress).metadata;
+  return `${uid} ${reason} ${message}`;
+}

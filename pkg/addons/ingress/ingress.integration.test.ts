@@ -1,0 +1,248 @@
+import { existsSync } from 'node:fs';
+import { request } from 'node:http';
+import { connect, type IncomingHttpHeaders } from 'node:http2';
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { ingressClasses, ingresses, services } from '../../client/resources.ts';
+import { ingressControllerName } from './ingress/ingress-classes.ts';
+import { EdgeRig, type Answer, type Asked } from './testing/edge-rig.ts';
+
+let rig: EdgeRig;
+
+interface Given {
+  readonly name: string;
+  readonly namespace?: string;
+  readonly annotations?: Readonly<Record<string, string>>;
+  readonly spec: object;
+}
+
+function ingress({ name, namespace = 'shop', annotations = {}, spec }: Given): void {
+  const prefixed = Object.fromEntries(
+    Object.entries(annotations).map(([key, value]) => [`nginx.ingress.kubernetes.io/${key}`, value]),
+  );
+  rig.server.seed(ingresses, { metadata: { name, namespace, annotations: prefixed }, spec, status: {} } as never);
+}
+
+const to = (name: string, port: object = { number: 8080 }): object => ({ service: { name, port } });
+const row = (path: string, service: string, pathType = 'Prefix'): object => ({ path, pathType, backend: to(service) });
+const rule = (host: string | undefined, ...paths: readonly object[]): object => ({ host, http: { paths } });
+
+const get = (path: string, host = 'shop.example.com', more: Partial<Asked> = {}): Promise<Answer> =>
+  rig.ask({ port: rig.http, path, host, ...more });
+
+/** "backend PATH", or the status of an answer that no backend gave. */
+async function route(path: string, host?: string, more: Partial<Asked> = {}): Promise<string> {
+  const { status, backend, seen } = await get(path, host, more);
+  return backend === undefined ? String(status) : `${backend} ${seen?.path ?? ''}`;
+}
+
+async function served(path: string, wanted: string, host?: string): Promise<void> {
+  await rig.until(`${path} is ${wanted}`, async () => (await route(path, host).catch(String)) === wanted);
+}
+
+(existsSync('/usr/sbin/haproxy') ? describe : describe.skip)('Ingress, with a real proxy', () => {
+  beforeEach(async () => {
+    rig = new EdgeRig();
+    rig.server.seed(ingressClasses, {
+      metadata: { name: 'coxswain', annotations: { 'ingressclass.kubernetes.io/is-default-class': 'true' } },
+      spec: { controller: ingressControllerName },
+    } as never);
+    rig.server.seed(services, {
+      metadata: { namespace: 'kube-system', name: 'ingress' },
+      spec: { clusterIP: '10.96.0.99', clusterIPs: ['10.96.0.99'], ports: [{ port: 80 }] },
+      status: {},
+    } as never);
+    for (const name of ['web', 'api', 'login', 'other']) await rig.serve('shop', name);
+    await rig.start();
+  });
+  afterEach(() => rig.stop());
+
+  test('hosts and paths: the most specific wins, and a prefix ends at a slash', async () => {
+    ingress({
+      name: 'shop',
+      spec: {
+        defaultBackend: to('other', { name: 'web' }),
+        rules: [
+          rule('shop.example.com', row('/', 'web'), row('/api', 'api'), row('/api/login', 'login', 'Exact')),
+          rule('*.example.com', row('/', 'api')),
+        ],
+      },
+    });
+    await served('/', 'web /');
+    expect(await route('/api')).toBe('api /api');
+    expect(await route('/api/')).toBe('api /api/');
+    expect(await route('/api/v1?a=%20b')).toBe('api /api/v1?a=%20b');
+    expect(await route('/apis')).toBe('web /apis');
+    expect(await route('/api/login')).toBe('login /api/login');
+    expect(await route('/api/login/')).toBe('api /api/login/');
+    expect(await route('/', 'SHOP.example.com:8080')).toBe('web /');
+    expect(await route('/', 'blog.example.com')).toBe('api /');
+    expect(await route('/', 'a.blog.example.com')).toBe('other /');
+    expect(await route('/', 'example.com')).toBe('other /');
+    await rig.until('the address is written', () => {
+      const found = rig.object(ingresses, 'shop', 'shop')?.status.loadBalancer?.ingress;
+      return found?.[0]?.ip === '10.96.0.99';
+    });
+  });
+
+  test('only our classes are served; what is wrong is told in events', async () => {
+    const spec = (service: string, ingressClassName?: string): object => ({
+      ingressClassName,
+      rules: [rule(`${service}.example.com`, row('/', service))],
+    });
+    ingress({ name: 'mine', spec: spec('web') });
+    ingress({ name: 'foreign', spec: spec('api', 'nginx') });
+    ingress({ name: 'lost', spec: spec('missing', 'coxswain'), annotations: { 'limit-rps': '5' } });
+    ingress({ name: 'guarded', spec: spec('login'), annotations: { 'auth-type': 'basic' } });
+    await served('/', 'web /', 'web.example.com');
+    expect(await route('/', 'api.example.com')).toBe('404');
+    expect(await route('/', 'missing.example.com')).toBe('503');
+    expect(await route('/', 'login.example.com')).toBe('503');
+    await rig.until('events', () => rig.events.length === 3);
+    expect([...rig.events].sort()).toEqual([
+      'ServiceNotFound: Service shop/missing does not exist',
+      'UnsupportedAnnotation: annotation nginx.ingress.kubernetes.io/auth-type is not supported; requests are refused, because it protects them',
+      'UnsupportedAnnotation: annotation nginx.ingress.kubernetes.io/limit-rps is not supported and has no effect',
+    ]);
+  });
+
+  test('TLS: the certificate of the host, a redirect to it, and a self-signed one for others', async () => {
+    await rig.certificate('shop', 'shop-cert');
+    ingress({
+      name: 'shop',
+      spec: {
+        tls: [{ hosts: ['shop.example.com'], secretName: 'shop-cert' }],
+        rules: [rule('shop.example.com', row('/', 'web')), rule('plain.example.com', row('/', 'api'))],
+      },
+    });
+    await served('/', 'api /', 'plain.example.com');
+    const { status, headers } = await get('/a?b=c');
+    expect([status, headers.location]).toEqual([308, 'https://shop.example.com/a?b=c']);
+    const secure = await rig.ask({ port: rig.https, tls: true, host: 'shop.example.com' });
+    expect([secure.backend, secure.certificate]).toEqual(['web', 'shop-cert']);
+    expect(secure.seen?.headers).toMatchObject({ 'x-forwarded-proto': 'https', 'x-forwarded-for': '127.0.0.1' });
+    const other = await rig.ask({ port: rig.https, tls: true, host: 'plain.example.com' });
+    expect([other.backend, other.certificate]).toEqual(['api', 'fallback']);
+  });
+
+  test('a client cannot make up what proxies tell about it', async () => {
+    ingress({ name: 'shop', spec: { rules: [rule('shop.example.com', row('/', 'web'))] } });
+    await served('/', 'web /');
+    const made = [
+      'X-Forwarded-For',
+      'X_Forwarded_For',
+      'X-Forwarded-Host',
+      'X-Forwarded-Port',
+      'X-Forwarded-Proto',
+      'X-Forwarded-User',
+      'X-Original-Forwarded-For',
+      'X-Real-IP',
+      'X-Scheme',
+      'Forwarded',
+    ];
+    const { seen } = await get('/', undefined, { headers: Object.fromEntries(made.map((name) => [name, 'made-up'])) });
+    expect(JSON.stringify(seen?.headers)).not.toContain('made-up');
+    expect(seen?.headers).toMatchObject({ 'x-forwarded-for': '127.0.0.1', 'x-real-ip': '127.0.0.1' });
+  });
+
+  test('annotations of common charts', async () => {
+    const one = (name: string, annotations: Readonly<Record<string, string>>, path = '/', pathType?: string): void =>
+      ingress({ name, annotations, spec: { rules: [rule(`${name}.example.com`, row(path, 'web', pathType))] } });
+    one('rewrite', { 'rewrite-target': '/$2' }, '/api(/|$)(.*)', 'ImplementationSpecific');
+    one('flat', { 'rewrite-target': '/' }, '/app');
+    one('away', { 'permanent-redirect': 'https://elsewhere.example.com/100%' });
+    one('private', { 'whitelist-source-range': '10.0.0.0/8' });
+    one('small', { 'proxy-body-size': '1k' });
+    one('sticky', { affinity: 'cookie', 'session-cookie-name': 'route' });
+    one('vhost', { 'upstream-vhost': 'inner.example.com' });
+    await served('/api/v1/items?x=1', 'web /v1/items?x=1', 'rewrite.example.com');
+    expect(await route('/API', 'rewrite.example.com')).toBe('web /');
+    expect(await route('/app/x', 'flat.example.com')).toBe('web /');
+    const away = await get('/', 'away.example.com');
+    expect([away.status, away.headers.location]).toEqual([301, 'https://elsewhere.example.com/100%']);
+    expect(await route('/', 'private.example.com')).toBe('403');
+    const large = { method: 'POST', body: 'x'.repeat(2000) };
+    expect(await route('/', 'small.example.com', large)).toBe('413');
+    expect((await get('/', 'sticky.example.com')).headers['set-cookie']?.[0]).toMatch(/^route=\w+; path=\/; HttpOnly/);
+    expect((await get('/', 'vhost.example.com')).seen?.headers.host).toBe('inner.example.com');
+  });
+
+  test('WebSocket and gRPC: connections that change their protocol, and trailers of HTTP/2', async () => {
+    await rig.serveGrpc('shop', 'greeter');
+    const rules = [rule('shop.example.com', row('/', 'web')), rule('grpc.example.com', row('/', 'greeter'))];
+    ingress({ name: 'shop', spec: { rules } });
+    await served('/', 'web /');
+    const headers = { host: 'shop.example.com', connection: 'Upgrade', upgrade: 'echo' };
+    const echoed = await new Promise((resolve, reject) => {
+      const asked = request({ host: '127.0.0.1', port: rig.http, path: '/', headers }).once('error', reject);
+      asked.once('upgrade', (_, socket) => {
+        socket.once('data', (data: Buffer) => {
+          socket.destroy();
+          resolve(data.toString());
+        });
+        socket.write('hello');
+      });
+      asked.end();
+    });
+    expect(echoed).toBe('hello');
+
+    const session = connect(`http://127.0.0.1:${rig.http}`);
+    const call = session.request({
+      ':method': 'POST',
+      ':path': '/greeter/Hello',
+      ':authority': 'grpc.example.com',
+      'content-type': 'application/grpc',
+      te: 'trailers',
+    });
+    const trailers = new Promise<IncomingHttpHeaders>((resolve, reject) => {
+      call.once('trailers', resolve).once('error', reject);
+    });
+    call.resume().end('message');
+    expect((await trailers)['grpc-status']).toBe('0');
+    session.destroy();
+  });
+
+  test('a canary gets its share, and those who ask for it', async () => {
+    const spec = (service: string): object => ({ rules: [rule('shop.example.com', row('/', service))] });
+    ingress({ name: 'stable', spec: spec('web') });
+    ingress({
+      name: 'canary',
+      spec: spec('api'),
+      annotations: { canary: 'true', 'canary-weight': '30', 'canary-by-header': 'x-canary' },
+    });
+    await served('/', 'api /');
+    const seen = await Promise.all(Array.from({ length: 300 }, () => route('/')));
+    const share = seen.filter((backend) => backend === 'api /').length / seen.length;
+    expect(share).toBeGreaterThan(0.2);
+    expect(share).toBeLessThan(0.4);
+    for (let i = 0; i < 10; i++)
+      expect(await route('/', undefined, { headers: { 'x-canary': 'always' } })).toBe('api /');
+    for (let i = 0; i < 30; i++)
+      expect(await route('/', undefined, { headers: { 'x-canary': 'never' } })).toBe('web /');
+  });
+
+  test('no request fails while endpoints and routes change all the time', async () => {
+    ingress({ name: 'shop', spec: { rules: [rule('shop.example.com', row('/', 'web'))] } });
+    await served('/', 'web /');
+    const failed: string[] = [];
+    let asked = 0;
+    let changing = true;
+    const clients = Array.from({ length: 4 }, async () => {
+      while (changing) {
+        asked++;
+        const got = await route('/').catch(String);
+        if (got !== 'web /') failed.push(got);
+      }
+    });
+    for (let round = 0; round < 12; round++) {
+      const ports = [await rig.listen('web'), ...(round % 3 === 0 ? [await rig.listen('web')] : [])];
+      rig.setEndpoints('shop', 'web', ports);
+      if (round % 4 === 3)
+        ingress({ name: `more-${round}`, spec: { rules: [rule(`more-${round}.example.com`, row('/', 'api'))] } });
+      const before = asked;
+      await rig.until('some answers', () => asked >= before + 12);
+    }
+    changing = false;
+    await Promise.all(clients);
+    expect(failed).toEqual([]);
+  });
+});

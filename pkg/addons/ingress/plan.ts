@@ -1,0 +1,37 @@
+import type { Ingress, IngressClass } from '../../generated/types/networking-v1.ts';
+import type { ClusterView } from './cluster/cluster-view.ts';
+import { isServed } from './ingress/ingress-classes.ts';
+import { planIngresses, type IngressFault } from './ingress/plan-ingresses.ts';
+import type { Certificate, Frontend } from './model.ts';
+
+export interface IngressPorts {
+  readonly http: number;
+  readonly https: number;
+}
+
+export interface IngressFrontend {
+  readonly frontend: Frontend;
+  readonly served: readonly Ingress[];
+  readonly faults: readonly IngressFault[];
+}
+
+/** The frontend that all Ingresses share. `fallback` is for clients that ask for a host without a certificate. */
+export function planIngressFrontend(
+  ingresses: readonly Ingress[],
+  classes: readonly IngressClass[],
+  view: ClusterView,
+  ports: IngressPorts,
+  fallback: Certificate | undefined,
+): IngressFrontend {
+  const served = ingresses.filter((ingress) => isServed(ingress, classes));
+  const { routes, certificates, faults } = planIngresses(served, view);
+  const all = [...(fallback === undefined ? [] : [fallback]), ...certificates];
+  const frontend: Frontend = {
+    name: 'ingress',
+    ports: [{ port: ports.http }, ...(all.length === 0 ? [] : [{ port: ports.https, certificates: all }])],
+    wildcardLabels: 'one',
+    forwarded: 'drop',
+    sections: [{ hostname: '', routes }],
+  };
+  return { frontend, served, faults };
+}

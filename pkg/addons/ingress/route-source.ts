@@ -1,0 +1,26 @@
+import type { Informer, InformerEvent } from '../../client/informer.ts';
+import type { ApiObject } from '../../client/resource.ts';
+import type { Service } from '../../generated/types/core-v1.ts';
+import type { ClusterView } from './cluster/cluster-view.ts';
+import type { Frontend } from './model.ts';
+
+/** An informer that `ClusterState` runs for somebody. */
+export interface Watch {
+  readonly informer: Informer<never>;
+  /** Whether a change may alter the plan. Absent: each one may. */
+  readonly isNews?: (event: InformerEvent<ApiObject>) => boolean;
+}
+
+/** Objects other than Ingresses that bring requests into the cluster. */
+export interface RouteSource {
+  /** What it reads, for the `ClusterState`. */
+  readonly watches: readonly Watch[];
+  /** Plans from the present state; `services` are those in the proxy's namespace. */
+  plan(view: ClusterView, services: readonly Service[]): RoutePlan;
+}
+
+export interface RoutePlan {
+  readonly frontends: readonly Frontend[];
+  /** Writes what follows from the plan to the API. It is called when the proxy has the frontends. */
+  publish(signal: AbortSignal): Promise<void>;
+}

@@ -1,0 +1,327 @@
+import { spawn, type ChildProcess } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { setMaxListeners } from 'node:events';
+import { createServer as createHttp2 } from 'node:http2';
+import { createServer, request, type IncomingHttpHeaders, type Server } from 'node:http';
+import { request as requestTls } from 'node:https';
+import type { AddressInfo, Server as SocketServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { sleep, SystemClock } from '../../../base/clock.ts';
+import { silentLogger, type Logger } from '../../../base/log.ts';
+import { createSelfSigned } from '../../../pki/certificates.ts';
+import { SeededRandom } from '../../../base/random.ts';
+import { freePorts } from '../../../base/testing/free-ports.ts';
+import { EventRecorder } from '../../../client/event-recorder.ts';
+import type { ApiObject, Resource } from '../../../client/resource.ts';
+import { endpointSlices, events, namespaces, secrets, services } from '../../../client/resources.ts';
+import { FakeApiServer } from '../../../client/testing/fake-api-server.ts';
+import { kindRow } from '../../../client/testing/kind-row.ts';
+import { MemoryTransport } from '../../../client/testing/memory-transport.ts';
+import { ClusterState } from '../cluster/cluster-state.ts';
+import { GatewayApi } from '../gateway/gateway-api.ts';
+import {
+  backendTlsPolicies,
+  gatewayClasses,
+  gateways,
+  grpcRoutes,
+  httpRoutes,
+  referenceGrants,
+} from '../gateway/types.ts';
+import { askSocket } from '../haproxy/ask-socket.ts';
+import { Proxy } from '../haproxy/proxy.ts';
+import { IngressController } from '../ingress-controller.ts';
+
+export interface Asked {
+  readonly port: number;
+  readonly host?: string;
+  readonly path?: string;
+  readonly method?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: string;
+  readonly tls?: boolean;
+}
+
+export interface Answer {
+  readonly status: number;
+  readonly headers: IncomingHttpHeaders;
+  readonly text: string;
+  /** The backend that answered, and what it was asked. */
+  readonly backend?: string;
+  readonly seen?: { readonly path: string; readonly method: string; readonly headers: IncomingHttpHeaders };
+  /** Common name of the certificate. */
+  readonly certificate?: string;
+}
+
+/** A busy machine takes long to start a proxy. */
+const patienceMs = 45_000;
+const startScript = path.resolve(__dirname, '../../../../deploy/images/haproxy.sh');
+const selector = { 'k8s-app': 'ingress' };
+
+/** The controller with a real HAProxy on loopback, before an API server in memory and backends that say who they are. */
+export class EdgeRig {
+  /** What the proxy and the controller had to say. */
+  output = '';
+  readonly clock = new SystemClock();
+  readonly #deps = { clock: this.clock, random: new SeededRandom(1), logger: this.#logger() };
+  readonly server = new FakeApiServer(
+    this.#deps,
+    [gatewayClasses, gateways, httpRoutes, grpcRoutes, referenceGrants, backendTlsPolicies].map((row) =>
+      kindRow(row as Resource),
+    ),
+  );
+  readonly transport = new MemoryTransport(this.server);
+  readonly #client = this.transport.client(this.#deps);
+  readonly #directory = mkdtempSync(path.join(tmpdir(), 'coxswain-edge-'));
+  readonly #stop = new AbortController();
+  readonly #backends: Server[] = [];
+  readonly #http2: SocketServer[] = [];
+  #proxy: ChildProcess | undefined;
+  #running: Promise<unknown> | undefined;
+  #addresses = 0;
+  http = 0;
+  https = 0;
+
+  #logger(): Logger {
+    const note = (...parts: readonly unknown[]): void => {
+      this.output += `${JSON.stringify(parts)}\n`;
+    };
+    return { ...silentLogger, debug: note, warn: note, error: note };
+  }
+
+  async start(): Promise<void> {
+    setMaxListeners(0, this.#stop.signal);
+    const [http = 0, https = 0, gateway = 0] = await freePorts(3);
+    [this.http, this.https] = [http, https];
+    this.#proxy = spawn('sh', [startScript, this.#directory], {
+      stdio: ['ignore', 'pipe', 'pipe'],
+      env: { ...process.env, DRAIN_SECONDS: '0' },
+    });
+    for (const stream of [this.#proxy.stdout, this.#proxy.stderr])
+      stream?.on('data', (text: Buffer) => {
+        this.output += text.toString();
+      });
+    const options = { namespace: 'kube-system', selector, firstPort: gateway };
+    const gatewayApi = new GatewayApi(this.#client, options, this.#deps);
+    const state = new ClusterState(this.#client, gatewayApi.watches, this.#deps);
+    const controller = new IngressController(
+      {
+        namespace: 'kube-system',
+        service: 'ingress',
+        ports: { http, https },
+      },
+      {
+        ...this.#deps,
+        client: this.#client,
+        state,
+        others: [gatewayApi],
+        proxy: new Proxy(
+          { directory: this.#directory, ipv6: false, accessLog: false },
+          { ...this.#deps, ask: askSocket },
+        ),
+        events: new EventRecorder(this.#client, { component: 'ingress-controller' }, this.#deps),
+        makeCertificate: async () => {
+          const { cert, key } = await createSelfSigned('fallback', this.clock.nowMs());
+          return { pem: cert + key, hosts: [] };
+        },
+      },
+    );
+    this.#running = Promise.all([state.run(this.#stop.signal), controller.run(this.#stop.signal)]);
+  }
+
+  async stop(): Promise<void> {
+    this.#stop.abort(new Error('the test ended'));
+    await this.#running;
+    const proxy = this.#proxy;
+    if (proxy !== undefined && proxy.exitCode === null)
+      await new Promise<void>((resolve) => {
+        proxy.once('exit', () => resolve());
+        proxy.kill('SIGTERM');
+      });
+    for (const server of this.#backends) {
+      server.closeAllConnections();
+      server.close();
+    }
+    for (const server of this.#http2) server.close();
+    rmSync(this.#directory, { recursive: true, force: true });
+  }
+
+  /** Starts another process of a backend; gives its port. */
+  async listen(name: string): Promise<number> {
+    const server = createServer((asked, response) => {
+      asked.resume().on('end', () => {
+        const { url: path, method, headers } = asked;
+        response.setHeader('content-type', 'application/json');
+        response.end(JSON.stringify({ backend: name, seen: { path, method, headers } }));
+      });
+    });
+    server.keepAliveTimeout = 60_000;
+    // A protocol that repeats what it hears.
+    server.on('upgrade', (_, socket) => {
+      socket.write('HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: echo\r\n\r\n');
+      socket.pipe(socket);
+    });
+    this.#backends.push(server);
+    await new Promise<void>((resolve) => {
+      server.listen(0, '127.0.0.1', resolve);
+    });
+    return (server.address() as AddressInfo).port;
+  }
+
+  /** A backend that speaks HTTP/2 without TLS, and answers like a gRPC server. */
+  async serveGrpc(namespace: string, name: string): Promise<void> {
+    const server = createHttp2();
+    server.on('stream', (stream) => {
+      stream.respond({ 'content-type': 'application/grpc' }, { waitForTrailers: true });
+      stream.once('wantTrailers', () => stream.sendTrailers({ 'grpc-status': '0' }));
+      stream.pipe(stream);
+    });
+    this.#http2.push(server);
+    await new Promise<void>((resolve) => {
+      server.listen(0, '127.0.0.1', resolve);
+    });
+    await this.serve(namespace, name, 8080, { appProtocol: 'kubernetes.io/h2c' });
+    this.setEndpoints(namespace, name, [(server.address() as AddressInfo).port]);
+  }
+
+  /** A Service with one port, and one endpoint that answers by the Service's name. */
+  async serve(namespace: string, name: string, port = 8080, more: object = {}): Promise<void> {
+    const target = await this.listen(name);
+    this.server.seed(services, {
+      metadata: { namespace, name },
+      spec: {
+        clusterIP: '127.0.0.1',
+        clusterIPs: ['127.0.0.1'],
+        ports: [{ name: 'web', port, protocol: 'TCP', ...more }],
+      },
+    } as never);
+    this.setEndpoints(namespace, name, [target]);
+  }
+
+  setEndpoints(namespace: string, name: string, ports: readonly number[]): void {
+    // One slice for each port, as all endpoints have the same address here.
+    const resource = endpointSlices;
+    for (const slice of this.#slices(namespace, name))
+      if (!ports.includes(Number(slice.slice(slice.lastIndexOf('-') + 1)))) this.server.remove(resource, slice);
+    const existing = this.#slices(namespace, name);
+    for (const port of ports.filter((row) => !existing.includes(`${namespace}/${name}-${row}`)))
+      this.server.seed(resource, {
+        metadata: { namespace, name: `${name}-${port}`, labels: { 'kubernetes.io/service-name': name } },
+        addressType: 'IPv4',
+        ports: [{ name: 'web', port, protocol: 'TCP' }],
+        endpoints: [{ addresses: ['127.0.0.1'], conditions: { ready: true } }],
+      } as never);
+  }
+
+  #slices(namespace: string, name: string): readonly string[] {
+    return this.server
+      .all(endpointSlices)
+      .filter(
+        ({ metadata }) => metadata.namespace === namespace && metadata.labels?.['kubernetes.io/service-name'] === name,
+      )
+      .map(({ metadata }) => `${namespace}/${metadata.name ?? ''}`);
+  }
+
+  namespace(name: string, labels: Readonly<Record<string, string>> = {}): void {
+    this.server.seed(namespaces, {
+      metadata: { name, labels: { 'kubernetes.io/metadata.name': name, ...labels } },
+    } as never);
+  }
+
+  async certificate(namespace: string, name: string): Promise<void> {
+    const { cert, key } = await createSelfSigned(name, this.clock.nowMs());
+    const encoded = (text: string): string => Buffer.from(text).toString('base64');
+    this.server.seed(secrets, {
+      metadata: { namespace, name },
+      type: 'kubernetes.io/tls',
+      data: { 'tls.crt': encoded(cert), 'tls.key': encoded(key) },
+    } as never);
+  }
+
+  get events(): readonly string[] {
+    return this.server.all(events).map(({ reason, message }) => `${reason ?? ''}: ${message ?? ''}`);
+  }
+
+  /** Gives new Services an address, as the API server does. */
+  #assignAddresses(): void {
+    for (const { metadata, spec } of this.server.all(services))
+      if (spec.clusterIP === undefined) {
+        const address = `10.96.1.${++this.#addresses}`;
+        this.server.change(services, `${metadata.namespace ?? ''}/${metadata.name ?? ''}`, (service) => ({
+          ...service,
+          spec: { ...service.spec, clusterIP: address, clusterIPs: [address] },
+        }));
+      }
+  }
+
+  async until(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
+    const endMs = this.clock.monotonicMs() + patienceMs;
+    for (;;) {
+      this.#assignAddresses();
+      if (await condition()) return;
+      if (this.clock.monotonicMs() > endMs)
+        throw new Error(`not within ${patienceMs / 1000} s: ${what}\n${this.output.slice(-3000)}`);
+      await sleep(this.clock, 20);
+    }
+  }
+
+  object<T extends ApiObject>(resource: Resource<T>, namespace: string, name: string): T | undefined {
+    return this.server
+      .all(resource)
+      .find(({ metadata }) => (metadata.namespace ?? '') === namespace && metadata.name === name);
+  }
+
+  /** The port on which the proxy takes what is sent to a Gateway's port. */
+  gatewayPort(namespace: string, name: string, port: number): number {
+    const service = this.object(services, 'kube-system', `gateway-${namespace}-${name}`);
+    return Number(service?.spec.ports?.find((row) => row.port === port)?.targetPort ?? 0);
+  }
+
+  ask({
+    port,
+    host = 'localhost',
+    path: url = '/',
+    method = 'GET',
+    headers = {},
+    body,
+    tls = false,
+  }: Asked): Promise<Answer> {
+    return new Promise((resolve, reject) => {
+      const options = {
+        host: '127.0.0.1',
+        port,
+        path: url,
+        method,
+        headers: { host, ...headers },
+        agent: false,
+      } as const;
+      const send = tls ? requestTls : request;
+      const sent = send(
+        { ...options, ...(tls && { servername: host.replace(/:.*/, ''), rejectUnauthorized: false }) },
+        (response) => {
+          let text = '';
+          const peer = tls
+            ? (
+                response.socket as unknown as { getPeerCertificate(): { subject?: { CN?: string } } }
+              ).getPeerCertificate()
+            : undefined;
+          response.setEncoding('utf8').on('data', (piece: string) => {
+            text += piece;
+          });
+          response.once('end', () => {
+            const isJson = response.headers['content-type'] === 'application/json';
+            resolve({
+              status: response.statusCode ?? 0,
+              headers: response.headers,
+              text,
+              ...(isJson && (JSON.parse(text) as object)),
+              ...(peer?.subject?.CN !== undefined && { certificate: peer.subject.CN }),
+            });
+          });
+        },
+      );
+      sent.once('error', reject);
+      sent.end(body);
+    });
+  }
+}

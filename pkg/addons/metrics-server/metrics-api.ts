@@ -1,0 +1,187 @@
+import { formatGoDuration } from '../../api/codec/time.ts';
+import { formatTime } from '../../api/meta/time.ts';
+import { addQuantities, formatQuantity } from '../../api/quantity.ts';
+import { matchesFields, parseFieldSelector } from '../../api/selectors/field-selector.ts';
+import { matchesLabels } from '../../api/selectors/label-selector.ts';
+import { parseLabelSelector } from '../../api/selectors/parse-label-selector.ts';
+import { errorMessage } from '../../base/errors.ts';
+import type { JsonObject } from '../../base/json.ts';
+import type { ObjectMeta } from '../../generated/types/meta-v1.ts';
+import type { Usage, UsageStore } from './usage-store.ts';
+
+export const metricsGroup = 'metrics.k8s.io';
+const version = 'v1beta1';
+const apiVersion = `${metricsGroup}/${version}`;
+
+/** The objects whose use is served; only their metadata is needed. */
+export interface MeasuredObjects {
+  list(namespace?: string): readonly { readonly metadata: ObjectMeta }[];
+  get(key: string): { readonly metadata: ObjectMeta } | undefined;
+}
+
+export interface MetricsSources {
+  readonly store: UsageStore;
+  readonly nodes: MeasuredObjects;
+  readonly pods: MeasuredObjects;
+}
+
+export interface MetricsAnswer {
+  readonly status: number;
+  readonly body: JsonObject;
+}
+
+/** What a request asks for: all objects of a kind, or one. */
+export interface MetricsRequest {
+  readonly resource: 'nodes' | 'pods';
+  readonly namespace: string | undefined;
+  readonly name: string | undefined;
+}
+
+/** `cpu` in billionths of a core, so that an idle container does not read as zero. */
+function usageList({ cores, memoryBytes }: Usage): Readonly<Record<string, string>> {
+  return {
+    cpu: `${Math.max(0, Math.round(cores * 1e9))}n`,
+    memory: formatQuantity({ nano: BigInt(Math.round(memoryBytes)) * 1_000_000_000n, format: 'BinarySI' }),
+  };
+}
+
+function measured(kind: string, { name, namespace, labels, creationTimestamp }: ObjectMeta, usage: Usage): JsonObject {
+  return {
+    apiVersion,
+    kind,
+    metadata: {
+      name: name ?? '',
+      ...(namespace !== undefined && { namespace }),
+      ...(labels !== undefined && { labels: { ...labels } }),
+      creationTimestamp: creationTimestamp ?? null,
+    },
+    timestamp: formatTime(usage.atMs),
+    window: formatGoDuration(Math.round(usage.windowMs) * 1e6),
+  };
+}
+
+function nodeMetrics(metadata: ObjectMeta, store: UsageStore): JsonObject | undefined {
+  const usage = store.node(metadata.name ?? '');
+  return usage && { ...measured('NodeMetrics', metadata, usage), usage: usageList(usage) };
+}
+
+function podMetrics(metadata: ObjectMeta, store: UsageStore): JsonObject | undefined {
+  const usages = store.pod(`${metadata.namespace}/${metadata.name}`);
+  const oldest = [...(usages?.values() ?? [])].sort((a, b) => a.atMs - b.atMs)[0];
+  if (usages === undefined || oldest === undefined) return undefined;
+  return {
+    ...measured('PodMetrics', metadata, oldest),
+    containers: [...usages].map(([name, usage]) => ({ name, usage: usageList(usage) })),
+  };
+}
+
+const resources = [
+  { name: 'nodes', singularName: '', namespaced: false, kind: 'NodeMetrics', verbs: ['get', 'list'] },
+  { name: 'pods', singularName: '', namespaced: true, kind: 'PodMetrics', verbs: ['get', 'list'] },
+];
+const groupVersion = { groupVersion: apiVersion, version };
+const group = { name: metricsGroup, versions: [groupVersion], preferredVersion: groupVersion };
+const pages: Readonly<Record<string, JsonObject>> = {
+  '/apis': { kind: 'APIGroupList', apiVersion: 'v1', groups: [group] },
+  [`/apis/${metricsGroup}`]: { kind: 'APIGroup', apiVersion: 'v1', ...group },
+  [`/apis/${apiVersion}`]: { kind: 'APIResourceList', apiVersion: 'v1', groupVersion: apiVersion, resources },
+};
+
+/** A page of discovery, which everyone may read. */
+export function discoveryPage(path: string): JsonObject | undefined {
+  const key = path.replace(/\/$/, '');
+  return Object.hasOwn(pages, key) ? pages[key] : undefined;
+}
+
+export function failedAnswer(status: number, reason: string, message: string): MetricsAnswer {
+  return {
+    status,
+    body: { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure', message, reason, code: status },
+  };
+}
+
+/** Returns what a path asks for, or undefined for one that is not served. */
+export function parseMetricsPath(path: string): MetricsRequest | undefined {
+  const segments = path.split('/').filter((segment) => segment !== '');
+  if (segments.slice(0, 3).join('/') !== `apis/${apiVersion}`) return undefined;
+  const rest = segments.slice(3).map((segment) => decodeURIComponent(segment));
+  const namespace = rest[0] === 'namespaces' ? rest[1] : undefined;
+  const [resource, name, ...more] = namespace === undefined ? rest : rest.slice(2);
+  if (more.length > 0 || (resource !== 'nodes' && resource !== 'pods')) return undefined;
+  if ((resource === 'nodes' && namespace !== undefined) || (resource === 'pods' && !namespace && name !== undefined))
+    return undefined;
+  return { resource, name, namespace };
+}
+
+/** Columns of `kubectl get pods.metrics.k8s.io`, which lets the server lay out its table. */
+function tableOf(items: readonly JsonObject[]): JsonObject {
+  const sum = (item: JsonObject, resource: string): string => {
+    const rows = (item['containers'] ?? [item]) as readonly { readonly usage: Readonly<Record<string, string>> }[];
+    return rows.map(({ usage }) => usage[resource] ?? '0').reduce(addQuantities);
+  };
+  const column = (name: string): JsonObject => ({ name, type: 'string', format: '', description: '', priority: 0 });
+  return {
+    kind: 'Table',
+    apiVersion: 'meta.k8s.io/v1',
+    metadata: {},
+    columnDefinitions: [
+      { ...column('Name'), format: 'name', description: 'Name of the object.' },
+      { ...column('cpu'), description: 'Processor time in cores.' },
+      { ...column('memory'), description: 'Working set in bytes.' },
+      { ...column('Window'), description: 'The time over which it was measured.' },
+    ],
+    rows: items.map((item) => ({
+      cells: [
+        (item['metadata'] as JsonObject)['name'] ?? '',
+        sum(item, 'cpu'),
+        sum(item, 'memory'),
+        item['window'] ?? '',
+      ],
+      object: { kind: 'PartialObjectMetadata', apiVersion: 'meta.k8s.io/v1', metadata: item['metadata'] as JsonObject },
+    })),
+  };
+}
+
+/** Answers a request that is allowed. */
+export function answerMetrics(
+  { resource, name, namespace }: MetricsRequest,
+  query: URLSearchParams,
+  accept: string,
+  sources: MetricsSources,
+): MetricsAnswer {
+  const objects = sources[resource];
+  const measure = resource === 'nodes' ? nodeMetrics : podMetrics;
+  const respond = (items: readonly JsonObject[], body: JsonObject): MetricsAnswer => ({
+    status: 200,
+    body: accept.includes('as=Table') ? tableOf(items) : body,
+  });
+  if (name !== undefined) {
+    const key = namespace === undefined ? name : `${namespace}/${name}`;
+    const found = objects.get(key);
+    const item = found && measure(found.metadata, sources.store);
+    if (item !== undefined) return respond([item], item);
+    const plural = resource === 'nodes' ? 'nodemetrics' : 'podmetrics';
+    return failedAnswer(404, 'NotFound', `${plural}.${metricsGroup} "${key}" not found`);
+  }
+  if (query.get('watch') === 'true' || query.get('watch') === '1')
+    return failedAnswer(405, 'MethodNotAllowed', 'metrics are not watched: list them again');
+  try {
+    const labels = parseLabelSelector(query.get('labelSelector') ?? '');
+    const fields = parseFieldSelector(query.get('fieldSelector') ?? '');
+    const items = objects
+      .list(namespace)
+      .filter(({ metadata }) => matchesLabels(labels, metadata.labels))
+      .filter(({ metadata }) =>
+        matchesFields(fields, {
+          'metadata.name': metadata.name ?? '',
+          'metadata.namespace': metadata.namespace ?? '',
+        }),
+      )
+      .map(({ metadata }) => measure(metadata, sources.store))
+      .filter((item) => item !== undefined);
+    const kind = resource === 'nodes' ? 'NodeMetricsList' : 'PodMetricsList';
+    return respond(items, { kind, apiVersion, metadata: {}, items });
+  } catch (err) {
+    return failedAnswer(400, 'BadRequest', errorMessage(err));
+  }
+}

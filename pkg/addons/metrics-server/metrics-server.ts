@@ -1,0 +1,46 @@
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { errorMessage } from '../../base/errors.ts';
+import {
+  answerMetrics,
+  discoveryPage,
+  failedAnswer,
+  parseMetricsPath,
+  type MetricsAnswer,
+  type MetricsSources,
+} from './metrics-api.ts';
+
+/** Answers the paths below /apis. Who may ask is decided before, as for all pages of the port. */
+export class MetricsServer {
+  readonly #sources: MetricsSources;
+  constructor(sources: MetricsSources) {
+    this.#sources = sources;
+  }
+
+  /** Returns false for a path of others. */
+  take(request: IncomingMessage, response: ServerResponse): boolean {
+    const url = new URL(request.url ?? '/', 'https://localhost');
+    if (url.pathname !== '/apis' && !url.pathname.startsWith('/apis/')) return false;
+    const { status, body } = this.#answerOrFail(url, request);
+    response.writeHead(status, { 'content-type': 'application/json' });
+    response.end(`${JSON.stringify(body)}\n`);
+    return true;
+  }
+
+  #answerOrFail(url: URL, request: IncomingMessage): MetricsAnswer {
+    try {
+      return this.answer(url, request);
+    } catch (err) {
+      return failedAnswer(500, 'InternalError', errorMessage(err));
+    }
+  }
+
+  answer(url: URL, { method, headers }: Pick<IncomingMessage, 'method' | 'headers'>): MetricsAnswer {
+    const page = discoveryPage(url.pathname);
+    if (page !== undefined) return { status: 200, body: page };
+    const asked = parseMetricsPath(url.pathname);
+    if (asked === undefined) return failedAnswer(404, 'NotFound', 'the server could not find the requested resource');
+    if (method !== 'GET' && method !== 'HEAD')
+      return failedAnswer(405, 'MethodNotAllowed', 'the server does not allow this method on the requested resource');
+    return answerMetrics(asked, url.searchParams, headers.accept ?? '', this.#sources);
+  }
+}

@@ -1,0 +1,88 @@
+import { sleep, type Clock } from '../../base/clock.ts';
+import { errorMessage } from '../../base/errors.ts';
+import type { Runnable } from '../../base/lifecycle.ts';
+import type { Logger } from '../../base/log.ts';
+import { aborted, linkSignal, type LinkedSignal } from '../../base/signals.ts';
+import type { Informer } from '../../client/informer.ts';
+import type { Node } from '../../generated/types/core-v1.ts';
+import { parseResourceSamples } from './resource-samples.ts';
+import type { UsageStore } from './usage-store.ts';
+
+/** Returns the text of a kubelet's /metrics/resource. The signal is the node's, for all its requests. */
+export type ReadKubelet = (node: Node, signal: AbortSignal) => Promise<string>;
+
+export interface ScraperOptions {
+  readonly nodes: Informer<Node>;
+  readonly store: UsageStore;
+  readonly read: ReadKubelet;
+  readonly resolutionMs: number;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** After a sample that does not give the use of all: a rate needs two, and people wait for the first. */
+const soonMs = { node: 2_000, pods: 5_000 };
+/** One answer may be missing. After two, what is known is no longer the present use, and nobody should scale by it. */
+const failuresMax = 2;
+
+/** Reads the use of every node's kubelet at a fixed interval. */
+export class Scraper implements Runnable {
+  readonly name = 'scraper';
+  readonly #options: ScraperOptions;
+  readonly #running = new Map<string, LinkedSignal>();
+  /** Undefined: no kubelet has answered yet, so that there is nothing to serve. */
+  #lastSuccessMs: number | undefined;
+  constructor(options: ScraperOptions) {
+    this.#options = options;
+  }
+
+  /** Undefined when a kubelet answered within three intervals. */
+  health(): string | undefined {
+    const { clock, resolutionMs } = this.#options;
+    if (this.#lastSuccessMs === undefined) return 'no metrics to serve';
+    return clock.monotonicMs() - this.#lastSuccessMs > 3 * resolutionMs
+      ? 'no kubelet has answered for three intervals'
+      : undefined;
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    const { nodes, store } = this.#options;
+    nodes.onChange(({ kind, object }) => {
+      const name = object.metadata.name ?? '';
+      if (kind === 'deleted') {
+        this.#running.get(name)?.abort(new Error('the node was deleted'));
+        this.#running.delete(name);
+        store.remove(name);
+      } else if (!this.#running.has(name) && !signal.aborted) {
+        const link = linkSignal(signal);
+        this.#running.set(name, link);
+        void this.#follow(name, link.signal).finally(() => link.unlink());
+      }
+    });
+    await aborted(signal);
+  }
+
+  async #follow(name: string, signal: AbortSignal): Promise<void> {
+    const { nodes, store, clock, logger, resolutionMs } = this.#options;
+    let failures = 0;
+    while (!signal.aborted) {
+      const node = nodes.get(name);
+      if (node === undefined) return;
+      try {
+        const text = await this.#options.read(node, signal);
+        if (signal.aborted) return;
+        store.add(name, parseResourceSamples(text, clock.nowMs()));
+        this.#lastSuccessMs = clock.monotonicMs();
+        failures = 0;
+      } catch (err) {
+        if (signal.aborted) return;
+        // Once: a node that is off stays so for a while.
+        if (failures === 0) logger.warn({ node: name, err: errorMessage(err) }, 'no usage data from the kubelet');
+        if (++failures === failuresMax) store.remove(name);
+      }
+      const missing = store.node(name) === undefined ? 'node' : store.isWhole(name) ? undefined : 'pods';
+      const pauseMs = failures > 0 || missing === undefined ? resolutionMs : soonMs[missing];
+      await sleep(clock, Math.min(pauseMs, resolutionMs), { signal }).catch(() => undefined);
+    }
+  }
+}

@@ -1,0 +1,66 @@
+import type { Node } from '../../generated/types/core-v1.ts';
+import type { RunProgram } from '../../iptables/iptables.ts';
+import { internalAddress } from './routes.ts';
+
+/** Written by the controller that assigns load-balancer addresses to machines (pkg/addons/cloud). */
+const annotation = 'coxswain.io/load-balancer-addresses';
+/** Marks the addresses that are ours: other addresses of the machine are never removed. */
+const metric = 158;
+
+export function assignedAddresses({ metadata }: Node): readonly string[] {
+  return (metadata.annotations?.[annotation] ?? '').split(',').filter((address) => address !== '');
+}
+
+interface Present {
+  readonly address: string;
+  readonly device: string;
+}
+
+/** Parses `ip -o addr show`: our own addresses, and the device that has the node's address. */
+export function parseAddresses(
+  text: string,
+  nodeAddress: string,
+): { readonly device?: string; readonly own: readonly Present[] } {
+  const rows = [...text.matchAll(/^\d+: (\S+)\s+inet6? ([0-9a-f.:]+)\/\d+(.*)$/gm)].map((match) => ({
+    device: match[1] as string,
+    address: match[2] as string,
+    isOurs: (match[3] as string).includes(` metric ${metric} `),
+  }));
+  const device = rows.find(({ address }) => address === nodeAddress)?.device;
+  return { ...(device !== undefined && { device }), own: rows.filter(({ isOurs }) => isOurs) };
+}
+
+/**
+ * Gives this machine the addresses that are assigned to it and takes away those that no longer are. Neighbours are
+ * notified, because they may know the address at another machine. Returns what has changed.
+ *
+ * `isFirst`: an earlier process may have been killed before it notified them, so they get all addresses.
+ */
+export async function syncBalancerAddresses(
+  self: Node,
+  run: RunProgram,
+  { isFirst }: { readonly isFirst: boolean },
+): Promise<readonly string[]> {
+  const wanted = assignedAddresses(self);
+  const listing = await run('ip', ['-o', 'addr', 'show'], '');
+  const { device, own } = parseAddresses(listing.stdout, internalAddress(self) ?? '');
+  const fresh = device === undefined ? [] : wanted.filter((address) => !own.some((row) => row.address === address));
+  const stale = own.filter(({ address }) => !wanted.includes(address));
+  const changes = [
+    ...stale.map((row) => `addr del ${row.address}/${hostLength(row.address)} dev ${row.device}`),
+    ...fresh.map(
+      (address) =>
+        `addr add ${address}/${hostLength(address)} dev ${device}${address.includes(':') ? ' nodad' : ''} metric ${metric}`,
+    ),
+  ];
+  if (changes.length > 0) {
+    const { code, stderr } = await run('ip', ['-force', '-batch', '-'], `${changes.join('\n')}\n`);
+    if (code !== 0) throw new Error(`ip rejected a load-balancer address: ${stderr.trim()}`);
+  }
+  for (const address of isFirst && device !== undefined ? wanted : fresh)
+    if (!address.includes(':'))
+      await run('arping', ['-U', '-c', '2', '-w', '2', '-I', device ?? '', address], '').catch(() => undefined);
+  return changes;
+}
+
+const hostLength = (address: string): number => (address.includes(':') ? 128 : 32);

@@ -1,0 +1,68 @@
+import type { Clock } from '../../base/clock.ts';
+import { type Runnable, runServices } from '../../base/lifecycle.ts';
+import type { Logger } from '../../base/log.ts';
+import { WorkQueue } from '../../base/workqueue.ts';
+import type { RunProgram } from '../../iptables/iptables.ts';
+import type { Attachments, BandwidthLimit } from './policy/cni-results.ts';
+
+export interface BurstLimiterDependencies {
+  readonly attachments: Attachments;
+  /** Runs tc. */
+  readonly run: RunProgram;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+const bitsPerByte = 8;
+/** How long a pod that was silent may send at full speed, measured in traffic at its limit. */
+const burstSeconds = 0.1;
+/** Ten packets, so that a connection with a low limit still gets going. */
+const burstBytesMin = 15_000;
+/** What runtimes ask for, and the most that tc takes. */
+const burstBytesMax = 2 ** 32 / bitsPerByte;
+
+export function burstBytes(bitsPerSecond: number): number {
+  const wanted = Math.round((bitsPerSecond / bitsPerByte) * burstSeconds);
+  return Math.min(Math.max(wanted, burstBytesMin), burstBytesMax);
+}
+
+/** The command for `tc -batch`; everything but the burst is as the plugin has set it. */
+export function burstCommand({ device, bitsPerSecond }: BandwidthLimit): string {
+  return `qdisc change dev ${device} root handle 1: tbf rate ${bitsPerSecond}bit burst ${burstBytes(bitsPerSecond)}b latency 25ms`;
+}
+
+/**
+ * Makes the limits of the pods' bandwidth hold from the start. Container runtimes have the CNI plugin allow a burst of
+ * 512 MB, which most pods never use up; here a burst is what a pod may send in a tenth of a second.
+ */
+export class BurstLimiter implements Runnable {
+  readonly name = 'burst limiter';
+  readonly #deps: BurstLimiterDependencies;
+  /** Devices whose burst is changed already. */
+  #limited: ReadonlySet<string> = new Set();
+  constructor(deps: BurstLimiterDependencies) {
+    this.#deps = deps;
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    const { attachments, clock, logger } = this.#deps;
+    const queue = new WorkQueue({ name: 'burst-limiter', clock, logger, workers: 1 });
+    attachments.onChange(() => queue.add('sync'));
+    const sync = { name: 'bursts', run: (stop: AbortSignal) => queue.run(() => this.#sync(), stop) };
+    await runServices([attachments, sync], signal);
+  }
+
+  async #sync(): Promise<void> {
+    const limits = this.#deps.attachments.list().flatMap((row) => row.limits);
+    const fresh = limits.filter(({ device }) => !this.#limited.has(device));
+    if (fresh.length > 0) {
+      const commands = fresh.map((limit) => `${burstCommand(limit)}\n`).join('');
+      const { code, stderr } = await this.#deps.run('tc', ['-force', '-batch', '-'], commands);
+      // Results of pods that ended with the machine stay until the runtime removes them.
+      const errors = stderr.split('\n').filter((line) => !/^$|^Cannot find device|^Command failed/.test(line));
+      if (code !== 0 && errors.length > 0) throw new Error(`tc cannot limit bursts: ${errors.slice(0, 3).join(' ')}`);
+      this.#deps.logger.debug({ limits: fresh }, 'limited the bursts of pods');
+    }
+    this.#limited = new Set(limits.map(({ device }) => device));
+  }
+}

@@ -1,0 +1,108 @@
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { VirtualClock } from '../../base/clock.ts';
+import { runServices } from '../../base/lifecycle.ts';
+import { silentLogger } from '../../base/log.ts';
+import { SeededRandom } from '../../base/random.ts';
+import { everythingTwice } from '../../base/testing/everything-twice.ts';
+import type { Life } from '../../base/testing/life.ts';
+import { Informer } from '../../client/informer.ts';
+import { nodes } from '../../client/resources.ts';
+import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
+import { MemoryTransport } from '../../client/testing/memory-transport.ts';
+import { play } from '../../client/testing/play.ts';
+import type { Node } from '../../generated/types/core-v1.ts';
+import { Iptables } from '../../iptables/iptables.ts';
+import { mortalRun } from '../../iptables/testing/mortal-run.ts';
+import { NodeNetwork } from './node-network.ts';
+import { Kernel } from './testing/kernel.ts';
+
+interface World {
+  readonly folder: string;
+  readonly kernel: Kernel;
+  problem: string | undefined;
+}
+
+const machine = (index: number, annotations = {}): Node => ({
+  apiVersion: 'v1',
+  kind: 'Node',
+  metadata: { name: `w${index}`, annotations },
+  spec: { podCIDRs: [`172.16.${index}.0/24`] },
+  status: { addresses: [{ type: 'InternalIP', address: `192.168.1.10${index}` }] },
+});
+
+async function run(world: World, life: Life, hasPolicies: boolean): Promise<void> {
+  const clock = new VirtualClock(Date.parse('2026-11-20T14:00:00Z'));
+  const deps = { clock, random: new SeededRandom(3), logger: silentLogger };
+  const server = new FakeApiServer(deps);
+  server.seed(nodes, machine(1, { 'coxswain.io/load-balancer-addresses': '192.168.1.200' }));
+  for (const index of [2, 3]) server.seed(nodes, machine(index));
+  const client = new MemoryTransport(server).client(deps);
+  const informer = new Informer(client, nodes, {}, deps);
+  const program = mortalRun(world.kernel.run, life);
+  const network = new NodeNetwork(
+    {
+      nodeName: 'w1',
+      clusterCidrs: ['172.16.0.0/16'],
+      tunnel: 'auto',
+      cniConfDir: path.join(world.folder, 'net.d'),
+      bootDir: path.join(world.folder, 'boot'),
+      mtu: 1500,
+    },
+    {
+      ...deps,
+      hasPolicies: () => hasPolicies,
+      client,
+      nodes: informer,
+      iptables: () => new Iptables('nft', program),
+      run: program,
+    },
+  );
+  const stop = new AbortController();
+  const running = runServices([informer, network], stop.signal);
+  await play(clock, 5);
+  world.problem = network.problem;
+  stop.abort(new Error('test over'));
+  await running;
+}
+
+function outcome({ folder, kernel, problem }: World): unknown {
+  const config = path.join(folder, 'net.d');
+  const names = existsSync(config) ? readdirSync(config).filter((name) => name.endsWith('.conflist')) : [];
+  return {
+    problem,
+    files: names.map((name) => [name, readFileSync(path.join(config, name), 'utf8')]),
+    routes: [...kernel.routes],
+    addresses: [...kernel.addresses],
+    announced: [...kernel.announced],
+    rules: kernel.tables.text().split('\n').sort(),
+  };
+}
+
+describe.each([false, true])('with policies: %s', (hasPolicies) => {
+  everythingTwice<World>('the network of pods', {
+    world: () => ({ folder: mkdtempSync(path.join(tmpdir(), 'network-')), kernel: new Kernel(), problem: undefined }),
+    folder: ({ folder }) => folder,
+    run: async (world, life) => run(world, life, hasPolicies),
+    outcome,
+    // They are left alone in the same way with policies.
+    changes: hasPolicies
+      ? {}
+      : {
+          'a network of their own': ({ folder }) => {
+            mkdirSync(path.join(folder, 'net.d'), { recursive: true });
+            writeFileSync(path.join(folder, 'net.d/87-podman.conflist'), '{}');
+          },
+          'rules and addresses of their own': ({ kernel }) => {
+            kernel.tables.run(
+              'iptables-nft',
+              ['-t', 'filter', '-I', 'FORWARD', '-s', '10.8.0.0/24', '-j', 'ACCEPT'],
+              '',
+            );
+            kernel.addresses.set('192.168.1.150', 'scope global secondary eth0');
+          },
+        },
+    end: ({ folder }) => rmSync(folder, { recursive: true }),
+  });
+});

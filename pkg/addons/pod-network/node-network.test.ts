@@ -1,0 +1,169 @@
+import { lstat, mkdtemp, readlink, rm, stat } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { VirtualClock } from '../../base/clock.ts';
+import { runServices } from '../../base/lifecycle.ts';
+import { silentLogger } from '../../base/log.ts';
+import { SeededRandom } from '../../base/random.ts';
+import { Informer } from '../../client/informer.ts';
+import { nodes } from '../../client/resources.ts';
+import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
+import { HeardSignals } from '../../client/testing/heard-signals.ts';
+import { MemoryTransport } from '../../client/testing/memory-transport.ts';
+import { play } from '../../client/testing/play.ts';
+import type { Node } from '../../generated/types/core-v1.ts';
+import { Iptables, type RunProgram } from '../../iptables/iptables.ts';
+import { cniConfigName } from './cni-config.ts';
+import { NodeNetwork } from './node-network.ts';
+import { Kernel } from './testing/kernel.ts';
+
+// Virtual hours pass in a second, but that takes longer on a busy machine.
+const minute = 60;
+
+let signals: HeardSignals;
+let folder: string;
+beforeEach(async () => {
+  signals = new HeardSignals();
+  folder = await mkdtemp(path.join(tmpdir(), 'cni-'));
+});
+afterEach(async () => {
+  signals.restore();
+  await rm(folder, { recursive: true, force: true });
+});
+
+function node(index: number): Node {
+  const podCIDR = `172.16.${index}.0/24`;
+  return {
+    apiVersion: 'v1',
+    kind: 'Node',
+    metadata: { name: `w${index}` },
+    spec: { podCIDR, podCIDRs: [podCIDR] },
+    status: { addresses: [{ type: 'InternalIP', address: `192.168.1.10${index}` }] },
+  };
+}
+
+test('a route that the kernel refuses does not keep the node from having pods', async () => {
+  const clock = new VirtualClock(Date.parse('2026-11-20T14:00:00Z'));
+  const deps = { clock, random: new SeededRandom(3), logger: silentLogger };
+  const server = new FakeApiServer(deps);
+  const client = new MemoryTransport(server).client(deps);
+  const kernel = new Kernel();
+  const informer = new Informer(client, nodes, {}, deps);
+  const run: RunProgram = async (program, args, input) =>
+    args.join(' ') === '-force -batch -'
+      ? Promise.resolve({ code: 1, stdout: '', stderr: 'Nexthop has invalid gateway.\n' })
+      : kernel.run(program, args, input);
+  const network = new NodeNetwork(
+    {
+      nodeName: 'w1',
+      clusterCidrs: ['172.16.0.0/16'],
+      tunnel: 'never',
+      cniConfDir: folder,
+      bootDir: path.join(folder, 'boot'),
+      mtu: 1500,
+    },
+    { ...deps, hasPolicies: () => false, client, nodes: informer, iptables: () => new Iptables('nft', run), run },
+  );
+  const stop = new AbortController();
+  for (const index of [1, 2]) server.seed(nodes, node(index));
+  const running = runServices([informer, network], stop.signal);
+  await play(clock, 10);
+  expect(network.problem).toBe('ip rejected a route: Nexthop has invalid gateway.');
+  expect((await lstat(path.join(folder, cniConfigName))).isFile()).toBe(true);
+  expect(server.get(nodes, 'w1')?.status.conditions).toMatchObject([{ type: 'NetworkUnavailable', status: 'False' }]);
+  stop.abort(new Error('test over'));
+  await running;
+});
+
+test('writes nothing in ten minutes without changes; detects a new node and removed rules', async () => {
+  const clock = new VirtualClock(Date.parse('2026-11-20T14:00:00Z'));
+  const deps = { clock, random: new SeededRandom(3), logger: silentLogger };
+  const server = new FakeApiServer(deps);
+  const transport = new MemoryTransport(server);
+  const client = transport.client(deps);
+  const kernel = new Kernel();
+  const informer = new Informer(client, nodes, {}, deps);
+  let hasPolicies = false;
+  const network = new NodeNetwork(
+    {
+      nodeName: 'w1',
+      clusterCidrs: ['172.16.0.0/16'],
+      tunnel: 'auto',
+      cniConfDir: folder,
+      bootDir: path.join(folder, 'boot'),
+      mtu: 1500,
+    },
+    {
+      ...deps,
+      hasPolicies: () => hasPolicies,
+      client,
+      nodes: informer,
+      iptables: () => new Iptables('nft', kernel.run),
+      run: kernel.run,
+    },
+  );
+  const stop = new AbortController();
+  for (const index of [1, 2, 3]) server.seed(nodes, node(index));
+  const running = runServices([informer, network], stop.signal);
+
+  await play(clock, 10);
+  expect(network.problem).toBeUndefined();
+  expect(transport.takeCalls()).toEqual({ 'list nodes': 1, 'watch nodes': 1, 'patch nodes/status': 1 });
+  const written = { 'iptables-nft-restore': 1, 'iptables-nft -A': 2 };
+  expect(kernel.takeCalls()).toEqual({
+    ...written,
+    'ip -4 route show': 1,
+    'ip -o -4 addr': 1,
+    'ip -o -force -batch': 1,
+    'ip -force -batch -': 1,
+    'ip -o addr show': 1,
+    'iptables-nft -C': 3,
+  });
+  expect([...kernel.routes.keys()]).toEqual(['172.16.2.0/24', '172.16.3.0/24']);
+  expect(kernel.rules.length).toBe(5);
+  const config = await stat(path.join(folder, cniConfigName));
+  const listeners = signals.most;
+
+  for (let second = 10; second <= 10 * minute; second += 10) {
+    await play(clock, 10);
+    for (const name of ['w1', 'w2', 'w3']) server.change(nodes, name, (old) => withHeartbeat(old, second));
+  }
+  const { 'watch nodes': _, ...calls } = transport.takeCalls();
+  expect(calls).toEqual({});
+  // Routes and one rule are looked for every 30 s.
+  expect(kernel.takeCalls()).toEqual({ 'ip -4 route show': 20, 'iptables-nft -C': 20 });
+  expect((await stat(path.join(folder, cniConfigName))).ctimeMs).toBe(config.ctimeMs);
+  expect(signals.most).toBe(listeners);
+
+  // How a node is reached is remembered; one without a route is asked for again, alone.
+  kernel.unreachable.add('192.168.1.104');
+  for (const index of [4, 5]) server.seed(nodes, node(index));
+  await play(clock, 1);
+  expect(kernel.routes.get('172.16.5.0/24')).toBe('192.168.1.105');
+  kernel.unreachable.clear();
+  kernel.takeCalls();
+  await play(clock, 60);
+  expect(kernel.takeCalls()).toMatchObject({ 'ip -o -force -batch': 1 });
+  kernel.tables.flush('nat', 'COXSWAIN-POSTROUTING');
+  kernel.tables.flush('filter');
+  kernel.takeCalls();
+  await play(clock, 150);
+  expect(kernel.rules.length).toBe(5);
+  expect(kernel.takeCalls()).toMatchObject({ 'iptables-nft-restore': 1, 'iptables-nft -A': 1 });
+
+  hasPolicies = true;
+  await play(clock, 30);
+  expect(await readlink(path.join(folder, cniConfigName))).toBe(path.join(folder, 'boot', cniConfigName));
+  hasPolicies = false;
+  await play(clock, 30);
+  expect((await lstat(path.join(folder, cniConfigName))).isFile()).toBe(true);
+  stop.abort(new Error('test over'));
+  await running;
+  expect(clock.pendingTimers).toBe(0);
+});
+
+function withHeartbeat(node: Node, second: number): Node {
+  const ready = { type: 'Ready', status: 'True' as const, lastHeartbeatTime: String(second) };
+  const others = (node.status.conditions ?? []).filter(({ type }) => type !== 'Ready');
+  return { ...node, status: { ...node.status, conditions: [...others, ready] } };
+}

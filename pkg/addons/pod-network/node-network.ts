@@ -1,0 +1,276 @@
+import { parseCidr, type IpFamily } from '../../api/addresses.ts';
+import { formatTime } from '../../api/meta/time.ts';
+import { mkdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import type { Clock } from '../../base/clock.ts';
+import { errorMessage } from '../../base/errors.ts';
+import { jsonText } from '../../base/json-text.ts';
+import type { Runnable } from '../../base/lifecycle.ts';
+import type { Logger } from '../../base/log.ts';
+import { WorkQueue } from '../../base/workqueue.ts';
+import type { ApiClient } from '../../client/api-client.ts';
+import type { Informer, InformerEvent } from '../../client/informer.ts';
+import { nodes as nodeResource } from '../../client/resources.ts';
+import type { Node } from '../../generated/types/core-v1.ts';
+import { type Iptables, Rounds, type RunProgram } from '../../iptables/iptables.ts';
+import { assignedAddresses, syncBalancerAddresses } from './balancer-addresses.ts';
+import { bridgeIsStale, bridgeName, cniConfig, cniConfigName } from './cni-config.ts';
+import { type ClusterRule, jumps, ownRules, restoreText } from './cluster-rules.ts';
+import {
+  desiredRoutes,
+  directAddresses,
+  internalAddress,
+  parseRoutes,
+  podRanges,
+  routeChanges,
+  tunnelCommands,
+  tunnelDevice,
+  tunnelOverhead,
+} from './routes.ts';
+
+export interface NodeNetworkOptions {
+  readonly nodeName: string;
+  /** Contain all pod ranges of the cluster, one for each family; traffic to other addresses is masqueraded. */
+  readonly clusterCidrs: readonly string[];
+  /** Which nodes are reached by VXLAN: those that are not on a network of this machine, all, or none. */
+  readonly tunnel: 'auto' | 'always' | 'never';
+  readonly cniConfDir: string;
+  /** A directory that is empty after a boot, at the same path for the container runtime. */
+  readonly bootDir: string;
+  readonly mtu: number;
+}
+
+export interface NodeNetworkDependencies {
+  readonly client: ApiClient;
+  readonly nodes: Informer<Node>;
+  readonly iptables: (family: IpFamily) => Iptables;
+  readonly run: RunProgram;
+  /** Whether the cluster has network policies. */
+  readonly hasPolicies: () => boolean;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** Marks our routes in the kernel (`ip route show proto 158`), so that other routes are never changed. */
+export const routeProtocol = 158;
+const resyncMs = 30_000;
+/** Whether the node's pod ranges or addresses changed. Its other status changes all the time. */
+function isRelevant({ object, previous }: InformerEvent<Node>): boolean {
+  const part = (node: Node): string => jsonText([podRanges(node), internalAddress(node), assignedAddresses(node)]);
+  return previous === undefined || part(object) !== part(previous);
+}
+
+/**
+ * Maintains one node's CNI configuration, the routes to other nodes' pods, and the masquerade rule for traffic that
+ * leaves the cluster.
+ */
+export class NodeNetwork implements Runnable {
+  readonly name = 'node network';
+  readonly #options: NodeNetworkOptions;
+  readonly #deps: NodeNetworkDependencies;
+  #written = '';
+  /** Whether an address of a node is on a network of this machine. */
+  readonly #isDirect = new Map<string, boolean>();
+  #hasTunnel = false;
+  #hasLookedForSix = false;
+  /** By pod range. */
+  readonly #rules = new Map<string, Rounds<ClusterRule>>();
+  /** The pod ranges for which the bridge was looked at. */
+  #bridgeRanges = '';
+  /** Undefined until the first look: an earlier process may have left some. */
+  #balancerAddresses: string | undefined;
+  /** Why the last round failed; undefined: it succeeded. */
+  #lastError: string | undefined = 'not yet synced';
+  constructor(options: NodeNetworkOptions, deps: NodeNetworkDependencies) {
+    this.#options = options;
+    this.#deps = deps;
+  }
+
+  /** The error of the last sync, undefined if it succeeded. */
+  get problem(): string | undefined {
+    return this.#lastError;
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    const { nodes, clock, logger } = this.#deps;
+    const queue = new WorkQueue({ name: 'node-network', clock, logger, workers: 1 });
+    nodes.onChange((event) => {
+      if (isRelevant(event)) queue.add('sync');
+    });
+    await nodes.waitForSync({ signal });
+    queue.add('sync');
+    await queue.run(async () => {
+      try {
+        await this.#sync();
+        this.#lastError = undefined;
+      } catch (err) {
+        this.#lastError = errorMessage(err);
+        throw err;
+      }
+      return { requeueAfterMs: resyncMs };
+    }, signal);
+  }
+
+  async #sync(): Promise<void> {
+    const all = this.#deps.nodes.list();
+    const self = all.find((node) => node.metadata.name === this.#options.nodeName);
+    const problems: unknown[] = [];
+    // A single node with an address that leads nowhere must not keep this one from having pods.
+    await this.#syncRoutes(all).catch((err: unknown) => problems.push(err));
+    if (self !== undefined && podRanges(self).length > 0) await this.#syncPods(self);
+    if (problems.length > 0) throw problems[0];
+  }
+
+  async #syncPods(self: Node): Promise<void> {
+    for (const range of this.#options.clusterCidrs) await this.#syncRules(range);
+    await this.#removeStaleBridge(podRanges(self));
+    await this.#writeCni(podRanges(self));
+    await this.#reportAvailable(self);
+    await this.#syncBalancerAddresses(self);
+  }
+
+  /** Looks only when there is or was something to do: most nodes never have such an address. */
+  async #syncBalancerAddresses(self: Node): Promise<void> {
+    const wanted = assignedAddresses(self).join();
+    if (wanted === '' && this.#balancerAddresses === '') return;
+    const isFirst = this.#balancerAddresses === undefined;
+    const changes = await syncBalancerAddresses(self, this.#deps.run, { isFirst });
+    this.#balancerAddresses = wanted;
+    if (changes.length > 0) this.#deps.logger.info({ changes }, 'changed load-balancer addresses');
+  }
+
+  async #syncRoutes(all: readonly Node[]): Promise<void> {
+    const { run, logger } = this.#deps;
+    const hasSix = all.some((node) => podRanges(node).some((range) => range.includes(':')));
+    const listings: string[] = [];
+    for (const family of hasSix ? ['-4', '-6'] : ['-4'])
+      listings.push((await run('ip', [family, 'route', 'show', 'proto', String(routeProtocol)], '')).stdout);
+    if (hasSix && !this.#hasLookedForSix) await this.#lookForSix();
+    await this.#findDirect(all);
+    const desired = desiredRoutes(all, this.#options.nodeName, (address) => this.#isDirect.get(address) !== false);
+    const changes = routeChanges(parseRoutes(listings.join('\n')), desired, routeProtocol);
+    this.#hasTunnel = desired.some(({ tunnel }) => tunnel);
+    if (changes.length === 0) return;
+    if (this.#hasTunnel) await this.#ensureTunnel();
+    const { code, stderr } = await run('ip', ['-force', '-batch', '-'], `${changes.join('\n')}\n`);
+    if (code !== 0) throw new Error(`ip rejected a route: ${stderr.trim()}`);
+    logger.info({ changes }, 'changed routes');
+  }
+
+  /** Pods have a default route of IPv6 always. The machine's own programs need one to reach a Service. */
+  async #lookForSix(): Promise<void> {
+    this.#hasLookedForSix = true;
+    const { stdout } = await this.#deps.run('ip', ['-6', 'route', 'show', 'default'], '');
+    if (stdout.trim() === '')
+      this.#deps.logger.warn(
+        {},
+        'this machine has no default route of IPv6: its own programs reach Services at their IPv4 addresses only',
+      );
+  }
+
+  /** Looks up how addresses that were not seen before are reached. */
+  async #findDirect(all: readonly Node[]): Promise<void> {
+    const { tunnel, nodeName } = this.#options;
+    const addresses = all
+      .filter((node) => node.metadata.name !== nodeName)
+      .flatMap((node) => [internalAddress(node, 'IPv4') ?? [], internalAddress(node, 'IPv6') ?? []].flat())
+      .filter((address) => !this.#isDirect.has(address));
+    if (addresses.length === 0) return;
+    if (tunnel !== 'auto') {
+      for (const address of addresses) this.#isDirect.set(address, tunnel === 'never');
+      return;
+    }
+    const lines = addresses.map((address) => `route get ${address}\n`).join('');
+    // Goes on after a node without a route, which is absent from the answer and looked up again.
+    const { stdout } = await this.#deps.run('ip', ['-o', '-force', '-batch', '-'], lines);
+    for (const [address, isDirect] of directAddresses(stdout)) this.#isDirect.set(address, isDirect);
+  }
+
+  async #ensureTunnel(): Promise<void> {
+    const { run, logger } = this.#deps;
+    if ((await run('ip', ['link', 'show', tunnelDevice], '')).code === 0) return;
+    const { code, stderr } = await run('ip', ['-batch', '-'], tunnelCommands(this.#options.mtu - tunnelOverhead));
+    if (code !== 0) throw new Error(`ip cannot make ${tunnelDevice}: ${stderr.trim()}`);
+    logger.info({ device: tunnelDevice }, 'some nodes are on another network: their pods are reached by VXLAN');
+  }
+
+  /** Writes all rules if one is missing, for example after another program flushed a table. */
+  async #syncRules(clusterCidr: string): Promise<void> {
+    const iptables = this.#deps.iptables(parseCidr(clusterCidr)?.family ?? 'IPv4');
+    const own = ownRules(clusterCidr);
+    const rounds = this.#rules.get(clusterCidr) ?? new Rounds([...jumps, ...own]);
+    this.#rules.set(clusterCidr, rounds);
+    let missing: ClusterRule | undefined;
+    for (const rule of rounds.due)
+      if (missing === undefined && !(await iptables.hasRule(rule.table, rule.chain, rule.words))) missing = rule;
+    if (missing !== undefined) {
+      rounds.again();
+      await iptables.restore(restoreText(own));
+      for (const { table, chain, words } of jumps) await iptables.ensureJump(table, chain, words, 'last');
+      this.#deps.logger.info({ missing }, 'wrote the rules for pod traffic');
+    }
+    rounds.found();
+  }
+
+  /**
+   * The bridge plugin fails if the bridge has an address of another range; pods behind such a bridge are unreachable
+   * anyway. No later one is stale: the plugin makes it with the present range.
+   */
+  async #removeStaleBridge(ranges: readonly string[]): Promise<void> {
+    if (ranges.join() === this.#bridgeRanges) return;
+    const { run, logger } = this.#deps;
+    const { stdout } = await run('ip', ['-o', '-4', 'addr', 'show', 'dev', bridgeName], '');
+    if (bridgeIsStale(stdout, ranges)) {
+      await run('ip', ['link', 'delete', bridgeName], '');
+      logger.warn({ bridge: bridgeName, ranges, had: stdout.trim() }, 'removed a bridge of an earlier pod range');
+    }
+    this.#bridgeRanges = ranges.join();
+  }
+
+  /**
+   * Replaces the file atomically, as the last step: the runtime reports the network as ready as soon as it exists. While
+   * there are policies, the file is a link to one that the next boot removes, so that no pod starts before its rules.
+   */
+  async #writeCni(ranges: readonly string[]): Promise<void> {
+    const { cniConfDir, bootDir, mtu } = this.#options;
+    const text = cniConfig(ranges, mtu - (this.#hasTunnel ? tunnelOverhead : 0));
+    const file = path.join(cniConfDir, cniConfigName);
+    const target = this.#deps.hasPolicies() ? path.join(bootDir, cniConfigName) : file;
+    const state = `${target}\n${text}`;
+    if (this.#written === state && (await readFile(file, 'utf8').catch(() => '')) === text) return;
+    await mkdir(cniConfDir, { recursive: true });
+    await mkdir(path.dirname(target), { recursive: true });
+    await writeFile(`${target}.new`, text);
+    await rename(`${target}.new`, target);
+    if (target !== file) {
+      await rm(`${file}.new`, { force: true });
+      await symlink(target, `${file}.new`);
+      await rename(`${file}.new`, file);
+    }
+    this.#written = state;
+    this.#deps.logger.info({ file, target, ranges }, 'wrote the CNI configuration');
+  }
+
+  async #reportAvailable(self: Node): Promise<void> {
+    if (
+      self.status.conditions?.some(
+        (condition) => condition.type === 'NetworkUnavailable' && condition.status === 'False',
+      )
+    )
+      return;
+    const now = formatTime(this.#deps.clock.nowMs());
+    const condition = {
+      type: 'NetworkUnavailable',
+      status: 'False',
+      reason: 'RouteCreated',
+      message: 'node-network has written routes and the CNI configuration',
+      lastHeartbeatTime: now,
+      lastTransitionTime: now,
+    };
+    await this.#deps.client.patch(
+      nodeResource,
+      { name: this.#options.nodeName },
+      { type: 'strategic', body: { status: { conditions: [condition] } }, subresource: 'status' },
+    );
+  }
+}

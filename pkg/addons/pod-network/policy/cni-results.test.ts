@@ -1,0 +1,39 @@
+import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { SystemClock } from '../../../base/clock.ts';
+import { silentLogger } from '../../../base/log.ts';
+import { until } from '../../../client/testing/until.ts';
+import { CniResults } from './cni-results.ts';
+
+test('a pod keeps its address while its result cannot be read, and loses it with the file', async () => {
+  const folder = mkdtempSync(path.join(tmpdir(), 'results-'));
+  const file = path.join(folder, 'net-1');
+  const warnings: string[] = [];
+  const logger = { ...silentLogger, warn: (_: object, message: string) => void warnings.push(message) };
+  const results = new CniResults(folder, 'net', logger);
+  const stop = new AbortController();
+  const addresses = (): string =>
+    results
+      .list()
+      .flatMap((each) => each.addresses)
+      .join();
+  try {
+    writeFileSync(
+      file,
+      JSON.stringify({ cniArgs: [['K8S_POD_NAME', 'web']], result: { ips: [{ address: '10.0.0.2/24' }] } }),
+    );
+    const running = results.run(stop.signal);
+    await until(new SystemClock(), 'the address', () => addresses() === '10.0.0.2');
+    rmSync(file);
+    symlinkSync('net-1', file);
+    await until(new SystemClock(), 'the warning', () => warnings.includes('cannot read a CNI result'));
+    expect(addresses()).toBe('10.0.0.2');
+    rmSync(file);
+    await until(new SystemClock(), 'no address', () => addresses() === '');
+    stop.abort();
+    await running;
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+});

@@ -1,0 +1,148 @@
+import { type FSWatcher, type Stats, watch } from 'node:fs';
+import { mkdir, readdir, readFile, stat } from 'node:fs/promises';
+import path from 'node:path';
+import { errorMessage, isNotFound } from '../../../base/errors.ts';
+import type { Runnable } from '../../../base/lifecycle.ts';
+import type { Logger } from '../../../base/log.ts';
+import { aborted } from '../../../base/signals.ts';
+
+/** A limit that the plugin `bandwidth` has set on one of this machine's devices, for one direction of a pod's traffic. */
+export interface BandwidthLimit {
+  readonly device: string;
+  readonly bitsPerSecond: number;
+}
+
+/** What network plugins have given to one pod. */
+export interface PodAttachment {
+  /** NAMESPACE/NAME */
+  readonly key: string;
+  /** Empty when the runtime does not give plugins the uid. */
+  readonly uid: string;
+  readonly addresses: readonly string[];
+  readonly limits: readonly BandwidthLimit[];
+}
+
+/** Knows the addresses of this node's pods before their containers start. */
+export interface Attachments extends Runnable {
+  /** The newest owner of each address comes last. */
+  list(): readonly PodAttachment[];
+  onChange(listener: () => void): void;
+}
+
+interface CachedResult {
+  readonly cniArgs?: readonly (readonly [string, string])[] | null;
+  readonly capabilityArgs?: { readonly bandwidth?: Readonly<Record<string, number>> | null } | null;
+  readonly result?: {
+    readonly ips?: readonly { readonly address?: string }[] | null;
+    readonly interfaces?: readonly { readonly name?: string; readonly sandbox?: string }[] | null;
+  } | null;
+}
+
+/**
+ * What enters the pod is limited at the machine's end of its link, what leaves it at a device that the plugin makes. Some
+ * runtimes write the fields' names with a capital letter.
+ */
+function limitsOf({ capabilityArgs, result }: CachedResult): readonly BandwidthLimit[] {
+  const asked = capabilityArgs?.bandwidth ?? {};
+  const here = (result?.interfaces ?? []).flatMap(({ name, sandbox }) => ((sandbox ?? '') === '' ? (name ?? []) : []));
+  return [
+    { device: here.find((name) => name.startsWith('veth')), rate: asked['ingressRate'] ?? asked['IngressRate'] },
+    { device: here.find((name) => name.startsWith('bwp')), rate: asked['egressRate'] ?? asked['EgressRate'] },
+  ].flatMap(({ device, rate = 0 }) => (device === undefined || rate === 0 ? [] : { device, bitsPerSecond: rate }));
+}
+
+/** Parses a file of the CNI library's cache; undefined for one that is not complete or names no pod. */
+export function parseResult(text: string): PodAttachment | undefined {
+  let cached: CachedResult;
+  try {
+    cached = JSON.parse(text) as CachedResult;
+  } catch {
+    return undefined;
+  }
+  const values = new Map(cached.cniArgs ?? []);
+  const name = values.get('K8S_POD_NAME');
+  const addresses = (cached.result?.ips ?? []).flatMap(({ address }) => address?.split('/')[0] ?? []);
+  if (name === undefined || addresses.length === 0) return undefined;
+  return {
+    key: `${values.get('K8S_POD_NAMESPACE') ?? ''}/${name}`,
+    uid: values.get('K8S_POD_UID') ?? '',
+    addresses,
+    limits: limitsOf(cached),
+  };
+}
+
+/**
+ * Follows the results that the runtime's CNI library keeps, one file for each pod, written when the pod's network is
+ * set up. The API has the address only after the containers are running.
+ */
+export class CniResults implements Attachments {
+  readonly name = 'CNI results';
+  readonly #directory: string;
+  readonly #networkName: string;
+  readonly #logger: Logger;
+  readonly #files = new Map<string, { readonly attachment: PodAttachment; readonly modifiedMs: number }>();
+  readonly #listeners: (() => void)[] = [];
+  constructor(directory: string, networkName: string, logger: Logger) {
+    this.#directory = directory;
+    this.#networkName = networkName;
+    this.#logger = logger;
+  }
+
+  list(): readonly PodAttachment[] {
+    return [...this.#files.values()].sort((a, b) => a.modifiedMs - b.modifiedMs).map(({ attachment }) => attachment);
+  }
+
+  onChange(listener: () => void): void {
+    this.#listeners.push(listener);
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    await mkdir(this.#directory, { recursive: true });
+    const watcher = this.#watch();
+    try {
+      for (const name of await readdir(this.#directory)) await this.#read(name);
+      await aborted(signal);
+    } finally {
+      watcher?.close();
+      this.#files.clear();
+    }
+  }
+
+  /** Without a watch (the limit of inotify instances), addresses are known once the API has them. */
+  #watch(): FSWatcher | undefined {
+    try {
+      const watcher = watch(this.#directory, { persistent: false }, (_, name) => {
+        if (name !== null) void this.#read(name);
+      });
+      watcher.on('error', (err) => this.#logger.warn({ err }, 'cannot follow the CNI results'));
+      return watcher;
+    } catch (err) {
+      this.#logger.warn({ err, directory: this.#directory }, 'cannot follow the CNI results');
+      return undefined;
+    }
+  }
+
+  async #read(name: string): Promise<void> {
+    if (!name.startsWith(`${this.#networkName}-`)) return;
+    const file = path.join(this.#directory, name);
+    let found: readonly [string | undefined, Stats | undefined];
+    try {
+      found = await Promise.all([readFile(file, 'utf8'), stat(file)]);
+    } catch (err) {
+      if (!isNotFound(err)) {
+        // The pod keeps its address, and with it the policies for it.
+        this.#logger.warn({ file, cause: errorMessage(err) }, 'cannot read a CNI result');
+        return;
+      }
+      found = [undefined, undefined];
+    }
+    const [text, details] = found;
+    const attachment = text === undefined ? undefined : parseResult(text);
+    const before = this.#files.get(name)?.attachment;
+    if (attachment !== undefined && details !== undefined)
+      this.#files.set(name, { attachment, modifiedMs: details.mtimeMs });
+    else if (text === undefined) this.#files.delete(name);
+    if (before?.addresses.join() !== this.#files.get(name)?.attachment.addresses.join())
+      for (const listener of this.#listeners) listener();
+  }
+}

@@ -1,0 +1,70 @@
+import type { Runnable } from '../../../base/lifecycle.ts';
+import { runServices } from '../../../base/lifecycle.ts';
+import { WorkQueue } from '../../../base/workqueue.ts';
+import type { ApiClient, ClientDependencies } from '../../../client/api-client.ts';
+import { Informer } from '../../../client/informer.ts';
+import type { Resource } from '../../../client/resource.ts';
+import type { MutatingWebhookConfiguration } from '../../../generated/types/admissionregistration-v1.ts';
+
+export const webhookConfigurations: Resource<MutatingWebhookConfiguration> = {
+  group: 'admissionregistration.k8s.io',
+  version: 'v1',
+  plural: 'mutatingwebhookconfigurations',
+  kind: 'MutatingWebhookConfiguration',
+  namespaced: false,
+};
+export const configurationName = 'vpa-webhook-config';
+const webhookName = 'vpa.k8s.io';
+
+/**
+ * Tells the API server which certificate the webhook has: at the start, and whenever there is none. The configuration
+ * itself comes from the manifest, so that it goes with the rest of it. The certificate of another VPA, which was
+ * installed since, is left alone.
+ */
+export class WebhookRegistration implements Runnable {
+  readonly name = 'webhook registration';
+  readonly #client: ApiClient;
+  readonly #caBundle: string;
+  readonly #configurations: Informer<MutatingWebhookConfiguration>;
+  readonly #queue: WorkQueue;
+  #wasRegistered = false;
+  constructor(client: ApiClient, caPem: string, deps: ClientDependencies) {
+    this.#client = client;
+    this.#caBundle = Buffer.from(caPem).toString('base64');
+    const fieldSelector = `metadata.name=${configurationName}`;
+    this.#configurations = new Informer(client, webhookConfigurations, { fieldSelector }, deps);
+    this.#queue = new WorkQueue({ name: this.name, clock: deps.clock, logger: deps.logger, workers: 1 });
+  }
+
+  /** Whether the API server asks this process about new pods. */
+  get isOurs(): boolean {
+    return this.#presentBundle() === this.#caBundle;
+  }
+
+  run(signal: AbortSignal): Promise<void> {
+    this.#configurations.onChange(() => this.#queue.add(configurationName));
+    const registering: Runnable = {
+      name: this.name,
+      run: (stop) => this.#queue.run((_, inner) => this.#register(inner), stop),
+    };
+    return runServices([this.#configurations, registering], signal);
+  }
+
+  /** Returns undefined without a configuration, and an empty text without a certificate in it. */
+  #presentBundle(): string | undefined {
+    const webhook = this.#configurations.get(configurationName)?.webhooks?.find(({ name }) => name === webhookName);
+    return webhook === undefined ? undefined : (webhook.clientConfig.caBundle ?? '');
+  }
+
+  async #register(signal: AbortSignal): Promise<void> {
+    const present = this.#presentBundle();
+    if (present === undefined || present === this.#caBundle || (this.#wasRegistered && present !== '')) return;
+    await this.#client.patch(
+      webhookConfigurations,
+      { name: configurationName },
+      { type: 'strategic', body: { webhooks: [{ name: webhookName, clientConfig: { caBundle: this.#caBundle } }] } },
+      { signal },
+    );
+    this.#wasRegistered = true;
+  }
+}

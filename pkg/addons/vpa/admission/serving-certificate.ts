@@ -1,0 +1,20 @@
+import { createAuthority, createCertificate } from '../../../pki/certificates.ts';
+
+/** Longer than a process lives: each one makes its own. */
+const lifetimeMs = 10 * 365 * 24 * 3_600_000;
+
+/** Makes a certificate for the Service of the webhook, given as NAME.NAMESPACE, and the authority that proves it. */
+export async function webhookCertificate(
+  service: string,
+  nowMs: number,
+): Promise<{ readonly ca: string; readonly cert: string; readonly key: string }> {
+  const span = { notBeforeMs: nowMs - 3_600_000, notAfterMs: nowMs + lifetimeMs };
+  const authority = await createAuthority('vpa-webhook-ca', span.notBeforeMs, span.notAfterMs);
+  const leaf = await createCertificate(authority, {
+    commonName: `${service}.svc`,
+    dnsNames: [`${service}.svc`],
+    usages: ['server auth'],
+    ...span,
+  });
+  return { ca: authority.certPem, cert: leaf.certPem, key: leaf.keyPem };
+}

@@ -1,0 +1,46 @@
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { errorMessage } from '../../../base/errors.ts';
+import type { AdmissionReview } from '../../../generated/types/admission-v1.ts';
+import type { Reviewer } from './reviewer.ts';
+
+/** More than the largest object that the API server stores, twice: the old and the new one. */
+const bodyMaxBytes = 8 * 1024 * 1024;
+
+async function readBody(request: IncomingMessage): Promise<string> {
+  const pieces: Buffer[] = [];
+  let bytes = 0;
+  for await (const piece of request as AsyncIterable<Buffer>) {
+    bytes += piece.length;
+    if (bytes > bodyMaxBytes) throw new Error(`a review is limited to ${bodyMaxBytes} bytes`);
+    pieces.push(piece);
+  }
+  return Buffer.concat(pieces).toString('utf8');
+}
+
+/** Answers an AdmissionReview, and 400 to anything else. */
+async function answer(reviewer: Reviewer, body: string): Promise<AdmissionReview> {
+  const { apiVersion, kind, request } = JSON.parse(body) as Partial<AdmissionReview>;
+  if (apiVersion !== 'admission.k8s.io/v1' || kind !== 'AdmissionReview' || request?.resource === undefined)
+    throw new Error('this is not an AdmissionReview of admission.k8s.io/v1');
+  return { apiVersion, kind, response: await reviewer.review(request) };
+}
+
+/** Takes the requests of the API server's webhook call; returns false for those of others. */
+export function admissionWebhook(reviewer: Reviewer): (request: IncomingMessage, response: ServerResponse) => boolean {
+  return (request, response) => {
+    if (request.method !== 'POST') return false;
+    void readBody(request)
+      .then((body) => answer(reviewer, body))
+      .then(
+        (review) => {
+          response.writeHead(200, { 'content-type': 'application/json' });
+          response.end(JSON.stringify(review));
+        },
+        (err: unknown) => {
+          response.writeHead(400, { 'content-type': 'text/plain; charset=utf-8', connection: 'close' });
+          response.end(`${errorMessage(err)}\n`);
+        },
+      );
+    return true;
+  };
+}

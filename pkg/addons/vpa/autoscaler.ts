@@ -1,0 +1,84 @@
+import type { Clock } from '../../base/clock.ts';
+import type { Runnable } from '../../base/lifecycle.ts';
+import type { Logger } from '../../base/log.ts';
+import { WorkQueue } from '../../base/workqueue.ts';
+import { keyOf } from '../../client/resource.ts';
+import type { Pod } from '../../generated/types/core-v1.ts';
+import type { ClusterView } from './cluster-view.ts';
+import { autoscalerOf, isTarget, type Owners } from './owners.ts';
+import type { Recommender } from './recommender/recommender.ts';
+import type { VerticalPodAutoscaler } from './types.ts';
+import type { Updater } from './updater/updater.ts';
+
+export interface AutoscalerDependencies {
+  readonly view: ClusterView;
+  readonly owners: Owners;
+  readonly recommender: Recommender;
+  readonly updater: Updater;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly intervalMs: number;
+}
+
+/** New pods are measured this soon, and somebody may be waiting for the first recommendation. */
+const firstMs = 15_000;
+
+/**
+ * Looks at each namespace with autoscalers in every interval, and at once when one is made or changed. A namespace
+ * without any costs nothing.
+ */
+export class Autoscaler implements Runnable {
+  readonly name = 'vertical pod autoscaler';
+  readonly #deps: AutoscalerDependencies;
+  readonly #queue: WorkQueue;
+  constructor(deps: AutoscalerDependencies) {
+    this.#deps = deps;
+    this.#queue = new WorkQueue({ name: this.name, clock: deps.clock, logger: deps.logger, workers: 4 });
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    const { view, recommender } = this.#deps;
+    try {
+      await view.waitForSync(signal);
+    } catch (err) {
+      if (signal.aborted) return;
+      throw err;
+    }
+    view.autoscalers.onChange(({ kind, object, previous }) => {
+      if (kind === 'deleted') recommender.forget(keyOf(object));
+      // Its status is written here, and is no reason to look again.
+      else if (previous?.metadata.generation !== object.metadata.generation || kind === 'added')
+        this.#queue.add(object.metadata.namespace ?? '');
+    });
+    await this.#queue.run((namespace, stop) => this.#round(namespace, stop), signal);
+  }
+
+  async #round(namespace: string, signal: AbortSignal): Promise<{ readonly requeueAfterMs: number } | void> {
+    const { view, updater, recommender, intervalMs } = this.#deps;
+    const autoscalers = view.autoscalers.list(namespace);
+    if (autoscalers.length === 0) return;
+    const rows = await this.#assign(namespace, autoscalers, signal);
+    // Pods that are replaced get the recommendation that the admission knows: that of an earlier round.
+    for (const { autoscaler, pods, isFirst } of rows)
+      if (isFirst) await updater.update(autoscaler, pods, view.boundsIn(namespace), signal);
+    const isComplete = await recommender.recommend(namespace, rows, signal);
+    return { requeueAfterMs: isComplete ? intervalMs : Math.min(intervalMs, firstMs) };
+  }
+
+  /** Finds the pods of each autoscaler. Of several with one target, the first acts and all recommend. */
+  async #assign(namespace: string, autoscalers: readonly VerticalPodAutoscaler[], signal: AbortSignal) {
+    const rows = autoscalers.map((autoscaler) => ({ autoscaler, pods: [] as Pod[], isFirst: false }));
+    for (const pod of this.#deps.view.podsIn(namespace)) {
+      const owner = await this.#deps.owners.topOf(pod, namespace, { signal });
+      if (owner === undefined) continue;
+      const first = autoscalerOf(autoscalers, owner);
+      for (const row of rows) {
+        const { targetRef } = row.autoscaler.spec;
+        if (targetRef === undefined || !isTarget(targetRef, owner)) continue;
+        row.pods.push(pod);
+        row.isFirst = row.autoscaler === first;
+      }
+    }
+    return rows;
+  }
+}

@@ -1,0 +1,90 @@
+import { ownerReference } from '../../../api/meta/accessors.ts';
+import { errorMessage } from '../../../base/errors.ts';
+import type { Clock } from '../../../base/clock.ts';
+import type { Logger } from '../../../base/log.ts';
+import type { ApiClient, RequestOptions } from '../../../client/api-client.ts';
+import { hasCode } from '../../../client/client-error.ts';
+import { checkpoints, type VerticalPodAutoscaler } from '../types.ts';
+import { ContainerUsage } from './container-usage.ts';
+
+interface HistoryDependencies {
+  readonly client: ApiClient;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** The usage of an autoscaler's containers by their names, kept in one checkpoint each. */
+export class History {
+  readonly containers = new Map<string, ContainerUsage>();
+  readonly #deps: HistoryDependencies;
+  readonly #saved = new Map<string, number>();
+  constructor(deps: HistoryDependencies) {
+    this.#deps = deps;
+  }
+
+  /** Reads what an earlier process stored. A damaged checkpoint is reported, and its container begins anew. */
+  static async load(
+    { metadata: { name, namespace, uid } }: VerticalPodAutoscaler,
+    deps: HistoryDependencies,
+    options: RequestOptions,
+  ): Promise<History> {
+    const history = new History(deps);
+    const { items } = await deps.client.list(checkpoints, { namespace }, options);
+    for (const { metadata, spec, status } of items) {
+      const { containerName } = spec;
+      const owner = metadata.ownerReferences?.[0];
+      if (spec.vpaObjectName !== name || containerName === undefined || (owner !== undefined && owner.uid !== uid))
+        continue;
+      try {
+        history.containers.set(containerName, ContainerUsage.restore(status, deps.clock.nowMs()));
+      } catch (err) {
+        deps.logger.warn(
+          { checkpoint: `${namespace}/${metadata.name}`, cause: errorMessage(err) },
+          'a checkpoint cannot be read: the history of its container begins anew',
+        );
+      }
+    }
+    for (const [container, { samples }] of history.containers) history.#saved.set(container, samples);
+    return history;
+  }
+
+  get isMeasured(): boolean {
+    return [...this.containers.values()].some(({ samples }) => samples > 0);
+  }
+
+  usageOf(container: string): ContainerUsage {
+    const usage = this.containers.get(container) ?? new ContainerUsage(this.#deps.clock.nowMs());
+    this.containers.set(container, usage);
+    return usage;
+  }
+
+  /** Stores what has changed. The checkpoints belong to the autoscaler, and are collected with it. */
+  async save(autoscaler: VerticalPodAutoscaler, options: RequestOptions): Promise<void> {
+    const { client, clock } = this.#deps;
+    const { apiVersion, kind, metadata } = autoscaler;
+    const { name: vpaObjectName = '', namespace = '' } = metadata;
+    for (const [containerName, usage] of this.containers) {
+      if (usage.samples === (this.#saved.get(containerName) ?? 0)) continue;
+      const status = usage.save(clock.nowMs());
+      const name = `${vpaObjectName}-${containerName}`;
+      const body = [{ op: 'replace', path: '/status', value: status }];
+      try {
+        await client.patch(checkpoints, { namespace, name }, { type: 'json', body }, options);
+      } catch (err) {
+        if (!hasCode(err, 'notFound')) throw err;
+        await client.create(
+          checkpoints,
+          {
+            apiVersion: 'autoscaling.k8s.io/v1',
+            kind: 'VerticalPodAutoscalerCheckpoint',
+            metadata: { name, namespace, ownerReferences: [ownerReference(autoscaler, apiVersion, kind)] },
+            spec: { containerName, vpaObjectName },
+            status,
+          } as never,
+          options,
+        );
+      }
+      this.#saved.set(containerName, usage.samples);
+    }
+  }
+}

@@ -1,0 +1,225 @@
+import { isPodActive } from '../../../api/pod.ts';
+import { formatTime, parseTime } from '../../../api/meta/time.ts';
+import { quantityToNumber } from '../../../api/quantity.ts';
+import type { Clock } from '../../../base/clock.ts';
+import { errorMessage } from '../../../base/errors.ts';
+import type { Logger } from '../../../base/log.ts';
+import { sameJson } from '../../../base/same-json.ts';
+import type { ApiClient } from '../../../client/api-client.ts';
+import { hasCode } from '../../../client/client-error.ts';
+import { keyOf } from '../../../client/resource.ts';
+import type { ContainerStatus, Pod } from '../../../generated/types/core-v1.ts';
+import type { PodMetrics } from '../../../generated/types/metrics-v1beta1.ts';
+import { amountsOf, quantitiesOf, type Amounts } from '../amounts.ts';
+import type { Owners } from '../owners.ts';
+import { capToPolicy, controlledResources, policyOf, unsupportedIn } from '../policy.ts';
+import {
+  verticalPodAutoscalers,
+  type AutoscalerCondition,
+  type AutoscalerStatus,
+  type ContainerRecommendation,
+  type VerticalPodAutoscaler,
+} from '../types.ts';
+import { estimate } from './estimate.ts';
+import { History } from './history.ts';
+import { memoryRulesOf } from './memory-rules.ts';
+
+export interface RecommenderDependencies {
+  readonly client: ApiClient;
+  readonly owners: Owners;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+interface Measured {
+  readonly pods: ReadonlyMap<string, PodMetrics>;
+  /** Why there are no metrics. */
+  readonly fault?: string;
+}
+
+interface Finding {
+  readonly type: string;
+  readonly reason?: string;
+  readonly message?: string;
+}
+
+/** Learns what pods use from metrics.k8s.io, and writes into each autoscaler what they should request. */
+export class Recommender {
+  readonly #deps: RecommenderDependencies;
+  readonly #histories = new Map<string, { readonly uid: string; readonly history: History }>();
+  constructor(deps: RecommenderDependencies) {
+    this.#deps = deps;
+  }
+
+  forget(key: string): void {
+    this.#histories.delete(key);
+  }
+
+  /**
+   * Takes one sample of each container of a namespace, with one request for all of its autoscalers. Returns whether all
+   * that have pods have a recommendation too.
+   */
+  async recommend(
+    namespace: string,
+    autoscalers: readonly { readonly autoscaler: VerticalPodAutoscaler; readonly pods: readonly Pod[] }[],
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    let isComplete = true;
+    const measured = await this.#measure(namespace, signal);
+    for (const { autoscaler, pods } of autoscalers) {
+      const { recommenders = [] } = autoscaler.spec;
+      if (recommenders.some(({ name }) => name !== 'default')) continue;
+      const history = await this.#historyOf(autoscaler, signal);
+      const active = pods.filter(isPodActive);
+      this.#learn(autoscaler, history, active, measured);
+      await this.#writeStatus(autoscaler, history, { pods: active, measured }, signal);
+      await history.save(autoscaler, { signal });
+      isComplete &&= active.length === 0 || history.isMeasured;
+    }
+    return isComplete;
+  }
+
+  async #measure(namespace: string, signal: AbortSignal): Promise<Measured> {
+    const path = `/apis/metrics.k8s.io/v1beta1/namespaces/${encodeURIComponent(namespace)}/pods`;
+    try {
+      const { items } = await this.#deps.client.raw<{ readonly items: readonly PodMetrics[] }>('GET', path, undefined, {
+        signal,
+      });
+      return { pods: new Map(items.map((item) => [item.metadata.name ?? '', item])) };
+    } catch (err) {
+      signal.throwIfAborted();
+      const fault = hasCode(err, 'notFound')
+        ? 'The API metrics.k8s.io is not served: install metrics-server'
+        : errorMessage(err);
+      this.#deps.logger.warn({ namespace, cause: fault }, 'pods were not measured; the next round tries again');
+      return { pods: new Map(), fault };
+    }
+  }
+
+  async #historyOf(autoscaler: VerticalPodAutoscaler, signal: AbortSignal): Promise<History> {
+    const key = keyOf(autoscaler);
+    const { uid = '' } = autoscaler.metadata;
+    const known = this.#histories.get(key);
+    if (known?.uid === uid) return known.history;
+    const history = await History.load(autoscaler, this.#deps, { signal });
+    this.#histories.set(key, { uid, history });
+    return history;
+  }
+
+  #learn(autoscaler: VerticalPodAutoscaler, history: History, pods: readonly Pod[], measured: Measured): void {
+    for (const { metadata, spec, status } of pods) {
+      const pod = { uid: metadata.uid ?? '', startMs: parseTime(status.startTime) ?? 0 };
+      const metrics = measured.pods.get(metadata.name ?? '');
+      const atMs = parseTime(metrics?.timestamp);
+      for (const { name, resources } of spec.containers) {
+        const rules = memoryRulesOf(policyOf(autoscaler, name));
+        const killedMs = killedForMemoryMs(status.containerStatuses?.find((row) => row.name === name));
+        if (killedMs !== undefined) {
+          const requestedBytes = amountsOf(resources?.requests).memory ?? 0;
+          history.usageOf(name).addOutOfMemory(pod, { atMs: killedMs, requestedBytes }, rules);
+        }
+        const usage = metrics?.containers.find((row) => row.name === name)?.usage;
+        if (usage === undefined || atMs === undefined) continue;
+        const [cores, bytes] = [quantityToNumber(usage['cpu'] ?? '0'), quantityToNumber(usage['memory'] ?? '0')];
+        history.usageOf(name).addSample(pod, { atMs, cores, bytes }, rules);
+      }
+    }
+    const uids = new Set(pods.map(({ metadata }) => metadata.uid ?? ''));
+    for (const [name, usage] of history.containers) {
+      usage.keepPods(uids);
+      if (usage.isExpired(this.#deps.clock.nowMs(), memoryRulesOf(policyOf(autoscaler, name))))
+        history.containers.delete(name);
+    }
+  }
+
+  async #writeStatus(
+    autoscaler: VerticalPodAutoscaler,
+    history: History,
+    { pods, measured }: { readonly pods: readonly Pod[]; readonly measured: Measured },
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { namespace, name = '', generation } = autoscaler.metadata;
+    const recommended = recommendationsFor(autoscaler, history, pods);
+    const before = autoscaler.status ?? {};
+    const recommendation = history.isMeasured ? { containerRecommendations: recommended } : before.recommendation;
+    const provided = (recommendation?.containerRecommendations ?? []).length > 0;
+    const noPods = { reason: 'NoPodsMatched', message: 'No pods match this VPA object' };
+    const fault = await this.#faultOf(autoscaler, pods.length, signal);
+    const findings: readonly Finding[] = [
+      ...(fault === undefined ? [] : [{ type: 'ConfigUnsupported', message: fault }]),
+      ...(pods.length === 0 ? [{ type: 'NoPodsMatched', ...noPods }] : []),
+      ...(provided ? [{ type: 'RecommendationProvided' }] : []),
+    ];
+    const missing =
+      pods.length === 0 ? noPods : measured.fault === undefined ? {} : { reason: 'NoMetrics', message: measured.fault };
+    const status: AutoscalerStatus = {
+      conditions: [
+        ...findings.map((finding) => this.#condition(before, 'True', finding)),
+        ...(provided ? [] : [this.#condition(before, 'False', { type: 'RecommendationProvided', ...missing })]),
+      ],
+      ...(generation !== undefined && { observedGeneration: generation }),
+      ...(recommendation !== undefined && { recommendation }),
+    };
+    if (sameJson(status, before)) return;
+    await this.#deps.client.patch(
+      verticalPodAutoscalers,
+      { namespace, name },
+      { type: 'merge', body: { status }, subresource: 'status' },
+      { signal },
+    );
+  }
+
+  /** Looks at the target only when it has no pods: it may not exist. */
+  async #faultOf(autoscaler: VerticalPodAutoscaler, pods: number, signal: AbortSignal): Promise<string | undefined> {
+    const unsupported = unsupportedIn(autoscaler);
+    if (unsupported !== undefined) return `${unsupported.field}: ${unsupported.why}`;
+    const { targetRef } = autoscaler.spec;
+    if (targetRef === undefined) return 'Cannot read targetRef. Reason: targetRef not defined';
+    return pods > 0 ? undefined : this.#deps.owners.faultOf(targetRef, autoscaler.metadata.namespace ?? '', { signal });
+  }
+
+  #condition(before: AutoscalerStatus, status: 'True' | 'False', finding: Finding): AutoscalerCondition {
+    const old = before.conditions?.find(({ type }) => type === finding.type);
+    const lastTransitionTime =
+      old?.status === status && old.lastTransitionTime !== undefined
+        ? old.lastTransitionTime
+        : formatTime(this.#deps.clock.nowMs());
+    return { ...finding, status, lastTransitionTime };
+  }
+}
+
+function killedForMemoryMs(status: ContainerStatus | undefined): number | undefined {
+  const ended = [status?.state?.terminated, status?.lastState?.terminated].find((row) => row?.reason === 'OOMKilled');
+  return parseTime(ended?.finishedAt);
+}
+
+/** A container that the pods do not have any more has no part in the least of a pod. Without pods, all count. */
+function recommendationsFor(
+  autoscaler: VerticalPodAutoscaler,
+  history: History,
+  pods: readonly Pod[],
+): readonly ContainerRecommendation[] {
+  const present = new Set(pods.flatMap(({ spec }) => spec.containers.map(({ name }) => name)));
+  const rows = [...history.containers]
+    .filter(([name]) => pods.length === 0 || present.has(name))
+    .map(([name, usage]) => ({ name, usage, policy: policyOf(autoscaler, name) }))
+    .filter(({ usage, policy }) => usage.samples > 0 && policy.mode !== 'Off')
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
+  return rows.map(({ name, usage, policy }) => {
+    const { lowerBound, target, upperBound } = estimate(usage, rows.length);
+    const wanted = controlledResources(policy);
+    const only = ({ cpu, memory }: Amounts): Amounts => ({
+      ...(cpu !== undefined && wanted.includes('cpu') && { cpu }),
+      ...(memory !== undefined && wanted.includes('memory') && { memory }),
+    });
+    const capped = (amounts: Amounts): Readonly<Record<string, string>> =>
+      quantitiesOf(capToPolicy(only(amounts), policy));
+    return {
+      containerName: name,
+      lowerBound: capped(lowerBound),
+      target: capped(target),
+      uncappedTarget: quantitiesOf(only(target)),
+      upperBound: capped(upperBound),
+    };
+  });
+}

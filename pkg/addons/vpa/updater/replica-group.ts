@@ -1,0 +1,71 @@
+import { controllerOf } from '../../../api/meta/accessors.ts';
+import type { ApiClient } from '../../../client/api-client.ts';
+import { hasCode } from '../../../client/client-error.ts';
+import type { ApiObject } from '../../../client/resource.ts';
+import type { Pod } from '../../../generated/types/core-v1.ts';
+import { workloadOf } from '../owners.ts';
+
+const tolerated = 0.5;
+
+/** The pods of one controller, of which half may be away at a time. */
+export class ReplicaGroup {
+  readonly #wanted: number;
+  #running: number;
+  #taken = 0;
+  constructor(pods: readonly Pod[], wanted: number) {
+    this.#wanted = wanted;
+    this.#running = pods.filter(({ status }) => status.phase !== 'Pending').length;
+  }
+
+  /** Whether the others suffice without this pod. A pending pod serves nobody, and may always go. */
+  canSpare({ status }: Pod): boolean {
+    if (status.phase === 'Pending') return true;
+    const mayBeAway = Math.floor(this.#wanted * tolerated);
+    return (
+      this.#running > this.#wanted - mayBeAway ||
+      (mayBeAway === 0 && this.#taken === 0 && this.#running === this.#wanted)
+    );
+  }
+
+  /** Counts a pod as away. */
+  take({ status }: Pod): void {
+    if (status.phase === 'Pending') return;
+    this.#running--;
+    this.#taken++;
+  }
+}
+
+/** Groups pods by their controllers. Pods without one are left out: nobody would replace them. */
+export function groupPods(pods: readonly Pod[]): readonly (readonly Pod[])[] {
+  const groups = new Map<string, Pod[]>();
+  for (const pod of pods) {
+    const uid = controllerOf(pod)?.uid;
+    if (uid === undefined) continue;
+    const group = groups.get(uid) ?? [];
+    group.push(pod);
+    groups.set(uid, group);
+  }
+  return [...groups.values()];
+}
+
+/** Returns how many pods the controller of a group wants; for one without a count, how many there are. */
+export async function wantedReplicas(client: ApiClient, pods: readonly Pod[], signal: AbortSignal): Promise<number> {
+  const [first] = pods;
+  const controller = first === undefined ? undefined : controllerOf(first);
+  const resource = controller === undefined ? undefined : workloadOf(controller);
+  if (controller === undefined || resource === undefined) return pods.length;
+  try {
+    const { spec, status } = (await client.get(
+      resource,
+      { namespace: first?.metadata.namespace, name: controller.name },
+      { signal },
+    )) as ApiObject & {
+      readonly spec?: { readonly replicas?: number };
+      readonly status?: { readonly numberReady?: number };
+    };
+    return (controller.kind === 'DaemonSet' ? status?.numberReady : spec?.replicas) ?? pods.length;
+  } catch (err) {
+    if (hasCode(err, 'notFound')) return pods.length;
+    throw err;
+  }
+}

@@ -1,0 +1,88 @@
+import { parseTime } from '../../../api/meta/time.ts';
+import type { Pod } from '../../../generated/types/core-v1.ts';
+import { resourceNames } from '../amounts.ts';
+import { requestsOf, type ContainerResources } from '../pod-resources.ts';
+import { policyOf } from '../policy.ts';
+import type { EvictionRequirement, VerticalPodAutoscaler } from '../types.ts';
+
+/** How much a pod needs other resources. */
+export interface Urgency {
+  readonly scaleUp: boolean;
+  /** Sum over cpu and memory of the change, as a part of the request. */
+  readonly change: number;
+}
+
+const longLivedMs = 12 * 3_600_000;
+const smallChange = 0.1;
+const quickKillMs = 600_000;
+
+/** A container was killed for want of memory soon after it had started. */
+function isKilledQuickly({ status }: Pod, autoscaler: VerticalPodAutoscaler): boolean {
+  const seconds = autoscaler.spec.updatePolicy?.evictAfterOOMSeconds;
+  const withinMs = seconds === undefined ? quickKillMs : seconds * 1000;
+  return (status.containerStatuses ?? []).some(({ name, lastState }) => {
+    const ended = lastState?.terminated;
+    if (ended?.reason !== 'OOMKilled' || policyOf(autoscaler, name).mode === 'Off') return false;
+    return (parseTime(ended.finishedAt) ?? 0) - (parseTime(ended.startedAt) ?? 0) < withinMs;
+  });
+}
+
+function isAllowed(
+  { spec }: Pod,
+  wanted: readonly ContainerResources[],
+  requirements: readonly EvictionRequirement[],
+): boolean {
+  if (requirements.length === 0) return true;
+  return wanted.some(({ index, requests }) => {
+    const container = spec.containers[index];
+    const present = container === undefined ? {} : requestsOf(container);
+    if (present.cpu === undefined || present.memory === undefined) return true;
+    return requirements.every(({ resources, changeRequirement }) =>
+      resourceNames
+        .filter((name) => resources.includes(name))
+        .some((name) => {
+          const change = (requests[name] ?? 0) - (present[name] ?? 0);
+          return changeRequirement === 'TargetHigherThanRequests' ? change > 0 : change < 0;
+        }),
+    );
+  });
+}
+
+/**
+ * Returns undefined for a pod that stays as it is: its requests are within the bounds, and it is either young or nearly
+ * right.
+ */
+export function urgencyOf(
+  pod: Pod,
+  autoscaler: VerticalPodAutoscaler,
+  wanted: readonly ContainerResources[],
+  nowMs: number,
+): Urgency | undefined {
+  let [scaleUp, outside, change] = [false, false, 0];
+  for (const name of resourceNames) {
+    let [requested, recommended] = [0, 0];
+    for (const { index, requests, lowerBound, upperBound } of wanted) {
+      const container = pod.spec.containers[index];
+      const amount = requests[name];
+      if (container === undefined || amount === undefined) continue;
+      const request = requestsOf(container)[name];
+      recommended += amount;
+      requested += request ?? 0;
+      scaleUp ||= amount > (request ?? 0);
+      outside ||=
+        request === undefined || request < (lowerBound[name] ?? 0) || request > (upperBound[name] ?? Infinity);
+    }
+    if (recommended > 0) change += Math.abs(requested - recommended) / Math.max(requested, 1);
+  }
+  const killed = isKilledQuickly(pod, autoscaler);
+  if (change === 0 || !isAllowed(pod, wanted, autoscaler.spec.updatePolicy?.evictionRequirements ?? []))
+    return undefined;
+  const startMs = parseTime(pod.status.startTime) ?? nowMs;
+  const isOverdue = nowMs - startMs >= longLivedMs && change >= smallChange;
+  return outside || killed || isOverdue ? { scaleUp, change } : undefined;
+}
+
+/** The most urgent first: those that lack something, then those with the largest change. */
+export function byUrgency(a: Urgency, b: Urgency): number {
+  return Number(b.scaleUp) - Number(a.scaleUp) || b.change - a.change;
+}

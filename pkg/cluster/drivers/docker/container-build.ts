@@ -1,0 +1,215 @@
+import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import { Readable } from 'node:stream';
+import type Docker from 'dockerode';
+import type { Container, ContainerCreateOptions } from 'dockerode';
+import { create, Parser, type ReadEntry } from 'tar';
+import { MachineError } from '../../machine.ts';
+import { followEngine, type EngineRow } from './follow.ts';
+
+/** Official, and for both processors. Its Node.js is the one that runs in the nodes. */
+export const baseImage = 'node:24-trixie-slim';
+/** The base image with the programs of `builder.dockerfile`. */
+export const builderImage = 'coxswain/node-builder:1.36.0';
+const home = '/opt/coxswain';
+const cache = '/var/lib/coxswain/cache';
+
+type BuildContainer = Pick<Container, 'attach' | 'getArchive' | 'putArchive' | 'remove' | 'start' | 'wait'>;
+
+/** What is asked of a Docker Engine's client, whose version may be another library's. */
+export interface BuildEngine extends Pick<Docker, 'buildImage' | 'getImage' | 'modem' | 'pull'> {
+  createContainer(options: ContainerCreateOptions): Promise<BuildContainer>;
+  getContainer(id: string): Pick<Container, 'remove'>;
+}
+
+export interface ContainerBuildParts {
+  /** Names the volume that keeps packages and parts. */
+  readonly cacheDirectory: string;
+  readonly deployDirectory: string;
+  readonly bundle: string;
+}
+
+/** The name of a checkout's volume, and of the container that builds with it. */
+export function buildName(cacheDirectory: string): string {
+  return `coxswain-build-${createHash('sha256').update(cacheDirectory).digest('hex').slice(0, 12)}`;
+}
+
+/**
+ * Builds the image of a node in a container, by the scripts that build it on Debian, and hands its archive for `docker
+ * load` to `use`.
+ */
+export async function buildInContainer(
+  docker: BuildEngine,
+  parts: ContainerBuildParts,
+  progress: (detail: string) => void,
+  use: (archive: Readable) => Promise<void>,
+): Promise<void> {
+  await pullBase(docker, progress);
+  await buildTools(docker, parts.deployDirectory, progress);
+  const container = await createBuilder(docker, parts);
+  try {
+    progress('copying the sources into a container');
+    for (const part of sourcesOf(parts)) await container.putArchive(part, { path: home });
+    await runToEnd(container, progress);
+    await use(await onlyFile(await container.getArchive({ path: `${cache}/node.tar` })));
+  } finally {
+    await container.remove({ force: true });
+  }
+}
+
+async function pullBase(docker: BuildEngine, progress: (detail: string) => void): Promise<void> {
+  if (await isThere(docker.getImage(baseImage).inspect())) return;
+  progress(`pulling ${baseImage}`);
+  const say = ({ id, progressDetail: { current, total } = {} }: EngineRow): void => {
+    if (current !== undefined && total !== undefined && total > 0)
+      progress(`pulling ${baseImage}: layer ${id ?? ''} ${Math.round((100 * current) / total)} %`);
+  };
+  try {
+    await followEngine(docker, await docker.pull(baseImage), say);
+  } catch (cause) {
+    throw new MachineError(
+      'missing-program',
+      `Docker cannot pull ${baseImage}, in which the image of a node is built: ${(cause as Error).message}`,
+      `see that "docker pull ${baseImage}" works: it needs a way to Docker Hub, or a mirror or proxy in Docker's settings`,
+      { cause },
+    );
+  }
+}
+
+async function buildTools(docker: BuildEngine, context: string, progress: (detail: string) => void): Promise<void> {
+  progress('installing packages in a container');
+  const said: string[] = [];
+  const hear = ({ stream }: EngineRow): void => {
+    if (stream !== undefined) said.push(stream);
+  };
+  try {
+    const answer = await docker.buildImage(
+      { context, src: ['docker/builder.dockerfile'] },
+      { t: builderImage, dockerfile: 'docker/builder.dockerfile', buildargs: proxies() },
+    );
+    await followEngine(docker, answer, hear);
+  } catch (cause) {
+    const last = said.join('').trim().split('\n').slice(-6).join('\n');
+    throw new MachineError(
+      'command-failed',
+      `the packages that the build needs could not be installed in a container: ${(cause as Error).message}\n${last}`,
+      'see that containers reach deb.debian.org: "docker run --rm debian:13 apt-get update"',
+      { cause },
+    );
+  }
+}
+
+async function createBuilder(
+  docker: BuildEngine,
+  { cacheDirectory, bundle }: ContainerBuildParts,
+): Promise<BuildContainer> {
+  const name = buildName(cacheDirectory);
+  // A build that was interrupted may still run.
+  await isThere(docker.getContainer(name).remove({ force: true }));
+  return docker.createContainer({
+    name,
+    Image: builderImage,
+    Cmd: ['bash', 'deploy/docker/build-in-container.sh', path.basename(bundle)],
+    // As a person would see it: each step when it begins.
+    Tty: true,
+    Env: Object.entries(proxies()).map(([key, value]) => `${key}=${value}`),
+    HostConfig: {
+      // containerd unpacks images in mounts and namespaces of its own.
+      CapAdd: ['SYS_ADMIN'],
+      SecurityOpt: ['apparmor=unconfined'],
+      Mounts: [{ Type: 'volume', Source: name, Target: cache }],
+    },
+  });
+}
+
+/** As the docker command does with those of its own settings. */
+function proxies(): Readonly<Record<string, string>> {
+  const names = ['http_proxy', 'https_proxy', 'no_proxy', 'HTTP_PROXY', 'HTTPS_PROXY', 'NO_PROXY', 'DEBIAN_MIRROR'];
+  return Object.fromEntries(names.flatMap((name) => (process.env[name] ? [[name, process.env[name]]] : [])));
+}
+
+function sourcesOf({ deployDirectory, bundle }: ContainerBuildParts): readonly Readable[] {
+  const programs = path.basename(bundle, '.cjs');
+  const built = [path.basename(bundle), ...(existsSync(path.join(path.dirname(bundle), programs)) ? [programs] : [])];
+  return [
+    create({ cwd: deployDirectory, prefix: 'deploy', portable: true }, ['docker', 'images', 'lab']),
+    create({ cwd: path.dirname(bundle), prefix: 'dist', portable: true }, built),
+  ].map((pack) => Readable.from(pack, { objectMode: false }));
+}
+
+async function runToEnd(container: BuildContainer, progress: (detail: string) => void): Promise<void> {
+  const output = await container.attach({ stream: true, stdout: true, stderr: true });
+  let text = '';
+  output.on('data', (chunk: Buffer) => {
+    text = (text + chunk.toString()).slice(-10_000);
+    // The last line, without the codes that write it over the one before.
+    const line = text.split(/[\r\n]+/).findLast((part) => part.trim() !== '') ?? '';
+    progress(
+      line
+        .replace('\x1b[2K', '')
+        .replace(/^ +(\.\.|ok|!!) /, '')
+        .replace(/ {2,}/g, ' '),
+    );
+  });
+  await container.start();
+  const { StatusCode } = (await container.wait()) as { readonly StatusCode: number };
+  if (StatusCode !== 0) throw buildFailure(text, StatusCode);
+}
+
+/** `coxswain cluster` says "failed: CAUSE" and "fix: WHAT TO DO". */
+function buildFailure(terminal: string, code: number): MachineError {
+  const output = terminal.replaceAll('\r\n', '\n');
+  const own = /failed: ([^]*?)\nfix: +(.*)/.exec(output);
+  const last = output
+    .trim()
+    .split(/[\r\n]+/)
+    .slice(-6)
+    .join('\n');
+  return new MachineError(
+    'command-failed',
+    `the image of a node could not be built in a container, which ended with code ${code}: ${own?.[1] ?? last}`,
+    own?.[2] ?? 'the message above names the cause',
+  );
+}
+
+/** The contents of the one file in a tar archive, as they come. */
+function onlyFile(tar: NodeJS.ReadableStream): Promise<Readable> {
+  return new Promise((resolve, reject) => {
+    let file: Readable | undefined;
+    const fail = (err: Error): void => {
+      reject(err);
+      file?.destroy(err);
+    };
+    const parser = new Parser({
+      onReadEntry: (entry: ReadEntry) => {
+        file = Readable.from(entry, { objectMode: false });
+        resolve(file);
+      },
+    });
+    parser.on('error', fail);
+    tar.on('error', fail).pipe(parser as NodeJS.WritableStream);
+  });
+}
+
+/** Removes what builds in containers left of this checkout, and the image that they ran in. */
+export async function removeBuilds(
+  docker: Pick<Docker, 'getContainer' | 'getImage' | 'getVolume'>,
+  cacheDirectory: string,
+): Promise<void> {
+  const name = buildName(cacheDirectory);
+  await isThere(docker.getContainer(name).remove({ force: true }));
+  await isThere(docker.getVolume(name).remove());
+  await isThere(docker.getImage(builderImage).remove());
+}
+
+/** False when the engine knows no such thing. */
+async function isThere(answer: Promise<unknown>): Promise<boolean> {
+  try {
+    await answer;
+    return true;
+  } catch (err) {
+    if ((err as { readonly statusCode?: number }).statusCode === 404) return false;
+    throw err;
+  }
+}

@@ -1,0 +1,56 @@
+import { statSync } from 'node:fs';
+import type Docker from 'dockerode';
+import type { ClusterSettings } from '../../cluster-settings.ts';
+import { MachineError } from '../../machine.ts';
+import { apiPort } from '../../topology.ts';
+import { pushPort } from './node-files.ts';
+
+/** A node's boot mounts over these paths, or needs what its image has there. */
+const reservedPaths =
+  /^\/((run|var\/run|proc|sys|usr\/lib\/coxswain|var\/lib\/containerd)(\/.*)?|usr|etc|var|var\/lib|)$/;
+
+/** Rejects the settings that nodes in containers cannot honor. `created` are those of the existing containers. */
+export function checkSettings(settings: ClusterSettings, created: ClusterSettings | undefined): void {
+  const { mounts, network } = settings;
+  const fixed = (of: ClusterSettings): string =>
+    JSON.stringify([
+      of.mounts.map(({ hostPath, nodePath, readOnly }) => [hostPath, nodePath, readOnly]),
+      of.network.localRegistryPort,
+    ]);
+  if (created !== undefined && fixed(created) !== fixed(settings))
+    throw new MachineError(
+      'boot-failed',
+      'the mounts and the registry port of Docker nodes are fixed when the cluster is created',
+      'leave out --mount and --registry, or delete the cluster and create it again',
+    );
+  if (network.offline && network.mirrors.length > 0)
+    throw new MachineError('boot-failed', 'offline nodes cannot reach a mirror', 'leave out --mirror or --offline');
+  for (const { hostPath, nodePath } of mounts) {
+    if (statSync(hostPath, { throwIfNoEntry: false }) === undefined)
+      throw new MachineError('bad-file', `cannot mount ${hostPath}: it does not exist`, 'create it first');
+    if (reservedPaths.test(nodePath.replace(/(.)\/+$/, '$1')))
+      throw new MachineError(
+        'boot-failed',
+        `cannot mount at ${nodePath}: a node needs that path`,
+        'choose another one',
+      );
+  }
+}
+
+export function mountsOf({ mounts }: ClusterSettings): Docker.MountConfig {
+  return mounts.map(({ hostPath, nodePath, readOnly }) => ({
+    Type: 'bind',
+    Source: hostPath,
+    Target: nodePath,
+    ReadOnly: readOnly,
+  }));
+}
+
+/** The ports that the control plane's container publishes on the host's loopback. */
+export function publishedPorts({ network }: ClusterSettings, hostPort: number): Docker.PortMap {
+  const at = (port: number): Docker.PortBinding[] => [{ HostIp: '127.0.0.1', HostPort: String(port) }];
+  return {
+    [`${apiPort}/tcp`]: at(hostPort),
+    ...(network.localRegistryPort !== undefined && { [`${pushPort}/tcp`]: at(network.localRegistryPort) }),
+  };
+}

@@ -1,0 +1,249 @@
+import path from 'node:path';
+import type Docker from 'dockerode';
+import { errorMessage } from '../../../base/errors.ts';
+import { defaultSettings, type ClusterSettings } from '../../cluster-settings.ts';
+import type { LoadedImage } from '../../images/load-images.ts';
+import { MachineError, type ForwardedPort, type Machine, type MachineDriver } from '../../machine.ts';
+import { apiPort, isControlPlane, machineSpecs, machinesOf, nodeImage, type MachineSpec } from '../../topology.ts';
+import { createNetwork, subnetOf } from './cluster-network.ts';
+import { removeBuilds } from './container-build.ts';
+import { checkSettings, mountsOf, publishedPorts } from './container-settings.ts';
+import { DockerMachine } from './docker-machine.ts';
+import { connectEngine, engineFacts, type EngineFacts } from './engine.ts';
+import { loadIntoNodes } from './load-into-nodes.ts';
+import { engineSettings, nodeContainer } from './node-container.ts';
+import { nodeSetup } from './node-files.ts';
+import { buildPlace, ensureNodeImage, hasNodeImage, type BuildPlace } from './node-image.ts';
+import { PortForwarder } from './port-forwarder.ts';
+
+export interface DockerDriverOptions {
+  /** Names the cluster: its containers bear this path as a label. */
+  readonly stateDirectory: string;
+  readonly deployDirectory: string;
+  readonly bundle: string;
+  /** Where 127.0.0.1 listens for the API of a cluster that is made. */
+  readonly hostPort: number;
+  /** Undefined: those that the cluster was made with, or else the usual three. */
+  readonly machines?: readonly MachineSpec[] | undefined;
+  /** Where the image of a node is built when Docker has none of this build. */
+  readonly buildIn?: BuildPlace | undefined;
+  /** Without them, a cluster keeps those it was created with, and a new cluster gets the defaults. */
+  readonly settings?: ClusterSettings | undefined;
+  /** If it is not the default. Packets for this range never leave the nodes' network. */
+  readonly podNetworkCidr?: string | undefined;
+}
+
+const clusterLabel = 'io.coxswain.cluster';
+const portLabel = 'io.coxswain.port';
+const workersLabel = 'io.coxswain.workers';
+/** The cluster's settings as JSON. The containers of earlier releases lack it. */
+const settingsLabel = 'io.coxswain.settings';
+
+interface ContainerPlan {
+  readonly settings: ClusterSettings;
+  readonly engine: EngineFacts;
+  readonly subnet: string;
+}
+
+const addressIn = (subnet: string, { ip }: Pick<MachineSpec, 'ip'>): string =>
+  [...subnet.split('.').slice(0, 3), ip.split('.')[3]].join('.');
+
+/** Nodes that are containers of Docker or Podman, on a bridge network of their own. */
+export class DockerDriver implements MachineDriver {
+  readonly name = 'docker';
+  readonly #options: DockerDriverOptions;
+  #engine: Docker | undefined;
+  /** As the machines were made, which keep it. Known after the first look at them. */
+  #port: number | undefined;
+  /** How many were asked for when the last machine was made. */
+  #workers: number | undefined;
+  /** Of the existing containers. Known after a look at them. */
+  #created: ClusterSettings | undefined;
+  readonly #forwarder: PortForwarder;
+  constructor(options: DockerDriverOptions) {
+    this.#options = options;
+    this.#forwarder = new PortForwarder(options.stateDirectory);
+  }
+
+  get #hostPort(): number {
+    return this.#port ?? this.#options.hostPort;
+  }
+
+  get apiServer(): string {
+    return `https://127.0.0.1:${this.#hostPort}`;
+  }
+
+  /** Containers and networks have names of the whole engine. */
+  get #prefix(): string {
+    return this.#hostPort === apiPort ? 'coxswain' : `coxswain-${this.#hostPort}`;
+  }
+
+  get #labels(): Readonly<Record<string, string>> {
+    return { [clusterLabel]: this.#options.stateDirectory };
+  }
+
+  get #filters(): string {
+    return JSON.stringify({ label: [`${clusterLabel}=${this.#options.stateDirectory}`] });
+  }
+
+  get #cacheDirectory(): string {
+    return path.join(this.#options.stateDirectory, 'cache');
+  }
+
+  async #docker(): Promise<Docker> {
+    this.#engine ??= (await connectEngine()).docker;
+    return this.#engine;
+  }
+
+  hostPorts(): readonly ForwardedPort[] {
+    return this.#forwarder.ports();
+  }
+
+  async machines(): Promise<readonly DockerMachine[]> {
+    const docker = await this.#docker();
+    const rows = await docker.listContainers({ all: true, filters: this.#filters });
+    const port = Number(rows.find(({ Labels }) => portLabel in Labels)?.Labels[portLabel]);
+    this.#port = port > 0 ? port : undefined;
+    const workers = rows.map(({ Labels }) => Labels[workersLabel]).filter((label) => label !== undefined);
+    this.#workers = workers.length > 0 ? Math.max(...workers.map(Number)) : undefined;
+    const settings = rows.map(({ Labels }) => Labels[settingsLabel]);
+    this.#created =
+      settings.every((text) => text !== undefined) && settings[0]
+        ? (JSON.parse(settings[0]) as ClusterSettings)
+        : undefined;
+    const found = rows.map(({ Id, State, Labels }) => {
+      const name = Labels['io.coxswain.machine'] ?? '';
+      const ip = Labels['io.coxswain.ip'] ?? '';
+      return new DockerMachine(name, ip, State === 'running', docker.getContainer(Id));
+    });
+    return found.sort((a, b) => a.name.localeCompare(b.name));
+  }
+
+  /** What `up` makes, as far as it is missing. Known after a look at the machines. */
+  get wanted(): readonly MachineSpec[] {
+    return this.#options.machines ?? (this.#workers === undefined ? machineSpecs : machinesOf(1, this.#workers));
+  }
+
+  async hasImages(): Promise<boolean> {
+    // A build in a container makes them there.
+    return (
+      (await hasNodeImage(await this.#docker(), this.#options)) || buildPlace(this.#options.buildIn) === 'container'
+    );
+  }
+
+  async up(images: string, progress: (detail: string) => void): Promise<readonly Machine[]> {
+    const docker = await this.#docker();
+    const existing = await this.machines();
+    const isEarlierRelease = existing.length > 0 && this.#created === undefined;
+    const settings = this.#options.settings ?? this.#created ?? defaultSettings(process.env);
+    checkSettings(settings, isEarlierRelease ? defaultSettings({}) : this.#created);
+    const engine = await engineFacts(docker);
+    const parts = { ...this.#options, cacheDirectory: this.#cacheDirectory, layout: () => Promise.resolve(images) };
+    await ensureNodeImage(docker, parts, progress);
+    const [network] = await docker.listNetworks({ filters: this.#filters });
+    const subnet = await (network ? subnetOf(docker, network.Id) : createNetwork(docker, this.#prefix, this.#labels));
+    const plan = { settings, engine, subnet };
+    for (const spec of this.wanted)
+      if (!existing.some(({ name }) => name === spec.name)) await this.#create(docker, spec, plan);
+    const machines = await this.machines();
+    const control = machines.find(isControlPlane);
+    if (isEarlierRelease)
+      control?.warn(
+        'an earlier release created these nodes: create the cluster again for registry settings, --offline and ports at localhost',
+      );
+    else await this.#configure(machines, plan);
+    for (const machine of machines)
+      if (!this.wanted.some(({ name }) => name === machine.name))
+        machine.warn('the docker driver cannot remove a worker: create the cluster again with fewer');
+    progress('booting');
+    const isBooting = control?.isUp === false;
+    if (isBooting) await this.#forwarder.cleanUp();
+    await Promise.all(machines.map((machine) => machine.powerOn()));
+    if (!isEarlierRelease && (isBooting || !this.#forwarder.isRunning)) this.#forwarder.start(this.#options.bundle);
+    return machines;
+  }
+
+  async #configure(machines: readonly DockerMachine[], { settings, engine, subnet }: ContainerPlan): Promise<void> {
+    const control = machines.find(isControlPlane);
+    const { files, warnings } = await nodeSetup({
+      network: settings.network,
+      engine,
+      env: process.env,
+      registryAddress: control?.ip ?? '',
+      noProxy: [subnet, ...(this.#options.podNetworkCidr?.split(',') ?? [])],
+      podNetworkCidr: this.#options.podNetworkCidr,
+    });
+    control?.warn(...warnings);
+    await Promise.all(machines.map((machine) => machine.configure(files)));
+  }
+
+  async #create(docker: Docker, spec: MachineSpec, { settings, engine, subnet }: ContainerPlan): Promise<void> {
+    const ip = addressIn(subnet, spec);
+    const ports = spec.role === 'control-plane' ? publishedPorts(settings, this.#hostPort) : {};
+    try {
+      await docker.createContainer({
+        name: `${this.#prefix}-${spec.name}`,
+        Image: nodeImage,
+        Cmd: ['machine'],
+        Hostname: spec.name,
+        Labels: {
+          ...this.#labels,
+          'io.coxswain.machine': spec.name,
+          'io.coxswain.ip': ip,
+          [portLabel]: String(this.#hostPort),
+          [workersLabel]: String(this.wanted.filter(({ role }) => role === 'worker').length),
+          [settingsLabel]: JSON.stringify(settings),
+        },
+        ExposedPorts: Object.fromEntries(Object.keys(ports).map((port) => [port, {}])),
+        HostConfig: {
+          ...(nodeContainer.HostConfig as unknown as Docker.HostConfig),
+          ...engineSettings(engine),
+          NetworkMode: this.#prefix,
+          RestartPolicy: { Name: 'no' },
+          PortBindings: ports,
+          Mounts: mountsOf(settings),
+        },
+        NetworkingConfig: {
+          EndpointsConfig: { [this.#prefix]: { Aliases: [spec.name], IPAMConfig: { IPv4Address: ip } } },
+        },
+      });
+    } catch (cause) {
+      throw new MachineError(
+        'boot-failed',
+        `${engine.product} cannot create the container of ${spec.name}: ${errorMessage(cause)}`,
+        /already in use/.test(errorMessage(cause))
+          ? 'another cluster has this API port: choose a different one with --api-port'
+          : '"coxswain doctor" checks the engine',
+        { cause },
+      );
+    }
+  }
+
+  /** Puts images on all nodes. `sources` are archives, OCI layouts, and names of images in Docker or Podman. */
+  async loadImages(sources: readonly string[], progress: (detail: string) => void): Promise<readonly LoadedImage[]> {
+    const nodes = await this.machines();
+    if (nodes.length === 0)
+      throw new MachineError('not-up', 'there is no cluster to load images into', 'run "coxswain create" first');
+    const { architecture } = await engineFacts(await this.#docker());
+    return loadIntoNodes(nodes, { sources, architecture, progress });
+  }
+
+  async halt(): Promise<void> {
+    await Promise.all((await this.machines()).map((machine) => machine.powerOff()));
+    await this.#forwarder.cleanUp();
+  }
+
+  async down({ purge }: { readonly purge: boolean }): Promise<void> {
+    const docker = await this.#docker();
+    const rows = await docker.listContainers({ all: true, filters: this.#filters });
+    await Promise.all(rows.map(({ Id }) => docker.getContainer(Id).remove({ force: true, v: true })));
+    for (const { Id } of await docker.listNetworks({ filters: this.#filters })) await docker.getNetwork(Id).remove();
+    await this.#forwarder.cleanUp();
+    if (!purge) return;
+    await docker
+      .getImage(nodeImage)
+      .remove({ force: true })
+      .catch(() => undefined);
+    await removeBuilds(docker, this.#cacheDirectory);
+  }
+}

@@ -1,0 +1,101 @@
+import { createHash } from 'node:crypto';
+import { existsSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import type { DockerOptions } from 'dockerode';
+import { errorCode, errorMessage } from '../../../base/errors.ts';
+import { invokingUser, type Environment } from '../../images/host-user.ts';
+import { MachineError } from '../../machine.ts';
+
+/** Where a container engine listens. */
+export interface EngineAddress {
+  /** Such as unix:///var/run/docker.sock. */
+  readonly url: string;
+  /** What chose it, such as `the Docker context "colima"`. */
+  readonly origin: string;
+  /** For dockerode. Empty for DOCKER_HOST, which dockerode reads by itself. */
+  readonly options: DockerOptions;
+}
+
+const contextFix = 'run "docker context ls", and choose a context with "docker context use NAME"';
+
+/** Returns undefined if the file does not exist. */
+function readJson<T>(file: string): T | undefined {
+  try {
+    return JSON.parse(
+      readFileSync(file, 'utf8')
+        .replace(/^\uFEFF/, '')
+        .trim() || '{}',
+    ) as T;
+  } catch (cause) {
+    if (errorCode(cause) === 'ENOENT') return undefined;
+    throw new MachineError(
+      'bad-file',
+      `cannot read ${file}: ${errorMessage(cause)}`,
+      'fix the file, or set DOCKER_HOST',
+      { cause },
+    );
+  }
+}
+
+function optionsOf(url: string, env: Environment, tlsDirectory?: string): DockerOptions {
+  const socketPath = /^(?:unix|npipe):\/\/(.+)$/.exec(url)?.[1];
+  if (socketPath !== undefined) return { socketPath };
+  const parsed = URL.canParse(url) ? new URL(url) : undefined;
+  if (parsed?.protocol !== 'tcp:' && parsed?.protocol !== 'ssh:')
+    throw new MachineError('missing-program', `the engine's address ${url} is not supported`, contextFix);
+  const { hostname: host, port, username } = parsed;
+  if (parsed.protocol === 'ssh:')
+    return { protocol: 'ssh', host, port: port || 22, username, sshOptions: { agent: env['SSH_AUTH_SOCK'] ?? '' } };
+  const pems = ['ca', 'cert', 'key'].flatMap((name) => {
+    const file = path.join(tlsDirectory ?? '', `${name}.pem`);
+    return tlsDirectory !== undefined && existsSync(file) ? [[name, readFileSync(file)] as const] : [];
+  });
+  const isTls = pems.length > 0;
+  return { protocol: isTls ? 'https' : 'http', host, port: port || (isTls ? 2376 : 2375), ...Object.fromEntries(pems) };
+}
+
+function contextAddress(name: string, configDirectory: string, env: Environment): EngineAddress {
+  const id = createHash('sha256').update(name).digest('hex');
+  const origin = `the Docker context "${name}"`;
+  const url = readJson<{ readonly Endpoints?: { readonly docker?: { readonly Host?: string } } }>(
+    path.join(configDirectory, 'contexts', 'meta', id, 'meta.json'),
+  )?.Endpoints?.docker?.Host;
+  if (url === undefined) throw new MachineError('missing-program', `${origin} does not exist`, contextFix);
+  return { url, origin, options: optionsOf(url, env, path.join(configDirectory, 'contexts', 'tls', id, 'docker')) };
+}
+
+function defaultSockets(env: Environment, home: string, platform: NodeJS.Platform): readonly string[] {
+  if (platform === 'win32') return ['npipe:////./pipe/docker_engine', 'npipe:////./pipe/podman-machine-default'];
+  const below = (directory: string | undefined, name: string): string[] =>
+    directory ? [path.posix.join(directory, name)] : [];
+  return [
+    ...below(home, '.docker/run/docker.sock'),
+    '/var/run/docker.sock',
+    ...below(env['XDG_RUNTIME_DIR'], 'docker.sock'),
+    ...below(env['XDG_RUNTIME_DIR'], 'podman/podman.sock'),
+    '/run/podman/podman.sock',
+    ...below(platform === 'darwin' ? env['TMPDIR'] : undefined, 'podman/podman-machine-default-api.sock'),
+  ].map((file) => `unix://${file}`);
+}
+
+/**
+ * Returns the addresses to try, in order. As for the docker command, DOCKER_HOST wins over DOCKER_CONTEXT, which wins over
+ * the current context. Without any of them, Podman's CONTAINER_HOST or the default sockets of both engines apply.
+ */
+export function engineAddresses(env: Environment, platform = process.platform): readonly EngineAddress[] {
+  if (env['DOCKER_HOST']) return [{ url: env['DOCKER_HOST'], origin: 'DOCKER_HOST', options: {} }];
+  const { home } = invokingUser(env);
+  const configDirectory = env['DOCKER_CONFIG'] || path.join(home, '.docker');
+  const context =
+    env['DOCKER_CONTEXT'] ||
+    readJson<{ readonly currentContext?: string } | null>(path.join(configDirectory, 'config.json'))?.currentContext;
+  if (context && context !== 'default') return [contextAddress(context, configDirectory, env)];
+  const podman = env['CONTAINER_HOST'];
+  if (podman?.startsWith('unix://'))
+    return [{ url: podman, origin: 'CONTAINER_HOST', options: optionsOf(podman, env) }];
+  return defaultSockets(env, home, platform).map((url) => ({
+    url,
+    origin: 'the default',
+    options: optionsOf(url, env),
+  }));
+}

@@ -1,0 +1,93 @@
+import type Docker from 'dockerode';
+import { errorCode, errorMessage } from '../../../base/errors.ts';
+import type { Environment } from '../../images/host-user.ts';
+import { MachineError } from '../../machine.ts';
+import { engineAddresses, type EngineAddress } from './engine-address.ts';
+
+/** What differs between the engines that serve Docker's API. */
+export interface EngineFacts {
+  readonly product: 'Docker' | 'Podman';
+  readonly version: string;
+  /** "linux" or "windows": the kind of containers that it runs. */
+  readonly osType: string;
+  /** As Go spells it. */
+  readonly architecture: string;
+  readonly isRootless: boolean;
+  readonly cgroupVersion: string;
+  /** Whether it can limit memory, which it cannot without a delegated cgroup. */
+  readonly hasCgroups: boolean;
+  readonly memoryBytes: number;
+  /** Whether host.docker.internal leads to the host's loopback, as it does for an engine in a virtual machine. */
+  readonly reachesHostLoopback: boolean;
+}
+
+interface EngineInfo {
+  readonly OSType?: string;
+  readonly OperatingSystem?: string;
+  readonly SecurityOptions?: readonly string[] | null;
+  readonly CgroupVersion?: string;
+  readonly MemoryLimit?: boolean;
+  readonly MemTotal?: number;
+}
+
+interface EngineVersion {
+  readonly Version: string;
+  readonly Arch: string;
+  readonly Components?: readonly { readonly Name: string }[];
+}
+
+export async function engineFacts(docker: {
+  info(): Promise<unknown>;
+  version(): Promise<unknown>;
+}): Promise<EngineFacts> {
+  const [info, version] = (await Promise.all([docker.info(), docker.version()])) as [EngineInfo, EngineVersion];
+  return {
+    product: version.Components?.some(({ Name }) => Name.includes('Podman')) === true ? 'Podman' : 'Docker',
+    version: version.Version,
+    osType: info.OSType ?? 'linux',
+    architecture: version.Arch,
+    isRootless: info.SecurityOptions?.includes('name=rootless') === true,
+    cgroupVersion: info.CgroupVersion ?? '1',
+    hasCgroups: info.MemoryLimit !== false,
+    memoryBytes: info.MemTotal ?? 0,
+    reachesHostLoopback: process.platform !== 'linux' || /Desktop/.test(info.OperatingSystem ?? ''),
+  };
+}
+
+export interface ConnectedEngine {
+  readonly docker: Docker;
+  readonly address: EngineAddress;
+}
+
+/** Docker Desktop wakes its virtual machine for a request, which takes several seconds. */
+const pingMs = 20_000;
+
+/** Connects to the engine that the docker command would use, or else to Podman. Throws MachineError if none responds. */
+export async function connectEngine(env: Environment = process.env): Promise<ConnectedEngine> {
+  // Loaded on demand: the other drivers start faster without it.
+  const { default: Engine } = await import('dockerode');
+  const failures: { readonly address: EngineAddress; readonly cause: unknown }[] = [];
+  for (const address of engineAddresses(env))
+    try {
+      const docker = new Engine(address.options);
+      await (docker.ping as (options: object) => Promise<unknown>)({ abortSignal: AbortSignal.timeout(pingMs) });
+      return { docker, address };
+    } catch (cause) {
+      failures.push({ address, cause });
+    }
+  const failure = failures.length === 1 ? failures[0] : failures.find(({ cause }) => errorCode(cause) !== 'ENOENT');
+  const start = 'start Docker, or Podman\'s service ("systemctl --user start podman.socket" or "podman machine start")';
+  if (failure === undefined) throw new MachineError('missing-program', 'neither Docker nor Podman is running', start);
+  const { address, cause } = failure;
+  throw new MachineError(
+    'missing-program',
+    `no container engine responds at ${address.url} (${address.origin}): ${errorMessage(cause)}`,
+    errorCode(cause) === 'EACCES' ? 'add yourself to the group "docker" and log in again, or use sudo' : start,
+    { cause },
+  );
+}
+
+/** Whether the engine rejected a request with one of these HTTP status codes. */
+export function hasStatus(err: unknown, ...codes: readonly number[]): boolean {
+  return codes.includes((err as { readonly statusCode?: number }).statusCode ?? 0);
+}

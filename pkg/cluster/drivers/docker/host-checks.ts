@@ -1,0 +1,63 @@
+import { errorMessage } from '../../../base/errors.ts';
+import type { HostCheck } from '../../host-check.ts';
+import { isLoopback } from '../../images/host-proxy.ts';
+import type { Environment } from '../../images/host-user.ts';
+import { MachineError } from '../../machine.ts';
+import type { EngineAddress } from './engine-address.ts';
+import { connectEngine, engineFacts, type EngineFacts } from './engine.ts';
+
+const memoryWantedBytes = 1.8 * 2 ** 30;
+/** Docker 20.10 added private cgroup namespaces. */
+const majorMin = { Docker: 20, Podman: 4 } as const;
+
+export function engineChecks(facts: EngineFacts, { url, origin, options }: EngineAddress): readonly HostCheck[] {
+  const { product, version, osType, isRootless, cgroupVersion, hasCgroups, memoryBytes } = facts;
+  const host = options.host ?? /^(?:tcp|ssh|https?):\/\/(?:.*@)?([^:/]+)/.exec(url)?.[1];
+  const problems: readonly (HostCheck | false)[] = [
+    Number.parseInt(version, 10) < majorMin[product] && {
+      name: 'engine version',
+      status: 'failed',
+      detail: `${product} ${version} is too old`,
+      fix: 'upgrade to Docker 20.10 or Podman 4, or later',
+    },
+    osType !== 'linux' && {
+      name: 'Linux containers',
+      status: 'failed',
+      detail: `the engine runs ${osType} containers`,
+      fix: 'choose "Switch to Linux containers" in the menu of Docker Desktop',
+    },
+    isRootless &&
+      (cgroupVersion !== '2' || !hasCgroups) && {
+        name: 'cgroups',
+        status: 'failed',
+        detail: `rootless ${product} has no delegated cgroup v2 subtree`,
+        fix: 'set Delegate=yes for user@.service (https://rootlesscontaine.rs/getting-started/common/cgroup2/)',
+      },
+    host !== undefined &&
+      !isLoopback(host) && {
+        name: 'engine address',
+        status: 'warning',
+        detail: `the engine runs on ${host}, and publishes the API server on the loopback of that host`,
+        fix: 'use a local engine, or forward the API port to this host',
+      },
+    memoryBytes < memoryWantedBytes && {
+      name: 'memory',
+      status: 'warning',
+      detail: `the engine has ${(memoryBytes / 2 ** 30).toFixed(1)} GiB of memory`,
+      fix: 'give its virtual machine at least 2 GiB, or create the cluster with --workers 0',
+    },
+  ];
+  const detail = `${isRootless ? 'rootless ' : ''}${product} ${version} at ${url} (${origin})`;
+  return [{ name: 'container engine', status: 'ok', detail }, ...problems.filter((check) => check !== false)];
+}
+
+/** Checks whether the Docker driver can start a cluster on this host. */
+export async function dockerChecks(env: Environment = process.env): Promise<readonly HostCheck[]> {
+  try {
+    const { docker, address } = await connectEngine(env);
+    return engineChecks(await engineFacts(docker), address);
+  } catch (err) {
+    const fix = err instanceof MachineError && { fix: err.fix };
+    return [{ name: 'container engine', status: 'failed', detail: errorMessage(err), ...fix }];
+  }
+}

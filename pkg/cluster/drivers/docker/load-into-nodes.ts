@@ -1,0 +1,38 @@
+import { createReadStream } from 'node:fs';
+import { loadImages, type LoadedImage, type LoadOptions } from '../../images/load-images.ts';
+import { imageName, type LayoutImage } from '../namespaces/layout-images.ts';
+import { isControlPlane } from '../../topology.ts';
+import type { DockerMachine } from './docker-machine.ts';
+import { listedImages, markLoaded } from './served-images.ts';
+
+/** What the control plane's registry serves. Its blobs are those of that node's containerd. */
+const servedIndex = '/var/lib/coxswain/served/index.json';
+const ctrImages = ['ctr', '--namespace', 'k8s.io', 'images'];
+
+/** Lets the cluster's registry serve the images too: to pods whose pull policy is Always, and to later nodes. */
+async function serve(control: DockerMachine, loaded: readonly LoadedImage[]): Promise<void> {
+  const { code, stdout } = await control.exec(['cat', servedIndex]);
+  // A node of an earlier release has no such registry.
+  if (code !== 0) return;
+  const isLoaded = (image: LayoutImage): boolean => loaded.some(({ name }) => name === imageName(image));
+  const before = (JSON.parse(stdout) as { readonly manifests: readonly LayoutImage[] }).manifests;
+  const added = listedImages(await control.mustExec([...ctrImages, 'ls']))
+    .filter(isLoaded)
+    .map(markLoaded);
+  const manifests = [...added, ...before.filter((image) => !isLoaded(image))];
+  await control.writeFile(servedIndex, JSON.stringify({ schemaVersion: 2, manifests }));
+}
+
+export async function loadIntoNodes(
+  nodes: readonly DockerMachine[],
+  options: Omit<LoadOptions, 'nodes' | 'delivery'>,
+): Promise<readonly LoadedImage[]> {
+  const importArchive = async (name: string, file: string): Promise<void> => {
+    await nodes
+      .find((node) => node.name === name)
+      ?.mustExec([...ctrImages, 'import', '-'], { input: createReadStream(file) });
+  };
+  const loaded = await loadImages({ ...options, nodes, delivery: { importArchive } });
+  for (const control of nodes.filter(isControlPlane)) await serve(control, loaded);
+  return loaded;
+}

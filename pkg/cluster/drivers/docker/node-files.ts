@@ -1,0 +1,110 @@
+import { createHash } from 'node:crypto';
+import { Header } from 'tar';
+import { shellWord } from '../../../base/program-shell.ts';
+import type { NetworkSettings, RegistryMirror } from '../../cluster-settings.ts';
+import { hostCaBundle } from '../../images/host-cas.ts';
+import { hostDockerConfig } from '../../images/host-credentials.ts';
+import { hostnameOf, isLoopback, proxyVariables } from '../../images/host-proxy.ts';
+import { invokingUser, type Environment } from '../../images/host-user.ts';
+import { hostsFiles, mirrorApi } from '../../images/hosts-files.ts';
+import type { EngineFacts } from './engine.ts';
+import { hostName } from './node-container.ts';
+
+/** A file that is copied into a node's container before it boots. */
+export interface NodeFile {
+  readonly target: string;
+  readonly content: string;
+  readonly mode: number;
+}
+
+/** deploy/docker/boot.sh reads it. A node must reboot when it changes. */
+export const bootSettingsFile = '/etc/coxswain/boot.env';
+/** The port of the registry for built-in and loaded images. */
+const imagesPort = 5000;
+/** The port of the local registry inside the control plane's container. */
+export const pushPort = 5001;
+
+export interface NodeFileOptions {
+  readonly network: NetworkSettings;
+  readonly engine: Pick<EngineFacts, 'reachesHostLoopback'>;
+  readonly env: Environment;
+  /** The address at which nodes reach the cluster's registries. */
+  readonly registryAddress: string;
+  /** Names and ranges of the nodes. */
+  readonly noProxy: readonly string[];
+  readonly podNetworkCidr?: string | undefined;
+}
+
+export interface NodeSetup {
+  readonly files: readonly NodeFile[];
+  readonly warnings: readonly string[];
+}
+
+/** A mirror on the host's loopback is renamed: in a node, localhost is the node. */
+function reachableMirror(mirror: RegistryMirror): RegistryMirror {
+  const url = mirrorApi(mirror);
+  if (isLoopback(hostnameOf(url))) url.hostname = hostName;
+  return { registry: mirror.registry, url: url.href };
+}
+
+/** Returns the files that give a node the host's CAs, proxy, registry logins and the cluster's network settings. */
+export async function nodeSetup(options: NodeFileOptions): Promise<NodeSetup> {
+  const { network, engine, env, registryAddress, noProxy, podNetworkCidr } = options;
+  const { offline, caFiles, localRegistryPort: port } = network;
+  const remote = network.mirrors.map(reachableMirror);
+  const local = (port === undefined ? [] : ['localhost', '127.0.0.1']).map((host) => ({
+    registry: `${host}:${port}`,
+    url: `http://${registryAddress}:${pushPort}`,
+  }));
+  const proxies = offline ? {} : proxyVariables(env, { noProxy: [...noProxy, hostName], hostName });
+  const own = `http://${registryAddress}:${imagesPort}`;
+  const hosts = hostsFiles({ own, mirrors: [...local, ...remote], offline });
+  const cas = await hostCaBundle(env, caFiles);
+  const variables = {
+    ...proxies,
+    COXSWAIN_OFFLINE: offline ? '1' : '',
+    COXSWAIN_MIRRORS: remote.map(({ registry, url }) => `${registry}=${url}`).join(','),
+    COXSWAIN_HOSTS_FILES: Object.keys(hosts).join(' '),
+    COXSWAIN_POD_CIDR: podNetworkCidr ?? '',
+    COXSWAIN_LOCAL_REGISTRY: port === undefined ? '' : '1',
+    COXSWAIN_HOST_LOOPBACK: engine.reachesHostLoopback ? hostName : '',
+    // containerd reads its CAs only when it starts.
+    COXSWAIN_CA_DIGEST: createHash('sha256').update(cas).digest('hex'),
+  };
+  const bootSettings = Object.entries(variables).map(([name, value]) => `${name}=${shellWord(value)}\n`);
+  const usesHost = [proxies['HTTP_PROXY'], proxies['HTTPS_PROXY'], ...remote.map(({ url }) => url)].some((url) =>
+    url?.includes(hostName),
+  );
+  const logins = offline ? '{"auths":{}}' : await hostDockerConfig(invokingUser(env));
+  return {
+    files: [
+      { target: '/etc/ssl/certs/ca-certificates.crt', content: cas, mode: 0o644 },
+      ...Object.entries(hosts).map(([file, text]) => ({
+        target: `/etc/containerd/certs.d/${file}`,
+        content: `# Written by Coxswain.\n${text}`,
+        mode: 0o644,
+      })),
+      // The kubelet reads it. `kubeadm reset` would delete a file in /var/lib/kubelet.
+      { target: '/root/.docker/config.json', content: logins, mode: 0o600 },
+      { target: bootSettingsFile, content: bootSettings.join(''), mode: 0o600 },
+    ],
+    warnings:
+      usesHost && !engine.reachesHostLoopback
+        ? [`nodes cannot reach localhost: a proxy or mirror there must also listen on the address of ${hostName}`]
+        : [],
+  };
+}
+
+const blockBytes = 512;
+
+/** Returns the files as a tar archive for the root of a container. */
+export function archiveOf(files: readonly NodeFile[]): Buffer {
+  const entries = files.flatMap(({ target, content, mode }) => {
+    const body = Buffer.from(content);
+    const header = Buffer.alloc(blockBytes);
+    const fields = { path: target.slice(1), mode, uid: 0, gid: 0, size: body.length, mtime: new Date() };
+    new Header({ ...fields, type: 'File' }).encode(header);
+    return [header, body, Buffer.alloc(-body.length & (blockBytes - 1))];
+  });
+  return Buffer.concat([...entries, Buffer.alloc(2 * blockBytes)]);
+}

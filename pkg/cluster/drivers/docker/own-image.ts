@@ -1,0 +1,24 @@
+import path from 'node:path';
+import { buildImages } from '../../bring-up.ts';
+import { packageDirectory } from '../../package-directory.ts';
+import { Progress } from '../../progress.ts';
+import { ensureNodeImage, type ImageEngine } from './node-image.ts';
+
+/** Builds the image of a node from this installation, unless Docker has it. Packages and parts are kept in `.coxswain`. */
+export async function ensureOwnImage(docker: ImageEngine, write: (text: string) => void): Promise<void> {
+  const root = packageDirectory();
+  const stateDirectory = path.resolve('.coxswain');
+  const deployDirectory = path.join(root, 'deploy');
+  const bundle = path.join(root, 'dist', 'coxswain.cjs');
+  const progress = new Progress(write, () => performance.now(), false);
+  await ensureNodeImage(
+    docker,
+    {
+      cacheDirectory: path.join(stateDirectory, 'cache'),
+      deployDirectory,
+      bundle,
+      layout: () => buildImages({ stateDirectory, deployDirectory, bundle, progress }),
+    },
+    (detail) => write(`  .. ${detail}\n`),
+  );
+}

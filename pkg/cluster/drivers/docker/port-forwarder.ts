@@ -1,0 +1,119 @@
+import { spawn } from 'node:child_process';
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer, type AddressInfo } from 'node:net';
+import path from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { replaceFile } from '../../../base/replace-file.ts';
+import type { ClientDependencies } from '../../../client/api-client.ts';
+import type { HostListener, PortRequest } from '../namespaces/forward-listen.ts';
+import { ServiceForwarder } from '../namespaces/forward-services.ts';
+import type { ForwardedPort } from '../../machine.ts';
+import { withServer } from '../../own-kubeconfig.ts';
+import type { DockerMachine } from './docker-machine.ts';
+import { RelayClient } from './relay.ts';
+
+const exitWaitMs = 5_000;
+
+async function listenOn(protocol: PortRequest['protocol'], port: number): Promise<HostListener | undefined> {
+  const address = '127.0.0.1';
+  const server = protocol === 'UDP' ? createSocket('udp4').bind(port, address) : createServer().listen(port, address);
+  try {
+    await once(server, 'listening');
+    return { server, port: (server.address() as AddressInfo).port };
+  } catch {
+    server.close();
+    return undefined;
+  }
+}
+
+async function openPorts(requests: readonly PortRequest[]): Promise<readonly (HostListener | undefined)[]> {
+  const listeners: (HostListener | undefined)[] = [];
+  for (const { protocol, candidates } of requests) {
+    let listener: HostListener | undefined;
+    for (const port of candidates) listener ??= await listenOn(protocol, port);
+    listeners.push(listener);
+  }
+  return listeners;
+}
+
+/**
+ * The process on the host that serves a Docker cluster's node ports and load balancers at 127.0.0.1. It exits by itself
+ * when the control plane's container stops, so it is never signalled by a process ID that may have been reused.
+ */
+export class PortForwarder {
+  readonly #stateDirectory: string;
+  constructor(stateDirectory: string) {
+    this.#stateDirectory = stateDirectory;
+  }
+
+  #file(name: 'ports.json' | 'pid' | 'log' | 'kubeconfig'): string {
+    return path.join(this.#stateDirectory, `docker-forward.${name}`);
+  }
+
+  get isRunning(): boolean {
+    try {
+      const pid = Number(readFileSync(this.#file('pid'), 'utf8'));
+      return pid > 0 && process.kill(pid, 0);
+    } catch {
+      return false;
+    }
+  }
+
+  ports(): readonly ForwardedPort[] {
+    const file = this.#file('ports.json');
+    return this.isRunning && existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as ForwardedPort[]) : [];
+  }
+
+  start(bundle: string): void {
+    mkdirSync(this.#stateDirectory, { recursive: true });
+    rmSync(this.#file('ports.json'), { force: true });
+    const log = openSync(this.#file('log'), 'w');
+    const args = [bundle, 'cluster', 'docker-forward', `--state-dir=${this.#stateDirectory}`];
+    const child = spawn(process.execPath, args, { detached: true, windowsHide: true, stdio: ['ignore', log, log] });
+    closeSync(log);
+    child.unref();
+    writeFileSync(this.#file('pid'), String(child.pid ?? ''));
+  }
+
+  /** Call this once the control plane has stopped. Waits until the ports are free, and removes the process's files. */
+  async cleanUp(): Promise<void> {
+    for (const deadline = Date.now() + exitWaitMs; this.isRunning && Date.now() < deadline; ) await delay(50);
+    for (const name of ['ports.json', 'pid', 'log', 'kubeconfig'] as const) rmSync(this.#file(name), { force: true });
+  }
+
+  /** The body of the process. `nodes` begins with the control plane. */
+  async run(
+    nodes: readonly DockerMachine[],
+    apiServer: string,
+    deps: ClientDependencies,
+    stop: AbortSignal,
+  ): Promise<void> {
+    const [control] = nodes;
+    if (control === undefined) return;
+    const stopped = new AbortController();
+    const signal = AbortSignal.any([stop, stopped.signal]);
+    void control.stopped().then(() => stopped.abort());
+    const relay = new RelayClient(() => control.openStream(['coxswain', 'cluster', 'relay']));
+    try {
+      // The API server rejects the administrator until kubeadm has finished.
+      const script =
+        'cd /etc/kubernetes; until [ -e admin.conf ] && [ ! -e tmp/kubeadm-progress.json ]; do sleep 0.5; done; cat admin.conf';
+      const { code, stdout } = await control.exec(['sh', '-c', script]);
+      if (code !== 0) return;
+      await replaceFile(this.#file('kubeconfig'), withServer(stdout, apiServer), { mode: 0o600 });
+      const options = {
+        kubeconfig: this.#file('kubeconfig'),
+        stateFile: this.#file('ports.json'),
+        machines: nodes.map(({ ip }) => ip),
+        open: openPorts,
+        pass: relay.pass.bind(relay),
+      };
+      await new ServiceForwarder(options, deps).run(signal);
+    } finally {
+      relay.close();
+      rmSync(this.#file('pid'), { force: true });
+    }
+  }
+}

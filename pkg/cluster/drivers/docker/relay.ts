@@ -1,0 +1,119 @@
+import { Socket as DatagramSocket } from 'node:dgram';
+import type { Server, Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
+import { Flow, passDatagrams } from '../namespaces/forward-datagrams.ts';
+import { connectFirst, type Target } from '../namespaces/forward.ts';
+import { Multiplexer } from './multiplexer.ts';
+
+/*
+ * macOS and Windows cannot reach a container's address, and an engine cannot publish more ports of a running container.
+ * So connections travel over the standard input and output of one `docker exec`.
+ */
+
+interface RelayRequest {
+  readonly protocol: 'tcp' | 'udp';
+  readonly targets: readonly Target[];
+}
+
+/** Datagrams are dropped while this much waits to be sent. */
+const queuedBytesMax = 1 << 20;
+
+function sendDatagram(stream: Duplex, data: Buffer): void {
+  if (!stream.writable || stream.writableLength > queuedBytesMax) return;
+  const length = Buffer.alloc(2);
+  length.writeUInt16BE(data.length);
+  stream.write(Buffer.concat([length, data]));
+}
+
+function onDatagram(stream: Duplex, receive: (data: Buffer) => void): void {
+  let pending = Buffer.alloc(0);
+  stream.on('data', (chunk: Buffer) => {
+    pending = Buffer.concat([pending, chunk]);
+    while (pending.length >= 2 && pending.length >= 2 + pending.readUInt16BE()) {
+      const end = 2 + pending.readUInt16BE();
+      receive(pending.subarray(2, end));
+      pending = pending.subarray(end);
+    }
+  });
+}
+
+/** Copies both directions. Each can end by itself; a failure ends both. */
+function splice(socket: Socket, stream: Duplex): void {
+  socket.on('error', () => stream.destroy());
+  stream.on('error', () => (socket.writableFinished ? socket.destroy() : socket.resetAndDestroy()));
+  socket.pipe(stream).pipe(socket);
+}
+
+/** Runs in a node: connects the streams of `link` to their targets. Resolves when the link ends. */
+export function serveRelay(link: Duplex): Promise<void> {
+  return new Multiplexer(link, (stream, request) => {
+    const { protocol, targets } = JSON.parse(request) as RelayRequest;
+    if (protocol === 'udp') {
+      const flow = new Flow(
+        () => targets,
+        (answer) => sendDatagram(stream, answer),
+      );
+      onDatagram(stream, (data) => flow.send(data));
+      stream.on('close', () => flow.close());
+      return;
+    }
+    connectFirst(targets).then(
+      (socket) => (stream.destroyed ? socket.destroy() : splice(socket, stream)),
+      () => stream.destroy(),
+    );
+  }).closed;
+}
+
+/** Runs on the host: passes connections and datagrams to a relay, which it starts when it first needs one. */
+export class RelayClient {
+  readonly #start: () => Promise<Duplex>;
+  #session: Promise<Multiplexer> | undefined;
+  constructor(start: () => Promise<Duplex>) {
+    this.#start = start;
+  }
+
+  async #open(protocol: RelayRequest['protocol'], targets: readonly Target[]): Promise<Duplex> {
+    if (this.#session === undefined) {
+      const forget = (): void => (this.#session = undefined);
+      this.#session = this.#start().then((link) => new Multiplexer(link));
+      this.#session.then(({ closed }) => closed).then(forget, forget);
+    }
+    return (await this.#session).open(JSON.stringify({ protocol, targets } satisfies RelayRequest));
+  }
+
+  pass(server: Server | DatagramSocket, targets: () => readonly Target[]): void {
+    if (server instanceof DatagramSocket) {
+      passDatagrams(server, targets, (answer) => this.#flow(targets, answer));
+      return;
+    }
+    Object.assign(server, { allowHalfOpen: true }).on('connection', (client) => {
+      client.setNoDelay(true).on('error', () => undefined);
+      this.#open('tcp', targets()).then(
+        (stream) => (client.destroyed ? stream.destroy() : splice(client, stream)),
+        () => client.destroy(),
+      );
+    });
+  }
+
+  #flow(targets: () => readonly Target[], answer: (data: Buffer) => void): Pick<Flow, 'send' | 'close'> {
+    let opened: Promise<Duplex | undefined> | undefined;
+    const open = async (): Promise<Duplex | undefined> => {
+      const stream = await this.#open('udp', targets()).catch(() => undefined);
+      if (stream === undefined) opened = undefined;
+      else
+        onDatagram(
+          stream.on('close', () => (opened = undefined)),
+          answer,
+        );
+      return stream;
+    };
+    return {
+      send: (data) => void (opened ??= open()).then((stream) => stream && sendDatagram(stream, data)),
+      close: () => void opened?.then((stream) => stream?.destroy()),
+    };
+  }
+
+  close(): void {
+    void this.#session?.then((session) => session.close()).catch(() => undefined);
+  }
+}

@@ -1,0 +1,51 @@
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import path from 'node:path';
+import { replaceFile } from '../../../base/replace-file.ts';
+import type { HostMount } from '../../cluster-settings.ts';
+import { MachineError } from '../../machine.ts';
+
+/** In the lab's directory. deploy/lab/inside.sh reads it whenever a node boots. */
+const mountsFile = 'mounts.json';
+
+/** A mount at or above one of these would hide what the node needs, or have all nodes write to the same files. */
+const reserved = [
+  ...['/usr/bin', '/usr/sbin', '/usr/lib', '/usr/local/bin', '/bin', '/sbin', '/lib', '/lib64', '/opt/cni/bin'],
+  ...['/proc', '/sys', '/dev', '/run/containerd', '/var/run', '/etc/kubernetes', '/etc/containerd'],
+  ...['/var/lib/kubelet', '/var/lib/containerd', '/var/lib/etcd', '/var/log'],
+];
+
+/** Resolves symbolic links, and orders the mounts so that none hides another. Throws for one that cannot work. */
+export function checkedMounts(
+  mounts: readonly HostMount[],
+  own: { readonly bin: string; readonly scripts: string },
+): readonly HostMount[] {
+  const checked = mounts.map(({ hostPath, nodePath, readOnly }): HostMount => {
+    if (!existsSync(hostPath))
+      throw new MachineError('bad-file', `cannot mount ${hostPath}: it does not exist`, 'create it first');
+    const target = path.resolve('/', nodePath);
+    // Nodes have Coxswain's programs at the same paths as the host, which a mount at its own path preserves.
+    const programs = target === path.resolve(hostPath) ? [] : [own.bin, own.scripts];
+    const hidden = [...reserved, ...programs].find((needed) => target === '/' || `${needed}/`.startsWith(`${target}/`));
+    if (hidden !== undefined)
+      throw new MachineError(
+        'bad-file',
+        `cannot mount ${hostPath} at ${target}: it would hide ${hidden}, which nodes need`,
+        'choose another path on the nodes, such as /src',
+      );
+    return { hostPath: realpathSync(hostPath), nodePath: target, readOnly };
+  });
+  const repeated = checked.find((mount, index) => checked.findIndex((m) => m.nodePath === mount.nodePath) < index);
+  if (repeated !== undefined)
+    throw new MachineError('bad-file', `two mounts use ${repeated.nodePath}`, 'give each its own path on the nodes');
+  return checked.sort((a, b) => a.nodePath.length - b.nodePath.length);
+}
+
+export function savedMounts(root: string): readonly HostMount[] {
+  const file = path.join(root, mountsFile);
+  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as readonly HostMount[]) : [];
+}
+
+export async function saveMounts(root: string, mounts: readonly HostMount[]): Promise<void> {
+  const isKnown = existsSync(path.join(root, mountsFile));
+  if (isKnown || mounts.length > 0) await replaceFile(path.join(root, mountsFile), JSON.stringify(mounts));
+}

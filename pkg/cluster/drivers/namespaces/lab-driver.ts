@@ -1,0 +1,406 @@
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { copyFile, link, mkdir, readdir, rename, rm, symlink, writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import { errorCode } from '../../../base/errors.ts';
+import { replaceFile } from '../../../base/replace-file.ts';
+import type { ClusterSettings, HostMount } from '../../cluster-settings.ts';
+import { MachineError, type ForwardedPort, type Machine, type MachineDriver } from '../../machine.ts';
+import { claimFolders, isOwnKubeconfig, kubectlCache, removeEmpty, removeOwn } from '../../own-folders.ts';
+import { buildRootfs } from '../../rootfs/build-rootfs.ts';
+import { currentRootfs, removeEarlierRootfs } from '../../rootfs/rootfs.ts';
+import { keepSharedCache } from '../../rootfs/shared-cache.ts';
+import { apiPort, isControlPlane, machineSpecs, sharedAddress, type MachineSpec } from '../../topology.ts';
+import { delegatedScope, whyNotDelegated } from './cgroup-support.ts';
+import { DockerEngine, dockerCriSocket, dockerServices } from './docker-engine.ts';
+import { requireUsableHost } from './host-checks.ts';
+import { checkedMounts, savedMounts, saveMounts } from './host-mounts.ts';
+import { ImageStore } from './image-store.ts';
+import { LabMachine, type LabPaths } from './lab-machine.ts';
+import { LabNetwork } from './lab-network.ts';
+import { bootProcesses, labHasCgroups, labPid, machinePids } from './lab-process.ts';
+import { containerd, prepareBoot } from './services.ts';
+import { startScript } from './start-script.ts';
+import { Toolbox } from './toolbox.ts';
+import { isRoot } from './user-namespace.ts';
+import { adminFile, keepQuickFlags, labAdminFile, quickFlags, singleNode } from '../../quick/quick-lab.ts';
+import { savedFolder } from '../../snapshot/open-cluster.ts';
+import { RestoredImages } from '../../snapshot/restored-images.ts';
+
+export interface LabDriverOptions {
+  /** Where the lab keeps its machines' disks, logs and pids. */
+  readonly stateDirectory: string;
+  /** deploy/ of this project. */
+  readonly deployDirectory: string;
+  /** dist/coxswain.cjs. A copy of it is what the machines run. */
+  readonly bundle: string;
+  /** Where 127.0.0.1 listens for the API when the lab boots; unless said, where it did before, or 6443. */
+  readonly hostPort?: number;
+  /** Which machines a lab has that is made; one that exists keeps its own. Three unless said, or one for a quick cluster. */
+  readonly machines?: readonly MachineSpec[] | undefined;
+  /** The container runtime of machines that are made; containerd unless said. */
+  readonly runtime?: 'containerd' | 'docker';
+  /** Lets machines and pods use this machine's network, and pull images through it; decided when the lab boots. */
+  readonly uplink?: boolean;
+  /** Flags of `coxswain single-node`, for a new cluster in one process instead of one that kubeadm makes. */
+  readonly quick?: readonly string[] | undefined;
+  /** Applied when the cluster boots. Without them, an existing cluster keeps its own and a new one gets the defaults. */
+  readonly settings?: ClusterSettings | undefined;
+}
+
+const sweep = `set -e; . "$0/cgroups.sh"; . "$0/bridge-filter.sh"
+sweep_cgroups "$(cat "$1/cgroup" 2>/dev/null)"; unload_bridge_filter`;
+
+/** In the lab's directory: the flags with which a cluster of release 1.36.0 began. Newer clusters have none. */
+export const begunFile = 'begun.json';
+
+/** What people type on a machine of their own, and courses in their notes. */
+const systemTools = ['systemctl', 'service', 'journalctl', 'poweroff', 'halt', 'shutdown', 'sudo'];
+
+/** Three nodes on one Linux host, made of namespaces on a bridge. See README.md. */
+export class LabDriver implements MachineDriver {
+  readonly name = 'lab';
+  readonly #options: LabDriverOptions;
+  readonly #paths: LabPaths;
+  readonly #cache: string;
+  readonly #toolbox: Toolbox;
+  readonly #images: ImageStore;
+  readonly #docker: DockerEngine;
+  readonly #network: LabNetwork;
+  constructor(options: LabDriverOptions) {
+    this.#options = options;
+    this.#paths = {
+      root: path.join(options.stateDirectory, 'lab'),
+      scripts: path.join(realPath(options.deployDirectory), 'lab'),
+      bin: path.join(options.stateDirectory, 'bin'),
+    };
+    const cache = path.join(options.stateDirectory, 'cache');
+    this.#cache = cache;
+    this.#toolbox = new Toolbox(options.stateDirectory);
+    this.#images = new ImageStore(path.join(cache, 'containerd'));
+    this.#docker = new DockerEngine({ deployDirectory: options.deployDirectory, cache, bin: this.#paths.bin });
+    this.#network = new LabNetwork({
+      paths: this.#paths,
+      settings: options.settings?.network,
+      uplink: options.uplink,
+      cluster: () => {
+        const { sharedAddress, runtime, hostPort } = this;
+        return { specs: this.#specs, sharedAddress, runtime, hostPort, adminFile: this.#adminFile };
+      },
+    });
+  }
+
+  get #labPid(): number | undefined {
+    return labPid(this.#paths.root);
+  }
+
+  /** A lab that is up keeps the port that it was booted with. */
+  get hostPort(): number {
+    const file = path.join(this.#paths.root, 'host-port');
+    const own = existsSync(file) ? Number(readFileSync(file, 'utf8')) : undefined;
+    return (this.#labPid === undefined ? (this.#options.hostPort ?? own) : own) ?? apiPort;
+  }
+
+  /** A lab keeps the runtime that it was made with. */
+  get runtime(): 'containerd' | 'docker' {
+    const file = path.join(this.#paths.root, 'runtime');
+    if (!existsSync(file)) return this.#options.runtime ?? 'containerd';
+    return readFileSync(file, 'utf8') === 'docker' ? 'docker' : 'containerd';
+  }
+
+  get apiServer(): string {
+    return `https://127.0.0.1:${this.hostPort}`;
+  }
+
+  hostPorts(): readonly ForwardedPort[] {
+    return this.#network.hostPorts();
+  }
+
+  get pageAddress(): string | undefined {
+    return this.#network.pageAddress;
+  }
+
+  get #specsFile(): string {
+    return path.join(this.#paths.root, 'machines.json');
+  }
+
+  /** A lab keeps the machines that it was made with. */
+  get #specs(): readonly MachineSpec[] {
+    return existsSync(this.#specsFile)
+      ? (JSON.parse(readFileSync(this.#specsFile, 'utf8')) as readonly MachineSpec[])
+      : (this.#options.machines ?? (this.#options.quick === undefined ? machineSpecs : machineSpecs.slice(0, 1)));
+  }
+
+  get sharedAddress(): string | undefined {
+    return this.#specs.filter(isControlPlane).length > 1 ? sharedAddress : undefined;
+  }
+
+  /** Set when the cluster is, or will be, one process: its flags. */
+  get quick(): readonly string[] | undefined {
+    return existsSync(this.#specsFile) ? quickFlags(this.#paths.root) : this.#options.quick;
+  }
+
+  /** Whether running nodes must restart to get the requested network settings. */
+  get lacksUplink(): boolean {
+    return this.#network.needsRestart;
+  }
+
+  get isHalted(): boolean {
+    return this.#labPid === undefined && existsSync(this.#specsFile);
+  }
+
+  machines(): readonly LabMachine[] {
+    if (this.#labPid === undefined) return [];
+    const isDocker = this.runtime === 'docker';
+    const socket = isDocker ? { criSocket: dockerCriSocket } : {};
+    const options = {
+      scripts: this.#paths.scripts,
+      sharedAddress: this.sharedAddress,
+      hasCgroups: labHasCgroups(this.#paths.root),
+      runtime: this.#network.runtimeServices(isDocker ? dockerServices : [containerd]),
+      ...socket,
+    };
+    const { quick } = this;
+    const prepare = async (disk: string, spec: MachineSpec): Promise<void> => {
+      const cluster = quick === undefined ? undefined : singleNode(quick, spec);
+      await prepareBoot(disk, spec, { ...options, cluster });
+      await this.#network.configureNode(path.join(disk, 'etc/upper'));
+    };
+    return this.#specs.map(
+      (spec) => new LabMachine({ ...spec, ...socket }, this.#paths, (disk) => prepare(disk, spec)),
+    );
+  }
+
+  /** One process a machine, or kubeadm's many: a lab stays what it was made as. */
+  #refuseOtherKind(): void {
+    if (this.#options.quick !== undefined && this.quick === undefined)
+      throw new MachineError(
+        'boot-failed',
+        'there is a cluster that is not a quick one',
+        'omit --quick to go on with it; "coxswain delete" deletes it',
+      );
+  }
+
+  /** Workers come and go; the control plane of a lab stays as it was made. */
+  #refuseOtherControlPlane(): void {
+    const names = (specs: readonly MachineSpec[]): string => specs.map(({ name }) => name).join(', ');
+    const { machines = this.#specs } = this.#options;
+    const [asked, present] = [machines, this.#specs].map((specs) => names(specs.filter(isControlPlane)));
+    if (asked !== present)
+      throw new MachineError(
+        'boot-failed',
+        `there is a cluster of other machines: ${names(this.#specs)}, not ${names(machines)}`,
+        `pass --control-planes=${this.#specs.filter(isControlPlane).length}, or omit it and --workers, to go on with that cluster; "coxswain delete" deletes it`,
+      );
+  }
+
+  /** Those that are there, and those that are asked for: workers join a lab that exists, and leave it only when drained. */
+  get #wantedSpecs(): readonly MachineSpec[] {
+    const present = this.#specs;
+    const others = (this.#options.machines ?? []).filter(({ name }) => !present.some((spec) => spec.name === name));
+    return [...present, ...others];
+  }
+
+  get surplus(): readonly LabMachine[] {
+    const { machines } = this.#options;
+    return this.machines().filter(({ name }) => machines?.some((spec) => spec.name === name) === false);
+  }
+
+  async remove(machine: Machine): Promise<void> {
+    await machine.powerOff();
+    await writeFile(this.#specsFile, JSON.stringify(this.#specs.filter(({ name }) => name !== machine.name)));
+    await this.#toolbox.remove(path.join(this.#paths.root, 'nodes', machine.name));
+  }
+
+  /** Unpacks the images for the machines' containerd. */
+  async prepare(images: string, progress: (detail: string) => void): Promise<void> {
+    if (this.runtime !== 'containerd') return;
+    await this.#images.prepare(images, progress);
+    await keepSharedCache(this.#cache);
+  }
+
+  async up(images: string, progress: (detail: string) => void): Promise<readonly LabMachine[]> {
+    this.#refuseUnsupported();
+    const mounts = checkedMounts(this.#options.settings?.mounts ?? savedMounts(this.#paths.root), this.#paths);
+    await claimFolders(this.#options.stateDirectory, 'lab', 'bin', 'cache');
+    this.#refuseOtherKind();
+    this.#refuseOtherControlPlane();
+    await this.#network.check();
+    await this.#requireRootfs(progress);
+    await this.#installPrograms();
+    const { runtime } = this;
+    if (runtime === 'docker') await this.#docker.installPrograms(progress);
+    const store = runtime === 'docker' ? this.#docker : this.#images;
+    const digest = await store.prepare(images, progress);
+    // What machines let their pods see depends on it, so that they boot again, with the disks that they have.
+    const hasOtherMounts = JSON.stringify(mounts) !== JSON.stringify(savedMounts(this.#paths.root));
+    if (this.lacksUplink || hasOtherMounts || this.#needsNewerLab) await this.#powerOff();
+    if (this.#labPid === undefined) await this.#bootLab(images, mounts, progress);
+    else await this.#network.repair(images, progress);
+    const specs = this.#wantedSpecs;
+    if (specs.length > this.#specs.length) await writeFile(this.#specsFile, JSON.stringify(specs));
+    const hosts = this.#specs.map(({ ip, name }) => `${ip} ${name}\n`).join('');
+    await writeFile(path.join(this.#paths.root, 'hosts'), hosts);
+    const restored = new RestoredImages(path.join(this.#paths.root, savedFolder), this.#images.template, images);
+    const boot = async (machine: LabMachine): Promise<void> => {
+      if (machine.isUp) return machine.mend(hosts);
+      progress(`booting ${machine.name}`);
+      const disk = path.join(this.#paths.root, 'nodes', machine.name, 'var-lib', runtime);
+      if (runtime === 'docker') await this.#docker.seed(disk, digest);
+      else await this.#images.seed(disk, digest, () => restored.templateFor(machine.name, digest));
+      await machine.powerOn();
+    };
+    const machines = this.machines();
+    await Promise.all(machines.filter(isControlPlane).map(boot));
+    for (const worker of machines.filter((machine) => !isControlPlane(machine))) worker.waitFor(boot(worker));
+    if (runtime === 'containerd') await keepSharedCache(this.#cache);
+    return machines;
+  }
+
+  /** A lab that an earlier release has booted has the host's tools, which may be too old to boot another node. */
+  get #needsNewerLab(): boolean {
+    const pid = this.#labPid;
+    if (pid === undefined || existsSync(`/proc/${pid}/root/.host`)) return false;
+    return this.#wantedSpecs.some(({ name }) => machinePids(this.#paths.root, name) === undefined);
+  }
+
+  #refuseUnsupported(): void {
+    requireUsableHost();
+    if (!isRoot() && this.runtime === 'docker')
+      throw new MachineError(
+        'not-root',
+        'nodes with a Docker Engine need root',
+        'run the command as root, or use the default runtime, containerd',
+      );
+  }
+
+  /** Callers that bring their own images have not built it. */
+  async #requireRootfs(progress: (detail: string) => void): Promise<void> {
+    if (existsSync(currentRootfs(this.#cache))) return;
+    await buildRootfs({ cache: this.#cache, deployDirectory: this.#options.deployDirectory, progress });
+  }
+
+  async #installPrograms(): Promise<void> {
+    if (!existsSync(this.#options.bundle))
+      throw new MachineError('missing-program', `${this.#options.bundle} does not exist`, 'install Coxswain again');
+    await mkdir(this.#paths.bin, { recursive: true });
+    const bundle = path.join(this.#paths.bin, 'coxswain.cjs');
+    await rm(`${bundle}.new`, { force: true });
+    // A build writes new files, so links keep what machines are running.
+    await linkOrCopy(this.#options.bundle, `${bundle}.new`);
+    await rename(`${bundle}.new`, bundle);
+    // Beside the bundle lie files that hold one program each; a bundle from elsewhere may come without them.
+    const [built, programs] = [this.#options.bundle.replace(/\.cjs$/, ''), path.join(this.#paths.bin, 'programs')];
+    await rm(`${programs}.new`, { recursive: true, force: true });
+    await mkdir(`${programs}.new`);
+    for (const name of existsSync(built) ? await readdir(built) : [])
+      await linkOrCopy(path.join(built, name), path.join(`${programs}.new`, name));
+    await rm(programs, { recursive: true, force: true });
+    await rename(`${programs}.new`, programs);
+    for (const name of ['coxswain', 'kubeadm', 'kubelet', 'etcdutl', 'etcdctl', 'crictl'])
+      await replaceFile(path.join(this.#paths.bin, name), startScript(this.#paths.bin, name), { mode: 0o755 });
+    // Earlier releases linked the host's Node.js here.
+    await rm(path.join(this.#paths.bin, 'node'), { force: true });
+    const tools = [...systemTools, 'crun-rootless'].map(
+      (name) => [name, path.join(this.#paths.scripts, 'tools', name)] as const,
+    );
+    for (const [name, target] of tools) {
+      const tool = path.join(this.#paths.bin, name);
+      await rm(tool, { force: true });
+      await symlink(target, tool);
+    }
+  }
+
+  async #bootLab(images: string, mounts: readonly HostMount[], progress: (detail: string) => void): Promise<void> {
+    progress('booting the lab');
+    await mkdir(this.#paths.root, { recursive: true });
+    await removeEarlierRootfs(this.#cache);
+    try {
+      await this.#network.start(images, () => this.#createNamespaces(mounts));
+    } catch (err) {
+      // The next call must not take it for one that is whole.
+      await this.#powerOff();
+      throw err;
+    }
+  }
+
+  async #createNamespaces(mounts: readonly HostMount[]): Promise<void> {
+    await writeFile(path.join(this.#paths.root, 'host-port'), String(this.hostPort));
+    const specs = this.#specs;
+    if (this.quick !== undefined) await keepQuickFlags(this.#paths.root, this.quick);
+    if (!existsSync(this.#specsFile)) await writeFile(path.join(this.#paths.root, begunFile), '[]');
+    await writeFile(this.#specsFile, JSON.stringify(specs));
+    await writeFile(path.join(this.#paths.root, 'runtime'), this.runtime);
+    await saveMounts(this.#paths.root, mounts);
+    const isDelegated = !isRoot() && whyNotDelegated() === undefined;
+    const script = [path.join(this.#paths.scripts, 'lab-up.sh'), this.#paths.root];
+    await this.#toolbox.mustRun(isDelegated ? [...script, '--delegated'] : script, {
+      prefix: isDelegated ? delegatedScope() : [],
+      fix: 'run "coxswain doctor"',
+    });
+  }
+
+  /** The administrator's kubeconfig on the control-plane machine, which a process inside the lab can use. */
+  get #adminFile(): string {
+    const control = this.#specs.find(isControlPlane);
+    const file = path.relative('/etc', this.quick === undefined ? adminFile : labAdminFile);
+    return path.join(this.#paths.root, 'nodes', control?.name ?? '', 'etc/upper', file);
+  }
+
+  async halt(): Promise<void> {
+    await this.#powerOff();
+    // systemd removes an ordinary user's cgroups.
+    if (!isRoot()) return;
+    await this.#toolbox.mustRun(['bash', '-c', sweep, this.#paths.scripts, this.#paths.root], {
+      fix: 'see "ps" for processes in state D, which wait for a disk',
+    });
+  }
+
+  async down({ purge }: { readonly purge: boolean }): Promise<void> {
+    await this.halt();
+    const { stateDirectory } = this.#options;
+    await removeOwn(stateDirectory, 'lab');
+    await rm(kubectlCache(stateDirectory), { recursive: true, force: true });
+    if (!purge) return;
+    await removeOwn(stateDirectory, 'bin');
+    await removeOwn(stateDirectory, 'cache');
+    const kubeconfig = path.join(stateDirectory, 'kubeconfig');
+    if (existsSync(kubeconfig) && isOwnKubeconfig(readFileSync(kubeconfig, 'utf8'))) await rm(kubeconfig);
+    await removeEmpty(stateDirectory);
+  }
+
+  /** Ends every process of the lab; disks stay. */
+  async #powerOff(): Promise<void> {
+    const pid = this.#labPid;
+    this.#network.stop();
+    // Without cgroups, nothing else finds a lab whose boot was interrupted.
+    for (const each of pid === undefined ? bootProcesses(this.#paths.root) : [pid]) killIfRunning(each);
+    const deadline = Date.now() + 15_000;
+    while (pid !== undefined && existsSync(`/proc/${pid}`) && Date.now() < deadline)
+      await new Promise((resolve) => {
+        setTimeout(resolve, 20);
+      });
+    if (pid !== undefined && existsSync(`/proc/${pid}`))
+      throw new MachineError(
+        'timeout',
+        `the lab's first process (${pid}) does not end`,
+        'see "ps" for processes in state D',
+      );
+  }
+}
+
+/** Nodes see the scripts at their real path only. */
+function realPath(directory: string): string {
+  return existsSync(directory) ? realpathSync(directory) : directory;
+}
+
+function killIfRunning(pid: number): void {
+  try {
+    process.kill(pid, 'SIGKILL');
+  } catch (err) {
+    if (errorCode(err) !== 'ESRCH') throw err;
+  }
+}
+
+async function linkOrCopy(from: string, to: string): Promise<void> {
+  await link(from, to).catch(() => copyFile(from, to));
+}

@@ -1,0 +1,244 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { chmod, lstat, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
+import { constants } from 'node:os';
+import path from 'node:path';
+import { MachineError, type CommandOptions, type CommandResult, type Machine } from '../../machine.ts';
+import { checkResult, runCommand } from '../../run-command.ts';
+import type { MachineSpec } from '../../topology.ts';
+import { delegatedScope, isBelowUserManager } from './cgroup-support.ts';
+import { labHasCgroups, labPid, machinePids } from './lab-process.ts';
+import { standardPath, Toolbox, type Command } from './toolbox.ts';
+import { hasSingleId, isRoot, joinUserNamespaceFlags } from './user-namespace.ts';
+
+const namespaces = { mnt: 'mount', net: 'net', pid: 'pid', uts: 'uts', ipc: 'ipc', cgroup: 'cgroup' };
+
+/**
+ * Returns the arguments of nsenter for a command in the lab, whose first process is the only one of `pids`, or on a
+ * node, whose first process as the lab counts comes second. `join.sh` says why some hosts need it; it takes time.
+ */
+export function enter(scripts: string, pids: readonly number[], command: readonly string[]): readonly string[] {
+  const user = joinUserNamespaceFlags(pids[0] ?? 0);
+  const joins = user.length > 0 || /^\S+ \S+ cgroup2 \S*nsdelegate/m.test(readFileSync('/proc/self/mounts', 'utf8'));
+  const folder = `/proc/${pids.join('/root/proc/')}/ns`;
+  const flags = Object.entries(namespaces).flatMap(([file, flag]) =>
+    joins && flag === 'cgroup' ? [] : [`--${flag}=${folder}/${file}`],
+  );
+  return [...user, ...flags, '--', ...(joins ? [path.join(scripts, 'join.sh')] : []), ...command];
+}
+
+/** Returns the whole command line for `enter`, with an nsenter that the host need not have. */
+export function enterCommand(paths: LabPaths, pids: readonly number[], command: readonly string[]): Command {
+  const nsenter = new Toolbox(path.dirname(paths.root)).nsenter(enter(paths.scripts, pids, command));
+  if (isRoot() || !labHasCgroups(paths.root) || isBelowUserManager()) return nsenter;
+  const [program = '', ...args] = delegatedScope();
+  return [program, ...args, ...nsenter];
+}
+
+/**
+ * A node's own environment. Of this process's, whose proxies, credentials and NODE_OPTIONS are its user's, it gets the
+ * terminal and what is meant for these programs.
+ */
+function environment(bin: string): Readonly<Record<string, string | undefined>> {
+  const given = Object.entries(process.env).map(([name, value]): [string, string | undefined] => [
+    name,
+    /^(TERM|TZ|COXSWAIN_\w+)$/.test(name) ? value : undefined,
+  ]);
+  return {
+    ...Object.fromEntries(given),
+    PATH: `${bin}:${standardPath}`,
+    // The root filesystem has no other locale.
+    LANG: 'C.UTF-8',
+    KUBECONFIG: '/etc/kubernetes/admin.conf',
+    HOME: '/var/lib/root',
+  };
+}
+
+/** kubectl works from the start, and a file that is copied to ~/.kube/config takes precedence. */
+const shellProfile = `cd; unset KUBECONFIG
+[ ! -e /etc/kubernetes/admin.conf ] || export KUBECONFIG=~/.kube/config:/etc/kubernetes/admin.conf
+exec "$@"`;
+
+export interface LabPaths {
+  /** .coxswain/lab */
+  readonly root: string;
+  /** deploy/lab */
+  readonly scripts: string;
+  /** Programs that every machine finds on its PATH. */
+  readonly bin: string;
+}
+
+/** One node of the lab: a set of namespaces whose first process's pid, as the lab counts, lies in nodes/NAME/pid. */
+export class LabMachine implements Machine {
+  readonly name: string;
+  readonly ip: string;
+  readonly readyTimeoutMs = 120_000;
+  readonly sharesDisk = true;
+  readonly #paths: LabPaths;
+  readonly #prepareBoot: (disk: string) => Promise<void>;
+  readonly criSocket?: string;
+  #booting: Promise<void> = Promise.resolve();
+  constructor(
+    spec: MachineSpec & Pick<Machine, 'criSocket'>,
+    paths: LabPaths,
+    prepareBoot: (disk: string) => Promise<void>,
+  ) {
+    this.name = spec.name;
+    this.ip = spec.ip;
+    if (spec.criSocket !== undefined) this.criSocket = spec.criSocket;
+    this.#paths = paths;
+    this.#prepareBoot = prepareBoot;
+  }
+
+  /** What is asked of this machine from now on waits for its boot, and fails as that does. */
+  waitFor(boot: Promise<void>): void {
+    this.#booting = boot;
+    boot.catch(() => undefined);
+  }
+
+  get #disk(): string {
+    return path.join(this.#paths.root, 'nodes', this.name);
+  }
+
+  get #pids(): readonly [lab: number, machine: number] | undefined {
+    return machinePids(this.#paths.root, this.name);
+  }
+
+  /** As above, for what needs the machine to be on. */
+  get #livingPids(): readonly [lab: number, machine: number] {
+    const pids = this.#pids;
+    if (pids === undefined) throw new MachineError('not-up', `${this.name} is not up`, 'run "coxswain start"');
+    return pids;
+  }
+
+  get isUp(): boolean {
+    return this.#pids !== undefined;
+  }
+
+  get notice(): string | undefined {
+    const lab = this.#pids?.[0];
+    if (lab === undefined) return undefined;
+    const limits = [
+      ...(labHasCgroups(this.#paths.root) ? [] : ['does not enforce CPU and memory limits']),
+      ...(hasSingleId(lab) ? ['runs all containers as one user (runAsUser and fsGroup have no effect)'] : []),
+    ];
+    return limits.length === 0 ? undefined : `${limits.join(', and ')}; "coxswain doctor" explains why`;
+  }
+
+  get kubeletLog(): string {
+    return `read /var/log/kubelet.log on ${this.name} ("coxswain shell ${this.name}")`;
+  }
+
+  /** Arguments of nsenter, run from outside the lab, for a command on this node. */
+  enter(command: readonly string[]): readonly string[] {
+    return enter(this.#paths.scripts, this.#livingPids, command);
+  }
+
+  async exec(command: readonly string[], options: CommandOptions = {}): Promise<CommandResult> {
+    await this.#booting;
+    return this.#run(this.#livingPids, command, options);
+  }
+
+  /** Runs a command, by default an interactive shell, on this process's terminal. Returns its exit code. */
+  async shell(command: readonly string[] = []): Promise<number> {
+    const wanted = ['bash', '--norc', '-c', shellProfile, 'bash', ...(command.length > 0 ? command : ['bash', '-i'])];
+    const [program, ...args] = enterCommand(this.#paths, this.#livingPids, wanted);
+    const child = spawn(program, args, { stdio: 'inherit', env: environment(this.#paths.bin) });
+    const [code, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals];
+    return code ?? 128 + constants.signals[signal];
+  }
+
+  #run(pids: readonly number[], command: readonly string[], options: CommandOptions = {}): Promise<CommandResult> {
+    const [program, ...args] = enterCommand(this.#paths, pids, command);
+    return runCommand(program, args, { ...options, env: { ...environment(this.#paths.bin), ...options.env } });
+  }
+
+  async #mustRun(pids: readonly number[], command: readonly string[], options?: CommandOptions): Promise<string> {
+    return checkResult(command, await this.#run(pids, command, options));
+  }
+
+  /** For files below /run, where nobody else makes links. */
+  pathFromHere(file: string): string {
+    return `/proc/${this.#livingPids.join('/root/proc/')}/root${file}`;
+  }
+
+  /**
+   * A file as this process sees it, which needs no process there. Undefined when a part of its path is a link: that would
+   * lead to a file of the host.
+   */
+  async #seenFromHere(file: string): Promise<string | undefined> {
+    await this.#booting;
+    let seen = this.pathFromHere('');
+    for (const part of file.split('/').filter((name) => name !== '')) {
+      seen += `/${part}`;
+      const found = await lstat(seen).catch(() => undefined);
+      if (part === '..' || found?.isSymbolicLink() === true) return undefined;
+    }
+    return seen;
+  }
+
+  async writeFile(file: string, content: string, mode = 0o644): Promise<void> {
+    const seen = await this.#seenFromHere(file);
+    if (seen !== undefined) {
+      await mkdir(path.dirname(seen), { recursive: true, mode: 0o700 });
+      await writeFile(seen, content, { mode: 0o600 });
+      await chmod(seen, mode);
+      return;
+    }
+    const script = 'umask 077; mkdir -p "$(dirname "$0")" && cat > "$0" && chmod "$1" "$0"';
+    await this.#mustRun(this.#livingPids, ['sh', '-c', script, file, mode.toString(8)], { input: content });
+  }
+
+  async readFile(file: string): Promise<string> {
+    const seen = await this.#seenFromHere(file);
+    return seen === undefined ? this.#mustRun(this.#livingPids, ['cat', file]) : readFile(seen, 'utf8');
+  }
+
+  async listFiles(folder: string): Promise<readonly string[]> {
+    const seen = await this.#seenFromHere(folder);
+    if (seen === undefined)
+      return (await this.#mustRun(this.#livingPids, ['find', folder, '-printf', '%P\n'])).split('\n');
+    return readdir(seen, { recursive: true });
+  }
+
+  /**
+   * Starts services whose supervisor was killed, as by "pkill -f kubelet", but none that "systemctl stop" has ended, and
+   * tells the names of machines that have come since its boot: `hosts` has the lines for /etc/hosts.
+   */
+  async mend(hosts: string): Promise<void> {
+    const script = `while read -r host; do grep -qxF "$host" /etc/hosts || echo "$host" >> /etc/hosts; done <<< "\${0%$'\\n'}"
+cd /run/services; for name in *; do [ -e "$name/stopped" ] || systemctl start "$name"; done`;
+    await this.exec(['bash', '-c', script, hosts]);
+  }
+
+  async powerOff(): Promise<void> {
+    const pids = this.#pids;
+    if (pids === undefined) return;
+    const [lab, pid] = pids;
+    // Its link goes first: the kernel would close the connections of the dying processes in due form.
+    const script = 'ip link set "v-$0" down; kill -KILL "$1"';
+    await this.#run([lab], ['sh', '-c', script, this.name, String(pid)]);
+    const deadline = Date.now() + 10_000;
+    while (this.isUp && Date.now() < deadline)
+      await new Promise((resolve) => {
+        setTimeout(resolve, 10);
+      });
+  }
+
+  async setLink(isUp: boolean): Promise<void> {
+    const lab = labPid(this.#paths.root);
+    if (lab === undefined) throw new MachineError('not-up', 'the lab is not up', 'run "coxswain start"');
+    const set = ['ip', 'link', 'set', `v-${this.name}`, isUp ? 'up' : 'down'];
+    await this.#mustRun([lab], set);
+  }
+
+  async powerOn(): Promise<void> {
+    if (this.isUp) return;
+    const lab = labPid(this.#paths.root);
+    if (lab === undefined) throw new MachineError('not-up', 'the lab is not up', 'run "coxswain start"');
+    await this.#prepareBoot(this.#disk);
+    const boot = [path.join(this.#paths.scripts, 'node-up.sh'), this.#paths.root, this.name, this.ip];
+    await this.#mustRun([lab], boot);
+  }
+}

@@ -1,0 +1,280 @@
+import { randomBytes } from 'node:crypto';
+import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
+import { rm, writeFile } from 'node:fs/promises';
+import { connect, createServer, type Server } from 'node:net';
+import path from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { replaceFile } from '../../../base/replace-file.ts';
+import { defaultSettings, type NetworkSettings } from '../../cluster-settings.ts';
+import { MachineError, type ForwardedPort } from '../../machine.ts';
+import { apiPort, isControlPlane, type MachineSpec } from '../../topology.ts';
+import { tunFix, tunProblem } from './host-checks.ts';
+import { isListening } from './is-listening.ts';
+import type { LabPaths } from './lab-machine.ts';
+import { labPid, uplinkPid } from './lab-process.ts';
+import { PagePort } from './page-port.ts';
+import {
+  pullsFromOutside,
+  readRegistryConfig,
+  registryConfigFile,
+  uplinkSocket,
+  type RegistryConfig,
+} from './registry-config.ts';
+import { checkNetworkSettings, withUplink, writeRegistryFiles } from './registry-node-files.ts';
+import type { MachineService } from './services.ts';
+import { spawnInLab, spawnOnHost } from './spawn-service.ts';
+import { toolboxFor } from './toolbox.ts';
+
+/** What the network needs to know about its cluster. */
+export interface NetworkedCluster {
+  readonly specs: readonly MachineSpec[];
+  readonly sharedAddress: string | undefined;
+  readonly runtime: 'containerd' | 'docker';
+  /** The port of 127.0.0.1 for the API server. */
+  readonly hostPort: number;
+  /** The administrator's kubeconfig, at a path that a process in the cluster's namespaces can read. */
+  readonly adminFile: string;
+}
+
+export interface LabNetworkOptions {
+  readonly paths: LabPaths;
+  /** Called whenever the answer is needed, because it changes while a cluster is created. */
+  readonly cluster: () => NetworkedCluster;
+  /** Absent: an existing cluster keeps its settings, and a new one gets the defaults. */
+  readonly settings?: NetworkSettings | undefined;
+  /** Turns outbound access on, whatever the settings say. */
+  readonly uplink?: boolean | undefined;
+}
+
+/** The host's sockets that the forwarder inherits. */
+interface Listeners {
+  readonly api: Server;
+  readonly page: Server;
+  readonly registry: Server | undefined;
+}
+
+/** Returns settings in one spelling, so that they can be compared. */
+function canonical({ clusterRanges = [], localRegistryPort, ...others }: NetworkSettings): NetworkSettings {
+  return {
+    ...others,
+    ...(localRegistryPort !== undefined && { localRegistryPort }),
+    // They matter only to packets that could leave.
+    ...(clusterRanges.length > 0 && pullsFromOutside(others) && { clusterRanges }),
+  };
+}
+
+/** Says why a cluster's pods have no outbound access although it is not offline. */
+export function networkNotice(stateDirectory: string): string | undefined {
+  const file = path.join(stateDirectory, 'lab', 'network-notice');
+  return existsSync(file) ? readFileSync(file, 'utf8') : undefined;
+}
+
+/** Connects a cluster to its host: forwarded ports, the dashboard, the registry and outbound access. */
+export class LabNetwork {
+  readonly #options: LabNetworkOptions;
+  readonly #paths: LabPaths;
+  constructor(options: LabNetworkOptions) {
+    this.#options = options;
+    this.#paths = options.paths;
+  }
+
+  get #labPid(): number | undefined {
+    return labPid(this.#paths.root);
+  }
+
+  #file(name: string): string {
+    return path.join(this.#paths.root, name);
+  }
+
+  /** The settings of the last boot. An earlier release did not write them down. */
+  get #present(): NetworkSettings | undefined {
+    const written = readRegistryConfig(this.#paths.root)?.network;
+    if (written !== undefined || !existsSync(this.#file('cgroup'))) return written;
+    return { offline: uplinkPid(this.#paths.root) === undefined, mirrors: [], caFiles: [] };
+  }
+
+  get #wanted(): NetworkSettings {
+    const { settings = this.#present ?? defaultSettings(process.env).network, uplink } = this.#options;
+    return canonical(uplink === true ? { ...settings, offline: false } : settings);
+  }
+
+  get #page(): PagePort {
+    return new PagePort(this.#file('page.json'));
+  }
+
+  get pageAddress(): string | undefined {
+    return this.#labPid === undefined ? undefined : this.#page.address;
+  }
+
+  hostPorts(): readonly ForwardedPort[] {
+    const file = this.#file('ports.json');
+    if (this.#labPid === undefined || !existsSync(file)) return [];
+    return JSON.parse(readFileSync(file, 'utf8')) as readonly ForwardedPort[];
+  }
+
+  /** Whether running nodes must restart to get the requested settings. */
+  get needsRestart(): boolean {
+    if (this.#labPid === undefined) return false;
+    // The nodes of an earlier release pull through a process that no longer exists in this form.
+    if (readRegistryConfig(this.#paths.root) === undefined && pullsFromOutside(this.#wanted)) return true;
+    return !isDeepStrictEqual(this.#wanted, this.#present);
+  }
+
+  /** Throws MachineError for settings that cannot be honored. Call it before a running cluster is stopped for them. */
+  async check(): Promise<void> {
+    if (this.#labPid !== undefined && !this.needsRestart) return;
+    await checkNetworkSettings(this.#wanted, this.#options.cluster().runtime);
+    const port = this.#wanted.localRegistryPort;
+    if (this.needsRestart && port !== this.#present?.localRegistryPort) (await listenForRegistry(port))?.close();
+  }
+
+  /** Writes a stopped node's resolver and registry configuration. `etc` is the directory that becomes its /etc. */
+  async configureNode(etc: string): Promise<void> {
+    const config = readRegistryConfig(this.#paths.root);
+    // A node of a cluster that an earlier release started keeps its files.
+    if (config === undefined) return;
+    const [node = ''] = path.relative(this.#file('nodes'), etc).split(path.sep);
+    await writeRegistryFiles(etc, config, { node, nodes: this.#options.cluster().specs.map(({ name }) => name) });
+  }
+
+  /** Returns the container runtime's services, with the environment that they need to pull images. */
+  runtimeServices(services: readonly MachineService[]): readonly MachineService[] {
+    const config = readRegistryConfig(this.#paths.root);
+    return config === undefined ? services : withUplink(services, config.network);
+  }
+
+  /**
+   * Reserves the host's ports, calls `createNamespaces`, and starts the processes that connect those namespaces to the
+   * host. `images` is the OCI layout of the built-in and loaded images.
+   */
+  async start(images: string, createNamespaces: () => Promise<void>): Promise<void> {
+    const network = this.#wanted;
+    await this.check();
+    await this.#withListeners(network, async (listeners) => {
+      await this.#writeConfig(network, images, randomBytes(16).toString('hex'));
+      await createNamespaces();
+      await rm(this.#file('network-notice'), { force: true });
+      if (pullsFromOutside(network)) this.#startUplink();
+      if (!network.offline) await this.#connectOutward(network);
+      this.#startForwarder(listeners);
+    });
+  }
+
+  /** Restarts what has exited in a running cluster. */
+  async repair(images: string, progress: (detail: string) => void): Promise<void> {
+    const [network, formerKey] = [this.#wanted, this.#file('registry.key')];
+    if (readRegistryConfig(this.#paths.root) === undefined) {
+      const key = existsSync(formerKey) ? readFileSync(formerKey, 'utf8') : undefined;
+      await this.#writeConfig(network, images, key);
+    }
+    if (pullsFromOutside(network) && !(await isServed(`/proc/${this.#labPid}/root${uplinkSocket}`)))
+      this.#startUplink();
+    if (!network.offline && uplinkPid(this.#paths.root) === undefined) await this.#connectOutward(network);
+    if (await isListening(this.#options.cluster().hostPort)) return this.#repairPage();
+    progress('restarting the port forwarder');
+    await this.#withListeners(network, (listeners) => Promise.resolve(this.#startForwarder(listeners)));
+  }
+
+  async #writeConfig(network: NetworkSettings, layout: string, key: string | undefined): Promise<void> {
+    const config: RegistryConfig = { network, layout, runtime: this.#options.cluster().runtime, key };
+    await replaceFile(registryConfigFile(this.#paths.root), JSON.stringify(config), { mode: 0o600 });
+  }
+
+  /** Gives nodes and pods outbound access. Pulls do not depend on it, so a cluster starts without it, with a notice. */
+  async #connectOutward({ clusterRanges = [] }: NetworkSettings): Promise<void> {
+    const { root, scripts } = this.#paths;
+    const command = [path.join(scripts, 'uplink.sh'), root, String(this.#labPid), ...clusterRanges];
+    const result = tunProblem() ?? (await toolboxFor(root).run(command));
+    if (typeof result !== 'string' && result.code === 0) return rm(this.#file('network-notice'), { force: true });
+    const cause = typeof result === 'string' ? `${result}; ${tunFix}` : result.stderr.trim();
+    await writeFile(this.#file('network-notice'), `nodes pull images, but pods have no outbound access: ${cause}`);
+  }
+
+  /** Ends the processes that run outside the cluster's PID namespace. Call it before that namespace is killed. */
+  stop(): void {
+    const pid = uplinkPid(this.#paths.root);
+    if (pid !== undefined) process.kill(pid, 'SIGTERM');
+  }
+
+  async #withListeners(network: NetworkSettings, use: (listeners: Listeners) => Promise<void>): Promise<void> {
+    const opened: (Server | undefined)[] = [];
+    const keep = <Opened extends Server | undefined>(server: Opened): Opened => {
+      opened.push(server);
+      return server;
+    };
+    try {
+      const api = keep(await listenOn(this.#options.cluster().hostPort, '--api-port'));
+      const registry = keep(await listenForRegistry(network.localRegistryPort));
+      await use({ api, registry, page: keep(await this.#page.listen()) });
+    } finally {
+      for (const server of opened) server?.close();
+    }
+  }
+
+  /** The forwarder of an earlier release does not serve the dashboard. */
+  async #repairPage(): Promise<void> {
+    const { port, file } = this.#page;
+    if (port !== undefined && (await isListening(port))) return;
+    const page = await this.#page.listen();
+    const flags = ['--kubeconfig', this.#options.cluster().adminFile, '--page-file', file];
+    spawnInLab(this.#paths, 'page', ['cluster', 'page', ...flags], [fileDescriptor(page)]);
+    page.close();
+  }
+
+  /** Serves the registry and the dashboard, and forwards the host's ports to the API server and to Services. */
+  #startForwarder({ api, page, registry }: Listeners): void {
+    const { specs, sharedAddress, adminFile } = this.#options.cluster();
+    const control = specs.find(isControlPlane);
+    const hostNetwork = openSync('/proc/self/ns/net', 'r');
+    spawnInLab(
+      this.#paths,
+      'forward',
+      [
+        ...['cluster', 'forward', '--target', `${sharedAddress ?? control?.ip}:${apiPort}`],
+        ...['--kubeconfig', adminFile, '--state-file', this.#file('ports.json'), '--page-file', this.#page.file],
+        ...['--machines', specs.map(({ ip }) => ip).join(','), '--lab-dir', this.#paths.root],
+      ],
+      [fileDescriptor(api), hostNetwork, fileDescriptor(page), ...(registry ? [fileDescriptor(registry)] : [])],
+    );
+    closeSync(hostNetwork);
+  }
+
+  /** On the host's network, but in the cluster's PID namespace, so that it ends with the cluster. */
+  #startUplink(): void {
+    const flags = ['--lab-dir', this.#paths.root, '--listen', `/proc/${this.#labPid}/root${uplinkSocket}`];
+    spawnOnHost(this.#paths, 'uplink', ['cluster', 'uplink', ...flags]);
+  }
+}
+
+function isServed(socket: string): Promise<boolean> {
+  return new Promise((resolve) => {
+    const client = connect(socket, () => resolve(client.destroy().destroyed)).on('error', () => resolve(false));
+  });
+}
+
+function listenForRegistry(port: number | undefined): Promise<Server | undefined> {
+  return port === undefined ? Promise.resolve(undefined) : listenOn(port, '--registry');
+}
+
+/** Opens a port of the host's loopback for the forwarder to inherit. `flag` chooses that port. */
+function listenOn(port: number, flag: string): Promise<Server> {
+  return new Promise((resolve, reject) => {
+    const server = createServer();
+    server.once('error', (cause) => {
+      reject(
+        new MachineError(
+          'port-taken',
+          `127.0.0.1:${port} cannot be listened on: ${cause.message}`,
+          `choose another port with ${flag}=PORT, or stop what listens there ("ss -ltnp | grep ${port}" names it)`,
+          { cause },
+        ),
+      );
+    });
+    server.listen(port, '127.0.0.1', () => resolve(server));
+  });
+}
+
+function fileDescriptor(server: Server): number {
+  const handle = (server as unknown as { readonly _handle: { readonly fd: number } })._handle;
+  return handle.fd;
+}

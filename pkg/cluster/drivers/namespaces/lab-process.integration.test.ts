@@ -1,0 +1,64 @@
+import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { LabDriver } from './lab-driver.ts';
+import { labPid, machinePids, uplinkPid } from './lab-process.ts';
+
+const deployDirectory = path.resolve(__dirname, '../../../../deploy');
+const scripts = path.join(deployDirectory, 'lab');
+const isRoot = process.getuid?.() === 0;
+const canBoot = isRoot && spawnSync('sh', ['-c', 'command -v tini-static && unshare -n true']).status === 0;
+
+let stateDirectory = '';
+let root = '';
+const strangers: ChildProcess[] = [];
+
+/** A process that has nothing to do with the lab, under the name of one that has. */
+function stranger(name: string): number {
+  const process = spawn('sleep', ['60'], { argv0: name });
+  strangers.push(process);
+  return process.pid ?? 0;
+}
+const isAlive = (pid: number): boolean =>
+  existsSync(`/proc/${pid}`) && /^State:\s+[^Z]/m.test(readFileSync(`/proc/${pid}/status`, 'utf8'));
+
+beforeEach(() => {
+  stateDirectory = mkdtempSync(path.join(tmpdir(), 'lab-process-'));
+  root = path.join(stateDirectory, 'lab');
+  mkdirSync(path.join(root, 'nodes/m-k8s'), { recursive: true });
+});
+afterEach(() => {
+  for (const process of strangers.splice(0)) process.kill();
+  rmSync(stateDirectory, { recursive: true, force: true });
+});
+
+test('after a reboot, the numbers in files of a lab are those of strangers, who are left alone', async () => {
+  const [first, uplink] = [stranger('tini-static'), stranger('slirp4netns')];
+  writeFileSync(path.join(root, 'cgroup'), 'coxswain-lab.0123abcd.77\n');
+  writeFileSync(path.join(root, 'pid'), `${first}\n`);
+  writeFileSync(path.join(root, 'nodes/m-k8s/pid'), '1\n');
+  writeFileSync(path.join(root, 'uplink.pid'), `${uplink}\n`);
+  expect([labPid(root), machinePids(root, 'm-k8s'), uplinkPid(root)]).toEqual([undefined, undefined, undefined]);
+  const driver = new LabDriver({ stateDirectory, deployDirectory, bundle: '' });
+  expect(driver.machines()).toEqual([]);
+  writeFileSync(path.join(root, 'host-port'), '7443');
+  expect(driver.apiServer).toBe('https://127.0.0.1:7443'); // the port that it had
+  await driver.down({ purge: false });
+  expect([first, uplink].map(isAlive)).toEqual([true, true]);
+  expect(existsSync(root)).toBe(false);
+});
+
+(canBoot ? test : test.skip)(
+  'a lab whose start was killed before it had written its number ends with "down" (needs root)',
+  async () => {
+    spawnSync(path.join(scripts, 'lab-up.sh'), [root]);
+    const pid = labPid(root) ?? 0;
+    expect(readFileSync(`/proc/${pid}/comm`, 'utf8')).toBe('tini-static\n');
+    rmSync(path.join(root, 'pid'));
+    expect(labPid(root)).toBeUndefined();
+    await new LabDriver({ stateDirectory, deployDirectory, bundle: '' }).down({ purge: false });
+    expect(isAlive(pid)).toBe(false);
+  },
+  30_000,
+);

@@ -1,0 +1,95 @@
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { linkTestRootfs } from '../../rootfs/rootfs.fixture.ts';
+import { saveMounts } from './host-mounts.ts';
+import { LabDriver } from './lab-driver.ts';
+import { LabMachine } from './lab-machine.ts';
+import { Toolbox } from './toolbox.ts';
+
+const deployDirectory = path.resolve(__dirname, '../../../../deploy');
+const stateDirectory = mkdtempSync(path.join(tmpdir(), "it's [a], state:"));
+const inState = (name: string): string => path.join(stateDirectory, name);
+const paths = { root: inState('lab'), scripts: path.join(deployDirectory, 'lab'), bin: inState('bin') };
+const toolbox = new Toolbox(stateDirectory);
+// Without services: no container runtime starts.
+const [one, two] = [1, 2].map(
+  (n) => new LabMachine({ name: `w${n}-k8s`, ip: `192.168.1.10${n}`, role: 'worker' }, paths, () => Promise.resolve()),
+) as [LabMachine, LabMachine];
+
+async function on(node: LabMachine, script: string): Promise<string> {
+  const { stdout, stderr } = await node.exec(['sh', '-c', script]);
+  return (stdout + stderr).trim();
+}
+
+function write(name: string, text: string): void {
+  mkdirSync(path.dirname(inState(name)), { recursive: true });
+  writeFileSync(inState(name), text);
+}
+
+beforeAll(async () => {
+  await linkTestRootfs(stateDirectory);
+  for (const name of ['lab/hosts', 'lab/host-port', 'source/file', 'fixed/file', 'single']) write(name, '\n');
+  // As release 1.36.0 left them on a host with a separate /tmp, and with outbound access.
+  write('lab/nodes/w1-k8s/disk/%tmp/upper/earlier', 'tmp');
+  write('lab/nodes/w1-k8s/home/earlier', 'home');
+  await saveMounts(paths.root, [
+    { hostPath: inState('source'), nodePath: '/src', readOnly: false },
+    { hostPath: inState('fixed'), nodePath: '/mnt/read only', readOnly: true },
+    { hostPath: inState('single'), nodePath: '/etc/new/single', readOnly: true },
+  ]);
+  await toolbox.mustRun([path.join(paths.scripts, 'lab-up.sh'), paths.root]);
+  await Promise.all([one.powerOn(), two.powerOn()]);
+}, 300_000);
+
+afterAll(async () => {
+  await new LabDriver({ stateDirectory, deployDirectory, bundle: '' }).down({ purge: false });
+  execFileSync('rm', ['-rf', stateDirectory]);
+});
+
+test('a node has Debian 13 and none of the files of the host', async () => {
+  expect(await on(one, '. /etc/os-release; echo $VERSION_CODENAME')).toBe('trixie');
+  // -xdev skips the checkout, which is mounted at its own path.
+  expect(await on(two, 'find /home /root /tmp -xdev -type f; ls -d /.host /usr/bin/git 2> /dev/null')).toBe('');
+  expect(await on(one, `touch '${paths.scripts}/new'`)).toContain('Read-only file system');
+});
+
+test('what a node writes to any directory stays on it, also after a power-off', async () => {
+  const names = ['', '/etc', '/home', '/mnt', '/usr/local', '/var/lib'].map((parent) => `${parent}/disk-test`);
+  expect(await on(two, `mkdir ${names.join(' ')}; echo changed >> /etc/passwd`)).toBe('');
+  await two.powerOff();
+  await two.powerOn();
+  expect(await on(two, `ls -d ${names.join(' ')}; tail -1 /etc/passwd`)).toBe([...names, 'changed'].join('\n'));
+  expect(await on(one, `ls -d ${names.join(' ')} 2> /dev/null; grep changed /etc/passwd`)).toBe('');
+  expect(names.filter((name) => existsSync(name))).toEqual([]);
+  expect(readFileSync(inState('cache/rootfs/etc/passwd'), 'utf8')).not.toContain('changed');
+}, 60_000);
+
+test('files that a node of the previous release wrote are still there', async () => {
+  expect(await on(one, 'cat /tmp/earlier /home/earlier')).toBe('tmphome');
+});
+
+test('a mount shows new and replaced files in both directions', async () => {
+  expect(await on(one, 'cat /src/file /src/later 2> /dev/null')).toBe('');
+  write('source/later', 'later ');
+  write('source/replacement', 'replaced');
+  renameSync(inState('source/replacement'), inState('source/file'));
+  expect(await on(one, 'cat /src/later /src/file; echo written > /src/result')).toBe('later replaced');
+  expect([readFileSync(inState('source/result'), 'utf8'), await on(two, 'cat /src/result')]).toEqual([
+    'written\n',
+    'written',
+  ]);
+});
+
+test('a read-only mount of a directory or a file rejects writes', async () => {
+  for (const file of ['/mnt/read only/file', '/etc/new/single'])
+    expect(await on(one, `test -f '${file}' && echo x > '${file}'`)).toContain('Read-only file system');
+});
+
+test("a symbolic link on a node's disk cannot redirect a mount into the host", async () => {
+  await on(two, `umount /src && rmdir /src && mkdir -p '/elsewhere' && ln -s /elsewhere /src`);
+  await two.powerOff();
+  await two.powerOn();
+  expect(await on(two, 'ls /elsewhere/file')).toBe('/elsewhere/file');
+}, 60_000);

@@ -1,0 +1,59 @@
+import { existsSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { errorCode, isNotFound } from '../../../base/errors.ts';
+import type { NetworkSettings } from '../../cluster-settings.ts';
+import { PushedImages } from '../../images/pushed-images.ts';
+import { savedFolder } from '../../snapshot/open-cluster.ts';
+import type { NodeImagesOptions } from './registry.ts';
+
+/** Where nodes reach the cluster's registry, which is also the proxy of their container runtimes. */
+export const registryAddress = { host: '192.168.1.1', port: 5000 } as const;
+export const registryUrl = `http://${registryAddress.host}:${registryAddress.port}`;
+/** In a directory that the cluster's own processes have, and neither its nodes nor their pods. */
+export const uplinkSocket = '/run/uplink.sock';
+/** Tells the layer cache which node asks. */
+export const nodeHeader = 'x-coxswain-node';
+
+/** How a running cluster gets its images. The driver writes it at each boot, and the cluster's processes read it. */
+export interface RegistryConfig {
+  readonly network: NetworkSettings;
+  /** The OCI layout of the built-in and loaded images. */
+  readonly layout: string;
+  readonly runtime: 'containerd' | 'docker';
+  /** Nodes prove with it that they are not pods. Offline nodes that an earlier release started may have none. */
+  readonly key?: string | undefined;
+}
+
+/** `root` is the directory of a cluster's namespaces and nodes. */
+export const registryConfigFile = (root: string): string => path.join(root, 'registry.json');
+export const localRegistryDirectory = (root: string): string => path.join(root, 'local-registry');
+
+/** Returns undefined also to a user who may list the cluster's nodes, but not read its key. */
+export function readRegistryConfig(root: string): RegistryConfig | undefined {
+  try {
+    return JSON.parse(readFileSync(registryConfigFile(root), 'utf8')) as RegistryConfig;
+  } catch (err) {
+    if (isNotFound(err) || errorCode(err) === 'EACCES') return undefined;
+    throw err;
+  }
+}
+
+/** Whether nodes pull from any server outside the cluster. Then a process on the host's network serves them. */
+export function pullsFromOutside({ offline, mirrors }: NetworkSettings): boolean {
+  return !offline || mirrors.length > 0;
+}
+
+export function nodeImagesOptions(root: string, { network, runtime, key }: RegistryConfig): NodeImagesOptions {
+  const [saved, port] = [path.join(root, savedFolder, 'images'), network.localRegistryPort];
+  const advice = 'load it with "coxswain load IMAGE", or run "coxswain start --offline=false" to pull it';
+  return {
+    // A Docker Engine cannot send the key.
+    key: runtime === 'containerd' ? key : undefined,
+    saved: existsSync(saved) ? saved : undefined,
+    pushed: port === undefined ? undefined : { port, images: new PushedImages(localRegistryDirectory(root)) },
+    advice: (name) =>
+      network.offline && !network.mirrors.some(({ registry }) => registry === name)
+        ? `the cluster is offline: ${advice}`
+        : undefined,
+  };
+}

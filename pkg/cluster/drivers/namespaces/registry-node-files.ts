@@ -1,0 +1,111 @@
+import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
+import path from 'node:path';
+import { shellWord } from '../../../base/program-shell.ts';
+import { replaceFile } from '../../../base/replace-file.ts';
+import type { NetworkSettings } from '../../cluster-settings.ts';
+import { nodeImageSettings, nodeImageSettingsFile } from '../../images/built-in-images.ts';
+import { hostCaBundle } from '../../images/host-cas.ts';
+import { clusterNoProxy, hostnameOf, isLoopback, proxyVariables } from '../../images/host-proxy.ts';
+import { hostsFiles, mirrorApi } from '../../images/hosts-files.ts';
+import { MachineError } from '../../machine.ts';
+import { nodeHeader, pullsFromOutside, registryAddress, registryUrl, type RegistryConfig } from './registry-config.ts';
+import { keyHeader } from './registry.ts';
+import type { MachineService } from './services.ts';
+
+/** Below a node's /etc. It holds the node's key, so it is not part of a command line. */
+const proxyFile = 'coxswain/proxy.env';
+/** Go programs trust every file in this directory. */
+const caFile = 'ssl/certs/coxswain-host.pem';
+/** It passes questions on to the host's resolvers (see uplink.sh). */
+const uplinkResolver = 'nameserver 10.0.2.3\n';
+const hostsDirectory = 'containerd/certs.d';
+const generated = '# Coxswain writes this file each time the node starts.\n';
+
+const isOnLoopback = (url: string): boolean => isLoopback(hostnameOf(new URL(url)));
+
+/** Throws MachineError for settings that nodes cannot honor, before anything has changed. */
+export async function checkNetworkSettings(
+  network: NetworkSettings,
+  runtime: RegistryConfig['runtime'],
+): Promise<void> {
+  network.mirrors.forEach(mirrorApi);
+  if (network.caFiles.length > 0) await hostCaBundle({}, network.caFiles);
+  if (pullsFromOutside(network)) proxyVariables(process.env, { noProxy: [] });
+  if (
+    runtime === 'docker' &&
+    network.mirrors.some(({ registry, url }) => registry !== 'docker.io' || isOnLoopback(url))
+  )
+    throw new MachineError(
+      'boot-failed',
+      "the Docker runtime takes mirrors only for docker.io, and none on the host's loopback",
+      'leave --mirror out, or create the cluster with the containerd runtime',
+    );
+}
+
+/** Returns a container runtime's services, changed so that they pull through the uplink process. */
+export function withUplink(services: readonly MachineService[], network: NetworkSettings): readonly MachineService[] {
+  if (!pullsFromOutside(network)) return services;
+  const mirrorFlags = network.mirrors.flatMap((mirror) => {
+    const { protocol, host, href } = mirrorApi(mirror);
+    const insecure = protocol === 'http:' ? [`--insecure-registry=${host}`] : [];
+    return [`--registry-mirror=${href.replace(/\/v2$/, '')}`, ...insecure];
+  });
+  return services.map((service) => {
+    if (service.name === 'cri-docker') return { ...service, command: [...service.command, '--image-mirror-optional'] };
+    // Docker's command is a shell script that ends with the daemon's flags.
+    const flags = service.name === 'docker' ? mirrorFlags.map((flag) => ` ${shellWord(flag)}`).join('') : '';
+    const command = [...service.command.slice(0, -1), `${service.command.at(-1) ?? ''}${flags}`];
+    return { ...service, command: ['sh', '-c', `. /etc/${proxyFile}; exec "$@"`, service.name, ...command] };
+  });
+}
+
+function proxyEnvironment(key: string, own: readonly string[]): string {
+  const proxy = registryUrl.replace('//', `//node:${key}@`);
+  const noProxy = [`${registryAddress.host.replace(/\d+$/, '0')}/24`, ...clusterNoProxy, ...own];
+  return `export HTTP_PROXY=${proxy} HTTPS_PROXY=${proxy} NO_PROXY=${noProxy.join(',')}\n`;
+}
+
+/** Returns the hosts.toml files that an earlier boot wrote for mirrors. Files that the user added stay. */
+async function formerHostsFiles(etc: string): Promise<readonly string[]> {
+  const names = await readdir(path.join(etc, hostsDirectory)).catch(() => []);
+  const files = names.map((name) => path.join(etc, hostsDirectory, name, 'hosts.toml'));
+  const texts = await Promise.all(files.map((file) => readFile(file, 'utf8').catch(() => '')));
+  return files.filter((_, at) => texts[at]?.startsWith(generated));
+}
+
+/** Writes what a stopped node needs to pull images. `etc` is the directory that becomes its /etc. */
+export async function writeRegistryFiles(
+  etc: string,
+  { network, layout, runtime, key = '' }: RegistryConfig,
+  { node, nodes }: { readonly node: string; readonly nodes: readonly string[] },
+): Promise<void> {
+  const isPulling = pullsFromOutside(network);
+  const mirrors = network.mirrors.map((mirror, at) =>
+    isOnLoopback(mirror.url) ? { ...mirror, url: `${registryUrl}/mirrors/${at}` } : mirror,
+  );
+  const headers = { [keyHeader]: key, [nodeHeader]: node };
+  const hosts =
+    runtime === 'docker' ? {} : hostsFiles({ own: registryUrl, headers, mirrors, offline: network.offline });
+  const files: Readonly<Record<string, string | false>> = {
+    ...Object.fromEntries(Object.entries(hosts).map(([name, text]) => [`${hostsDirectory}/${name}`, generated + text])),
+    ...(!network.offline && { 'resolv.conf': uplinkResolver }),
+    [proxyFile]: isPulling && proxyEnvironment(key, [...(network.clusterRanges ?? []), ...nodes]),
+    [caFile]: (isPulling || network.caFiles.length > 0) && (await hostCaBundle(process.env, network.caFiles)),
+    [nodeImageSettingsFile]: nodeImageSettings({
+      layout,
+      offline: !isPulling,
+      credentials: isPulling ? { url: `${registryUrl}/credentials`, key } : undefined,
+      previous: await readFile(path.join(etc, nodeImageSettingsFile), 'utf8').catch(() => undefined),
+    }),
+  };
+  // An empty directory would hide _default.
+  for (const file of await formerHostsFiles(etc)) await rm(path.dirname(file), { recursive: true });
+  for (const [name, text] of Object.entries(files)) {
+    const file = path.join(etc, name);
+    if (text === false) await rm(file, { force: true });
+    else {
+      await mkdir(path.dirname(file), { recursive: true });
+      await replaceFile(file, text, { mode: name === caFile || name === 'resolv.conf' ? 0o644 : 0o600 });
+    }
+  }
+}

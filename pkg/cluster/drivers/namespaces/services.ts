@@ -1,0 +1,110 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { appendFile, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import { shellWord } from '../../../base/program-shell.ts';
+import { containerdConfig } from '../../containerd-config.ts';
+import { keepalivedConfig } from '../../keepalived-config.ts';
+import { rootlessKubeletFlags } from '../../rootless-kubelet.ts';
+import { rejectHostLinks } from '../../snapshot/host-written.ts';
+import { isControlPlane, type MachineSpec } from '../../topology.ts';
+import { isRoot } from './user-namespace.ts';
+
+const kubeletCommand =
+  'exec kubelet --config=/var/lib/kubelet/config.yaml --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf --kubeconfig=/etc/kubernetes/kubelet.conf $(. /var/lib/kubelet/kubeadm-flags.env; echo "$KUBELET_KUBEADM_ARGS")';
+
+/** A program that runs for as long as its machine is on. */
+export interface MachineService {
+  readonly name: string;
+  /** Started once this file exists. */
+  readonly condition?: string;
+  readonly command: readonly string[];
+}
+
+export const containerd: MachineService = { name: 'containerd', command: ['containerd'] };
+/** Starts once kubeadm has configured it. */
+function kubelet({ hasCgroups }: BootOptions): MachineService {
+  const flags = rootlessKubeletFlags({ inUserNamespace: !isRoot(), hasCgroups });
+  return {
+    name: 'kubelet',
+    condition: '/var/lib/kubelet/kubeadm-flags.env',
+    command: ['sh', '-c', [kubeletCommand, ...flags].join(' ')],
+  };
+}
+
+/** Only who has an API server may have the address at which clients look for one. */
+const keepalived: MachineService = {
+  name: 'keepalived',
+  condition: '/etc/kubernetes/manifests/kube-apiserver.yaml',
+  command: ['keepalived', '-P', '-n', '-l', '-f', '/etc/keepalived/keepalived.conf'],
+};
+
+export interface BootOptions {
+  /** deploy/lab */
+  readonly scripts: string;
+  /** Absent where one machine is the whole control plane. */
+  readonly sharedAddress: string | undefined;
+  /** What runs the containers. */
+  readonly runtime: readonly MachineService[];
+  /** The cluster, where it is one process of this machine; absent where kubeadm makes it. */
+  readonly cluster?: MachineService | undefined;
+  readonly criSocket?: string;
+  readonly hasCgroups: boolean;
+}
+
+/** Whether a process with this /proc/PID/status has CAP_SYS_RESOURCE, without which no OOM score can be lowered. */
+export function canLowerOomScore(status: string): boolean {
+  const capSysResource = 24n;
+  return ((BigInt(`0x${/^CapEff:\s*(\w+)/m.exec(status)?.[1] ?? 0}`) >> capSysResource) & 1n) === 1n;
+}
+
+function runtimeConfig({ hasCgroups }: BootOptions): string {
+  // Capabilities in a user namespace do not count for this.
+  const isInitialNamespace = readFileSync('/proc/self/uid_map', 'utf8').includes('4294967295');
+  return containerdConfig({
+    restrictOomScoreAdjust: !(isInitialNamespace && canLowerOomScore(readFileSync('/proc/self/status', 'utf8'))),
+    ociRuntime: isRoot() ? 'crun' : 'crun-rootless',
+    disableCgroups: !hasCgroups,
+  });
+}
+
+/** Machines of earlier releases have no thresholds: their host's full disk would evict their pods. */
+async function keepPods(kubeletConfig: string): Promise<void> {
+  if (!existsSync(kubeletConfig) || /^evictionHard:/m.test(await readFile(kubeletConfig, 'utf8'))) return;
+  await appendFile(
+    kubeletConfig,
+    'evictionHard: {memory.available: 100Mi, nodefs.available: 0%, nodefs.inodesFree: 0%}\n',
+  );
+}
+
+/**
+ * Writes a machine's settings and the services that start with it to its disk, while it is off. What inside.sh mounts at
+ * /etc lies there in etc/upper, and /var/lib in var-lib.
+ */
+export async function prepareBoot(disk: string, machine: MachineSpec, options: BootOptions): Promise<void> {
+  const { scripts, sharedAddress, runtime, criSocket } = options;
+  await rejectHostLinks(disk);
+  const shares = sharedAddress !== undefined && isControlPlane(machine);
+  const settings: Readonly<Record<string, string | false>> = {
+    'containerd/config.toml': criSocket === undefined && runtimeConfig(options),
+    'crictl.yaml': criSocket !== undefined && `runtime-endpoint: ${criSocket}\n`,
+    'keepalived/keepalived.conf':
+      shares && keepalivedConfig({ name: machine.name, address: sharedAddress, device: 'eth0' }),
+  };
+  for (const [name, text] of Object.entries(settings)) {
+    if (text === false) continue;
+    const file = path.join(disk, 'etc/upper', name);
+    await mkdir(path.dirname(file), { recursive: true });
+    // It may be a link, which would lead to a file of this machine.
+    await rm(file, { force: true });
+    await writeFile(file, text, { mode: 0o644 });
+  }
+  await keepPods(path.join(disk, 'var-lib/kubelet/config.yaml'));
+  const programs =
+    options.cluster === undefined ? [kubelet(options), ...(shares ? [keepalived] : [])] : [options.cluster];
+  const services = [...runtime, ...programs].map(({ name, condition = '-', command }) =>
+    ['setsid', '-f', path.join(scripts, 'supervise.sh'), `/var/log/${name}.log`, condition, ...command]
+      .map(shellWord)
+      .join(' '),
+  );
+  await writeFile(path.join(disk, 'services'), `${services.join('\n')}\n`);
+}

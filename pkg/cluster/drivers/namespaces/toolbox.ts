@@ -1,0 +1,99 @@
+import { existsSync, lstatSync, realpathSync } from 'node:fs';
+import path from 'node:path';
+import { removeTree } from '../../../base/file-tree.ts';
+import { MachineError, type CommandOptions, type CommandResult } from '../../machine.ts';
+import { packageDirectory } from '../../package-directory.ts';
+import { currentRootfs, withOwnLibraries } from '../../rootfs/rootfs.ts';
+import { checkResult, runCommand } from '../../run-command.ts';
+import { labPid } from './lab-process.ts';
+import { isRoot, joinUserNamespaceFlags, newUserNamespaceFlags } from './user-namespace.ts';
+
+/** A program and its arguments. */
+export type Command = readonly [string, ...string[]];
+
+export const standardPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+
+/**
+ * Runs the tools of the nodes' root filesystem on the host, which therefore needs none of its own. Without a root
+ * filesystem, as in the state directory of an earlier release, it runs the host's tools.
+ */
+export class Toolbox {
+  readonly #stateDirectory: string;
+  constructor(stateDirectory: string) {
+    this.#stateDirectory = stateDirectory;
+  }
+
+  get #rootfs(): string | undefined {
+    const link = currentRootfs(path.join(this.#stateDirectory, 'cache'));
+    return existsSync(link) ? realpathSync(link) : undefined;
+  }
+
+  /** Returns the command for nsenter, in the caller's own namespaces. */
+  nsenter(args: readonly string[]): Command {
+    const rootfs = this.#rootfs;
+    return rootfs === undefined ? ['nsenter', ...args] : [...withOwnLibraries(rootfs, 'usr/bin/nsenter'), ...args];
+  }
+
+  /**
+   * Wraps a command so that it sees the host's files, processes and network, but the root filesystem's /usr. For an
+   * ordinary user it runs as root of a user namespace: the cluster's if that is running, otherwise a new one.
+   */
+  command(command: readonly string[]): Command {
+    const rootfs = this.#rootfs;
+    if (rootfs === undefined) return [command[0] ?? '', ...command.slice(1)];
+    const deploy = realpathSync(path.join(packageDirectory(), 'deploy'));
+    const kept = [path.dirname(deploy), realpathSync(this.#stateDirectory)];
+    const script = [path.join(rootfs, 'usr/bin/busybox'), 'sh', path.join(deploy, 'lab/toolbox.sh'), rootfs, ...kept];
+    const unshare = (flags: readonly string[]): Command => [
+      ...withOwnLibraries(rootfs, 'usr/bin/unshare'),
+      ...[...flags, '--mount', '--', ...script, ...command],
+    ];
+    if (isRoot()) return unshare([]);
+    const pid = labPid(path.join(this.#stateDirectory, 'lab'));
+    if (pid === undefined) return unshare(newUserNamespaceFlags());
+    return this.nsenter([...joinUserNamespaceFlags(pid), '--', ...unshare([])]);
+  }
+
+  /** `prefix` is a command of the host that starts the toolbox. */
+  async run(command: readonly string[], options: ToolOptions = {}): Promise<CommandResult> {
+    const [program = '', ...args] = [...(options.prefix ?? []), ...this.command(command)];
+    const result = await runCommand(program, args, options);
+    if (result.code !== 0 && /^(unshare|new[ug]idmap): /.test(result.stderr))
+      throw new MachineError(
+        'not-root',
+        `cannot create the cluster's namespaces: ${result.stderr.trim()}`,
+        'run "coxswain doctor", which explains what an administrator must allow',
+      );
+    return result;
+  }
+
+  /** Returns the command's output, and throws when it fails. */
+  async mustRun(command: readonly string[], options: ToolOptions = {}): Promise<string> {
+    return checkResult(command, await this.run(command, options), options.fix);
+  }
+
+  /** Removes a tree, including files that belong to the user's subordinate IDs. */
+  async remove(target: string): Promise<void> {
+    // rm is several times as fast. Without it, or without user namespaces, the user's own files can still be removed.
+    if (this.#rootfs !== undefined && lstatSync(target, { throwIfNoEntry: false })?.isDirectory() === true) {
+      const [program, ...args] = this.command(['rm', '-rf', '--one-file-system', '--', target]);
+      if ((await runCommand(program, args)).code === 0) return;
+    }
+    await removeTree(target);
+  }
+}
+
+export interface ToolOptions extends CommandOptions {
+  readonly fix?: string;
+  readonly prefix?: readonly string[];
+}
+
+/** Returns the toolbox of the state directory that contains `file`. */
+export function toolboxFor(file: string): Toolbox {
+  for (let directory = path.resolve(file); ; directory = path.dirname(directory)) {
+    // Its programs are run, so one that another user has left in a parent directory does not count.
+    const link = currentRootfs(path.join(directory, 'cache'));
+    if (existsSync(link) && lstatSync(link).uid === process.getuid?.()) return new Toolbox(directory);
+    if (directory === path.dirname(directory)) return new Toolbox('/nonexistent');
+  }
+}

@@ -1,0 +1,90 @@
+import { request as httpRequest, type IncomingMessage, type ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
+import { errorMessage } from '../../../base/errors.ts';
+import type { NetworkSettings } from '../../cluster-settings.ts';
+import { dial, DialError, proxyLogin, secure, splice } from '../../images/dial.ts';
+import { portOf } from '../../images/host-proxy.ts';
+import type { Environment } from '../../images/host-user.ts';
+import { mirrorApi } from '../../images/hosts-files.ts';
+import { RegistryError, statusText } from '../../images/registry-api.ts';
+
+const dialMsMax = 25_000;
+/** The request headers that a registry needs. The others belong to one connection, or hold the node's key. */
+const passedHeaders = /^(accept|accept-encoding|authorization|content-length|content-type|range|user-agent)$/;
+const connectionHeaders = /^(connection|keep-alive|transfer-encoding|upgrade|proxy-.*)$/;
+
+const endpointOf = (url: URL): string => `${url.hostname}:${portOf(url)}`;
+
+/**
+ * The HTTP proxy of the nodes' container runtimes. It opens their connections from the host, so the host's resolver,
+ * routes and proxy apply. TLS and authentication stay between the runtime and the registry.
+ */
+export class UplinkProxy {
+  readonly #offline: boolean;
+  readonly #mirrors: ReadonlySet<string>;
+  readonly #env: Environment;
+  readonly #ca: string;
+  constructor({ offline, mirrors }: Pick<NetworkSettings, 'offline' | 'mirrors'>, env: Environment, ca: string) {
+    this.#offline = offline;
+    this.#mirrors = new Set(mirrors.map(mirrorApi).map(endpointOf));
+    this.#env = env;
+    this.#ca = ca;
+  }
+
+  #dial(target: URL, isTrusted = this.#mirrors.has(endpointOf(target))): ReturnType<typeof dial> {
+    if (this.#offline && !this.#mirrors.has(endpointOf(target)))
+      return Promise.reject(new DialError('forbidden', `the cluster is offline, and ${target.host} is not a mirror`));
+    return dial(target, { env: this.#env, ca: this.#ca, isTrusted, signal: AbortSignal.timeout(dialMsMax) });
+  }
+
+  /** Answers CONNECT. Go programs report the text of the status line as the error. */
+  async tunnel(authority: string, client: Duplex, head: Buffer): Promise<void> {
+    let socket: Socket;
+    try {
+      ({ socket } = await this.#dial(new URL(`https://${authority}`)));
+    } catch (err) {
+      const { status, message } = failure(authority, err);
+      client.end(`HTTP/1.1 ${status} ${statusText(message)}\r\ncontent-length: 0\r\n\r\n`);
+      return;
+    }
+    client.write('HTTP/1.1 200 OK\r\n\r\n');
+    socket.setKeepAlive(true, 30_000).write(head);
+    splice(client, socket);
+  }
+
+  /**
+   * Passes one request on, and its answer back. Throws RegistryError if there is no answer. `isTrusted` permits a target
+   * on the host's loopback.
+   */
+  async forward(request: IncomingMessage, response: ServerResponse, target: URL, isTrusted?: true): Promise<void> {
+    let answer: IncomingMessage;
+    try {
+      const { socket: plain, via } = await this.#dial(target, isTrusted);
+      const signal = AbortSignal.timeout(dialMsMax);
+      const socket = target.protocol === 'https:' ? await secure(plain, target, signal, { ca: this.#ca }) : plain;
+      if (response.destroyed) socket.destroy();
+      response.once('close', () => socket.destroy());
+      const passed = Object.entries(request.headers).filter(([name]) => passedHeaders.test(name));
+      const headers = { ...Object.fromEntries(passed), host: target.host, ...(via && proxyLogin(via)) };
+      const path = via === undefined ? target.pathname + target.search : target.href;
+      answer = await new Promise((resolve, reject) => {
+        const options = { createConnection: () => socket, method: request.method, path, headers };
+        request.pipe(httpRequest(options, resolve).on('error', reject));
+      });
+    } catch (err) {
+      throw failure(target.host, err);
+    }
+    const headers = Object.entries(answer.headersDistinct).filter(([name]) => !connectionHeaders.test(name));
+    response.writeHead(answer.statusCode ?? 502, statusText(answer.statusMessage ?? ''), Object.fromEntries(headers));
+    await pipeline(answer, response);
+  }
+}
+
+function failure(host: string, err: unknown): RegistryError {
+  if (err instanceof DialError && err.code === 'forbidden') return new RegistryError(403, 'DENIED', err.message);
+  // A name with several addresses fails once for each.
+  const cause = err instanceof AggregateError ? err.errors.map(errorMessage).join(', ') : errorMessage(err);
+  return new RegistryError(502, 'UNAVAILABLE', `the host cannot reach ${host}: ${cause}`);
+}

@@ -1,0 +1,92 @@
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { createServer, request } from 'node:http';
+import { connect, type AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { buffer, text } from 'node:stream/consumers';
+import { setTimeout as delay } from 'node:timers/promises';
+import { silentLogger } from '../../../base/log.ts';
+import { writeSampleLayout } from '../../testing/sample-images.ts';
+import { Uplink } from './uplink.ts';
+
+const root = mkdtempSync(path.join(tmpdir(), 'uplink-'));
+const [socket, stop] = [path.join(root, 'socket'), new AbortController()];
+const large = Buffer.alloc(8 * 2 ** 20, 'layer');
+const heard: string[] = [];
+const mirror = createServer(({ url = '', headers }, response) => {
+  heard.push(`${url} ${Object.keys(headers).join(',')}`);
+  response.end(url === '/large' ? large : 'from the mirror');
+});
+let [port, running] = [0, Promise.resolve()];
+
+beforeAll(async () => {
+  await once(mirror.listen(0, '127.0.0.1'), 'listening');
+  ({ port } = mirror.address() as AddressInfo);
+  const layout = path.join(root, 'layout');
+  writeSampleLayout(layout, {});
+  // Offline, so that nothing but the mirror is contacted.
+  const network = {
+    offline: true,
+    mirrors: [{ registry: 'r.test', url: `http://127.0.0.1:${port}/base` }],
+    caFiles: [],
+  };
+  const config = { network, layout, runtime: 'containerd', key: 'k1' } as const;
+  running = new Uplink({ root, config, socket, env: { HOME: root, XDG_CACHE_HOME: root }, logger: silentLogger }).run(
+    stop.signal,
+  );
+  while (!existsSync(socket)) await delay(10);
+});
+afterAll(async () => {
+  stop.abort();
+  await running;
+  mirror.close();
+  rmSync(root, { recursive: true });
+});
+
+function get(url: string, headers: Readonly<Record<string, string>> = {}): Promise<string> {
+  return new Promise((resolve, reject) => {
+    request({ socketPath: socket, path: url, headers, agent: false }, (answer) => {
+      resolve(answer.statusCode === 200 ? text(answer) : String(answer.resume().statusCode));
+    })
+      .on('error', reject)
+      .end();
+  });
+}
+
+function tunnel(authority: string, key: string, then = ''): Promise<Buffer> {
+  const client = connect(socket);
+  client.write(`CONNECT ${authority} HTTP/1.1\r\nproxy-authorization: Basic ${btoa(`node:${key}`)}\r\n\r\n${then}`);
+  return buffer(client);
+}
+
+test('only a node gets logins, mirrors and the proxy, and its key is not passed on', async () => {
+  const urls = [
+    '/credentials?registry=r.test',
+    '/mirrors/0/v2/app/manifests/1?ns=r.test',
+    `http://127.0.0.1:${port}/x`,
+  ];
+  expect(await Promise.all(urls.map((url) => get(url)))).toEqual(['403', '403', '403']);
+  expect(String(await tunnel(`127.0.0.1:${port}`, 'guessed'))).toMatch(/^HTTP\/1.1 407/);
+  expect(heard).toEqual([]);
+  const headers = { 'x-coxswain-machine': 'k1', 'proxy-authorization': `Basic ${btoa('node:k1')}`, authorization: 'a' };
+  const answers = await Promise.all(urls.map((url) => get(url, headers)));
+  expect(answers).toEqual(['{"auths":{}}', 'from the mirror', 'from the mirror']);
+  expect(heard.sort()).toEqual([
+    '/base/v2/app/manifests/1?ns=r.test authorization,host,connection',
+    '/x authorization,host,connection',
+  ]);
+});
+
+test('an offline cluster has a tunnel only to its mirrors', async () => {
+  expect(String(await tunnel(`localhost:${port}`, 'k1'))).toMatch(/^HTTP\/1.1 403 the cluster is offline/);
+});
+
+test('a tunnel delivers everything that a server sent before it closed', async () => {
+  const received = await tunnel(
+    `127.0.0.1:${port}`,
+    'k1',
+    'GET /large HTTP/1.1\r\nhost: m\r\nconnection: close\r\n\r\n',
+  );
+  expect(received.subarray(-large.length).equals(large)).toBe(true);
+});

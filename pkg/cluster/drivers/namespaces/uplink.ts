@@ -1,0 +1,139 @@
+import { rm } from 'node:fs/promises';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import path from 'node:path';
+import type { Duplex } from 'node:stream';
+import type { Runnable } from '../../../base/lifecycle.ts';
+import type { Logger } from '../../../base/log.ts';
+import { hostCaBundle } from '../../images/host-cas.ts';
+import { hostCredentials } from '../../images/host-credentials.ts';
+import { hostnameOf, isLoopback } from '../../images/host-proxy.ts';
+import { cacheDirectory, invokingUser, type Environment } from '../../images/host-user.ts';
+import { mirrorApi } from '../../images/hosts-files.ts';
+import { LayerCache } from '../../images/layer-cache.ts';
+import { isDigest } from '../../images/oci.ts';
+import { Reachability } from '../../images/reachability.ts';
+import { RegistryError, registryListener, sendContent, serveUntil, type Wanted } from '../../images/registry-api.ts';
+import { nodeHeader, nodeImagesOptions, type RegistryConfig } from './registry-config.ts';
+import { keyHeader, NodeImages } from './registry.ts';
+import { UplinkProxy } from './uplink-proxy.ts';
+
+export interface UplinkOptions {
+  /** The directory of the cluster's namespaces and nodes. */
+  readonly root: string;
+  readonly config: RegistryConfig & { readonly key: string };
+  /** The forwarder passes the nodes' connections to this socket. */
+  readonly socket: string;
+  /** The user's environment. */
+  readonly env: Environment;
+  readonly logger: Logger;
+}
+
+/** Answers the requests of one cluster's nodes. */
+class UplinkRoutes {
+  readonly #options: UplinkOptions;
+  readonly #images: NodeImages;
+  readonly #proxy: UplinkProxy;
+  readonly #cache: LayerCache;
+  constructor(options: UplinkOptions, ca: string) {
+    const { root, config, env, logger } = options;
+    const reachability = new Reachability(config.network, env, ca);
+    const isReachable = (registry: string): Promise<boolean> => reachability.check(registry);
+    void isReachable('docker.io');
+    this.#options = options;
+    this.#images = new NodeImages(config.layout, { ...nodeImagesOptions(root, config), isReachable });
+    this.#proxy = new UplinkProxy(config.network, env, ca);
+    this.#cache = new LayerCache(path.join(cacheDirectory(env), 'layers'), logger);
+  }
+
+  #mayUseProxy({ headers }: IncomingMessage): boolean {
+    return headers['proxy-authorization'] === `Basic ${btoa(`node:${this.#options.config.key}`)}`;
+  }
+
+  connect(request: IncomingMessage, client: Duplex, head: Buffer): void {
+    client.on('error', () => client.destroy());
+    if (this.#mayUseProxy(request)) void this.#proxy.tunnel(request.url ?? '', client, head);
+    else client.end('HTTP/1.1 407 Proxy Authentication Required\r\ncontent-length: 0\r\n\r\n');
+  }
+
+  async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const { url = '/', headers } = request;
+    if (url.startsWith('/v2/'))
+      return this.#images.answer(request, response, (wanted) => this.#elsewhere(request, response, wanted));
+    if (url.startsWith('http://') && this.#mayUseProxy(request))
+      return this.#proxy.forward(request, response, new URL(url));
+    if (headers[keyHeader] !== this.#options.config.key) throw new RegistryError(403, 'DENIED', 'only nodes may ask');
+    const { pathname, search, searchParams } = new URL(url, 'http://uplink');
+    if (pathname === '/credentials') return this.#credentials(searchParams.get('registry') ?? '', response);
+    // Go programs never use a proxy for a loopback address, so nodes know such a mirror by this path.
+    const [, index, rest = ''] = /^\/mirrors\/(\d+)\/v2(\/.*)$/.exec(pathname) ?? [];
+    const mirror = this.#options.config.network.mirrors[Number(index)];
+    if (mirror === undefined) throw new RegistryError(404, 'UNSUPPORTED', 'not found');
+    return this.#proxy.forward(request, response, new URL(mirrorApi(mirror).href + rest + search));
+  }
+
+  async #credentials(registry: string, response: ServerResponse): Promise<void> {
+    const { config, env } = this.#options;
+    const { offline, mirrors } = config.network;
+    const isPulled = !offline || mirrors.some((mirror) => mirror.registry === registry);
+    const login = isPulled ? await hostCredentials(registry, invokingUser(env)) : undefined;
+    response.end(JSON.stringify({ auths: login === undefined ? {} : { [registry]: login } }));
+  }
+
+  /** Answers from the layer cache, or from a registry on the host's loopback. */
+  async #elsewhere(request: IncomingMessage, response: ServerResponse, wanted: Wanted): Promise<boolean> {
+    const { root, config } = this.#options;
+    const { registry = 'docker.io', repository, kind, reference } = wanted;
+    const node = request.headers[nodeHeader];
+    // containerd resolves a name with HEAD, and downloads with GET. The registry must see the first, to authorize it.
+    if (
+      request.method === 'GET' &&
+      isDigest(reference) &&
+      config.runtime === 'containerd' &&
+      typeof node === 'string'
+    ) {
+      const store = path.join(
+        root,
+        'nodes',
+        path.basename(node),
+        'var-lib/containerd/io.containerd.content.v1.content',
+      );
+      const cached = await this.#cache.get({ ...wanted, registry }, store);
+      if (cached !== undefined) return sendContent(request, response, cached).then(() => true);
+    }
+    // localhost in an image's name means the host, as it does for the user's Docker.
+    const target = new URL(`http://${registry}/v2/${repository}/${kind}/${reference}`);
+    const isMirrored = config.network.mirrors.some((mirror) => mirror.registry === registry);
+    if (config.network.offline || isMirrored || !isLoopback(hostnameOf(target))) return false;
+    try {
+      await this.#proxy.forward(request, response, target, true);
+      return true;
+    } catch (err) {
+      // The runtime then tries its node's own loopback.
+      if (err instanceof RegistryError && !response.headersSent) return false;
+      throw err;
+    }
+  }
+}
+
+/**
+ * The process that serves a cluster's nodes from the host's network, with the user's environment. It is their first
+ * registry, the proxy through which they pull, and the source of the user's registry logins.
+ */
+export class Uplink implements Runnable {
+  readonly name = 'uplink';
+  readonly #options: UplinkOptions;
+  constructor(options: UplinkOptions) {
+    this.#options = options;
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    const { socket, config, env } = this.#options;
+    const routes = new UplinkRoutes(this.#options, await hostCaBundle(env, config.network.caFiles));
+    const server = createServer(registryListener((request, response) => routes.answer(request, response)));
+    server.on('connect', (request: IncomingMessage, client: Duplex, head: Buffer) =>
+      routes.connect(request, client, head),
+    );
+    await rm(socket, { force: true });
+    await serveUntil(server, { path: socket }, signal);
+  }
+}

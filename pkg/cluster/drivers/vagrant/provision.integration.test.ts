@@ -1,0 +1,49 @@
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+
+const scripts = path.resolve(__dirname, '../../../../vagrant');
+let root: string;
+const at = (file: string): string => path.join(root, file);
+
+beforeEach(() => {
+  root = mkdtempSync(path.join(tmpdir(), 'provision-'));
+  for (const folder of ['bin', 'home/vagrant', 'root', 'etc/kubernetes/tmp'])
+    mkdirSync(at(folder), { recursive: true });
+  writeFileSync(
+    at('bin/kubeadm'),
+    `#!/bin/sh\necho "$1" >> ${root}/ran\necho new > ${root}/etc/kubernetes/admin.conf\n`,
+    {
+      mode: 0o755,
+    },
+  );
+  // Answers for a file that leads to the cluster.
+  writeFileSync(at('bin/kubectl'), '#!/bin/sh\ngrep -q works "${1#--kubeconfig=}"\n', { mode: 0o755 });
+});
+afterEach(() => rmSync(root, { recursive: true }));
+
+/** Runs a script of the Vagrantfile on a machine that is a folder; returns how often kubeadm ran so far. */
+function provision(script: string): number {
+  const text = readFileSync(path.join(scripts, script), 'utf8').replace(/(?<![\w/])\/(etc|home)\//g, `${root}/$1/`);
+  const env = { PATH: `${at('bin')}:${process.env['PATH'] ?? ''}`, HOME: at('root') };
+  execFileSync('bash', ['-c', text, script, '192.168.1'], { env });
+  return existsSync(at('ran')) ? readFileSync(at('ran'), 'utf8').trim().split('\n').length : 0;
+}
+
+test('a control plane that is whole is left alone, and an interrupted one is finished', () => {
+  expect([provision('master_node.sh'), provision('master_node.sh')]).toEqual([1, 1]);
+  writeFileSync(at('etc/kubernetes/tmp/kubeadm-progress.json'), '{}');
+  expect(provision('master_node.sh')).toBe(2);
+  writeFileSync(at('etc/kubernetes/kubelet.conf'), '');
+  expect(provision('work_nodes.sh')).toBe(3);
+});
+
+test('a kubeconfig that works keeps what its user has changed', () => {
+  provision('master_node.sh');
+  writeFileSync(at('home/vagrant/.kube/config'), 'works, with a namespace');
+  writeFileSync(at('root/.kube/config'), 'of a cluster that is gone');
+  provision('master_node.sh');
+  const texts = ['home/vagrant', 'root'].map((home) => readFileSync(at(`${home}/.kube/config`), 'utf8'));
+  expect(texts).toEqual(['works, with a namespace', 'new\n']);
+});

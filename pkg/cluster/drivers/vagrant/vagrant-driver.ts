@@ -1,0 +1,136 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { mkdir, writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import type { ClusterSettings } from '../../cluster-settings.ts';
+import { MachineError, type Machine, type MachineDriver } from '../../machine.ts';
+import { mustRun, runCommand } from '../../run-command.ts';
+import { VagrantMachine } from './vagrant-machine.ts';
+
+export interface VagrantDriverOptions {
+  /** Where the SSH settings are kept. */
+  readonly stateDirectory: string;
+  /** deploy/ of this project. */
+  readonly deployDirectory: string;
+  /** dist/coxswain.cjs, which goes into the package. */
+  readonly bundle: string;
+  /** The folder of the Vagrantfile. */
+  readonly directory: string;
+  readonly workers: number;
+  /** The first three numbers of the machines' addresses. */
+  readonly network: string;
+  readonly settings?: ClusterSettings | undefined;
+}
+
+/** The Vagrantfile configures the virtual machines, so none of these settings would have an effect. */
+function rejectSettings({ network, mounts }: ClusterSettings): void {
+  const flags = {
+    '--offline (COXSWAIN_OFFLINE)': network.offline,
+    '--mirror': network.mirrors.length > 0,
+    '--ca': network.caFiles.length > 0,
+    '--registry': network.localRegistryPort !== undefined,
+    '--mount': mounts.length > 0,
+  };
+  const given = Object.entries(flags).flatMap(([flag, isGiven]) => (isGiven ? [flag] : []));
+  if (given.length > 0)
+    throw new MachineError(
+      'boot-failed',
+      `the vagrant driver does not support ${given.join(', ')}`,
+      'leave that out, or use another driver',
+    );
+}
+
+/** Virtual machines by VirtualBox or libvirt. The Vagrantfile makes the whole cluster; this class runs it and looks. */
+export class VagrantDriver implements MachineDriver {
+  readonly name = 'vagrant';
+  readonly #options: VagrantDriverOptions;
+  constructor(options: VagrantDriverOptions) {
+    this.#options = options;
+  }
+
+  get #env(): Readonly<Record<string, string>> {
+    const { directory, workers, network } = this.#options;
+    return { VAGRANT_CWD: directory, WORKERS: String(workers), NETWORK: network };
+  }
+
+  get #sshConfig(): string {
+    return path.join(this.#options.stateDirectory, 'vagrant-ssh-config');
+  }
+
+  async up(_images: string, progress: (detail: string) => void): Promise<readonly Machine[]> {
+    const { deployDirectory, stateDirectory, bundle, settings } = this.#options;
+    if (settings !== undefined) rejectSettings(settings);
+    progress('making the package');
+    const cache = path.join(stateDirectory, 'cache');
+    const packages = path.join(path.dirname(bundle), 'package');
+    await mustRun(path.join(deployDirectory, 'package', 'build-package.sh'), [cache, bundle, packages]);
+    await this.#vagrant(['up'], progress);
+    await mkdir(stateDirectory, { recursive: true });
+    await writeFile(this.#sshConfig, await this.#vagrant(['ssh-config']), { mode: 0o600 });
+    return this.machines();
+  }
+
+  machines(): readonly VagrantMachine[] {
+    if (!existsSync(this.#sshConfig)) return [];
+    const env = { ...process.env, ...this.#env };
+    const { stdout, error } = spawnSync('vagrant', ['status', '--machine-readable'], { env, encoding: 'utf8' });
+    if (error !== undefined) throw missing(error);
+    return vagrantStates(stdout).map(({ name, state }) => {
+      const worker = /^w(\d+)-k8s$/.exec(name)?.[1];
+      return new VagrantMachine({
+        name,
+        ip: `${this.#options.network}.${worker === undefined ? 10 : 100 + Number(worker)}`,
+        isUp: state === 'running',
+        sshConfig: this.#sshConfig,
+        vagrant: (args) => this.#vagrant(args),
+      });
+    });
+  }
+
+  async #vagrant(args: readonly string[], onLine?: (line: string) => void): Promise<string> {
+    const options = { env: this.#env, ...(onLine && { onLine: (line: string) => onLine(line.trim()) }) };
+    const result = await runCommand('vagrant', args, options).catch((err: unknown) => {
+      throw missing(err);
+    });
+    if (result.code !== 0) throw vagrantFailure(args, result.stdout, result.stderr);
+    return result.stdout;
+  }
+
+  async halt(): Promise<void> {
+    await this.#vagrant(['halt']);
+  }
+
+  async down(): Promise<void> {
+    await this.#vagrant(['destroy', '--force']);
+  }
+}
+
+function missing(cause: unknown): MachineError {
+  return new MachineError(
+    'missing-program',
+    'vagrant is not installed',
+    'install Vagrant, and VirtualBox or libvirt for it; vagrant/README.md names the packages',
+    { cause },
+  );
+}
+
+/** The machines that exist, from `vagrant status --machine-readable`: lines of time,name,type,value. */
+export function vagrantStates(text: string): readonly { readonly name: string; readonly state: string }[] {
+  return text
+    .split('\n')
+    .map((line) => line.split(','))
+    .filter(([, , type, state]) => type === 'state' && state !== 'not_created')
+    .map(([, name = '', , state = '']) => ({ name, state }));
+}
+
+/** The Vagrantfile's own checks say "failed: CAUSE" and "fix: WHAT TO DO"; of everything else, the last words. */
+export function vagrantFailure(args: readonly string[], stdout: string, stderr: string): MachineError {
+  const own = /^failed: ([^\n]*)\nfix: +(.*)$/ms.exec(stderr);
+  if (own !== null) return new MachineError('boot-failed', own[1] ?? '', (own[2] ?? '').trim());
+  const words = `${stdout.trimEnd()}\n${stderr.trimEnd()}`.trim().split('\n').slice(-12).join('\n');
+  return new MachineError(
+    'boot-failed',
+    `vagrant ${args.join(' ')} failed: ${words}`,
+    'see "When it fails" in vagrant/README.md; the same command goes on where it ended',
+  );
+}

@@ -1,0 +1,82 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { shellWord } from '../../../base/program-shell.ts';
+import { MachineError, type CommandOptions, type CommandResult, type Machine } from '../../machine.ts';
+import { runCommand } from '../../run-command.ts';
+
+export interface VagrantMachineOptions {
+  readonly name: string;
+  readonly ip: string;
+  readonly isUp: boolean;
+  /** What `vagrant ssh-config` wrote: asking Vagrant itself takes seconds each time. */
+  readonly sshConfig: string;
+  /** Runs `vagrant ARGUMENT...` and throws when it fails. */
+  readonly vagrant: (args: readonly string[]) => Promise<unknown>;
+}
+
+/** One of Vagrant's virtual machines, reached by SSH. Commands run as root. */
+export class VagrantMachine implements Machine {
+  readonly name: string;
+  readonly ip: string;
+  readonly readyTimeoutMs = 30 * 60_000;
+  #isUp: boolean;
+  readonly #options: VagrantMachineOptions;
+  constructor(options: VagrantMachineOptions) {
+    this.name = options.name;
+    this.ip = options.ip;
+    this.#isUp = options.isUp;
+    this.#options = options;
+  }
+
+  /** As of the last look, or of the last command of this object. */
+  get isUp(): boolean {
+    return this.#isUp;
+  }
+
+  get kubeletLog(): string {
+    return `read the kubelet's log: cd vagrant && vagrant ssh ${this.name} -c "sudo journalctl -u kubelet"`;
+  }
+
+  exec(command: readonly string[], { env, ...options }: CommandOptions = {}): Promise<CommandResult> {
+    const variables = Object.entries({ KUBECONFIG: '/etc/kubernetes/admin.conf', ...env });
+    const words = ['sudo', 'env', ...variables.map(([name, value]) => `${name}=${value}`), ...command];
+    return runCommand('ssh', ['-F', this.#options.sshConfig, this.name, words.map(shellWord).join(' ')], options);
+  }
+
+  /** As the user vagrant, like `vagrant ssh`. */
+  async shell(command: readonly string[] = []): Promise<number> {
+    const remote = command.length === 0 ? [] : [command.map(shellWord).join(' ')];
+    const child = spawn('ssh', ['-F', this.#options.sshConfig, this.name, ...remote], { stdio: 'inherit' });
+    const [code] = (await once(child, 'exit')) as [number | null];
+    return code ?? 1;
+  }
+
+  async #must(command: readonly string[], options?: CommandOptions): Promise<string> {
+    const result = await this.exec(command, options);
+    if (result.code === 0) return result.stdout;
+    throw new MachineError(
+      'command-failed',
+      `${command.join(' ')} on ${this.name} ended with code ${result.code}: ${result.stderr.trim()}`,
+      `see that the machine is up: "vagrant status" in vagrant/`,
+    );
+  }
+
+  async writeFile(file: string, content: string, mode = 0o644): Promise<void> {
+    const script = 'umask 077; mkdir -p "$(dirname "$0")" && cat > "$0" && chmod "$1" "$0"';
+    await this.#must(['sh', '-c', script, file, mode.toString(8)], { input: content });
+  }
+
+  readFile(file: string): Promise<string> {
+    return this.#must(['cat', file]);
+  }
+
+  async powerOff(): Promise<void> {
+    await this.#options.vagrant(['halt', '--force', this.name]);
+    this.#isUp = false;
+  }
+
+  async powerOn(): Promise<void> {
+    await this.#options.vagrant(['up', this.name]);
+    this.#isUp = true;
+  }
+}

@@ -1,0 +1,54 @@
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import {
+  imageName,
+  layoutImages,
+  loadedAnnotation,
+  loadedNames,
+  type LayoutImage,
+} from '../drivers/namespaces/layout-images.ts';
+import { blobFile, parseOciManifest } from './oci.ts';
+
+/** Where a kubelet looks for the result of `nodeImageSettings`, below /etc. */
+export const nodeImageSettingsFile = 'coxswain/images.json';
+
+/**
+ * Returns a test for the built-in images of a layout: those that Coxswain builds under the name of a public image. The
+ * cluster's own components are not among them, because they exist in no registry.
+ */
+export function builtInTest(layout: string): (image: LayoutImage) => boolean {
+  const loaded = loadedNames(layout);
+  return (image) =>
+    /^docker\.io\/library\/(nginx|busybox):|^registry\.k8s\.io\/coredns\/coredns:v[\d.]+$/.test(imageName(image)) &&
+    image.annotations?.[loadedAnnotation] === undefined &&
+    loaded?.has(imageName(image)) !== true;
+}
+
+export interface NodeImageOptions {
+  readonly layout: string;
+  /** The cluster asks no registry. */
+  readonly offline: boolean;
+  /** Where the kubelet asks for the host's logins, and the key that it sends. */
+  readonly credentials?: { readonly url: string; readonly key: string } | undefined;
+  /** The file's present text. A node keeps the images of the release that created it. */
+  readonly previous?: string | undefined;
+}
+
+function previousIds(text = '{}'): Readonly<Record<string, readonly string[]>> {
+  try {
+    return (JSON.parse(text) as { readonly builtIn?: Record<string, readonly string[]> }).builtIn ?? {};
+  } catch {
+    return {};
+  }
+}
+
+/** Returns the text that tells a kubelet which of its node's images are built in. pkg/kubelet/images reads it. */
+export function nodeImageSettings({ layout, offline, credentials, previous }: NodeImageOptions): string {
+  const builtIn = { ...previousIds(previous) };
+  for (const image of layoutImages(layout).filter(builtInTest(layout))) {
+    const manifest = parseOciManifest(readFileSync(blobFile(path.join(layout, 'blobs/sha256'), image.digest), 'utf8'));
+    const [name, id] = [imageName(image), manifest?.config?.digest];
+    if (id !== undefined) builtIn[name] = [...new Set([...(builtIn[name] ?? []), id])];
+  }
+  return JSON.stringify({ offline, builtIn, credentials });
+}

@@ -1,0 +1,117 @@
+import { existsSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { withoutTag } from '../../cri/client/image-name.ts';
+import {
+  imageName,
+  indexesOf,
+  layoutImages,
+  loadedNames,
+  type LayoutImage,
+} from '../drivers/namespaces/layout-images.ts';
+import { builtInTest } from './built-in-images.ts';
+import { blobFile, childrenOf, isDigest, mediaTypeOf, parseOciManifest, type OciManifest } from './oci.ts';
+import type { Content, Wanted } from './registry-api.ts';
+
+/** Where an image in a catalog is from. A component is one of the cluster's own, such as its API server's. */
+export type ImageOrigin = 'loaded' | 'saved' | 'component' | 'built-in';
+
+export interface CatalogContent extends Content {
+  readonly origin: ImageOrigin;
+}
+
+interface Entry {
+  readonly layout: string;
+  readonly image: LayoutImage;
+  readonly origin: ImageOrigin;
+}
+
+/** An event holds 1,024 characters. */
+const namesMax = 20;
+const indexDepthMax = 8;
+
+function fileIn(layout: string, digest: string): string | undefined {
+  return ['blobs/sha256', 'indexes'].map((name) => blobFile(path.join(layout, name), digest)).find(existsSync);
+}
+
+function manifestIn(layout: string, digest: string): OciManifest | undefined {
+  const file = fileIn(layout, digest);
+  return file === undefined ? undefined : parseOciManifest(readFileSync(file, 'utf8'));
+}
+
+/** Returns the manifest or blob with the digest `wanted` among those that the manifest `digest` leads to. */
+function findBelow(layout: string, digest: string, wanted: string, depth = 0): Content | undefined {
+  const manifest = depth > indexDepthMax ? undefined : manifestIn(layout, digest);
+  if (manifest === undefined) return undefined;
+  const isHere =
+    digest === wanted || (!manifest.manifests && childrenOf(manifest).some((row) => row.digest === wanted));
+  const file = isHere ? fileIn(layout, wanted) : undefined;
+  if (file !== undefined)
+    return { file, digest: wanted, mediaType: digest === wanted ? mediaTypeOf(manifest) : undefined };
+  for (const child of manifest.manifests ?? []) {
+    const found = findBelow(layout, child.digest, wanted, depth + 1);
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}
+
+/**
+ * The images that a cluster has without a registry, by their full names. Content is found only under the repository of
+ * an image that has it. The layouts are read for each request, because images are loaded while the cluster runs.
+ */
+export class ImageCatalog {
+  readonly #layout: string;
+  readonly #saved: string | undefined;
+  /** `saved` is the layout of the images that came with a saved cluster. */
+  constructor(layout: string, saved?: string) {
+    this.#layout = layout;
+    this.#saved = saved;
+  }
+
+  /** In order of precedence: a saved cluster may have another image under a name that is built here. */
+  #entries(): readonly Entry[] {
+    const [layout, saved] = [this.#layout, this.#saved];
+    const [loaded, isBuiltIn] = [loadedNames(layout), builtInTest(layout)];
+    const own = layoutImages(layout).map((image): Entry => {
+      const origin = loaded?.has(imageName(image)) === true ? 'loaded' : isBuiltIn(image) ? 'built-in' : 'component';
+      return { layout, image, origin };
+    });
+    return [
+      // A build can add a row for a name that was loaded. The loaded row comes last.
+      ...own.filter(({ origin }) => origin === 'loaded').reverse(),
+      ...(saved === undefined
+        ? []
+        : layoutImages(saved).map((image): Entry => ({ layout: saved, image, origin: 'saved' }))),
+      ...own.filter(({ origin }) => origin !== 'loaded'),
+    ];
+  }
+
+  find({ registry = 'docker.io', repository, kind, reference }: Wanted): CatalogContent | undefined {
+    const name = `${registry}/${repository}`;
+    for (const { layout, image, origin } of this.#entries()) {
+      if (withoutTag(imageName(image)) !== name) continue;
+      const isTagged = kind === 'manifests' && imageName(image) === `${name}:${reference}`;
+      if (!isTagged && !isDigest(reference)) continue;
+      const top = indexesOf(image)[0] ?? image.digest;
+      const found = findBelow(layout, top, isTagged ? top : reference);
+      if (found === undefined || (kind === 'manifests' && found.mediaType === undefined)) continue;
+      return {
+        ...found,
+        origin,
+        ...(found.digest === image.digest && image.mediaType && { mediaType: image.mediaType }),
+      };
+    }
+    return undefined;
+  }
+
+  /** Says that an image is absent, and names the other tags of its repository, or else the other repositories. */
+  describeAbsent({ registry = 'docker.io', repository, reference }: Wanted): string {
+    const short = (name: string): string => name.replace(/^docker\.io\/(library\/)?/, '');
+    const name = short(`${registry}/${repository}`);
+    const all = this.#entries().map(({ image }) => short(imageName(image)));
+    const alike = all.filter((other) => other.startsWith(`${name}:`));
+    const others = all.filter((other) => !/^(coxswain|registry\.k8s\.io\/)/.test(other)).map(withoutTag);
+    const there = [...new Set(alike.length > 0 ? alike : others)].sort().slice(0, namesMax);
+    const separator = isDigest(reference) ? '@' : ':';
+    return `image ${name}${separator}${reference} is not in this cluster, which has ${there.join(', ')}`;
+  }
+}

@@ -1,0 +1,176 @@
+import { existsSync } from 'node:fs';
+import { link, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { create } from 'tar';
+import { errorMessage } from '../../base/errors.ts';
+import { nameAnnotation } from '../drivers/namespaces/layout-images.ts';
+import { MachineError, type Machine } from '../machine.ts';
+import { addToLayout } from './add-to-layout.ts';
+import type { Environment } from './host-user.ts';
+import { blobFile } from './oci.ts';
+import { readImages, type StagedImage } from './read-images.ts';
+
+type Node = Pick<Machine, 'name' | 'isUp' | 'exec'>;
+
+/** How images reach the nodes. */
+export type ImageDelivery =
+  /** The OCI layout that the cluster's registry serves. Nodes pull from it, and nodes that are created later too. */
+  | { readonly layout: string }
+  /** Feeds a tar file of the host to `ctr -n k8s.io images import -` on a node. */
+  | { readonly importArchive: (nodeName: string, file: string) => Promise<void> };
+
+export interface LoadOptions {
+  /** Archives, OCI layout directories, and names of images in Docker or Podman. */
+  readonly sources: readonly string[];
+  readonly nodes: readonly Node[];
+  readonly delivery: ImageDelivery;
+  /** The nodes' architecture as Go spells it. The default is the host's. */
+  readonly architecture?: string;
+  readonly env?: Environment;
+  readonly progress?: (detail: string) => void;
+}
+
+export interface LoadedImage {
+  /** The full name, such as docker.io/library/app:1. */
+  readonly name: string;
+  /** Pods can name the image by this digest. */
+  readonly digest: string;
+  /** The nodes that had another image under this name. */
+  readonly replacedOn: readonly string[];
+}
+
+interface ListedImage {
+  readonly id: string;
+  readonly repoTags?: readonly string[];
+  readonly repoDigests?: readonly string[];
+}
+
+async function crictl(node: Node, ...args: readonly string[]): Promise<string> {
+  const { code, stdout, stderr } = await node.exec(['crictl', ...args]);
+  if (code !== 0) throw new Error(stderr.trim() || `crictl ${args.join(' ')} exited with code ${code}`);
+  return stdout;
+}
+
+/** Returns the IDs of a node's images, by name. */
+async function idsOn(node: Node): Promise<ReadonlyMap<string, string>> {
+  const { images = [] } = JSON.parse(await crictl(node, 'images', '-o', 'json')) as {
+    readonly images?: readonly ListedImage[];
+  };
+  return new Map(
+    images.flatMap(({ id, repoTags = [], repoDigests = [] }) =>
+      [...repoTags, ...repoDigests].map((name) => [name, id]),
+    ),
+  );
+}
+
+/** Writes an OCI archive of images whose blobs are in `work`/staged. */
+async function writeArchive(work: string, images: readonly StagedImage[]): Promise<string> {
+  const [blobs, file] = [path.join(work, 'blobs/sha256'), path.join(work, 'images.tar')];
+  await mkdir(blobs, { recursive: true });
+  const digests = images.flatMap(({ indexes, manifest, parts }) => [
+    ...[...indexes, manifest].map(({ digest }) => digest),
+    ...parts,
+  ]);
+  for (const digest of new Set(digests))
+    await link(blobFile(path.join(work, 'staged'), digest), blobFile(blobs, digest));
+  const manifests = images.flatMap(({ name, indexes, manifest }) => {
+    const top = indexes[0] ?? manifest;
+    // A pull also names an image by its digest.
+    const pinned = `${name.replace(/(:[^:/]+|@.+)$/, '')}@${top.digest}`;
+    return [...new Set([name, pinned])].map((each) => ({ ...top, annotations: { [nameAnnotation]: each } }));
+  });
+  await writeFile(path.join(work, 'index.json'), JSON.stringify({ schemaVersion: 2, manifests }));
+  await writeFile(path.join(work, 'oci-layout'), '{"imageLayoutVersion":"1.0.0"}');
+  await create({ file, cwd: work, portable: true }, ['oci-layout', 'index.json', 'blobs']);
+  return file;
+}
+
+/** Delivers the images to a node and checks the result. Returns the names under which it had other images. */
+async function deliver(
+  node: Node,
+  images: readonly StagedImage[],
+  send: (node: Node) => Promise<void>,
+): Promise<ReadonlySet<string>> {
+  if (!node.isUp) throw new Error('the node is not running');
+  const before = await idsOn(node);
+  await send(node);
+  let missing = images;
+  // After an import, containerd's CRI plugin learns of the images a moment later.
+  for (let looks = 0; missing.length > 0 && looks < 10; looks++) {
+    const after = await idsOn(node);
+    // Docker lists an image that was pulled by digest under the name of the cluster's registry.
+    const hasId = (id: string): boolean => [...after.values()].includes(id);
+    missing = missing.filter(({ name, id }) => (name.includes('@') ? !hasId(id) : after.get(name) !== id));
+  }
+  if (missing.length > 0) throw new Error(`it does not have ${missing.map(({ name }) => name).join(', ')}`);
+  return new Set(images.filter(({ name, id }) => (before.get(name) ?? id) !== id).map(({ name }) => name));
+}
+
+async function loadStaged(options: LoadOptions, work: string): Promise<readonly LoadedImage[]> {
+  const { sources, nodes, delivery, env = process.env, progress = () => undefined } = options;
+  const architecture = options.architecture ?? (process.arch === 'arm64' ? 'arm64' : 'amd64');
+  const blobs = path.join(work, 'staged');
+  const byName = new Map<string, StagedImage>();
+  // Every source is read first, so that a bad one changes nothing.
+  for (const source of sources) {
+    progress(`reading ${source}`);
+    for (const image of await readImages(source, { blobs, env, architecture })) byName.set(image.name, image);
+  }
+  const images = [...byName.values()];
+  let send: (node: Node) => Promise<void>;
+  if ('layout' in delivery) {
+    await addToLayout(delivery.layout, images, { blobs, architecture });
+    send = async (node) => {
+      for (const { name } of images) await crictl(node, 'pull', name);
+    };
+  } else {
+    const file = await writeArchive(work, images);
+    send = (node) => delivery.importArchive(node.name, file);
+  }
+  progress(`copying to ${nodes.map(({ name }) => name).join(', ') || 'the cluster'}`);
+  const results = await Promise.allSettled(nodes.map((node) => deliver(node, images, send)));
+  const failures = results.flatMap((result, at) =>
+    result.status === 'rejected' ? [`${nodes[at]?.name ?? ''}: ${errorMessage(result.reason)}`] : [],
+  );
+  if (failures.length > 0)
+    throw new MachineError(
+      'command-failed',
+      `not every node received the images: ${failures.join('; ')}`,
+      'run "coxswain start" if a node is stopped, then load the images again',
+    );
+  return images.map(({ name, indexes, manifest }) => ({
+    name,
+    digest: (indexes[0] ?? manifest).digest,
+    replacedOn: nodes
+      .filter((_, at) => results[at]?.status === 'fulfilled' && results[at].value.has(name))
+      .map((node) => node.name),
+  }));
+}
+
+/**
+ * Puts images on nodes under their full names. An image from an OCI layout or from Docker 25 and later keeps its digest,
+ * and every image keeps its ID. Throws MachineError when a source is invalid or a node did not receive an image.
+ */
+export async function loadImages(options: LoadOptions): Promise<readonly LoadedImage[]> {
+  const layout = 'layout' in options.delivery ? options.delivery.layout : undefined;
+  if (layout !== undefined && !existsSync(path.join(layout, 'index.json')))
+    throw new MachineError('not-up', 'there is no cluster to load images into', 'run "coxswain create" first');
+  const work = await mkdtemp(
+    layout === undefined ? path.join(tmpdir(), 'coxswain-load-') : path.join(layout, '.load.'),
+  );
+  try {
+    return await loadStaged(options, work);
+  } finally {
+    await rm(work, { recursive: true, force: true });
+  }
+}
+
+/** Returns what `coxswain load` prints. */
+export function describeLoaded(images: readonly LoadedImage[]): string {
+  const lines = images.flatMap(({ name, replacedOn }) => [
+    `image: ${name}`,
+    ...replacedOn.map((node) => `  replaced on ${node}`),
+  ]);
+  return lines.map((line) => `${line}\n`).join('');
+}

@@ -1,0 +1,238 @@
+import { createHash } from 'node:crypto';
+import { createReadStream } from 'node:fs';
+import { readFile, stat } from 'node:fs/promises';
+import path from 'node:path';
+import type { Readable } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
+import { createGunzip } from 'node:zlib';
+import { isJsonObject, type JsonObject } from '../../base/json.ts';
+import { normalizeImage } from '../../cri/client/image-name.ts';
+import { nameAnnotation } from '../drivers/namespaces/layout-images.ts';
+import { writeBlob } from './blob-writer.ts';
+import type { Environment } from './host-user.ts';
+import { compressionOf, openSource, readOutput, sourceError, type SourceFiles } from './image-source.ts';
+import {
+  blobFile,
+  childrenOf,
+  manifestBytesMax,
+  manifestType,
+  mediaTypeOf,
+  parseOciManifest,
+  type Descriptor,
+  type OciManifest,
+} from './oci.ts';
+
+/** An image whose blobs are all in one directory. */
+export interface StagedImage {
+  /** The full name, such as docker.io/library/app:1. */
+  readonly name: string;
+  /** The digest of its configuration, which runtimes show as its ID. */
+  readonly id: string;
+  /** The manifest for the nodes' platform. */
+  readonly manifest: Descriptor;
+  /** The indexes above that manifest, the outermost first. Registries know the image by the outermost digest. */
+  readonly indexes: readonly Descriptor[];
+  /** The digests of its configuration and layers. */
+  readonly parts: readonly string[];
+}
+
+export interface ReadOptions {
+  /** Receives the blobs. */
+  readonly blobs: string;
+  readonly env: Environment;
+  /** As Go spells it: amd64 or arm64. */
+  readonly architecture: string;
+}
+
+type Unnamed = Omit<StagedImage, 'name'>;
+const layerType = 'application/vnd.oci.image.layer.v1.tar';
+const indexDepthMax = 8;
+
+/** Reads the images of one source. */
+class SourceReader {
+  readonly #source: string;
+  readonly #files: SourceFiles;
+  readonly #options: ReadOptions;
+  /** By file: images of one source share most of their layers. */
+  readonly #stored = new Map<string, Descriptor>();
+  constructor(source: string, files: SourceFiles, options: ReadOptions) {
+    this.#source = source;
+    this.#files = files;
+    this.#options = options;
+  }
+
+  async images(): Promise<readonly StagedImage[]> {
+    const [index, saved] = [this.#files('index.json'), this.#files('manifest.json')];
+    const rows = index === undefined ? [] : childrenOf(await this.#manifest(index));
+    // Docker 25 and later write both files, and only the index has the digests.
+    if (rows.some((row) => nameOf(row, saved === undefined) !== undefined)) return this.#ofIndex(rows);
+    if (saved !== undefined) return this.#ofDockerSave(saved);
+    if (index === undefined)
+      throw sourceError(`${this.#source} contains neither manifest.json (docker save) nor index.json (OCI layout)`);
+    throw rows.length === 0 ? sourceError(`${this.#source} contains no image`) : this.#nameless();
+  }
+
+  #nameless(): Error {
+    return sourceError(`an image in ${this.#source} has no name; set one with "docker tag IMAGE NAME:TAG"`);
+  }
+
+  #fullName(name: unknown): string {
+    const full = typeof name === 'string' ? normalizeImage(name) : undefined;
+    if (full === undefined) throw sourceError(`${this.#source} has an invalid image name: ${JSON.stringify(name)}`);
+    // Runtimes ignore a tag that comes with a digest.
+    return full.replace(/:[^:/@]+@/, '@');
+  }
+
+  #member(name: unknown): string {
+    const file = typeof name === 'string' ? this.#files(name) : undefined;
+    if (file === undefined) throw sourceError(`${this.#source} is incomplete: ${JSON.stringify(name)} is missing`);
+    return file;
+  }
+
+  async #text(file: string): Promise<string> {
+    if ((await stat(file)).size > manifestBytesMax) throw sourceError(`${this.#source} has a manifest above 4 MiB`);
+    return readFile(file, 'utf8');
+  }
+
+  async #json(file: string): Promise<unknown> {
+    const text = await this.#text(file);
+    try {
+      return JSON.parse(text);
+    } catch (cause) {
+      throw sourceError(`${this.#source} has a manifest or a configuration that is not JSON`, cause);
+    }
+  }
+
+  async #manifest(file: string): Promise<OciManifest> {
+    const manifest = parseOciManifest(await this.#text(file));
+    if (manifest === undefined) throw sourceError(`${this.#source} has an invalid manifest or index`);
+    return manifest;
+  }
+
+  /** Copies a file to the blobs, unless it is there already. */
+  async #store(file: string): Promise<Descriptor> {
+    const { blobs } = this.#options;
+    if (path.dirname(file) === blobs) return { digest: `sha256:${path.basename(file)}`, size: (await stat(file)).size };
+    const stored = this.#stored.get(file) ?? (await writeBlob(blobs, createReadStream(file)));
+    this.#stored.set(file, stored);
+    return stored;
+  }
+
+  /** Returns the verified copy of a blob of a layout. */
+  async #blob({ digest }: Descriptor): Promise<string> {
+    const stored = await this.#store(this.#member(`blobs/${digest.replace(':', '/')}`));
+    if (stored.digest !== digest) throw sourceError(`${this.#source} is corrupt: ${digest} has other content`);
+    return blobFile(this.#options.blobs, digest);
+  }
+
+  async #config(file: string, name: string): Promise<JsonObject> {
+    const [config, wanted] = [await this.#json(file), this.#options.architecture];
+    const { architecture, os = 'linux' } = isJsonObject(config) ? config : ({} as JsonObject);
+    if (architecture !== wanted || os !== 'linux') {
+      const actual = os === 'linux' ? String(architecture) : `${String(os)}/${String(architecture)}`;
+      throw sourceError(`${name} is for ${actual}, and the nodes are linux/${wanted}`);
+    }
+    return config as JsonObject;
+  }
+
+  async #ofIndex(rows: readonly Descriptor[]): Promise<readonly StagedImage[]> {
+    const images: StagedImage[] = [];
+    for (const row of rows) {
+      const given = nameOf(row, true);
+      // Signatures and attestations refer to their image, and have no name.
+      if (given === undefined && row.annotations?.['io.containerd.manifest.subject'] !== undefined) continue;
+      if (given === undefined) throw this.#nameless();
+      const name = this.#fullName(given);
+      images.push({ name, ...(await this.#ofDescriptor(row, name, [])) });
+    }
+    return images;
+  }
+
+  async #ofDescriptor(row: Descriptor, name: string, indexes: readonly Descriptor[]): Promise<Unnamed> {
+    const file = await this.#blob(row);
+    const manifest = await this.#manifest(file);
+    const own = {
+      mediaType: manifest.mediaType ?? row.mediaType ?? mediaTypeOf(manifest),
+      ...(await this.#store(file)),
+    };
+    if (manifest.manifests !== undefined) {
+      const { architecture } = this.#options;
+      const child =
+        manifest.manifests.find(({ platform }) => platform?.architecture === architecture && platform.os === 'linux') ??
+        manifest.manifests.find(({ platform }) => platform === undefined);
+      if (child === undefined || indexes.length >= indexDepthMax)
+        throw sourceError(`${name} is not for linux/${architecture}`);
+      return this.#ofDescriptor(child, name, [...indexes, own]);
+    }
+    const parts = childrenOf(manifest);
+    const files: string[] = [];
+    for (const part of parts) files.push(await this.#blob(part));
+    const [configFile = '', ...layers] = files;
+    const config = await this.#config(configFile, name);
+    const sizes = await Promise.all(files.map(async (part) => (await stat(part)).size));
+    const isUsable = ({ mediaType, size }: Descriptor, at: number): boolean =>
+      mediaType !== undefined && size === sizes[at];
+    if (!isJsonObject(config['rootfs']) || !parts.every(isUsable)) return this.#assemble(configFile, layers, name);
+    const digests = parts.map(({ digest }) => digest);
+    return { id: digests[0] ?? '', manifest: own, indexes, parts: digests };
+  }
+
+  async #ofDockerSave(file: string): Promise<readonly StagedImage[]> {
+    const rows = await this.#json(file);
+    if (!Array.isArray(rows) || rows.length === 0 || !rows.every(isJsonObject))
+      throw sourceError(`manifest.json of ${this.#source} lists no image`);
+    const images: StagedImage[] = [];
+    for (const { Config: config, Layers: layers, RepoTags: tags } of rows) {
+      const names = (Array.isArray(tags) ? tags : []).map((tag) => this.#fullName(tag));
+      if (names[0] === undefined) throw this.#nameless();
+      const files = (Array.isArray(layers) ? layers : []).map((layer) => this.#member(layer));
+      const image = await this.#assemble(this.#member(config), files, names[0]);
+      images.push(...names.map((name) => ({ name, ...image })));
+    }
+    return images;
+  }
+
+  /** Writes a manifest for an image that comes without a usable one. A complete configuration keeps its digest. */
+  async #assemble(configFile: string, layerFiles: readonly string[], name: string): Promise<Unnamed> {
+    const { blobs } = this.#options;
+    const write = (value: object): Promise<Descriptor> => writeBlob(blobs, [Buffer.from(JSON.stringify(value))]);
+    const settings = await this.#config(configFile, name);
+    const layers: Descriptor[] = [];
+    for (const file of layerFiles) {
+      const compression = await compressionOf(file);
+      const suffix = compression === 'gzip' || compression === 'zstd' ? `+${compression}` : '';
+      layers.push({ mediaType: layerType + suffix, ...(await this.#store(file)) });
+    }
+    const diffIds = (): Promise<readonly string[]> => Promise.all(layers.map((layer) => this.#diffId(layer)));
+    const stored = isJsonObject(settings['rootfs'])
+      ? await this.#store(configFile)
+      : await write({ os: 'linux', ...settings, rootfs: { type: 'layers', diff_ids: await diffIds() } });
+    const config = { mediaType: 'application/vnd.oci.image.config.v1+json', ...stored };
+    const manifest = await write({ schemaVersion: 2, mediaType: manifestType, config, layers });
+    const parts = [config, ...layers].map(({ digest }) => digest);
+    return { id: config.digest, manifest: { mediaType: manifestType, ...manifest }, indexes: [], parts };
+  }
+
+  /** Returns the digest of a layer's uncompressed content. */
+  async #diffId({ mediaType, digest }: Descriptor): Promise<string> {
+    if (mediaType === layerType) return digest;
+    const [file, hash] = [blobFile(this.#options.blobs, digest), createHash('sha256')];
+    const sum = async (content: AsyncIterable<Buffer> | Readable): Promise<void> => {
+      for await (const chunk of content) hash.update(chunk as Buffer);
+    };
+    if (mediaType?.endsWith('gzip') === true) await pipeline(createReadStream(file), createGunzip(), sum);
+    else await readOutput(['zstd', '-dc', '--', file], this.#options.env, sum);
+    return `sha256:${hash.digest('hex')}`;
+  }
+}
+
+/** The OCI annotation often holds only a tag, so it counts only when the source has no better name. */
+function nameOf({ annotations }: Descriptor, acceptsReference: boolean): string | undefined {
+  const reference = acceptsReference ? annotations?.['org.opencontainers.image.ref.name'] : undefined;
+  return annotations?.[nameAnnotation] ?? reference;
+}
+
+/** Reads and verifies all images of an archive, an OCI layout, or an image name of Docker or Podman. */
+export async function readImages(source: string, options: ReadOptions): Promise<readonly StagedImage[]> {
+  return new SourceReader(source, await openSource(source, options.blobs, options.env), options).images();
+}

@@ -1,0 +1,78 @@
+import path from 'node:path';
+import { DockerDriver } from '../drivers/docker/docker-driver.ts';
+import { dockerChecks } from '../drivers/docker/host-checks.ts';
+import { isUsable, type HostCheck } from '../host-check.ts';
+import type { Environment } from '../images/host-user.ts';
+import { labHostChecks } from '../drivers/namespaces/host-checks.ts';
+import { MachineError, type MachineDriver } from '../machine.ts';
+import { apiPort } from '../topology.ts';
+import { VagrantDriver } from '../drivers/vagrant/vagrant-driver.ts';
+import { nodesOf, settingsOf, unsupportedFlags, type ClusterSpec, type DriverName } from './cluster-spec.ts';
+import { labOfSpec, type ClusterPaths } from './lab-of-spec.ts';
+
+export function driverOfSpec(spec: ClusterSpec, paths: ClusterPaths, env: Environment): MachineDriver {
+  switch (spec.driver ?? defaultDriver(process.platform)) {
+    case 'lab':
+      return labOfSpec(spec, paths, env);
+    case 'docker':
+      return new DockerDriver({
+        ...paths,
+        hostPort: spec.apiPort ?? apiPort,
+        machines: nodesOf(spec),
+        buildIn: spec.build,
+        podNetworkCidr: spec.podNetworkCidr,
+        settings: settingsOf(spec, env),
+      });
+    case 'vagrant':
+      return new VagrantDriver({
+        ...paths,
+        directory: path.join(paths.deployDirectory, '..', 'vagrant'),
+        workers: spec.workers ?? 2,
+        network: spec.vagrantNetwork ?? '192.168.1',
+        settings: settingsOf(spec, env),
+      });
+  }
+}
+
+function defaultDriver(platform: NodeJS.Platform): DriverName {
+  return platform === 'linux' ? 'lab' : 'docker';
+}
+
+/** The drivers that `coxswain create` tries, best first. Vagrant takes minutes, so the user has to ask for it. */
+export const automaticDrivers = ['lab', 'docker'] as const;
+
+export type DriverChecks = (driver: DriverName) => Promise<readonly HostCheck[]>;
+
+/** Checks whether this host and this user meet the requirements of a driver. */
+export const checkDriver: DriverChecks = (driver) =>
+  driver === 'docker' ? dockerChecks() : Promise.resolve(driver === 'lab' ? labHostChecks() : []);
+
+export interface DriverChoice {
+  readonly driver: DriverName;
+  /** Its own results. None has failed. */
+  readonly checks: readonly HostCheck[];
+  /** Why each better driver was passed over. */
+  readonly skipped: readonly string[];
+}
+
+/** Returns the driver that `spec` names, or else the best one that supports it. Throws when that one cannot work. */
+export async function chooseDriver(spec: ClusterSpec, check: DriverChecks = checkDriver): Promise<DriverChoice> {
+  const candidates =
+    spec.driver === undefined
+      ? automaticDrivers.filter((driver) => unsupportedFlags(spec, driver).length === 0)
+      : [spec.driver];
+  const [skipped, fixes]: [string[], string[]] = [[], []];
+  for (const driver of candidates) {
+    const checks = await check(driver);
+    if (isUsable(checks)) return { driver, checks, skipped };
+    for (const { name, detail, fix } of checks.filter(({ status }) => status === 'failed')) {
+      skipped.push(`${driver}: ${name}: ${detail}`);
+      if (fix !== undefined) fixes.push(`${driver}: ${fix}`);
+    }
+  }
+  throw new MachineError(
+    'missing-program',
+    [`no driver can create this cluster on this host`, ...skipped].join('\n        '),
+    [...fixes, '"coxswain doctor" shows all checks'].join('\n        '),
+  );
+}

@@ -1,0 +1,37 @@
+import { componentNames, argsOf } from '../component-settings.ts';
+import type { Environment } from '../images/host-user.ts';
+import { LabDriver } from '../drivers/namespaces/lab-driver.ts';
+import { nodesOf, settingsOf, type ClusterSpec } from './cluster-spec.ts';
+
+/** Where a cluster keeps its state, and the installation that runs it. */
+export interface ClusterPaths {
+  readonly stateDirectory: string;
+  /** deploy/ of this installation. */
+  readonly deployDirectory: string;
+  /** dist/coxswain.cjs, which the nodes run. */
+  readonly bundle: string;
+}
+
+/** The flags of `coxswain single-node`. The lab keeps them, and so does a saved cluster. */
+function quickFlags(spec: ClusterSpec): readonly string[] {
+  const args = [
+    ...componentNames.flatMap((component) => argsOf(spec, component).map((arg) => ({ component, ...arg }))),
+    ...(spec.extraArgs ?? []).filter(({ node }) => node !== undefined),
+  ];
+  return [
+    ...(spec.podNetworkCidr === undefined ? [] : [`--pod-network-cidr=${spec.podNetworkCidr}`]),
+    ...(args.length === 0 ? [] : [`--extra-args=${JSON.stringify(args)}`]),
+  ];
+}
+
+export function labOfSpec(spec: ClusterSpec, paths: ClusterPaths, env: Environment): LabDriver {
+  const settings = settingsOf(spec, env);
+  return new LabDriver({
+    ...paths,
+    ...(spec.apiPort !== undefined && { hostPort: spec.apiPort }),
+    ...(spec.runtime !== undefined && { runtime: spec.runtime }),
+    machines: nodesOf(spec),
+    quick: spec.quick === true ? quickFlags(spec) : undefined,
+    settings,
+  });
+}

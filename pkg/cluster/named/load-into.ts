@@ -1,0 +1,25 @@
+import path from 'node:path';
+import { DockerDriver } from '../drivers/docker/docker-driver.ts';
+import { loadImages, type LoadedImage } from '../images/load-images.ts';
+import { MachineError } from '../machine.ts';
+import type { LocalCluster } from './local-cluster.ts';
+
+/** Copies images to every node of a cluster, and to nodes that are added later. */
+export function loadInto(cluster: LocalCluster, sources: readonly string[]): Promise<readonly LoadedImage[]> {
+  return cluster.locked(async () => {
+    const { driver, progress, stateDirectory } = cluster.open();
+    const nodes = await driver.machines();
+    // Its nodes would keep the image that they have under that name.
+    if (driver.isHalted === true) throw new MachineError('not-up', 'the cluster is stopped', 'run "coxswain start"');
+    if (driver instanceof DockerDriver)
+      return progress.phase('images loaded', (detail) => driver.loadImages(sources, detail));
+    if (driver.name !== 'lab')
+      throw new MachineError(
+        'command-failed',
+        `the driver ${driver.name} cannot load images`,
+        'push the image to a registry that the nodes can reach',
+      );
+    const delivery = { layout: path.join(stateDirectory, 'cache', 'layout') };
+    return progress.phase('images loaded', (detail) => loadImages({ sources, nodes, delivery, progress: detail }));
+  });
+}

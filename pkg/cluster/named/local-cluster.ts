@@ -1,0 +1,276 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import path from 'node:path';
+import { SystemClock } from '../../base/clock.ts';
+import { bringUp, type BringUpOptions } from '../bring-up.ts';
+import { announceRegistry } from '../images/announce-registry.ts';
+import type { Environment } from '../images/host-user.ts';
+import { LabDriver } from '../drivers/namespaces/lab-driver.ts';
+import { MachineError, type Machine, type MachineDriver } from '../machine.ts';
+import { isOwnKubeconfig, removeEmpty } from '../own-folders.ts';
+import type { Progress } from '../progress.ts';
+import { bringUpQuick, isQuick, keepState } from '../quick/quick-cluster.ts';
+import { removeWorkers } from '../remove-workers.ts';
+import { openedManifest, readManifest } from '../snapshot/open-cluster.ts';
+import { isControlPlane } from '../topology.ts';
+import { isOtherRelease, upgradeCluster } from '../upgrade.ts';
+import { withClusterLock } from './cluster-lock.ts';
+import {
+  hasRecord,
+  readRecord,
+  recordOfEarlierRelease,
+  removeRecord,
+  writeRecord,
+  type ClusterRecord,
+} from './cluster-record.ts';
+import { changeableFields, checkSpec, settingsOf, withChanges, type ClusterSpec } from './cluster-spec.ts';
+import { freePort, isFreePort } from './free-port.ts';
+import type { ClusterPaths } from './lab-of-spec.ts';
+import { resetNodes, restoreCluster, saveCluster, withForkFile, type SaveResult } from './snapshots.ts';
+
+/** What all clusters of one command or program share. */
+export interface ClusterHost extends Omit<ClusterPaths, 'stateDirectory'> {
+  readonly driverOf: (spec: ClusterSpec, paths: ClusterPaths, env: Environment) => MachineDriver;
+  /** Boots the nodes and waits until they are Ready. Tests bring their own. */
+  readonly bringUp?: (options: BringUpOptions) => Promise<readonly Machine[]>;
+  readonly env: Environment;
+  readonly progress: Progress;
+  /** Prints a line for the user. */
+  readonly say: (line: string) => void;
+}
+
+export interface StartOptions {
+  /** A saved cluster to begin with. */
+  readonly from?: string | undefined;
+  /** Uses the images in the state directory without checking that they are up to date. */
+  readonly hasImages?: boolean;
+  /** The API port of a new cluster was not the user's choice. */
+  readonly hasAnyPort?: boolean;
+}
+
+export interface RunningCluster {
+  readonly options: BringUpOptions;
+  readonly machines: readonly Machine[];
+  readonly spec: ClusterSpec;
+}
+
+/**
+ * The cluster in one state directory. `coxswain create`, `coxswain cluster` and `startCluster()` all work through it.
+ * Methods that change the cluster take its lock.
+ */
+export class LocalCluster {
+  readonly stateDirectory: string;
+  readonly #host: ClusterHost;
+  readonly #asked: ClusterSpec;
+  #isLocked = false;
+
+  /** `asked` is what this command says about the cluster. It wins over what the cluster remembers. */
+  constructor(stateDirectory: string, host: ClusterHost, asked: ClusterSpec = {}) {
+    this.stateDirectory = stateDirectory;
+    this.#host = host;
+    this.#asked = asked;
+  }
+
+  get kubeconfigFile(): string {
+    return path.join(this.stateDirectory, 'kubeconfig');
+  }
+
+  /** Undefined also when the record is that of another driver: each driver can have a cluster in one directory. */
+  get record(): ClusterRecord | undefined {
+    const { driver } = this.#asked;
+    const isAsked = (record?: ClusterRecord): boolean => driver === undefined || record?.spec.driver === driver;
+    const own = readRecord(this.stateDirectory);
+    if (own !== undefined && isAsked(own)) return own;
+    const earlier = recordOfEarlierRelease(this.stateDirectory);
+    return isAsked(earlier) ? earlier : undefined;
+  }
+
+  /** The driver and the settings for a command that adds or removes no node. */
+  open(): BringUpOptions {
+    return this.#options(this.#specOf(this.record, {}));
+  }
+
+  #specOf(record: ClusterRecord | undefined, changes: ClusterSpec): ClusterSpec {
+    const asked = withChanges(this.#asked, changes);
+    const spec = withChanges(record?.spec ?? {}, asked);
+    // The lab knows its nodes best: a reset or an earlier release may have changed them.
+    const keepsNodes = record?.isComplete === true && spec.driver === 'lab';
+    return keepsNodes && asked.workers === undefined && asked.controlPlanes === undefined
+      ? { ...spec, workers: undefined, controlPlanes: undefined }
+      : spec;
+  }
+
+  #options(spec: ClusterSpec, hasImages = false): BringUpOptions {
+    const { deployDirectory, bundle, driverOf, env, progress } = this.#host;
+    const paths = { stateDirectory: this.stateDirectory, deployDirectory, bundle };
+    const { allInOne = false, disable = [], podNetworkCidr, featureGates, extraArgs, mounts } = spec;
+    return {
+      ...{ ...paths, progress, hasImages, allInOne, podNetworkCidr, featureGates, extraArgs, mounts },
+      driver: driverOf(spec, paths, env),
+      clock: new SystemClock(),
+      skipPhases: disable.map((name) => `addon/${name}`),
+    };
+  }
+
+  /** Runs `work` while no other command changes the cluster. Calls can be nested. */
+  async locked<T>(work: () => Promise<T>): Promise<T> {
+    if (this.#isLocked) return work();
+    const existed = existsSync(this.stateDirectory);
+    const onWait = (pid: number): void => this.#host.say(`Waiting for another command on this cluster (pid ${pid})`);
+    try {
+      return await withClusterLock(this.stateDirectory, onWait, () => {
+        this.#isLocked = true;
+        return work().finally(() => (this.#isLocked = false));
+      });
+    } finally {
+      if (!existed) await removeEmpty(this.stateDirectory);
+    }
+  }
+
+  /** Creates the cluster, or starts and repairs what is there, and returns when every node is Ready. */
+  start(options: StartOptions = {}, changes: ClusterSpec = {}): Promise<RunningCluster> {
+    return this.locked(() => this.#start(options, changes));
+  }
+
+  async #start({ from, hasImages, hasAnyPort }: StartOptions, given: ClusterSpec): Promise<RunningCluster> {
+    const { driver: present } = this.open();
+    const nodes = await present.machines();
+    // Without nodes, a record is that of a start that failed early, perhaps because of its settings, or of a lab whose
+    // files were removed. Containers and virtual machines that were removed are created again with the same settings.
+    const outlivesNodes = present.name !== 'lab' && this.record?.isComplete === true;
+    const stored = nodes.length > 0 || present.isHalted === true || outlivesNodes ? this.record : undefined;
+    const changes = withChanges(this.#asked, withChanges(given, await this.#movedPort(stored, present, given)));
+    const spec = this.#specOf(stored, changes);
+    checkSpec(spec);
+    const manifest = from === undefined ? undefined : await readManifest(from);
+    const options = this.#options(spec, hasImages);
+    const first: ClusterSpec = {
+      ...spec,
+      driver: options.driver.name as ClusterSpec['driver'],
+      // A cluster that was created offline stays so in a shell without the variable.
+      offline: spec.offline ?? (settingsOf(spec, this.#host.env).network.offline || undefined),
+      ...(manifest !== undefined && { controlPlanes: manifest.machines.filter(isControlPlane).length }),
+    };
+    const record: ClusterRecord =
+      stored?.isComplete === true
+        ? {
+            ...stored,
+            spec: withChanges(stored.spec, changeableFields(changes)),
+            ...((given.apiPort ?? this.#asked.apiPort) !== undefined && { hasAnyPort: false }),
+          }
+        : { ...stored, version: 1, spec: first, isComplete: false, ...(hasAnyPort === true && { hasAnyPort }) };
+    if (!record.isComplete) await this.write(record);
+    if (from !== undefined && !(await restoreCluster(options, from)))
+      this.#host.say(`The cluster of ${from} is here already, and keeps its changes`);
+    const machines = await (isQuick(options) ? bringUpQuick(options) : (this.#host.bringUp ?? bringUp)(options));
+    if (!isQuick(options) && options.driver.name === 'lab' && nodes.some(({ isUp }) => isUp))
+      if (await isOtherRelease(machines))
+        this.#host.say('The cluster runs another release of Coxswain; "coxswain upgrade" upgrades it');
+    await removeSurplus(options, machines);
+    if (spec.registryPort !== undefined) await announceRegistry(this.kubeconfigFile, spec.registryPort);
+    const { apiServer } = options.driver;
+    const port = apiServer === undefined ? undefined : Number(apiServer.split(':').at(-1));
+    if (changes.apiPort !== undefined && port !== undefined && port !== changes.apiPort)
+      this.#host.say(`The API server stays at port ${port}: only a stopped cluster of the driver lab can change it`);
+    const workers = machines.filter((machine) => !isControlPlane(machine)).length;
+    if (options.driver.name !== 'lab' && workers > (changes.workers ?? workers))
+      this.#host.say(`All ${workers} workers stay: the driver ${options.driver.name} cannot remove nodes`);
+    const kept = withChanges(record.spec, { apiPort: port });
+    await this.write({ ...record, spec: kept, isComplete: true });
+    return { options, machines, spec: kept };
+  }
+
+  /** A stopped lab whose port was chosen for it takes another one when that port is in use. */
+  async #movedPort(record: ClusterRecord | undefined, driver: MachineDriver, given: ClusterSpec): Promise<ClusterSpec> {
+    const port = record?.hasAnyPort === true ? record.spec.apiPort : undefined;
+    if (port === undefined || (given.apiPort ?? this.#asked.apiPort) !== undefined) return {};
+    if (driver.name !== 'lab' || driver.isHalted !== true || (await isFreePort(port))) return {};
+    return { apiPort: await freePort() };
+  }
+
+  /** Writes the record, unless the directory has that of another driver's cluster. */
+  async write(record: ClusterRecord): Promise<void> {
+    const present = readRecord(this.stateDirectory);
+    if (present?.isComplete !== true || present.spec.driver === record.spec.driver)
+      await writeRecord(this.stateDirectory, record);
+  }
+
+  stop(): Promise<void> {
+    return this.locked(async () => {
+      const options = this.open();
+      const { driver, progress } = options;
+      if (isQuick(options) && (await driver.machines()).length > 0)
+        await progress.phase('state written', () => keepState(options));
+      await progress.phase('nodes stopped', () => driver.halt());
+    });
+  }
+
+  /** Removes the nodes and their data. With `purge`, the built images and the kubeconfig file go too. */
+  async delete({ purge = false } = {}): Promise<void> {
+    await this.locked(async () => {
+      const { driver, progress } = this.open();
+      await progress.phase('nodes deleted', () => driver.down({ purge }));
+      if (readRecord(this.stateDirectory)?.spec.driver === driver.name) await removeRecord(this.stateDirectory);
+      const file = this.kubeconfigFile;
+      if (purge && existsSync(file) && isOwnKubeconfig(readFileSync(file, 'utf8'))) await rm(file);
+    });
+    if (purge) await removeEmpty(this.stateDirectory);
+  }
+
+  upgrade(): Promise<void> {
+    return this.locked(() => {
+      const options = this.open();
+      if (isQuick(options))
+        throw new MachineError(
+          'command-failed',
+          'a quick cluster is one process, which cannot be replaced while it runs',
+          'run "coxswain stop" and "coxswain start": the cluster then runs this release, and its pods restart',
+        );
+      return upgradeCluster(options);
+    });
+  }
+
+  save(file: string): Promise<SaveResult> {
+    return this.locked(() => saveCluster(this.open(), file));
+  }
+
+  /** Returns the cluster to its first state: that of the file it was created from, or that of a new cluster. */
+  reset(): Promise<RunningCluster> {
+    return this.locked(async () => {
+      const lab = path.join(this.stateDirectory, 'lab');
+      const knowsStart =
+        hasRecord(this.stateDirectory) ||
+        existsSync(path.join(lab, 'begun.json')) ||
+        (await openedManifest(lab)) !== undefined;
+      if (!knowsStart && this.record !== undefined)
+        throw new MachineError(
+          'command-failed',
+          'an earlier release created this cluster, and did not record its settings',
+          'run "coxswain delete" and "coxswain create" for a new cluster',
+        );
+      return this.start({ hasImages: await resetNodes(this.open()) });
+    });
+  }
+
+  /**
+   * Calls `create` with what a copy of this running cluster in `stateDirectory` needs: its settings, apart from the
+   * ports, and its saved state.
+   */
+  fork<T>(stateDirectory: string, create: (spec: ClusterSpec, options: StartOptions) => Promise<T>): Promise<T> {
+    return this.locked(async () => {
+      const { spec = {} } = this.record ?? {};
+      const registryPort = spec.registryPort === undefined ? undefined : await freePort();
+      const inherited = { ...spec, apiPort: undefined, workers: undefined, controlPlanes: undefined, registryPort };
+      return withForkFile(this.open(), stateDirectory, (from) => create(inherited, { from, hasImages: true }));
+    });
+  }
+}
+
+/** Drains and removes the workers that the user no longer wants. */
+async function removeSurplus({ driver, progress }: BringUpOptions, machines: readonly Machine[]): Promise<void> {
+  const [control] = machines.filter(isControlPlane);
+  if (!(driver instanceof LabDriver) || control === undefined) return;
+  const workers = driver.surplus;
+  const left = machines.length - machines.filter(isControlPlane).length - workers.length;
+  await removeWorkers({ control, workers, left, remove: (machine) => driver.remove(machine), progress });
+}

@@ -1,0 +1,312 @@
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { errorMessage } from '../../base/errors.ts';
+import { OptionError } from '../../base/option-error.ts';
+import { toolboxFor } from '../drivers/namespaces/toolbox.ts';
+import { MachineError } from '../machine.ts';
+import { removeEmpty } from '../own-folders.ts';
+import { lockHolder } from './cluster-lock.ts';
+import { hasRecord, readRecord, removeRecord, type ClusterRecord } from './cluster-record.ts';
+import { checkSpec, type ClusterSpec } from './cluster-spec.ts';
+import { freePort, isFreePort } from './free-port.ts';
+import { clustersDirectory } from './home-directories.ts';
+import { entriesOf, entryNames, withContext, withoutContext } from './kubeconfig-text.ts';
+import { LocalCluster, type ClusterHost, type RunningCluster, type StartOptions } from './local-cluster.ts';
+import { checkUpdatable, kubeconfigFiles, kubeconfigTargets, updateKubeconfig } from './user-kubeconfig.ts';
+
+export const defaultName = 'default';
+
+const namePattern = /^[a-z0-9]([a-z0-9.-]{0,48}[a-z0-9])?$/;
+
+export interface CreateOptions extends StartOptions {
+  /** The file that gets the context, instead of the user's kubeconfig. */
+  readonly kubeconfig?: string | undefined;
+  /** Keeps the nodes when the creation fails. */
+  readonly retain?: boolean;
+  /** Called once the name is known to be free. From then on, an interruption leaves an incomplete cluster. */
+  readonly onBegin?: () => void;
+}
+
+export interface ClusterSummary {
+  readonly name: string;
+  readonly status: 'Running' | 'Degraded' | 'Stopped' | 'Creating' | 'Incomplete' | 'Unknown';
+  readonly driver?: string;
+  readonly nodesUp?: number;
+  readonly nodes?: number;
+  readonly server?: string;
+  /** Why the status is unknown. */
+  readonly error?: string;
+}
+
+const serverOf = (record?: ClusterRecord): string | undefined =>
+  record?.spec.apiPort === undefined || record.spec.driver === 'vagrant'
+    ? undefined
+    : `https://127.0.0.1:${record.spec.apiPort}`;
+
+/** The clusters of the current user, each in a directory of its name, with their contexts in the user's kubeconfig. */
+export class NamedClusters {
+  readonly #host: ClusterHost;
+  readonly #directory: string;
+  constructor(host: ClusterHost) {
+    this.#host = host;
+    this.#directory = clustersDirectory(host.env);
+  }
+
+  directoryOf(name: string): string {
+    if (!namePattern.test(name))
+      throw new OptionError(
+        `"${name}" is not a valid cluster name: use at most 50 lowercase letters, digits, "-" and ".", with a letter or digit at each end`,
+      );
+    return path.join(this.#directory, name);
+  }
+
+  /** With `leftovers`, also the directories that an interrupted command left without a record. */
+  names({ leftovers = false } = {}): readonly string[] {
+    const names = existsSync(this.#directory) ? readdirSync(this.#directory).sort() : [];
+    return names.filter((name) => namePattern.test(name) && (leftovers || hasRecord(this.directoryOf(name))));
+  }
+
+  /** The cluster that a command without a name means: "default", or else the only one. */
+  impliedName(): string {
+    const [only, ...others] = this.names();
+    return only !== undefined && others.length === 0 ? only : defaultName;
+  }
+
+  /** Throws when there is no such cluster. */
+  get(name: string): LocalCluster {
+    const directory = this.directoryOf(name);
+    if (hasRecord(directory)) return new LocalCluster(directory, this.#host);
+    const names = this.names();
+    throw new MachineError(
+      'not-up',
+      `there is no cluster named "${name}"`,
+      names.length === 0
+        ? `run "coxswain create${name === defaultName ? '' : ` ${name}`}"; clusters that were created with sudo need sudo`
+        : `name one of your clusters with --name: ${names.join(', ')}`,
+    );
+  }
+
+  /** A damaged record must not keep the user from listing, creating or deleting clusters. */
+  #readableRecord(name: string): ClusterRecord | undefined {
+    try {
+      return readRecord(this.directoryOf(name));
+    } catch (err) {
+      if (!(err instanceof MachineError)) throw err;
+      return undefined;
+    }
+  }
+
+  async #summary(name: string): Promise<ClusterSummary> {
+    const cluster = this.get(name);
+    const { record } = cluster;
+    const { driver } = cluster.open();
+    const machines = await driver.machines();
+    const nodesUp = machines.filter(({ isUp }) => isUp).length;
+    const unfinished = lockHolder(cluster.stateDirectory) === undefined ? 'Incomplete' : 'Creating';
+    const finished = nodesUp === 0 ? 'Stopped' : nodesUp < machines.length ? 'Degraded' : 'Running';
+    const server = serverOf(record);
+    return {
+      name,
+      status: record?.isComplete === true ? finished : unfinished,
+      driver: driver.name,
+      ...(machines.length > 0 && { nodesUp, nodes: machines.length }),
+      ...(server !== undefined && { server }),
+    };
+  }
+
+  list(): Promise<readonly ClusterSummary[]> {
+    return Promise.all(
+      this.names().map((name) =>
+        this.#summary(name).catch((err: unknown) => ({ name, status: 'Unknown' as const, error: errorMessage(err) })),
+      ),
+    );
+  }
+
+  /** Throws when a cluster has this name. What an unfinished creation has left does not count. */
+  checkFree(name: string): void {
+    // "coxswain delete cluster" means the default cluster, as it does for kind.
+    if (/^clusters?$/.test(name)) throw new OptionError(`"${name}" is reserved; choose another cluster name`);
+    if (readRecord(this.directoryOf(name))?.isComplete === true)
+      throw new MachineError(
+        'boot-failed',
+        `a cluster named "${name}" exists already`,
+        `choose another name, start it with "coxswain start ${name}", or delete it with "coxswain delete ${name}"`,
+      );
+  }
+
+  /** Creates a cluster and selects its context. A creation that fails leaves nothing behind, unless `retain` is set. */
+  async create(name: string, spec: ClusterSpec, options: CreateOptions = {}): Promise<RunningCluster> {
+    checkSpec(spec);
+    const targets = options.kubeconfig === undefined ? kubeconfigTargets(this.#host.env) : [options.kubeconfig];
+    for (const file of targets) checkUpdatable(file);
+    const cluster = new LocalCluster(this.directoryOf(name), this.#host);
+    let running: RunningCluster;
+    try {
+      running = await cluster.locked(async () => {
+        this.checkFree(name);
+        options.onBegin?.();
+        if (hasRecord(cluster.stateDirectory)) await cluster.delete();
+        const started = await this.#firstStart(cluster, spec, options);
+        await this.#addContext(name, cluster, targets, true).catch((err: unknown) => {
+          if (!(err instanceof MachineError)) throw err;
+          const fix = `${err.fix}. The cluster is running; "coxswain kubeconfig ${name} --merge" adds its context`;
+          throw new MachineError(err.code, err.message, fix, { cause: err });
+        });
+        return started;
+      });
+    } finally {
+      await removeEmpty(cluster.stateDirectory);
+    }
+    return running;
+  }
+
+  async #firstStart(cluster: LocalCluster, spec: ClusterSpec, options: CreateOptions): Promise<RunningCluster> {
+    try {
+      await requireFree('api-port', spec.apiPort);
+      await requireFree('registry', spec.registryPort);
+      const reserved = this.names().flatMap((other) => this.#readableRecord(other)?.spec.apiPort ?? []);
+      const apiPort = spec.apiPort ?? (await freePort(reserved));
+      return await cluster.start({ ...options, hasAnyPort: spec.apiPort === undefined }, { ...spec, apiPort });
+    } catch (err) {
+      if (options.retain === true) throw err;
+      const hadNodes = hasRecord(cluster.stateDirectory);
+      await this.#remove(cluster).catch((cause: unknown) =>
+        this.#host.say(`Cannot remove the incomplete cluster: ${errorMessage(cause)}`),
+      );
+      if (!(err instanceof MachineError) || !hadNodes || !/"coxswain (start|shell|status|reset)/.test(err.fix))
+        throw err;
+      const fix =
+        'the incomplete cluster was deleted; add --retain to keep it, then collect its logs with "coxswain logs"';
+      throw new MachineError(err.code, err.message, fix, { cause: err });
+    }
+  }
+
+  /** Starts or repairs a cluster, and updates its context: the port or the credentials may have changed. */
+  start(name: string, changes: ClusterSpec = {}): Promise<RunningCluster> {
+    return this.#restart(name, async (cluster) => {
+      if (cluster.record?.isComplete === true || (await cluster.open().driver.machines()).length > 0)
+        return cluster.start({}, changes);
+      throw new MachineError(
+        'not-up',
+        `the creation of the cluster "${name}" did not finish`,
+        'run the same "coxswain create" command again',
+      );
+    });
+  }
+
+  reset(name: string): Promise<RunningCluster> {
+    return this.#restart(name, (cluster) => cluster.reset());
+  }
+
+  async #restart(name: string, work: (cluster: LocalCluster) => Promise<RunningCluster>): Promise<RunningCluster> {
+    const cluster = this.get(name);
+    try {
+      return await cluster.locked(async () => {
+        // The command that held the lock may have deleted it.
+        this.get(name);
+        const running = await work(cluster);
+        const known = cluster.record?.kubeconfigs;
+        // A temporary kubeconfig that the user has removed does not come back.
+        const files = known?.filter((file) => existsSync(file)) ?? kubeconfigTargets(this.#host.env);
+        await this.#addContext(name, cluster, files, known === undefined);
+        return running;
+      });
+    } finally {
+      await removeEmpty(cluster.stateDirectory);
+    }
+  }
+
+  /** Creates `target` as a copy of a running cluster. */
+  async fork(
+    source: LocalCluster,
+    target: string,
+    port: number | undefined,
+    options: CreateOptions,
+  ): Promise<RunningCluster> {
+    this.checkFree(target);
+    return source.fork(this.directoryOf(target), (spec, saved) =>
+      this.create(target, { ...spec, apiPort: port }, { ...options, ...saved }),
+    );
+  }
+
+  /** A kubeconfig that has only this cluster. */
+  kubeconfig(name: string): string {
+    return withContext('', entriesOf(readOwnKubeconfig(this.get(name)), name), true);
+  }
+
+  /** Adds the cluster's context to a file, or to the user's kubeconfig, and selects it. Returns the files. */
+  mergeKubeconfig(name: string, file?: string): Promise<readonly string[]> {
+    const cluster = this.get(name);
+    const files = file === undefined ? kubeconfigTargets(this.#host.env) : [file];
+    return cluster.locked(() => this.#addContext(name, cluster, files, true).then(() => files));
+  }
+
+  async #addContext(name: string, cluster: LocalCluster, files: readonly string[], select: boolean): Promise<void> {
+    const entries = entriesOf(readOwnKubeconfig(cluster), name);
+    const { record } = cluster;
+    // First, so that no file has a context that a deletion would miss.
+    if (record !== undefined)
+      await cluster.write({ ...record, kubeconfigs: [...new Set([...(record.kubeconfigs ?? []), ...files])] });
+    for (const file of files)
+      await updateKubeconfig(file, (text) => withContext(text, entries, select), this.#host.env);
+  }
+
+  /** Deletes a cluster and its context. Returns false when there was no such cluster. */
+  delete(name: string, kubeconfig?: string): Promise<boolean> {
+    return this.#delete(name, kubeconfig === undefined ? [] : [kubeconfig], () => true);
+  }
+
+  async #delete(name: string, extra: readonly string[], isDue: () => boolean): Promise<boolean> {
+    const cluster = new LocalCluster(this.directoryOf(name), this.#host);
+    if (!existsSync(cluster.stateDirectory)) return false;
+    const existed = await cluster.locked(async () => {
+      if (!isDue()) return false;
+      const [had, record] = [hasRecord(cluster.stateDirectory), this.#readableRecord(name)];
+      if (had && record === undefined) await removeRecord(cluster.stateDirectory);
+      await this.#remove(cluster);
+      if (had) await this.#removeContext(name, record, extra);
+      return had;
+    });
+    await removeEmpty(cluster.stateDirectory);
+    return existed;
+  }
+
+  /** Deletes what a creation has left that no longer runs. */
+  async deleteIfIncomplete(name: string): Promise<boolean> {
+    const directory = this.directoryOf(name);
+    const isIncomplete = (): boolean => !hasRecord(directory) || this.#readableRecord(name)?.isComplete === false;
+    if (!isIncomplete() || lockHolder(directory) !== undefined) return false;
+    return this.#delete(name, [], isIncomplete);
+  }
+
+  async #removeContext(name: string, record: ClusterRecord | undefined, extra: readonly string[]): Promise<void> {
+    const { env, say } = this.#host;
+    const files = new Set([...(record?.kubeconfigs ?? []), ...kubeconfigFiles(env), ...extra]);
+    const without = (text: string): string => withoutContext(text, entryNames(name), serverOf(record));
+    for (const file of files)
+      if (existsSync(file))
+        await updateKubeconfig(file, without, env).catch((err: unknown) => say(`Warning: ${errorMessage(err)}`));
+  }
+
+  /** Empties the state directory, apart from locks. The images stay in the user's cache, and in Docker. */
+  async #remove(cluster: LocalCluster): Promise<void> {
+    const { stateDirectory, record } = cluster;
+    if (record !== undefined) await cluster.delete({ purge: record.spec.driver === 'lab' });
+    for (const entry of readdirSync(stateDirectory).filter((name) => !name.startsWith('.coxswain-lock-')))
+      await toolboxFor(stateDirectory).remove(path.join(stateDirectory, entry));
+  }
+}
+
+function readOwnKubeconfig({ kubeconfigFile }: LocalCluster): string {
+  if (existsSync(kubeconfigFile)) return readFileSync(kubeconfigFile, 'utf8');
+  throw new MachineError('not-up', 'the cluster has no kubeconfig yet', 'run "coxswain start"');
+}
+
+async function requireFree(flag: string, port: number | undefined): Promise<void> {
+  if (port === undefined || (await isFreePort(port))) return;
+  throw new MachineError(
+    'port-taken',
+    `cannot listen on 127.0.0.1:${port}`,
+    `choose another port with --${flag}=PORT, or stop the program that uses this one`,
+  );
+}

@@ -1,0 +1,125 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync, rmSync, statSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
+import path from 'node:path';
+import { OptionError } from '../../base/option-error.ts';
+import { presentImages, type BringUpOptions } from '../bring-up.ts';
+import { findProgram } from '../find-program.ts';
+import { LabDriver } from '../drivers/namespaces/lab-driver.ts';
+import { toolboxFor } from '../drivers/namespaces/toolbox.ts';
+import { isRoot } from '../drivers/namespaces/user-namespace.ts';
+import { MachineError } from '../machine.ts';
+import { keepState } from '../quick/quick-cluster.ts';
+import { currentRootfs } from '../rootfs/rootfs.ts';
+import { openCluster, resetDisks } from '../snapshot/open-cluster.ts';
+import { copyCluster, copyFolder, packCopy, partialName, type Copy, type LabPlaces } from '../snapshot/save-cluster.ts';
+
+/** Only the lab keeps the disks of its nodes in the state directory. */
+function requireLab({ driver }: BringUpOptions, command: string): LabDriver {
+  if (!(driver instanceof LabDriver))
+    throw new OptionError(`${command}: the driver ${driver.name} does not support this; use the driver lab`);
+  if (driver.runtime === 'docker')
+    throw new MachineError(
+      'command-failed',
+      `${command}: the images of nodes that run Docker cannot be saved`,
+      'create a cluster without --runtime=docker',
+    );
+  return driver;
+}
+
+function placesOf({ stateDirectory, deployDirectory }: BringUpOptions): LabPlaces {
+  return {
+    root: path.join(stateDirectory, 'lab'),
+    scripts: path.join(deployDirectory, 'lab'),
+    layout: path.join(stateDirectory, 'cache', 'layout'),
+  };
+}
+
+async function copyOf(cluster: BringUpOptions, driver: LabDriver): Promise<Copy> {
+  if (driver.quick !== undefined) await keepState({ driver });
+  return copyCluster(placesOf(cluster), driver.machines(), cluster.progress);
+}
+
+/** Fails before the cluster is copied, which can take minutes. */
+function requireWritable(file: string): void {
+  const folder = path.dirname(file);
+  if (!existsSync(folder))
+    throw new MachineError(
+      'bad-file',
+      `${folder} does not exist`,
+      `create it ("mkdir -p ${folder}"), or name another file`,
+    );
+  if (existsSync(file) && !statSync(file).isFile())
+    throw new MachineError('bad-file', `${file} is not a file`, 'name a file, which may be a new one');
+}
+
+export interface SaveResult {
+  readonly bytes: number;
+  /** For how long the cluster was paused. */
+  readonly pausedMs: number;
+}
+
+export async function saveCluster(cluster: BringUpOptions, file: string): Promise<SaveResult> {
+  const driver = requireLab(cluster, 'save');
+  requireWritable(file);
+  const copy = await copyOf(cluster, driver);
+  try {
+    return { bytes: await packCopy(copy, file, cluster.progress), pausedMs: copy.stoodStillMs };
+  } finally {
+    await toolboxFor(copy.folder).remove(copy.folder);
+  }
+}
+
+/** Removes what an unfinished `saveCluster` has written. Synchronous, for signal handlers. */
+export function discardSave(stateDirectory: string, file: string): void {
+  rmSync(partialName(file), { force: true });
+  const remove = ['rm', '-rf', '--one-file-system', '--', path.join(stateDirectory, 'lab', copyFolder)];
+  const [program, ...args] = toolboxFor(stateDirectory).command(remove);
+  spawnSync(program, args);
+}
+
+/** Saves a running cluster to a temporary file for a copy in `stateDirectory`, and calls `start` with that file. */
+export async function withForkFile<T>(
+  cluster: BringUpOptions,
+  stateDirectory: string,
+  start: (file: string) => Promise<T>,
+): Promise<T> {
+  const copy = await copyOf(cluster, requireLab(cluster, 'fork'));
+  const file = path.join(copy.folder, 'fork.tar');
+  try {
+    await packCopy(copy, file, cluster.progress);
+    await mkdir(stateDirectory, { recursive: true });
+    const cache = path.join(stateDirectory, 'cache');
+    // Hard links take no space, but cannot cross file systems.
+    if (!existsSync(cache))
+      await toolboxFor(cluster.stateDirectory).mustRun([
+        'sh',
+        '-c',
+        'cp -al "$0" "$1" 2> /dev/null || { rm -rf "$1"; cp -a "$0" "$1"; }',
+        path.join(cluster.stateDirectory, 'cache'),
+        cache,
+      ]);
+    return await start(file);
+  } finally {
+    await toolboxFor(copy.folder).remove(copy.folder);
+  }
+}
+
+/** Creates stopped nodes from a saved cluster. Returns false when the state directory has that cluster already. */
+export async function restoreCluster(cluster: BringUpOptions, file: string): Promise<boolean> {
+  const { hostPort } = requireLab(cluster, '--from');
+  // Otherwise the disks are extracted with the root filesystem's tools, in a user namespace.
+  const canUseHost = isRoot() && ['tar', 'zstd', 'gzip'].every((name) => findProgram(name) !== undefined);
+  if (!canUseHost && !existsSync(currentRootfs(path.join(cluster.stateDirectory, 'cache'))))
+    await presentImages(cluster);
+  return openCluster(file, cluster.stateDirectory, hostPort, cluster.progress);
+}
+
+/** Stops the nodes and gives them their first disks. Returns whether those came from a saved cluster. */
+export async function resetNodes(cluster: BringUpOptions): Promise<boolean> {
+  const driver = requireLab(cluster, 'reset');
+  const { root } = placesOf(cluster);
+  if (!existsSync(path.join(root, 'machines.json')))
+    throw new MachineError('not-up', 'there is no cluster to reset', 'run "coxswain create"');
+  return resetDisks(root, () => driver.halt(), cluster.progress);
+}

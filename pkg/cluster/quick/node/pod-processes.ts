@@ -1,0 +1,75 @@
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { qosClass } from '../../../api/resources.ts';
+import { errorCode } from '../../../base/errors.ts';
+import type { Snapshot } from '../../../embedded/control-plane.ts';
+import type { Pod } from '../../../generated/types/core-v1.ts';
+import { parseCgroupMounts } from '../../../kubelet/cgroups/cgroup-tree.ts';
+import { podCgroupName } from '../../../kubelet/cgroups/pod-cgroups.ts';
+import { containerProcesses, podUidOf } from '../../../kubelet/cgroups/process-groups.ts';
+import { ownNode } from './own-node.ts';
+
+/** The processes of pods, found by their cgroups. */
+export interface PodProcesses {
+  /** Process ids; none for a pod without a cgroup. */
+  list(group: string): readonly number[];
+  /** The kubelet removes a pod's cgroup when nothing of the pod can start any more. */
+  exists(group: string): boolean;
+  kill(pid: number): void;
+  /** Whether it still runs; a process that only waits for its parent does not. */
+  lives(pid: number): boolean;
+}
+
+/** The cgroups of a state's pods, by uid. */
+export function podGroups(state: Snapshot): ReadonlyMap<string, string> {
+  const pods = [...state.values()].find(({ resource }) => resource.name === 'pods');
+  return new Map(
+    [...(pods?.items.values() ?? [])].map(({ object }) => {
+      const pod = object as Pod;
+      const uid = pod.metadata.uid ?? '';
+      return [uid, podCgroupName(qosClass(pod), uid)];
+    }),
+  );
+}
+
+const goneCodes = new Set(['ENOENT', 'ENODEV', 'ESRCH']);
+
+/** `fallback` when what was asked about no longer exists. */
+function unlessGone<T>(ask: () => T, fallback: T): T {
+  try {
+    return ask();
+  } catch (err) {
+    if (goneCodes.has(errorCode(err) ?? '')) return fallback;
+    throw err;
+  }
+}
+
+function processesBelow(folder: string): readonly number[] {
+  const own = readFileSync(path.join(folder, 'cgroup.procs'), 'utf8').split('\n').filter(Boolean).map(Number);
+  const children = readdirSync(folder, { withFileTypes: true }).filter((entry) => entry.isDirectory());
+  return [...own, ...children.flatMap(({ name }) => unlessGone(() => processesBelow(path.join(folder, name)), []))];
+}
+
+function processesOfPod(group: string): readonly number[] {
+  return containerProcesses().flatMap(({ podUid, pids }) => (podUid === podUidOf(group) ? pids : []));
+}
+
+const signals: Pick<PodProcesses, 'kill' | 'lives'> = {
+  kill: (pid) => unlessGone(() => void process.kill(pid, 'SIGKILL'), undefined),
+  // PID (NAME) STATE ...
+  lives: (pid) => !/\) [ZX] /.test(unlessGone(() => readFileSync(`/proc/${pid}/stat`, 'utf8'), ') X ')),
+};
+
+/** Reads one hierarchy of the kernel's; the runtime puts each process into all of them. */
+export function systemPodProcesses(): PodProcesses {
+  if (!ownNode().hasCgroups)
+    return { ...signals, list: processesOfPod, exists: (group) => processesOfPod(group).length > 0 };
+  const mounts = parseCgroupMounts(readFileSync('/proc/self/mountinfo', 'utf8'));
+  const root = mounts.find(({ controllers }) => controllers.includes('memory')) ?? mounts[0];
+  if (root === undefined) throw new Error('no cgroup file system is mounted');
+  return {
+    list: (group) => unlessGone(() => processesBelow(path.join(root.path, group)), []),
+    exists: (group) => existsSync(path.join(root.path, group)),
+    ...signals,
+  };
+}

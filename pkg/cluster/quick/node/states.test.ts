@@ -1,0 +1,97 @@
+import { VirtualClock } from '../../../base/clock.ts';
+import type { Snapshot } from '../../../embedded/control-plane.ts';
+import { listedImages } from '../../drivers/docker/served-images.ts';
+import { partialImages } from './image-index.ts';
+import { podGroups } from './pod-processes.ts';
+import { States } from './states.ts';
+
+const state = (...uids: readonly string[]): Snapshot => {
+  const items = uids.map((uid) => [
+    uid,
+    {
+      key: { namespace: 'default', name: uid },
+      object: { metadata: { name: uid, uid }, spec: { containers: [{ name: 'c' }] } },
+    },
+  ]);
+  return new Map([['/pods/', { resource: { name: 'pods' }, items: new Map(items as never) }]]) as unknown as Snapshot;
+};
+
+function rig(): {
+  readonly states: States;
+  readonly living: Map<string, number[]>;
+  readonly clock: VirtualClock;
+  set(next: Snapshot): void;
+} {
+  let now = state('old');
+  const living = new Map<string, number[]>();
+  const controlPlane = {
+    snapshot: () => now,
+    restore: (next: Snapshot) => {
+      now = next;
+      return Promise.resolve();
+    },
+  };
+  const processes = {
+    list: (group: string) => living.get(group) ?? [],
+    exists: () => false,
+    kill: (pid: number) => {
+      for (const [group, pids] of living)
+        living.set(
+          group,
+          pids.filter((other) => other !== pid),
+        );
+    },
+    lives: (pid: number) => [...living.values()].flat().includes(pid),
+  };
+  const clock = new VirtualClock();
+  const states = new States({ controlPlane, processes, clock });
+  return { states, living, clock, set: (next) => (now = next) };
+}
+
+test('a reset ends the processes of new pods and leaves those that the state has', async () => {
+  const { states, living, set } = rig();
+  living.set('/kubepods/besteffort/podold', [1]).set('/kubepods/besteffort/podnew', [2, 3]);
+  set(state('old', 'new'));
+  const name = states.take();
+  expect(await states.restore('initial')).toBe(true);
+  expect([...living.values()]).toEqual([[1], []]);
+  expect(await states.restore(name)).toBe(true);
+  expect(states.forget(name)).toBe(true);
+  expect(await states.restore(name)).toBe(false);
+  expect(states.forget('initial')).toBe(false);
+});
+
+test('a pod that a later state brings back is left alone', async () => {
+  const { states, living, clock, set } = rig();
+  set(state('old', 'new'));
+  const name = states.take();
+  await states.restore('initial');
+  await states.restore(name);
+  living.set('/kubepods/besteffort/podnew', [2]);
+  await clock.advanceAsync(10_000);
+  expect(living.get('/kubepods/besteffort/podnew')).toEqual([2]);
+});
+
+test('a pod is found by the cgroup of its class', () => {
+  expect([...podGroups(state('u'))]).toEqual([['u', '/kubepods/besteffort/podu']]);
+});
+
+test("containerd's table of images becomes an index by names", () => {
+  const table = `REF TYPE DIGEST SIZE PLATFORMS LABELS
+docker.io/library/hello:latest application/vnd.docker.distribution.manifest.v2+json sha256:aa 1.9 MiB linux/amd64 io.cri-containerd.image=managed
+sha256:bb application/vnd.docker.distribution.manifest.v2+json sha256:aa 1.9 MiB linux/amd64 -`;
+  expect(listedImages(table)).toEqual([
+    {
+      mediaType: 'application/vnd.docker.distribution.manifest.v2+json',
+      digest: 'sha256:aa',
+      annotations: { 'io.containerd.image.name': 'docker.io/library/hello:latest' },
+    },
+  ]);
+});
+
+test('images of which the runtime has only a part are known', () => {
+  const table = `REF                   TYPE          DIGEST     STATUS           SIZE            UNPACKED
+docker.io/library/a:1 application/x sha256:aa  complete (3/3)   1.1 MiB/1.1 MiB true
+docker.io/library/b:1 application/x sha256:bb  incomplete (2/3) 1.1 MiB/2.0 MiB true`;
+  expect(partialImages(table)).toEqual(['docker.io/library/b:1']);
+});

@@ -1,0 +1,109 @@
+import { statSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
+import { takesConnections } from '../../base/takes-connections.ts';
+import { parseKubeconfig } from '../../client/kubeconfig.ts';
+import { noteBoots } from '../boot-times.ts';
+import { connectedNodes, presentImages, writeKubeconfig, type BringUpOptions } from '../bring-up.ts';
+import { LabDriver } from '../drivers/namespaces/lab-driver.ts';
+import type { LabMachine } from '../drivers/namespaces/lab-machine.ts';
+import { MachineError, type Machine, type MachineErrorCode } from '../machine.ts';
+import { withServer } from '../own-kubeconfig.ts';
+import { reportMissing } from '../pods-again.ts';
+import { apiPort } from '../topology.ts';
+import { ControlClient } from './control-client.ts';
+import { lastWords } from './last-words.ts';
+import { adminFile, controlSocket, joinFile, labAdminFile, logFile } from './quick-lab.ts';
+
+export type QuickOptions = Omit<BringUpOptions, 'driver'> & { readonly driver: LabDriver };
+
+/** Whether the cluster of a lab is, or will be, one process. */
+export function isQuick(options: BringUpOptions): options is BringUpOptions & QuickOptions {
+  return options.driver instanceof LabDriver && options.driver.quick !== undefined;
+}
+
+const askEveryMs = 10;
+const endNotedMs = 300;
+/** A slow machine may have to unpack images first. */
+const startMs = 300_000;
+
+/** Why the cluster's process has ended since then; undefined while it runs. */
+async function endSince(begunMs: number, machine: LabMachine): Promise<MachineError | undefined> {
+  const ended = statSync(machine.pathFromHere('/run/services/single-node/ended'), { throwIfNoEntry: false });
+  return ended === undefined || ended.mtimeMs <= begunMs ? undefined : failure('boot-failed', 'ended', machine);
+}
+
+async function failure(code: MachineErrorCode, what: string, machine: LabMachine): Promise<MachineError> {
+  return new MachineError(
+    code,
+    `the cluster's process ${what}: ${lastWords(await machine.readFile(logFile))}`,
+    `read ${logFile} on ${machine.name} ("coxswain shell"); "coxswain reset" restores the cluster's initial state`,
+  );
+}
+
+async function waitForControl(begunMs: number, machine: LabMachine): Promise<void> {
+  const deadline = performance.now() + startMs;
+  while (!(await takesConnections({ path: machine.pathFromHere(controlSocket) }))) {
+    const end = await endSince(begunMs, machine);
+    if (end !== undefined) throw end;
+    if (performance.now() > deadline) throw await failure('timeout', 'does not answer', machine);
+    await delay(askEveryMs);
+  }
+}
+
+/** Starts a cluster with one process on each machine, or what of it is missing, and returns when its pods run. */
+export async function bringUpQuick(options: QuickOptions): Promise<readonly Machine[]> {
+  const { driver, progress } = options;
+  const images = await presentImages(options);
+  // The machines boot again, and what their processes have in memory must outlive that.
+  if (driver.lacksUplink) await keepState(options);
+  const bootTimesOf = await noteBoots(driver, options.clock);
+  const machines = await progress.phase('machines', (detail) => driver.up(images, detail));
+  const [control, ...workers] = machines;
+  if (control === undefined) throw new Error('a lab has a machine');
+  await reportMissing(progress, 'cluster', async (detail) => {
+    detail('control plane');
+    const begunMs = Date.now();
+    await waitForControl(begunMs, control);
+    const outside = (text: string): string => withServer(text, `https://${control.ip}:${apiPort}`);
+    await control.writeFile(labAdminFile, outside(await control.readFile(adminFile)), 0o600);
+    return askControl(control, async (client) => {
+      const admit = async (worker: LabMachine): Promise<void> =>
+        worker.writeFile(joinFile, outside(await client.call('POST', `/nodes/${worker.name}`)), 0o600);
+      await Promise.all(workers.map(admit));
+      detail('nodes and pods');
+      return (await client.call('GET', '/ready')).split('\n').filter((line) => line !== '');
+    }).catch(async (cause: unknown) => {
+      // Its supervisor notes an end after the connection is gone.
+      await delay(endNotedMs);
+      throw (await endSince(begunMs, control)) ?? cause;
+    });
+  });
+  await writeKubeconfig(control, options);
+  if (workers.length > 0)
+    await progress.phase('nodes ready', async (detail) => {
+      const nodes = connectedNodes(options);
+      await nodes.ready(machines, detail, await bootTimesOf(machines)).finally(() => nodes.close());
+    });
+  return machines;
+}
+
+/** With the administrator's credentials, which the machine has. */
+async function askControl<T>(machine: LabMachine, ask: (client: ControlClient) => Promise<T>): Promise<T> {
+  const credentials = parseKubeconfig(await machine.readFile(adminFile), { file: adminFile });
+  const client = new ControlClient({ socketPath: machine.pathFromHere(controlSocket) }, credentials);
+  return ask(client).finally(() => client.close());
+}
+
+/** Writes what the cluster's process has in memory to its machine's disk, unless that is off. */
+export async function keepState({ driver }: Pick<QuickOptions, 'driver'>): Promise<void> {
+  const [machine] = driver.machines();
+  if (machine === undefined) return;
+  await askControl(machine, (client) => client.call('POST', '/kept')).catch((cause: unknown) => {
+    throw new MachineError(
+      'command-failed',
+      `the cluster cannot write its state: ${(cause as Error).message}`,
+      `"coxswain start" starts its process again; see ${logFile} on ${machine.name}`,
+      { cause },
+    );
+  });
+}

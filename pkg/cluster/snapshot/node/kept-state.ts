@@ -1,0 +1,119 @@
+import { readdir } from 'node:fs/promises';
+import path from 'node:path';
+import { sleep, type Clock } from '../../../base/clock.ts';
+import { errorMessage } from '../../../base/errors.ts';
+import { removeTree } from '../../../base/file-tree.ts';
+import type { Runnable } from '../../../base/lifecycle.ts';
+import type { Logger } from '../../../base/log.ts';
+import { isTemporaryName, replaceFile } from '../../../base/replace-file.ts';
+import { memberStream, type NewMember, writeArchive } from '../archive.ts';
+import type { SavedFile } from '../node-file.ts';
+import { ObjectPacker } from './packed-objects.ts';
+import { manifestMember, stateMembers, type StateParts } from './save-node.ts';
+
+/** Half of the ten seconds within which a change is on disk. The other half is for the write. */
+const checkEveryMs = 5_000;
+
+interface Deps {
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+function writeStateFile(file: string, members: readonly NewMember[]): Promise<void> {
+  return replaceFile(file, (handle) => writeArchive(handle, members), { mode: 0o600 });
+}
+
+/** Keeps objects and keys in a file for the next start. Volumes and images are on the node's disk anyway. */
+export class KeptState implements Runnable {
+  readonly name = 'kept state';
+  readonly #file: string;
+  readonly #parts: StateParts;
+  readonly #deps: Deps;
+  readonly #packer = new ObjectPacker();
+  /** The revision up to which the file is current; undefined before the first write and after a failed one. */
+  #revision: number | undefined;
+  /** One write after the other: each replaces the file. */
+  #last: Promise<unknown> = Promise.resolve();
+  constructor(file: string, parts: StateParts, deps: Deps) {
+    this.#file = file;
+    this.#parts = parts;
+    this.#deps = deps;
+  }
+
+  /** Resolves when the file has the current state. */
+  write(): Promise<void> {
+    return this.#inTurn(true);
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    const { clock, logger } = this.#deps;
+    for (let tookMs = 0; ; ) {
+      await sleep(clock, Math.max(0, checkEveryMs - tookMs), { signal }).catch(() => undefined);
+      if (signal.aborted) return;
+      const beganMs = clock.monotonicMs();
+      await this.#inTurn(false).catch((err: unknown) =>
+        logger.warn({ file: this.#file, cause: errorMessage(err) }, 'cannot write the state to disk'),
+      );
+      tookMs = clock.monotonicMs() - beganMs;
+    }
+  }
+
+  #inTurn(isForced: boolean): Promise<void> {
+    const turn = this.#last.then(() => this.#replace(isForced));
+    this.#last = turn.catch(() => undefined);
+    return turn;
+  }
+
+  async #replace(isForced: boolean): Promise<void> {
+    const revision = await this.#parts.currentRevision();
+    if (!isForced && revision === this.#revision) return;
+    const snapshot = this.#parts.snapshot();
+    if (isForced || this.#revision === undefined || this.#packer.hasChanged(snapshot)) {
+      this.#revision = undefined;
+      await writeStateFile(this.#file, await stateMembers(this.#parts, await this.#packer.pack(snapshot), []));
+    }
+    this.#revision = revision;
+  }
+}
+
+/** More than a cluster makes between its last write to disk and its end. */
+const unseenRevisions = 1_000_000;
+/** More than a cluster makes in a millisecond, counted from a fixed day. */
+const revisionsPerMs = 200;
+const epochMs = Date.UTC(2026, 0, 1);
+
+/**
+ * Returns the revision after which a cluster continues from a saved state, so that no client sees a revision twice. The
+ * state file gets it before the API server starts, in case this process is killed before its first write. The clock covers
+ * a file that goes back in time, as in a reset.
+ */
+export async function reserveRevisions(
+  saved: SavedFile,
+  stateFile: string | undefined,
+  { clock, logger }: Deps,
+): Promise<number> {
+  const { file, manifest, parts } = saved;
+  const revision = Math.max(
+    (manifest.revision ?? 0) + unseenRevisions,
+    Math.floor(clock.nowMs() - epochMs) * revisionsPerMs,
+  );
+  if (stateFile !== file) return revision;
+  const others = [...parts.values()]
+    .filter(({ name }) => name !== 'manifest.json')
+    .map((member): NewMember => ({ ...member, content: () => memberStream(file, member) }));
+  try {
+    await removeLeftovers(file);
+    await writeStateFile(file, [manifestMember({ ...manifest, revision }), ...others]);
+  } catch (err) {
+    // A cluster on a full disk must start, so that its user can delete something.
+    logger.warn({ file, cause: errorMessage(err) }, 'cannot write the state to disk');
+  }
+  return revision;
+}
+
+/** Removes the temporary files of processes that were killed while they wrote. */
+async function removeLeftovers(file: string): Promise<void> {
+  const folder = path.dirname(file);
+  for (const name of await readdir(folder))
+    if (isTemporaryName(name) && name.startsWith(`.${path.basename(file)}.`)) await removeTree(path.join(folder, name));
+}

@@ -1,0 +1,201 @@
+import { gunzipSync } from 'node:zlib';
+import { startControlPlane, type ControlPlane, type Snapshot } from '../../../embedded/control-plane.ts';
+import { connectClient } from '../../../client/connect-client.ts';
+import { parseKubeconfig } from '../../../client/kubeconfig.ts';
+import { jsonText } from '../../../base/json-text.ts';
+import type { JsonObject } from '../../../base/json.ts';
+import { SystemClock } from '../../../base/clock.ts';
+import { silentLogger } from '../../../base/log.ts';
+import { SystemRandom } from '../../../base/random.ts';
+import type { ApiClient } from '../../../client/api-client.ts';
+import { until } from '../../../client/testing/until.ts';
+import { dnsObjects } from '../../quick/node/dns.ts';
+import { expectedOf } from './expected.ts';
+import { movedObjects, packObjects, unpackObjects } from './moved-objects.ts';
+import { isInternal, ObjectPacker } from './packed-objects.ts';
+
+const clock = new SystemClock();
+const place = { address: '172.17.0.3', podNetworkCidr: '172.16.0.0/16' };
+const planes: ControlPlane[] = [];
+afterEach(async () => {
+  await Promise.all(planes.splice(0).map((plane) => plane.stop()));
+});
+
+/** Without controllers, which would go on changing things. */
+async function begin<T>(work: (client: ApiClient) => Promise<T>, from?: Snapshot): Promise<[T, Snapshot]> {
+  const plane = await startControlPlane({ controllers: [], scheduler: false, ...(from !== undefined && { from }) });
+  planes.push(plane);
+  const config = parseKubeconfig(plane.kubeconfig, { file: 'kubeconfig' });
+  const client = connectClient(config, { clock, random: new SystemRandom(), logger: silentLogger });
+  try {
+    return [await work(client), plane.snapshot()];
+  } finally {
+    client.close();
+  }
+}
+
+const reopened = async (snapshot: Snapshot): Promise<Snapshot> => {
+  const packed = Buffer.concat(await new ObjectPacker().pack(snapshot));
+  expect(gunzipSync(packed).toString()).toBe(gunzipSync(packObjects(snapshot)).toString());
+  const { snapshot: read, leftOut } = unpackObjects(packed, 0);
+  expect(leftOut).toEqual([]);
+  return read;
+};
+
+const webhook = {
+  metadata: { name: 'hook' },
+  webhooks: [
+    {
+      name: 'hook.example.com',
+      admissionReviewVersions: ['v1'],
+      sideEffects: 'None',
+      clientConfig: { service: { name: 'hook', namespace: 'default' } },
+      rules: [{ operations: ['CREATE'], apiGroups: ['example.com'], apiVersions: ['v1'], resources: ['widgets'] }],
+    },
+  ],
+};
+
+test('a control plane that begins with a saved cluster has all of its objects, and its own address in the DNS', async () => {
+  const hooks = '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations';
+  const [, first] = await begin(async (client) => {
+    for (const [path, object] of dnsObjects('172.17.0.2')) await client.raw('POST', path, object);
+    await client.raw('POST', hooks, webhook);
+  });
+  const read = await reopened(first);
+  const objects = (snapshot: Snapshot): ReadonlyMap<string, JsonObject> =>
+    new Map(
+      [...snapshot.values()]
+        .filter(({ resource }) => !isInternal(resource.prefix))
+        .flatMap(({ items }) => [...items].map(([key, { object }]) => [key, object])),
+    );
+  // An absent list and `null` are one to every client.
+  const text = (snapshot: Snapshot): string =>
+    jsonText([...objects(snapshot)]).replaceAll(/,"\w+":null|"\w+":null,?/g, '');
+  expect(JSON.parse(text(read))).toEqual(JSON.parse(text(first)));
+  const [[slice, service]] = await begin(
+    (client) =>
+      Promise.all([
+        client.raw<JsonObject>('GET', `${dnsObjects('')[1]?.[0] ?? ''}/kube-dns`),
+        client.raw<JsonObject>('GET', `${dnsObjects('')[0]?.[0] ?? ''}/kube-dns`),
+        client.raw('GET', `${hooks}/hook`),
+      ]),
+    movedObjects(read, place),
+  );
+  expect(slice).toMatchObject({ endpoints: [{ addresses: ['172.17.0.3'], conditions: { ready: true } }] });
+  expect(service).toMatchObject({ spec: { clusterIP: '10.96.0.10' } });
+});
+
+const snapshotOf = (name: string, ...objects: readonly object[]): Snapshot =>
+  new Map([
+    [name, { resource: { name }, items: new Map(objects.map((object, index) => [String(index), { object }])) }],
+  ]) as unknown as Snapshot;
+const moved = (name: string, ...objects: readonly object[]): readonly unknown[] =>
+  [...movedObjects(snapshotOf(name, ...objects), place).values()].flatMap(({ items }) =>
+    [...items.values()].map(({ object }) => object),
+  );
+
+const widgets = '/apis/example.com/v1/namespaces/default/widgets';
+const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
+const version = (name: string, storage: boolean): object => ({ name, served: true, storage, schema });
+const definition = {
+  metadata: { name: 'widgets.example.com' },
+  spec: {
+    group: 'example.com',
+    scope: 'Namespaced',
+    names: { plural: 'widgets', kind: 'Widget' },
+    versions: [version('v1', true)],
+  },
+};
+
+test('custom objects stay in the version in which they were stored, for the webhook that converts them', async () => {
+  const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
+  const [, first] = await begin(async (client) => {
+    await client.raw('POST', definitions, definition);
+    const body = { apiVersion: 'example.com/v1', kind: 'Widget', metadata: { name: 'old' }, size: 3 };
+    await until(clock, 'the new kind', () =>
+      client.raw('POST', widgets, body).then(
+        () => true,
+        () => false,
+      ),
+    );
+    const conversion = {
+      strategy: 'Webhook',
+      webhook: { conversionReviewVersions: ['v1'], clientConfig: { service: { name: 'hook', namespace: 'default' } } },
+    };
+    const spec = { versions: [version('v1', false), version('v2', true)], conversion };
+    const options = { contentType: 'application/merge-patch+json' };
+    await client.raw('PATCH', `${definitions}/widgets.example.com`, { spec }, options);
+  });
+  const items = (await reopened(first)).get('/registry/example.com/widgets')?.items;
+  expect([...(items?.values() ?? [])].map(({ object }) => object)).toMatchObject([
+    { apiVersion: 'example.com/v1', metadata: { name: 'old' }, size: 3 },
+  ]);
+});
+
+test('leaders, addresses and readiness of the former container are gone', () => {
+  const lease = (namespace: string): object => ({ metadata: { namespace }, spec: { holderIdentity: 'former' } });
+  expect(moved('leases.coordination.k8s.io', lease('kube-node-lease'), lease('shop'))).toEqual([
+    { metadata: { namespace: 'shop' }, spec: { holderIdentity: '' } },
+  ]);
+  const node = (podCIDR: string): object => ({ spec: { podCIDR, podCIDRs: [podCIDR], unschedulable: true } });
+  expect(moved('nodes', { ...node('10.244.0.0/24'), status: { a: 1 } }, node('172.16.3.0/24'))).toEqual([
+    { spec: { unschedulable: true }, status: {} },
+    { ...node('172.16.3.0/24'), status: {} },
+  ]);
+  const slice = (name: string, labels: object): object => ({
+    metadata: { namespace: 'default', name, labels },
+    endpoints: [{ addresses: ['172.16.0.4'] }],
+  });
+  const ofPods = { 'endpointslice.kubernetes.io/managed-by': 'endpointslice-controller.k8s.io' };
+  expect(
+    moved('endpointslices.discovery.k8s.io', slice('kubernetes', {}), slice('web', ofPods), slice('own', {})),
+  ).toMatchObject([
+    { metadata: { name: 'web' }, endpoints: [] },
+    { metadata: { name: 'own' }, endpoints: [{ addresses: ['172.16.0.4'] }] },
+  ]);
+  const status = {
+    podIP: '172.16.0.4',
+    conditions: [
+      { type: 'Ready', status: 'True' },
+      { type: 'PodScheduled', status: 'True' },
+    ],
+    containerStatuses: [{ name: 'c', ready: true, started: true, restartCount: 2 }],
+  };
+  const done = { status: { ...status, phase: 'Succeeded' } };
+  expect(moved('pods', { status: { ...status, phase: 'Running' } }, done)).toEqual([
+    {
+      status: {
+        phase: 'Running',
+        conditions: [
+          { type: 'Ready', status: 'False' },
+          { type: 'PodScheduled', status: 'True' },
+        ],
+        containerStatuses: [{ name: 'c', ready: false, started: false, restartCount: 2 }],
+      },
+    },
+    done,
+  ]);
+});
+
+test('pods that were ready are awaited, and webhooks whose Service had such a pod', () => {
+  const pods = ['True', 'False'].map((value) => ({
+    metadata: { uid: value },
+    status: { conditions: [{ type: 'Ready', status: value }] },
+  }));
+  const slice = (name: string, ready: boolean): object => ({
+    metadata: { namespace: 'default', labels: { 'kubernetes.io/service-name': name } },
+    endpoints: [{ conditions: { ready } }],
+  });
+  const hooks = snapshotOf('validatingwebhookconfigurations.admissionregistration.k8s.io', webhook, webhook);
+  const withHook = (ready: boolean): Snapshot =>
+    new Map([
+      ...snapshotOf('pods', ...pods),
+      ...hooks,
+      ...snapshotOf('endpointslices.discovery.k8s.io', slice('hook', ready)),
+    ]);
+  expect(expectedOf(withHook(true))).toEqual({
+    pods: new Set(['True']),
+    services: [{ namespace: 'default', name: 'hook', port: 443 }],
+  });
+  expect(expectedOf(withHook(false)).services).toEqual([]);
+});

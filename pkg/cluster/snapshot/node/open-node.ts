@@ -1,0 +1,109 @@
+import { mkdir } from 'node:fs/promises';
+import path from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import type { Readable } from 'node:stream';
+import { claimFoldersRoot } from '../../../api/claim-folders.ts';
+import { savedAtFile } from '../../../base/restored-node.ts';
+import type { Clock } from '../../../base/clock.ts';
+import { extractTar } from '../../../base/extract-tar.ts';
+import { removeTree } from '../../../base/file-tree.ts';
+import type { Logger } from '../../../base/log.ts';
+import { OptionError } from '../../../base/option-error.ts';
+import { replaceFile } from '../../../base/replace-file.ts';
+import type { Snapshot } from '../../../embedded/control-plane.ts';
+import { memberStream } from '../archive.ts';
+import { otherProcessor } from '../checked-manifest.ts';
+import { standIns } from '../restored-images.ts';
+import type { SavedState } from '../../../embedded/state/saved-state.ts';
+import { readSavedFile, type SavedFile, type SavedPart } from '../node-file.ts';
+import type { ImageIndex } from '../../quick/node/image-index.ts';
+import { expectedOf, type Expected } from './expected.ts';
+import { movedObjects, type NewPlace } from './moved-objects.ts';
+import { unpackObjects } from './packed-objects.ts';
+import type { SavedKeys } from './save-node.ts';
+import { kubeletRoot } from './volume-paths.ts';
+
+/** Where a cluster begins. */
+export interface Place extends NewPlace {
+  readonly node: string;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** The bytes of one member of the file. */
+function partOf({ file, parts }: SavedFile, name: SavedPart): Readable | undefined {
+  const member = parts.get(name);
+  if (member === undefined || member.bytes === 0) return undefined;
+  return memberStream(file, member);
+}
+
+async function partBytes(file: SavedFile, name: SavedPart): Promise<Buffer> {
+  const part = partOf(file, name);
+  return part === undefined ? Buffer.alloc(0) : buffer(part);
+}
+
+export interface OpenedNode {
+  readonly file: SavedFile;
+  readonly keys: SavedKeys;
+  /** Before anything of it runs here. */
+  readonly snapshot: Snapshot;
+  readonly expected: Expected;
+}
+
+/** Reads keys and objects. `nowMs` is for objects without a time. */
+export async function readState(
+  file: SavedFile,
+  nowMs: number,
+): Promise<{ readonly keys: SavedKeys; readonly state: SavedState }> {
+  const [keys, objects] = await Promise.all([partBytes(file, 'keys.json'), partBytes(file, 'objects.json.gz')]);
+  return { keys: JSON.parse(keys.toString()) as SavedKeys, state: unpackObjects(objects, nowMs) };
+}
+
+/** Reads all but the disks of a saved cluster. Throws when it cannot begin here. */
+export async function openNode(name: string, place: Place): Promise<OpenedNode> {
+  const { node, clock, logger } = place;
+  const file = await readSavedFile(name).catch((cause: unknown) => {
+    throw new OptionError((cause as Error).message, { cause });
+  });
+  const { node: savedNode, leftOut } = file.manifest;
+  const refusal = otherProcessor(file.manifest);
+  if (refusal !== undefined) throw new OptionError(`--from: ${name} ${refusal.cause}; ${refusal.fix}`);
+  if (savedNode !== node)
+    throw new OptionError(
+      `--from: the pods of the saved cluster are on the node ${savedNode}; start with --node-name=${savedNode}`,
+    );
+  const { keys, state } = await readState(file, clock.nowMs()).catch((cause: unknown) => {
+    throw new OptionError(`the saved cluster cannot be opened: ${name} is damaged`, { cause });
+  });
+  for (const line of [...leftOut, ...state.leftOut]) logger.warn({ what: line }, 'not in the saved cluster');
+  return {
+    file,
+    keys,
+    snapshot: movedObjects(state.snapshot, place),
+    expected: expectedOf(state.snapshot),
+  };
+}
+
+/** Brings the volumes and images back, before any pod starts. */
+export async function fillDisks({ file }: OpenedNode, images: ImageIndex): Promise<void> {
+  const unpack = async (): Promise<void> => {
+    const volumes = partOf(file, 'volumes.tar');
+    if (volumes === undefined) return;
+    // What came since, if this container has run before.
+    await removeTree(claimFoldersRoot);
+    await extractTar(volumes, '/').catch((cause: unknown) => {
+      throw new Error('the volumes of the saved cluster cannot be unpacked', { cause });
+    });
+    await mkdir(kubeletRoot, { recursive: true });
+    await replaceFile(path.join(kubeletRoot, savedAtFile), `${file.manifest.savedAt}\n`);
+  };
+  const bring = async (): Promise<void> => {
+    await images.start();
+    const { builtImages } = file.manifest;
+    const own = partOf(file, 'images.tar');
+    const { ok, text: said } = own === undefined ? { ok: true, text: '' } : await images.add(own);
+    if (!ok) throw new Error(`the images of the saved cluster cannot be unpacked: ${said}`);
+    await images.name(standIns(builtImages, images.builtIn()));
+  };
+  await Promise.all([unpack(), bring()]);
+}

@@ -1,0 +1,59 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { request } from 'node:https';
+import { once } from 'node:events';
+import type { IncomingMessage } from 'node:http';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { json } from 'node:stream/consumers';
+import { gunzipSync } from 'node:zlib';
+import { startControlPlane } from '../../../embedded/control-plane.ts';
+import { createIdentity } from '../../../embedded/identity.ts';
+import { readSavedFile } from '../node-file.ts';
+import { readState } from './open-node.ts';
+import { movedObjects } from './moved-objects.ts';
+
+const recorded = path.resolve(__dirname, '../../../../test/recorded/stores/saved-node-1.tar.gz');
+
+test('a file of format 1 opens whole: who trusted that cluster trusts this one, and its tokens are valid', async () => {
+  const folder = mkdtempSync(path.join(tmpdir(), 'recorded-file-'));
+  const file = path.join(folder, 'app.tar');
+  writeFileSync(file, gunzipSync(readFileSync(recorded)));
+  try {
+    const saved = await readSavedFile(file);
+    expect(saved.manifest).toMatchObject({ version: 1, node: 'node-1' });
+    const { keys, state } = await readState(saved, 0);
+    expect(state.leftOut).toEqual([]);
+    const secret = state.snapshot.get('/registry/secrets')?.items.get('/registry/secrets/default/token')?.object;
+    const token = Buffer.from((secret?.['data'] as { readonly token: string }).token, 'base64').toString();
+    const controlPlane = await startControlPlane({
+      controllers: [],
+      scheduler: false,
+      from: movedObjects(state.snapshot, { address: '127.0.0.1', podNetworkCidr: '172.16.0.0/16' }),
+      access: {
+        address: '127.0.0.1',
+        identity: await createIdentity([], keys.authority),
+        podNetworkCidr: '172.16.0.0/16',
+        serviceAccountKeyPem: keys.serviceAccountKeyPem,
+      },
+    });
+    try {
+      const sent = request(`${controlPlane.url}/api/v1/nodes`, {
+        ca: keys.authority.certPem,
+        headers: { authorization: `Bearer ${token}` },
+        agent: false,
+      }).end();
+      const [response] = (await once(sent, 'response')) as [IncomingMessage];
+      // 401 is for those whom it does not know.
+      expect([response.statusCode, await json(response)]).toEqual([
+        403,
+        expect.objectContaining({
+          message: expect.stringContaining('User "system:serviceaccount:default:default" cannot list') as string,
+        }),
+      ]);
+    } finally {
+      await controlPlane.stop();
+    }
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+});

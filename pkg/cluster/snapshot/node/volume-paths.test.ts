@@ -1,0 +1,84 @@
+import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { removeTree } from '../../../base/file-tree.ts';
+import { latin1File, makeDeepTree } from '../../../base/testing/odd-files.ts';
+import type { Snapshot } from '../../../embedded/control-plane.ts';
+import { isTakenWhole, volumePaths, writtenSince } from './volume-paths.ts';
+
+const snapshotOf = (name: string, ...objects: readonly object[]): Snapshot =>
+  new Map([
+    [name, { resource: { name }, items: new Map(objects.map((object, index) => [String(index), { object }])) }],
+  ]) as unknown as Snapshot;
+
+const pod = (phase: string, ...volumes: readonly object[]): object => ({
+  metadata: { namespace: 'shop', name: 'web', uid: 'u-1' },
+  spec: { volumes },
+  status: { phase },
+});
+
+test('folders of claims and pods are saved, and folders of the node that a pod sees; all else is named', () => {
+  const { whole, ofNode, leftOut } = volumePaths(
+    snapshotOf(
+      'pods',
+      pod(
+        'Running',
+        { name: 'work', emptyDir: {} },
+        { name: 'fast', emptyDir: { medium: 'Memory' } },
+        { name: 'own', hostPath: { path: '/srv/app/' } },
+        { name: 'kernel', hostPath: { path: '/proc' } },
+        { name: 'logs', hostPath: { path: '/var/log/pods/x' } },
+        { name: 'settings', configMap: { name: 'c' } },
+      ),
+      pod('Succeeded', { name: 'done', emptyDir: {} }),
+    ),
+  );
+  expect(whole).toEqual([
+    '/var/lib/coxswain/volumes',
+    '/var/lib/kubelet/pods/u-1/volumes/kubernetes.io~empty-dir/work',
+    '/var/lib/kubelet/pods/u-1/plugins/kubernetes.io~empty-dir/work',
+  ]);
+  expect(ofNode).toEqual(['/srv/app']);
+  expect(leftOut).toEqual([
+    'volume fast of pod shop/web: it is in memory, and begins empty',
+    'volume logs of pod shop/web: /var/log/pods/x belongs to the node itself',
+  ]);
+});
+
+test('volumes that somebody made by hand are folders of the node; those of claims are saved whole', () => {
+  const volumes = ['/mnt/disk', '/var/lib/coxswain/volumes/pvc-1'].map((place) => ({
+    metadata: { name: 'v' },
+    spec: { local: { path: place } },
+  }));
+  expect(volumePaths(snapshotOf('persistentvolumes', ...volumes))).toMatchObject({
+    ofNode: ['/mnt/disk'],
+    leftOut: [],
+  });
+});
+
+test('of a folder, only what was written since is found, each by itself', async () => {
+  const root = mkdtempSync(path.join(tmpdir(), 'written-since-'));
+  try {
+    mkdirSync(path.join(root, 'old'));
+    writeFileSync(path.join(root, 'old/file'), '');
+    const sinceMs = statSync(path.join(root, 'old/file')).ctimeMs + 1;
+    while (Date.now() <= sinceMs + 20) await new Promise(setImmediate);
+    mkdirSync(path.join(root, 'new'));
+    writeFileSync(path.join(root, 'new/file'), '');
+    const found = await writtenSince(root, sinceMs);
+    expect(found.map((name) => path.relative(root, String(name))).sort()).toEqual(['', 'new', 'new/file']);
+    expect(await writtenSince(path.join(root, 'absent'), 0)).toEqual([]);
+  } finally {
+    rmSync(root, { recursive: true });
+  }
+});
+
+test('names that are not UTF-8 are found as bytes, and a directory near PATH_MAX as a whole', async () => {
+  const root = mkdtempSync(path.join(tmpdir(), 'written-'));
+  writeFileSync(latin1File(root), '');
+  makeDeepTree(root);
+  const found = await writtenSince(root, 0);
+  await removeTree(root);
+  expect(found).toContainEqual(latin1File(root));
+  expect(found.filter(isTakenWhole)).toHaveLength(1);
+});

@@ -1,0 +1,171 @@
+import { spawn } from 'node:child_process';
+import { createReadStream, existsSync } from 'node:fs';
+import { mkdir, readFile, rename, stat, writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import { savedAtFile } from '../../base/restored-node.ts';
+import { errorCode, errorMessage, isNotFound } from '../../base/errors.ts';
+import { extractTar, outputOf } from '../../base/extract-tar.ts';
+import { replaceFile } from '../../base/replace-file.ts';
+import { TarError } from '../../base/tar-header.ts';
+import { toolboxFor } from '../drivers/namespaces/toolbox.ts';
+import { MachineError } from '../machine.ts';
+import { claimFolders } from '../own-folders.ts';
+import type { Progress } from '../progress.ts';
+import { keepQuickFlags } from '../quick/quick-lab.ts';
+import { damaged, listArchive, memberStream, readMember } from './archive.ts';
+import { namingFullDisk, requireSpace } from './disk-full.ts';
+import { isUsedByHost } from './host-written.ts';
+import { parseManifest, type Manifest } from './manifest.ts';
+
+/** Below a lab: the state that it was opened with. */
+export const savedFolder = 'saved';
+
+/** Reads what a file says of itself; throws when it is no whole file with a cluster that this release can open. */
+export async function readManifest(file: string): Promise<Manifest> {
+  const [first, ...others] = await listArchive(file);
+  const manifest = parseManifest(first?.name === 'manifest.json' ? await readMember(file, first) : '', file);
+  if (!others.some(({ name }) => name === 'disks')) throw damaged(file, 'it has no disks');
+  return manifest;
+}
+
+/** The state that a lab was opened with; undefined for others. */
+export async function openedManifest(root: string): Promise<Manifest | undefined> {
+  const file = path.join(root, savedFolder, 'manifest.json');
+  return existsSync(file) ? parseManifest(await readFile(file, 'utf8'), file) : undefined;
+}
+
+/**
+ * Makes a lab of a file, with its machines off: `up` boots them. Returns false when there is that lab already: it keeps
+ * what has changed in it. What an interruption has left is begun again.
+ */
+export async function openCluster(
+  file: string,
+  stateDirectory: string,
+  hostPort: number,
+  progress: Progress,
+): Promise<boolean> {
+  const manifest = await readManifest(file);
+  const root = path.join(stateDirectory, 'lab');
+  await claimFolders(stateDirectory, 'lab');
+  if (existsSync(path.join(root, 'machines.json'))) {
+    if ((await openedManifest(root))?.id === manifest.id) return false;
+    throw new MachineError(
+      'boot-failed',
+      `there is another cluster in ${stateDirectory}`,
+      'delete it with "coxswain delete", or open the file as a second cluster with its own name or --state-dir',
+    );
+  }
+  await mkdir(root, { recursive: true });
+  // First: with it, the folder is known as a lab's.
+  await writeFile(path.join(root, 'host-port'), String(hostPort));
+  await progress.phase('file opened', () => namingFullDisk(root, unpack(file, root, manifest)));
+  return true;
+}
+
+/**
+ * Gives the machines of a lab the disks that they began with, and leaves them off. The cluster runs until these are ready.
+ * Returns false for a lab that began as a new one: its machines have empty disks then.
+ */
+export async function resetDisks(root: string, halt: () => Promise<void>, progress: Progress): Promise<boolean> {
+  const manifest = await openedManifest(root);
+  const [nodes, fresh, former] = ['nodes', 'nodes.new', 'nodes.former'].map((name) => path.join(root, name)) as [
+    string,
+    string,
+    string,
+  ];
+  if (manifest !== undefined)
+    await progress.phase('disks of the beginning', () => unpackDisks(root, manifest, path.join(root, savedFolder)));
+  await progress.phase('machines off', halt);
+  // At once: an interruption must not leave a cluster without disks, which would start as a new one.
+  await toolboxFor(root).remove(former);
+  if (existsSync(nodes)) await rename(nodes, former);
+  if (manifest !== undefined) {
+    await rename(fresh, nodes);
+    await replaceFile(path.join(root, 'machines.json'), JSON.stringify(manifest.machines));
+  }
+  // Each image has thousands of files on each machine: nobody waits for their end, and the next reset removes what is left.
+  const [program, ...args] = toolboxFor(root).command(['nice', '-n', '19', 'rm', '-rf', former]);
+  spawn(program, args, { detached: true, stdio: 'ignore' }).unref();
+  return manifest !== undefined;
+}
+
+async function unpack(file: string, root: string, manifest: Manifest): Promise<void> {
+  const [saved, nodes] = [path.join(root, savedFolder), path.join(root, 'nodes')];
+  for (const left of [saved, nodes, `${nodes}.new`]) await toolboxFor(root).remove(left);
+  await requireSpace(root, (await stat(file)).size + manifest.diskBytes);
+  try {
+    await mkdir(saved, { mode: 0o700 });
+    await copyMembers(file, saved);
+    await unpackDisks(root, manifest, file);
+    await rename(`${nodes}.new`, nodes);
+  } catch (err) {
+    // A new cluster in this directory must not take it for its origin.
+    await toolboxFor(root).remove(saved);
+    throw err;
+  }
+  await writeFile(path.join(root, 'runtime'), 'containerd');
+  if (manifest.quick !== undefined) await keepQuickFlags(root, manifest.quick);
+  // Last: with it, there is a cluster.
+  await replaceFile(path.join(root, 'machines.json'), JSON.stringify(manifest.machines));
+}
+
+/** The manifest comes last, because it marks the directory as complete. */
+async function copyMembers(file: string, folder: string): Promise<void> {
+  for (const member of (await listArchive(file)).toReversed()) {
+    const { name } = member;
+    if (name.startsWith('/') || name.split('/').includes('..'))
+      throw damaged(file, `its path ${JSON.stringify(name)} leaves the target directory`);
+    if (!['manifest.json', 'disks'].includes(name) && !name.startsWith('images/')) continue;
+    const target = path.join(folder, name);
+    await mkdir(name.endsWith('/') ? target : path.dirname(target), { recursive: true });
+    if (!name.endsWith('/'))
+      await replaceFile(target, async (handle) => {
+        for await (const chunk of memberStream(file, member)) await handle.writeFile(chunk as Buffer);
+      });
+  }
+}
+
+/**
+ * The manifest has the disk usage at the time of the save. That is less than the content on a file system that compresses,
+ * or that stores small files in their inodes.
+ */
+const unpackedBytesMax = (diskBytes: number, packedBytes: number): number =>
+  2 * diskBytes + 20 * packedBytes + 16 * 2 ** 20;
+
+/** Unpacks the disks with which a cluster was opened to `nodes.new`. `origin` names them in errors. */
+async function unpackDisks(root: string, manifest: Manifest, origin: string): Promise<void> {
+  const { compression, diskBytes, machines, savedAt } = manifest;
+  const [fresh, disks] = [path.join(root, 'nodes.new'), path.join(root, savedFolder, 'disks')];
+  await toolboxFor(root).remove(fresh);
+  await requireSpace(root, diskBytes);
+  await mkdir(fresh);
+  const bytesMax = unpackedBytesMax(diskBytes, (await stat(disks)).size);
+  const wrap = (command: readonly string[]): readonly string[] => toolboxFor(root).command(command);
+  async function* unpacked(): AsyncGenerator<Buffer> {
+    try {
+      yield* outputOf(wrap([compression, '-dc']), createReadStream(disks));
+    } catch (cause) {
+      if (isNotFound(cause))
+        throw new MachineError(
+          'missing-program',
+          `the file is compressed with ${compression}, which is not installed`,
+          `install ${compression}`,
+        );
+      throw errorCode(cause) === undefined ? new TarError(errorMessage(cause)) : cause;
+    }
+  }
+  try {
+    await namingFullDisk(
+      root,
+      extractTar(unpacked(), fresh, { stripComponents: 1, bytesMax, mustBePlain: isUsedByHost, wrap }),
+    );
+    for (const { name } of machines) {
+      const kubelet = path.join(fresh, name, 'var-lib/kubelet');
+      await mkdir(kubelet, { recursive: true });
+      await replaceFile(path.join(kubelet, savedAtFile), `${savedAt}\n`);
+    }
+  } catch (err) {
+    await toolboxFor(root).remove(fresh);
+    throw err instanceof TarError ? damaged(origin, err.message) : err;
+  }
+}

@@ -1,0 +1,72 @@
+import { existsSync } from 'node:fs';
+import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import { importImages, type Alias } from '../drivers/namespaces/import-images.ts';
+import { imageName, layoutImages } from '../drivers/namespaces/layout-images.ts';
+import { seedImages } from '../drivers/namespaces/seed-images.ts';
+import { toolboxFor } from '../drivers/namespaces/toolbox.ts';
+import type { Manifest } from './manifest.ts';
+
+/**
+ * Names that pods of a saved cluster have for images that another release builds under other names. The tag of the
+ * cluster's own programs ends with the release: 1.36.0-7b74a416f0.
+ */
+export function standIns(wanted: readonly string[], present: readonly string[]): readonly Alias[] {
+  const parts = (name: string): readonly [repository: string, version: string] => {
+    const colon = name.lastIndexOf(':');
+    return [name.slice(0, colon), name.slice(colon + 1).replace(/-[0-9a-f]{10}$/, '')];
+  };
+  return wanted.flatMap((name) => {
+    if (present.includes(name)) return [];
+    const [repository, version] = parts(name);
+    const alike = present.filter((other) => parts(other)[0] === repository);
+    const from = alike.find((other) => parts(other)[1] === version) ?? alike.at(-1);
+    return from === undefined ? [] : [{ from, to: name }];
+  });
+}
+
+/**
+ * The images of a lab that comes from a file: those that this installation builds, and beside them what the file has. They
+ * are unpacked once, in `saved/containerd`, and only machines that need some of them wait for that.
+ */
+export class RestoredImages {
+  readonly #folder: string;
+  readonly #base: string;
+  readonly #layout: string;
+  #making: Promise<string> | undefined;
+  /** `base` is the containerd root of new machines, with the images of `layout`. */
+  constructor(folder: string, base: string, layout: string) {
+    this.#folder = folder;
+    this.#base = base;
+    this.#layout = layout;
+  }
+
+  /** The containerd root that this machine starts from. */
+  async templateFor(machine: string, digest: string): Promise<string> {
+    const file = path.join(this.#folder, 'manifest.json');
+    if (!existsSync(file)) return this.#base;
+    const { builtImages, ownImages } = JSON.parse(await readFile(file, 'utf8')) as Manifest;
+    const aliases = standIns(builtImages, layoutImages(this.#layout).map(imageName));
+    const hasOwn = Object.values(ownImages).some((names) => names.length > 0);
+    if (aliases.length === 0 && (ownImages[machine] ?? []).length === 0) return this.#base;
+    return (this.#making ??= this.#make(digest, aliases, hasOwn));
+  }
+
+  async #make(digest: string, aliases: readonly Alias[], hasOwn: boolean): Promise<string> {
+    const [target, fresh] = ['containerd', 'containerd.new'].map((name) => path.join(this.#folder, name)) as [
+      string,
+      string,
+    ];
+    const [root, stamp] = [path.join(target, 'root'), path.join(target, 'digest')];
+    if (existsSync(stamp) && (await readFile(stamp, 'utf8')) === digest) return root;
+    await toolboxFor(this.#folder).remove(fresh);
+    await mkdir(fresh, { recursive: true });
+    await seedImages(this.#base, path.join(fresh, 'root'), digest);
+    const images = hasOwn ? { layout: path.join(this.#folder, 'images') } : {};
+    await importImages(fresh, { ...images, aliases, onlyOwnPlatform: true });
+    await writeFile(path.join(fresh, 'digest'), digest);
+    await toolboxFor(this.#folder).remove(target);
+    await rename(fresh, target);
+    return root;
+  }
+}

@@ -1,0 +1,207 @@
+import { randomUUID } from 'node:crypto';
+import { createReadStream, existsSync } from 'node:fs';
+import { mkdir, open, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import { extractTar, tarCreateFlags } from '../../base/extract-tar.ts';
+import { syncDirectory } from '../../base/replace-file.ts';
+import { toolboxFor } from '../drivers/namespaces/toolbox.ts';
+import { MachineError, type Machine } from '../machine.ts';
+import type { Progress } from '../progress.ts';
+import { quickFlags } from '../quick/quick-lab.ts';
+import { currentRootfs } from '../rootfs/rootfs.ts';
+import { isControlPlane, type MachineSpec } from '../topology.ts';
+import { type NewMember, writeArchive } from './archive.ts';
+import { namingFullDisk } from './disk-full.ts';
+import { isOnlyHosts, writtenAtBoot } from './host-lines.ts';
+import { broughtImages, imagesOf, isBuiltImage, writeLayout, type ImageName } from './machine-images.ts';
+import { savedFolder } from './open-cluster.ts';
+import { formatVersion, type Compression, type Manifest } from './manifest.ts';
+
+export interface LabPlaces {
+  /** .coxswain/lab */
+  readonly root: string;
+  /** deploy/lab */
+  readonly scripts: string;
+  /** The OCI layout with the images that this installation has built. */
+  readonly layout: string;
+}
+
+/** A cluster as it was at one moment, in a folder: `manifest.json`, `nodes` and `images`. */
+export interface Copy {
+  readonly folder: string;
+  readonly manifest: Manifest;
+  /** For how long the cluster stood still. */
+  readonly stoodStillMs: number;
+}
+
+/** Below a lab; what an interrupted copy has left there goes with the next one. */
+export const copyFolder = 'saving';
+
+const contentStore = 'var-lib/containerd/io.containerd.content.v1.content/blobs/sha256';
+
+/** Removes a node's copies of files in `rootfs` that have only what a boot adds: another release has other ones. */
+async function dropHostFiles(nodes: string, rootfs: string): Promise<void> {
+  for (const node of await readdir(nodes)) {
+    const etc = path.join(nodes, node, 'etc/upper');
+    await rm(path.join(etc, 'hostname'), { force: true });
+    for (const [name, written] of Object.entries(writtenAtBoot)) {
+      const file = path.join(etc, name);
+      if (!existsSync(file)) continue;
+      const [own, host] = await Promise.all([readFile(file, 'utf8'), readFile(path.join(rootfs, 'etc', name), 'utf8')]);
+      if (isOnlyHosts(own, host, written)) await rm(file);
+    }
+  }
+}
+
+/** Returns for how many milliseconds the cluster stood still. */
+async function copyDisks(scripts: string, root: string, nodes: string): Promise<number> {
+  const toolbox = toolboxFor(root);
+  const stoodStillMs = Number(await toolbox.mustRun([path.join(scripts, 'save-disks.sh'), root, nodes]));
+  // The script writes an archive instead if a path is too long for cp.
+  const archive = `${nodes}.tar`;
+  if (existsSync(archive)) {
+    await extractTar(createReadStream(archive), nodes, { wrap: (command) => toolbox.command(command) });
+    await rm(archive);
+  }
+  return stoodStillMs;
+}
+
+/** Copies a running cluster of the lab. It goes on; only while its disks are copied does it stand still. */
+export async function copyCluster(
+  { root, scripts, layout }: LabPlaces,
+  machines: readonly Machine[],
+  progress: Progress,
+): Promise<Copy> {
+  const off = machines.filter(({ isUp }) => !isUp).map(({ name }) => name);
+  if (machines.length === 0 || off.length > 0)
+    throw new MachineError(
+      'not-up',
+      machines.length === 0 ? 'no cluster is up' : `${off.join(', ')} is off`,
+      'run "coxswain start", then save the cluster',
+    );
+  const folder = path.join(root, copyFolder);
+  const nodes = path.join(folder, 'nodes');
+  await toolboxFor(root).remove(folder);
+  await mkdir(folder, { mode: 0o700 });
+  const stoodStillMs = await progress.phase('disks copied, while the cluster stands still', async () =>
+    namingFullDisk(root, copyDisks(scripts, root, nodes)),
+  );
+  const rootfs = currentRootfs(path.join(root, '../cache'));
+  // Nodes that an earlier release has booted lie over the host's files.
+  await dropHostFiles(nodes, existsSync(rootfs) ? rootfs : '/');
+  return progress.phase('images that others have not', async () => {
+    // After the disks: an image that a pod had by then is still there.
+    const lists = await Promise.all(machines.map(imagesOf));
+    const isBuilt = isBuiltImage(layout);
+    const onMachines = lists.flat();
+    const opened = path.join(root, savedFolder, 'images');
+    // Later ones replace earlier ones: pods run with what the machines have.
+    const all = [...broughtImages(layout, opened), ...onMachines.filter((image) => !isBuilt(image))];
+    const own = new Map(all.map((image): [string, ImageName] => [image.name, image]));
+    const stores = machines.map(({ name }) => path.join(root, 'nodes', name, contentStore));
+    const layouts = [layout, opened].map((name) => path.join(name, 'blobs/sha256'));
+    await namingFullDisk(root, writeLayout(path.join(folder, 'images'), [...own.values()], [...stores, ...layouts]));
+    const quick = quickFlags(root);
+    const manifest: Manifest = {
+      format: 'coxswain-cluster',
+      // Earlier releases open the others.
+      version: quick === undefined ? 1 : formatVersion,
+      id: randomUUID(),
+      savedAt: new Date().toISOString(),
+      processor: process.arch,
+      compression: await compression(root),
+      machines: machines.map(
+        (machine): MachineSpec => ({
+          name: machine.name,
+          ip: machine.ip,
+          role: isControlPlane(machine) ? 'control-plane' : 'worker',
+        }),
+      ),
+      ...(quick !== undefined && { quick }),
+      diskBytes: 1024 * Number.parseInt((await toolboxFor(root).run(['du', '-sk', nodes])).stdout),
+      builtImages: [...new Set(onMachines.map(({ name }) => name))].filter((name) => !own.has(name)).sort(),
+      ownImages: Object.fromEntries(
+        machines.map(({ name }, index) => [
+          name,
+          (lists[index] ?? []).map((image) => image.name).filter((image) => own.has(image)),
+        ]),
+      ),
+    };
+    await writeFile(path.join(folder, 'manifest.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
+    return { folder, manifest, stoodStillMs };
+  });
+}
+
+async function compression(root: string): Promise<Compression> {
+  return (await toolboxFor(root).run(['sh', '-c', 'command -v zstd'])).code === 0 ? 'zstd' : 'gzip';
+}
+
+/** The three members of etcd have the same entries: a window that spans all of them stores these once. */
+const packers: Readonly<Record<Compression, string>> = { zstd: 'zstd -q -T0 --long=27', gzip: 'gzip' };
+
+/**
+ * Writes a copy to `file`, which is replaced at the end, whole: an archive of `manifest.json`, which any tar shows,
+ * `images`, and the packed disks.
+ */
+export async function packCopy({ folder, manifest }: Copy, file: string, progress: Progress): Promise<number> {
+  const script = `set -o pipefail; LC_ALL=C tar -C "$0" "$@" | ${packers[manifest.compression]} > "$0/disks"`;
+  const flags = [...tarCreateFlags, '--xattrs-exclude=trusted.overlay.origin', 'nodes'];
+  await progress.phase('disks packed', (detail) =>
+    showingSize(path.join(folder, 'disks'), detail, () =>
+      namingFullDisk(folder, toolboxFor(folder).mustRun(['bash', '-c', script, folder, ...flags])),
+    ),
+  );
+  await progress.phase('file written', (detail) =>
+    showingSize(partialName(file), detail, () => namingFullDisk(path.dirname(file), writeSavedFile(folder, file))),
+  );
+  return (await stat(file)).size;
+}
+
+/** As `replaceFile`, under a temporary name that a signal handler knows. */
+async function writeSavedFile(folder: string, file: string): Promise<void> {
+  const images = (await readdir(path.join(folder, 'images'), { recursive: true })).sort();
+  const members: NewMember[] = [];
+  for (const name of ['manifest.json', 'images', ...images.map((each) => `images/${each}`), 'disks']) {
+    const source = path.join(folder, name);
+    const stats = await stat(source);
+    members.push(
+      stats.isDirectory()
+        ? { name: `${name}/`, bytes: 0, content: () => [] }
+        : { name, bytes: stats.size, content: () => createReadStream(source, { highWaterMark: 2 ** 20 }) },
+    );
+  }
+  const partial = partialName(file);
+  await rm(partial, { force: true });
+  try {
+    // It holds the cluster's keys.
+    const handle = await open(partial, 'wx', 0o600);
+    await writeArchive(handle, members)
+      .then(() => handle.sync())
+      .finally(() => handle.close());
+    await rename(partial, file);
+  } catch (err) {
+    await rm(partial, { force: true });
+    throw err;
+  }
+  await syncDirectory(path.dirname(file));
+}
+
+/** Where a file is written before it is whole. */
+export function partialName(file: string): string {
+  return path.join(path.dirname(file), `.${path.basename(file)}.partial`);
+}
+
+/** Tells how large a file has become while somebody writes it. */
+async function showingSize<T>(file: string, detail: (text: string) => void, work: () => Promise<T>): Promise<T> {
+  const timer = setInterval(() => {
+    stat(file).then(
+      ({ size }) => detail(`${(size / 2 ** 20).toFixed(0)} MB`),
+      () => undefined,
+    );
+  }, 500);
+  try {
+    return await work();
+  } finally {
+    clearInterval(timer);
+  }
+}

@@ -1,0 +1,125 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { createServer, type Server } from 'node:net';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import protobuf from 'protobufjs/light.js';
+import { SystemClock } from '../../base/clock.ts';
+import { criDescriptor } from '../../generated/grpc/cri.ts';
+import { GrpcServer, type CallHandler } from '../../transport/grpc/grpc-server.ts';
+import { CriChannel } from './cri-channel.ts';
+
+const root = protobuf.Root.fromJSON(criDescriptor as protobuf.INamespace).resolveAll();
+const encoded = (type: string, value: object): Buffer =>
+  Buffer.from(root.lookupType(`runtime.v1.${type}`).encode(value).finish());
+const clock = new SystemClock();
+const dir = mkdtempSync(path.join(tmpdir(), 'cri-'));
+const socket = path.join(dir, 'runtime.sock');
+const channels: CriChannel[] = [];
+let stop: () => Promise<void> = () => Promise.resolve();
+
+/** A runtime on the socket, in place of the one before. */
+async function runtime(handlers: Readonly<Record<string, CallHandler>>): Promise<void> {
+  await stop();
+  const grpc = new GrpcServer({ clock, messageBytesMax: 2 ** 20, streamsMax: 100 });
+  for (const [method, handler] of Object.entries(handlers))
+    grpc.handle(`/runtime.v1.RuntimeService/${method}`, handler);
+  const server: Server = createServer((one) => grpc.serve(one));
+  await new Promise<void>((resolve) => {
+    server.listen(socket, resolve);
+  });
+  stop = async () => {
+    grpc.destroy();
+    await new Promise((resolve) => {
+      server.close(resolve);
+    });
+  };
+}
+function open(): CriChannel {
+  const channel = new CriChannel(`unix://${socket}`, clock);
+  channels.push(channel);
+  return channel;
+}
+const version = (channel: CriChannel, timeoutMs = 5000, signal?: AbortSignal): Promise<object> =>
+  channel.call('RuntimeService', 'Version', { version: 'v1' }, timeoutMs, signal === undefined ? {} : { signal });
+const answering =
+  (runtimeName: string): CallHandler =>
+  (call) => ({ message: () => call.finish(encoded('VersionResponse', { runtime_name: runtimeName })) });
+
+afterEach(async () => {
+  for (const channel of channels.splice(0)) channel.close();
+  await stop();
+  stop = () => Promise.resolve();
+});
+afterAll(() => rmSync(dir, { recursive: true }));
+
+test('a runtime that is away fails calls at once, and is found when it comes back', async () => {
+  const channel = open();
+  await expect(version(channel)).rejects.toMatchObject({
+    code: 'unavailable',
+    message: expect.stringContaining('rpc error: code = Unavailable desc = connect ENOENT') as string,
+  });
+  await runtime({ Version: answering('first') });
+  expect(await version(channel)).toMatchObject({ runtime_name: 'first' });
+  await runtime({ Version: answering('second') });
+  // The end of the old connection may be read a moment later.
+  while (
+    await version(channel).then(
+      (answer: { readonly runtime_name?: string }) => answer.runtime_name !== 'second',
+      () => true,
+    )
+  );
+});
+
+test('an error of the runtime has its code and text, and a late or cancelled call ends at both sides', async () => {
+  let ended = 0;
+  await runtime({
+    Version: () => ({ message: () => undefined, closed: () => void ended++ }),
+    Status: (call) => ({ message: () => call.fail(5, 'no such thing') }),
+  });
+  const channel = open();
+  await expect(channel.call('RuntimeService', 'Status', {}, 5000)).rejects.toMatchObject({
+    code: 'notFound',
+    details: 'no such thing',
+    message: 'rpc error: code = NotFound desc = no such thing',
+  });
+  await expect(version(channel, 20)).rejects.toMatchObject({ code: 'deadline' });
+  const stopping = new AbortController();
+  const call = version(channel, 5000, stopping.signal);
+  setImmediate(() => stopping.abort());
+  await expect(call).rejects.toMatchObject({ code: 'cancelled' });
+  await expect(version(channel, 5000, stopping.signal)).rejects.toMatchObject({ code: 'cancelled' });
+  while (ended < 2) await new Promise((resolve) => setImmediate(resolve));
+  const waiting = version(channel);
+  setImmediate(() => channel.close());
+  await expect(waiting).rejects.toMatchObject({ code: 'cancelled' });
+});
+
+test('a stream gives each message when it comes, until it ends or breaks', async () => {
+  const event = (containerId: string): Buffer => encoded('ContainerEventResponse', { container_id: containerId });
+  let say: (id: string) => void = () => undefined;
+  let end: () => void = () => undefined;
+  await runtime({
+    GetContainerEvents: (call) => {
+      say = (id) => call.write(event(id));
+      end = () => call.finish();
+      return { message: () => call.writeAll([event('a'), event('b')]) };
+    },
+  });
+  const channel = open();
+  const heard: unknown[] = [];
+  const listen = (): Promise<void> =>
+    channel.receive<{ readonly container_id: string }>('RuntimeService', 'GetContainerEvents', ({ container_id: id }) =>
+      heard.push(id),
+    );
+  const first = listen();
+  while (heard.length < 2) await new Promise((resolve) => setImmediate(resolve));
+  say('c');
+  while (heard.length < 3) await new Promise((resolve) => setImmediate(resolve));
+  end();
+  await first;
+  expect(heard).toEqual(['a', 'b', 'c']);
+  const second = listen();
+  while (heard.length < 5) await new Promise((resolve) => setImmediate(resolve));
+  await Promise.all([expect(second).rejects.toMatchObject({ code: 'unavailable' }), stop()]);
+  stop = () => Promise.resolve();
+});

@@ -1,0 +1,191 @@
+import { connect } from 'node:net';
+import protobuf from 'protobufjs/light.js';
+import { afterSilence, type Clock } from '../../base/clock.ts';
+import { criDescriptor } from '../../generated/grpc/cri.ts';
+import type { CallOutcome, ClientCallListener } from '../../transport/grpc/client-call.ts';
+import { GrpcConnection } from '../../transport/grpc/grpc-connection.ts';
+import { CriError, criError } from './cri-error.ts';
+
+/** The maximum length of a path in the kernel's sockaddr_un, without the closing zero. */
+const socketPathBytesMax = 107;
+/** gRPC's numbers for what happens to a call here. */
+const cancelled = 1;
+const deadlineExceeded = 4;
+const unavailable = 14;
+
+/** The services that a channel calls, if not CRI's. */
+export interface ServiceDescription {
+  readonly descriptor: object;
+  readonly package: string;
+  /** Sent with every call. */
+  readonly metadata?: Readonly<Record<string, string>>;
+  /** How messages of the runtime are converted, where `readAs` below does not fit. */
+  readonly readAs?: protobuf.IConversionOptions;
+}
+
+export const criServices: ServiceDescription = { descriptor: criDescriptor, package: 'runtime.v1' };
+
+/**
+ * How messages are converted: absent fields stay absent, except lists and maps, which are empty; enums by name, 64-bit
+ * numbers as numbers.
+ */
+const readAs: protobuf.IConversionOptions = {
+  longs: Number,
+  enums: String,
+  defaults: false,
+  arrays: true,
+  objects: true,
+};
+
+export interface CallOptions {
+  readonly signal?: AbortSignal;
+}
+
+export interface ReceiveOptions extends CallOptions {
+  /** Default: an empty message. */
+  readonly request?: object;
+}
+
+/** Makes the result of a call from the bytes of its answer, which `decode` decodes. */
+export type ReadAnswer<Response, Result> = (bytes: Uint8Array, decode: () => Response) => Result;
+
+/** Parses `unix:///run/containerd/containerd.sock` or a plain path. Throws CriError badAddress otherwise. */
+export function socketPath(endpoint: string): string {
+  const path = endpoint.startsWith('unix://') ? endpoint.slice('unix://'.length) : endpoint;
+  if (!path.startsWith('/'))
+    throw new CriError(
+      'badAddress',
+      `container runtime endpoint "${endpoint}" is not a unix socket: give unix:///path/to.sock`,
+    );
+  if (Buffer.byteLength(path) > socketPathBytesMax) {
+    throw new CriError(
+      'badAddress',
+      `container runtime socket "${path}" is longer than the ${socketPathBytesMax} bytes that a unix socket address holds; use a shorter path`,
+    );
+  }
+  return path;
+}
+
+/**
+ * Calls to one runtime. The connection is opened by a call that finds none. Calls made while the runtime is down fail
+ * immediately with `unavailable`.
+ */
+export class CriChannel {
+  /**
+   * Read directly from the descriptor: a loader would keep a second copy of every message, two megabytes on each node.
+   */
+  readonly #root: protobuf.NamespaceBase;
+  readonly #services: ServiceDescription;
+  readonly #clock: Clock;
+  readonly #path: string;
+  #connection: GrpcConnection | undefined;
+  #closed = false;
+  constructor(endpoint: string, clock: Clock, services = criServices) {
+    this.#clock = clock;
+    this.#services = services;
+    this.#path = socketPath(endpoint);
+    this.#root = protobuf.Root.fromJSON(services.descriptor as protobuf.INamespace).resolveAll();
+  }
+
+  /** Makes one call with a timeout. */
+  async call<Response, Result = Response>(
+    service: string,
+    method: string,
+    request: object,
+    timeoutMs: number,
+    { signal }: CallOptions = {},
+    read: ReadAnswer<Response, Result> = (_, decode) => decode() as unknown as Result,
+  ): Promise<Result> {
+    const { encoded, decode } = this.#codec<Response>(service, method, request);
+    const answer = await this.#start(service, method, encoded, { signal, timeoutMs });
+    return read(answer, () => decode(answer));
+  }
+
+  /**
+   * Passes every message of a streaming response to `onMessage`. Resolves when the server ends the stream; rejects if
+   * it breaks or is cancelled.
+   */
+  async receive<Message>(
+    service: string,
+    method: string,
+    onMessage: (message: Message) => void,
+    { signal, request = {} }: ReceiveOptions = {},
+  ): Promise<void> {
+    const { encoded, decode } = this.#codec<Message>(service, method, request);
+    await this.#start(service, method, encoded, { signal, message: (bytes) => onMessage(decode(bytes)) });
+  }
+
+  /** Cancels all pending calls; the runtime may still execute them. */
+  close(): void {
+    this.#closed = true;
+    this.#connection?.destroy('the channel was closed');
+  }
+
+  #codec<Response>(
+    service: string,
+    method: string,
+    request: object,
+  ): { readonly encoded: Buffer; readonly decode: (bytes: Uint8Array) => Response } {
+    const { resolvedRequestType: requestType, resolvedResponseType: responseType } =
+      this.#root.lookupService(`${this.#services.package}.${service}`).methods[method] ?? {};
+    if (!requestType || !responseType) throw new CriError('unimplemented', `CRI has no call ${service}.${method}`);
+    return {
+      encoded: Buffer.from(requestType.encode(requestType.fromObject(request as Record<string, unknown>)).finish()),
+      decode: (bytes) => responseType.toObject(responseType.decode(bytes), this.#services.readAs ?? readAs) as Response,
+    };
+  }
+
+  /** Resolves to the only response; with `message`, to nothing when the stream has ended. */
+  #start(
+    service: string,
+    method: string,
+    request: Buffer,
+    { signal, timeoutMs, message }: StartOptions,
+  ): Promise<Buffer> {
+    return new Promise((resolve, reject) => {
+      if (signal?.aborted === true || this.#closed) {
+        reject(new CriError('cancelled', `${method} was cancelled before it started`));
+        return;
+      }
+      let isLate = false;
+      const done = (outcome: CallOutcome): void => {
+        timer?.cancel();
+        signal?.removeEventListener('abort', cancel);
+        if (outcome.kind === 'message') resolve(outcome.message);
+        else if (outcome.kind === 'status' && outcome.code === 0) resolve(Buffer.alloc(0));
+        else if (outcome.kind === 'status') reject(criError(outcome.code, outcome.details));
+        else if (isLate) reject(criError(deadlineExceeded, `no answer within ${(timeoutMs ?? 0) / 1000} s`));
+        else if (signal?.aborted === true || this.#closed) reject(criError(cancelled, 'the call was cancelled'));
+        else reject(criError(unavailable, outcome.reason));
+      };
+      const listener: ClientCallListener = message === undefined ? { done } : { done, message };
+      const path = `/${this.#services.package}.${service}/${method}`;
+      const cancel = (this.#connection ??= this.#connect()).start(path, request, listener);
+      const timer =
+        timeoutMs === undefined
+          ? undefined
+          : afterSilence(this.#clock, timeoutMs, () => {
+              isLate = true;
+              cancel();
+            });
+      signal?.addEventListener('abort', cancel, { once: true });
+    });
+  }
+
+  #connect(): GrpcConnection {
+    const connection: GrpcConnection = new GrpcConnection(connect(this.#path), {
+      origin: { scheme: 'http', authority: 'localhost' },
+      metadata: this.#services.metadata ?? {},
+      onEnd: () => {
+        if (this.#connection === connection) this.#connection = undefined;
+      },
+    });
+    return connection;
+  }
+}
+
+interface StartOptions {
+  readonly signal?: AbortSignal | undefined;
+  readonly timeoutMs?: number;
+  readonly message?: (bytes: Buffer) => void;
+}

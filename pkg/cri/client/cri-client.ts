@@ -1,0 +1,433 @@
+import type {
+  ContainerStatusResponse,
+  CreateContainerResponse,
+  ExecResponse,
+  ExecSyncResponse,
+  ImageFsInfoResponse,
+  ImageStatusResponse,
+  ListContainersResponse,
+  ListContainerStatsResponse,
+  ListImagesResponse,
+  ListPodSandboxResponse,
+  PodSandboxStatusResponse,
+  PullImageResponse,
+  RunPodSandboxResponse,
+  RuntimeConfigResponse,
+  StatusResponse,
+  VersionResponse,
+} from '../../generated/grpc/cri.ts';
+import type { Clock } from '../../base/clock.ts';
+import { Count, Histogram, exponentialBounds, published } from '../../base/instruments.ts';
+import { workListener } from '../../base/work-listener.ts';
+import { CriChannel, type CallOptions } from './cri-channel.ts';
+import { CriError, isCriError } from './cri-error.ts';
+import { KnownList } from './known-list.ts';
+import type {
+  AuthConfig,
+  Container,
+  ContainerConfig,
+  ContainerStats,
+  ContainerStatus,
+  ExecResult,
+  FilesystemUsage,
+  Image,
+  ImageSpec,
+  LinuxResources,
+  RuntimeStatus,
+  RuntimeVersion,
+  Sandbox,
+  SandboxConfig,
+  SandboxStatus,
+} from './messages.ts';
+import {
+  readContainer,
+  readContainerStatus,
+  readImage,
+  looksUpCdi,
+  readInfo,
+  readPid,
+  readSandbox,
+  readSandboxStatus,
+  readStats,
+} from './wire-shapes.ts';
+
+const operations = published(
+  new Count('kubelet_runtime_operations_total', 'Calls of the container runtime.', ['operation_type']),
+);
+const operationErrors = published(
+  new Count('kubelet_runtime_operations_errors_total', 'Calls of the container runtime that failed.', [
+    'operation_type',
+  ]),
+);
+const operationTimes = published(
+  new Histogram(
+    'kubelet_runtime_operations_duration_seconds',
+    'How long a call of the container runtime takes.',
+    ['operation_type'],
+    exponentialBounds(0.005, 2.5, 14),
+  ),
+);
+
+/** ListPodSandbox -> list_podsandbox, as upstream names it. */
+function operationOf(method: string): string {
+  return method
+    .replace('PodSandbox', 'Podsandbox')
+    .replace(/(?<=[a-z])[A-Z]/g, '_$&')
+    .toLowerCase();
+}
+
+/** Timeouts by kind of call. Stopping and executing add the timeout given by the caller. */
+export interface CriTimeouts {
+  readonly queryMs: number;
+  readonly changeMs: number;
+  readonly pullMs: number;
+}
+
+export const defaultCriTimeouts: CriTimeouts = { queryMs: 20_000, changeMs: 120_000, pullMs: 30 * 60_000 };
+
+export interface ExecStreams {
+  readonly stdin: boolean;
+  readonly stdout: boolean;
+  readonly stderr: boolean;
+  readonly tty: boolean;
+}
+
+/**
+ * A container runtime, over CRI `runtime.v1`. Every method rejects with CriError. Removing or stopping something that
+ * no longer exists succeeds.
+ */
+export class CriClient {
+  readonly #channel: CriChannel;
+  readonly #timeouts: CriTimeouts;
+  readonly #clock: Clock;
+  readonly #sandboxes = new KnownList<readonly Sandbox[]>(3);
+  readonly #containers = new KnownList<readonly Container[]>(6);
+  constructor(endpoint: string, deps: { readonly clock: Clock; readonly timeouts?: CriTimeouts }) {
+    this.#channel = new CriChannel(endpoint, deps.clock);
+    this.#timeouts = deps.timeouts ?? defaultCriTimeouts;
+    this.#clock = deps.clock;
+  }
+
+  close(): void {
+    this.#channel.close();
+  }
+
+  /** Calls `onEvent` whenever a container changes. Ends when the runtime ends it; rejects with `unimplemented` without one. */
+  async followContainers(onEvent: () => void, options?: CallOptions): Promise<void> {
+    await this.#channel.receive('RuntimeService', 'GetContainerEvents', onEvent, options);
+  }
+
+  /** Counts and times a call. */
+  #watched<T>(method: string, call: () => Promise<T>): Promise<T> {
+    const labels = [operationOf(method)];
+    operations.add(labels);
+    return operationTimes.time(
+      this.#clock,
+      (succeeded) => {
+        if (!succeeded) operationErrors.add(labels);
+        return labels;
+      },
+      workListener.called === undefined ? call : () => this.#told(method, call),
+    );
+  }
+
+  /** Tells what changes something, with upstream's name of the span. */
+  async #told<T>(method: string, call: () => Promise<T>): Promise<T> {
+    const startMs = this.#clock.monotonicMs();
+    try {
+      return await call();
+    } finally {
+      const service = method === 'PullImage' ? 'ImageService' : 'RuntimeService';
+      if (/^(Run|Pull|Create|Start|Stop|Remove)/.test(method))
+        workListener.called?.(`runtime.v1.${service}/${method}`, this.#clock.monotonicMs() - startMs);
+    }
+  }
+  #query<T>(method: string, request: object, options?: CallOptions): Promise<T> {
+    return this.#watched(method, () =>
+      this.#channel.call<T>('RuntimeService', method, request, this.#timeouts.queryMs, options),
+    );
+  }
+  #change<T>(method: string, request: object, options?: CallOptions, extraMs = 0): Promise<T> {
+    return this.#watched(method, () =>
+      this.#channel.call<T>('RuntimeService', method, request, this.#timeouts.changeMs + extraMs, options),
+    );
+  }
+  #image<T>(method: string, request: object, options?: CallOptions, timeoutMs = this.#timeouts.queryMs): Promise<T> {
+    return this.#watched(method, () => this.#channel.call<T>('ImageService', method, request, timeoutMs, options));
+  }
+
+  async version(options?: CallOptions): Promise<RuntimeVersion> {
+    const { runtime_name: name, runtime_version: version } = await this.#query<VersionResponse>('Version', {}, options);
+    return { runtimeName: name ?? '', runtimeVersion: version ?? '' };
+  }
+  async status(options?: CallOptions): Promise<RuntimeStatus> {
+    const answer = await this.#query<StatusResponse>('Status', {}, options);
+    const { status, runtime_handlers: handlers, features: known } = answer;
+    return {
+      conditions: (status?.conditions ?? []).map((row) => ({
+        type: row.type ?? '',
+        status: row.status ?? false,
+        reason: row.reason ?? '',
+        message: row.message ?? '',
+      })),
+      handlers: (handlers ?? []).map(({ name, features }) => ({
+        name: name ?? '',
+        userNamespaces: features?.user_namespaces ?? false,
+      })),
+      supplementalGroupsPolicy:
+        known === undefined || known === null ? undefined : known.supplemental_groups_policy === true,
+    };
+  }
+
+  /** Returns whether containers get the CDI devices that they are created with. */
+  async looksUpCdi(options?: CallOptions): Promise<boolean> {
+    const [version, { info }] = await Promise.all([
+      this.version(options),
+      this.#query<StatusResponse>('Status', { verbose: true }, options),
+    ]);
+    return looksUpCdi(version, info?.['config']);
+  }
+
+  /** Returns the name of containerd's snapshotter for images, or undefined if the runtime does not report it. */
+  async snapshotter(options?: CallOptions): Promise<string | undefined> {
+    const { info } = await this.#query<StatusResponse>('Status', { verbose: true }, options);
+    const name = readInfo(info?.['config'], 'containerd', 'snapshotter');
+    return typeof name === 'string' ? name : undefined;
+  }
+
+  /**
+   * Returns whether systemd makes the cgroups of containers; undefined if the runtime does not report it. Containerd
+   * before 2 has it only in its own configuration.
+   */
+  async usesSystemdCgroups(options?: CallOptions): Promise<boolean | undefined> {
+    try {
+      const { linux } = await this.#query<RuntimeConfigResponse>('RuntimeConfig', {}, options);
+      // The first value of an enum is not transmitted.
+      if (linux !== undefined && linux !== null) return (linux.cgroup_driver ?? 'SYSTEMD') === 'SYSTEMD';
+    } catch (err) {
+      if (!isCriError(err, 'unimplemented')) throw err;
+    }
+    const { info } = await this.#query<StatusResponse>('Status', { verbose: true }, options);
+    const config = info?.['config'];
+    const name = readInfo(config, 'containerd', 'defaultRuntimeName');
+    if (typeof name !== 'string') return undefined;
+    const found = readInfo(config, 'containerd', 'runtimes', name, 'options', 'SystemdCgroup');
+    return typeof found === 'boolean' ? found : undefined;
+  }
+
+  /** Creates the pod's namespaces and network. Returns the sandbox's id. */
+  async runPodSandbox(config: SandboxConfig, runtimeHandler = '', options?: CallOptions): Promise<string> {
+    const answer = await this.#change<RunPodSandboxResponse>(
+      'RunPodSandbox',
+      { config, runtime_handler: runtimeHandler },
+      options,
+      this.#timeouts.changeMs,
+    );
+    return answer.pod_sandbox_id ?? '';
+  }
+  async stopPodSandbox(id: string, options?: CallOptions): Promise<void> {
+    await ignoreNotFound(this.#change('StopPodSandbox', { pod_sandbox_id: id }, options));
+  }
+  async removePodSandbox(id: string, options?: CallOptions): Promise<void> {
+    await ignoreNotFound(this.#change('RemovePodSandbox', { pod_sandbox_id: id }, options));
+  }
+  async podSandboxStatus(id: string, options?: CallOptions): Promise<SandboxStatus> {
+    const { status } = await this.#query<PodSandboxStatusResponse>('PodSandboxStatus', { pod_sandbox_id: id }, options);
+    if (status === undefined || status === null)
+      throw new CriError('failed', `the runtime gave no status for sandbox ${id}`);
+    return readSandboxStatus(status);
+  }
+  /** Returns the same array as before if all sandboxes are listed and none has changed. */
+  async listPodSandboxes(
+    labels: Readonly<Record<string, string>> = {},
+    options?: CallOptions,
+  ): Promise<readonly Sandbox[]> {
+    return this.#list<ListPodSandboxResponse, Sandbox>(
+      'ListPodSandbox',
+      ({ items }) => (items ?? []).map(readSandbox),
+      this.#sandboxes,
+      labels,
+      options,
+    );
+  }
+
+  /** Lists what has these labels. Only the list of everything is remembered, which the kubelet asks for every second. */
+  async #list<Response, Item>(
+    method: string,
+    itemsOf: (answer: Response) => readonly Item[],
+    known: KnownList<readonly Item[]>,
+    labels: Readonly<Record<string, string>>,
+    options?: CallOptions,
+  ): Promise<readonly Item[]> {
+    const isAll = Object.keys(labels).length === 0;
+    return this.#watched(method, () =>
+      this.#channel.call<Response, readonly Item[]>(
+        'RuntimeService',
+        method,
+        { filter: { label_selector: labels } },
+        this.#timeouts.queryMs,
+        options,
+        (bytes, decode) => (isAll ? known.read(bytes, () => itemsOf(decode())) : itemsOf(decode())),
+      ),
+    );
+  }
+
+  async createContainer(
+    sandboxId: string,
+    config: ContainerConfig,
+    sandbox: SandboxConfig,
+    options?: CallOptions,
+  ): Promise<string> {
+    const envs = config.envs.map(({ key, value }) => ({ key, value: Buffer.from(value) }));
+    const request = { pod_sandbox_id: sandboxId, config: { ...config, envs }, sandbox_config: sandbox };
+    return (await this.#change<CreateContainerResponse>('CreateContainer', request, options)).container_id ?? '';
+  }
+  async startContainer(id: string, options?: CallOptions): Promise<void> {
+    await this.#change('StartContainer', { container_id: id }, options);
+  }
+  /** Sends the stop signal, and SIGKILL after `timeoutSeconds`. Resolves when the container has exited. */
+  async stopContainer(id: string, timeoutSeconds: number, options?: CallOptions): Promise<void> {
+    await ignoreNotFound(
+      this.#change('StopContainer', { container_id: id, timeout: timeoutSeconds }, options, timeoutSeconds * 1000),
+    );
+  }
+  async removeContainer(id: string, options?: CallOptions): Promise<void> {
+    await ignoreNotFound(this.#change('RemoveContainer', { container_id: id }, options));
+  }
+  /** Returns the same array as before if all containers are listed and none has changed. */
+  async listContainers(
+    labels: Readonly<Record<string, string>> = {},
+    options?: CallOptions,
+  ): Promise<readonly Container[]> {
+    return this.#list<ListContainersResponse, Container>(
+      'ListContainers',
+      ({ containers }) => (containers ?? []).map(readContainer),
+      this.#containers,
+      labels,
+      options,
+    );
+  }
+  async containerStatus(id: string, options?: CallOptions): Promise<ContainerStatus> {
+    const { status } = await this.#query<ContainerStatusResponse>('ContainerStatus', { container_id: id }, options);
+    if (status === undefined || status === null)
+      throw new CriError('failed', `the runtime gave no status for container ${id}`);
+    return readContainerStatus(status);
+  }
+  /**
+   * Returns the host pid of the container's main process, or undefined if it does not run or the runtime does not
+   * report it.
+   */
+  async containerPid(id: string, options?: CallOptions): Promise<number | undefined> {
+    const { status, info } = await this.#query<ContainerStatusResponse>(
+      'ContainerStatus',
+      { container_id: id, verbose: true },
+      options,
+    );
+    return status?.state === 'CONTAINER_RUNNING' ? readPid(info?.['info']) : undefined;
+  }
+  async updateContainerResources(id: string, linux: LinuxResources, options?: CallOptions): Promise<void> {
+    await this.#change('UpdateContainerResources', { container_id: id, linux }, options);
+  }
+  /** Makes the runtime reopen the log file after it was renamed. */
+  async reopenContainerLog(id: string, options?: CallOptions): Promise<void> {
+    await this.#change('ReopenContainerLog', { container_id: id }, options);
+  }
+
+  /**
+   * Runs a command and returns its output. `timeoutSeconds` 0: no limit by the runtime; the deadline of the call still
+   * applies.
+   */
+  async execSync(
+    id: string,
+    command: readonly string[],
+    timeoutSeconds: number,
+    options?: CallOptions,
+  ): Promise<ExecResult> {
+    const request = { container_id: id, cmd: command, timeout: timeoutSeconds };
+    const answer = await this.#change<ExecSyncResponse>('ExecSync', request, options, timeoutSeconds * 1000);
+    return {
+      stdout: Buffer.from(answer.stdout ?? ''),
+      stderr: Buffer.from(answer.stderr ?? ''),
+      exitCode: answer.exit_code ?? 0,
+    };
+  }
+  /** Returns the URL for the streaming connection; it can be used once. */
+  async exec(id: string, command: readonly string[], streams: ExecStreams, options?: CallOptions): Promise<string> {
+    return (await this.#query<ExecResponse>('Exec', { container_id: id, cmd: command, ...streams }, options)).url ?? '';
+  }
+  async attach(id: string, streams: ExecStreams, options?: CallOptions): Promise<string> {
+    return (await this.#query<ExecResponse>('Attach', { container_id: id, ...streams }, options)).url ?? '';
+  }
+  async portForward(sandboxId: string, ports: readonly number[], options?: CallOptions): Promise<string> {
+    return (
+      (await this.#query<ExecResponse>('PortForward', { pod_sandbox_id: sandboxId, port: ports }, options)).url ?? ''
+    );
+  }
+  async listContainerStats(
+    labels: Readonly<Record<string, string>> = {},
+    options?: CallOptions,
+  ): Promise<readonly ContainerStats[]> {
+    const { stats } = await this.#query<ListContainerStatsResponse>(
+      'ListContainerStats',
+      { filter: { label_selector: labels } },
+      options,
+    );
+    return (stats ?? []).map(readStats);
+  }
+
+  async listImages(options?: CallOptions): Promise<readonly Image[]> {
+    return ((await this.#image<ListImagesResponse>('ListImages', {}, options)).images ?? []).map(readImage);
+  }
+  /** Returns undefined if the node does not have the image. */
+  async imageStatus(image: string, options?: CallOptions): Promise<Image | undefined> {
+    const answer = await this.#image<ImageStatusResponse>('ImageStatus', { image: { image } }, options);
+    return answer.image === undefined || answer.image === null ? undefined : readImage(answer.image);
+  }
+  /**
+   * Returns the chain id that identifies all layers of the image, or undefined if the image does not exist or the
+   * runtime does not report it.
+   */
+  async imageChainId(image: string, options?: CallOptions): Promise<string | undefined> {
+    const { info } = await this.#image<ImageStatusResponse>(
+      'ImageStatus',
+      { image: { image }, verbose: true },
+      options,
+    );
+    const chainId = readInfo(info?.['info'], 'chainID');
+    return typeof chainId === 'string' ? chainId : undefined;
+  }
+  /** Returns the image reference to create containers with. */
+  async pullImage(
+    image: ImageSpec,
+    auth: AuthConfig | undefined,
+    sandbox: SandboxConfig | undefined,
+    options?: CallOptions,
+  ): Promise<string> {
+    const request = {
+      image,
+      ...(auth === undefined ? {} : { auth }),
+      ...(sandbox === undefined ? {} : { sandbox_config: sandbox }),
+    };
+    return (await this.#image<PullImageResponse>('PullImage', request, options, this.#timeouts.pullMs)).image_ref ?? '';
+  }
+  async removeImage(image: string, options?: CallOptions): Promise<void> {
+    await ignoreNotFound(this.#image('RemoveImage', { image: { image } }, options, this.#timeouts.changeMs));
+  }
+  async imageFilesystems(options?: CallOptions): Promise<readonly FilesystemUsage[]> {
+    const answer = await this.#image<ImageFsInfoResponse>('ImageFsInfo', {}, options);
+    return (answer.image_filesystems ?? []).map((row) => ({
+      mountpoint: row.fs_id?.mountpoint ?? '',
+      timestampNs: Number(row.timestamp ?? 0),
+      usedBytes: Number(row.used_bytes?.value ?? 0),
+      inodesUsed: Number(row.inodes_used?.value ?? 0),
+    }));
+  }
+}
+
+async function ignoreNotFound(call: Promise<unknown>): Promise<void> {
+  try {
+    await call;
+  } catch (err) {
+    if (!isCriError(err, 'notFound')) throw err;
+  }
+}

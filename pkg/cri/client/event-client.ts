@@ -1,0 +1,49 @@
+import type { Clock } from '../../base/clock.ts';
+import { type CallOptions, CriChannel } from './cri-channel.ts';
+import type { CriClient } from './cri-client.ts';
+import { isCriError } from './cri-error.ts';
+
+/** The part of containerd's own API that this client uses: `containerd.services.events.v1`. */
+const events = {
+  SubscribeRequest: { fields: { filters: { type: 'string', rule: 'repeated', id: 1 } } },
+  Envelope: { fields: { topic: { type: 'string', id: 3 } } },
+  Events: {
+    methods: { Subscribe: { requestType: 'SubscribeRequest', responseType: 'Envelope', responseStream: true } },
+  },
+};
+const descriptor = {
+  nested: { containerd: { nested: { services: { nested: { events: { nested: { v1: { nested: events } } } } } } } },
+};
+/**
+ * Containerd's CRI plugin deletes the task of a container that has ended, and then reports its exit. Commands that are
+ * executed in a container have no such event.
+ */
+const filters = ['/tasks/delete', '/containers/delete'].map((topic) => `namespace==k8s.io,topic=="${topic}"`);
+
+/**
+ * Tells when containers end or are removed. Containerd offers events of its own in every version; its `GetContainerEvents`
+ * is newer and has room for one reader only. Other runtimes are asked for the latter.
+ */
+export class EventClient {
+  readonly #containerd: CriChannel;
+  readonly #cri: Pick<CriClient, 'followContainers'>;
+  constructor(endpoint: string, clock: Clock, cri: Pick<CriClient, 'followContainers'>) {
+    this.#cri = cri;
+    this.#containerd = new CriChannel(endpoint, clock, { descriptor, package: 'containerd.services.events.v1' });
+  }
+
+  /** Resolves or rejects when the events end; rejects with `unimplemented` if the runtime has none. */
+  async follow(onEvent: () => void, { signal }: CallOptions = {}): Promise<void> {
+    const options = signal === undefined ? {} : { signal };
+    try {
+      await this.#containerd.receive('Events', 'Subscribe', onEvent, { ...options, request: { filters } });
+    } catch (err) {
+      if (!isCriError(err, 'unimplemented')) throw err;
+      await this.#cri.followContainers(onEvent, options);
+    }
+  }
+
+  close(): void {
+    this.#containerd.close();
+  }
+}

@@ -1,0 +1,96 @@
+import type { ImageStatusResponse } from '../../generated/grpc/cri.ts';
+import type { Clock } from '../../base/clock.ts';
+import { CriChannel } from './cri-channel.ts';
+import { isCriError } from './cri-error.ts';
+import { readInfo } from './wire-shapes.ts';
+
+const text = { type: 'string' };
+const number = { type: 'int64' };
+/** The part of containerd's own API that this client uses: `containerd.services.content.v1`. */
+const content = {
+  ListStatusesRequest: { fields: { filters: { ...text, rule: 'repeated', id: 1 } } },
+  ListStatusesResponse: { fields: { statuses: { type: 'Status', rule: 'repeated', id: 1 } } },
+  Status: { fields: { ref: { ...text, id: 3 }, offset: { ...number, id: 4 }, total: { ...number, id: 5 } } },
+  Content: { methods: { ListStatuses: { requestType: 'ListStatusesRequest', responseType: 'ListStatusesResponse' } } },
+};
+const descriptor = {
+  nested: {
+    containerd: { nested: { services: { nested: { content: { nested: { v1: { nested: content } } } } } } },
+  },
+};
+const timeoutMs = 5_000;
+
+export interface PulledBytes {
+  readonly current: number;
+  readonly total: number;
+}
+
+interface Part {
+  readonly ref?: string;
+  readonly offset?: number;
+  readonly total?: number;
+}
+
+/**
+ * How far the pull of an image is. CRI has no call for it: containerd lists what it downloads, for all pulls together; cri-docker says
+ * it in the verbose status of the image.
+ */
+export class PullClient {
+  readonly #endpoint: string;
+  readonly #clock: Clock;
+  /** Opened for the first pull that takes long: their message types cost memory. */
+  #content: CriChannel | undefined;
+  #cri: CriChannel | undefined;
+  /** Layers seen so far: containerd stops listing those that are complete. */
+  readonly #parts = new Map<string, PulledBytes>();
+  constructor(endpoint: string, clock: Clock) {
+    this.#endpoint = endpoint;
+    this.#clock = clock;
+  }
+
+  close(): void {
+    this.#content?.close();
+    this.#cri?.close();
+  }
+
+  /** Returns undefined if the runtime does not report it. */
+  async progress(image: string): Promise<PulledBytes | undefined> {
+    this.#content ??= new CriChannel(this.#endpoint, this.#clock, {
+      descriptor,
+      package: 'containerd.services.content.v1',
+      metadata: { 'containerd-namespace': 'k8s.io' },
+    });
+    try {
+      const { statuses } = await this.#content.call<{ readonly statuses: readonly Part[] }>(
+        'Content',
+        'ListStatuses',
+        {},
+        timeoutMs,
+      );
+      return this.#sum(statuses);
+    } catch (err) {
+      return isCriError(err, 'unimplemented') ? this.#ofStatus(image) : undefined;
+    }
+  }
+
+  #sum(statuses: readonly Part[]): PulledBytes | undefined {
+    if (statuses.length === 0) this.#parts.clear();
+    for (const [ref, { total }] of this.#parts) this.#parts.set(ref, { current: total, total });
+    for (const { ref = '', offset = 0, total = 0 } of statuses) this.#parts.set(ref, { current: offset, total });
+    return this.#parts.size === 0 ? undefined : add([...this.#parts.values()]);
+  }
+
+  async #ofStatus(image: string): Promise<PulledBytes | undefined> {
+    const request = { image: { image }, verbose: true };
+    this.#cri ??= new CriChannel(this.#endpoint, this.#clock);
+    const { info } = await this.#cri
+      .call<ImageStatusResponse>('ImageService', 'ImageStatus', request, timeoutMs)
+      .catch((): ImageStatusResponse => ({}));
+    const [current, total] = ['current', 'total'].map((name) => readInfo(info?.['pull'], name));
+    return typeof current === 'number' && typeof total === 'number' ? { current, total } : undefined;
+  }
+}
+
+function add(parts: readonly PulledBytes[]): PulledBytes {
+  return parts.reduce((sum, { current, total }) => ({ current: sum.current + current, total: sum.total + total }));
+}

@@ -1,0 +1,133 @@
+import { chmod, mkdir, rm } from 'node:fs/promises';
+import { connect, createServer } from 'node:net';
+import path from 'node:path';
+import protobuf from 'protobufjs/light.js';
+import type { Clock } from '../../base/clock.ts';
+import { errorMessage } from '../../base/errors.ts';
+import type { Runnable } from '../../base/lifecycle.ts';
+import type { Logger } from '../../base/log.ts';
+import { aborted } from '../../base/signals.ts';
+import { criDescriptor } from '../../generated/grpc/cri.ts';
+import { GrpcServer } from '../../transport/grpc/grpc-server.ts';
+import type { ServerCall } from '../../transport/grpc/server-call.ts';
+import { imageCalls, runtimeCalls } from './calls.ts';
+import { containerEvent } from './events.ts';
+import type { EngineEvent } from './listing.ts';
+import type { Runtime } from './runtime.ts';
+import { runtimeError, statusCodes } from './runtime-error.ts';
+
+const messageBytesMax = 16 * 1024 * 1024;
+const streamsMax = 1000;
+/** A reader of events that is further behind is disconnected: it lists everything when it comes back. */
+const eventsBehindMax = 1000;
+/** Lists and maps are always present, other absent fields never: as the generated types say. */
+const readAs: protobuf.IConversionOptions = {
+  longs: String,
+  enums: String,
+  defaults: false,
+  arrays: true,
+  objects: true,
+};
+
+type UnaryCall = (request: never, signal: AbortSignal) => Promise<object>;
+
+/** CRI `runtime.v1` on a unix socket. */
+export class CriServer implements Runnable {
+  readonly name = 'CRI server';
+  readonly #socket: string;
+  readonly #runtime: Runtime;
+  readonly #logger: Logger;
+  readonly #grpc: GrpcServer;
+  readonly #root = protobuf.Root.fromJSON(criDescriptor as protobuf.INamespace).resolveAll();
+  constructor(socket: string, runtime: Runtime, deps: { readonly clock: Clock; readonly logger: Logger }) {
+    this.#socket = socket;
+    this.#runtime = runtime;
+    this.#logger = deps.logger;
+    this.#grpc = new GrpcServer({ clock: deps.clock, messageBytesMax, streamsMax });
+    this.#register('RuntimeService', runtimeCalls(runtime));
+    this.#register('ImageService', imageCalls(runtime));
+    this.#registerEvents();
+  }
+
+  #register(service: string, calls: Readonly<Record<string, UnaryCall>>): void {
+    for (const [name, call] of Object.entries(calls)) {
+      const { resolvedRequestType: request, resolvedResponseType: response } =
+        this.#root.lookupService(`runtime.v1.${service}`).methods[name] ?? {};
+      if (!request || !response) throw new Error(`CRI has no call ${service}.${name}`);
+      this.#grpc.handle(`/runtime.v1.${service}/${name}`, (open) => {
+        const controller = new AbortController();
+        return {
+          message: (bytes) => {
+            const answer = async (): Promise<void> => {
+              const result = await call(request.toObject(request.decode(bytes), readAs) as never, controller.signal);
+              open.finish(Buffer.from(response.encode(response.fromObject(result)).finish()));
+            };
+            answer().catch((err: unknown) => this.#fail(open, name, err));
+          },
+          closed: () => controller.abort(),
+        };
+      });
+    }
+  }
+
+  #fail(call: ServerCall, name: string, thrown: unknown): void {
+    const { code, message } = runtimeError(thrown);
+    if (code === 'failed') this.#logger.warn({ call: name, cause: message }, 'a call failed');
+    call.fail(statusCodes[code], message);
+  }
+
+  /** Events of one reader are sent in their order. */
+  #registerEvents(): void {
+    const type = this.#root.lookupType('runtime.v1.ContainerEventResponse');
+    this.#grpc.handle('/runtime.v1.RuntimeService/GetContainerEvents', (call) => {
+      const podOf = new Map<string, string>();
+      let behind = 0;
+      let work = Promise.resolve();
+      const send = async (event: EngineEvent): Promise<void> => {
+        const response = call.isOver ? undefined : await containerEvent(this.#runtime, event, podOf);
+        if (response !== undefined) await call.send(Buffer.from(type.encode(type.fromObject(response)).finish()));
+      };
+      const unsubscribe = this.#runtime.listing.subscribe((event) => {
+        if (++behind > eventsBehindMax) {
+          call.fail(statusCodes.unavailable, 'the reader of events is too slow');
+          return;
+        }
+        work = work
+          .then(() => send(event))
+          .catch((err: unknown) => this.#fail(call, 'GetContainerEvents', err))
+          .finally(() => {
+            behind--;
+          });
+      });
+      return { message: () => undefined, closed: unsubscribe };
+    });
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    await mkdir(path.dirname(this.#socket), { recursive: true });
+    if (await answers(this.#socket)) throw new Error(`another process serves ${this.#socket}`);
+    await rm(this.#socket, { force: true });
+    const server = createServer((socket) => this.#grpc.serve(socket));
+    await new Promise<void>((resolve, reject) => {
+      server.once('error', reject).listen(this.#socket, resolve);
+    });
+    await chmod(this.#socket, 0o660);
+    this.#logger.info({ socket: this.#socket }, 'serving CRI');
+    await aborted(signal);
+    this.#grpc.leave();
+    this.#grpc.destroy();
+    await new Promise<void>((resolve, reject) => {
+      server.close((err) => (err === undefined ? resolve() : reject(new Error(errorMessage(err)))));
+    });
+  }
+}
+
+function answers(socket: string): Promise<boolean> {
+  return new Promise((resolve) => {
+    const client = connect(socket, () => {
+      client.destroy();
+      resolve(true);
+    });
+    client.on('error', () => resolve(false));
+  });
+}

@@ -1,0 +1,174 @@
+import type { HostConfig } from 'dockerode';
+import type {
+  Int64Value,
+  LinuxContainerResources,
+  LinuxContainerSecurityContext,
+  LinuxSandboxSecurityContext,
+  Mount,
+  SecurityProfile,
+} from '../../generated/grpc/cri.ts';
+import { RuntimeError } from './runtime-error.ts';
+import { otherCapabilities, type Site } from './site.ts';
+
+const localhostPrefix = 'localhost/';
+
+/** Docker 20.10 ignores what is zero. */
+export function resourceConfig(resources: LinuxContainerResources | undefined, site: Site): HostConfig {
+  if (resources === undefined) return {};
+  const swap = resources.unified?.['memory.swap.max'];
+  // Docker limits the swap only together with the memory; that of the whole machine is no limit.
+  const memory = Number(resources.memory_limit_in_bytes ?? 0) || (swap === undefined ? 0 : site.memoryBytes);
+  const hugePages = (resources.hugepage_limits ?? []).filter(({ limit }) => Number(limit ?? 0) > 0);
+  if (hugePages.length > 0) throw new RuntimeError('unimplemented', 'Docker cannot limit huge pages');
+  return {
+    CpuPeriod: Number(resources.cpu_period ?? 0),
+    CpuQuota: Number(resources.cpu_quota ?? 0),
+    CpuShares: Number(resources.cpu_shares ?? 0),
+    CpusetCpus: resources.cpuset_cpus ?? '',
+    CpusetMems: resources.cpuset_mems ?? '',
+    Memory: memory,
+    // Without a value, Docker grants as much swap again.
+    MemorySwap:
+      swap === undefined ? Number(resources.memory_swap_limit_in_bytes ?? 0) || memory : memory + Number(swap),
+    OomScoreAdj: Math.max(Number(resources.oom_score_adj ?? 0), site.oomScoreMin),
+  };
+}
+
+type SecurityContext = LinuxContainerSecurityContext & LinuxSandboxSecurityContext;
+
+/** Capabilities, profiles, groups and paths of a container or a sandbox. */
+export function securityConfig(context: SecurityContext | undefined, site: Site): HostConfig {
+  if (context?.supplemental_groups_policy === 'Strict')
+    throw new RuntimeError(
+      'unimplemented',
+      'Docker always adds the groups of the image: supplementalGroupsPolicy Strict is not supported',
+    );
+  const common: HostConfig = {
+    ReadonlyRootfs: context?.readonly_rootfs === true,
+    GroupAdd: (context?.supplemental_groups ?? []).map(String),
+  };
+  if (context?.privileged === true) return { ...common, ...privilegedConfig(site) };
+  const { seccomp, seccomp_profile_path: seccompPath, apparmor, apparmor_profile: apparmorProfile } = context ?? {};
+  const { add_capabilities: add = [], drop_capabilities: drop = [] } = context?.capabilities ?? {};
+  const names = (list: readonly string[]): string[] => list.map((name) => name.toUpperCase().replace(/^CAP_/, ''));
+  const { CapAdd, CapDrop } = capabilities(names(add), names(drop), site);
+  return {
+    ...common,
+    CapAdd,
+    CapDrop,
+    SecurityOpt: [
+      ...seccompOption(seccomp ?? profileOfPath(seccompPath), site),
+      ...apparmorOption(apparmor ?? profileOfPath(apparmorProfile)),
+      ...selinuxOptions(context),
+      ...(context?.no_new_privs === true ? ['no-new-privileges'] : []),
+    ],
+    // An empty list means that nothing is masked; only an absent one stands for Docker's own.
+    ...(context?.masked_paths === undefined ? {} : { MaskedPaths: [...context.masked_paths] }),
+    ...(context?.readonly_paths === undefined ? {} : { ReadonlyPaths: [...context.readonly_paths] }),
+  };
+}
+
+/**
+ * Where root lacks some, "all" are those that it has, each by its name: Docker 25 and later refuse to drop what is not
+ * there, and earlier ones to give it.
+ */
+function capabilities(
+  add: readonly string[],
+  drop: readonly string[],
+  { missingCapabilities: missing, unknownCapabilities: unknown }: Site,
+): { CapAdd: string[]; CapDrop: string[] } {
+  if (!add.includes('ALL') || missing.length === 0) return { CapAdd: [...add], CapDrop: [...drop] };
+  return { CapAdd: [...otherCapabilities([...missing, ...unknown, ...drop])], CapDrop: ['ALL'] };
+}
+
+/** Everything that Docker's privileged mode gives, except what root itself lacks on this machine. */
+function privilegedConfig(site: Site): HostConfig {
+  if (site.missingCapabilities.length === 0) return { Privileged: true };
+  return {
+    ...capabilities(['ALL'], [], site),
+    SecurityOpt: ['seccomp=unconfined', 'apparmor=unconfined', 'label=disable'],
+    MaskedPaths: [],
+    ReadonlyPaths: [],
+    Devices: site
+      .devices()
+      .map((device) => ({ PathOnHost: device, PathInContainer: device, CgroupPermissions: 'rwm' })),
+    DeviceCgroupRules: ['a *:* rwm'],
+  };
+}
+
+/** The form that kubelets before 1.25 send. */
+function profileOfPath(path: string | undefined): SecurityProfile | undefined {
+  switch (path ?? '') {
+    case '':
+      return undefined;
+    case 'runtime/default':
+    case 'docker/default':
+      return { profile_type: 'RuntimeDefault' };
+    case 'unconfined':
+      return { profile_type: 'Unconfined' };
+    default:
+      return { profile_type: 'Localhost', localhost_ref: path };
+  }
+}
+
+function localReference(profile: SecurityProfile): string {
+  return (profile.localhost_ref ?? '').replace(localhostPrefix, '');
+}
+
+function seccompOption(profile: SecurityProfile | undefined, site: Site): readonly string[] {
+  if (profile === undefined || profile.profile_type === 'Unconfined') return ['seccomp=unconfined'];
+  if (profile.profile_type !== 'Localhost') return [];
+  const file = localReference(profile);
+  try {
+    return [`seccomp=${JSON.stringify(JSON.parse(site.readProfile(file)))}`];
+  } catch (cause) {
+    throw new RuntimeError('invalid', `cannot load seccomp profile "${file}": ${(cause as Error).message}`, { cause });
+  }
+}
+
+function apparmorOption(profile: SecurityProfile | undefined): readonly string[] {
+  if (profile?.profile_type === 'Unconfined') return ['apparmor=unconfined'];
+  return profile?.profile_type === 'Localhost' ? [`apparmor=${localReference(profile)}`] : [];
+}
+
+function selinuxOptions(context: SecurityContext | undefined): readonly string[] {
+  return Object.entries(context?.selinux_options ?? {})
+    .filter(([, value]) => value !== '')
+    .map(([name, value]) => `label=${name}:${String(value)}`);
+}
+
+/** Docker's form of a user: "uid", "uid:gid" or a name of the image. */
+export function userOf(
+  uid: Int64Value | undefined,
+  gid: Int64Value | undefined,
+  name: string | undefined,
+): string | undefined {
+  const user = uid === undefined ? (name ?? '') : String(uid.value ?? 0);
+  if (gid === undefined) return user === '' ? undefined : user;
+  if (user === '') throw new RuntimeError('invalid', 'user group is specified without user');
+  return `${user}:${String(gid.value ?? 0)}`;
+}
+
+const propagations: Readonly<Record<string, 'rprivate' | 'rslave' | 'rshared'>> = {
+  PROPAGATION_HOST_TO_CONTAINER: 'rslave',
+  PROPAGATION_BIDIRECTIONAL: 'rshared',
+};
+
+export type DockerMount = NonNullable<HostConfig['Mounts']>[number];
+
+/** `host_path` must exist. */
+export function bindMount(mount: Mount): DockerMount {
+  if (mount.recursive_read_only === true)
+    throw new RuntimeError('unimplemented', `recursive read-only mount of ${mount.container_path} is not supported`);
+  return {
+    Type: 'bind',
+    Source: mount.host_path ?? '',
+    Target: mount.container_path ?? '',
+    ReadOnly: mount.readonly === true,
+    BindOptions: {
+      Propagation: propagations[mount.propagation ?? ''] ?? 'rprivate',
+      // Since version 1.44 of its API, Docker protects what is mounted below, too, unless it is told not to.
+      ...(mount.readonly === true ? { ReadOnlyNonRecursive: true } : {}),
+    },
+  };
+}

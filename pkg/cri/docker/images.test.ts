@@ -1,0 +1,96 @@
+import { Readable } from 'node:stream';
+import type Docker from 'dockerode';
+import { VirtualClock } from '../../base/clock.ts';
+import { bindMount } from './host-config.ts';
+import { ImageMounts } from './image-mounts.ts';
+import { Images } from './images.ts';
+import { recordLabel } from './record.ts';
+
+/** An engine with one image and these containers of it. */
+function engine(...labels: readonly Readonly<Record<string, string>>[]): [Docker, string[]] {
+  const removed: string[] = [];
+  const docker = {
+    listContainers: () =>
+      Promise.resolve(labels.map((Labels) => ({ Id: 'c', Names: ['/db'], ImageID: 'sha256:1', Labels }))),
+    getImage: (name: string) => ({
+      inspect: () => Promise.resolve({ Id: 'sha256:1' }),
+      remove: () => Promise.resolve(removed.push(name)),
+    }),
+  };
+  return [docker as unknown as Docker, removed];
+}
+
+test("an image goes although pods that have ended name it, but not one of a person's own containers", async () => {
+  const [pods, removed] = engine({ [recordLabel]: '{}' });
+  await new Images(pods, new VirtualClock(), undefined).remove('postgres');
+  expect(removed).toEqual(['sha256:1']);
+  const [mixed, kept] = engine({ [recordLabel]: '{}' }, { app: 'mine' });
+  await expect(new Images(mixed, new VirtualClock(), undefined).remove('postgres')).rejects.toMatchObject({
+    code: 'precondition',
+    message: 'image "postgres" is used by the container /db',
+  });
+  expect(kept).toEqual([]);
+});
+
+/** What Docker 29 answers: its images lie in containerd, and older fields are gone. */
+function newEngine(): Images {
+  const docker = {
+    info: () => Promise.resolve({ DockerRootDir: '/' }),
+    df: () => Promise.resolve({ ImageUsage: { TotalSize: 7000 } }),
+    createImage: () => Promise.resolve(Readable.from(['{"errorDetail":{"message":"no route to host"}}\n'])),
+    getImage: () => ({ inspect: () => Promise.resolve({ Id: 'sha256:1', Config: {} }) }),
+  };
+  return new Images(docker as unknown as Docker, new VirtualClock(), undefined);
+}
+
+test('an engine without the older fields tells the size of its images, and why a pull failed', async () => {
+  const { image_filesystems: [images] = [] } = await newEngine().filesystem();
+  expect(images?.used_bytes).toEqual({ value: 7000 });
+  await expect(newEngine().pull({ image: { image: 'nginx' } }, undefined)).rejects.toThrow('no route to host');
+});
+
+test('an engine that keeps its images in containerd mounts them itself', async () => {
+  const mount = { image: { image: 'data:1' }, container_path: '/data' };
+  const mounts = new ImageMounts('/run/none', newEngine());
+  const whole = { Type: 'image', Source: 'sha256:1', Target: '/data', ReadOnly: true };
+  expect(await mounts.mount(mount)).toEqual(whole);
+  expect(await mounts.mount({ ...mount, image_sub_path: 'a/b' })).toEqual({
+    ...whole,
+    ImageOptions: { Subpath: 'a/b' },
+  });
+});
+
+test('the kubelet is told to keep the image that sandboxes need', async () => {
+  const rows = ['registry.k8s.io/pause:3.10', 'nginx:1'].map((tag) => ({ Id: tag, RepoTags: [tag], Size: 1 }));
+  const docker = { listImages: () => Promise.resolve(rows) } as unknown as Docker;
+  const images = await new Images(docker, new VirtualClock(), undefined, 'registry.k8s.io/pause:3.10').list('');
+  expect(images.map(({ pinned }) => pinned)).toEqual([true, undefined]);
+});
+
+test('a read-only mount leaves alone what is mounted below it', () => {
+  const mount = { host_path: '/var/lib/kubelet', container_path: '/kubelet' };
+  expect(bindMount({ ...mount, readonly: true }).BindOptions).toEqual({
+    Propagation: 'rprivate',
+    ReadOnlyNonRecursive: true,
+  });
+  expect(bindMount(mount).BindOptions).toEqual({ Propagation: 'rprivate' });
+});
+
+test('an image that an optional mirror lacks is pulled from its registry, with the credentials', async () => {
+  const pulls: unknown[] = [];
+  const docker = {
+    createImage: (auth: object, { fromImage }: { fromImage: string }) => {
+      pulls.push([fromImage, auth]);
+      const missing = Object.assign(new Error('(HTTP code 500) server error - manifest unknown '), { statusCode: 500 });
+      return fromImage.startsWith('mirror.test/') ? Promise.reject(missing) : Promise.resolve(Readable.from([]));
+    },
+    getImage: () => ({ inspect: () => Promise.resolve({ Id: 'sha256:1', Config: {} }) }),
+  };
+  const images = new Images(docker as unknown as Docker, new VirtualClock(), 'mirror.test', '', true);
+  const auth = { username: 'user', password: 'secret' };
+  await images.pull({ image: { image: 'private.test/app:1' }, auth }, undefined);
+  expect(pulls).toMatchObject([
+    ['mirror.test/private.test/app:1', auth],
+    ['private.test/app:1', auth],
+  ]);
+});

@@ -1,0 +1,42 @@
+import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { Readable } from 'node:stream';
+import type Docker from 'dockerode';
+import { VirtualClock } from '../../../base/clock.ts';
+import type { Logger } from '../../../base/log.ts';
+import type { Listed } from '../listing.ts';
+import type { ContainerRecord } from '../record.ts';
+import { ContainerLogs } from './container-logs.ts';
+
+const folder = mkdtempSync(path.join(tmpdir(), 'container-logs-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+test('a full disk is told once, and tried every ten seconds', async () => {
+  const logPath = path.join(folder, '0.log');
+  // The kernel's own full disk.
+  symlinkSync('/dev/full', logPath);
+  let asked = 0;
+  const line = Buffer.from('2026-01-01T00:00:00.000000000Z hello\n');
+  const docker = {
+    getContainer: () => ({
+      logs: () => {
+        asked += 1;
+        return Promise.resolve(Readable.from([line]));
+      },
+    }),
+  } as unknown as Docker;
+  const warnings: string[] = [];
+  const logger = { warn: ({ cause }: { cause: string }) => warnings.push(cause) } as unknown as Logger;
+  const [clock, stop] = [new VirtualClock(), new AbortController()];
+  const logs = new ContainerLogs(docker, { clock, logger, signal: stop.signal });
+  logs.follow({ id: 'c', record: { logPath, tty: true } as ContainerRecord } as Listed<ContainerRecord>);
+  for (const times of [1, 2, 3]) {
+    while (asked < times || clock.pendingTimers === 0) await new Promise(setImmediate);
+    clock.advance(9_999);
+    expect(asked).toBe(times);
+    clock.advance(1);
+  }
+  stop.abort();
+  expect(warnings).toEqual([expect.stringContaining('ENOSPC')]);
+});

@@ -1,0 +1,141 @@
+import type Docker from 'dockerode';
+import { sleep, type Clock } from '../../../base/clock.ts';
+import { errorMessage } from '../../../base/errors.ts';
+import type { Logger } from '../../../base/log.ts';
+import type { Listed } from '../listing.ts';
+import type { ContainerRecord } from '../record.ts';
+import { isRuntimeError, RuntimeError } from '../runtime-error.ts';
+import { findLogEnd, LogFile } from './log-file.ts';
+import { afterLast, PlainLogReader, TerminalLogReader } from './log-lines.ts';
+
+/** How long a container that has exited may wait for the end of its log. */
+const completeMsMax = 2_000;
+const retryMs = 250;
+/** After the file could not be written: its disk is full, or broken. */
+const fileRetryMs = 10_000;
+
+/** The log's own file is at fault, not the engine. */
+class FileError extends Error {
+  override readonly name = 'FileError';
+}
+
+interface Followed {
+  readonly file: LogFile;
+  readonly ended: Promise<void>;
+}
+
+/**
+ * Writes the logs in CRI's format from those that Docker keeps. After an interruption, of Docker or of this process, each
+ * log continues behind its last line: nothing is lost or repeated.
+ */
+export class ContainerLogs {
+  readonly #docker: Docker;
+  readonly #clock: Clock;
+  readonly #logger: Logger;
+  readonly #signal: AbortSignal;
+  readonly #followed = new Map<string, Followed>();
+  /** Containers whose file could not be written the last time. */
+  readonly #stuck = new Set<string>();
+  constructor(docker: Docker, deps: { readonly clock: Clock; readonly logger: Logger; readonly signal: AbortSignal }) {
+    this.#docker = docker;
+    this.#clock = deps.clock;
+    this.#logger = deps.logger;
+    this.#signal = deps.signal;
+  }
+
+  /** Writes until the container has exited and all of its output is in the file. */
+  follow(row: Listed<ContainerRecord>): void {
+    const { logPath } = row.record;
+    if (logPath === '' || this.#followed.has(row.id)) return;
+    const file = new LogFile(logPath);
+    const ended = this.#write(row, file)
+      .catch((err: unknown) => {
+        this.#logger.warn({ container: row.id, file: logPath, cause: errorMessage(err) }, 'a log is not written');
+      })
+      .finally(() => {
+        this.#followed.delete(row.id);
+        this.#stuck.delete(row.id);
+        return file.close();
+      });
+    this.#followed.set(row.id, { file, ended });
+  }
+
+  /** Resolves when the log of an exited container is complete, or after two seconds. */
+  async complete(id: string): Promise<void> {
+    const followed = this.#followed.get(id);
+    if (followed === undefined) return;
+    await new Promise<void>((resolve) => {
+      const timer = this.#clock.after(completeMsMax, resolve);
+      void followed.ended.then(() => {
+        timer.cancel();
+        resolve();
+      });
+    });
+  }
+
+  /** Call after the log file was renamed: what follows goes into a new one. */
+  async reopen(id: string): Promise<void> {
+    const followed = this.#followed.get(id);
+    if (followed === undefined) throw new RuntimeError('precondition', `container "${id}" is not running`);
+    await followed.file.reopen();
+  }
+
+  async #write(row: Listed<ContainerRecord>, file: LogFile): Promise<void> {
+    let first = true;
+    while (!this.#signal.aborted) {
+      const end = await findLogEnd(row.record.logPath);
+      if (first) await file.open();
+      first = false;
+      try {
+        await this.#copy(row, file, end);
+        if (!(await this.#docker.getContainer(row.id).inspect()).State.Running) return;
+      } catch (err) {
+        if (isRuntimeError(err, 'notFound')) return;
+        if (err instanceof FileError) {
+          // Once: a full disk stays so for a while.
+          if (!this.#stuck.has(row.id))
+            this.#logger.warn(
+              { container: row.id, file: row.record.logPath, cause: err.message },
+              'a log cannot be written now',
+            );
+          this.#stuck.add(row.id);
+          await sleep(this.#clock, fileRetryMs, { signal: this.#signal }).catch(() => undefined);
+          continue;
+        }
+      }
+      // The engine is restarting, or ended the stream early.
+      await sleep(this.#clock, retryMs);
+    }
+  }
+
+  async #copy(
+    { id, record }: Listed<ContainerRecord>,
+    file: LogFile,
+    end: { readonly last: string | undefined; readonly written: number },
+  ): Promise<void> {
+    const stream = (await this.#docker.getContainer(id).logs({
+      follow: true,
+      stdout: true,
+      stderr: true,
+      timestamps: true,
+      ...(end.last === undefined ? {} : { since: sinceOf(end.last) as unknown as number }),
+      abortSignal: this.#signal,
+    })) as AsyncIterable<Buffer>;
+    const reader = record.tty ? new TerminalLogReader() : new PlainLogReader();
+    const isNew = afterLast(end.last, end.written);
+    for await (const chunk of stream) {
+      const lines = reader.read(chunk).filter(isNew);
+      if (lines.length === 0) continue;
+      await file.append(Buffer.concat(lines.map(({ text }) => text))).catch((cause: unknown) => {
+        throw new FileError(errorMessage(cause), { cause });
+      });
+      this.#stuck.delete(id);
+    }
+  }
+}
+
+/** Docker takes seconds since 1970 with nine digits behind the point. */
+function sinceOf(time: string): string {
+  const [seconds = '', fraction = '0Z'] = time.split('.');
+  return `${Date.parse(`${seconds}Z`) / 1000}.${fraction.replace('Z', '')}`;
+}

@@ -1,0 +1,165 @@
+import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import { isNotFound } from '../../../base/errors.ts';
+import { isJsonObject } from '../../../base/json.ts';
+import { loadNetworkConfig, parseNetworkConfig, type NetworkConfig, type PluginConfig } from './network-config.ts';
+import { pluginInput, runPlugin, type Attachment, type NetworkResult, type Verb } from './plugins.ts';
+
+export interface PodNetworkOptions {
+  readonly configFolder: string;
+  readonly pluginFolders: readonly string[];
+  /** Where results are kept between ADD and DEL. The default of CNI's own library: runtimes can replace one another. */
+  readonly cacheFolder: string;
+}
+
+/** A file of the cache, in the form of CNI's library. */
+interface Cached {
+  readonly kind: 'cniCacheV1';
+  readonly containerId: string;
+  /** The configuration's text, as base64. */
+  readonly config: string;
+  readonly ifName: string;
+  readonly networkName: string;
+  readonly cniArgs: readonly (readonly string[])[];
+  readonly capabilityArgs: Readonly<Record<string, unknown>>;
+  readonly result: NetworkResult;
+}
+
+const interfaceName = 'eth0';
+
+/** Resolves with undefined for a file or folder that does not exist, and rejects for one that cannot be read. */
+async function ifThere<T>(reading: Promise<T>): Promise<T | undefined> {
+  return reading.catch((err: unknown) => {
+    if (isNotFound(err)) return undefined;
+    throw err;
+  });
+}
+
+/** Returns a result's addresses without their prefix lengths, the first one first. */
+export function addressesOf(result: NetworkResult): readonly string[] {
+  const rows = Array.isArray(result['ips']) ? (result['ips'] as readonly unknown[]) : [];
+  // Versions before 0.3.0 have one address of each family.
+  const old = [result['ip4'], result['ip6']].map((row) => (isJsonObject(row) ? { address: row['ip'] } : undefined));
+  return [...rows, ...old]
+    .map((row) => (isJsonObject(row) && typeof row['address'] === 'string' ? row['address'].split('/')[0] : undefined))
+    .filter((address): address is string => address !== undefined);
+}
+
+/**
+ * The pods' networks, made by CNI plugins. A sandbox has a network exactly as long as its result is in the cache on disk,
+ * which survives this process.
+ */
+export class PodNetwork {
+  readonly #options: PodNetworkOptions;
+  readonly #addresses = new Map<string, readonly string[]>();
+  constructor(options: PodNetworkOptions) {
+    this.#options = options;
+  }
+
+  /** Reads the addresses of all sandboxes from the cache. Rejects if it cannot: pods without a network are replaced. */
+  async load(): Promise<void> {
+    for (const name of await this.#names()) {
+      const cached = await this.#read(path.join(this.#options.cacheFolder, name));
+      if (cached !== undefined) this.#addresses.set(cached.containerId, addressesOf(cached.result));
+    }
+  }
+
+  /** Returns undefined if the sandbox has no network. */
+  addresses(sandboxId: string): readonly string[] | undefined {
+    return this.#addresses.get(sandboxId);
+  }
+
+  /** Returns why no pod can get a network, or undefined. */
+  async problem(): Promise<string | undefined> {
+    try {
+      await loadNetworkConfig(this.#options.configFolder);
+      return undefined;
+    } catch (err) {
+      return (err as Error).message;
+    }
+  }
+
+  /** Calls all plugins in their order. If one fails, or the result cannot be kept, what they made is removed. */
+  async add(attachment: Omit<Attachment, 'interfaceName'>): Promise<readonly string[]> {
+    const network = await loadNetworkConfig(this.#options.configFolder);
+    const whole = { ...attachment, interfaceName };
+    let result: NetworkResult | undefined;
+    try {
+      for (const plugin of network.plugins) result = (await this.#run('ADD', network, plugin, whole, result)) ?? result;
+      await this.#write(network, whole, result ?? {});
+    } catch (err) {
+      await this.#delete(network, whole, result).catch(() => undefined);
+      throw err;
+    }
+    const addresses = addressesOf(result ?? {});
+    this.#addresses.set(attachment.containerId, addresses);
+    return addresses;
+  }
+
+  /** Succeeds if there is no network. `namespace` may be '' if it no longer exists. */
+  async remove(containerId: string, namespace: string): Promise<void> {
+    const file = await this.#find(containerId);
+    const cached = file === undefined ? undefined : await this.#read(file);
+    if (cached !== undefined) {
+      const network = parseNetworkConfig(Buffer.from(cached.config, 'base64').toString(), cached.networkName);
+      const args = cached.cniArgs.map((pair) => pair.join('=')).join(';');
+      const attachment = { containerId, namespace, interfaceName, args, capabilities: cached.capabilityArgs };
+      await this.#delete(network, attachment, cached.result);
+    }
+    if (file !== undefined) await rm(file, { force: true });
+    this.#addresses.delete(containerId);
+  }
+
+  async #delete(network: NetworkConfig, attachment: Attachment, result: NetworkResult | undefined): Promise<void> {
+    for (const plugin of [...network.plugins].reverse()) await this.#run('DEL', network, plugin, attachment, result);
+  }
+
+  async #run(
+    verb: Verb,
+    network: NetworkConfig,
+    plugin: PluginConfig,
+    attachment: Attachment,
+    previous: NetworkResult | undefined,
+  ): Promise<NetworkResult | undefined> {
+    const input = pluginInput(network, plugin, attachment.capabilities, previous);
+    return runPlugin(this.#options.pluginFolders, verb, plugin.type, attachment, input);
+  }
+
+  async #names(): Promise<readonly string[]> {
+    return (await ifThere(readdir(this.#options.cacheFolder))) ?? [];
+  }
+
+  async #find(containerId: string): Promise<string | undefined> {
+    const name = (await this.#names()).find((candidate) => candidate.endsWith(`-${containerId}-${interfaceName}`));
+    return name === undefined ? undefined : path.join(this.#options.cacheFolder, name);
+  }
+
+  /** Returns undefined for what is not a result. */
+  async #read(file: string): Promise<Cached | undefined> {
+    const text = await ifThere(readFile(file, 'utf8'));
+    try {
+      const cached = JSON.parse(text ?? '') as Cached;
+      return (cached as { readonly kind?: string }).kind === 'cniCacheV1' ? cached : undefined;
+    } catch {
+      return undefined;
+    }
+  }
+
+  async #write(network: NetworkConfig, attachment: Attachment, result: NetworkResult): Promise<void> {
+    const cached: Cached = {
+      kind: 'cniCacheV1',
+      containerId: attachment.containerId,
+      config: Buffer.from(network.text).toString('base64'),
+      ifName: attachment.interfaceName,
+      networkName: network.name,
+      cniArgs: attachment.args.split(';').map((pair) => pair.split('=')),
+      capabilityArgs: attachment.capabilities,
+      result,
+    };
+    const { cacheFolder } = this.#options;
+    await mkdir(cacheFolder, { recursive: true });
+    const file = path.join(cacheFolder, `${network.name}-${attachment.containerId}-${interfaceName}`);
+    await writeFile(`${file}.new`, JSON.stringify(cached), { mode: 0o600 });
+    await rename(`${file}.new`, file);
+  }
+}

@@ -1,0 +1,58 @@
+import type { ContainerMetadata, ImageSpec, NamespaceOption, PodSandboxMetadata } from '../../generated/grpc/cri.ts';
+
+/**
+ * What this runtime must know about a container and Docker does not keep, as JSON in one of its labels: nothing else is
+ * stored, so that a restart loses nothing.
+ */
+interface CommonRecord {
+  /** Nanoseconds since 1970, as decimal text. Docker's own lists have seconds only. */
+  readonly createdNs: string;
+  /** As given. Docker's own list of labels also has those of the image. */
+  readonly labels: Readonly<Record<string, string>>;
+  readonly annotations: Readonly<Record<string, string>>;
+}
+export interface SandboxRecord extends CommonRecord {
+  readonly kind: 'sandbox';
+  readonly metadata: PodSandboxMetadata;
+  readonly namespaces: NamespaceOption;
+  readonly runtimeHandler: string;
+  readonly logDirectory: string;
+  readonly cgroupParent: string;
+}
+export interface ContainerRecord extends CommonRecord {
+  readonly kind: 'container';
+  readonly metadata: ContainerMetadata;
+  readonly sandboxId: string;
+  readonly image: ImageSpec;
+  /** Absolute, or '' if nothing is logged. */
+  readonly logPath: string;
+  readonly tty: boolean;
+}
+export type RuntimeRecord = SandboxRecord | ContainerRecord;
+
+export const recordLabel = 'io.coxswain.cri';
+
+/** The labels of the Docker container: the caller's too, so that `docker ps --filter` finds a pod's containers. */
+export function dockerLabels(record: RuntimeRecord): Record<string, string> {
+  return { ...record.labels, [recordLabel]: JSON.stringify(record) };
+}
+
+/** Returns undefined for a container that is not one of this runtime's. */
+export function readRecord(labels: Readonly<Record<string, string>> | undefined): RuntimeRecord | undefined {
+  const text = labels?.[recordLabel];
+  if (text === undefined) return undefined;
+  try {
+    return JSON.parse(text) as RuntimeRecord;
+  } catch {
+    return undefined;
+  }
+}
+
+/** The name in `docker ps`, which also keeps one attempt from being created twice. */
+export function dockerName(pod: PodSandboxMetadata, container?: ContainerMetadata): string {
+  const { name = '', namespace = '', uid = '' } = pod;
+  const attempt = container === undefined ? (pod.attempt ?? 0) : (container.attempt ?? 0);
+  return ['k8s', container?.name ?? 'POD', name, namespace, uid, String(attempt)]
+    .map((part) => part.replace(/[^a-zA-Z0-9_.-]/g, '-'))
+    .join('_');
+}

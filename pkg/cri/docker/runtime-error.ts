@@ -1,0 +1,71 @@
+import { errorMessage } from '../../base/errors.ts';
+
+/** gRPC's status codes, by the reason for which a call failed. */
+export const statusCodes = {
+  cancelled: 1,
+  failed: 2,
+  invalid: 3,
+  deadline: 4,
+  notFound: 5,
+  exists: 6,
+  precondition: 9,
+  unimplemented: 12,
+  unavailable: 14,
+} as const;
+export type RuntimeErrorCode = keyof typeof statusCodes;
+
+/** What a caller of this runtime is told. */
+export class RuntimeError extends Error {
+  override readonly name = 'RuntimeError';
+  readonly code: RuntimeErrorCode;
+  constructor(code: RuntimeErrorCode, message: string, options?: ErrorOptions) {
+    super(message, options);
+    this.code = code;
+  }
+}
+
+interface EngineFailure extends Error {
+  readonly statusCode?: number;
+  readonly code?: string;
+  readonly json?: { readonly message?: string } | null;
+}
+
+const byHttpStatus: Readonly<Record<number, RuntimeErrorCode>> = {
+  400: 'invalid',
+  404: 'notFound',
+  409: 'precondition',
+  501: 'unimplemented',
+};
+const connectionCodes = new Set(['ECONNREFUSED', 'ENOENT', 'ECONNRESET', 'EPIPE', 'EAGAIN']);
+
+/** Converts whatever the engine's client threw. */
+export function runtimeError(thrown: unknown): RuntimeError {
+  if (thrown instanceof RuntimeError) return thrown;
+  const failure = thrown as EngineFailure;
+  if (failure.statusCode !== undefined)
+    return new RuntimeError(
+      byHttpStatus[failure.statusCode] ?? 'failed',
+      failure.json?.message ?? errorMessage(failure),
+      { cause: failure },
+    );
+  if (failure.name === 'AbortError') return new RuntimeError('cancelled', 'the call was cancelled', { cause: failure });
+  if (failure.code !== undefined && connectionCodes.has(failure.code))
+    return new RuntimeError('unavailable', `the Docker Engine does not answer: ${errorMessage(failure)}`, {
+      cause: failure,
+    });
+  return new RuntimeError('failed', errorMessage(failure), { cause: failure });
+}
+
+export function isRuntimeError(thrown: unknown, code: RuntimeErrorCode): boolean {
+  return runtimeError(thrown).code === code;
+}
+
+/** Resolves with undefined if the container, sandbox or image does not exist. */
+export async function ifFound<T>(call: Promise<T>): Promise<T | undefined> {
+  try {
+    return await call;
+  } catch (err) {
+    if (isRuntimeError(err, 'notFound')) return undefined;
+    throw runtimeError(err);
+  }
+}

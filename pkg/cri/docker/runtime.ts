@@ -1,0 +1,76 @@
+import type Docker from 'dockerode';
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/log.ts';
+import { Commands } from './commands.ts';
+import { Containers } from './containers.ts';
+import { ImageMounts } from './image-mounts.ts';
+import { Images } from './images.ts';
+import { Listing } from './listing.ts';
+import { ContainerLogs } from './logs/container-logs.ts';
+import { PodNetwork, type PodNetworkOptions } from './network/pod-network.ts';
+import { Sandboxes } from './sandboxes.ts';
+import type { Site } from './site.ts';
+import { Stats } from './stats.ts';
+import { StreamingServer } from './streaming/streaming-server.ts';
+
+export interface RuntimeOptions {
+  readonly docker: Docker;
+  readonly site: Site;
+  readonly network: PodNetworkOptions;
+  readonly imageMirror: string | undefined;
+  /** Images that the mirror does not have come from their own registries. */
+  readonly isMirrorOptional?: boolean;
+  /** For views of images. */
+  readonly stateFolder: string;
+  readonly streamingAddress: string;
+  readonly streamingPort: number;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Ends the writing of logs. */
+  readonly signal: AbortSignal;
+}
+
+/** All parts of the runtime, connected. */
+export class Runtime {
+  readonly docker: Docker;
+  readonly listing: Listing;
+  readonly network: PodNetwork;
+  readonly images: Images;
+  readonly imageMounts: ImageMounts;
+  readonly logs: ContainerLogs;
+  readonly sandboxes: Sandboxes;
+  readonly containers: Containers;
+  readonly commands: Commands;
+  readonly stats: Stats;
+  readonly streaming: StreamingServer;
+
+  constructor(options: RuntimeOptions) {
+    const { docker, site, clock, logger, signal } = options;
+    const nowNs = (): string => `${Math.floor(clock.nowMs())}000000`;
+    this.docker = docker;
+    this.listing = new Listing(docker, { clock, logger });
+    this.network = new PodNetwork(options.network);
+    this.images = new Images(docker, clock, options.imageMirror, site.pauseImage, options.isMirrorOptional);
+    this.imageMounts = new ImageMounts(options.stateFolder, this.images);
+    this.logs = new ContainerLogs(docker, { clock, logger, signal });
+    const { listing, network, images, imageMounts, logs } = this;
+    this.sandboxes = new Sandboxes({ docker, listing, network, images, site, nowNs });
+    const { sandboxes } = this;
+    this.containers = new Containers({ docker, listing, sandboxes, images, imageMounts, logs, site, nowNs });
+    this.commands = new Commands(docker, clock);
+    this.stats = new Stats({ docker, clock, listing, sandboxes, containers: this.containers });
+    this.streaming = new StreamingServer(options.streamingAddress, options.streamingPort, { clock, logger });
+    listing.onConnected(() => {
+      this.#resume().catch((err: unknown) => {
+        logger.warn({ err }, 'the containers of an earlier process are not followed');
+      });
+    });
+  }
+
+  /** Continues what an earlier process, or an engine that has ended, left unfinished. */
+  async #resume(): Promise<void> {
+    await this.containers.load();
+    // Those that have exited may have written more than their logs hold.
+    for (const row of await this.listing.containers()) if (row.state !== 'created') this.logs.follow(row);
+  }
+}

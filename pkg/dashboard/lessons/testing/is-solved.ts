@@ -1,0 +1,29 @@
+import type { ApiObject } from '../../../client/resource.ts';
+import { idOf } from '../../history/change.ts';
+import { World } from '../../history/world.ts';
+import { watchedResources } from '../../source/watched-resources.ts';
+import { modelOf } from '../../model/model.ts';
+import { ask, type Kubectl } from '../lesson-kubectl.ts';
+import type { Lesson } from '../lesson.ts';
+import type { Place } from '../place.ts';
+import { lookAt } from '../seen.ts';
+
+/** Whether the lesson's task is done now, as the page finds it. `kubectl` works in the lesson's namespace. */
+export async function isSolved(lesson: Lesson, place: Place, kubectl: Kubectl): Promise<boolean> {
+  const names = watchedResources.map(({ plural, group }) => (group === '' ? plural : `${plural}.${group}`));
+  const { items } = JSON.parse(await ask(kubectl, ['get', names.join(), '-A', '-o', 'json'])) as {
+    readonly items: readonly ApiObject[];
+  };
+  const said = lesson.look === undefined ? '' : (await kubectl(lookAt(lesson.look, place))).out;
+  return lesson.check({ ...place, model: modelOf(worldOf(items)), said });
+}
+
+function worldOf(items: readonly ApiObject[]): World {
+  const resources = new Map(watchedResources.map((resource) => [resource.kind, resource]));
+  return new World(
+    items.map((item) => {
+      const { plural = '', group = '' } = resources.get(item.kind ?? '') ?? {};
+      return [idOf(plural, group, item), item];
+    }),
+  );
+}

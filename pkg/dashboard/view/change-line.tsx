@@ -1,0 +1,21 @@
+import type { Change } from '../history/change.ts';
+import { isBookkeeping, tell } from '../model/tell.ts';
+import { clockText } from './clock-text.ts';
+import { authorText, Glyph } from './glyph.tsx';
+import type { Page } from './page.ts';
+import { rich } from './rich.tsx';
+
+/** One change: when, who, what. Leads to its moment. */
+export function ChangeLine({ page, change }: { readonly page: Page; readonly change: Change }) {
+  return (
+    <li class={isBookkeeping(change) ? 'quiet' : undefined}>
+      <button onClick={() => page.showChange(change)}>
+        <time>{clockText(change.at, 2).slice(3)}</time>
+        <Glyph role={change.author.role} />
+        <span>
+          <em>{page.say(authorText(change.author))}</em> {rich(page.say(tell(change)))}
+        </span>
+      </button>
+    </li>
+  );
+}

@@ -1,0 +1,47 @@
+import { useEffect, useRef } from 'preact/hooks';
+import { namespaceOf } from '../../lessons/lesson.ts';
+import { lessonsOn } from '../../lessons/lessons.ts';
+import type { Page, Source } from '../page.ts';
+import { Attempt } from './attempt.ts';
+import { LessonList } from './lesson-list.tsx';
+import { LessonTask } from './lesson-task.tsx';
+import { lessonWords } from './lesson-words.ts';
+import { pageKubectl } from './page-kubectl.ts';
+import { SolvedLessons } from './solved-lessons.ts';
+
+const solved = new SolvedLessons();
+
+/** What was begun goes on while the drawer is shut. Another cluster has attempts of its own. */
+const attempts = new WeakMap<Source, Map<string, Attempt>>();
+
+function attemptAt(page: Page, id: string | undefined): Attempt | undefined {
+  const { source } = page;
+  const lesson =
+    id === undefined || id === '' ? undefined : lessonsOn(page.moment().model).find((one) => one.id === id);
+  if (lesson === undefined || source.transport === undefined) return undefined;
+  const own = attempts.get(source) ?? new Map<string, Attempt>();
+  attempts.set(source, own);
+  const kubectl = pageKubectl(source.transport, namespaceOf(lesson));
+  const attempt = own.get(lesson.id) ?? new Attempt(lesson, page, kubectl, () => solved.add(lesson.id));
+  own.set(lesson.id, attempt);
+  return attempt;
+}
+
+/** The list of lessons, or one of them. */
+export function LessonDrawer({ page }: { readonly page: Page }) {
+  const attempt = attemptAt(page, page.choice.lesson);
+  const place = useRef<HTMLDivElement>(null);
+  // Whoever reads by ear or types begins at the top of what has opened.
+  useEffect(() => place.current?.querySelector('h2')?.focus(), [attempt]);
+  return (
+    <div ref={place}>
+      {page.source.transport === undefined ? (
+        <section class="lesson">{page.say(lessonWords.noCluster)}</section>
+      ) : attempt === undefined ? (
+        <LessonList page={page} solved={solved} />
+      ) : (
+        <LessonTask key={attempt.lesson.id} page={page} attempt={attempt} />
+      )}
+    </div>
+  );
+}

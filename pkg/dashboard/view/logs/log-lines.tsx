@@ -1,0 +1,89 @@
+import { useEffect, useRef } from 'preact/hooks';
+import { partsOf, type ObjectId } from '../../history/change.ts';
+import type { LogLine } from '../../history/log-book.ts';
+import { cutAtMatches, plainLine } from '../../model/log-view.ts';
+import { clockText } from '../clock-text.ts';
+import { Kept } from '../kept.tsx';
+import type { Page } from '../page.ts';
+
+/** As near to its end as this, a log follows what comes. */
+const nearEndPixels = 40;
+
+/** What tells the pods of one workload apart: the last part of their names. */
+export const podEnd = (id: ObjectId): string => partsOf(id).name.split('-').at(-1) ?? '';
+
+interface LogLinesProps {
+  readonly page: Page;
+  readonly lines: readonly LogLine[];
+  readonly wanted: string;
+  readonly hueOf: (pod: ObjectId) => string;
+  readonly severalContainers: boolean;
+}
+
+interface LineProps extends Omit<LogLinesProps, 'lines'> {
+  readonly line: LogLine;
+}
+
+function Line({ page, line: { at, source, text }, wanted, hueOf, severalContainers }: LineProps) {
+  return (
+    <li style={{ '--hue': hueOf(source.pod) }}>
+      <button
+        title={page.say({ en: 'Show the cluster at this moment', ko: '이 시점의 클러스터 보기' })}
+        onClick={() => page.choose({ time: at, playing: false })}
+      >
+        <time>{clockText(at, 3)}</time>
+      </button>
+      <b title={partsOf(source.pod).name}>
+        {podEnd(source.pod)}
+        {severalContainers && <small> {source.container}</small>}
+      </b>
+      <span>
+        {cutAtMatches(plainLine(text), wanted).map((piece, place) =>
+          place % 2 === 1 ? <mark key={place}>{piece}</mark> : piece,
+        )}
+      </span>
+    </li>
+  );
+}
+
+/** Each line keeps its place on the page when others come before it. */
+const keys = new WeakMap<LogLine, number>();
+let lastKey = 0;
+
+function keyOf(line: LogLine): number {
+  const key = keys.get(line) ?? (lastKey += 1);
+  keys.set(line, key);
+  return key;
+}
+
+/** Each line with its time, which leads there, and its pod. Follows new lines unless somebody reads older ones. */
+export function LogLines({ page, lines, wanted, hueOf, severalContainers }: LogLinesProps) {
+  const list = useRef<HTMLOListElement>(null);
+  const follows = useRef(true);
+  const top = useRef(0);
+  useEffect(() => {
+    if (follows.current && list.current !== null) list.current.scrollTop = list.current.scrollHeight;
+  });
+  const watchScroll = ({ currentTarget }: { readonly currentTarget: HTMLOListElement }): void => {
+    const { scrollHeight, scrollTop, clientHeight } = currentTarget;
+    // New lines move the end away as well: only a move upwards was somebody's wish.
+    if (scrollHeight - scrollTop - clientHeight < nearEndPixels) follows.current = true;
+    else if (scrollTop < top.current) follows.current = false;
+    top.current = scrollTop;
+  };
+  return (
+    <ol
+      class="log-lines"
+      ref={list}
+      onScroll={watchScroll}
+      tabIndex={0}
+      aria-label={page.say({ en: 'Lines', ko: '로그 줄' })}
+    >
+      {lines.map((line) => (
+        <Kept key={keyOf(line)} by={[line, hueOf(line.source.pod), wanted, severalContainers, page.choice.language]}>
+          {() => <Line {...{ page, line, wanted, hueOf, severalContainers }} />}
+        </Kept>
+      ))}
+    </ol>
+  );
+}

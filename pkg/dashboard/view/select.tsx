@@ -1,0 +1,24 @@
+import type { Text } from '../model/language.ts';
+import type { Page } from './page.ts';
+
+interface SelectProps {
+  readonly page: Page;
+  readonly label: Text;
+  readonly value: string;
+  /** Keys and what is read. */
+  readonly options: readonly (readonly [string, string])[];
+  readonly choose: (value: string) => void;
+}
+
+/** A choice among more than fits side by side. */
+export function Select({ page, label, value, options, choose }: SelectProps) {
+  return (
+    <select aria-label={page.say(label)} value={value} onChange={({ currentTarget }) => choose(currentTarget.value)}>
+      {options.map(([key, text]) => (
+        <option key={key} value={key}>
+          {text}
+        </option>
+      ))}
+    </select>
+  );
+}

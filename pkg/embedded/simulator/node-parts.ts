@@ -1,0 +1,27 @@
+import type { Clock } from '../../base/clock.ts';
+import type { Random } from '../../base/random.ts';
+import type { ClusterObjects } from '../../kubelet/cluster/cluster-objects.ts';
+import type { StatusWriter } from '../../kubelet/cluster/status-writer.ts';
+import type { PodEvents } from '../../kubelet/contracts/events.ts';
+import type { ImagePuller } from '../../kubelet/images/image-puller.ts';
+import type { NodeFacts } from '../../kubelet/pod/downward.ts';
+import type { Prober } from '../../kubelet/probes/prober.ts';
+import type { Volume } from './files.ts';
+import type { PlayedNetwork } from './network.ts';
+
+/** What the pods of one played node use of it. */
+export interface NodeParts {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly events: PodEvents;
+  readonly images: ImagePuller;
+  readonly prober: Prober;
+  readonly statuses: StatusWriter;
+  readonly objects: ClusterObjects;
+  readonly persistent: Map<string, Volume>;
+  readonly hostIp: string;
+  readonly facts: (podIps: readonly string[]) => NodeFacts;
+  readonly network: (pod: { readonly ip: string; readonly namespace: string }) => PlayedNetwork;
+  /** Something has changed in a pod: it takes its next step. */
+  readonly stepSoon: (uid: string) => void;
+}

@@ -1,0 +1,102 @@
+import { errorMessage } from '../../base/errors.ts';
+import { normalizeImage } from '../../cri/client/image-name.ts';
+import type { SandboxConfig } from '../../cri/client/messages.ts';
+import type { Container, Pod } from '../../generated/types/core-v1.ts';
+import { containerHash, formatPod, podUid } from '../../kubelet/contracts/labels.ts';
+import { ImageError } from '../../kubelet/images/image-puller.ts';
+import { type CrashBackoff, goDuration } from '../../kubelet/pod/crash-backoff.ts';
+import { latestContainer } from '../../kubelet/pod/runtime-state.ts';
+import { containerSecurity } from '../../kubelet/pod/security.ts';
+import { StartError, startRetryMs } from '../../kubelet/runtime/start-error.ts';
+import type { Volume } from './files.ts';
+import type { NodeParts } from './node-parts.ts';
+import { missingProgram } from './played-container.ts';
+import type { PodContainers } from './pod-containers.ts';
+import { imageRef, prepareProgram } from './prepare-program.ts';
+import { runHook } from './run-hook.ts';
+
+export interface StartInputs {
+  readonly pod: Pod;
+  readonly volumes: ReadonlyMap<string, Volume>;
+  readonly containers: PodContainers;
+  readonly backoff: CrashBackoff;
+  readonly restartCount: number;
+  readonly parts: NodeParts;
+  /** Aborts when the pod is to end. */
+  readonly signal: AbortSignal;
+}
+
+/** Of a sandbox no part matters here: no runtime reads it. */
+const sandbox: SandboxConfig = {
+  metadata: { name: '', uid: '', namespace: '' },
+  log_directory: '',
+  labels: {},
+  annotations: {},
+  linux: { cgroup_parent: '', security_context: {} },
+};
+
+/** Starts a container with all that a kubelet tells about it. Rejects with ImageError or StartError if it does not run. */
+export async function startContainer(container: Container, inputs: StartInputs): Promise<void> {
+  const { pod, containers, parts, signal, restartCount, volumes } = inputs;
+  const { events, images } = parts;
+  assertNoBackoff(container, inputs);
+  const tell = (type: 'Normal' | 'Warning', reason: string, message: string): void =>
+    events.container(pod, container.name, type, reason, message);
+  const fail = (code: string, err: unknown): never => {
+    const message = errorMessage(err);
+    tell('Warning', 'Failed', `Error: ${message}`);
+    throw new StartError(code, message, startRetryMs, { cause: err });
+  };
+  const image = await images.ensure(pod, container, [], sandbox, { signal }).catch((err: unknown) => {
+    if (err instanceof ImageError)
+      events.containerWaits(pod, container.name, 'Warning', 'Failed', `Error: ${err.code}`);
+    throw err;
+  });
+  const what = await Promise.resolve()
+    .then(() => containerSecurity(pod, container, image, { seccompRoot: '', seccompDefault: false }))
+    .then(() => prepareProgram(pod, container, volumes, { ip: containers.ip, parts }))
+    .catch((err: unknown) => fail('CreateContainerConfigError', err));
+  const full = normalizeImage(container.image ?? '') ?? '';
+  tell('Normal', 'Created', 'Container created');
+  if (!what.isFound) {
+    const words = `failed to create containerd task: failed to create shim task: OCI runtime create failed: runc create failed: ${missingProgram(what.command[0] ?? '')}`;
+    containers.note(container, {
+      exitCode: 128,
+      reason: 'StartError',
+      message: words,
+      restartCount,
+      imageRef: imageRef(full),
+      startedAtNs: 0,
+    });
+    fail('RunContainerError', new Error(words));
+  }
+  const id = containers.start({ container, restartCount, imageRef: imageRef(full), what });
+  tell('Normal', 'Started', 'Container started');
+  const hook = container.lifecycle?.postStart;
+  if (hook === undefined) return;
+  await runHook(hook, { container, id, containers, parts, signal }).catch(async (err: unknown) => {
+    signal.throwIfAborted();
+    tell('Warning', 'FailedPostStartHook', 'PostStartHook failed');
+    tell('Normal', 'Killing', 'FailedPostStartHook');
+    await containers.stop(id, Number(pod.spec.terminationGracePeriodSeconds ?? 30) * 1000);
+    throw new StartError('PostStartHookError', errorMessage(err), startRetryMs, { cause: err });
+  });
+}
+
+/** Throws if the container ended a short time ago, and notes its restart otherwise. */
+function assertNoBackoff(container: Container, { pod, containers, backoff, parts }: StartInputs): void {
+  const last = latestContainer(containers.state, container.name);
+  if (last?.state !== 'CONTAINER_EXITED') return;
+  const key = `${podUid(pod)}/${container.name}/${containerHash(container)}/${JSON.stringify(container.resources ?? {})}`;
+  const [endedMs, nowMs] = [last.finishedAtNs / 1e6, parts.clock.nowMs()];
+  const waitMs = backoff.remainingMs(key, endedMs, nowMs);
+  if (waitMs === 0) {
+    backoff.next(key, endedMs, nowMs);
+    return;
+  }
+  const text = `Back-off restarting failed container ${container.name} in pod ${formatPod(pod)}`;
+  parts.events.containerWaits(pod, container.name, 'Warning', 'BackOff', text);
+  const delay = goDuration(backoff.delayMs(key));
+  const message = `back-off ${delay} restarting failed container=${container.name} pod=${formatPod(pod)}`;
+  throw new StartError('CrashLoopBackOff', message, waitMs);
+}

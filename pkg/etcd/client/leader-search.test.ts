@@ -1,0 +1,54 @@
+import { expect, test } from '@jest/globals';
+import { VirtualClock } from '../../base/clock.ts';
+import type { StatusRequest, StatusResponse } from '../../generated/grpc/etcd.ts';
+import type { Endpoint, Endpoints } from './endpoints.ts';
+import { LeaderSearch } from './leader-search.ts';
+import { method } from './wire.ts';
+
+const { responseSerialize } = method<StatusRequest, StatusResponse>('Maintenance', 'Status', { ids: true });
+
+/** Three members: the first is away, the second follows the third. */
+function members(): { readonly endpoints: Endpoints; readonly asked: number[]; leader: string } {
+  const asked: number[] = [];
+  const all = ['1', '2', '3'].map((id, index) => ({
+    url: id,
+    calls: {
+      call: async () => {
+        asked.push(index);
+        if (index === 0) return Promise.reject(new Error('away'));
+        return Promise.resolve(responseSerialize({ header: { member_id: id }, leader: state.leader }));
+      },
+    },
+  })) as unknown as readonly Endpoint[];
+  let current = 0;
+  const endpoints = {
+    ...{ all, count: all.length, pick: () => all[current] },
+    prefer: (endpoint: Endpoint) => {
+      current = all.indexOf(endpoint);
+    },
+  };
+  const state = { endpoints: endpoints as unknown as Endpoints, asked, leader: '3' };
+  return state;
+}
+
+test('the leader is found behind members that are away or follow, and asked again after a minute of calls', async () => {
+  const state = members();
+  const clock = new VirtualClock();
+  const search = new LeaderSearch(state.endpoints, clock);
+  await Promise.all([search.look(), search.look()]);
+  expect([state.endpoints.pick().url, state.asked]).toEqual(['3', [0, 1, 2]]);
+  search.remind();
+  expect(state.asked).toHaveLength(3);
+  state.leader = '2';
+  clock.advance(60_000);
+  search.remind();
+  await search.look();
+  expect([state.endpoints.pick().url, state.asked.slice(3)]).toEqual(['2', [2, 0, 1]]);
+});
+
+test('without a leader the member in use stays', async () => {
+  const state = members();
+  state.leader = '0';
+  await new LeaderSearch(state.endpoints, new VirtualClock()).look();
+  expect(state.endpoints.pick().url).toBe('1');
+});

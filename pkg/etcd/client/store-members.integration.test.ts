@@ -1,0 +1,26 @@
+import { SystemClock } from '../../base/clock.ts';
+import { EtcdCluster, etcdAvailable } from './etcd-cluster.fixture.ts';
+import { StoreMembers } from './store-members.ts';
+
+const isOurs = (process.env['COXSWAIN_TEST_ETCD'] ?? '').includes('coxswain');
+
+(etcdAvailable ? test : test.skip)(
+  'any etcd tells its status; its log only if it is ours',
+  async () => {
+    const cluster = await EtcdCluster.start(1);
+    const members = new StoreMembers({ endpoints: cluster.endpoints, clock: new SystemClock() });
+    try {
+      const { members: found } = await members.look();
+      expect(found).toHaveLength(1);
+      const [member] = found;
+      expect(member).toMatchObject({ name: 'm0', isLearner: false, status: { leader: member?.id } });
+      expect(member?.status?.commit).toBeGreaterThan(0);
+      expect(member?.raft !== undefined).toBe(isOurs);
+      expect(members.look()).toBe(members.look());
+    } finally {
+      members.close();
+      await cluster.stop();
+    }
+  },
+  60_000,
+);

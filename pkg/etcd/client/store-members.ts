@@ -1,0 +1,130 @@
+import type { Clock } from '../../base/clock.ts';
+import { raftStatePath, type RaftState, type StoreMember, type StoreView } from '../../base/raft-state.ts';
+import type { MemberListRequest, MemberListResponse } from '../../generated/grpc/etcd.ts';
+import { endpointPort, urlOf } from './endpoints.ts';
+import { MemberCalls, type TlsOptions } from './member-calls.ts';
+import { memberStatus } from './member-status.ts';
+import { method } from './wire.ts';
+
+/** How long one member may take to answer: one that is cut off does not. */
+const answerMaxMs = 1000;
+/** Those who ask within this time get the same answer. */
+const sameAnswerMs = 200;
+
+export interface StoreMembersOptions {
+  /** http:// or https:// addresses of members: at least one of them must answer for the others to be found. */
+  readonly endpoints: readonly string[];
+  readonly tls?: TlsOptions;
+  readonly clock: Clock;
+}
+
+interface KnownMember {
+  readonly id: string;
+  readonly name: string;
+  readonly isLearner: boolean;
+  readonly url: string;
+}
+
+const hexadecimal = (id: unknown): string => {
+  const number = BigInt(String(id ?? 0));
+  return number === 0n ? '' : number.toString(16);
+};
+
+/**
+ * Asks every member of the store how it sees the cluster, also one without a leader. Asks only when a caller wants to
+ * know: between two questions it does nothing.
+ */
+export class StoreMembers {
+  readonly #options: StoreMembersOptions;
+  /** By address. */
+  readonly #calls = new Map<string, MemberCalls>();
+  #known: readonly KnownMember[] = [];
+  #last: { readonly askedAtMs: number; readonly view: Promise<StoreView> } | undefined;
+  constructor(options: StoreMembersOptions) {
+    this.#options = options;
+  }
+
+  look(): Promise<StoreView> {
+    const { clock } = this.#options;
+    const nowMs = clock.monotonicMs();
+    if (this.#last === undefined || nowMs - this.#last.askedAtMs >= sameAnswerMs)
+      this.#last = { askedAtMs: nowMs, view: this.#look() };
+    return this.#last.view;
+  }
+
+  close(): void {
+    for (const calls of this.#calls.values()) calls.close();
+  }
+
+  async #look(): Promise<StoreView> {
+    this.#known = (await this.#list()) ?? this.#known;
+    const members = await Promise.all(this.#known.map((member) => this.#ask(member)));
+    return { at: this.#options.clock.nowMs(), members };
+  }
+
+  #callsOf(address: string): MemberCalls {
+    const { tls, clock } = this.#options;
+    let calls = this.#calls.get(address);
+    if (calls === undefined) {
+      calls = new MemberCalls(urlOf(address), endpointPort(address), tls, clock, {});
+      this.#calls.set(address, calls);
+    }
+    return calls;
+  }
+
+  /** From the first member that answers. Undefined if none does. */
+  async #list(): Promise<readonly KnownMember[] | undefined> {
+    const { path, requestSerialize, responseDeserialize } = method<MemberListRequest, MemberListResponse>(
+      'Cluster',
+      'MemberList',
+      { ids: true },
+    );
+    const request = requestSerialize({ linearizable: false });
+    const addresses = new Set([...this.#options.endpoints, ...this.#known.map(({ url }) => url)]);
+    for (const address of addresses) {
+      const call = { path, request, timeoutMs: answerMaxMs, signal: undefined };
+      const answer = await this.#callsOf(address)
+        .call(call)
+        .catch(() => undefined);
+      if (answer === undefined) continue;
+      return (responseDeserialize(answer).members ?? [])
+        .map(({ ID, name, clientURLs, isLearner }) => ({
+          id: hexadecimal(ID),
+          name: name ?? '',
+          isLearner: isLearner ?? false,
+          url: clientURLs?.[0] ?? '',
+        }))
+        .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }) || a.id.localeCompare(b.id));
+    }
+    return undefined;
+  }
+
+  async #ask({ id, name, isLearner, url }: KnownMember): Promise<StoreMember> {
+    // One that has never started has no address yet.
+    if (url === '') return { id, name, isLearner };
+    const calls = this.#callsOf(url);
+    const [status, raft] = await Promise.all([
+      memberStatus({ calls }, answerMaxMs).catch(() => undefined),
+      raftStateOf(calls).catch(() => undefined),
+    ]);
+    if (status === undefined) return { id, name, isLearner };
+    return {
+      id,
+      name,
+      isLearner,
+      status: {
+        version: status.version ?? '',
+        leader: hexadecimal(status.leader),
+        term: Number(status.raftTerm ?? 0),
+        commit: Number(status.raftIndex ?? 0),
+        applied: Number(status.raftAppliedIndex ?? 0),
+      },
+      ...(raft !== undefined && { raft }),
+    };
+  }
+}
+
+async function raftStateOf(calls: MemberCalls): Promise<RaftState> {
+  const call = { path: raftStatePath, request: Buffer.from('{}'), timeoutMs: answerMaxMs, signal: undefined };
+  return JSON.parse((await calls.call(call)).toString()) as RaftState;
+}

@@ -1,3 +1,0 @@
-/** What `import ... from 'coxswain/testcontainers'` gives. */
-export { CoxswainContainer, StartedCoxswainContainer, type ClusterState } from './coxswain-container.ts';
-export { recordOnFailure, type FailureOptions, type RecordOptions } from '../page/record/record-on-failure.ts';

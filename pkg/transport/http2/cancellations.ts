@@ -1,0 +1,31 @@
+import type { Clock } from '../../base/clock.ts';
+
+/**
+ * The work of a cancelled request does not stop with the reset. Within this time a client may cancel `perStream` times as
+ * many requests as it may have open, as with Go's server; further ones are refused.
+ */
+const cancelledMs = 1000;
+const perStream = 4;
+
+/** Counts the requests that one client has cancelled lately. */
+export class Cancellations {
+  readonly #clock: Clock;
+  readonly #max: number;
+  #count = 0;
+  #sinceMs = 0;
+  constructor(clock: Clock, streamsMax: number) {
+    this.#clock = clock;
+    this.#max = streamsMax * perStream;
+  }
+  add(): void {
+    this.#forget();
+    if (this.#count++ === 0) this.#sinceMs = this.#clock.monotonicMs();
+  }
+  get areTooMany(): boolean {
+    this.#forget();
+    return this.#count >= this.#max;
+  }
+  #forget(): void {
+    if (this.#count > 0 && this.#clock.monotonicMs() - this.#sinceMs >= cancelledMs) this.#count = 0;
+  }
+}

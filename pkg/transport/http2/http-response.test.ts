@@ -1,0 +1,186 @@
+import { connect, type ClientHttp2Session, type ClientHttp2Stream } from 'node:http2';
+import { createServer, type AddressInfo } from 'node:net';
+import { SystemClock } from '../../base/clock.ts';
+import { FrameWriter } from './frames.ts';
+import { exchangeOn } from './http-exchange.ts';
+import type { Http2Request } from './http-request.ts';
+import type { Http2Response } from './http-response.ts';
+import { ServerConnection } from './server-connection.ts';
+
+type Handler = (request: Http2Request, response: Http2Response) => void;
+
+/** Serves on a loopback port while `work` runs, with Node's client on the other side. */
+async function serving(handler: Handler, work: (client: ClientHttp2Session) => Promise<void>): Promise<void> {
+  const server = createServer((socket) => {
+    new ServerConnection(socket, {
+      clock: new SystemClock(),
+      writer: new FrameWriter(),
+      streamsMax: 100,
+      keepAlive: undefined,
+      open: (stream) => {
+        const { request, response } = exchangeOn(stream, socket);
+        handler(request, response);
+      },
+      closed: () => undefined,
+    });
+  });
+  await new Promise<void>((resolve) => {
+    server.listen(0, '127.0.0.1', resolve);
+  });
+  const client = connect(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+  try {
+    await work(client);
+  } finally {
+    client.destroy();
+    await new Promise((resolve) => {
+      server.close(resolve);
+    });
+  }
+}
+
+interface Answer {
+  readonly headers: Readonly<Record<string, unknown>>;
+  readonly body: string;
+  readonly code: number;
+}
+function answerOf(stream: ClientHttp2Stream): Promise<Answer> {
+  return new Promise((resolve) => {
+    let headers = {};
+    let body = '';
+    stream.setEncoding('utf8');
+    stream.on('response', (fields) => {
+      headers = fields;
+    });
+    stream.on('data', (chunk: string) => {
+      body += chunk;
+    });
+    stream.on('error', () => undefined);
+    stream.on('close', () => resolve({ headers, body, code: stream.rstCode }));
+  });
+}
+
+test('a request and its response have what Node gives its handlers', async () => {
+  const handler: Handler = (request, response) => {
+    const { method, url, headers, rawHeaders } = request;
+    response.statusCode = 201;
+    response.setHeader('Warning', ['one', 'two']);
+    response.setHeader('gone', '1');
+    response.removeHeader('gone');
+    response.setHeader('long', 'x'.repeat(40_000));
+    response.end(JSON.stringify({ method, url, headers, raw: rawHeaders.slice(-4) }));
+  };
+  await serving(handler, async (client) => {
+    const stream = client.request({
+      ':path': '/a?b=c',
+      accept: 'x',
+      constructor: 'c',
+      cookie: ['a=1', 'b=2'],
+      'x-list': ['1', '2'],
+    });
+    const { headers, body } = await answerOf(stream);
+    expect(headers).toMatchObject({
+      ':status': 201,
+      warning: 'one, two',
+      date: expect.stringMatching(/GMT$/) as string,
+    });
+    expect(headers['gone']).toBeUndefined();
+    expect((headers['long'] as string).length).toBe(40_000);
+    expect(JSON.parse(body)).toEqual({
+      method: 'GET',
+      url: '/a?b=c',
+      headers: {
+        host: client.socket.remoteAddress + `:${client.socket.remotePort}`,
+        accept: 'x',
+        constructor: 'c',
+        cookie: 'a=1; b=2',
+        'x-list': '1, 2',
+      },
+      raw: ['x-list', '1', 'x-list', '2'],
+    });
+  });
+});
+
+test('every character that a header may have arrives', async () => {
+  // Node compresses a value if that makes it shorter.
+  const characters = [...Array(256).keys()]
+    .filter((code) => code >= 0x20 && code !== 0x7f)
+    .map((code) => String.fromCharCode(code));
+  const values = characters.map((each) => `aeiou${each}aeiou-aeiou-aeiou-aeiou`);
+  const handler: Handler = ({ headers }, response) => response.end(JSON.stringify(headers['x-values']));
+  await serving(handler, async (client) => {
+    const { body } = await answerOf(client.request({ ':path': '/', 'x-values': values }));
+    expect(JSON.parse(body)).toBe(values.join(', '));
+  });
+});
+
+test('bodies go both ways at the pace of their readers', async () => {
+  const long = 'abcdefgh'.repeat(400_000);
+  let waits = 0;
+  const handler: Handler = (request, response) => {
+    request.on('data', (chunk: Buffer) => {
+      if (response.write(chunk)) return;
+      waits++;
+      request.pause();
+      response.once('drain', () => request.resume());
+    });
+    request.on('end', () => response.end());
+  };
+  await serving(handler, async (client) => {
+    const stream = client.request({ ':method': 'POST', ':path': '/' });
+    const answer = answerOf(stream);
+    stream.end(long);
+    expect((await answer).body === long).toBe(true);
+    expect(waits).toBeGreaterThan(0);
+  });
+});
+
+test('a body that is shorter than announced never ends', async () => {
+  const seen: string[] = [];
+  const handler: Handler = (request, response) => {
+    request.on('data', (chunk: Buffer) => seen.push(chunk.toString()));
+    request.on('end', () => seen.push('end'));
+    request.on('close', () => {
+      seen.push('close');
+      response.end();
+    });
+  };
+  await serving(handler, async (client) => {
+    for (const length of ['4', '5']) {
+      const stream = client.request({ ':method': 'POST', ':path': '/', 'content-length': length });
+      stream.end('half');
+      await answerOf(stream);
+    }
+  });
+  expect(seen).toEqual(['half', 'end', 'close', 'half', 'close']);
+});
+
+test('the same long buffer reaches several streams of one connection', async () => {
+  const shared = Buffer.alloc(10_000, 'x');
+  const responses: Http2Response[] = [];
+  const handler: Handler = (_, response) => {
+    if (responses.push(response) === 3) for (const each of responses) each.end(shared);
+  };
+  await serving(handler, async (client) => {
+    const answers = await Promise.all(['/1', '/2', '/3'].map((path) => answerOf(client.request({ ':path': path }))));
+    expect(answers.map(({ body, code }) => [body.length, code])).toEqual(Array(3).fill([10_000, 0]));
+  });
+});
+
+test('a response without a body ends with its headers, one that is cut short is an error', async () => {
+  const closed: string[] = [];
+  const handler: Handler = (request, response) => {
+    response.on('close', () => closed.push(request.url));
+    if (request.url === '/cut') {
+      response.write('half');
+      setImmediate(() => response.destroy());
+    } else {
+      response.statusCode = 204;
+      response.end();
+    }
+  };
+  await serving(handler, async (client) => {
+    expect(await answerOf(client.request({ ':path': '/none' }))).toMatchObject({ body: '', code: 0 });
+    expect(await answerOf(client.request({ ':path': '/cut' }))).toMatchObject({ body: 'half', code: 2 });
+    expect(closed).toEqual(['/none', '/cut']);
+  });
+});

@@ -1,0 +1,76 @@
+import type { Clock, Timer } from '../../base/clock.ts';
+import { relaxed } from '../../base/shared-beats.ts';
+
+/** How often a connection is looked at while it waits for its client. */
+const lookEveryMs = 10_000;
+
+/** How long a connection waits for its client, and for what. */
+const limitsMs = {
+  /** The preface and the first SETTINGS frame. */
+  greeting: 10_000,
+  /** The rest of a header block. */
+  headers: 30_000,
+  /** What the socket still holds when everything was written. */
+  rest: 60_000,
+  /** The client's end of the connection after that. */
+  close: 10_000,
+};
+
+/** What a connection waits for. `sign` is another one whenever the client has done something about it. */
+export interface Waiting {
+  readonly kind: keyof typeof limitsMs | 'request';
+  readonly sign: unknown;
+}
+
+export interface PatienceOptions {
+  readonly clock: Clock;
+  /** How long a connection may be without requests; undefined for ever. */
+  readonly idleMs: number | undefined;
+  /** Returns what the connection waits for; undefined when that has no limit. */
+  readonly waiting: () => Waiting | undefined;
+  /** Gives up answers that the client does not take. Returns whether others still wait. */
+  readonly dropStalled: (nowMs: number) => boolean;
+  readonly giveUp: (kind: Waiting['kind']) => void;
+}
+
+/** Ends the waiting of one connection for its client. Has a timer only while the connection waits. */
+export class Patience {
+  readonly #options: PatienceOptions;
+  #timer: Timer | undefined;
+  /** What the client was waited for at the last look, and since when; undefined when nothing was awaited. */
+  #seen: (Waiting & { readonly sinceMs: number }) | undefined;
+  #stopped = false;
+  constructor(options: PatienceOptions) {
+    this.#options = options;
+    this.#seen = { kind: 'greeting', sign: undefined, sinceMs: options.clock.monotonicMs() };
+    this.begin();
+  }
+
+  /** The connection may have begun to wait. */
+  begin(): void {
+    if (this.#timer !== undefined || this.#stopped) return;
+    this.#timer = relaxed(this.#options.clock).after(lookEveryMs, () => {
+      this.#timer = undefined;
+      this.#look();
+    });
+  }
+  stop(): void {
+    this.#stopped = true;
+    this.#timer?.cancel();
+  }
+
+  #look(): void {
+    const { clock, idleMs = Infinity, waiting, dropStalled, giveUp } = this.#options;
+    const nowMs = clock.monotonicMs();
+    if (dropStalled(nowMs)) this.begin();
+    const now = waiting();
+    if (now === undefined) {
+      this.#seen = undefined;
+      return;
+    }
+    if (this.#seen?.kind !== now.kind || this.#seen.sign !== now.sign) this.#seen = { ...now, sinceMs: nowMs };
+    const limitMs = now.kind === 'request' ? idleMs : limitsMs[now.kind];
+    if (nowMs - this.#seen.sinceMs >= limitMs) giveUp(now.kind);
+    if (limitMs < Infinity) this.begin();
+  }
+}

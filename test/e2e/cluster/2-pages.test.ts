@@ -1,0 +1,159 @@
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { shellWord } from '../../../pkg/base/program-shell.ts';
+import { runCommand } from '../../../pkg/cluster/run-command.ts';
+import { blockOf } from '../../docs/page-blocks.ts';
+import { apply, eventually, kubeconfig, kubectl, machine, readyPods, repository, tryKubectl } from './cluster.ts';
+
+const folder = mkdtempSync(path.join(tmpdir(), 'pages-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+/** Runs commands in this checkout, as its pages have them; throws when one fails. */
+async function run(commands: string): Promise<string> {
+  const script = `cd ${shellWord(repository)}; export KUBECONFIG=${shellWord(kubeconfig)}\n${commands}`;
+  const { code, stdout, stderr } = await runCommand('bash', ['-euo', 'pipefail', '-c', script]);
+  if (code !== 0) throw new Error(`the commands ended with ${code}: ${stdout}${stderr}`);
+  return stdout;
+}
+
+async function runOn(name: string, commands: string): Promise<string> {
+  const env = { KUBECONFIG: '/etc/kubernetes/admin.conf' };
+  const { code, stdout, stderr } = await machine(name).exec(['bash', '-euo', 'pipefail', '-c', commands], { env });
+  if (code !== 0) throw new Error(`the commands ended with ${code}: ${stdout}${stderr}`);
+  return stdout;
+}
+
+describe('what runs in a cluster is reached', () => {
+  afterAll(async () => {
+    await tryKubectl(['delete', 'ingress/page', 'service/web', 'deployment/web', '--ignore-not-found']);
+  });
+
+  test('at this machine, by a load balancer', async () => {
+    expect(await run(blockOf('docs/clusters.md', 'kubectl expose'))).toContain('<title>Welcome to nginx!</title>');
+  });
+
+  test('on the machines, by an Ingress', async () => {
+    const rewrite = '--annotation=nginx.ingress.kubernetes.io/rewrite-target=/';
+    await kubectl('create', 'ingress', 'page', '--rule=myapp.example.com/api*=web:8888', rewrite);
+    const address = await eventually(
+      'it has an address',
+      () => kubectl('get', 'ingress', 'page', '-o', 'jsonpath={.status.loadBalancer.ingress[0].ip}'),
+      (ip) => ip !== '',
+    );
+    const commands = blockOf('pkg/addons/ingress/README.md', 'kubectl get ingress').replace('ADDRESS/', `${address}/`);
+    expect(
+      await eventually(
+        'nginx answers',
+        () => runOn('m-k8s', commands),
+        (said) => said.includes('nginx!'),
+      ),
+    ).toContain(address);
+  });
+});
+
+test('a snapshot is taken of a claim', async () => {
+  const claim = `apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: data}
+spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+---
+`;
+  const user = `apiVersion: v1
+kind: Pod
+metadata: {name: data, labels: {run: data}}
+spec:
+  terminationGracePeriodSeconds: 0
+  containers: [{name: main, image: busybox, command: [sleep, "3600"], volumeMounts: [{name: v, mountPath: /v}]}]
+  volumes: [{name: v, persistentVolumeClaim: {claimName: data}}]
+`;
+  await apply(claim + user);
+  await readyPods('run=data', 1);
+  expect(await run(blockOf('pkg/controller/snapshot/README.md', 'kind: VolumeSnapshot\n'))).toContain('condition met');
+  await kubectl('delete', 'volumesnapshot/before-upgrade', 'pod/data', 'pvc/data');
+});
+
+test('the VerticalPodAutoscaler is installed', async () => {
+  const [, file = ''] = blockOf('pkg/addons/vpa/README.md', 'vpa.yaml').trim().split(' -f ');
+  expect(await run(blockOf('pkg/addons/vpa/README.md', 'vpa.yaml'))).toContain('created');
+  await run(`kubectl delete -f ${file}`);
+});
+
+describe('on a machine', () => {
+  test('crictl shows containers, their logs and processes', async () => {
+    const id = (await runOn('m-k8s', 'crictl ps --name kube-apiserver -q')).trim();
+    expect(id).toMatch(/^\w{64}$/);
+    const commands = blockOf('cmd/crictl/README.md', 'crictl ps -a').replaceAll(/\bID\b/g, id);
+    expect(await runOn('m-k8s', commands)).toMatch(/CONTAINER +IMAGE[^]*\n\d+\n\w{64}\n$/);
+  });
+
+  test('courses find sudo, and an etcdctl that knows the etcd of the machine', async () => {
+    const file = '/var/lib/page.db';
+    const said = await runOn(
+      'm-k8s',
+      `sudo etcdctl snapshot save ${file}; sudo etcdctl snapshot status ${file}; rm ${file}`,
+    );
+    expect(said).toContain(`Snapshot saved at ${file}`);
+  });
+
+  test('a shell ends well whatever was typed last, and a script as its last command', async () => {
+    // npx has a variable NODE of its own.
+    const ended = async (commands: string): Promise<string> =>
+      (await run(`unset NODE; ${commands} > /dev/null 2>&1 && echo well || echo $?`)).trim();
+    expect(await ended(`printf 'false\\nexit\\n' | script -qec 'make shell' /dev/null`)).toBe('well');
+    expect(await ended(`make shell <<< 'exit 3'`)).toBe('2');
+    expect(await ended(`make shell NODE=w9-k8s`)).toBe('2');
+  });
+});
+
+describe('with a Docker Engine', () => {
+  let docker = '';
+  beforeAll(async () => {
+    const programs = (await run('deploy/lab/fetch-docker.sh .cache')).trim();
+    docker = `export PATH=${shellWord(programs)}:$PATH\n`;
+  }, 300_000);
+
+  test('one is started for tests', async () => {
+    const commands = blockOf('test/support/docker/README.md', 'engine.sh start').replaceAll(
+      '/tmp/engine',
+      `${folder}/engine`,
+    );
+    expect(await run(docker + commands)).toMatch(/Loaded image: \S*busybox:latest\n.* 20\d\d\n$/);
+  });
+
+  test('its image runs in the cluster', async () => {
+    const project = path.join(folder, 'my-app');
+    mkdirSync(project);
+    writeFileSync(path.join(project, 'Dockerfile'), 'FROM docker.io/library/busybox:latest\nCMD ["sleep", "3600"]\n');
+    const commands = blockOf('docs/clusters.md', 'docker build')
+      .replace('../my-app', project)
+      .replace('coxswain load', 'node dist/coxswain.cjs load --state-dir=.coxswain');
+    await run(`${docker}eval "export $(test/support/docker/engine.sh start ${folder}/engine)"
+trap 'test/support/docker/engine.sh stop ${folder}/engine' EXIT
+${commands}`);
+    await readyPods('run=app', 1);
+    await kubectl('delete', 'pod', 'app', '--grace-period=1');
+  });
+});
+
+test('a program starts a second cluster beside this one', async () => {
+  // In this folder the package has its own name, as it has in projects that installed it.
+  const own = path.join(repository, '.cache/pages');
+  rmSync(own, { recursive: true, force: true });
+  mkdirSync(path.join(own, '.coxswain'), { recursive: true });
+  try {
+    cpSync(path.join(repository, '.coxswain/cache'), path.join(own, '.coxswain/cache'), {
+      recursive: true,
+      verbatimSymlinks: true,
+    });
+    const program = blockOf('pkg/cluster/README.md', 'startCluster').replace(
+      'await cluster.stop',
+      'console.log(process.env.KUBECONFIG);\n$&',
+    );
+    writeFileSync(path.join(own, 'start.mjs'), program);
+    expect(await run(`cd ${shellWord(own)}; ${shellWord(process.execPath)} start.mjs`)).toContain('kubeconfig');
+  } finally {
+    rmSync(own, { recursive: true, force: true });
+  }
+}, 400_000);

@@ -1,0 +1,188 @@
+import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { startCluster } from '../../../pkg/cluster/start-cluster.ts';
+import { driver, eventually, stateDirectory } from './cluster.ts';
+import { cluster, kubectlOf, must, withImages } from './cluster-command.ts';
+
+// Beside the first cluster, with its images.
+const home = mkdtempSync(path.join(tmpdir(), 'quick cluster '));
+const [state, file] = [path.join(home, 'state'), path.join(home, 'app.tar')];
+const port = driver.hostPort + 1400;
+const kubectl = kubectlOf(state);
+
+const manifest = `
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: data}
+spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: keeper}
+spec:
+  selector: {matchLabels: {app: keeper}}
+  template:
+    metadata: {labels: {app: keeper}}
+    spec:
+      terminationGracePeriodSeconds: 1
+      containers:
+        - {name: c, image: busybox, command: [sleep, '100000'], volumeMounts: [{name: data, mountPath: /data}]}
+      volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]
+---
+apiVersion: apps/v1
+kind: DaemonSet
+metadata: {name: web}
+spec:
+  selector: {matchLabels: {app: web}}
+  template:
+    metadata: {labels: {app: web}}
+    spec: {terminationGracePeriodSeconds: 1, containers: [{name: c, image: nginx}]}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: web}
+spec: {type: LoadBalancer, selector: {app: web}, ports: [{port: 80}]}
+`;
+
+const inKeeper = (script: string): Promise<string> => kubectl('exec', 'deployment/keeper', '--', 'sh', '-c', script);
+/** From a node's pod by the name of a Service that leads to both nodes. */
+const webAnswers = (): Promise<unknown> =>
+  eventually(
+    'the Service answers by its name',
+    () => inKeeper('for i in 1 2 3 4 5 6 7 8; do wget -qO- -T 2 http://web/ || exit 1; done').catch(() => ''),
+    (text) => text.split('Welcome to nginx!').length >= 9,
+    20_000,
+  );
+const restarts = (): Promise<string> =>
+  kubectl('get', 'pods', '-l', 'app=web', '-o', 'jsonpath={.items[*].status.containerStatuses[0].restartCount}');
+
+beforeAll(async () => {
+  withImages(state);
+  must('up', '--quick', '--workers=1', `--state-dir=${state}`, `--api-port=${port}`);
+  const objects = path.join(home, 'objects.yaml');
+  writeFileSync(objects, manifest);
+  await kubectl('apply', '-f', objects);
+  await kubectl('rollout', 'status', 'deployment/keeper', '--timeout=30s');
+  await kubectl('rollout', 'status', 'daemonset/web', '--timeout=30s');
+  await inKeeper('echo first > /data/file');
+}, 120_000);
+
+afterAll(() => {
+  cluster('down', '--purge', `--state-dir=${state}`);
+  rmSync(home, { recursive: true, force: true });
+}, 60_000);
+
+test('a quick cluster of two nodes has names, Services between them and load balancers', async () => {
+  expect((await kubectl('get', 'nodes', '-o', 'name')).trim().split('\n')).toEqual(['node/m-k8s', 'node/w1-k8s']);
+  await webAnswers();
+  await eventually(
+    'the load balancer answers',
+    () => kubectl('get', 'service', 'web', '-o', 'jsonpath={.status.loadBalancer.ingress[0].ip}'),
+    (address) => /^192\.168\.1\.2\d\d$/.test(address),
+    10_000,
+  );
+}, 60_000);
+
+test('each node writes under its own name', () => {
+  for (const node of ['m-k8s', 'w1-k8s'])
+    expect(
+      must(
+        ...['exec', `--state-dir=${state}`, '--', node, 'coxswain', 'kubectl'],
+        ...['--kubeconfig=/etc/kubernetes/kubelet.conf', 'auth', 'whoami'],
+      ),
+    ).toContain(`system:node:${node}`);
+});
+
+test('an API server in a pod answers through this one', async () => {
+  must('exec', `--state-dir=${state}`, '--', 'm-k8s', 'kubeadm', 'init', 'phase', 'addon', 'metrics-server');
+  await eventually(
+    'the use of both nodes is known',
+    () => kubectl('get', '--raw', '/apis/metrics.k8s.io/v1beta1/nodes').catch(() => ''),
+    (text) => text.includes('"m-k8s"') && text.includes('"w1-k8s"'),
+    40_000,
+  );
+}, 60_000);
+
+test('switched off and on again, it has its objects, volumes and credentials', async () => {
+  const credentials = path.join(home, 'former/kubeconfig');
+  mkdirSync(path.dirname(credentials));
+  copyFileSync(path.join(state, 'kubeconfig'), credentials);
+  await kubectl('create', 'configmap', 'late', '--from-literal=a=b');
+  must('stop', `--state-dir=${state}`);
+  must('up', `--state-dir=${state}`);
+  const former = kubectlOf(path.dirname(credentials));
+  expect(await former('get', 'configmap', 'late', '-o', 'jsonpath={.data.a}')).toBe('b');
+  expect(await inKeeper('cat /data/file')).toBe('first\n');
+  await webAnswers();
+}, 60_000);
+
+test('when its process is killed, another one goes on with the state that was written, and pods run on', async () => {
+  const before = await restarts();
+  // Longer than the time between two looks at what has changed.
+  await kubectl('create', 'configmap', 'kept');
+  const written = path.join(state, 'lab/nodes/m-k8s/var-lib/coxswain/state.tar');
+  const whole = readFileSync(written);
+  await eventually(
+    'the state is on the disk',
+    () => Promise.resolve(readFileSync(written).equals(whole)),
+    (isOld) => !isOld,
+    30_000,
+  );
+  must('exec', `--state-dir=${state}`, '--', 'm-k8s', 'pkill', '-KILL', '-x', 'single-node');
+  await eventually(
+    'the objects are back, and both nodes are ready',
+    () =>
+      kubectl(
+        'get',
+        'configmap,nodes',
+        '-o',
+        'jsonpath={.items[*].metadata.name} {..conditions[?(@.type=="Ready")].status}',
+      ).catch(() => ''),
+    (text) => /\bkept\b.*True True$/.test(text),
+    40_000,
+  );
+  expect(await restarts()).toBe(before);
+  await webAnswers();
+  expect(must('up', `--state-dir=${state}`)).toMatch(/up in/);
+}, 120_000);
+
+test('a file brings it back, and a reset as well', async () => {
+  must('save', file, `--state-dir=${state}`);
+  must('down', `--state-dir=${state}`);
+  must('up', `--from=${file}`, `--state-dir=${state}`, `--api-port=${port}`);
+  await webAnswers();
+  await inKeeper('echo changed > /data/file');
+  await kubectl('delete', 'configmap', 'kept');
+  must('reset', `--state-dir=${state}`);
+  expect(await inKeeper('cat /data/file')).toBe('first\n');
+  expect(await kubectl('get', 'configmap', 'kept', '-o', 'name')).toBe('configmap/kept\n');
+}, 90_000);
+
+test('a program has the cluster of a file for as long as it needs it', async () => {
+  const own = path.join(home, 'own');
+  withImages(own);
+  {
+    await using started = await startCluster({ stateDirectory: own, apiPort: port + 1, from: file });
+    expect(started.machines.map(({ name }) => name)).toEqual(['m-k8s', 'w1-k8s']);
+    const there = kubectlOf(own);
+    expect(await there('get', 'deployment', 'keeper', '-o', 'jsonpath={.status.readyReplicas}')).toBe('1');
+  }
+  expect(existsSync(path.join(own, 'lab'))).toBe(false);
+}, 60_000);
+
+test('a cluster stays what it was made as', () => {
+  expect(cluster('up', '--quick', `--state-dir=${stateDirectory}`)).toEqual([
+    expect.stringContaining('there is a cluster that is not a quick one'),
+    1,
+  ]);
+  expect(cluster('upgrade', `--state-dir=${state}`)).toEqual([
+    expect.stringContaining('a quick cluster is one process'),
+    1,
+  ]);
+  expect(cluster('up', '--quick', '--all-in-one')).toEqual([
+    expect.stringContaining('has one process on each node'),
+    2,
+  ]);
+});

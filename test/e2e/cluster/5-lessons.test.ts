@@ -1,0 +1,143 @@
+import { afterEach, expect, test } from '@jest/globals';
+import { spawn, type ChildProcess } from 'node:child_process';
+import { beginLesson, type Begun } from '../../../pkg/dashboard/lessons/begin-lesson.ts';
+import { leaveLesson } from '../../../pkg/dashboard/lessons/leave-lesson.ts';
+import type { Kubectl } from '../../../pkg/dashboard/lessons/lesson-kubectl.ts';
+import { namespaceOf, type Lesson } from '../../../pkg/dashboard/lessons/lesson.ts';
+import { isSolved } from '../../../pkg/dashboard/lessons/testing/is-solved.ts';
+import { machines } from '../../../pkg/dashboard/lessons/topics/machines.ts';
+import { eventually, kubectl, readyNode, readyPods, repository, tryKubectl } from './cluster.ts';
+
+/** `make shell`, into which a test types as a learner does: what one line defines, the next one knows. */
+class Shell {
+  readonly #process: ChildProcess;
+  #said = '';
+  #lines = 0;
+
+  constructor(node: string) {
+    this.#process = spawn('make', ['-s', 'shell', `NODE=${node}`], { cwd: repository, stdio: 'pipe' });
+    for (const stream of [this.#process.stdout, this.#process.stderr])
+      stream?.setEncoding('utf8').on('data', (text: string) => (this.#said += text));
+  }
+
+  /** What the commands said, their errors too, once all of them have ended. */
+  async type(lines: string): Promise<string> {
+    const from = this.#said.length;
+    const end = `typed ${++this.#lines}.`;
+    // The shell shows what it reads, so that the words of the mark stand apart there.
+    this.#process.stdin?.write(`${lines}\necho typed "${this.#lines}."\n`);
+    await eventually(
+      `the end of ${lines}`,
+      () => Promise.resolve(this.#said.slice(from)),
+      (text) => text.includes(end),
+    );
+    return this.#said.slice(from);
+  }
+
+  async close(): Promise<void> {
+    const ended = new Promise((resolve) => this.#process.once('close', resolve));
+    this.#process.stdin?.end();
+    await ended;
+  }
+}
+
+interface Attempt {
+  readonly lesson: Lesson;
+  readonly begun: Begun;
+  readonly shell: Shell;
+  /** Types what stands between backticks in a hint. */
+  follow(hint: number): Promise<string>;
+}
+
+const inNamespaceOf =
+  (lesson: Lesson): Kubectl =>
+  async (words, input) => {
+    const { code, stdout, stderr } = await tryKubectl([`--namespace=${namespaceOf(lesson)}`, ...words], input);
+    return { code, out: stdout, err: stderr };
+  };
+
+const scriptOf = ({ onMachine }: Lesson): string => onMachine?.script ?? '';
+
+const open: Attempt[] = [];
+
+/** Begins a lesson, and types what the page says is to be typed first. */
+async function begin(id: string): Promise<Attempt> {
+  const lesson = machines.find((one) => one.id === id) as Lesson;
+  const begun = await beginLesson(lesson, inNamespaceOf(lesson));
+  const shell = new Shell(lesson.onMachine?.name ?? '');
+  const follow = (hint: number): Promise<string> =>
+    shell.type(/`([^`]+)`/.exec(lesson.hints[hint]?.en ?? '')?.[1] as string);
+  const attempt = { lesson, begun, shell, follow };
+  open.push(attempt);
+  await shell.type(scriptOf(lesson));
+  return attempt;
+}
+
+const isDone = ({ lesson, begun }: Attempt): Promise<boolean> => isSolved(lesson, begun, inNamespaceOf(lesson));
+
+const becomesDone = (attempt: Attempt, timeoutMs?: number): Promise<boolean> =>
+  eventually(`${attempt.lesson.id} is solved`, () => isDone(attempt), Boolean, timeoutMs);
+
+afterEach(async () => {
+  for (const { shell, lesson } of open.splice(0)) {
+    await shell.close();
+    await leaveLesson(lesson, inNamespaceOf(lesson));
+  }
+}, 300_000);
+
+test('a broken manifest: the journal names the file, and one more brace lets the pod run', async () => {
+  const attempt = await begin('static-pod');
+  await eventually(
+    'the journal names the file',
+    () => attempt.follow(0),
+    (text) => text.includes('hello.yaml'),
+  );
+  expect(await isDone(attempt)).toBe(false);
+  await attempt.shell.type(scriptOf(attempt.lesson).replace("}' >", "}}' >"));
+  await becomesDone(attempt);
+  await attempt.shell.type('rm /etc/kubernetes/manifests/hello.yaml');
+}, 300_000);
+
+test('an expired certificate: nobody gets in with it until kubeadm has renewed it', async () => {
+  const attempt = await begin('expired-certificate');
+  expect(await attempt.follow(2)).toContain('Unauthorized');
+  expect(await isDone(attempt)).toBe(false);
+  expect(await attempt.follow(0)).toMatch(/^admin\.conf .* <invalid> /m);
+  await attempt.follow(1);
+  expect(await attempt.follow(2)).toContain('configmap/renewed created');
+  await becomesDone(attempt);
+}, 300_000);
+
+test('a lost quorum: the API server names etcd, and nothing is kept until the members are awake', async () => {
+  const attempt = await begin('lost-quorum');
+  const create = ['create', 'configmap', 'decided', `--namespace=${attempt.begun.namespace}`];
+  try {
+    // By then a running kubelet would have started the members anew, and the lesson would have solved itself.
+    for (const end = Date.now() + 110_000; Date.now() < end; )
+      expect((await tryKubectl([...create, '--request-timeout=20s'])).code).toBe(1);
+    expect(await attempt.follow(0)).toContain('[-]etcd failed');
+  } finally {
+    await attempt.follow(1);
+  }
+  await eventually(
+    'it is written, now or by the command that nobody answered',
+    () => tryKubectl(create),
+    ({ stdout, stderr }) => /created|already exists/.test(stdout + stderr),
+  );
+  await becomesDone(attempt);
+}, 300_000);
+
+// It takes the whole cluster back, but only to the backup that it has just made: what earlier tests left is in there.
+test('back to the backup, twice: the cluster is as it was then, and goes on', async () => {
+  for (let time = 0; time < 2; time++) {
+    const attempt = await begin('restored-backup');
+    expect(await isDone(attempt)).toBe(false);
+    await attempt.follow(0);
+    await attempt.follow(2);
+    await becomesDone(attempt, 400_000);
+  }
+  for (const node of ['m-k8s', 'w1-k8s', 'w2-k8s']) await readyNode(node);
+  const { namespace } = open[0]?.begun as Begun;
+  await kubectl('create', 'deployment', 'after', `--namespace=${namespace}`, '--image=nginx', '--replicas=2');
+  await readyPods('app=after', 2, namespace, 300_000);
+}, 900_000);

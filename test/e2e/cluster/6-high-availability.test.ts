@@ -1,0 +1,111 @@
+import path from 'node:path';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { printStatus } from '../../../pkg/cluster/print-status.ts';
+import {
+  curl,
+  driver,
+  eventually,
+  kubectl,
+  machine,
+  readyPods,
+  runCluster,
+  stateDirectory,
+  tryKubectl,
+} from './cluster.ts';
+import { Writer } from './writer.ts';
+
+/** More of them for a median: FAILOVERS=10. */
+const failovers = Number(process.env['FAILOVERS'] ?? 3);
+const names = ['m-k8s', 'm2-k8s', 'm3-k8s'];
+const pki = '/etc/kubernetes/pki/etcd';
+
+/** Names of the machines whose etcd answers and votes, asked on one of them. */
+async function voters(on: string): Promise<readonly string[]> {
+  const etcdctl = `ETCDCTL_API=3 etcdctl --cacert=${pki}/ca.crt --cert=${pki}/server.crt --key=${pki}/server.key`;
+  const { stdout } = await machine(on).exec(['sh', '-c', `${etcdctl} endpoint health --cluster 2>&1`]);
+  return names.filter((name) => stdout.includes(`${machine(name).ip}:2379 is healthy`));
+}
+
+/** The machine that has the address at which clients ask. */
+async function holder(): Promise<string | undefined> {
+  for (const name of names.filter((one) => machine(one).isUp)) {
+    const { stdout } = await machine(name).exec(['ip', '-o', '-4', 'address', 'show', 'dev', 'eth0']);
+    if (stdout.includes(` ${driver.sharedAddress}/`)) return name;
+  }
+  return undefined;
+}
+
+async function healthy(): Promise<void> {
+  await eventually(
+    'every machine votes, and every node and pod of the control plane is well',
+    async () => {
+      const nodes = await kubectl('get', 'nodes', '--no-headers');
+      const pods = await kubectl('get', 'pods', '-n', 'kube-system', '-l', 'tier=control-plane', '--no-headers');
+      return { nodes, pods, voters: await voters('m-k8s') };
+    },
+    (now) =>
+      now.voters.length === 3 &&
+      (now.nodes.match(/ Ready /g) ?? []).length === 3 &&
+      (now.pods.match(/ 1\/1 +Running /g) ?? []).length === 12,
+    240_000,
+  );
+}
+
+beforeAll(async () => {
+  if (driver.machines().some(({ name }) => name === 'm2-k8s') && process.env['KEEP_CLUSTER'] === '1') return;
+  runCluster('down');
+  runCluster('up', '--control-planes=3');
+  await healthy();
+}, 600_000);
+
+afterAll(() => {
+  if (process.env['KEEP_CLUSTER'] !== '1') runCluster('down');
+}, 60_000);
+
+test('any one machine is lost while clients write: what was acknowledged stays, and it comes back whole', async () => {
+  const takenMs: number[] = [];
+  const writer = new Writer(`w${Date.now()}`);
+  for (let round = 0; round < failovers; round++) {
+    await writer.nextMs(30_000);
+    const lost = round % 2 === 0 ? ((await holder()) ?? 'm-k8s') : (names[round % 3] as string);
+    await machine(lost).powerOff();
+    const ms = await writer.nextMs(60_000);
+    takenMs.push(ms);
+    process.stdout.write(`${lost} lost: the next write was acknowledged after ${(ms / 1000).toFixed(1)} s\n`);
+    expect(await holder()).not.toBe(lost);
+    await machine(lost).powerOn();
+    await healthy();
+  }
+  await writer.stop();
+  expect(writer.count).toBeGreaterThan(failovers);
+  expect(await writer.missing()).toEqual([]);
+  writer.close();
+  const median = [...takenMs].sort((a, b) => a - b)[Math.floor(takenMs.length / 2)] ?? 0;
+  process.stdout.write(`median of ${failovers}: ${(median / 1000).toFixed(1)} s; ${writer.count} writes\n`);
+}, 1_500_000);
+
+test('two machines are lost: pods and reads go on, writes say what is missing, and all is well when they are back', async () => {
+  await kubectl('create', 'deployment', 'steady', '--image=nginx:1.22.1', '--replicas=3');
+  await kubectl('expose', 'deployment', 'steady', '--port=80');
+  const pods = await readyPods('app=steady', 3);
+  const last = 'm3-k8s';
+  await Promise.all(names.filter((name) => name !== last).map((name) => machine(name).powerOff()));
+  await eventually('the machine that is left has the address', holder, (name) => name === last, 20_000);
+
+  const here = pods.filter(({ spec }) => spec.nodeName === last).map(({ status }) => status.podIP);
+  expect(here).not.toEqual([]);
+  for (const ip of here) expect((await curl(last, `http://${ip}/`)).stdout).toContain('Welcome to nginx');
+  const cached = '/api/v1/namespaces/default/pods?resourceVersion=0';
+  const read = await eventually('a read from the cache', () => kubectl('get', '--raw', cached), Boolean, 30_000);
+  expect(read).toContain('steady-');
+  const write = await tryKubectl(['create', 'configmap', 'never', '--request-timeout=15s']);
+  expect(write.code).not.toBe(0);
+  expect(write.stderr).toMatch(/etcdserver: (request timed out|no leader)|timed? ?out/i);
+  let said = '';
+  await printStatus({ driver, stateDirectory, bundle: path.resolve('dist/coxswain.cjs') }, (text) => (said += text));
+  expect(said).toContain('etcd needs 2 of its 3 members, and m-k8s, m2-k8s are off');
+
+  for (const name of names) await machine(name).powerOn();
+  await healthy();
+  await readyPods('app=steady', 3);
+}, 600_000);

@@ -1,0 +1,148 @@
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { LabDriver } from '../../../pkg/cluster/drivers/namespaces/lab-driver.ts';
+import { labPid, machinePids } from '../../../pkg/cluster/drivers/namespaces/lab-process.ts';
+import { eventually, repository } from './cluster.ts';
+
+// A lab of its own, beside that of the other tests; images come from their cache.
+const stateDirectory = mkdtempSync(path.join(tmpdir(), "host's "));
+const driver = new LabDriver({ stateDirectory, deployDirectory: path.join(repository, 'deploy'), bundle: '' });
+const root = path.join(stateDirectory, 'lab');
+const port = 7643;
+const options = { encoding: 'utf8' } as const;
+/** The cluster has outbound access, so its host is a network namespace with nothing but a loopback interface. */
+const network = spawn('unshare', ['--net', 'sh', '-c', 'ip link set lo up && echo && read -r _']);
+const onHost = (...command: readonly string[]): string[] => [`--target=${network.pid}`, '--net', '--', ...command];
+beforeAll(async () => {
+  await once(network.stdout, 'data');
+  spawnSync('cp', ['-al', path.join(repository, '.coxswain/cache'), stateDirectory]);
+});
+afterAll(async () => {
+  await driver.down({ purge: true });
+  rmSync(stateDirectory, { recursive: true, force: true });
+  network.stdin.end();
+});
+
+function output(script: string): readonly string[] {
+  return spawnSync('nsenter', onHost('bash', '-c', script), { encoding: 'utf8', maxBuffer: 2 ** 27 })
+    .stdout.split('\n')
+    .filter(Boolean);
+}
+
+/** Processes that name the lab in their words, or are in its cgroups. */
+function processes(): readonly string[] {
+  return readdirSync('/proc').flatMap((pid) => {
+    if (!/^\d+$/.test(pid) || Number(pid) === process.pid) return [];
+    try {
+      const words = readFileSync(`/proc/${pid}/cmdline`, 'utf8').replaceAll('\0', ' ');
+      return words.includes(stateDirectory) ? [`${pid} ${words}`] : [];
+    } catch {
+      return [];
+    }
+  });
+}
+
+/** Everything of the host that a lab could leave something in; what changes by itself is left out. */
+function host(): Readonly<Record<string, readonly string[]>> {
+  return {
+    processes: processes(),
+    interfaces: output("ip -o addr | awk '{print $2, $4}'; ip route; ip rule"),
+    mounts: output("cut -d' ' -f4- /proc/self/mountinfo"),
+    cgroups: output('find /sys/fs/cgroup -maxdepth 2 -name "coxswain-lab.*"'),
+    rules: output(
+      `for save in iptables-{legacy,nft}-save ip6tables-{legacy,nft}-save; do $save; done 2> /dev/null | grep -v '^[#:]'`,
+    ),
+    sysctls: output(
+      'grep -rs . /proc/sys/net/{bridge,core,ipv4/{ip_forward,conf}} /proc/sys/kernel/{hostname,core_pattern,panic}',
+    ),
+    modules: output("grep -o '^br_netfilter' /proc/modules"),
+    listening: output(`ss -Hltn 'sport = :${port}'`),
+    files: output(
+      `find /etc /opt /usr/local/bin /usr/lib/cni ~/.kube ~/.docker -printf '%p %s %m %T@\\n' 2> /dev/null; ls -d /run/coxswain* /home/* /mnt/* /srv/* 2> /dev/null`,
+    ),
+  };
+}
+
+const cluster = (command: string, flags = ['--uplink']): readonly string[] => [
+  ...onHost(process.execPath, path.join(repository, 'dist/coxswain.cjs')),
+  ...['cluster', command, `--state-dir=${stateDirectory}`, `--api-port=${port}`, '--workers=1', ...flags],
+];
+
+/** Kills "cluster up" once `reached`, as a closed terminal or a full memory would. */
+async function upAndKill(reached: () => boolean): Promise<void> {
+  const command = spawn('nsenter', cluster('up'), { stdio: 'ignore', detached: true });
+  const ended = new Promise((resolve) => {
+    command.once('close', resolve);
+  });
+  await eventually('the lab is on its way', () => Promise.resolve(reached()), Boolean, 170_000);
+  process.kill(-(command.pid ?? 0), 'SIGKILL');
+  await ended;
+}
+
+test('a cluster that has run, and was asked by "status", leaves nothing on the host after "down"', () => {
+  const before = host();
+  const run = (command: string): readonly unknown[] => {
+    const { status, stderr } = spawnSync('nsenter', cluster(command), options);
+    return [status, stderr];
+  };
+  expect(run('up')).toEqual([0, '']);
+  expect(run('status')).toEqual([0, '']);
+  expect(run('down')).toEqual([0, '']);
+  expect(host()).toEqual(before);
+}, 400_000);
+
+test.each([
+  ['while the lab boots', () => existsSync(path.join(root, 'cgroup')), undefined],
+  ['while its machines boot, and one of them is killed, too', () => machinePids(root, 'm-k8s') !== undefined, 'm-k8s'],
+])('a start that is killed %s leaves nothing on the host after "down"', async (_, reached, machine) => {
+  const before = host();
+  await upAndKill(reached);
+  if (machine !== undefined)
+    await driver
+      .machines()
+      .find(({ name }) => name === machine)
+      ?.powerOff();
+  const { status, stderr } = spawnSync('nsenter', cluster('down'), options);
+  expect([status, stderr]).toEqual([0, '']);
+  expect(labPid(root)).toBeUndefined();
+  expect(readdirSync(stateDirectory).sort()).toEqual(['bin', 'cache', 'kubeconfig']);
+  expect(host()).toEqual(before);
+});
+
+test('"up" mends what it finds, and keeps what the cluster holds', async () => {
+  const up = (flags?: string[]): void => {
+    const { status, stderr } = spawnSync('nsenter', cluster('up', flags), options);
+    expect([status, stderr]).toEqual([0, '']);
+  };
+  const kubectl = (...args: readonly string[]): string => {
+    const env = { ...process.env, KUBECONFIG: path.join(stateDirectory, 'kubeconfig') };
+    return spawnSync('nsenter', onHost('kubectl', ...args), { env, encoding: 'utf8' }).stdout;
+  };
+  up([]);
+  expect(kubectl('create', 'configmap', 'kept')).toBe('configmap/kept created\n');
+  // The words of a supervisor name its service.
+  await driver
+    .machines()
+    .find(({ name }) => name === 'w1-k8s')
+    ?.exec(['pkill', '-f', 'kubelet']);
+  up([]);
+  // Machines boot again to get an uplink.
+  up();
+  expect(existsSync(path.join(root, 'uplink.pid'))).toBe(true);
+  const files = ['pid', 'uplink.pid', 'nodes/m-k8s/pid', 'nodes/w1-k8s/pid'].map((name) => path.join(root, name));
+  const stopped = spawnSync('nsenter', cluster('stop'), options);
+  expect([stopped.status, stopped.stderr]).toEqual([0, '']);
+  expect(labPid(root)).toBeUndefined();
+  // As after a reboot: the numbers in files are those of strangers.
+  const stranger = spawn('sleep', ['1000'], { argv0: 'slirp4netns', stdio: 'ignore' });
+  for (const file of files) writeFileSync(file, `${stranger.pid}\n`);
+  up([]);
+  expect(stranger.exitCode ?? stranger.signalCode).toBeNull();
+  stranger.kill();
+  expect(kubectl('get', 'configmap', 'kept', '-o', 'name')).toBe('configmap/kept\n');
+  spawnSync('nsenter', cluster('down'));
+}, 600_000);

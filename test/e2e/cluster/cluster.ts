@@ -1,0 +1,212 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { LabDriver } from '../../../pkg/cluster/drivers/namespaces/lab-driver.ts';
+import type { LabMachine } from '../../../pkg/cluster/drivers/namespaces/lab-machine.ts';
+import type { CommandResult } from '../../../pkg/cluster/machine.ts';
+import { runCommand } from '../../../pkg/cluster/run-command.ts';
+
+export const repository = path.resolve(__dirname, '../../..');
+export const stateDirectory = path.join(repository, '.coxswain');
+export const kubeconfig = path.join(stateDirectory, 'kubeconfig');
+
+export const driver = new LabDriver({
+  stateDirectory,
+  deployDirectory: path.join(repository, 'deploy'),
+  bundle: path.join(repository, 'dist/coxswain.cjs'),
+  hostPort: Number(process.env['LAB_PORT'] ?? 6443),
+});
+
+/** Runs `coxswain cluster` with these words; a failure is thrown with what it said, which a log of tests shows in full. */
+export function runCluster(command: 'up' | 'down', ...flags: readonly string[]): void {
+  const args = ['dist/coxswain.cjs', 'cluster', command, `--api-port=${driver.hostPort}`, ...flags];
+  const { status, signal, stderr } = spawnSync(process.execPath, args, {
+    cwd: repository,
+    stdio: ['ignore', 'inherit', 'pipe'],
+    encoding: 'utf8',
+  });
+  process.stderr.write(stderr);
+  if (status !== 0) throw new Error(`"coxswain cluster ${command}" ended with ${status ?? signal}: ${stderr}`);
+}
+
+/** Says what earlier test files have done to the cluster. A new cluster has no such file. */
+export const conditionFile = path.join(repository, '.cache/lab-condition');
+
+/** Replaces the cluster with a new one. RUNTIME=docker selects the nodes' container runtime. */
+export function recreateCluster(): void {
+  const runtime = `--runtime=${process.env['RUNTIME'] ?? 'containerd'}`;
+  runCluster('down', runtime);
+  runCluster('up', runtime);
+  rmSync(conditionFile, { force: true });
+}
+
+export function machine(name: string): LabMachine {
+  const found = driver.machines().find((row) => row.name === name);
+  if (found === undefined) throw new Error(`the lab has no machine ${name} that is up`);
+  return found;
+}
+
+/** Runs this machine's kubectl through the forwarded port. Does not throw when kubectl fails. */
+export function tryKubectl(args: readonly string[], input?: string): Promise<CommandResult> {
+  return runCommand('kubectl', args, { env: { KUBECONFIG: kubeconfig }, ...(input !== undefined && { input }) });
+}
+
+/** Returns the output of kubectl; throws with its error output when it fails. */
+export async function kubectl(...args: readonly string[]): Promise<string> {
+  const result = await tryKubectl(args);
+  if (result.code !== 0)
+    throw new Error(`kubectl ${args.join(' ')} ended with ${result.code}: ${result.stderr}${result.stdout}`);
+  return result.stdout;
+}
+
+export async function apply(manifest: string): Promise<string> {
+  const result = await tryKubectl(['apply', '-f', '-'], manifest);
+  if (result.code !== 0) throw new Error(`kubectl apply ended with ${result.code}: ${result.stderr}`);
+  return result.stdout;
+}
+
+export async function json<T>(...args: readonly string[]): Promise<T> {
+  return JSON.parse(await kubectl(...args, '-o', 'json')) as T;
+}
+
+/**
+ * Calls `ask` repeatedly until its result satisfies the condition. Throws after the timeout, with what `telling` takes
+ * out of the last result.
+ */
+export async function eventually<T>(
+  what: string,
+  ask: () => Promise<T>,
+  satisfied: (answer: T) => boolean,
+  timeoutMs = 90_000,
+  telling: (answer: T) => unknown = (answer) => answer,
+): Promise<T> {
+  const deadline = Date.now() + timeoutMs;
+  let last = 'no answer';
+  while (Date.now() < deadline) {
+    try {
+      const answer = await ask();
+      if (satisfied(answer)) return answer;
+      last = JSON.stringify(telling(answer), undefined, 1)?.slice(0, 4000) ?? 'nothing';
+    } catch (err) {
+      last = err instanceof Error ? err.message : String(err);
+    }
+    await delay(250);
+  }
+  throw new Error(`not within ${timeoutMs / 1000} s: ${what}; last: ${last}`);
+}
+
+export interface PodRow {
+  readonly metadata: {
+    readonly name: string;
+    readonly uid: string;
+    readonly labels?: Readonly<Record<string, string>>;
+    readonly deletionTimestamp?: string;
+  };
+  readonly spec: { readonly nodeName?: string; readonly containers: readonly { readonly image: string }[] };
+  readonly status: {
+    readonly phase?: string;
+    readonly podIP?: string;
+    readonly conditions?: readonly { readonly type: string; readonly status: string }[];
+    readonly containerStatuses?: readonly {
+      readonly name: string;
+      readonly restartCount: number;
+      readonly containerID?: string;
+      readonly ready: boolean;
+      readonly state?: { readonly waiting?: { readonly reason: string } };
+    }[];
+  };
+}
+
+export async function pods(selector: string, namespace = 'default'): Promise<readonly PodRow[]> {
+  return (await json<{ readonly items: readonly PodRow[] }>('get', 'pods', '-n', namespace, '-l', selector)).items;
+}
+
+export function isReady(pod: PodRow): boolean {
+  return (
+    pod.metadata.deletionTimestamp === undefined &&
+    pod.status.conditions?.some((row) => row.type === 'Ready' && row.status === 'True') === true
+  );
+}
+
+export function readyPods(
+  selector: string,
+  count: number,
+  namespace = 'default',
+  timeoutMs = 90_000,
+): Promise<readonly PodRow[]> {
+  return eventually(
+    `${count} ready pods of ${selector}`,
+    () => pods(selector, namespace),
+    (rows) => rows.length === count && rows.every(isReady),
+    timeoutMs,
+    // Most of a pod is what the test wrote itself: its status tells why it is not ready.
+    (rows) => rows.map(({ metadata, spec, status }) => ({ name: metadata.name, node: spec.nodeName, ...status })),
+  );
+}
+
+/** Waits until a node is Ready; otherwise throws with what its kubelet and its container runtime said last. */
+export async function readyNode(name: string, timeoutMs = 120_000): Promise<void> {
+  try {
+    await eventually(
+      `${name} is Ready`,
+      () => kubectl('get', 'node', name, '-o', 'jsonpath={.status.conditions[?(@.type=="Ready")]}'),
+      (text) => text.includes('"status":"True"'),
+      timeoutMs,
+    );
+  } catch (err) {
+    const { stdout } = await machine(name).exec([
+      'tail',
+      '-n',
+      '10',
+      '/var/log/kubelet.log',
+      '/var/log/containerd.log',
+    ]);
+    throw new Error(`${(err as Error).message}\n${stdout}`, { cause: err });
+  }
+}
+
+/** Runs curl on a machine of the lab, because addresses of the cluster must never be contacted from outside. */
+export async function curl(from: string, url: string, ...flags: readonly string[]): Promise<CommandResult> {
+  return machine(from).exec(['curl', '-sS', '--max-time', '5', ...flags, url]);
+}
+
+/**
+ * Returns the ids of processes on a lab machine whose command line matches; they are listed on the machine itself,
+ * never on the host.
+ */
+async function pidsOf(node: string, pattern: string): Promise<readonly string[]> {
+  const { stdout } = await machine(node).exec([
+    'sh',
+    '-c',
+    'for p in /proc/[0-9]*; do c=$(tr "\\0" " " < $p/cmdline 2>/dev/null); case "$c" in *"$0"*) echo "${p#/proc/} $c";; esac; done',
+    pattern,
+  ]);
+  return stdout
+    .split('\n')
+    .filter(
+      (line) =>
+        line !== '' &&
+        !line.includes('sh -c for p in') &&
+        !line.includes('supervise.sh') &&
+        /\.cjs |(containerd|dockerd) /.test(line),
+    )
+    .map((line) => line.split(' ')[0] as string);
+}
+
+/** Kills one process on a lab machine with SIGKILL; resolves when it was replaced by a new one. */
+export async function killOne(node: string, pattern: string): Promise<void> {
+  const [found] = await pidsOf(node, pattern);
+  if (found === undefined) throw new Error(`nothing on ${node} runs "${pattern}"`);
+  const { code } = await machine(node).exec(['kill', '-KILL', found]);
+  if (code !== 0) throw new Error(`process ${found} of ${node} could not be ended`);
+  await eventually(
+    `${pattern} on ${node} has a new process`,
+    () => pidsOf(node, pattern),
+    (now) => now.length > 0 && !now.includes(found),
+  );
+}
+
+export function isClusterUp(): boolean {
+  return existsSync(kubeconfig) && driver.machines().length > 0;
+}

@@ -1,0 +1,201 @@
+import { execFile } from 'node:child_process';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { promisify } from 'node:util';
+import { CoreV1Api, KubeConfig, NetworkingV1Api, Watch } from '@kubernetes/client-node';
+import { GenericContainer, Network, type StartedNetwork } from 'testcontainers';
+import { CoxswainContainer, type StartedCoxswainContainer } from '../../../pkg/cluster/testcontainers/library.ts';
+import { nodeImage } from '../../../pkg/cluster/topology.ts';
+import { blockOf } from '../../docs/page-blocks.ts';
+import { makeLocalImage } from './local-image.ts';
+import { until } from './until.ts';
+
+const prometheus = path.resolve('.cache/containers/prometheus');
+const localImage = 'hello:latest';
+const folder = mkdtempSync(path.join(tmpdir(), 'coxswain-containers-'));
+let network: StartedNetwork;
+let cluster: StartedCoxswainContainer;
+let config: KubeConfig;
+let api: CoreV1Api;
+
+const pod = (name: string, command: readonly string[]): Parameters<CoreV1Api['createNamespacedPod']>[0] => ({
+  namespace: 'default',
+  body: {
+    metadata: { name, labels: { app: name } },
+    spec: { containers: [{ name: 'c', image: localImage, command: [...command] }] },
+  },
+});
+
+const serve = ['busybox', 'httpd', '-f', '-p', '80', '-h', '/www'];
+
+const phase = async (name: string): Promise<string | undefined> =>
+  (await api.readNamespacedPod({ namespace: 'default', name })).status?.phase;
+
+/** The page that another container on the network gets from curl, once it is the local image's. */
+async function askOther(...words: readonly string[]): Promise<string> {
+  const other = await new GenericContainer(nodeImage)
+    .withNetwork(network)
+    .withEntrypoint(['sleep'])
+    .withCommand(['infinity'])
+    .start();
+  try {
+    return await until(async () => {
+      const { output } = await other.exec(['curl', '-sS', '-m', '5', ...words]);
+      return output.includes('made here') ? output.trim() : undefined;
+    });
+  } finally {
+    await other.stop();
+  }
+}
+
+beforeAll(async () => {
+  network = await new Network().start();
+  cluster = await new CoxswainContainer().withNetwork(network).withNetworkAliases('cluster').start();
+  config = new KubeConfig();
+  config.loadFromString(cluster.kubeConfig);
+  api = config.makeApiClient(CoreV1Api);
+  await makeLocalImage(folder, localImage);
+  await cluster.use(localImage);
+});
+
+afterAll(async () => {
+  await cluster?.stop();
+  await network?.stop();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+test('a local image serves a page: to pods by the name of its Service, to other containers at a node port', async () => {
+  await api.createNamespacedPod(pod('web', serve));
+  const service = await api.createNamespacedService({
+    namespace: 'default',
+    body: { metadata: { name: 'web' }, spec: { type: 'NodePort', selector: { app: 'web' }, ports: [{ port: 80 }] } },
+  });
+  await until(async () => ((await phase('web')) === 'Running' ? true : undefined));
+  const ask = 'until busybox wget -qO- http://web.default.svc.cluster.local/; do busybox sleep 0.1; done';
+  await api.createNamespacedPod(pod('client', ['busybox', 'sh', '-c', ask]));
+  await until(async () => {
+    const log = await api.readNamespacedPodLog({ namespace: 'default', name: 'client' });
+    return log.includes('made here') ? log : undefined;
+  });
+  const port = service.spec?.ports?.[0]?.nodePort ?? 0;
+  expect(await askOther(`http://cluster:${port}/`)).toBe('made here');
+});
+
+test("the program of the room's page starts a cluster, uses a local image and ends", async () => {
+  const program = blockOf('pkg/cluster/testcontainers/README.md', 'my-app:latest').replace('my-app:latest', localImage);
+  // In this folder the package has its own name, as it has in projects that installed it.
+  const file = path.resolve('.cache/containers/page.mjs');
+  writeFileSync(file, `const myPod = ${JSON.stringify(pod('mine', serve).body)};\n${program}`);
+  await promisify(execFile)(process.execPath, [file]);
+});
+
+test('an Ingress answers to other containers', async () => {
+  const added = await cluster.exec(['kubeadm', 'init', 'phase', 'addon', 'ingress']);
+  expect(added).toMatchObject({ exitCode: 0 });
+  await api.createNamespacedPod(pod('shop', serve));
+  await api.createNamespacedService({
+    namespace: 'default',
+    body: { metadata: { name: 'shop' }, spec: { selector: { app: 'shop' }, ports: [{ port: 80 }] } },
+  });
+  const backend = { service: { name: 'shop', port: { number: 80 } } };
+  await config.makeApiClient(NetworkingV1Api).createNamespacedIngress({
+    namespace: 'default',
+    body: {
+      metadata: { name: 'shop' },
+      spec: { rules: [{ host: 'shop.test', http: { paths: [{ path: '/', pathType: 'Prefix', backend }] } }] },
+    },
+  });
+  const way = await api.readNamespacedService({ namespace: 'kube-system', name: 'ingress' });
+  const port = way.spec?.ports?.find(({ name }) => name === 'http')?.nodePort ?? 0;
+  expect(await askOther('-H', 'Host: shop.test', `http://cluster:${port}/`)).toBe('made here');
+});
+
+test('reset ends the pods at once, though they ignore signals; a watcher sees each go', async () => {
+  await cluster.reset();
+  const names = ['a', 'b', 'c'];
+  for (const name of names) await api.createNamespacedPod(pod(name, ['busybox', 'sleep', '12345']));
+  for (const name of names) await until(async () => ((await phase(name)) === 'Running' ? true : undefined));
+  const deleted = new Set<string>();
+  const { metadata } = await api.listNamespacedPod({ namespace: 'default' });
+  const watch = await new Watch(config).watch(
+    '/api/v1/namespaces/default/pods',
+    { resourceVersion: metadata?.resourceVersion },
+    (type: string, object: { readonly metadata: { readonly name: string } }) => {
+      if (type === 'DELETED') deleted.add(object.metadata.name);
+    },
+    () => undefined,
+  );
+  // By their argument, which the search itself does not have: the node's own shells are busybox, too.
+  const search = ['sh', '-c', 'grep -l "1234[5]" /proc/[0-9]*/cmdline 2> /dev/null'];
+  const processes = async (): Promise<readonly string[]> =>
+    (await cluster.exec(search)).output.split(/\s+/).filter(Boolean);
+  const before = await processes();
+  expect(before.length).toBeGreaterThanOrEqual(names.length);
+  await cluster.reset();
+  expect((await api.listNamespacedPod({ namespace: 'default' })).items).toEqual([]);
+  const after = await processes();
+  expect(after.filter((pid) => before.includes(pid))).toEqual([]);
+  await until(async () => (deleted.size === names.length ? true : undefined));
+  watch.abort();
+  // The names are free, and the images are still there.
+  await api.createNamespacedPod(pod('a', serve));
+  await until(async () => ((await phase('a')) === 'Running' ? true : undefined));
+});
+
+test('a state comes back with its objects, again and again', async () => {
+  await cluster.reset();
+  const [name, namespace] = ['settings', 'default'];
+  const read = async (): Promise<unknown> => (await api.readNamespacedConfigMap({ name, namespace })).data;
+  await api.createNamespacedConfigMap({ namespace, body: { metadata: { name }, data: { k: '1' } } });
+  const state = await cluster.snapshot();
+  for (const value of ['2', '3']) {
+    await api.replaceNamespacedConfigMap({ name, namespace, body: { metadata: { name }, data: { k: value } } });
+    await cluster.restore(state);
+    expect(await read()).toEqual({ k: '1' });
+  }
+  await expect(cluster.restore({ name: 'absent' })).rejects.toThrow('there is no state absent');
+});
+
+(existsSync(prometheus) ? test : test.skip)('a Prometheus beside it scrapes the API server', async () => {
+  const credentials = path.join(folder, 'user');
+  const user = config.getCurrentUser();
+  for (const [kind, data] of [
+    ['crt', user?.certData],
+    ['key', user?.keyData],
+  ] as const)
+    writeFileSync(`${credentials}.${kind}`, Buffer.from(data ?? '', 'base64'));
+  const scrape = {
+    scrape_configs: [
+      {
+        job_name: 'kubernetes',
+        scrape_interval: '1s',
+        scheme: 'https',
+        tls_config: { cert_file: '/user.crt', key_file: '/user.key', insecure_skip_verify: true },
+        static_configs: [{ targets: ['cluster:6443'] }],
+      },
+    ],
+  };
+  const container = await new GenericContainer(nodeImage)
+    .withNetwork(network)
+    .withExposedPorts(9090)
+    .withCopyFilesToContainer([
+      { source: prometheus, target: '/prometheus', mode: 0o755 },
+      { source: `${credentials}.crt`, target: '/user.crt' },
+      { source: `${credentials}.key`, target: '/user.key' },
+    ])
+    .withCopyContentToContainer([{ content: JSON.stringify(scrape), target: '/prometheus.yml' }])
+    .withEntrypoint(['/prometheus'])
+    .withCommand(['--config.file=/prometheus.yml', '--storage.tsdb.path=/tmp/data'])
+    .start();
+  try {
+    const url = `http://${container.getHost()}:${container.getMappedPort(9090)}/api/v1/query?query=apiserver_request_total`;
+    const found = await until(async () => {
+      const { data } = (await (await fetch(url)).json()) as { readonly data: { readonly result: readonly object[] } };
+      return data.result.length > 0 ? data.result : undefined;
+    });
+    expect(found[0]).toMatchObject({ metric: { job: 'kubernetes', instance: 'cluster:6443' } });
+  } finally {
+    await container.stop();
+  }
+});

@@ -1,0 +1,109 @@
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { freePort } from '../../../pkg/base/testing/free-ports.ts';
+import type { CommandResult } from '../../../pkg/cluster/machine.ts';
+import { runCommand } from '../../../pkg/cluster/run-command.ts';
+import { makeLocalImage } from './local-image.ts';
+import { startMockHub, type MockHub } from './mock-hub.ts';
+import { until } from './until.ts';
+
+jest.setTimeout(600_000);
+
+const directory = mkdtempSync(path.join(tmpdir(), 'docker-nodes-'));
+const shared = path.join(directory, 'shared');
+let hub: MockHub;
+let registryPort: number;
+
+function run(args: readonly string[], input?: string): Promise<CommandResult> {
+  const env = { ...hub.env, KUBECONFIG: path.join(directory, 'kubeconfig'), XDG_STATE_HOME: directory };
+  return runCommand(process.execPath, ['dist/coxswain/start.cjs', ...args], { env, ...(input && { input }) });
+}
+
+async function coxswain(...args: readonly string[]): Promise<string> {
+  const { code, stdout, stderr } = await run(args);
+  if (code !== 0) throw new Error(`coxswain ${args.join(' ')}: ${stdout}${stderr}`);
+  return stdout + stderr;
+}
+
+const kubectl = (line: string): Promise<string> => coxswain('kubectl', ...line.split(' '));
+const ready = (pod: string): Promise<string> => kubectl(`wait --for=condition=Ready --timeout=120s pod/${pod}`);
+const events = (pod: string): Promise<string> => kubectl(`get events --field-selector=involvedObject.name=${pod}`);
+const onWorker = (script: string): Promise<CommandResult> => run(['shell', 'w1-k8s', '--', 'sh', '-c', script]);
+const outside = (): string => `curl -sS -m 5 --noproxy '*' http://host.docker.internal:${hub.proxyPort}`;
+
+beforeAll(async () => {
+  hub = await startMockHub(directory);
+  registryPort = await freePort();
+  mkdirSync(shared);
+  await coxswain(
+    ...['create', '--driver=docker', '--workers=1', `--api-port=${await freePort()}`],
+    ...[`--mount=${shared}:/shared`, `--registry=${registryPort}`, '--disable=ingress,metrics-server,volume-snapshots'],
+  );
+});
+
+afterAll(async () => {
+  await coxswain('delete');
+  hub.close();
+  rmSync(directory, { recursive: true });
+});
+
+test("a pull uses the host's proxy, CA and login, and the node port and load balancer answer at localhost", async () => {
+  await kubectl('run hub --image=nginx:1.26.3 --port=80');
+  const port = await freePort();
+  await kubectl(`expose pod hub --type=LoadBalancer --port=${port} --target-port=80`);
+  await ready('hub');
+  const nodePort = await kubectl('get service hub -o jsonpath={.spec.ports[0].nodePort}');
+  for (const each of [port, nodePort]) {
+    const server = await until(() =>
+      fetch(`http://127.0.0.1:${each}`).then(
+        ({ headers }) => headers.get('server') ?? undefined,
+        () => undefined,
+      ),
+    );
+    // The registry's image under that name, not the built-in one.
+    expect(server).toBe('nginx/1.22.1');
+  }
+  expect(await coxswain('status')).toContain(`:${nodePort}`);
+});
+
+test('a loaded image and a pushed image run with the pull policy Always', async () => {
+  await makeLocalImage(directory, 'loaded:1');
+  await coxswain('load', 'loaded:1');
+  const pushed = `localhost:${registryPort}/pushed:1`;
+  execFileSync('docker', ['tag', 'loaded:1', pushed]);
+  expect(await runCommand('docker', ['push', pushed])).toMatchObject({ code: 0 });
+  for (const [pod, image] of [
+    ['loaded', 'loaded:1'],
+    ['pushed', pushed],
+  ] as const) {
+    await kubectl(`run ${pod} --image=${image} --image-pull-policy=Always --command -- /bin/busybox sleep 600`);
+    await ready(pod);
+  }
+});
+
+test('a node has the mount, etcdctl and a shell that passes input and the exit code', async () => {
+  writeFileSync(path.join(shared, 'in'), 'from the host');
+  expect(await onWorker('cp /shared/in /shared/out; exit 3')).toMatchObject({ code: 3 });
+  expect(readFileSync(path.join(shared, 'out'), 'utf8')).toBe('from the host');
+  const health = await run(['shell', 'm-k8s'], 'etcdctl endpoint health --cluster');
+  expect([health.stdout.match(/is healthy/g)?.length, health.stderr]).toEqual([3, '']);
+});
+
+test('packets for unused pod addresses and for a metadata service are rejected in the node', async () => {
+  expect((await onWorker(outside())).stdout).toBe('outside');
+  expect((await onWorker('ip route get 172.16.200.1')).code).not.toBe(0);
+  expect((await onWorker('iptables -S COXSWAIN-GUARD')).stdout).toContain('-d 169.254.0.0/16 -j REJECT');
+});
+
+test('a stopped cluster can be stopped again, and starts offline with the built-in images', async () => {
+  await kubectl('delete pod --all --grace-period=0 --force');
+  await coxswain('stop');
+  await coxswain('stop');
+  await coxswain('start', '--offline');
+  expect((await onWorker(outside())).code).toBe(7);
+  await kubectl('run built-in --image=nginx');
+  await ready('built-in');
+  expect(await events('built-in')).toContain('because the cluster is offline');
+});

@@ -1,0 +1,63 @@
+import { GenericContainer, Network, type StartedNetwork, type StartedTestContainer } from 'testcontainers';
+import { nodeImage } from '../../../pkg/cluster/topology.ts';
+import { until } from './until.ts';
+
+const debianEtcd = '/usr/bin/etcd';
+const etcdctl = '/usr/bin/etcdctl';
+let network: StartedNetwork;
+let ours: StartedTestContainer;
+let theirs: StartedTestContainer;
+
+function etcd(name: string, entrypoint: readonly string[]): Promise<StartedTestContainer> {
+  return new GenericContainer(nodeImage)
+    .withNetwork(network)
+    .withNetworkAliases(name)
+    .withExposedPorts(2379)
+    .withCopyFilesToContainer([
+      { source: debianEtcd, target: '/debian-etcd', mode: 0o755 },
+      { source: etcdctl, target: '/usr/bin/etcdctl', mode: 0o755 },
+    ])
+    .withEnvironment({ ETCDCTL_API: '3' })
+    .withEntrypoint([...entrypoint])
+    .withCommand([
+      `--name=${name}`,
+      '--data-dir=/tmp/data',
+      '--listen-client-urls=http://0.0.0.0:2379',
+      `--advertise-client-urls=http://${name}:2379`,
+    ])
+    .start();
+}
+
+async function ask(container: StartedTestContainer, ...words: readonly string[]): Promise<string> {
+  const { exitCode, output } = await container.exec(['etcdctl', ...words]);
+  expect({ exitCode, output }).toMatchObject({ exitCode: 0 });
+  return output;
+}
+
+beforeAll(async () => {
+  network = await new Network().start();
+  [ours, theirs] = await Promise.all([etcd('ours', ['coxswain', 'etcd']), etcd('theirs', ['/debian-etcd'])]);
+});
+afterAll(async () => {
+  await Promise.all([ours?.stop(), theirs?.stop()]);
+  await network?.stop();
+});
+
+test("etcdctl's mirror brings every key from this etcd to upstream's, and the other way round", async () => {
+  const content = (container: StartedTestContainer, prefix: string): Promise<string> =>
+    ask(container, 'get', '--prefix', prefix);
+  for (const [from, to, prefix] of [
+    [ours, 'theirs', '/a/'],
+    [theirs, 'ours', '/b/'],
+  ] as const) {
+    for (let index = 0; index < 20; index++) await ask(from, 'put', `${prefix}${index}`, `value ${index}`);
+    await ask(from, 'del', `${prefix}7`);
+    // It goes on until it is stopped.
+    void from.exec(['timeout', '60', 'etcdctl', 'make-mirror', `--prefix=${prefix}`, `${to}:2379`]);
+    const [wanted, target] = [await content(from, prefix), from === ours ? theirs : ours];
+    expect(wanted.split('\n').filter((line) => line.startsWith(prefix))).toHaveLength(19);
+    await until(async () => ((await content(target, prefix)) === wanted ? true : undefined));
+    await ask(from, 'put', `${prefix}late`, 'too');
+    await until(async () => ((await content(target, prefix)).includes(`${prefix}late`) ? true : undefined));
+  }
+});

@@ -1,0 +1,215 @@
+import { execFile } from 'node:child_process';
+import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { promisify } from 'node:util';
+import { AdmissionregistrationV1Api, AppsV1Api, CoreV1Api, KubeConfig, StorageV1Api } from '@kubernetes/client-node';
+import { createAuthority, createCertificate } from '../../../pkg/pki/certificates.ts';
+import { CoxswainContainer, type StartedCoxswainContainer } from '../../../pkg/cluster/testcontainers/library.ts';
+import { blockOf } from '../../docs/page-blocks.ts';
+import { makeLocalImage } from './local-image.ts';
+import { until } from './until.ts';
+
+const folder = mkdtempSync(path.join(tmpdir(), 'coxswain-saved-'));
+const file = path.join(folder, 'app.tar');
+const image = 'kept:latest';
+const namespace = 'default';
+let cluster: StartedCoxswainContainer | undefined;
+
+afterAll(async () => {
+  await cluster?.stop();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+function configOf({ kubeConfig }: StartedCoxswainContainer): KubeConfig {
+  const config = new KubeConfig();
+  config.loadFromString(kubeConfig);
+  return config;
+}
+
+/** Writes a line into each of its volumes at every start, and logs how many each has. */
+const keeper = {
+  containers: [
+    {
+      name: 'c',
+      image,
+      command: [
+        'busybox',
+        'sh',
+        '-c',
+        'for d in /v/*; do echo >> $d/n; busybox wc -l < $d/n; done; exec busybox sleep 9999',
+      ],
+      volumeMounts: ['claim', 'empty', 'host'].map((name) => ({ name, mountPath: `/v/${name}` })),
+    },
+  ],
+  volumes: [
+    { name: 'claim', persistentVolumeClaim: { claimName: 'data' } },
+    { name: 'empty', emptyDir: {} },
+    { name: 'host', hostPath: { path: '/srv/kept', type: 'DirectoryOrCreate' } },
+    { name: 'memory', emptyDir: { medium: 'Memory' } },
+  ],
+};
+
+async function installKeeper(config: KubeConfig): Promise<void> {
+  const provisioner = 'coxswain.local/folder';
+  const body = { metadata: { name: 'folders' }, provisioner, volumeBindingMode: 'WaitForFirstConsumer' };
+  await config.makeApiClient(StorageV1Api).createStorageClass({ body });
+  const resources = { requests: { storage: '1Mi' } };
+  await config.makeApiClient(CoreV1Api).createNamespacedPersistentVolumeClaim({
+    namespace,
+    body: {
+      metadata: { name: 'data' },
+      spec: { storageClassName: 'folders', accessModes: ['ReadWriteOnce'], resources },
+    },
+  });
+  await deploy(config, 'keeper', keeper);
+}
+
+async function deploy(config: KubeConfig, name: string, spec: object): Promise<void> {
+  const labels = { app: name };
+  const template = { metadata: { labels }, spec: spec as typeof keeper };
+  await config.makeApiClient(AppsV1Api).createNamespacedDeployment({
+    namespace,
+    body: { metadata: { name }, spec: { selector: { matchLabels: labels }, template } },
+  });
+}
+
+/** An operator's webhook: gives each new ConfigMap a label. */
+const program = `require('node:https').createServer({ cert: process.env.CERT, key: process.env.KEY }, async (request, response) => {
+  let text = '';
+  for await (const chunk of request) text += chunk;
+  const { uid } = JSON.parse(text || '{"request":{}}').request;
+  const patch = Buffer.from('[{"op":"add","path":"/metadata/labels","value":{"seen":"yes"}}]').toString('base64');
+  response.setHeader('content-type', 'application/json');
+  response.end(JSON.stringify({ apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', response: { uid, allowed: true, patchType: 'JSONPatch', patch } }));
+}).listen(8443)`;
+
+async function installWebhook(config: KubeConfig, withNode: string): Promise<void> {
+  const [from, to] = [Date.now() - 3_600_000, Date.now() + 3_600_000];
+  const authority = await createAuthority('hook authority', from, to);
+  const { certPem, keyPem } = await createCertificate(authority, {
+    commonName: 'hook',
+    dnsNames: [`hook.${namespace}.svc`],
+    usages: ['server auth'],
+    notBeforeMs: from,
+    notAfterMs: to,
+  });
+  const env = [
+    { name: 'CERT', value: certPem },
+    { name: 'KEY', value: keyPem },
+  ];
+  const readinessProbe = { tcpSocket: { port: 8443 }, periodSeconds: 1 };
+  const container = { name: 'c', image: withNode, command: ['node', '-e', program], env, readinessProbe };
+  await deploy(config, 'hook', { containers: [container] });
+  await config.makeApiClient(CoreV1Api).createNamespacedService({
+    namespace,
+    body: { metadata: { name: 'hook' }, spec: { selector: { app: 'hook' }, ports: [{ port: 443, targetPort: 8443 }] } },
+  });
+  const rule = { operations: ['CREATE'], apiGroups: [''], apiVersions: ['v1'], resources: ['configmaps'] };
+  const webhook = {
+    name: 'hook.example.com',
+    admissionReviewVersions: ['v1'],
+    sideEffects: 'None',
+    failurePolicy: 'Fail',
+    clientConfig: { service: { name: 'hook', namespace }, caBundle: Buffer.from(authority.certPem).toString('base64') },
+    rules: [rule],
+  };
+  await config
+    .makeApiClient(AdmissionregistrationV1Api)
+    .createMutatingWebhookConfiguration({ body: { metadata: { name: 'hook' }, webhooks: [webhook] } });
+}
+
+const labelOfNew = async (config: KubeConfig, name: string): Promise<string | undefined> =>
+  (await config.makeApiClient(CoreV1Api).createNamespacedConfigMap({ namespace, body: { metadata: { name } } }))
+    .metadata?.labels?.['seen'];
+
+/** The token that an operator outside of the cluster keeps. */
+async function lastingToken(api: CoreV1Api): Promise<string> {
+  const annotations = { 'kubernetes.io/service-account.name': 'default' };
+  const type = 'kubernetes.io/service-account-token';
+  await api.createNamespacedSecret({ namespace, body: { metadata: { name: 'token', annotations }, type } });
+  return until(async () => {
+    const { data } = await api.readNamespacedSecret({ namespace, name: 'token' });
+    return data?.['token'] === undefined ? undefined : Buffer.from(data['token'], 'base64').toString();
+  });
+}
+
+/** The user whom the API server sees behind a token. */
+async function userOf(config: KubeConfig, token: string): Promise<string | undefined> {
+  const server = config.getCurrentCluster()?.server ?? '';
+  const own = new KubeConfig();
+  own.loadFromClusterAndUser(
+    { name: 'c', server, caData: config.getCurrentCluster()?.caData ?? '', skipTLSVerify: false },
+    { name: 'u', token },
+  );
+  const refusal = await own
+    .makeApiClient(CoreV1Api)
+    .listNode()
+    .catch((err: unknown) => String(err));
+  return /User \\*"([^"\\]+)/.exec(String(refusal))?.[1];
+}
+
+const account = `system:serviceaccount:${namespace}:default`;
+
+/** The keeper's pod, once its log says how often it has found each volume. */
+async function keeperWith(config: KubeConfig, starts: number): Promise<string> {
+  const api = config.makeApiClient(CoreV1Api);
+  return until(async () => {
+    const { items } = await api.listNamespacedPod({ namespace, labelSelector: 'app=keeper' });
+    const name = items[0]?.metadata?.name ?? '';
+    const log = await api.readNamespacedPodLog({ namespace, name });
+    return log.trim() === `${starts}\n${starts}\n${starts}` ? name : undefined;
+  });
+}
+
+test('a new container begins with a saved cluster: its pods, their volumes and images, tokens and webhooks', async () => {
+  await makeLocalImage(folder, image);
+  cluster = await new CoxswainContainer().start();
+  const config = configOf(cluster);
+  await cluster.use(image);
+  await installKeeper(config);
+  const { output } = await cluster.exec(['ctr', '-n', 'k8s.io', 'images', 'ls', '-q']);
+  await installWebhook(config, /^docker\.io\/library\/coxswain:.*/m.exec(output)?.[0] ?? '');
+  const token = await lastingToken(config.makeApiClient(CoreV1Api));
+  expect(await userOf(config, token)).toBe(account);
+  const name = await keeperWith(config, 1);
+  expect(await until(() => labelOfNew(config, 'first'))).toBe('yes');
+  const leftOut = await cluster.saveTo(file);
+  expect(leftOut).toEqual([`volume memory of pod ${namespace}/${name}: it is in memory, and begins empty`]);
+  expect(statSync(file).mode & 0o777).toBe(0o600);
+  await cluster.stop();
+
+  cluster = await new CoxswainContainer().withSavedCluster(file).start();
+  const opened = configOf(cluster);
+  // At once: nobody has to wait for the operator.
+  expect(await labelOfNew(opened, 'second')).toBe('yes');
+  expect(opened.getCurrentCluster()?.caData).toBe(config.getCurrentCluster()?.caData);
+  expect(await userOf(opened, token)).toBe(account);
+  expect(await keeperWith(opened, 2)).toBe(name);
+  await cluster.reset();
+  const { items } = await opened.makeApiClient(CoreV1Api).listNamespacedConfigMap({ namespace });
+  expect(items.map(({ metadata }) => metadata?.name)).toEqual(['first', 'kube-root-ca.crt']);
+  // The container itself begins with the file again, too.
+  await cluster.restart();
+  const again = configOf(cluster);
+  expect(await labelOfNew(again, 'second')).toBe('yes');
+  expect(await keeperWith(again, 2)).toBe(name);
+});
+
+test('a file that is none is refused before any container is made', async () => {
+  const other = path.join(folder, 'pod.yaml');
+  writeFileSync(other, 'kind: Pod\n');
+  await expect(new CoxswainContainer().withSavedCluster(other).start()).rejects.toThrow(
+    `${other} has no saved cluster`,
+  );
+});
+
+test("the program of the room's page prepares a cluster, and begins with it", async () => {
+  const prepared = path.join(folder, 'prepared.tar');
+  const program = blockOf('pkg/cluster/testcontainers/README.md', 'withSavedCluster').replace('prepared.tar', prepared);
+  // In this folder the package has its own name, as it has in projects that installed it.
+  const script = path.resolve('.cache/containers/saved-page.mjs');
+  writeFileSync(script, `const installOperator = async () => undefined;\n${program}`);
+  await promisify(execFile)(process.execPath, [script]);
+  expect(statSync(prepared).size).toBeGreaterThan(0);
+});

@@ -1,0 +1,79 @@
+import { mkdtempSync, readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import type { Node, Pod } from '../../../pkg/generated/types/core-v1.ts';
+import { fetched, run, startProcesses, type Server } from './server.ts';
+
+const kubectl = fetched('kubectl');
+const programs = {
+  'kube-controller-manager': process.env['KUBE_CONTROLLER_MANAGER_BIN'] ?? fetched('kube-controller-manager'),
+  'kube-scheduler': process.env['KUBE_SCHEDULER_BIN'] ?? fetched('kube-scheduler'),
+};
+const { 'kube-controller-manager': controllerManager, 'kube-scheduler': scheduler } = programs;
+const areThere = kubectl !== undefined && controllerManager !== undefined && scheduler !== undefined;
+
+let server: Server | undefined;
+afterAll(async () => server?.stop());
+
+async function ask(line: string, input?: object): Promise<string> {
+  const args = ['--kubeconfig', server?.kubeconfig ?? '', ...line.split(' ')];
+  const { code, stdout, stderr } = await run(kubectl ?? '', args, { input: JSON.stringify(input) });
+  expect({ line, code, stderr }).toEqual({ line, code: 0, stderr: '' });
+  return stdout;
+}
+
+/** A node and its pods, as their kubelet would tell that all is well. */
+async function report(kind: 'node' | 'pod', name: string, status: Node['status'] | Pod['status']): Promise<void> {
+  const now = new Date().toISOString();
+  const ready = { type: 'Ready', status: 'True', reason: 'Test', message: '', lastTransitionTime: now };
+  const conditions = [kind === 'node' ? { ...ready, lastHeartbeatTime: now } : ready];
+  await ask(`patch ${kind} ${name} --subresource=status -p ${JSON.stringify({ status: { ...status, conditions } })}`);
+}
+
+const podsOf = async (): Promise<readonly string[]> =>
+  (await ask('get pods -l app=web --field-selector spec.nodeName=w1 -o name')).split('\n').filter(Boolean);
+
+async function until<T>(what: string, read: () => Promise<T>, isSo: (value: T) => boolean): Promise<T> {
+  for (let tries = 0; tries < 150; tries++) {
+    const value = await read();
+    if (isSo(value)) return value;
+    await new Promise((resolve) => setTimeout(resolve, 200));
+  }
+  throw new Error(`not within 30 s: ${what}`);
+}
+
+// Kubernetes' own controllers and scheduler are client-go with everything in it: informers, typed and dynamic clients,
+// protobuf, leader election, events, patches.
+(areThere ? test : test.skip)("Kubernetes' own controller manager and scheduler work here", async () => {
+  const directory = mkdtempSync(path.join(tmpdir(), 'coxswain-client-go-'));
+  server = await startProcesses(directory, programs as Readonly<Record<keyof typeof programs, string>>);
+  const capacity = { cpu: '4', memory: '8Gi', pods: '110' };
+  await ask('create -f -', { apiVersion: 'v1', kind: 'Node', metadata: { name: 'w1' } });
+  await report('node', 'w1', { capacity, allocatable: capacity });
+
+  await ask('create deployment web --image=nginx --replicas=3');
+  const pods = await until('three pods have a node', podsOf, ({ length }) => length === 3);
+  for (const name of pods) await report('pod', name.replace('pod/', ''), { phase: 'Running' });
+  expect(await ask('rollout status deployment web --timeout=30s')).toContain('successfully rolled out');
+  const holders = await ask('-n kube-system get leases -o name');
+  for (const name of Object.keys(programs)) expect(holders).toContain(`/${name}\n`);
+  expect(await ask('get events -o custom-columns=:.reason')).toMatch(/Scheduled\n[^]*SuccessfulCreate\n/);
+
+  // The garbage collector, and the namespace's controller, which finds all kinds by discovery.
+  await ask('delete deployment web');
+  await until(
+    'the replica set went too',
+    () => ask('get replicasets -o name'),
+    (names) => names === '',
+  );
+  await ask('create namespace short');
+  await ask('-n short create configmap a --from-literal=k=v');
+  await ask('delete namespace short --timeout=60s');
+
+  const failures = Object.keys(programs).flatMap((name) =>
+    readFileSync(path.join(directory, `${name}.log`), 'utf8')
+      .split('\n')
+      .filter((line) => /^[EF]\d/.test(line) && /reflector|decod|unmarshal|panic|watch of/i.test(line)),
+  );
+  expect(failures).toEqual([]);
+});

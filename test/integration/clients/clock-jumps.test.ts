@@ -1,0 +1,94 @@
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { SystemClock, type Clock } from '../../../pkg/base/clock.ts';
+import { silentLogger } from '../../../pkg/base/log.ts';
+import { SystemRandom } from '../../../pkg/base/random.ts';
+import { connectClient } from '../../../pkg/client/connect-client.ts';
+import { loadKubeconfig } from '../../../pkg/client/kubeconfig.ts';
+import { MadeUpNodes } from '../../../pkg/embedded/made-up-nodes.ts';
+import { run, startServer, type Server } from './server.ts';
+
+const architecture = process.arch === 'arm64' ? 'aarch64' : 'x86_64';
+const library = `/usr/lib/${architecture}-linux-gnu/faketime/libfaketimeMT.so.1`;
+const hourMs = 3_600_000;
+
+/** The wall clock of everything in this test: of the processes by libfaketime, and of the nodes by `clock`. */
+class WallClock {
+  readonly #directory = mkdtempSync(path.join(tmpdir(), 'coxswain-clock-'));
+  readonly #file = path.join(this.#directory, 'offset');
+  readonly #system = new SystemClock();
+  #offsetMs = 0;
+  readonly clock: Clock = {
+    nowMs: () => this.#system.nowMs() + this.#offsetMs,
+    monotonicMs: () => this.#system.monotonicMs(),
+    after: (delayMs, callback) => this.#system.after(delayMs, callback),
+  };
+  readonly environment = {
+    LD_PRELOAD: library,
+    FAKETIME_TIMESTAMP_FILE: this.#file,
+    // Reads the file again after a second.
+    FAKETIME_CACHE_DURATION: '1',
+    FAKETIME_DONT_FAKE_MONOTONIC: '1',
+  };
+  constructor() {
+    this.set(0);
+  }
+  set(hours: number): void {
+    this.#offsetMs = hours * hourMs;
+    writeFileSync(this.#file, `${hours < 0 ? '' : '+'}${hours}h\n`);
+  }
+  remove(): void {
+    rmSync(this.#directory, { recursive: true });
+  }
+}
+
+const wall = new WallClock();
+const nodesEnd = new AbortController();
+let server: Server | undefined;
+afterAll(async () => {
+  nodesEnd.abort();
+  await server?.stop();
+  wall.remove();
+});
+
+async function kubectl(...args: readonly string[]): Promise<string> {
+  const { code, stdout, stderr } = await run('kubectl', ['--kubeconfig', server?.kubeconfig ?? '', ...args]);
+  if (code !== 0) throw new Error(`kubectl ${args.join(' ')}: ${stderr}`);
+  return stdout.trim();
+}
+
+async function deploy(name: string): Promise<void> {
+  await kubectl('create', 'deployment', name, '--image=nginx', '--replicas=2');
+  await kubectl('wait', '--for=condition=Available', `deployment/${name}`, '--timeout=60s');
+}
+
+const podsOf = (name: string): Promise<string> =>
+  kubectl('get', 'pods', `--selector=app=${name}`, '--output=jsonpath={.items[*].metadata.uid}');
+
+// A cluster in a container has the clock of its kernel.
+const canRun = existsSync(library) && process.env['CLIENTS_SERVER'] !== 'container';
+(canRun ? test : test.skip)('a machine that slept for three days, and a clock that is set back', async () => {
+  Object.assign(process.env, wall.environment);
+  try {
+    server = await startServer();
+  } finally {
+    for (const name of Object.keys(wall.environment)) delete process.env[name];
+  }
+  const deps = { clock: wall.clock, random: new SystemRandom(), logger: silentLogger };
+  const nodes = new MadeUpNodes(connectClient(loadKubeconfig(server.kubeconfig), deps), 2, deps);
+  void nodes.run(nodesEnd.signal).catch(() => undefined);
+  await deploy('before');
+  const uids = await podsOf('before');
+  for (const [name, hours] of [
+    ['awake', 72],
+    ['back', -1],
+  ] as const) {
+    wall.set(hours);
+    await deploy(name);
+    // Nodes are looked at every five seconds, and would lose their pods then.
+    const lost = kubectl('wait', '--for=condition=Ready=Unknown', 'node', '--all', '--timeout=8s');
+    await expect(lost).rejects.toThrow('timed out waiting for the condition');
+    expect(await podsOf('before')).toBe(uids);
+  }
+});

@@ -1,0 +1,17 @@
+#!/bin/bash
+# fetch-javascript.sh   Downloads version 2 of the official JavaScript client into .cache/clients, and Node.js 24 if the installed one is older than that
+#                       client needs (22.19): 80 and 50 MB. Does nothing if they are there.
+set -euo pipefail
+cd "$(dirname "$(readlink -f "$0")")/../../.."
+client=@kubernetes/client-node@2.0.2
+node=24.24.0
+folder=$PWD/.cache/clients
+[ -e "$folder/client-node-2/package-lock.json" ] ||
+  npm install --prefix "$folder/client-node-2" --no-audit --no-fund --ignore-scripts --loglevel=error "$client" >/dev/null
+if [ ! -x "$folder/node/bin/node" ] && node -e 'const [a, b] = process.versions.node.split(".").map(Number); process.exit(a > 22 || (a === 22 && b >= 19) ? 1 : 0)'; then
+  work=$(mktemp -d); trap 'rm -rf "$work"' EXIT
+  npm pack --loglevel=error --pack-destination "$work" "$(node -p '`node-${process.platform}-${process.arch}`')@$node" >/dev/null
+  mkdir -p "$folder/node/bin"
+  tar -xzf "$work"/*.tgz -C "$work" package/bin/node
+  mv "$work/package/bin/node" "$folder/node/bin/node"
+fi

@@ -1,0 +1,130 @@
+import { createHash, X509Certificate } from 'node:crypto';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { createServer, type Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { fetched, root, type Outcome } from '../server.ts';
+import { missing, type Client, type Environment } from './client.ts';
+import { started } from './started.ts';
+
+const folder = path.join(root, 'test/integration/clients/walks');
+/** Not those in /usr/bin: they are scripts, which end without the browser. */
+const chromium = ['chromium-headless-shell', 'chromium']
+  .map((name) => path.join('/usr/lib/chromium', name))
+  .find((file) => existsSync(file));
+const pageMsMax = 120_000;
+
+/** A page of another origin, with a token; and one that `kubectl proxy` serves beside the API. */
+export function browserClients(): readonly Client[] {
+  const says = { 'watch-over-websocket': 'ADDED MODIFIED MODIFIED MODIFIED MODIFIED DELETED' };
+  return [
+    {
+      name: 'a page in Chromium',
+      missing: missing({ chromium }),
+      walk: (env) =>
+        withServer(async (origin, report) => {
+          const settings = { server: env['SERVER'], token: env['TOKEN'], runs: true };
+          return browse(`${origin}/page.html`, settings, origin, report, env);
+        }),
+      // The answer tells other origins nothing of its encoding.
+      says: { ...says, encoding: '', exec: 'hello 3' },
+    },
+    {
+      name: 'a page in Chromium through kubectl proxy',
+      missing: missing({ chromium, kubectl: fetched('kubectl') }),
+      walk: (env) =>
+        withServer(async (origin, report) => {
+          const proxy = started(fetched('kubectl') ?? '', ['proxy', '--port=0', `--www=${folder}`], env);
+          try {
+            const address = /127\.0\.0\.1:\d+/.exec(await proxy.next())?.[0] ?? '';
+            // It lets no commands through.
+            const settings = { server: '', runs: false };
+            return await browse(`http://${address}/static/page.html`, settings, origin, report, env);
+          } finally {
+            await proxy.stop();
+          }
+        }),
+      says: { ...says, encoding: 'gzip' },
+    },
+  ];
+}
+
+/** Serves the page, and takes its report. */
+async function withServer(work: (origin: string, report: Promise<string>) => Promise<Outcome>): Promise<Outcome> {
+  let server: Server | undefined;
+  const report = new Promise<string>((resolve) => {
+    server = createServer((request, response) => {
+      if (request.method === 'GET') {
+        const known = request.url === '/page.html';
+        response.writeHead(known ? 200 : 404, { 'content-type': 'text/html; charset=utf-8' });
+        response.end(known ? readFileSync(path.join(folder, 'page.html')) : '');
+        return;
+      }
+      let text = '';
+      request.setEncoding('utf8').on('data', (chunk: string) => (text += chunk));
+      request.on('end', () => {
+        response.end();
+        resolve(text);
+      });
+    });
+  });
+  await new Promise<void>((resolve) => {
+    server?.listen(0, '127.0.0.1', resolve);
+  });
+  try {
+    return await work(`http://127.0.0.1:${(server?.address() as AddressInfo).port}`, report);
+  } finally {
+    server?.closeAllConnections();
+    server?.close();
+  }
+}
+
+async function browse(
+  page: string,
+  settings: object,
+  origin: string,
+  report: Promise<string>,
+  env: Environment,
+): Promise<Outcome> {
+  const profile = mkdtempSync(path.join(tmpdir(), 'coxswain-browser-'));
+  const fragment = encodeURIComponent(JSON.stringify({ ...settings, walk: env['WALK'], report: `${origin}/report` }));
+  const browser = started(
+    chromium ?? '',
+    [
+      '--headless',
+      '--disable-gpu',
+      '--disable-quic',
+      '--no-first-run',
+      '--disable-background-networking',
+      '--disable-component-update',
+      '--disable-sync',
+      // Chromium does not start as root otherwise.
+      ...(process.getuid?.() === 0 ? ['--no-sandbox'] : []),
+      `--user-data-dir=${profile}`,
+      `--ignore-certificate-errors-spki-list=${keyDigest(env['SERVING_CERTIFICATE'] ?? '')}`,
+      '--remote-debugging-port=0',
+      `${page}#${fragment}`,
+    ],
+    env,
+  );
+  let timer: NodeJS.Timeout | undefined;
+  const late = new Promise<string>((_, reject) => {
+    timer = setTimeout(() => reject(new Error('the page did not report')), pageMsMax);
+  });
+  try {
+    return { code: 0, stdout: await Promise.race([report, late]), stderr: '' };
+  } finally {
+    clearTimeout(timer);
+    await browser.stop();
+    rmSync(profile, { recursive: true, force: true, maxRetries: 5 });
+  }
+}
+
+/** Stands for a certificate whose authority the browser does not know. */
+function keyDigest(certificateFile: string): string {
+  const { publicKey } = new X509Certificate(readFileSync(certificateFile));
+  return createHash('sha256')
+    .update(publicKey.export({ type: 'spki', format: 'der' }))
+    .digest('base64');
+}

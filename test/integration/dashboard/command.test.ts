@@ -1,0 +1,90 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer, type Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { blockOf, repository } from '../../docs/page-blocks.ts';
+
+let home = '';
+let cluster: Server;
+
+beforeAll(async () => {
+  home = mkdtempSync(path.join(tmpdir(), 'page-command-'));
+  cluster = createServer((_request, answer) => answer.end('{"kind":"PodList"}'));
+  await once(cluster.listen(0, '127.0.0.1'), 'listening');
+  const server = `http://127.0.0.1:${(cluster.address() as AddressInfo).port}`;
+  const kubeconfig = {
+    'current-context': 'shop',
+    clusters: [{ name: 'shop', cluster: { server } }],
+    contexts: [{ name: 'shop', context: { cluster: 'shop', user: '' } }],
+  };
+  mkdirSync(path.join(home, '.kube'));
+  writeFileSync(path.join(home, '.kube/config'), JSON.stringify(kubeconfig));
+  copyFileSync(path.join(repository, 'package.json'), path.join(home, 'a-pod-gets-a-node.json.gz'));
+});
+afterAll(() => {
+  cluster.close();
+  rmSync(home, { recursive: true });
+});
+
+/** Runs a command until it has printed its address, and gives that to `use`. */
+async function withAddress(command: string, use: (address: URL) => Promise<void>): Promise<void> {
+  const env = { ...process.env, HOME: home, MAKEFLAGS: '' };
+  const child = spawn('bash', ['-c', command], {
+    cwd: repository,
+    env,
+    detached: true,
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  const ended = once(child, 'exit');
+  try {
+    let [printed, address] = ['', ''];
+    // Make may have something to build first, and says so.
+    for await (const part of child.stdout.setEncoding('utf8')) {
+      printed += String(part);
+      address = /^(http.*)\n/m.exec(printed)?.[1] ?? '';
+      if (address !== '') break;
+    }
+    await use(new URL(address));
+  } finally {
+    // Make, and what it has started.
+    if (child.exitCode === null) process.kill(-(child.pid ?? 0), 'SIGTERM');
+    await ended;
+  }
+}
+
+const tokenOf = ({ hash }: URL): string => new URLSearchParams(hash.slice(1)).get('token') ?? '';
+
+async function ask(address: URL, asked: string): Promise<string> {
+  const answer = await fetch(new URL(asked, address), { headers: { authorization: `Bearer ${tokenOf(address)}` } });
+  return `${answer.status} ${await answer.text()}`;
+}
+
+const [ofCluster = '', ofRecording = ''] = blockOf('README.md', 'make page').trim().split('\n');
+
+test('the page of any cluster', async () => {
+  await withAddress(ofCluster, async (address) => {
+    expect(await ask(address, '/glass/')).toMatch(/^200 <!doctype html>/);
+    expect(await ask(address, '/api/v1/pods')).toBe('200 {"kind":"PodList"}');
+    expect((await fetch(new URL('/api/v1/pods', address))).status).toBe(401);
+  });
+});
+
+test('the page of a recording', async () => {
+  await withAddress(ofRecording.replace('recordings', home), async (address) => {
+    const recording = new URLSearchParams(address.hash.slice(1)).get('recording') ?? '';
+    expect(await ask(address, recording)).toContain('200 {\n  "name": "coxswain"');
+    expect(await ask(address, '/api/v1/pods')).toContain('404 there is a recording here');
+    expect((await fetch(new URL(recording, address))).status).toBe(401);
+  });
+});
+
+test('a cluster in the browser alone', async () => {
+  await withAddress(blockOf('README.md', 'make play'), async (address) => {
+    const page = await (await fetch(address)).text();
+    const [, worker = ''] = /data-worker="([^"]+)"/.exec(page) ?? [];
+    expect((await fetch(new URL(worker, address))).status).toBe(200);
+  });
+});

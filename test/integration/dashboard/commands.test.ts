@@ -1,0 +1,59 @@
+import path from 'node:path';
+import type { ApiObject } from '../../../pkg/client/resource.ts';
+import { idOf } from '../../../pkg/dashboard/history/change.ts';
+import { World } from '../../../pkg/dashboard/history/world.ts';
+import { watchedResources } from '../../../pkg/dashboard/source/watched-resources.ts';
+import { modelOf } from '../../../pkg/dashboard/model/model.ts';
+import { troublesOf, type Trouble } from '../../../pkg/dashboard/model/troubles.ts';
+import { preparedTroubles } from './prepared-troubles.ts';
+import { startTroubledCluster, type TroubledCluster } from './troubled-cluster.ts';
+
+const deadlineMs = 90_000;
+
+let cluster: TroubledCluster;
+beforeAll(async () => (cluster = await startTroubledCluster()));
+afterAll(() => cluster.stop());
+
+async function troubles(): Promise<readonly Trouble[]> {
+  const objects: [string, ApiObject][] = [];
+  for (const resource of watchedResources)
+    for (const object of (await cluster.client.list(resource)).items)
+      objects.push([idOf(resource.plural, resource.group, object), object]);
+  return troublesOf(modelOf(new World(objects)));
+}
+
+/** Asks again until the troubles are as they should be; what they are at the deadline goes into the failure's message. */
+async function until(holds: (found: readonly Trouble[]) => boolean): Promise<readonly Trouble[]> {
+  const end = Date.now() + deadlineMs;
+  for (;;) {
+    const found = await troubles();
+    if (holds(found) || Date.now() > end) return found;
+    await new Promise((resolve) => setTimeout(resolve, 500));
+  }
+}
+
+/** As a shell does: blanks between single quotes belong to a word. */
+const wordsOf = (command: string): readonly string[] =>
+  (command.match(/(?:'[^']*'|[^\s'])+/g) ?? []).map((word) => word.replaceAll("'", ''));
+
+test('the page finds each prepared trouble, and each command that it gives mends one', async () => {
+  await cluster.kubectl('create', 'deployment', 'web', '--image=nginx:1.27', '--replicas=3');
+  await cluster.kubectl('rollout', 'status', 'deployment/web');
+  await cluster.kubectl('set', 'image', 'deployment/web', 'nginx=nginx:1.3O');
+  await cluster.kubectl('cordon', 'worker-2');
+  await cluster.kubectl('apply', '-f', path.resolve(__dirname, 'problems'));
+  const wanted = [...preparedTroubles.map(({ sentence }) => sentence.en), 'It takes no new pods'];
+  const sentencesOf = (found: readonly Trouble[]): readonly string[] => found.map(({ sentence }) => sentence.en);
+  const found = await until((all) => wanted.every((sentence) => sentencesOf(all).includes(sentence)));
+  expect(sentencesOf(found)).toEqual(expect.arrayContaining(wanted));
+
+  const commands = found.flatMap(({ command }) => command ?? []);
+  expect(commands.length).toBeGreaterThanOrEqual(13);
+  for (const command of commands) {
+    const [program, ...words] = wordsOf(command);
+    expect(program).toBe('kubectl');
+    await cluster.kubectl(...words);
+  }
+  const left = await until((all) => all.every(({ command }) => command === undefined));
+  expect(left.flatMap(({ command }) => command ?? [])).toEqual([]);
+}, 240_000);

@@ -1,0 +1,41 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import type { Browser } from 'playwright-core';
+import { writeSite } from '../../../deploy/build/write-site.ts';
+import { complaintsOf, openBrowser } from './browser.ts';
+import { serveSite, type ServedSite } from './site-server.ts';
+
+let folder = '';
+let served: ServedSite;
+let browser: Browser;
+
+beforeAll(async () => {
+  folder = mkdtempSync(path.join(tmpdir(), 'lessons-site-'));
+  await writeSite(folder);
+  [served, browser] = await Promise.all([serveSite(folder), openBrowser()]);
+});
+afterAll(async () => {
+  await browser?.close();
+  await served?.stop();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+test("a Service is mended on a phone, in Korean, on the browser's own cluster", async () => {
+  const phone = await browser.newContext({ viewport: { width: 390, height: 844 }, locale: 'ko', hasTouch: true });
+  const page = await phone.newPage();
+  const complaints = complaintsOf(page);
+  await page.goto(served.address);
+  await page.getByRole('button', { name: '실습' }).tap();
+  const drawer = page.locator('#side .lesson');
+  await drawer.getByRole('button', { name: '아무도 찾지 못하는 서비스' }).tap();
+  await drawer.getByRole('button', { name: '시작', disabled: false }).tap();
+  await drawer.getByRole('button', { name: '힌트' }).tap();
+  const line = page.getByRole('textbox', { name: '터미널' });
+  await line.fill('kubectl set selector service cart app=cart');
+  await line.press('Enter');
+  await drawer.getByText('서비스는 디플로이먼트를 모르고').waitFor();
+  // Nothing is wider than the phone.
+  expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
+  expect(complaints).toEqual([]);
+});

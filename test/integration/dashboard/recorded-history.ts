@@ -1,0 +1,32 @@
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { applyMergePatch } from '../../../pkg/api/patch/merge-patch.ts';
+import type { JsonObject } from '../../../pkg/base/json.ts';
+import type { ApiObject } from '../../../pkg/client/resource.ts';
+import { History } from '../../../pkg/dashboard/history/history.ts';
+
+export interface RecordedChange {
+  readonly revision: number;
+  readonly at: number;
+  readonly id: string;
+  /** From the object that was, or from nothing. Absent for a deletion. */
+  readonly patch?: JsonObject;
+}
+
+/** The file that `record-cluster.ts` writes. */
+const recordedCluster = path.resolve(__dirname, '../../../pkg/dashboard/model/testdata/cluster.jsonl.gz');
+
+/** The history of a cluster in which workloads come, change and fail in every way that a page explains. */
+export function recordedHistory(): History {
+  const history = new History();
+  const latest = new Map<string, JsonObject>();
+  for (const line of gunzipSync(readFileSync(recordedCluster)).toString().trimEnd().split('\n')) {
+    const { revision, at, id, patch } = JSON.parse(line) as RecordedChange;
+    const after = patch && applyMergePatch(latest.get(id) ?? {}, patch);
+    if (after === undefined) latest.delete(id);
+    else latest.set(id, after);
+    history.add({ revision, at, id, ...(after !== undefined && { after: after as unknown as ApiObject }) });
+  }
+  return history;
+}

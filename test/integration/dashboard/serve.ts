@@ -1,0 +1,33 @@
+import { once } from 'node:events';
+import { createServer, type AddressInfo } from 'node:net';
+import path from 'node:path';
+import { findPageFiles, PageFiles } from '../../../pkg/dashboard/files/page-files.ts';
+import { pageAddress } from '../../../pkg/dashboard/proxy/page-address.ts';
+import { PageServer, type Subject } from '../../../pkg/dashboard/proxy/page-server.ts';
+
+const token = 'of-the-test';
+
+export interface Served {
+  readonly address: string;
+  readonly stop: () => Promise<void>;
+}
+
+const present = path.resolve(__dirname, '../../../dist');
+
+/** The page of a build, by default the present one, about a cluster or a file, as `coxswain page` serves it. */
+export async function servePage(subject: Subject, recording?: string, dist = present): Promise<Served> {
+  const built = findPageFiles(dist);
+  if (built === undefined) throw new Error(`there is no page in ${dist}: run "make build"`);
+  const socket = createServer();
+  await once(socket.listen(0, '127.0.0.1'), 'listening');
+  const { port } = socket.address() as AddressInfo;
+  const end = new AbortController();
+  const running = new PageServer({ files: new PageFiles(built), token, subject, socket }).run(end.signal);
+  return {
+    address: pageAddress(port, token, recording),
+    stop: () => {
+      end.abort();
+      return running;
+    },
+  };
+}

@@ -1,0 +1,38 @@
+import { spawnSync } from 'node:child_process';
+import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { shellWord } from '../../../pkg/base/program-shell.ts';
+
+const folder = mkdtempSync(path.join(tmpdir(), 'coxswain-languages-'));
+beforeAll(() => {
+  const program = path.resolve(__dirname, '../../../dist/coxswain/start.cjs');
+  const command = path.join(folder, 'coxswain');
+  writeFileSync(command, `#!/bin/sh\nexec ${shellWord(process.execPath)} ${shellWord(program)} "$@"\n`);
+  chmodSync(command, 0o755);
+});
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const isMissing = (program: string, ...words: readonly string[]): boolean =>
+  spawnSync(program, words, { stdio: 'ignore' }).status !== 0;
+
+/** Runs an example as its first lines say. */
+function run(example: string, program: string, ...words: readonly string[]): string {
+  const { status, stdout, stderr } = spawnSync(program, words, {
+    cwd: path.join(__dirname, example),
+    env: { ...process.env, PATH: `${folder}:${process.env['PATH'] ?? ''}` },
+    encoding: 'utf8',
+  });
+  if (status !== 0) throw new Error(`${program} ended with ${status}: ${stdout}${stderr}`);
+  return stdout;
+}
+
+(isMissing('javac', '--version') ? test.skip : test)('Java (needs a JDK)', () => {
+  expect(run('java', 'java', 'PodTest.java')).toBe('the pod runs\n');
+});
+
+(isMissing('python3', '-m', 'pytest', '--version') ? test.skip : test)('Python (needs pytest)', () => {
+  expect(run('python', 'python3', '-m', 'pytest', '-q', '-p', 'no:cacheprovider', 'test_pods.py')).toContain(
+    '2 passed',
+  );
+});

@@ -1,0 +1,94 @@
+// Installs the packed archive and uses it with this checkout's Jest, client and compiler, so nothing is downloaded.
+// installed.test.ts does the same with the registry's newest packages.
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { blockOf, repository } from '../../docs/page-blocks.ts';
+
+const project = mkdtempSync(path.join(tmpdir(), 'coxswain-packed-'));
+const inProject = (file: string): string => path.join(project, file);
+const tool = (file: string): string => path.join(repository, 'node_modules', file);
+let installed: readonly string[] = [];
+
+function run(program: string, ...args: readonly string[]): string {
+  const env = { ...process.env, NO_COLOR: '1', FORCE_COLOR: undefined };
+  const { status, stdout, stderr } = spawnSync(program, args, {
+    cwd: project,
+    env,
+    encoding: 'utf8',
+    timeout: 240_000,
+  });
+  if (status !== 0) throw new Error(`${program} ${args.join(' ')} exited with ${status}:\n${stdout}${stderr}`);
+  return `${stdout}${stderr}`;
+}
+const node = (...args: readonly string[]): string => run(process.execPath, ...args);
+
+beforeAll(() => {
+  writeFileSync(inProject('package.json'), '{ "type": "module" }');
+  const archive = node(path.join(repository, 'deploy/package/pack-archive.mjs'), project).trim();
+  run('npm', 'install', '--offline', '--no-audit', '--no-fund', archive);
+  installed = readdirSync(inProject('node_modules')).filter((name) => !name.startsWith('.'));
+  for (const name of ['@kubernetes/client-node', '@types/node', 'testcontainers']) {
+    mkdirSync(path.dirname(inProject(`node_modules/${name}`)), { recursive: true });
+    symlinkSync(tool(name), inProject(`node_modules/${name}`));
+  }
+});
+
+afterAll(() => rmSync(project, { recursive: true, force: true }));
+
+test('the archive installs no other package, and has the notices of those that it contains', () => {
+  expect(installed).toEqual(['coxswain']);
+  expect(readFileSync(inProject('node_modules/coxswain/dist/THIRD-PARTY-NOTICES.txt'), 'utf8')).toMatch(/^yaml \d/m);
+});
+
+test("the README's test passes", () => {
+  writeFileSync(inProject('readme.test.mjs'), blockOf('README.md', "from 'coxswain/testing'"));
+  const jest = ['--experimental-vm-modules', tool('jest/bin/jest.js'), '--runInBand', '--testTimeout=120000'];
+  expect(node(...jest, 'readme.test.mjs')).toMatch(/^Tests: +1 passed, 1 total$/m);
+});
+
+test('the command unpacks itself and runs', () => {
+  expect(run(inProject('node_modules/.bin/coxswain'), 'kubectl', '--help')).toContain('apply');
+});
+
+test('with --enable-source-maps, stack traces of the library name source files', () => {
+  const script = `const { VirtualClock } = require('coxswain/testing');
+    const clock = new VirtualClock();
+    clock.after(1, () => console.log(new Error().stack));
+    clock.advance(1);`;
+  expect(node('--enable-source-maps', '--input-type=commonjs', '-e', script)).toMatch(/pkg\/base\/clock\.ts:\d+/);
+});
+
+test.each(['mts', 'cts'])('a strict compiler accepts the types and rejects misuse in a .%s file', (extension) => {
+  writeFileSync(
+    inProject(`consumer.${extension}`),
+    `import { startCluster } from 'coxswain';
+    import { startControlPlane } from 'coxswain/testing';
+    export async function use(): Promise<string> {
+      // @ts-expect-error
+      await startCluster({ workers: 'two' });
+      // @ts-expect-error
+      await startControlPlane({ nodez: 1 });
+      // @ts-expect-error
+      (await startControlPlane()).missing();
+      return (await startCluster()).kubeconfigFile;
+    }`,
+  );
+  const strict = ['--strict', '--exactOptionalPropertyTypes', '--skipLibCheck', 'false', '--noEmit', '--types', 'node'];
+  expect(node(tool('@typescript/native/bin/tsc'), ...strict, '--module', 'nodenext', `consumer.${extension}`)).toBe('');
+});
+
+test('the declarations import nothing that a user lacks', () => {
+  const types = inProject('node_modules/coxswain/dist/types');
+  const imported = readdirSync(types, { recursive: true, encoding: 'utf8' })
+    .filter((file) => file.endsWith('.d.ts'))
+    .flatMap((file) => [
+      ...readFileSync(path.join(types, file), 'utf8').matchAll(
+        /(?:^(?:import|export) .* from |import\()["']([^"']+)/gm,
+      ),
+    ])
+    .map(([, name = '']) => name)
+    .filter((name) => !name.startsWith('.') && !name.startsWith('node:'));
+  expect([...new Set(imported)]).toEqual(['testcontainers']);
+});

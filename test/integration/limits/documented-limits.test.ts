@@ -1,0 +1,24 @@
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+
+const root = path.resolve(__dirname, '../../..');
+const read = (file: string): string => readFileSync(path.join(root, file), 'utf8');
+const units: Readonly<Record<string, number>> = { KiB: 2 ** 10, MiB: 2 ** 20 };
+
+const rows = read('docs/reference/limits.md')
+  .split('\n')
+  .filter((line) => line.startsWith('| ') && line.includes('.ts)'))
+  .map((line) => line.split(' | '));
+
+test('the page has its table', () => {
+  expect(rows.length).toBeGreaterThan(50);
+});
+
+test.each(rows)('%s: %s', (_what, limit = '', _beyond, source = '') => {
+  const [, name, file = ''] = /^\[`(\w+)`\]\(\.\.\/\.\.\/(.*)\) \|$/.exec(source) ?? [];
+  const product = new RegExp(`\\b${name}(?: =|:) ([\\d_ *]+)[;,]`).exec(read(file))?.[1] ?? '';
+  const [number = '', unit = ''] = limit.split(' ');
+  expect(product.split('*').reduce((all, factor) => all * Number(factor.replaceAll('_', '')), 1)).toBe(
+    Number(number.replaceAll(',', '')) * (units[unit] ?? 1),
+  );
+});

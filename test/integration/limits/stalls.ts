@@ -1,0 +1,44 @@
+import { errorMessage } from '../../../pkg/base/errors.ts';
+import { LimitedServer } from './limited-server.ts';
+import { worstInputs } from './worst-inputs.ts';
+
+/**
+ * Prints the longest stall of the event loop and the total CPU time for each of the worst inputs. ONLY is a regular
+ * expression for `kind: name`.
+ */
+
+const only = new RegExp(process.env['ONLY'] ?? '');
+const cpuSeconds = 40;
+const column = (ms: number): string => `${ms.toFixed(0).padStart(7)} ms`;
+
+async function main(): Promise<void> {
+  process.stdout.write(`${'input'.padEnd(66)}     stall     total  answers\n`);
+  const chosen = worstInputs.filter(({ kind, name }) => only.test(`${kind}: ${name}`));
+  for (const kind of new Set(chosen.map((input) => input.kind))) {
+    let server = await new LimitedServer(cpuSeconds).ready();
+    for (const { name, requests } of chosen.filter((input) => input.kind === kind)) {
+      const title = `${kind}: ${name}`.padEnd(66);
+      const answers: string[] = [];
+      try {
+        await server.stalls();
+        for (const [request, wanted] of requests()) {
+          const { status, text } = await server.send(request);
+          answers.push(status === wanted ? String(status) : `${status} (not ${wanted}: ${text.slice(70, 250)})`);
+        }
+        const { stallMs, totalMs } = await server.stalls();
+        process.stdout.write(`${title}${column(stallMs)}${column(totalMs)}  ${answers.join(' ')}\n`);
+      } catch (err) {
+        process.stdout.write(`${title}${answers.join(' ')} ${errorMessage(err).slice(0, 200)}\n`);
+        process.exitCode = 1;
+        await server.stop();
+        server = await new LimitedServer(cpuSeconds).ready();
+      }
+    }
+    await server.stop();
+  }
+}
+
+main().catch((err: unknown) => {
+  process.stderr.write(`${errorMessage(err)}\n`);
+  process.exitCode = 1;
+});

@@ -1,0 +1,34 @@
+import { sizeRows, sourceSizes } from './program-sizes.ts';
+import type { SourceFile } from './source-tree.ts';
+
+test('a program is what runs in it: no types alone, nothing generated, each file once; its core has no wings', () => {
+  const source = (file: string, text: string): SourceFile => ({ file, text, imports: [], packages: [] });
+  const sizes = sourceSizes([
+    source(
+      'cmd/one/main.ts',
+      `import type { T } from '../../pkg/types.ts';
+import {
+  shared,
+} from '../../pkg/shared.ts';
+const { late } = await import('../../pkg/late.ts');
+`,
+    ),
+    source('cmd/vpa/main.ts', "import { owners } from '../../pkg/addons/vpa/owners.ts';\n"),
+    source('cmd/coxswain/main.ts', "const main = await import('../one/main.ts');\n"),
+    source('pkg/addons/vpa/owners.ts', "import { ofWing } from '../of-wing.ts';\nexport const owners = 1;\n"),
+    source('pkg/of-wing.ts', 'export const ofWing = 1;\n'),
+    source(
+      'pkg/shared.ts',
+      "import { made } from './generated/made.ts';\nimport './vpa/owners.ts';\nexport const shared = 1;\n",
+    ),
+    source('pkg/late.ts', "import { shared } from './shared.ts';\n"),
+    source('pkg/types.ts', 'export type T = string;\n'),
+    source('pkg/generated/made.ts', 'export const made = 1;\n'),
+  ]);
+  expect(sizeRows(sizes)).toEqual([
+    ['one', { lines: 12, core: 9 }],
+    ['vpa', { lines: 4 }],
+    ['all programs together', { lines: 13, core: 10 }],
+    ['tests and tools', { lines: 2 }],
+  ]);
+});

@@ -1,0 +1,83 @@
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { VirtualClock } from '../../../pkg/base/clock.ts';
+import { runPlugin } from '../../../pkg/cri/docker/network/plugins.ts';
+import type { Query, Reply } from '../../../pkg/addons/dns/message.ts';
+import { cachePlugin } from '../../../pkg/addons/dns/plugins/cache.ts';
+import { TestServer } from '../../../pkg/transport/grpc/test-server.ts';
+
+const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
+const goAway = 7;
+const enhanceYourCalm = 11;
+const turn = async (): Promise<void> => new Promise((resolve) => void setImmediate(resolve));
+
+function frame(type: number, payload = Buffer.alloc(0)): Buffer {
+  const header = Buffer.alloc(9);
+  header.writeUIntBE(payload.length, 0, 3);
+  header[3] = type;
+  return Buffer.concat([header, payload]);
+}
+
+test.each([
+  ['pings', frame(6, Buffer.alloc(8))],
+  ['settings', frame(4)],
+])('HTTP/2: a client that sends %s and reads no answer is sent away', async (_, flood) => {
+  const server = new TestServer();
+  await server.start({});
+  const socket = server.socket();
+  socket.pause();
+  socket.write(Buffer.concat([preface, frame(4)]));
+  // More answers than the buffers between the two sockets hold.
+  const sent = 1_000_000;
+  socket.write(Buffer.concat(Array.from({ length: sent }, () => flood)));
+  // The server stops reading when it has sent the client away.
+  for (let before = -1; before !== socket.bytesWritten - socket.writableLength; ) {
+    before = socket.bytesWritten - socket.writableLength;
+    for (let i = 0; i < 100; i++) await turn();
+  }
+  const heard: Buffer[] = [];
+  for await (const chunk of socket) heard.push(chunk as Buffer);
+  const all = Buffer.concat(heard);
+  const [answers, codes] = [[] as number[], [] as number[]];
+  for (let at = 0; at + 9 <= all.length; at += 9 + all.readUIntBE(at, 3))
+    if (all[at + 3] === goAway) codes.push(all.readUInt32BE(at + 13));
+    else answers.push(at);
+  expect(codes).toEqual([enhanceYourCalm]);
+  expect(answers.length).toBeLessThan(sent);
+  await server.stop();
+});
+
+test('DNS: an answer without checks is not given to who asks for checks', async () => {
+  const asked: boolean[] = [];
+  const keep = { entriesMax: 10, ttlMin: 5, ttlMax: 30, disabled: [] };
+  const options = { zones: [''], success: keep, denial: keep, failureMs: 0, staleMs: 0, keepTtl: false };
+  const plugin = cachePlugin({ ...options, staleMode: 'verify' }, new VirtualClock(), {
+    hit: () => undefined,
+    miss: () => undefined,
+  });
+  const resolve = plugin((query) => {
+    asked.push(query.checkingDisabled);
+    const answers = [{ name: 'a.example', type: 'A', ttl: 30, data: '192.0.2.1' } as const];
+    return { rcode: 'NOERROR', authoritative: false, answers, authorities: [], additionals: [] } satisfies Reply;
+  });
+  const query = { question: { name: 'a.example', type: 'A', class: 'IN' }, name: 'a.example', dnssecOk: false };
+  for (const checkingDisabled of [true, true, false, false])
+    await resolve({ ...query, checkingDisabled } as unknown as Query);
+  expect(asked).toEqual([true, false]);
+});
+
+test('CNI: the type of a plugin names no program outside of the folders of plugins', async () => {
+  const root = mkdtempSync(path.join(tmpdir(), 'cni-'));
+  try {
+    mkdirSync(path.join(root, 'bin'));
+    writeFileSync(path.join(root, 'evil'), '#!/bin/sh\necho "{}"\n');
+    chmodSync(path.join(root, 'evil'), 0o755);
+    const attachment = { containerId: 'c', namespace: '', interfaceName: 'eth0', args: '' };
+    await expect(runPlugin([path.join(root, 'bin')], 'ADD', '../evil', attachment as never, {})).rejects.toThrow(
+      'failed to find plugin "../evil"',
+    );
+  } finally {
+    rmSync(root, { recursive: true });
+  }
+});

@@ -1,0 +1,74 @@
+import { disruptionController } from '../../../../pkg/controller/disruption/disruption-controller.ts';
+import type { PodDisruptionBudget, PodDisruptionBudgetStatus } from '../../../../pkg/generated/types/policy-v1.ts';
+import { sorted } from '../compare.ts';
+import { ControllerPlay, notFound } from '../controller-play.ts';
+import { judge, type Bench } from '../judge.ts';
+import { withoutTimes } from '../loosened.ts';
+
+interface Question {
+  readonly now: string;
+  readonly budget: PodDisruptionBudget;
+  readonly pods: readonly object[] | null;
+  readonly replicaSets: readonly object[] | null;
+  readonly deployments: readonly object[] | null;
+  readonly statefulSets: readonly object[] | null;
+  readonly replicationControllers: readonly object[] | null;
+  /** Replicas by name, of a custom resource with the subresource scale. */
+  readonly scalesOfRollouts: Readonly<Record<string, unknown>> | null;
+}
+
+interface Answer {
+  readonly status: PodDisruptionBudgetStatus | null;
+  readonly events: readonly object[] | null;
+  readonly recheckMs: number | null;
+}
+
+/** What upstream's fake discovery knew: a custom resource with a scale, and a kind without one. */
+const served: Readonly<Record<string, readonly object[]>> = {
+  '/apis/example.com/v1': [
+    { name: 'rollouts', kind: 'Rollout' },
+    { name: 'rollouts/scale', kind: 'Scale' },
+  ],
+  '/apis/batch/v1': [{ name: 'jobs', kind: 'Job' }],
+};
+
+const typed = (apiVersion: string, kind: string, objects: readonly object[] | null): readonly object[] =>
+  (objects ?? []).map((object) => ({ apiVersion, kind, ...object }));
+
+function comparable(status: PodDisruptionBudgetStatus | undefined): object {
+  return { ...status, conditions: withoutTimes(status?.conditions) };
+}
+
+export const judges: Bench['judges'] = {
+  'pdb.status': judge(async (asked: Question, out: Answer) => {
+    const { budget, now } = asked;
+    const play = await new ControllerPlay(
+      {
+        objects: {
+          poddisruptionbudgets: typed('policy/v1', 'PodDisruptionBudget', [budget]),
+          pods: typed('v1', 'Pod', asked.pods),
+          replicasets: typed('apps/v1', 'ReplicaSet', asked.replicaSets),
+          deployments: typed('apps/v1', 'Deployment', asked.deployments),
+          statefulsets: typed('apps/v1', 'StatefulSet', asked.statefulSets),
+          replicationcontrollers: typed('v1', 'ReplicationController', asked.replicationControllers),
+        },
+        raw: (_, path) => {
+          const name = /\/rollouts\/(.*)\/scale$/.exec(path)?.[1] ?? '';
+          const found = path in served ? { resources: served[path] } : asked.scalesOfRollouts?.[name];
+          if (found === undefined) throw notFound(path);
+          return found;
+        },
+      },
+      now,
+    ).start(disruptionController);
+    await play.stop();
+    const [written] = play.updated as readonly PodDisruptionBudget[];
+    return {
+      status: [comparable(written?.status ?? budget.status), comparable(out.status ?? budget.status)],
+      events: [sorted(play.events), sorted(out.events ?? [])],
+      // A millisecond later: an eviction is overdue after its last moment.
+      recheck: [play.clock.waits.map((ms) => ms - 1), out.recheckMs === null ? [] : [out.recheckMs]],
+      errors: [play.errors, []],
+    };
+  }),
+};

@@ -1,0 +1,61 @@
+import { endpointSliceController } from '../../../../pkg/controller/endpointslice/endpointslice-controller.ts';
+import type { Node, Pod, Service } from '../../../../pkg/generated/types/core-v1.ts';
+import type { Endpoint, EndpointSlice } from '../../../../pkg/generated/types/discovery-v1.ts';
+import { sorted } from '../compare.ts';
+import { ControllerPlay } from '../controller-play.ts';
+import { judge, type Bench } from '../judge.ts';
+
+interface Question {
+  readonly service: Service;
+  readonly pods: readonly Pod[];
+  readonly nodes: readonly Node[];
+  readonly maxEndpointsPerSlice: number;
+}
+
+interface Answer {
+  readonly slices: readonly EndpointSlice[] | null;
+  readonly events: readonly unknown[];
+  readonly error: string | null;
+}
+
+const now = '2026-01-14T12:00:00Z';
+
+const shapeOf = ({ metadata, addressType, ports, endpoints }: EndpointSlice): unknown => ({
+  metadata,
+  addressType,
+  ports: sorted(ports ?? []),
+  size: endpoints?.length ?? 0,
+});
+
+const endpointsOf = ({ endpoints }: EndpointSlice): readonly Endpoint[] => endpoints ?? [];
+
+/** Upstream goes through maps: which endpoint lies in which slice is arbitrary. */
+const allEndpoints = (slices: readonly EndpointSlice[]): readonly string[] =>
+  sorted(
+    slices.flatMap((slice) =>
+      endpointsOf(slice).map(({ hints: _, ...endpoint }) => [slice.addressType, sorted(slice.ports ?? []), endpoint]),
+    ),
+  );
+
+/** Which endpoint of a zone serves another zone is arbitrary, too. */
+const allHints = (slices: readonly EndpointSlice[]): readonly string[] =>
+  sorted(slices.flatMap((slice) => endpointsOf(slice).map(({ zone, hints }) => [slice.addressType, zone, hints])));
+
+export const judges: Bench['judges'] = {
+  endpointslices: judge(async (asked: Question, { slices, events, error }: Answer) => {
+    // The recorded function is told what triggered it; ours finds the Service's creation.
+    const metadata = { ...asked.service.metadata, creationTimestamp: now };
+    const service = { ...asked.service, apiVersion: 'v1', kind: 'Service', metadata };
+    const play = new ControllerPlay({ objects: { services: [service], pods: asked.pods, nodes: asked.nodes } }, now);
+    await play.start(endpointSliceController(asked.maxEndpointsPerSlice));
+    await play.stop();
+    const [ours, upstreams] = [play.created as unknown as readonly EndpointSlice[], slices ?? []];
+    return {
+      slices: [sorted(ours.map(shapeOf)), sorted(upstreams.map(shapeOf))],
+      endpoints: [allEndpoints(ours), allEndpoints(upstreams)],
+      hints: [allHints(ours), allHints(upstreams)],
+      events: [sorted(play.events), sorted(events)],
+      error: [play.errors[0], error],
+    };
+  }),
+};

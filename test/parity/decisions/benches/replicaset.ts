@@ -1,0 +1,32 @@
+import { leastWorkFirst, podsToDelete } from '../../../../pkg/controller/pod-ranking.ts';
+import type { Pod } from '../../../../pkg/generated/types/core-v1.ts';
+import { sorted } from '../compare.ts';
+import { judge, type Bench } from '../judge.ts';
+
+interface Deletion {
+  readonly pods: readonly Pod[];
+  readonly podsOfOtherReplicaSets?: readonly Pod[];
+  readonly count: number;
+  readonly now: string;
+}
+
+const nameOf = ({ metadata }: Pod): string => metadata.name ?? '';
+
+/** Pods of equal rank may go in any order: ours keeps the one that they come in, so they come in upstream's. */
+function inOrderOf(names: readonly string[], pods: readonly Pod[]): readonly Pod[] {
+  const place = (pod: Pod): number => (names.includes(nameOf(pod)) ? names.indexOf(nameOf(pod)) : names.length);
+  return [...pods].sort((a, b) => place(a) - place(b));
+}
+
+export const judges: Bench['judges'] = {
+  'replicaset.delete': judge(
+    ({ pods, podsOfOtherReplicaSets = [], count, now }: Deletion, out: readonly string[] | null) => {
+      const related = [...pods, ...podsOfOtherReplicaSets];
+      const deleted = podsToDelete(inOrderOf(out ?? [], pods), related, count, Date.parse(now));
+      return { deleted: [sorted(deleted.map(nameOf)), sorted(out ?? [])] };
+    },
+  ),
+  'pods.active': judge(({ pods }: { readonly pods: readonly Pod[] }, out: readonly string[]) => ({
+    order: [[...inOrderOf(out, pods)].sort(leastWorkFirst).map(nameOf), out],
+  })),
+};

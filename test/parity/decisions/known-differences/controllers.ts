@@ -1,0 +1,83 @@
+import { isPodActive } from '../../../../pkg/api/pod.ts';
+import { quantityToMilli } from '../../../../pkg/api/quantity.ts';
+import type { DaemonView } from '../../../../pkg/controller/daemonset/plan.ts';
+import type { Pod } from '../../../../pkg/generated/types/core-v1.ts';
+import type { Recording } from '../judge.ts';
+
+interface JobLife {
+  readonly in: { readonly steps: readonly { readonly pods: readonly Pod[] | null }[] };
+  readonly out: readonly {
+    readonly requeueAfterMs: number | null;
+    readonly removeFinalizer: readonly string[] | null;
+    readonly status: { readonly active?: number } | null;
+  }[];
+}
+
+/** The steps in which a job waits for its back-off while other pods of it run. */
+function waitsBesidePods({ in: input, out }: Recording): boolean {
+  const { steps } = input as JobLife['in'];
+  return (out as JobLife['out']).some(
+    ({ requeueAfterMs, status }, at) =>
+      requeueAfterMs !== null && status?.active === undefined && steps[at]?.pods?.some(isPodActive) === true,
+  );
+}
+
+/** Numbers that upstream computes from values beyond the range of its integers, or by dividing by no replicas. */
+const overflown = /-2147483648|-9223372036854775808m|9223372036854775807m/;
+
+interface TurnInput {
+  readonly metrics?: Readonly<Record<'custom' | 'external', readonly { readonly value: string }[] | undefined>>;
+}
+
+/** Whether a metric asks for more replicas than upstream's integers count. */
+function overflows({ in: input, out }: Recording): boolean {
+  const { custom = [], external = [] } = (input as TurnInput).metrics ?? {};
+  return (
+    overflown.test(JSON.stringify(out)) ||
+    [...custom, ...external].some(({ value }) => quantityToMilli(value) >= 1000n * 2n ** 31n)
+  );
+}
+
+export const controllerDifferences = [
+  ...['replicas', 'status', 'scaledTo', 'events'].flatMap((part) =>
+    ['hpa.metric', 'hpa.turn'].map((fn) => ({
+      fn,
+      part,
+      reason: 'upstream overflows: a huge metric asks for a negative number of replicas',
+      when: overflows,
+    })),
+  ),
+  {
+    fn: 'cron.next',
+    part: 'times',
+    reason: "upstream's parser crashes when nothing follows a time zone, and the error tells of its slices",
+    when: ({ in: input }: Recording) => /^(CRON_)?TZ=[^ ]*$/.test((input as { readonly schedule: string }).schedule),
+  },
+  {
+    fn: 'job.life',
+    part: 'active',
+    reason:
+      'upstream says that no pod is active while a job waits for its back-off, whatever runs; an API server refuses that when one is ready',
+    when: waitsBesidePods,
+  },
+  ...['create', 'next look'].map((part) => ({
+    fn: 'job.life',
+    part,
+    reason: 'because of the same fault, upstream forgets failures that change nothing else in the status',
+    when: (recording: Recording) =>
+      waitsBesidePods(recording) &&
+      (recording.out as JobLife['out']).some(
+        ({ status, removeFinalizer }) => status === null && removeFinalizer?.length,
+      ),
+  })),
+  {
+    fn: 'daemon.place',
+    part: 'delete',
+    reason:
+      'a pod for a node that is gone is deleted once, not again while a finalizer keeps it: the set would wait for that',
+    when: ({ in: input }: Recording) =>
+      (input as DaemonView).pods.some(
+        ({ metadata, spec }) => metadata.deletionTimestamp !== undefined && spec.nodeName === undefined,
+      ),
+  },
+];

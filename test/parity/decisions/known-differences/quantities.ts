@@ -1,0 +1,12 @@
+import { parseQuantity } from '../../../../pkg/api/quantity.ts';
+import type { Recording } from '../judge.ts';
+
+/** The first amount that upstream has no suffix for: 1000E. */
+const beyondSuffixes = 10n ** 30n;
+
+export const quantityDifferences = ['text', 'asWritten'].map((part) => ({
+  fn: 'quantity.parse',
+  part,
+  reason: 'upstream loses the suffix of thousands of E: 1000E becomes 1',
+  when: ({ in: input }: Recording) => parseQuantity((input as { text: string }).text).nano % beyondSuffixes === 0n,
+}));

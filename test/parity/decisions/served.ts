@@ -1,0 +1,13 @@
+import { behaviorOf } from '../../../pkg/api/kinds/behaviors.ts';
+import { splitApiVersion } from '../../../pkg/api/meta/accessors.ts';
+import { ResourceTable, type ServedResource } from '../../../pkg/apiserver/resources/served-resource.ts';
+
+/** What the API server serves, without a server. */
+export const table = new ResourceTable(behaviorOf);
+
+export function servedAs(apiVersion: string, plural: string): ServedResource {
+  const { group, version } = splitApiVersion(apiVersion);
+  const served = table.find(group, version, plural);
+  if (served === undefined) throw new Error(`${plural} of ${apiVersion} are not served`);
+  return served;
+}

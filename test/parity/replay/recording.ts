@@ -1,0 +1,163 @@
+import type { JsonObject, JsonValue } from '../../../pkg/base/json.ts';
+
+/** A request, or a watch that is opened like one. Names in `${}` stand for variables: see variables.ts. */
+interface Asked {
+  readonly path: string;
+  /** A user of the server, `anonymous`, or `token:` and a token; admin if absent. */
+  readonly as?: string;
+  /** Null removes a header that is sent otherwise. */
+  readonly headers?: Readonly<Record<string, string | null>>;
+  /** Variables for later steps, by the pointer to their value in the answer. */
+  readonly capture?: Readonly<Record<string, string>>;
+  /** Pointers to what is not compared. */
+  readonly ignore?: readonly string[];
+}
+
+/** Repeat the request until this holds. Without `pointer`, only the status counts. */
+export interface Wait {
+  readonly status?: number;
+  readonly pointer?: string;
+  readonly equals?: JsonValue;
+  readonly length?: number;
+  readonly exists?: boolean;
+  readonly timeoutMs?: number;
+  readonly intervalMs?: number;
+}
+
+export interface RequestStep extends Asked {
+  readonly id?: string;
+  readonly method: string;
+  readonly body?: JsonValue;
+  /** Sent as it is, for bodies that are no JSON. */
+  readonly bodyText?: string;
+  readonly timeoutMs?: number;
+  readonly wait?: Wait;
+  /** Pointers to the only parts that are compared. */
+  readonly only?: readonly string[];
+  readonly noBody?: boolean;
+  /** Pointers to lists without an order. */
+  readonly unordered?: readonly string[];
+  readonly compareHeaders?: readonly string[];
+  /** A regular expression for an answer that is no JSON. */
+  readonly textPattern?: string;
+  readonly unchecked?: boolean;
+  readonly expect?: Answer;
+}
+
+export interface Watch extends Asked {
+  /** Number of events that precede the inner steps. */
+  readonly initial?: number;
+  /** Number of all events. */
+  readonly count?: number;
+  readonly untilClose?: boolean;
+  readonly unordered?: boolean;
+  readonly bookmarks?: 'keep';
+  readonly timeoutMs?: number;
+  /** How long surplus events are awaited. */
+  readonly settleMs?: number;
+  /** Wait after each inner step. */
+  readonly paceMs?: number;
+}
+
+export interface WatchStep {
+  readonly id?: string;
+  readonly watch: Watch;
+  readonly steps?: readonly Step[];
+  readonly unchecked?: boolean;
+  readonly expect?: Answer;
+}
+
+export interface Pause {
+  readonly id?: string;
+  readonly sleepMs: number;
+}
+
+export type Step = RequestStep | WatchStep | Pause;
+
+/** What is compared of an answer, normalised. */
+export interface Answer {
+  readonly status?: number;
+  /** The condition of `wait` did not hold in time. */
+  readonly timedOut?: boolean;
+  readonly contentType?: string;
+  readonly warnings?: readonly string[];
+  readonly retryAfter?: string;
+  readonly headers?: JsonObject;
+  readonly body?: JsonValue;
+  readonly text?: string;
+  readonly events?: readonly JsonValue[];
+  readonly closed?: boolean;
+  /** In recordings only: pointers into the body that are not compared. */
+  readonly ignore?: readonly string[];
+}
+
+/** When a recording is replayed: alone, or after all others. */
+export interface Turn {
+  readonly serial?: boolean;
+  /** For what changes the API itself: quota and garbage collection pause then. */
+  readonly late?: boolean;
+}
+
+/** An HTTP conversation. */
+export interface Scenario extends Turn {
+  readonly name: string;
+  readonly area: string;
+  readonly needs?: readonly string[];
+  /** False: no namespace is created. */
+  readonly namespace?: boolean;
+  readonly namespaceLabels?: JsonObject;
+  readonly managedFields?: boolean;
+  readonly ignore?: readonly string[];
+  readonly steps: readonly Step[];
+}
+
+/** What a command printed. */
+export interface Output {
+  readonly code: number | string;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+/** By the minor version of kubectl, such as "1.36". */
+export type ByVersion<T> = Readonly<Record<string, T>>;
+
+export interface Command {
+  readonly id?: string;
+  readonly args: readonly string[];
+  readonly stdin?: string;
+  readonly env?: Readonly<Record<string, string>>;
+  readonly timeoutMs?: number;
+  /** Repeat until the output contains this text, and not `untilNot`. */
+  readonly until?: string;
+  readonly untilNot?: string;
+  readonly untilMs?: number;
+  readonly maxLines?: number;
+  readonly sortLines?: boolean;
+  /** Regular expressions for parts that are not compared. */
+  readonly strip?: readonly string[];
+  readonly noOutput?: boolean;
+  readonly unchecked?: boolean;
+  readonly expect?: ByVersion<Output>;
+}
+
+/** Commands of kubectl in a directory with some files. */
+export interface Transcript extends Turn {
+  readonly name: string;
+  readonly area: string;
+  readonly files?: Readonly<Record<string, string>>;
+  readonly commands: readonly (Command | Pause)[];
+  readonly cleanup?: readonly (readonly string[])[];
+  /** Names of objects behind which the output has generated suffixes. */
+  readonly generated?: readonly string[];
+}
+
+/** What kubectl answers to one manifest; `names` are the objects that it created. */
+export interface Verdict {
+  readonly dryRun?: Output;
+  readonly apply?: Output;
+  readonly again?: Output;
+  readonly names?: Output;
+}
+
+/** By the name of the manifest. */
+export type Verdicts = Readonly<Record<string, ByVersion<Verdict>>>;

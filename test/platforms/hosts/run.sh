@@ -1,0 +1,33 @@
+#!/bin/bash
+# run.sh HOST...   README's first commands on each of these hosts (see README.md), and then those in THEN. Ends with one line for each, and with 1 if one failed,
+# or with 77 where none can be tried. QUICK=1 gives them the downloads of this checkout.
+set -euo pipefail
+cd "$(dirname "$(readlink -f "$0")")/../../.."
+lack() { echo "hosts: SKIPPED, and nobody knows whether README's first commands work on other machines: $1" >&2; exit 77; }
+[ "$(id -u)" = 0 ] || lack 'this needs root'
+command -v debootstrap > /dev/null || apt-get -q install -y --no-install-recommends debootstrap > /dev/null || lack 'debootstrap is not installed'
+unshare --mount --pid --fork true || lack 'this machine makes no namespaces'
+! (exec 3<> /dev/tcp/127.0.0.1/6443) 2> /dev/null || lack 'port 6443 is in use, perhaps by a cluster of yours'
+cache=$PWD/.cache/hosts; mkdir -p "$cache"
+failed=0 summary=() folder=
+trap 'rm -rf --one-file-system "$folder"' EXIT; trap 'exit 143' TERM INT
+export THEN=${THEN:-} clones home quick
+for host in "$@"; do
+  echo "== $host"
+  log=$cache/$host.log folder=$(mktemp -d "$cache/run.XXXXXX") clones='my projects' home=/root quick=${QUICK:-}
+  case $host in trixie-24) clones="it's [mine], new" ;; bookworm-22) home='' ;; quick) quick=1 ;; esac
+  test/platforms/hosts/make-root.sh "$host" "$cache/$host" > "$cache/$host-root.log" 2>&1 || lack "the system of $host could not be made: $(tail -n 3 "$cache/$host-root.log")"
+  began=$SECONDS code=0
+  unshare --mount --pid --fork --kill-child=SIGKILL --propagation private -- test/platforms/hosts/enter.sh "$cache/$host" "$folder" 2>&1 | tee "$log" || code=$?
+  # Of a cluster that ended with its host, these stay.
+  bash -c '. deploy/lab/cgroups.sh; sweep_cgroups'
+  faults=
+  grep -q 'says: Welcome to nginx' "$log" || faults+=', no page'
+  ! grep -n -i -E 'error|warn|not found|cannot' "$log" || faults+=', errors in the output'
+  [ "$code" = 0 ] || faults+=", code $code"
+  summary+=("$host: ${faults:-, ok}, $((SECONDS - began)) s, $(sed -n 's/^takes //p' "$log")"); summary[-1]=${summary[-1]/: , /: }
+  [ -z "$faults" ] || failed=1
+  rm -rf --one-file-system "$folder"
+done
+printf '%s\n' "${summary[@]}"
+exit $failed

@@ -1,0 +1,102 @@
+// Session affinity, what others delete, and the change from the mode ipvs to others and back.
+import { existsSync } from 'node:fs';
+import type { JsonObject } from '../../../pkg/base/json.ts';
+import {
+  answers,
+  ask,
+  expect,
+  run,
+  serviceBody,
+  servicesUrl,
+  sliceBody,
+  slicesUrl,
+  startApi,
+  startProxy,
+  stopProxy,
+} from './machine.ts';
+
+const ip = '10.96.0.82';
+const affinitySeconds = 12;
+const ipvs = ['--proxy-mode=ipvs', '--cluster-cidr=172.16.0.0/16', '--ipvs-sync-period=2s', '--ipvs-tcpfin-timeout=2s'];
+
+/** Rules and elements of sets, without counters. */
+const written = (): string =>
+  run('iptables-nft-save -t nat; iptables-nft-save -t filter; ipset save')
+    .split('\n')
+    .filter((line) => /^-A|^add /.test(line))
+    .sort()
+    .join('\n');
+
+/** What each mode has in the kernel. */
+const present = (): JsonObject => ({
+  ipvs: run('ipvsadm -Sn; ipset list -n').trim() !== '' || existsSync('/sys/class/net/kube-ipvs0'),
+  iptables: run('iptables-nft-save').includes('KUBE-SVC-'),
+  nftables: run('nft list tables').includes('kube-proxy'),
+});
+const nothing = { ipvs: false, iptables: false, nftables: false };
+
+const name = async (): Promise<string> => (await ask('node', 'http', ip, 80)).split(' ')[0] ?? '';
+/** True, or what else was answered. */
+const isServed = async (): Promise<true | readonly string[]> => {
+  const all = await answers('node', 'http', ip, 80);
+  return all.every((answer) => /^[ab] /.test(answer)) || all;
+};
+
+export async function tryModes(): Promise<void> {
+  // Other modes than ipvs give the machine no address of the Service: as on any node, a route must lead somewhere.
+  run('ip route add default via 192.168.7.9');
+  const client = await startApi();
+  const spec = {
+    clusterIP: ip,
+    ports: [{ name: 'web', port: 80, protocol: 'TCP' }],
+    sessionAffinity: 'ClientIP',
+    sessionAffinityConfig: { clientIP: { timeoutSeconds: affinitySeconds } },
+  };
+  await client.raw('POST', servicesUrl, serviceBody('modes', spec));
+  await client.raw('POST', slicesUrl, sliceBody('modes', ['172.16.0.2', '172.16.0.3']));
+  const first = startProxy(...ipvs);
+  await expect('a Service with affinity is served', true, isServed);
+  const before = await name();
+  await expect('a client stays with its backend', [before], async () => [
+    ...new Set([await name(), await name(), await name()]),
+  ]);
+  // The kernel remembers a client under port 0.
+  await expect('and is forgotten after the timeout', false, () =>
+    / [0-9A-F]{8} 0000 /.test(run('cat /proc/net/ip_vs_conn')),
+  );
+  await expect('so that it gets the next backend', before === 'a' ? 'b' : 'a', name);
+
+  const whole = written();
+  for (const [what, command] of [
+    ['rules', 'iptables-nft -t nat -F KUBE-SERVICES'],
+    ['a jump', 'iptables-nft -t nat -F PREROUTING'],
+    ['elements of a set', 'ipset flush KUBE-CLUSTER-IP'],
+    ['a backend', `ipvsadm -d -t ${ip}:80 -r 172.16.0.2:8080`],
+  ] as const) {
+    run(command);
+    await expect(`${what} that another program removed come back`, [true, 2], () => [
+      written() === whole,
+      run('ipvsadm -Ln').split('8080 ').length - 1,
+    ]);
+  }
+  await stopProxy(first);
+
+  for (const [mode, flags] of [
+    ['iptables', ['--cluster-cidr=172.16.0.0/16']],
+    ['ipvs', ipvs],
+    ['nftables', ['--proxy-mode=nftables', '--cluster-cidr=172.16.0.0/16']],
+    ['ipvs', ipvs],
+  ] as const) {
+    const proxy = startProxy(...flags);
+    await expect(`${mode} takes over and leaves nothing of the mode before`, { ...nothing, [mode]: true }, present);
+    await expect('the Service is served', true, isServed);
+    await stopProxy(proxy);
+  }
+  const cleaner = startProxy('--cleanup');
+  await new Promise((resolve) => cleaner.once('exit', resolve));
+  await expect('--cleanup ends, and nothing is left', [0, nothing, false], () => [
+    cleaner.exitCode,
+    present(),
+    run('iptables-nft-save; ip6tables-nft-save').includes('KUBE'),
+  ]);
+}

@@ -1,0 +1,105 @@
+#!/bin/bash
+# run.sh   brings the Vagrantfile's machines up under software emulation and does with them what the course does. Needs root and about an hour; all that
+# it starts is in a network without a way out, and ends with it. WORKERS=0 tries the control plane alone; KEEP=1 leaves the machines for a look;
+# VAGRANT_LAB is its folder, of a short name, where the box stays for the next time.
+set -euo pipefail
+cd "$(dirname "$(readlink -f "$0")")/../../.."
+here=$PWD/test/platforms/vagrant work=${VAGRANT_LAB:-/tmp/coxswain-vagrant} workers=${WORKERS:-2} passed=0 failed=0
+export EMULATION=1 BOX=coxswain/debian13 WORKERS=$workers VAGRANT_NO_COLOR=1 VAGRANT_DOTFILE_PATH=$work/lab/machines VAGRANT_CWD=$PWD/vagrant
+export KUBECONFIG=$work/state/kubeconfig
+# One after the other: they share the processors that emulate them.
+export VAGRANT_NO_PARALLEL=1
+mkdir -p "$work/state"
+# Nothing can be fetched inside the lab: packages and images are those of the checkout.
+ln -sfn "$PWD/.coxswain/cache" "$work/state/cache"
+
+in_lab() { "$here/lab.sh" in "$work/lab" "$@"; }
+on() { local machine=$1; shift; in_lab ssh -F "$work/state/vagrant-ssh-config" "$machine" "$@"; }
+kubectl() { in_lab "$PWD/.cache/clients/kubectl" --request-timeout=5m "$@"; }
+step() { # step TITLE COMMAND...: its output is shown when it fails, and nothing after it is tried
+  local title=$1 begun=$SECONDS code; shift
+  # Not as a condition: bash would ignore "set -e" in all that runs for it.
+  set +e; (set -e; "$@") >"$work/step.log" 2>&1; code=$?; set -e
+  if [ $code = 0 ]; then printf '  ok %-66s %5d s\n' "$title" $((SECONDS - begun)); passed=$((passed + 1)); return; fi
+  printf '  !! %-66s %5d s\n' "$title" $((SECONDS - begun)); failed=1
+  tr '\r' '\n' <"$work/step.log" | grep -av 'Progress:' | tail -40; exit 1
+}
+finish() {
+  if [ -z "${KEEP:-}" ]; then
+    in_lab vagrant destroy --force >/dev/null 2>&1 || true
+    "$here/lab.sh" stop "$work/lab"
+  fi
+  echo "$passed passed, $failed failed"
+}
+# Waits until the command succeeds, for half an hour.
+eventually() { local end=$((SECONDS + 1800)); until "$@"; do [ $SECONDS -lt $end ] || return 1; sleep 3; done; }
+
+box() { "$here/make-box.sh" "$work" dist/package/coxswain_*_amd64.deb; }
+lab() {
+  "$here/fetch-qemu.sh" "$work/lab/qemu"
+  "$here/lab.sh" start "$work/lab"
+  [ "$(cat "$work/lab/box" 2>/dev/null)" = "$(cat "$work/debian13.inputs")" ] && return
+  # Machines that were left from the box before, and libvirt's copy of it.
+  in_lab vagrant destroy --force; rm -f "$work"/lab/lib/images/*_box.img; in_lab virsh pool-refresh default || true
+  in_lab vagrant box add --force --name "$BOX" "$work/debian13.box"; cp "$work/debian13.inputs" "$work/lab/box"
+}
+up() { in_lab node dist/coxswain.cjs cluster up --driver=vagrant --workers="$workers" --state-dir="$work/state"; }
+refuses_without_kvm() { ! EMULATION='' in_lab vagrant up >"$work/refusal" 2>&1 && grep -q '^failed: this computer offers no KVM' "$work/refusal"; }
+nodes_have_their_addresses() {
+  local expected='m-k8s=192.168.1.10 ' i
+  for ((i = 1; i <= workers; i++)); do expected+="w$i-k8s=192.168.1.$((100 + i)) "; done
+  [ "$(kubectl get nodes -o 'jsonpath={range .items[*]}{.metadata.name}={.status.addresses[?(@.type=="InternalIP")].address} {end}')" = "$expected" ]
+}
+kubelet_is_a_service() { on m-k8s 'systemctl status kubelet | grep "active (running)" && sudo journalctl -u kubelet | grep -m1 "kubelet\["'; }
+crictl_lists_the_control_plane() { # ... and etcdctl is there for the lessons about backups
+  on m-k8s 'sudo crictl ps --name "^(etcd|kube-apiserver)$" -q' | wc -l | grep -x 2
+  on m-k8s 'sudo etcdctl --cacert /etc/kubernetes/pki/etcd/ca.crt --cert /etc/kubernetes/pki/etcd/server.crt --key /etc/kubernetes/pki/etcd/server.key --command-timeout 60s member list' | grep m-k8s
+}
+pod_limits_are_in_the_kernel() { # on a machine that has cgroup v2 alone, as Debian's systemd mounts it
+  local limits="{ requests: { cpu: 10m }, limits: { memory: 64Mi, cpu: 500m } }" uid folder
+  kubectl apply -f - <<END
+{ apiVersion: v1, kind: Pod, metadata: { name: limited }, spec: { nodeName: m-k8s, terminationGracePeriodSeconds: 1,
+  containers: [{ name: nginx, image: 'nginx:1.14.2', resources: $limits }] } }
+END
+  kubectl wait pod/limited --for=condition=Ready --timeout=30m --request-timeout=0
+  uid=$(kubectl get pod limited -o 'jsonpath={.metadata.uid}')
+  folder=$(on m-k8s "stat -fc %T /sys/fs/cgroup | grep -x cgroup2fs >&2 && find /sys/fs/cgroup -name '*pod${uid//-/?}*' -type d")
+  on m-k8s "cd $folder && cat memory.max cpu.max */memory.max && grep -c . */cgroup.procs" | tee /dev/stderr | grep -cx 67108864 | grep -x 2
+  kubectl delete pod limited --wait=false
+}
+deploy_nginx() {
+  kubectl apply -f deploy/demo/nginx-deployment.yaml
+  kubectl expose deployment nginx-deployment --port=80 --type=NodePort
+  kubectl rollout status deployment/nginx-deployment --timeout=30m
+}
+service_answers() {
+  local port; port=$(kubectl get service nginx-deployment -o 'jsonpath={.spec.ports[0].nodePort}')
+  eventually in_lab curl -sS --max-time 60 -o "$work/page" "http://192.168.1.10:$port/" && grep -i '<title>' "$work/page" &&
+    on w1-k8s "curl -sS --max-time 60 http://$(kubectl get service nginx-deployment -o 'jsonpath={.spec.clusterIP}')/" | grep -i '<title>'
+}
+drain() {
+  kubectl drain w1-k8s --ignore-daemonsets --timeout=30m --request-timeout=0
+  [ -z "$(kubectl get pods -l app=nginx --field-selector spec.nodeName=w1-k8s -o name)" ]
+  kubectl rollout status deployment/nginx-deployment --timeout=30m
+}
+is_ready() { [ "$(kubectl get node "$1" -o 'jsonpath={.status.conditions[?(@.type=="Ready")].status}')" = "$2" ]; }
+halt() { in_lab vagrant halt w1-k8s && eventually is_ready w1-k8s Unknown; }
+start_again() { in_lab vagrant up w1-k8s && eventually is_ready w1-k8s True && kubectl uncordon w1-k8s; }
+
+trap finish EXIT
+step 'package' make package
+step 'box of Debian 13 with the package' box
+step 'libvirt in a network of its own' lab
+step 'a host without KVM is refused, with the fix' refuses_without_kvm
+step "m-k8s and $workers workers, every node Ready (cluster up)" up
+step 'each node has its address of the host-only network' nodes_have_their_addresses
+step 'systemctl status kubelet, journalctl -u kubelet' kubelet_is_a_service
+step 'crictl ps, etcdctl member list' crictl_lists_the_control_plane
+step "a pod's limits are in the kernel's cgroup v2" pod_limits_are_in_the_kernel
+if [ "$workers" -gt 0 ]; then
+  step "the course's nginx Deployment" deploy_nginx
+  step 'its Service answers on a node port and inside' service_answers
+  step 'kubectl drain w1-k8s' drain
+  step 'vagrant halt w1-k8s; the node is seen to be gone' halt
+  step 'vagrant up w1-k8s; the node is Ready again' start_again
+fi

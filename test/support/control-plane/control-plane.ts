@@ -1,0 +1,329 @@
+import { spawn, type ChildProcess } from 'node:child_process';
+import { closeSync, openSync, readFileSync } from 'node:fs';
+import { request } from 'node:https';
+import { connect } from 'node:net';
+import path from 'node:path';
+import { sleep, type Clock } from '../../../pkg/base/clock.ts';
+import type { Credentials } from './credentials.ts';
+import { endWithParent } from './end-with-parent.ts';
+import { launch } from './launcher.ts';
+
+/** Thrown when a process did not start; the message names the process and the cause. */
+export class StartError extends Error {
+  override readonly name = 'StartError';
+  readonly code = 'NOT_STARTED';
+}
+
+interface Running {
+  readonly name: string;
+  readonly child: ChildProcess;
+  readonly logFile: string;
+}
+
+export interface ControlPlaneOptions {
+  readonly dir: string;
+  readonly credentials: Credentials;
+  readonly ports: {
+    readonly api: number;
+    readonly etcdClient: number;
+    readonly etcdPeer: number;
+    readonly controllerManager: number;
+    readonly scheduler: number;
+  };
+  /** The bundle with all programs. */
+  readonly bundle: string;
+  /** Another etcd program, for comparison; undefined for ours. */
+  readonly etcdProgram: string | undefined;
+  /** Additional flags for kube-apiserver. */
+  readonly apiserverFlags: readonly string[];
+  /** Another kube-apiserver program, for comparison. */
+  readonly apiserverProgram?: string;
+  /** Other programs in place of these, such as Kubernetes' own. They elect a leader. */
+  readonly programs?: Readonly<Partial<Record<'kube-controller-manager' | 'kube-scheduler', string>>>;
+  /** Starts only etcd and kube-apiserver, without controllers and scheduler. */
+  readonly apiOnly?: boolean;
+  /** Runs kube-apiserver, kube-controller-manager and kube-scheduler in one process. */
+  readonly oneProcess?: boolean;
+  /** Called when etcd is ready and before kube-apiserver starts, to prepare the content of the store. */
+  readonly prepareStore?: () => Promise<void>;
+  readonly clock: Clock;
+}
+
+const etcdReadyTimeoutMs = 20_000;
+const apiReadyTimeoutMs = 60_000;
+const stopTimeoutMs = 10_000;
+const logTailLines = 15;
+
+/**
+ * Runs etcd, kube-apiserver, kube-controller-manager and kube-scheduler on loopback, as separate processes, without any
+ * node.
+ */
+export class ControlPlane {
+  readonly #options: ControlPlaneOptions;
+  readonly #running: Running[] = [];
+  constructor(options: ControlPlaneOptions) {
+    this.#options = options;
+  }
+
+  /** Starts the processes and waits until the API is ready. If one does not start, none is left running. */
+  async start(): Promise<void> {
+    try {
+      await this.#startAll();
+    } catch (err) {
+      await this.stop();
+      throw err;
+    }
+  }
+
+  async #startAll(): Promise<void> {
+    const { ports } = this.#options;
+    const etcd = this.#startEtcd();
+    await this.#until(etcd, etcdReadyTimeoutMs, () => canConnect(ports.etcdClient));
+    await this.#options.prepareStore?.();
+    if (this.#options.oneProcess === true) {
+      const flags = [
+        ['kube-apiserver', ...this.#apiserverFlags()],
+        ['--', 'kube-controller-manager', ...this.#controllerManagerFlags()],
+        ['--', 'kube-scheduler', ...this.#schedulerFlags()],
+      ];
+      const all = this.#spawn('all-in-one', this.#ours('all-in-one', flags.flat()));
+      await this.#until(all, apiReadyTimeoutMs, () => this.#apiReady());
+      return;
+    }
+    const program = this.#options.apiserverProgram;
+    const api = this.#spawn(
+      'kube-apiserver',
+      program === undefined
+        ? this.#ours('kube-apiserver', this.#apiserverFlags())
+        : [program, ...this.#apiserverFlags()],
+    );
+    await this.#until(api, apiReadyTimeoutMs, () => this.#apiReady());
+    if (this.#options.apiOnly === true) return;
+    this.#startClient('kube-controller-manager', this.#controllerManagerFlags());
+    this.#startClient('kube-scheduler', this.#schedulerFlags());
+  }
+
+  /** Returns the process id of a program; throws when it was not started. */
+  pid(name: string): number {
+    const pid = this.#running.find((one) => one.name === name)?.child.pid;
+    if (pid === undefined) throw new StartError(`${name} is not running`);
+    return pid;
+  }
+
+  /** Returns a message for each process that exited unexpectedly, with the end of its log. */
+  ended(): readonly string[] {
+    return this.#running
+      .filter(({ child }) => child.exitCode !== null || child.signalCode !== null)
+      .map((running) => describeEnd(running));
+  }
+
+  /** Stops all processes in reverse order of start; a process that does not exit in time is killed. */
+  async stop(): Promise<void> {
+    for (const { child } of this.#running.splice(0).reverse()) {
+      if (child.exitCode !== null || child.signalCode !== null) continue;
+      const gone = new Promise<void>((resolve) => {
+        child.once('exit', () => resolve());
+      });
+      const timer = this.#options.clock.after(stopTimeoutMs, () => {
+        child.kill('SIGKILL');
+      });
+      child.kill('SIGTERM');
+      await gone;
+      timer.cancel();
+    }
+  }
+
+  #startClient(name: 'kube-controller-manager' | 'kube-scheduler', flags: readonly string[]): void {
+    const other = this.#options.programs?.[name];
+    this.#spawn(name, other === undefined ? this.#ours(name, flags) : [other, ...flags, '--leader-elect=true']);
+  }
+
+  #ours(name: string, flags: readonly string[]): readonly string[] {
+    return launch(this.#options.bundle, name, flags);
+  }
+
+  #spawn(name: string, [program = '', ...args]: readonly string[]): Running {
+    const logFile = path.join(this.#options.dir, `${name}.log`);
+    const log = openSync(logFile, 'a');
+    const child = spawn(program, args, { stdio: ['ignore', log, log], cwd: this.#options.dir });
+    closeSync(log);
+    child.once('error', () => undefined);
+    endWithParent(child);
+    const running = { name, child, logFile };
+    this.#running.push(running);
+    return running;
+  }
+
+  #startEtcd(): Running {
+    const { ports, dir, etcdProgram } = this.#options;
+    const client = `http://127.0.0.1:${ports.etcdClient}`;
+    const peer = `http://127.0.0.1:${ports.etcdPeer}`;
+    const flags = [
+      '--name',
+      'oracle',
+      '--data-dir',
+      path.join(dir, 'etcd'),
+      '--listen-client-urls',
+      client,
+      '--advertise-client-urls',
+      client,
+      '--listen-peer-urls',
+      peer,
+      '--initial-advertise-peer-urls',
+      peer,
+      '--initial-cluster',
+      `oracle=${peer}`,
+      '--initial-cluster-state',
+      'new',
+    ];
+    return this.#spawn('etcd', etcdProgram === undefined ? this.#ours('etcd', flags) : [etcdProgram, ...flags]);
+  }
+
+  #apiserverFlags(): readonly string[] {
+    const { ports, credentials, apiserverFlags } = this.#options;
+    return [
+      '--etcd-servers',
+      `http://127.0.0.1:${ports.etcdClient}`,
+      '--bind-address',
+      '127.0.0.1',
+      '--advertise-address',
+      '192.0.2.10',
+      '--secure-port',
+      String(ports.api),
+      '--tls-cert-file',
+      credentials.servingCertFile,
+      '--tls-private-key-file',
+      credentials.servingKeyFile,
+      '--client-ca-file',
+      credentials.caFile,
+      '--token-auth-file',
+      credentials.tokenFile,
+      '--service-account-issuer',
+      'https://kubernetes.default.svc.cluster.local',
+      '--service-account-key-file',
+      credentials.serviceAccountPublicFile,
+      '--service-account-signing-key-file',
+      credentials.serviceAccountKeyFile,
+      '--service-cluster-ip-range',
+      '10.96.0.0/16',
+      '--authorization-mode',
+      'Node,RBAC',
+      '--enable-admission-plugins',
+      'NodeRestriction',
+      '--allow-privileged=true',
+      '--enable-bootstrap-token-auth=true',
+      ...apiserverFlags,
+    ];
+  }
+
+  #schedulerFlags(): readonly string[] {
+    const { ports, credentials } = this.#options;
+    return [
+      '--kubeconfig',
+      credentials.schedulerKubeconfig,
+      '--authentication-kubeconfig',
+      credentials.schedulerKubeconfig,
+      '--authorization-kubeconfig',
+      credentials.schedulerKubeconfig,
+      '--bind-address',
+      '127.0.0.1',
+      '--secure-port',
+      String(ports.scheduler),
+      '--leader-elect=false',
+    ];
+  }
+
+  #controllerManagerFlags(): readonly string[] {
+    const { ports, credentials } = this.#options;
+    const { controllerManagerKubeconfig: kubeconfig } = credentials;
+    return [
+      '--kubeconfig',
+      kubeconfig,
+      '--authentication-kubeconfig',
+      kubeconfig,
+      '--authorization-kubeconfig',
+      kubeconfig,
+      '--bind-address',
+      '127.0.0.1',
+      '--secure-port',
+      String(ports.controllerManager),
+      '--leader-elect=false',
+      '--use-service-account-credentials=true',
+      '--root-ca-file',
+      credentials.caFile,
+      '--service-account-private-key-file',
+      credentials.serviceAccountKeyFile,
+      '--cluster-signing-cert-file',
+      credentials.caFile,
+      '--cluster-signing-key-file',
+      credentials.caKeyFile,
+      '--controllers',
+      '*,bootstrapsigner,tokencleaner',
+      '--allocate-node-cidrs=true',
+      '--cluster-cidr',
+      '10.244.0.0/16',
+    ];
+  }
+
+  async #until(running: Running, timeoutMs: number, ready: () => Promise<boolean>): Promise<void> {
+    const { clock } = this.#options;
+    const untilMs = clock.monotonicMs() + timeoutMs;
+    while (!(await ready())) {
+      if (running.child.exitCode !== null || running.child.signalCode !== null)
+        throw new StartError(describeEnd(running));
+      if (clock.monotonicMs() > untilMs)
+        throw new StartError(`${running.name} is not ready after ${timeoutMs / 1000} s\n${tail(running.logFile)}`);
+      await sleep(clock, 100);
+    }
+  }
+
+  #apiReady(): Promise<boolean> {
+    const { ports, credentials } = this.#options;
+    return new Promise((resolve) => {
+      const asked = request(
+        {
+          host: '127.0.0.1',
+          port: ports.api,
+          path: '/readyz',
+          ca: readFileSync(credentials.caFile),
+          servername: 'kubernetes',
+          timeout: 2_000,
+          agent: false,
+        },
+        (response) => {
+          response.resume();
+          resolve(response.statusCode === 200);
+        },
+      );
+      asked.once('timeout', () => {
+        asked.destroy();
+      });
+      asked.once('error', () => resolve(false));
+      asked.end();
+    });
+  }
+}
+
+function describeEnd({ name, child, logFile }: Running): string {
+  return `${name} ended with ${child.signalCode ?? `code ${child.exitCode}`}\n${tail(logFile)}`;
+}
+
+function tail(file: string): string {
+  return readFileSync(file, 'utf8')
+    .trimEnd()
+    .split('\n')
+    .slice(-logTailLines)
+    .map((line) => `    ${line}`)
+    .join('\n');
+}
+
+function canConnect(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = connect(port, '127.0.0.1');
+    socket.once('connect', () => {
+      socket.destroy();
+      resolve(true);
+    });
+    socket.once('error', () => resolve(false));
+  });
+}
