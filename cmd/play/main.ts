@@ -5,7 +5,7 @@ import { errorCode, errorMessage } from '../../pkg/base/errors.ts';
 import { runServices } from '../../pkg/base/lifecycle.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { OptionError, parseOptions, type OptionRow } from '../../pkg/base/options.ts';
-import { findSite, SiteServer, siteRoot } from './site-server.ts';
+import { findSite, SiteServer, siteRoot } from '../../pkg/embedded/browser/site-server.ts';
 
 /** Browsers keep a cluster for one address, port included: the same one each time brings it back. */
 const usualPort = 8136;

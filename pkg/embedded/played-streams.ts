@@ -4,7 +4,7 @@ import { text } from 'node:stream/consumers';
 import type { OutgoingRequest, Upgraded } from '../apiserver/contracts/outgoing.ts';
 import { SystemClock } from '../base/clock.ts';
 import { errorMessage } from '../base/errors.ts';
-import type { PlayedNodes } from './simulator/played-nodes.ts';
+import type { PlayedNodes } from './simulator/simulated-nodes.ts';
 import type { Input } from './simulator/process.ts';
 import { runSession, sessionWish } from './simulator/run-session.ts';
 import { acceptSpdyCommand } from '../transport/spdy/accept-spdy-command.ts';

@@ -153,7 +153,7 @@ describe('the house', () => {
 
   test('only pkg/api/yaml parses YAML', () => {
     // The first bundles the package for the browser; the second edits a kubeconfig and keeps its comments.
-    const exceptions = ['pkg/embedded/browser/apart/yaml.ts', 'pkg/cluster/named/kubeconfig-text.ts'];
+    const exceptions = ['pkg/embedded/browser/lazy/yaml.ts', 'pkg/cluster/named/kubeconfig-text.ts'];
     const mayImport = (file: string): boolean =>
       isTest(file) || /^(test|pkg\/api\/yaml)\//.test(file) || exceptions.includes(file);
     expectNone(

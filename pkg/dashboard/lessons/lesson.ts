@@ -1,5 +1,5 @@
 import type { Text } from '../model/language.ts';
-import type { Seen } from './seen.ts';
+import type { Seen } from './lesson-state.ts';
 
 export const topicNames = ['steps', 'pods', 'services', 'placement', 'changes', 'rights', 'machines'] as const;
 

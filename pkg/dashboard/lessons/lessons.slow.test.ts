@@ -1,13 +1,13 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { Node } from '../../generated/types/core-v1.ts';
 import { splitWords } from '../view/terminal/split-words.ts';
-import { beginLesson, resumeLesson, type Begun } from './begin-lesson.ts';
-import { leaveLesson } from './leave-lesson.ts';
+import { beginLesson, resumeLesson, type Begun } from './start-lesson.ts';
+import { leaveLesson } from './clean-up-lesson.ts';
 import type { Kubectl } from './lesson-kubectl.ts';
 import { namespaceOf, withNode } from './lesson.ts';
 import { lessons } from './lessons.ts';
-import { Classroom } from './testing/classroom.ts';
-import { roads, type Step } from './testing/roads.ts';
+import { Classroom } from './testing/lesson-cluster.ts';
+import { roads, type Step } from './testing/solutions.ts';
 
 const minuteMs = 60_000;
 const everything = 'all,pvc,configmaps,resourcequotas,pdb,hpa,roles,rolebindings';

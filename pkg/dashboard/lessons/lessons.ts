@@ -1,13 +1,13 @@
 import type { Text } from '../model/language.ts';
 import type { Model } from '../model/model.ts';
 import type { Lesson, TopicName } from './lesson.ts';
-import { changes } from './topics/changes.ts';
-import { hasMachines, machines } from './topics/machines.ts';
-import { placement } from './topics/placement.ts';
+import { changes } from './topics/rollouts.ts';
+import { hasMachines, machines } from './topics/nodes.ts';
+import { placement } from './topics/scheduling.ts';
 import { pods } from './topics/pods.ts';
-import { rights } from './topics/rights.ts';
+import { rights } from './topics/rbac.ts';
 import { services } from './topics/services.ts';
-import { steps } from './topics/steps.ts';
+import { steps } from './topics/basics.ts';
 
 export const topics: Readonly<Record<TopicName, Text>> = {
   steps: { en: 'First steps', ko: '첫걸음' },

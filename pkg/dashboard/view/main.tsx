@@ -51,7 +51,7 @@ const recording = linkedRecording();
 const { worker } = document.documentElement.dataset;
 if (recording === undefined && worker === undefined) followCluster(new FetchTransport(base, token));
 else if (recording === undefined)
-  void import('./tab/open-cluster.tsx').then(({ openCluster }) => {
+  void import('./playground/open-cluster.tsx').then(({ openCluster }) => {
     const { transport, tools } = openCluster(worker ?? '');
     followCluster(transport, { tools });
     page.choose({ terminal: true });

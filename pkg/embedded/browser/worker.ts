@@ -1,8 +1,8 @@
 import { openBrowserStore, type DatabaseFactory } from './browser-store.ts';
 import { unpackLink } from './cluster-link.ts';
 import type { SavedState } from './saved-state.ts';
-import { servePage, type LockFreed, type PagePort } from './serve-page.ts';
-import { startTabCluster, type TabCluster } from './tab-cluster.ts';
+import { servePage, type LockFreed, type PagePort } from './rpc-server.ts';
+import { startTabCluster, type TabCluster } from './browser-cluster.ts';
 
 /** What a browser gives a worker. One that several pages share hears of each; another is its only page's port. */
 interface WorkerScope extends PagePort {

@@ -1,9 +1,9 @@
 import { parseTime } from '../../api/meta/time.ts';
 import type { Container, ContainerStatus, Pod } from '../../generated/types/core-v1.ts';
 import type { Volume } from './files.ts';
-import type { NodeParts } from './node-parts.ts';
+import type { NodeParts } from './node-context.ts';
 import type { PodContainers } from './pod-containers.ts';
-import { prepareProgram } from './prepare-program.ts';
+import { prepareProgram } from './prepare-container.ts';
 
 /**
  * Makes the containers that a pod's status tells of, which an earlier program played: a kubelet finds them running, too.

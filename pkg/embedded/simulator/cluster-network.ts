@@ -1,7 +1,7 @@
 import type { EndpointSlice } from '../../generated/types/discovery-v1.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
 import { NetworkFault, type PlayedNetwork } from './network.ts';
-import type { Serve } from './page.ts';
+import type { Serve } from './http.ts';
 
 /** What the network knows of the cluster. */
 export interface ClusterView {

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { VirtualClock } from '../../base/clock.ts';
-import { type Learner, type Outcome, startLearner } from './testing/learner.ts';
+import { type Learner, type Outcome, startLearner } from './testing/test-cluster.ts';
 
 const stepMs = 1000;
 const echo = `

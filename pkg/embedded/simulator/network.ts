@@ -1,4 +1,4 @@
-import type { PageAnswer, PageRequest } from './page.ts';
+import type { PageAnswer, PageRequest } from './http.ts';
 
 /** Why a connection was not made. */
 export class NetworkFault extends Error {

@@ -5,8 +5,8 @@ import type { Container, Pod } from '../../generated/types/core-v1.ts';
 import { containerHash, podName, podNamespace, podUid } from '../../kubelet/contracts/labels.ts';
 import type { PodRuntimeState, RuntimeContainer } from '../../kubelet/pod/runtime-state.ts';
 import { ContainerLog } from './container-log.ts';
-import { type Ending, PlayedContainer, type PlayedProgram } from './played-container.ts';
-import type { Serve } from './page.ts';
+import { type Ending, PlayedContainer, type PlayedProgram } from './simulated-container.ts';
+import type { Serve } from './http.ts';
 
 interface Kept {
   status: RuntimeContainer;

@@ -2,7 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import { linkSignal } from '../../base/signals.ts';
 import type { Files } from './files.ts';
 import type { PlayedNetwork } from './network.ts';
-import type { Serve } from './page.ts';
+import type { Serve } from './http.ts';
 
 /** What a process reads, piece by piece; undefined at its end. */
 export interface Input {

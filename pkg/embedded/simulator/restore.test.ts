@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { type Learner, startLearner } from './testing/learner.ts';
+import { type Learner, startLearner } from './testing/test-cluster.ts';
 
 let learner: Learner;
 beforeAll(async () => {

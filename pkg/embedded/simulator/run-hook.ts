@@ -1,6 +1,6 @@
 import { sleep } from '../../base/clock.ts';
 import type { Container, LifecycleHandler } from '../../generated/types/core-v1.ts';
-import type { NodeParts } from './node-parts.ts';
+import type { NodeParts } from './node-context.ts';
 import type { PodContainers } from './pod-containers.ts';
 import { noInput } from './process.ts';
 

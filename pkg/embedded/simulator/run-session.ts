@@ -1,4 +1,4 @@
-import type { PlayedNodes } from './played-nodes.ts';
+import type { PlayedNodes } from './simulated-nodes.ts';
 import { type Input, noInput } from './process.ts';
 import { terminalInput } from './terminal-input.ts';
 

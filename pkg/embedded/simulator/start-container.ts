@@ -9,10 +9,10 @@ import { latestContainer } from '../../kubelet/pod/runtime-state.ts';
 import { containerSecurity } from '../../kubelet/pod/security.ts';
 import { StartError, startRetryMs } from '../../kubelet/runtime/start-error.ts';
 import type { Volume } from './files.ts';
-import type { NodeParts } from './node-parts.ts';
-import { missingProgram } from './played-container.ts';
+import type { NodeParts } from './node-context.ts';
+import { missingProgram } from './simulated-container.ts';
 import type { PodContainers } from './pod-containers.ts';
-import { imageRef, prepareProgram } from './prepare-program.ts';
+import { imageRef, prepareProgram } from './prepare-container.ts';
 import { runHook } from './run-hook.ts';
 
 export interface StartInputs {

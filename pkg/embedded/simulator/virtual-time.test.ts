@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { VirtualClock } from '../../base/clock.ts';
-import { type Learner, startLearner } from './testing/learner.ts';
+import { type Learner, startLearner } from './testing/test-cluster.ts';
 
 // Long ago: clients check certificates by the time of day.
 const clock = new VirtualClock(Date.parse('2001-01-01T00:30:00Z'));

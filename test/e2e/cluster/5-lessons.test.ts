@@ -1,11 +1,11 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { spawn, type ChildProcess } from 'node:child_process';
-import { beginLesson, type Begun } from '../../../pkg/dashboard/lessons/begin-lesson.ts';
-import { leaveLesson } from '../../../pkg/dashboard/lessons/leave-lesson.ts';
+import { beginLesson, type Begun } from '../../../pkg/dashboard/lessons/start-lesson.ts';
+import { leaveLesson } from '../../../pkg/dashboard/lessons/clean-up-lesson.ts';
 import type { Kubectl } from '../../../pkg/dashboard/lessons/lesson-kubectl.ts';
 import { namespaceOf, type Lesson } from '../../../pkg/dashboard/lessons/lesson.ts';
 import { isSolved } from '../../../pkg/dashboard/lessons/testing/is-solved.ts';
-import { machines } from '../../../pkg/dashboard/lessons/topics/machines.ts';
+import { machines } from '../../../pkg/dashboard/lessons/topics/nodes.ts';
 import { eventually, kubectl, readyNode, readyPods, repository, tryKubectl } from './cluster.ts';
 
 /** `make shell`, into which a test types as a learner does: what one line defines, the next one knows. */

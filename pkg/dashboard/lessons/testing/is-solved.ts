@@ -5,8 +5,8 @@ import { watchedResources } from '../../source/watched-resources.ts';
 import { modelOf } from '../../model/model.ts';
 import { ask, type Kubectl } from '../lesson-kubectl.ts';
 import type { Lesson } from '../lesson.ts';
-import type { Place } from '../place.ts';
-import { lookAt } from '../seen.ts';
+import type { Place } from '../lesson-namespace.ts';
+import { lookAt } from '../lesson-state.ts';
 
 /** Whether the lesson's task is done now, as the page finds it. `kubectl` works in the lesson's namespace. */
 export async function isSolved(lesson: Lesson, place: Place, kubectl: Kubectl): Promise<boolean> {

@@ -1,5 +1,5 @@
 import type { Lesson } from '../lesson.ts';
-import { runs } from '../seen.ts';
+import { runs } from '../lesson-state.ts';
 import { webServers } from './web.ts';
 
 const topic = 'pods';

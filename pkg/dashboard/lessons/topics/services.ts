@@ -1,6 +1,6 @@
 import type { Lesson } from '../lesson.ts';
-import { runs } from '../seen.ts';
-import { visitorOf } from './visitor.ts';
+import { runs } from '../lesson-state.ts';
+import { visitorOf } from './client-pod.ts';
 import { serviceOf, webServers } from './web.ts';
 
 const topic = 'services';

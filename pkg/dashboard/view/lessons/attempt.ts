@@ -1,9 +1,9 @@
-import { beginLesson, hasArrived, resumeLesson, type Begun } from '../../lessons/begin-lesson.ts';
-import { findOwnWork, leaveLesson } from '../../lessons/leave-lesson.ts';
+import { beginLesson, hasArrived, resumeLesson, type Begun } from '../../lessons/start-lesson.ts';
+import { findOwnWork, leaveLesson } from '../../lessons/clean-up-lesson.ts';
 import { LessonError } from '../../lessons/lesson-error.ts';
 import type { Kubectl } from '../../lessons/lesson-kubectl.ts';
 import type { Lesson } from '../../lessons/lesson.ts';
-import { lookAt } from '../../lessons/seen.ts';
+import { lookAt } from '../../lessons/lesson-state.ts';
 import { watchedResources } from '../../source/watched-resources.ts';
 import { asIs, type Text } from '../../model/language.ts';
 import type { Page } from '../page.ts';

@@ -5,8 +5,8 @@ import type { Page, Source } from '../page.ts';
 import { Attempt } from './attempt.ts';
 import { LessonList } from './lesson-list.tsx';
 import { LessonTask } from './lesson-task.tsx';
-import { lessonWords } from './lesson-words.ts';
-import { pageKubectl } from './page-kubectl.ts';
+import { lessonWords } from './lesson-labels.ts';
+import { pageKubectl } from './lesson-kubectl.ts';
 import { SolvedLessons } from './solved-lessons.ts';
 
 const solved = new SolvedLessons();

@@ -4,7 +4,7 @@ import { CloseButton } from '../close-button.tsx';
 import type { Page } from '../page.ts';
 import { words } from '../words.ts';
 import { lessonText } from './lesson-text.tsx';
-import { lessonWords } from './lesson-words.ts';
+import { lessonWords } from './lesson-labels.ts';
 import type { SolvedLessons } from './solved-lessons.ts';
 
 /** All lessons by topic, with those that were solved. */

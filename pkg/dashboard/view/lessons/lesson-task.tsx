@@ -6,7 +6,7 @@ import { CloseButton } from '../close-button.tsx';
 import type { Page } from '../page.ts';
 import type { Attempt } from './attempt.ts';
 import { lessonText } from './lesson-text.tsx';
-import { lessonWords } from './lesson-words.ts';
+import { lessonWords } from './lesson-labels.ts';
 
 interface Part {
   readonly page: Page;

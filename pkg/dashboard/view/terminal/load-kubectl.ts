@@ -3,7 +3,7 @@
  * needs none of it.
  */
 async function provideBuffer(): Promise<void> {
-  const { Buffer } = await import('../../../embedded/browser/node/buffer.ts');
+  const { Buffer } = await import('../../../embedded/browser/shims/buffer.ts');
   Object.assign(globalThis, { Buffer });
 }
 

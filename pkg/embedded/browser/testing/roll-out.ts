@@ -1,7 +1,7 @@
 import { SystemClock } from '../../../base/clock.ts';
 import { ApiClient } from '../../../client/api-client.ts';
 import { deployments, pods } from '../../../client/resources.ts';
-import { startTabPlane } from '../tab-plane.ts';
+import { startTabPlane } from '../browser-control-plane.ts';
 
 const namespace = 'default';
 const app = { app: 'web' };

@@ -1,5 +1,5 @@
 import { type Program, untilTold } from '../process.ts';
-import { database, databaseCheck, redisClient, redisServer } from './stores.ts';
+import { database, databaseCheck, redisClient, redisServer } from './databases.ts';
 import {
   agnhost,
   bootcamp,

@@ -1,9 +1,9 @@
 import { sleep } from '../../../base/clock.ts';
 import { fullPath } from '../files.ts';
-import type { PageAnswer, PageRequest, Serve } from '../page.ts';
+import type { PageAnswer, PageRequest, Serve } from '../http.ts';
 import type { Process, Program } from '../process.ts';
 import { untilTold } from '../process.ts';
-import { readOptions } from '../programs/options.ts';
+import { readOptions } from '../commands/options.ts';
 
 /** A program that writes for ever begins its file anew after so much. */
 const logBytesMax = 100_000;

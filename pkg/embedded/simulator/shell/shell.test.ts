@@ -1,9 +1,9 @@
 import { VirtualClock } from '../../../base/clock.ts';
 import { ContainerLog } from '../container-log.ts';
 import { mountedFiles } from '../files.ts';
-import { programsOf } from '../images/image-programs.ts';
+import { programsOf } from '../images/image-commands.ts';
 import type { PlayedNetwork } from '../network.ts';
-import { PlayedContainer } from '../played-container.ts';
+import { PlayedContainer } from '../simulated-container.ts';
 import { runShell } from './shell.ts';
 
 const network: PlayedNetwork = {

@@ -1,0 +1,45 @@
+import { errorMessage } from '../../../base/errors.ts';
+import type { PageSocket } from '../page-transport.ts';
+import type { WorkerLine } from './worker-client.ts';
+
+/** What a WebSocket for `exec` and `attach` does, for a container that plays in the worker. */
+export class ContainerSocket implements PageSocket {
+  binaryType: PageSocket['binaryType'] = 'blob';
+  onopen: PageSocket['onopen'] = null;
+  onmessage: PageSocket['onmessage'] = null;
+  onclose: PageSocket['onclose'] = null;
+  refusal: string | undefined;
+  readonly #line: WorkerLine;
+  readonly #request: number;
+  #isClosed = false;
+
+  constructor(line: WorkerLine, request: number, path: string) {
+    this.#line = line;
+    this.#request = request;
+    this.#listen(path)
+      .catch((cause: unknown) => void (this.refusal = errorMessage(cause)))
+      .finally(() => this.onclose?.(new Event('close') as never));
+  }
+
+  send(message: Uint8Array<ArrayBuffer>): void {
+    // A worker that has failed has closed this socket.
+    this.#line.ask('tell', { request: this.#request, message }).catch(() => undefined);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#line.ask('cancel', { request: this.#request }).catch(() => undefined);
+  }
+
+  async #listen(path: string): Promise<void> {
+    const request = this.#request;
+    await this.#line.ask('join', { request, path });
+    this.onopen?.(new Event('open'));
+    for (;;) {
+      const message = await this.#line.ask('hear', { request });
+      if (message === undefined || this.#isClosed) return;
+      // Messages that were sent here are whole buffers.
+      this.onmessage?.(new MessageEvent('message', { data: message.slice().buffer }));
+    }
+  }
+}

@@ -1,0 +1,243 @@
+import { setMaxListeners } from 'node:events';
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import vm from 'node:vm';
+import { stop } from 'esbuild';
+import { ApiClient } from '../../../client/api-client.ts';
+import { SystemClock } from '../../../base/clock.ts';
+import { deployments, pods } from '../../../client/resources.ts';
+import { runKubectl } from '../../../kubectl/run.ts';
+import type { Workplace } from '../../../kubectl/terminal.ts';
+import { WorkerLine, type WorkerPort } from './worker-client.ts';
+import { WorkerTransport } from './worker-transport.ts';
+import { openMessageSocket } from '../../view/terminal/message-socket.ts';
+import { watchBySocket } from '../watch-socket.ts';
+import { bundleForTab } from '../../../embedded/browser/bundle.ts';
+import { memoryDatabases } from '../../../embedded/browser/testing/memory-databases.ts';
+import { createWorkerContext, type WorkerContext } from '../../../embedded/browser/testing/worker-context.ts';
+
+const namespace = 'default';
+const hourMs = 3_600_000;
+let script = '';
+const workers: WorkerContext[] = [];
+
+// Node counts listeners, browsers do not.
+beforeAll(async () => {
+  setMaxListeners(0);
+  script = await bundleForTab(path.join(__dirname, '../../../embedded/browser/worker.ts'));
+}, 60_000);
+afterAll(async () => {
+  setMaxListeners(10);
+  for (const { close } of workers) close();
+  await stop();
+});
+
+/** Runs the site's own worker, and returns a page's line to it. `hash` is what stands behind its address. */
+function startWorker(hash = '', more: object = {}, text = script): WorkerLine {
+  const port: WorkerPort = {
+    onmessage: null,
+    postMessage: (message) =>
+      void vm.runInContext('onmessage', worker.context)({ data: structuredClone(message) as unknown }),
+  };
+  const worker = createWorkerContext({
+    location: { href: `https://pages.example/folder/cluster.js${hash}`, hash },
+    postMessage: (message: unknown) =>
+      queueMicrotask(() => port.onmessage?.({ data: structuredClone(message) } as MessageEvent)),
+    ...more,
+  });
+  workers.push(worker);
+  vm.runInContext(text, worker.context);
+  return new WorkerLine(port);
+}
+
+const clientOf = (line: WorkerLine): ApiClient =>
+  new ApiClient(
+    { server: 'https://tab' },
+    new WorkerTransport(line),
+    { token: () => undefined },
+    { clock: new SystemClock() },
+  );
+
+async function createWeb(client: ApiClient, replicas: number): Promise<void> {
+  const labels = { app: 'web' };
+  const template = { metadata: { labels }, spec: { containers: [{ name: 'web', image: 'nginx' }] } };
+  const spec = { replicas, selector: { matchLabels: labels }, template };
+  await client.create(deployments, {
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    metadata: { name: 'web', namespace },
+    spec,
+  });
+  for await (const { object } of client.watch(deployments, { namespace }))
+    if (object.status?.availableReplicas === replicas) return;
+}
+
+test('a page asks its worker before there is a cluster, moves its time, and gives it away in a link', async () => {
+  const line = startWorker();
+  const client = clientOf(line);
+  await createWeb(client, 3);
+
+  const before = Date.now() + line.aheadMs;
+  await line.ask('advance', { ms: hourMs });
+  expect(Date.now() + line.aheadMs - before).toBeGreaterThanOrEqual(hourMs - 1);
+
+  const link = await line.ask('link', undefined);
+  expect(link).toMatch(/^1\.[\w-]+$/);
+  // Programs that people send links with take this many letters.
+  expect(link.length).toBeLessThan(5000);
+  const other = startWorker(`#${link}`);
+  const [here, there] = await Promise.all([client, clientOf(other)].map((one) => one.list(pods, { namespace })));
+  const uids = here?.items.map(({ metadata }) => metadata.uid);
+  expect(uids).toHaveLength(3);
+  expect(there?.items.map(({ metadata }) => metadata.uid)).toEqual(uids);
+  expect(other.aheadMs).toBeGreaterThan(hourMs / 2);
+
+  await line.ask('startOver', undefined);
+  expect((await client.list(pods, { namespace })).items).toEqual([]);
+  // The other one is another cluster.
+  expect((await clientOf(other).list(pods, { namespace })).items).toHaveLength(3);
+}, 120_000);
+
+test('a watch by a socket hears each event, until the page closes it', async () => {
+  const line = startWorker();
+  const transport = new WorkerTransport(line);
+  const stop = new AbortController();
+  const heard: string[] = [];
+  const watching = watchBySocket(
+    transport,
+    '/api/v1/nodes?watch=1',
+    ({ type, object }) => {
+      heard.push(`${type} ${object.metadata.name}`);
+      if (heard.length === 3) stop.abort();
+    },
+    stop.signal,
+  );
+  await watching;
+  expect(heard.sort()).toEqual(['ADDED node-1', 'ADDED node-2', 'ADDED node-3']);
+}, 120_000);
+
+/** Types a command with kubectl, and returns what it printed. `input` is for a container. */
+async function kubectl(line: WorkerLine, words: string, input: readonly string[] = []): Promise<string> {
+  const transport = new WorkerTransport(line);
+  let printed = '';
+  const print = (text: string): void => void (printed += text);
+  async function* typed(): AsyncGenerator<Uint8Array> {
+    for (const text of input) yield new TextEncoder().encode(text);
+    await new Promise(() => undefined);
+  }
+  const terminal: Workplace = {
+    transport,
+    clock: new SystemClock(),
+    namespace,
+    readFile: () => Promise.reject(new Error('there are no files')),
+    out: print,
+    err: print,
+    input: typed(),
+    takeOver: () => () => undefined,
+    openSocket: (path, protocol, signal) => openMessageSocket(transport, path, protocol, signal),
+  };
+  await runKubectl(words.split(' '), terminal, new AbortController().signal);
+  return printed;
+}
+
+test('somebody looks into a container, and talks with a shell in it', async () => {
+  const line = startWorker();
+  await createWeb(clientOf(line), 1);
+  expect(await kubectl(line, 'logs deploy/web')).toContain('ready for connections');
+  expect(await kubectl(line, 'exec deploy/web -- cat /etc/hostname')).toMatch(/^web-[\w-]+\n$/);
+  const talked = await kubectl(line, 'exec -it deploy/web -- sh', ['echo $((6 * 7))\r', 'exit 3\r']);
+  expect(talked.replaceAll('\r', '')).toBe(
+    '/ # echo $((6 * 7))\n42\n/ # exit 3\ncommand terminated with exit code 3\n',
+  );
+  expect(await kubectl(line, 'exec deploy/web -- nonsense')).toContain('executable file not found in $PATH');
+  expect(await kubectl(line, 'get --raw /api/v1/namespaces/default/services/none/proxy/')).toContain('not found');
+}, 120_000);
+
+/** What a browser has kept from when pods ran without containers: a Deployment, a Service, a Job and a ConfigMap. */
+const olderState = readFileSync(path.join(__dirname, 'testdata/link-with-fake-nodes.txt'), 'utf8').trim();
+
+test('a cluster from before containers played opens whole, and its containers live', async () => {
+  const line = startWorker(`#${olderState}`);
+  const client = clientOf(line);
+  const { items } = await client.list(pods, { namespace });
+  expect(items.map(({ status }) => status?.phase).sort()).toEqual(['Running', 'Running', 'Running', 'Succeeded']);
+  const uids = new Set(items.map(({ metadata }) => metadata.uid));
+  expect(await kubectl(line, 'exec deploy/web -- curl -s http://web')).toContain('Welcome to nginx!');
+  expect(await kubectl(line, 'get nodes --no-headers')).toMatch(/(node-\d +Ready +<none> +\S+ +v1[^]*){3}/);
+  await line.ask('advance', { ms: hourMs });
+  const later = await client.list(pods, { namespace });
+  expect(later.items.map(({ metadata }) => uids.has(metadata.uid))).toEqual([true, true, true, true]);
+  expect(later.items.flatMap(({ status }) => status?.containerStatuses?.map((one) => one.restartCount))).toEqual([
+    0, 0, 0, 0,
+  ]);
+}, 120_000);
+
+test('a link that holds no cluster says so to each question', async () => {
+  await expect(startWorker('#2.abc').ask('ready', undefined)).rejects.toThrow('for a later version');
+  await expect(startWorker('#1.abc').ask('ready', undefined)).rejects.toThrow('in this link cannot be read');
+}, 120_000);
+
+const shop = '/api/v1/namespaces/shop';
+
+test('the next worker has what the browser kept', async () => {
+  const kept = new Map<string, unknown>();
+  const start = (): ApiClient => clientOf(startWorker('', { indexedDB: memoryDatabases(kept) }));
+  await start().raw('POST', '/api/v1/namespaces', { metadata: { name: 'shop' } });
+  const deadline = Date.now() + 20_000;
+  while (!JSON.stringify(kept.get('cluster') ?? '').includes('"shop"') && Date.now() < deadline)
+    await new Promise((resolve) => setTimeout(resolve, 50));
+  expect(await start().raw('GET', shop)).toMatchObject({ status: { phase: 'Active' } });
+}, 120_000);
+
+test('what a worker cannot read is set aside for a later version', async () => {
+  const broken = { nowMs: 0, resources: [{ resource: { prefix: '/registry/pods', namespaced: true }, objects: [{}] }] };
+  const kept = new Map<string, unknown>([['cluster', broken]]);
+  const client = clientOf(startWorker('', { indexedDB: memoryDatabases(kept) }));
+  await expect(client.raw('GET', shop)).rejects.toMatchObject({ code: 'notFound' });
+  expect(kept.get('unread')).toEqual(broken);
+}, 120_000);
+
+test('what is seldom needed comes with the first request for it', async () => {
+  const entry = (name: string): string => path.join(__dirname, name);
+  const names = { schemaDocs: 'schema-docs.js', yaml: 'yaml.js', re2js: 're2js.js' };
+  const text = await bundleForTab(entry('worker.ts'), names);
+  const loaded: string[] = [];
+  const parts = new Map<string, string>();
+  for (const name of Object.values(names))
+    parts.set(name, await bundleForTab(entry(`apart/${name.replace('.js', '.ts')}`)));
+  const importScripts = (name: string): void => {
+    loaded.push(name);
+    vm.runInContext(parts.get(name) ?? '', workers.at(-1)?.context as vm.Context);
+  };
+  const line = startWorker('', { importScripts }, text);
+  await line.ask('ready', undefined);
+  await createWeb(clientOf(line), 1);
+  expect(loaded).toEqual([]);
+  const send = async (type: string, at: string, body: string): Promise<number> => {
+    const headers = { 'content-type': `application/${type}` };
+    const asked = { method: 'POST', path: at, headers, body, signal: new AbortController().signal };
+    return (await new WorkerTransport(line).send(asked)).status;
+  };
+  expect(await send('yaml', '/api/v1/namespaces', 'metadata:\n  name: shop\n')).toBe(201);
+  expect(loaded).toEqual(['yaml.js']);
+  const name = { type: 'string', pattern: '^[a-z]+$' };
+  const definition = {
+    metadata: { name: 'widgets.example.com' },
+    spec: {
+      group: 'example.com',
+      scope: 'Cluster',
+      names: { plural: 'widgets', kind: 'Widget' },
+      versions: [
+        {
+          name: 'v1',
+          served: true,
+          storage: true,
+          schema: { openAPIV3Schema: { type: 'object', properties: { name } } },
+        },
+      ],
+    },
+  };
+  const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
+  expect(await send('json', definitions, JSON.stringify(definition))).toBe(201);
+  expect(loaded).toEqual(['yaml.js', 're2js.js']);
+}, 120_000);

@@ -1,0 +1,97 @@
+import { setMaxListeners } from 'node:events';
+import { SystemClock } from '../../base/clock.ts';
+import { ApiClient } from '../../client/api-client.ts';
+import type { ClientError } from '../../client/client-error.ts';
+import { customResourceDefinitions, namespaces } from '../../client/resources.ts';
+import type { Service } from '../../generated/types/core-v1.ts';
+import type { SavedState } from './saved-state.ts';
+import { startTabCluster, type TabCluster } from './browser-cluster.ts';
+
+let cluster: TabCluster | undefined;
+const hourMs = 3_600_000;
+
+beforeAll(() => setMaxListeners(0));
+afterAll(() => setMaxListeners(10));
+afterEach(() => cluster?.stop());
+
+const clientOf = ({ transport }: TabCluster): ApiClient =>
+  new ApiClient({ server: 'https://tab' }, transport, { token: () => undefined }, { clock: new SystemClock() });
+
+async function until(holds: () => boolean): Promise<void> {
+  const deadline = Date.now() + 20_000;
+  while (!holds()) {
+    if (Date.now() > deadline) throw new Error('it did not come');
+    await new Promise((resolve) => setTimeout(resolve, 20));
+  }
+}
+
+const services = '/api/v1/namespaces/default/services';
+const widgets = '/apis/example.com/v1/namespaces/default/widgets';
+
+/** A resource whose objects the store translates: its descriptions hold functions. */
+async function createWidget(client: ApiClient): Promise<void> {
+  const schema = { openAPIV3Schema: { type: 'object', properties: { size: { type: 'integer' } } } };
+  await client.create(customResourceDefinitions, {
+    apiVersion: 'apiextensions.k8s.io/v1',
+    kind: 'CustomResourceDefinition',
+    metadata: { name: 'widgets.example.com' },
+    spec: {
+      group: 'example.com',
+      scope: 'Namespaced',
+      names: { plural: 'widgets', kind: 'Widget' },
+      versions: [{ name: 'v1', served: true, storage: true, schema }],
+    },
+  });
+  const widget = { apiVersion: 'example.com/v1', kind: 'Widget', metadata: { name: 'w' }, size: 3 };
+  for (;;)
+    try {
+      await client.raw('POST', widgets, widget);
+      return;
+    } catch (err) {
+      if ((err as ClientError).code !== 'notFound') throw err;
+      await new Promise((resolve) => setTimeout(resolve, 20));
+    }
+}
+
+test('what was saved last brings everything back, and the time with it', async () => {
+  const saved: SavedState[] = [];
+  // As a browser's database does: it refuses functions.
+  const save = (state: SavedState): Promise<void> => Promise.resolve(void saved.push(structuredClone(state)));
+  cluster = await startTabCluster({ save });
+  await createWidget(clientOf(cluster));
+  const service = { metadata: { name: 'web' }, spec: { type: 'NodePort', ports: [{ port: 80 }] } };
+  const { spec } = await clientOf(cluster).raw<Service>('POST', services, service);
+  await cluster.advance(hourMs);
+  const isThere = ({ nowMs, resources }: SavedState): boolean =>
+    nowMs > Date.now() + hourMs / 2 && resources.some(({ resource }) => resource.kind === 'Widget');
+  await until(() => saved.some(isThere));
+  await cluster.stop();
+
+  cluster = await startTabCluster({ from: saved.at(-1) });
+  let aheadMs = 0;
+  cluster.followTime((ms) => (aheadMs = ms));
+  expect(aheadMs).toBeGreaterThan(hourMs / 2);
+  expect(await clientOf(cluster).raw('GET', `${widgets}/w`)).toMatchObject({ size: 3 });
+  // The server still knows which ports of the nodes are taken.
+  const taken = { metadata: { name: 'other' }, spec: { type: 'NodePort', ports: spec?.ports } };
+  await expect(clientOf(cluster).raw('POST', services, taken)).rejects.toThrow('provided port is already allocated');
+}, 60_000);
+
+test('a browser that keeps nothing is not asked again', async () => {
+  let asked = 0;
+  cluster = await startTabCluster({
+    save: () => {
+      asked++;
+      return Promise.reject(new Error('the disk is full'));
+    },
+  });
+  await until(() => asked > 0);
+  await clientOf(cluster).create(namespaces, {
+    apiVersion: 'v1',
+    kind: 'Namespace',
+    metadata: { name: 'shop' },
+    spec: {},
+  });
+  await new Promise((resolve) => setTimeout(resolve, 700));
+  expect(asked).toBe(1);
+}, 60_000);

@@ -1,0 +1,58 @@
+import { setMaxListeners } from 'node:events';
+import path from 'node:path';
+import vm from 'node:vm';
+import { stop } from 'esbuild';
+import { bundleForTab } from './bundle.ts';
+import { createWorkerContext } from './testing/worker-context.ts';
+import { startTabPlane } from './browser-control-plane.ts';
+
+// Node counts listeners, browsers do not.
+beforeAll(() => setMaxListeners(0));
+afterAll(async () => {
+  setMaxListeners(10);
+  await stop();
+});
+
+/** Runs an exported function of an entry where there is nothing of Node. */
+async function inTab<T>(entry: string, call: string): Promise<T> {
+  const { context, close } = createWorkerContext();
+  try {
+    vm.runInContext(await bundleForTab(path.join(__dirname, 'testing', entry)), context);
+    return (await vm.runInContext(`tab.${call}`, context)) as T;
+  } finally {
+    close();
+  }
+}
+
+test('a Deployment rolls out where there is nothing of Node', async () => {
+  expect([...(await inTab<readonly string[]>('roll-out.ts', 'rollOut()'))]).toEqual(['Running', 'Running', 'Running']);
+}, 120_000);
+
+test('containers play there, too: a log, a command, a crash', async () => {
+  const steps = [
+    ['run web --image=nginx', 'created'],
+    ['get pod web', '1/1     Running'],
+    ['logs web', 'ready for connections'],
+    ['exec web -- hostname', 'web'],
+    ['run b --image=busybox', 'created'],
+    ['get pod b', 'CrashLoopBackOff'],
+  ];
+  const printed = await inTab<readonly string[]>('learn.ts', `learn(${JSON.stringify(steps)})`);
+  expect([...printed]).toEqual(steps.map(([, expected = '']) => expect.stringContaining(expected)));
+}, 120_000);
+
+test('who may not run commands in pods joins none', async () => {
+  const plane = await startTabPlane({ nodes: 1, containers: 'played' });
+  try {
+    const path = '/api/v1/namespaces/default/pods/web/exec?command=ls';
+    await expect(plane.openSocket(plane.transport('bob'), path)).rejects.toThrow(
+      'pods "web" is forbidden: cannot create resource "pods/exec" in the namespace "default"',
+    );
+    const socket = await plane.openSocket(plane.transport('ada', 'system:masters'), path);
+    const told: string[] = [];
+    for await (const message of socket.messages) told.push(Buffer.from(message.subarray(1)).toString());
+    expect(told).toEqual([expect.stringContaining('container not found')]);
+  } finally {
+    await plane.stop();
+  }
+});

@@ -1,0 +1,44 @@
+import { behaviorsWith } from '../../api/kinds/behaviors.ts';
+import { localConfig } from '../../apiserver/local-config.ts';
+import { functionOutgoing } from '../../apiserver/outgoing/function-outgoing.ts';
+import { SystemClock } from '../../base/clock.ts';
+import { silentLogger } from '../../base/log.ts';
+import { Registry } from '../../base/registry.ts';
+import { SystemRandom } from '../../base/random.ts';
+import { ApiClient } from '../../client/api-client.ts';
+import type { Transport } from '../../client/transport.ts';
+import type { Plane, PlaneOptions } from '../plane-contract.ts';
+import { startPlane } from '../plane.ts';
+import { PlayedCluster } from '../simulator/simulated-cluster.ts';
+import type { PlayedSocket } from '../simulator/in-process-socket.ts';
+
+export interface TabPlane extends Plane {
+  /** Joins the user of a transport with a played container, as `exec` and `attach` of a terminal need it. */
+  openSocket(transport: Transport, path: string): Promise<PlayedSocket>;
+}
+
+/** Starts a control plane in a browser tab, or in its worker. It has no certificates, and no way out. */
+export async function startTabPlane(options: PlaneOptions = {}): Promise<TabPlane> {
+  const random = new SystemRandom();
+  const played = new PlayedCluster();
+  const plane = await startPlane(options, {
+    config: { ...localConfig({ cert: '', key: '' }), hostname: 'tab', port: 443 },
+    random,
+    registry: new Registry(),
+    outgoing: functionOutgoing(({ host }) => {
+      throw new Error(`a tab has no way to ${host}`);
+    }),
+    played,
+    // The authorities of clients with certificates: there are none.
+    readText: (name) =>
+      name === 'ca.crt' ? Promise.resolve('') : Promise.reject(new Error(`a tab has no file ${name}`)),
+    behaviors: behaviorsWith(() => ['tls: a browser tab does not compare the certificate with its key']),
+    controllerOptions: {},
+  });
+  const deps = { clock: options.clock ?? new SystemClock(), random, logger: silentLogger };
+  return {
+    ...plane,
+    openSocket: (transport, path) =>
+      played.openSocket(path, new ApiClient({ server: 'https://tab' }, transport, { token: () => undefined }, deps)),
+  };
+}

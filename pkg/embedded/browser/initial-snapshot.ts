@@ -1,0 +1,17 @@
+import { VirtualClock } from '../../base/clock.ts';
+import type { Snapshot } from '../plane-contract.ts';
+import { startTabPlane } from './browser-control-plane.ts';
+
+/** Controllers and nodes have done what they do in a new cluster. */
+const settledMs = 60_000;
+
+/** What a cluster has before anybody has asked for anything. */
+export async function newClusterSnapshot(nodes: number, nowMs: number): Promise<Snapshot> {
+  const plane = await startTabPlane({ nodes, containers: 'played', clock: new VirtualClock(nowMs) });
+  try {
+    await plane.advance(settledMs);
+    return plane.snapshot();
+  } finally {
+    await plane.stop();
+  }
+}

@@ -1,0 +1,95 @@
+import { errorMessage } from '../../base/errors.ts';
+import {
+  answeredHeaders,
+  type WorkerAnswer,
+  type WorkerQuestion,
+  type WorkerWord,
+  type WorkerWords,
+} from './rpc/protocol.ts';
+import type { PlayedSocket } from '../simulator/in-process-socket.ts';
+import type { TabCluster } from './browser-cluster.ts';
+
+/** A page's end of the conversation. */
+export interface PagePort {
+  postMessage(message: WorkerAnswer): void;
+  onmessage: ((event: { readonly data: unknown }) => void) | null;
+}
+
+interface OpenRequest {
+  readonly stop: AbortController;
+  body?: AsyncIterator<string>;
+  socket?: PlayedSocket;
+  messages?: AsyncIterator<Uint8Array>;
+}
+
+type Answers = {
+  readonly [Word in WorkerWord]: (asked: WorkerWords[Word]['asked']) => Promise<WorkerWords[Word]['answered']>;
+};
+
+/** Resolves when nobody holds this lock of the browser any more. */
+export type LockFreed = (name: string) => Promise<void>;
+
+/**
+ * Answers a page, from its first message on: what comes before the cluster is ready waits for it. A page that is gone, as its
+ * lock tells, leaves no request open.
+ */
+export function servePage(port: PagePort, cluster: Promise<TabCluster>, lockFreed: LockFreed): void {
+  const open = new Map<number, OpenRequest>();
+  let forgetTime = (): void => undefined;
+  const cancel = (request: number): void => {
+    const own = open.get(request);
+    own?.stop.abort(new Error('the page has cancelled it'));
+    own?.socket?.close();
+    open.delete(request);
+  };
+  const leave = (): void => {
+    forgetTime();
+    for (const request of [...open.keys()]) cancel(request);
+  };
+  const answers: Answers = {
+    send: async ({ request, ...asked }) => {
+      const own: OpenRequest = { stop: new AbortController() };
+      open.set(request, own);
+      const { transport } = await cluster;
+      const { status, headers, body } = await transport.send({ ...asked, signal: own.stop.signal });
+      own.body = body[Symbol.asyncIterator]();
+      return { status, headers: Object.fromEntries(answeredHeaders.map((name) => [name, headers(name)])) };
+    },
+    more: async ({ request }) => {
+      const part = await open.get(request)?.body?.next();
+      return part?.done === false ? part.value : undefined;
+    },
+    join: async ({ request, path }) => {
+      const own: OpenRequest = { stop: new AbortController() };
+      open.set(request, own);
+      own.socket = await (await cluster).openSocket(path);
+      own.messages = own.socket.messages[Symbol.asyncIterator]();
+      if (own.stop.signal.aborted) own.socket.close();
+    },
+    hear: async ({ request }) => {
+      const next = await open.get(request)?.messages?.next();
+      return next?.done === false ? next.value : undefined;
+    },
+    tell: async ({ request, message }) => open.get(request)?.socket?.send(message),
+    cancel: async ({ request }) => cancel(request),
+    ready: async () => void (await cluster),
+    advance: async ({ ms }) => (await cluster).advance(ms),
+    link: async () => (await cluster).link(),
+    startOver: async () => (await cluster).startOver(),
+    here: async ({ lock }) => void lockFreed(lock).then(leave),
+  };
+  port.onmessage = ({ data }) => {
+    const { id, word, asked } = data as WorkerQuestion;
+    answers[word](asked as never).then(
+      (answered) => port.postMessage({ id, answered }),
+      (cause: unknown) => port.postMessage({ id, failure: errorMessage(cause) }),
+    );
+  };
+  cluster.then(
+    (started) => {
+      forgetTime = started.followTime((aheadMs) => port.postMessage({ aheadMs }));
+    },
+    // Each question is answered with the reason.
+    () => undefined,
+  );
+}

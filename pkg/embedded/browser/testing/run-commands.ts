@@ -1,0 +1,35 @@
+import { SystemClock } from '../../../base/clock.ts';
+import { runKubectl } from '../../../kubectl/run.ts';
+import type { Workplace } from '../../../kubectl/terminal.ts';
+import { startTabPlane } from '../browser-control-plane.ts';
+
+/** Types commands into a terminal of the tab, each until it prints what is expected, and returns what they printed last. */
+export async function learn(
+  steps: readonly (readonly [words: string, expected: string])[],
+): Promise<readonly string[]> {
+  const plane = await startTabPlane({ nodes: 1, containers: 'played' });
+  const transport = plane.transport('kubernetes-admin', 'system:masters');
+  const printed: string[] = [];
+  for (const [words, expected] of steps) {
+    let text = '';
+    for (let tries = 0; tries < 400 && !text.includes(expected); tries++) {
+      text = '';
+      const terminal: Workplace = {
+        transport,
+        clock: new SystemClock(),
+        namespace: 'default',
+        readFile: () => Promise.reject(new Error('a tab has no files')),
+        out: (more) => void (text += more),
+        err: (more) => void (text += more),
+        openSocket: (path) => plane.openSocket(transport, path),
+      };
+      await runKubectl(words.split(' '), terminal, new AbortController().signal);
+      await new Promise((resolve) => {
+        setTimeout(resolve, 25);
+      });
+    }
+    printed.push(text);
+  }
+  await plane.stop();
+  return printed;
+}

@@ -1,0 +1,98 @@
+import type { ApiClient } from '../../client/api-client.ts';
+import { errorMessage } from '../../base/errors.ts';
+import type { PlayedNodes } from './simulated-nodes.ts';
+import type { Input } from './process.ts';
+import { runSession, type SessionWish } from './run-session.ts';
+import { openPipe } from './shell/pipe.ts';
+
+/** A WebSocket without a connection: each message is one piece of bytes. */
+export interface PlayedSocket {
+  readonly messages: AsyncIterable<Uint8Array>;
+  send(message: Uint8Array): void;
+  close(): void;
+}
+
+/** The first byte of every message says whose it is. */
+const channels = { stdin: 0, stdout: 1, stderr: 2, status: 3, closed: 255 } as const;
+
+/** `/api/v1/namespaces/NAMESPACE/pods/POD/exec?command=ls&stdin=true` */
+function wishOf(path: string): SessionWish & { readonly hasInput: boolean } {
+  const { pathname, searchParams } = new URL(path, 'https://server');
+  const [, namespace = '', pod = '', kind] =
+    /^\/api\/v1\/namespaces\/([^/]+)\/pods\/([^/]+)\/(exec|attach)$/.exec(pathname)?.map(decodeURIComponent) ?? [];
+  if (kind === undefined) throw new Error(`${pathname}: only exec and attach can be joined without a connection`);
+  return {
+    kind: kind === 'attach' ? 'attach' : 'exec',
+    namespace,
+    pod,
+    container: searchParams.get('container') ?? '',
+    words: searchParams.getAll('command'),
+    isTerminal: searchParams.get('tty') === 'true',
+    hasInput: searchParams.get('stdin') === 'true',
+  };
+}
+
+/**
+ * Joins a user with a container where there is no way for an upgraded connection. Whether the user may is asked of the
+ * server, as for any client. Rejects if not.
+ */
+export async function openPlayedSocket(path: string, nodes: PlayedNodes, client: ApiClient): Promise<PlayedSocket> {
+  const wish = wishOf(path);
+  await assertAllowed(wish, client);
+  const waiting: Uint8Array[] = [];
+  let [wake, isOver] = [(): void => undefined, false];
+  const tell = (channel: number, text: string): void => {
+    waiting.push(Uint8Array.of(channel, ...new TextEncoder().encode(text)));
+    wake();
+  };
+  const pipe = openPipe();
+  const input: Input | undefined = wish.hasInput ? pipe : undefined;
+  const out = (text: string): void => tell(channels.stdout, text);
+  const err = (text: string): void => tell(channels.stderr, text);
+  void runSession(wish, nodes, { input, out, err })
+    .then(statusOf, (thrown: unknown) => ({ status: 'Failure', message: errorMessage(thrown) }))
+    .then((status) => {
+      isOver = true;
+      tell(channels.status, JSON.stringify(status));
+    });
+  const decoder = new TextDecoder();
+  return {
+    messages: (async function* () {
+      for (;;) {
+        for (const message of waiting.splice(0)) yield message;
+        if (waiting.length > 0) continue;
+        if (isOver) return;
+        await new Promise<void>((resolve) => {
+          wake = resolve;
+        });
+      }
+    })(),
+    send: (message) => {
+      if (message[0] === channels.stdin) pipe.write(decoder.decode(message.subarray(1), { stream: true }));
+      else if (message[0] === channels.closed) pipe.end();
+    },
+    close: () => {
+      pipe.end();
+      isOver = true;
+      wake();
+    },
+  };
+}
+
+function statusOf(code: number): object {
+  if (code === 0) return { status: 'Success' };
+  return { status: 'Failure', details: { causes: [{ reason: 'ExitCode', message: String(code) }] } };
+}
+
+async function assertAllowed({ kind, namespace, pod }: SessionWish, client: ApiClient): Promise<void> {
+  const resourceAttributes = { verb: 'create', resource: 'pods', subresource: kind, namespace, name: pod };
+  const review = await client.raw<{ readonly status?: { readonly allowed?: boolean } }>(
+    'POST',
+    '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews',
+    { apiVersion: 'authorization.k8s.io/v1', kind: 'SelfSubjectAccessReview', spec: { resourceAttributes } },
+  );
+  if (review.status?.allowed !== true)
+    throw new Error(
+      `pods "${pod}" is forbidden: cannot create resource "pods/${kind}" in the namespace "${namespace}"`,
+    );
+}

@@ -1,0 +1,130 @@
+import type { JsonObject } from '../../base/json.ts';
+import type { OutgoingRequest } from '../../apiserver/contracts/outgoing.ts';
+import type { FunctionAnswer } from '../../apiserver/outgoing/function-outgoing.ts';
+import type { Node, Pod } from '../../generated/types/core-v1.ts';
+import {
+  answerMetrics,
+  discoveryPage,
+  failedAnswer as failure,
+  type MetricsAnswer,
+  parseMetricsPath,
+} from '../../addons/metrics-server/metrics-api.ts';
+import type { NodeSample, UsagePoint } from '../../addons/metrics-server/resource-samples.ts';
+import { UsageStore } from '../../addons/metrics-server/usage-store.ts';
+import type { PlayedPod } from './simulated-pod.ts';
+
+/** Where the metrics of played nodes are served: no pod and no node has this address. */
+export const metricsIp = '198.18.255.254';
+
+const [name, namespace] = ['metrics-server', 'kube-system'];
+const labels = { 'k8s-app': name };
+
+/**
+ * What makes `kubectl top` find the metrics, by the paths where they are made. The Service names the address itself: one of
+ * its own would be an address of a real network for as long as nobody knows it here.
+ */
+export const metricsObjects: readonly (readonly [path: string, object: JsonObject])[] = [
+  [
+    `/api/v1/namespaces/${namespace}/services`,
+    {
+      apiVersion: 'v1',
+      kind: 'Service',
+      metadata: { name, namespace, labels },
+      spec: { type: 'ExternalName', externalName: metricsIp, ports: [{ name: 'https', port: 443, protocol: 'TCP' }] },
+    },
+  ],
+  [
+    '/apis/apiregistration.k8s.io/v1/apiservices',
+    {
+      apiVersion: 'apiregistration.k8s.io/v1',
+      kind: 'APIService',
+      metadata: { name: 'v1beta1.metrics.k8s.io', labels },
+      spec: {
+        group: 'metrics.k8s.io',
+        version: 'v1beta1',
+        groupPriorityMinimum: 100,
+        versionPriority: 100,
+        insecureSkipTLSVerify: true,
+        service: { name, namespace },
+      },
+    },
+  ],
+];
+
+/** What the metrics are made from. */
+export interface MeasuredCluster {
+  readonly nodes: readonly Node[];
+  readonly pods: readonly PlayedPod[];
+  readonly nowMs: number;
+}
+
+const windowMs = 15_000;
+/** A program that waits for work, and a machine without pods. */
+const idleCores = { container: 0.001, node: 0.15 };
+const nodeMemoryBytes = 600 * 2 ** 20;
+
+/** Answers a request for metrics.k8s.io with what the containers use at this moment. */
+export function answerMetricsRequest(
+  { path, method, headers }: Pick<OutgoingRequest, 'path' | 'method' | 'headers'>,
+  cluster: MeasuredCluster,
+): FunctionAnswer {
+  const url = new URL(path, 'https://metrics');
+  const page = discoveryPage(url.pathname);
+  const asked = parseMetricsPath(url.pathname);
+  const answer = ((): MetricsAnswer => {
+    if (page !== undefined) return { status: 200, body: page };
+    if (asked === undefined || method !== 'GET')
+      return failure(404, 'NotFound', 'the server could not find the requested resource');
+    const store = measure(cluster);
+    const objects = (all: readonly (Node | Pod)[], keyOf: (metadata: Pod['metadata']) => string) => ({
+      list: (wanted?: string) => all.filter(({ metadata }) => wanted === undefined || metadata.namespace === wanted),
+      get: (key: string) => all.find(({ metadata }) => keyOf(metadata) === key),
+    });
+    const sources = {
+      store,
+      nodes: objects(cluster.nodes, (metadata) => metadata.name ?? ''),
+      pods: objects(
+        cluster.pods.map(({ pod }) => pod),
+        (metadata) => `${metadata.namespace ?? ''}/${metadata.name ?? ''}`,
+      ),
+    };
+    return answerMetrics(asked, url.searchParams, String(headers['accept'] ?? ''), sources);
+  })();
+  return {
+    status: answer.status,
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify(answer.body),
+  };
+}
+
+/** Two samples of each node, between which everything has used what it uses now. */
+function measure({ nodes, pods, nowMs }: MeasuredCluster): UsageStore {
+  const store = new UsageStore(windowMs);
+  for (const { metadata } of nodes) {
+    const own = pods.filter(({ pod }) => pod.spec.nodeName === metadata.name);
+    for (const atMs of [nowMs - windowMs, nowMs]) store.add(metadata.name ?? '', sampleOf(own, atMs));
+  }
+  return store;
+}
+
+function sampleOf(pods: readonly PlayedPod[], atMs: number): NodeSample {
+  const point = (cores: number, memoryBytes: number): UsagePoint => ({
+    atMs,
+    cpuSeconds: (cores * atMs) / 1000,
+    memoryBytes,
+  });
+  const all = pods.map(({ pod, containers }) => ({ pod, memory: containers.memory() }));
+  const used = all.flatMap(({ memory }) => memory);
+  const bytes = used.reduce((sum, one) => sum + one.bytes, nodeMemoryBytes);
+  return {
+    node: point(idleCores.node + used.length * idleCores.container, bytes),
+    pods: new Map(
+      all
+        .filter(({ memory }) => memory.length > 0)
+        .map(({ pod: { metadata }, memory }) => [
+          `${metadata.namespace ?? ''}/${metadata.name ?? ''}`,
+          new Map(memory.map((one) => [one.name, point(idleCores.container, one.bytes)])),
+        ]),
+    ),
+  };
+}

@@ -1,0 +1,265 @@
+import { type Clock, sleep } from '../../base/clock.ts';
+import { errorMessage } from '../../base/errors.ts';
+import { type Runnable, runServices } from '../../base/lifecycle.ts';
+import { WorkQueue } from '../../base/workqueue.ts';
+import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
+import { hasCode } from '../../client/client-error.ts';
+import { EventRecorder } from '../../client/event-recorder.ts';
+import { Informer } from '../../client/informer.ts';
+import { endpointSlices, leases, nodes, pods, services } from '../../client/resources.ts';
+import type { Pod } from '../../generated/types/core-v1.ts';
+import { ClusterObjects } from '../../kubelet/cluster/cluster-objects.ts';
+import { StatusWriter } from '../../kubelet/cluster/status-writer.ts';
+import { PodEvents } from '../../kubelet/contracts/events.ts';
+import { podKey, podUid } from '../../kubelet/contracts/labels.ts';
+import { ImagePuller } from '../../kubelet/images/image-puller.ts';
+import { Prober } from '../../kubelet/probes/prober.ts';
+import { behindService, type ClusterView, networkOf } from './cluster-network.ts';
+import type { Volume } from './files.ts';
+import type { NodeParts } from './node-context.ts';
+import { type MeasuredCluster, metricsObjects } from './resource-metrics.ts';
+import { nodeAllocatable, type PlayedNode, playedNodes, playedNodeStatus } from './node-status.ts';
+import { PlayedPod } from './simulated-pod.ts';
+import { playedRegistry } from './image-registry.ts';
+import { answerProbe } from './run-probe.ts';
+import type { Serve } from './http.ts';
+
+const heartbeatMs = 10_000;
+/** One that ends waits for its grace period: others must not wait for it. */
+const stepsMax = 1_000;
+const pullsMax = 5;
+
+export interface PlayedNodesOptions {
+  readonly count: number;
+  /** Whether images that are in no table cannot be pulled. */
+  readonly onlyKnownImages: boolean;
+  /** Of containers and probes. Heartbeats and writes follow that of the dependencies. */
+  readonly clock: Clock;
+}
+
+/** Nodes without a machine whose containers play a script, with all that a kubelet writes about them. */
+export class PlayedNodes implements Runnable {
+  readonly name = 'played nodes';
+  readonly #client: ApiClient;
+  readonly #deps: ClientDependencies;
+  readonly #options: PlayedNodesOptions;
+  readonly #nodes: readonly PlayedNode[];
+  readonly #pods = new Map<string, PlayedPod>();
+  readonly #parts = new Map<string, NodeParts>();
+  readonly #queue: WorkQueue;
+  readonly #statuses: StatusWriter;
+  readonly #objects: ClusterObjects;
+  readonly #persistent = new Map<string, Volume>();
+  readonly #informers;
+  readonly #view: ClusterView = {
+    services: () => this.#informers.services.list(),
+    slices: () => this.#informers.slices.list(),
+    servedAt: (ip, port) => this.servedAt(ip, port),
+    chance: () => this.#deps.random.next(),
+  };
+  #addresses = 0;
+  constructor(client: ApiClient, options: PlayedNodesOptions, deps: ClientDependencies) {
+    this.#client = client;
+    this.#deps = deps;
+    this.#options = options;
+    this.#nodes = playedNodes(options.count);
+    const { logger } = deps;
+    const { clock } = options;
+    this.#queue = new WorkQueue({ name: 'played pods', clock, logger, workers: stepsMax });
+    this.#statuses = new StatusWriter(deps);
+    this.#objects = new ClusterObjects(clock);
+    this.#informers = {
+      pods: new Informer(client, pods, { fieldSelector: 'spec.nodeName!=' }, deps),
+      services: new Informer(client, services, {}, deps),
+      slices: new Informer(client, endpointSlices, {}, deps),
+    };
+    for (const node of this.#nodes) this.#parts.set(node.name, this.#partsOf(node));
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    const { pods: known, services: all, slices } = this.#informers;
+    this.#objects.connect(this.#client, () => all.list());
+    this.#statuses.connect(this.#client, (pod) => {
+      const copy = known.get(podKey(pod));
+      return copy !== undefined && podUid(copy) === podUid(pod) ? copy : undefined;
+    });
+    known.onChange(({ kind, object }) => (kind === 'deleted' ? this.#forget(object) : this.#take(object)));
+    await Promise.all(this.#nodes.map((node) => this.#register(node)));
+    for (const [path, object] of metricsObjects) await this.#make(path, object);
+    signal.addEventListener('abort', () => this.#stop(), { once: true });
+    const steps = { name: 'steps', run: (stop: AbortSignal) => this.#queue.run((uid) => this.#step(uid), stop) };
+    const heartbeats = { name: 'heartbeats', run: (stop: AbortSignal) => this.#renew(stop) };
+    await runServices([all, slices, known, this.#statuses, steps, heartbeats], signal);
+  }
+
+  /** Resolves when what an earlier program has played runs again. Before that, no container is found. */
+  async adopted(): Promise<void> {
+    await this.#informers.pods.waitForSync();
+    await Promise.all([...this.#pods.values()].map(({ firstStep }) => firstStep));
+  }
+
+  /** Finds a pod by its name, for logs and commands. */
+  find(namespace: string, name: string): PlayedPod | undefined {
+    return [...this.#pods.values()].findLast(
+      ({ pod }) => pod.metadata.namespace === namespace && pod.metadata.name === name,
+    );
+  }
+
+  /** What the nodes and their containers use. */
+  measured(nowMs: number): MeasuredCluster {
+    const nodes = this.#nodes.map((node) => ({
+      apiVersion: 'v1' as const,
+      kind: 'Node' as const,
+      metadata: { name: node.name },
+      spec: {},
+      status: playedNodeStatus(node, nowMs),
+    }));
+    return { nodes, nowMs, pods: [...this.#pods.values()] };
+  }
+
+  /** The pods of a node; undefined if there is no such node. */
+  podsAt(nodeIp: string): readonly PlayedPod[] | undefined {
+    const node = this.#nodes.find(({ ip }) => ip === nodeIp);
+    return node && [...this.#pods.values()].filter(({ pod }) => pod.spec.nodeName === node.name);
+  }
+
+  /** What answers at a pod's address; undefined if no pod has it. */
+  servedAt(ip: string, port: number): Serve | 'none' | undefined {
+    const found = [...this.#pods.values()].find(({ containers, hasEnded }) => containers.ip === ip && !hasEnded);
+    return found === undefined ? undefined : (found.containers.served(port) ?? 'none');
+  }
+
+  /** The same for Services, too. */
+  reach(ip: string, port: number): Serve | 'none' | undefined {
+    return this.servedAt(ip, port) ?? behindService(this.#view, ip, port);
+  }
+
+  #partsOf({ name, ip }: PlayedNode): NodeParts {
+    const { random } = this.#deps;
+    const { clock } = this.#options;
+    const events = new PodEvents(clock);
+    events.connect(new EventRecorder(this.#client, { component: 'kubelet', host: name }, this.#deps));
+    const stepSoon = (uid: string): void => this.#queue.add(uid);
+    const servedAt = (address: string, port: number): Serve | 'none' | undefined => this.servedAt(address, port);
+    const container = (id: string) =>
+      [...this.#pods.values()].map(({ containers }) => containers.byId(id)).find((one) => one !== undefined);
+    const cri = playedRegistry(clock, this.#options.onlyKnownImages);
+    return {
+      clock,
+      random,
+      events,
+      stepSoon,
+      statuses: this.#statuses,
+      objects: this.#objects,
+      persistent: this.#persistent,
+      hostIp: ip,
+      images: new ImagePuller({ cri, clock, events }, { parallelMax: pullsMax }),
+      prober: new Prober({
+        clock,
+        random,
+        events,
+        hostIp: () => ip,
+        onChange: stepSoon,
+        runProbe: (probe, target) => answerProbe({ container, served: servedAt, clock }, probe, target),
+      }),
+      facts: (podIps) => ({ nodeName: name, hostIps: [ip], podIps, allocatable: nodeAllocatable }),
+      network: (pod) => networkOf(this.#view, pod),
+    };
+  }
+
+  #take(pod: Pod): void {
+    const uid = podUid(pod);
+    const parts = this.#parts.get(pod.spec.nodeName ?? '');
+    if (parts === undefined) return;
+    const known = this.#pods.get(uid);
+    if (known === undefined) this.#pods.set(uid, new PlayedPod(pod, this.#addressOf(pod, parts), parts));
+    else known.update(pod);
+    this.#statuses.recheck(uid);
+    this.#queue.add(uid);
+  }
+
+  /** Pods keep their address when another program takes them over. */
+  #addressOf({ spec, status }: Pod, { hostIp }: NodeParts): string {
+    if (spec.hostNetwork === true) return hostIp;
+    if (status?.podIP !== undefined) return status.podIP;
+    const taken = new Set(this.#informers.pods.list().map((pod) => pod.status?.podIP));
+    for (;;) {
+      const next = ++this.#addresses;
+      const ip = `198.19.${String((next >> 8) & 255)}.${String(next & 255)}`;
+      if (!taken.has(ip)) return ip;
+    }
+  }
+
+  #forget(pod: Pod): void {
+    this.#pods.get(podUid(pod))?.forget();
+    this.#pods.delete(podUid(pod));
+  }
+
+  async #step(uid: string): Promise<{ readonly requeueAfterMs?: number }> {
+    const played = this.#pods.get(uid);
+    if (played === undefined) return {};
+    const nextMs = await played.step();
+    if (played.hasEnded && played.pod.metadata.deletionTimestamp !== undefined) {
+      await this.#statuses.flushLast(uid);
+      await this.#delete(played.pod);
+      return {};
+    }
+    return Number.isFinite(nextMs) ? { requeueAfterMs: nextMs } : {};
+  }
+
+  async #delete({ metadata: { namespace, name = '', uid } }: Pod): Promise<void> {
+    const options = { gracePeriodSeconds: 0, preconditions: { uid } };
+    await this.#client.delete(pods, { namespace, name }, options).catch((err: unknown) => {
+      if (!hasCode(err, 'notFound', 'conflict')) throw err;
+    });
+  }
+
+  #stop(): void {
+    for (const played of this.#pods.values()) played.forget();
+    this.#pods.clear();
+  }
+
+  async #register(node: PlayedNode): Promise<void> {
+    const labels = {
+      'kubernetes.io/hostname': node.name,
+      'kubernetes.io/os': 'linux',
+      'kubernetes.io/arch': 'amd64',
+    };
+    const status = playedNodeStatus(node, this.#deps.clock.nowMs());
+    const { name } = node;
+    if (await this.#make('/api/v1/nodes', { metadata: { name, labels }, spec: {}, status })) return;
+    // One that had no containers before tells nothing of its machine.
+    const known = await this.#client.get(nodes, { name });
+    if ((known.status?.nodeInfo?.kubeletVersion ?? '') === '')
+      await this.#client.patch(nodes, { name }, { type: 'merge', subresource: 'status', body: { status } });
+  }
+
+  /** What was there before this start is used as it is. Returns whether it is new. */
+  async #make(path: string, object: object): Promise<boolean> {
+    return this.#client.raw('POST', path, object).then(
+      () => true,
+      (err: unknown) => {
+        if ((err as { readonly status?: number }).status !== 409) throw err;
+        return false;
+      },
+    );
+  }
+
+  async #renew(signal: AbortSignal): Promise<void> {
+    const { clock, logger } = this.#deps;
+    while (!signal.aborted) {
+      const renewTime = `${new Date(clock.nowMs()).toISOString().slice(0, -1)}000Z`;
+      const writes = this.#nodes.map(({ name }) => {
+        const metadata = { name, namespace: 'kube-node-lease' };
+        const spec = { holderIdentity: name, leaseDurationSeconds: 40, renewTime };
+        const body = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata, spec };
+        const patch = { type: 'apply', fieldManager: 'kubelet', force: true, body } as const;
+        return this.#client.patch(leases, metadata, patch, { signal });
+      });
+      await Promise.all(writes).catch((err: unknown) => {
+        if (!signal.aborted) logger.debug({ cause: errorMessage(err) }, 'a played node could not renew its Lease');
+      });
+      await sleep(clock, heartbeatMs, { signal }).catch(() => undefined);
+    }
+  }
+}

@@ -1,0 +1,318 @@
+import { formatTime } from '../../api/meta/time.ts';
+import { isSidecar, isPodTerminal } from '../../api/pod.ts';
+import { errorMessage } from '../../base/errors.ts';
+import type { Container, Pod, PodCondition, PodStatus } from '../../generated/types/core-v1.ts';
+import { observedGeneration, podUid } from '../../kubelet/contracts/labels.ts';
+import { ImageError } from '../../kubelet/images/image-puller.ts';
+import { computeActions, type ContainerKill, type PodActions } from '../../kubelet/pod/actions.ts';
+import { withForeignConditions } from '../../kubelet/pod/conditions.ts';
+import { CrashBackoff } from '../../kubelet/pod/crash-backoff.ts';
+import type { PodEnding } from '../../kubelet/pod/ending.ts';
+import { type PodAmounts, podAmountsOf as amountsOf } from '../../kubelet/pod/granted.ts';
+import {
+  latestContainer,
+  runningContainers,
+  type RuntimeContainer,
+  sameStates,
+} from '../../kubelet/pod/runtime-state.ts';
+import { podStatus, type WaitingReason } from '../../kubelet/pod/status.ts';
+import type { KnownContainer } from '../../kubelet/probes/prober.ts';
+import { StartError } from '../../kubelet/runtime/start-error.ts';
+import { adoptContainers } from './adopt-containers.ts';
+import type { Volume } from './files.ts';
+import type { NodeParts } from './node-context.ts';
+import { PodContainers } from './pod-containers.ts';
+import { runHook } from './run-hook.ts';
+import { startContainer } from './start-container.ts';
+import { fillVolumes } from './volumes.ts';
+
+const mountRetryMs = 2_000;
+const resizeRetryMs = 10_000;
+/** How soon a changed ConfigMap is in the files of a running pod. */
+const refreshMs = 60_000;
+const graceSecondsDefault = 30;
+
+/** `syncing` until the pod is to end, `ending` until its containers have, and then `ended`. */
+type Stage = 'syncing' | 'ending' | 'ended';
+
+/** One pod on a played node: does what its kubelet would do, a step at a time. */
+export class PlayedPod {
+  readonly containers: PodContainers;
+  pod: Pod;
+  readonly #parts: NodeParts;
+  readonly #volumes = new Map<string, Volume>();
+  readonly #waiting = new Map<string, WaitingReason>();
+  readonly #restarts = new Map<string, number>();
+  readonly #backoff = new CrashBackoff();
+  /** Aborts when the pod is to end: nothing waits for its images and hooks then. */
+  readonly #ending = new AbortController();
+  #held: PodAmounts = { containers: {} };
+  #status: PodStatus | undefined;
+  #stage: Stage = 'syncing';
+  #verdict: PodEnding | undefined;
+  #resizeProblem: PodCondition | undefined;
+  #isAdopted = false;
+  #tellFirstStep: () => void = () => undefined;
+  /** Resolves when the containers of an earlier program run again, or cannot. */
+  readonly firstStep = new Promise<void>((resolve) => (this.#tellFirstStep = resolve));
+  constructor(pod: Pod, ip: string, parts: NodeParts) {
+    this.pod = pod;
+    this.#parts = parts;
+    const { clock, random, stepSoon } = parts;
+    this.containers = new PodContainers(pod, ip, { clock, random, onChange: () => stepSoon(podUid(pod)) });
+  }
+
+  /** Takes the newest object. */
+  update(pod: Pod): void {
+    this.pod = pod;
+    if (pod.metadata.deletionTimestamp !== undefined) this.#ending.abort(new Error('the pod is to end'));
+  }
+
+  get hasEnded(): boolean {
+    return this.#stage === 'ended';
+  }
+
+  /** Does one step towards the spec. Returns after which time the next one is due, if nothing changes. */
+  async step(): Promise<number> {
+    return this.#step().finally(() => this.#tellFirstStep());
+  }
+
+  async #step(): Promise<number> {
+    if (this.#stage === 'ended') return Infinity;
+    if (this.#isToEnd()) return this.#end();
+    try {
+      const sources = { ...this.#parts, facts: this.#parts.facts([this.containers.ip]) };
+      await fillVolumes(this.pod, this.#volumes, sources);
+      if (!this.#isAdopted) await adoptContainers(this.pod, this.containers, this.#volumes, this.#parts);
+      this.#isAdopted = true;
+      this.#tellFirstStep();
+    } catch (err) {
+      this.#report();
+      this.#parts.events.pod(this.pod, 'Warning', 'FailedMount', errorMessage(err));
+      return mountRetryMs;
+    }
+    const before = this.containers.state;
+    const retryMs = await this.#sync().catch((err: unknown) => {
+      if (this.#ending.signal.aborted) return 0;
+      throw err;
+    });
+    this.#report();
+    if (this.#isToEnd()) return this.#end();
+    return sameStates(before, this.containers.state) ? Math.min(retryMs, refreshMs, this.#deadlineMs()) : 0;
+  }
+
+  #isToEnd(): boolean {
+    if (this.#deadlineMs() <= 0 && this.#verdict === undefined) {
+      const message = 'Pod was active on the node longer than the specified deadline';
+      this.#verdict = { reason: 'DeadlineExceeded', message };
+      this.#parts.events.pod(this.pod, 'Normal', 'DeadlineExceeded', message);
+    }
+    const { phase } = this.#status ?? {};
+    const isOver = phase === 'Succeeded' || phase === 'Failed';
+    return (
+      this.pod.metadata.deletionTimestamp !== undefined ||
+      isPodTerminal(this.pod) ||
+      isOver ||
+      this.#verdict !== undefined
+    );
+  }
+
+  #deadlineMs(): number {
+    const [seconds, start] = [this.pod.spec.activeDeadlineSeconds, this.#status?.startTime];
+    if (seconds === undefined || start === undefined) return Infinity;
+    return Date.parse(start) + Number(seconds) * 1000 - this.#parts.clock.nowMs();
+  }
+
+  async #sync(): Promise<number> {
+    const { pod, containers } = this;
+    const actions = computeActions(pod, containers.state, this.#parts.prober, this.#held);
+    if (actions.restartAll !== undefined) return this.#restartAll(actions.restartAll);
+    const again = new Set([...actions.initToStart, ...actions.containersToStart].map(({ name }) => name));
+    await Promise.all(actions.containersToKill.map((kill) => this.#kill(kill, again.has(kill.container.name))));
+    if (actions.killPod) await this.#stopAll();
+    if (actions.createSandbox) {
+      containers.openSandbox(actions.attempt);
+      this.#report();
+    }
+    const retries = [this.#resize(actions)];
+    for (const container of [...actions.ephemeralToStart, ...actions.initToStart, ...actions.containersToStart])
+      retries.push(await this.#start(container));
+    return Math.min(...retries);
+  }
+
+  /** Applies changed amounts. Returns when to try again: a limit below what is in use has to wait. */
+  #resize({ containersToResize }: PodActions): number {
+    const problem = containersToResize
+      .map(({ id, container, to }) => ({
+        to: to.memoryLimitBytes,
+        used: this.containers.byId(id)?.memoryBytes,
+        container,
+      }))
+      .find(({ to, used = 0 }) => to > 0 && used >= to);
+    if (problem !== undefined) {
+      const { to, used, container } = problem;
+      const text = `attempting to set container "${container.name}" memory limit (${to}) below current usage (${String(used)})`;
+      const condition = { type: 'PodResizeInProgress', status: 'True', reason: 'Error' } as const;
+      const since = this.#resizeProblem?.lastTransitionTime ?? formatTime(this.#parts.clock.nowMs());
+      const message = `cannot decrease memory limits: ${text}`;
+      this.#resizeProblem = { ...condition, ...observedGeneration(this.pod), lastTransitionTime: since, message };
+      return resizeRetryMs;
+    }
+    this.#resizeProblem = undefined;
+    for (const { id, to } of containersToResize)
+      this.containers.byId(id)?.limitMemory(to.memoryLimitBytes > 0 ? to.memoryLimitBytes : undefined);
+    this.#held = amountsOf(this.pod);
+    return Infinity;
+  }
+
+  /** Returns the delay before the next try; none is needed if the container runs. */
+  async #start(container: Container): Promise<number> {
+    const { pod, containers } = this;
+    const [parts, signal] = [this.#parts, this.#ending.signal];
+    signal.throwIfAborted();
+    const last = latestContainer(containers.state, container.name);
+    const restartCount = last === undefined ? (this.#restarts.get(container.name) ?? 0) : last.restartCount + 1;
+    try {
+      const inputs = { pod, containers, parts, signal, volumes: this.#volumes, backoff: this.#backoff, restartCount };
+      await startContainer(container, inputs);
+      this.#waiting.delete(container.name);
+      return Infinity;
+    } catch (err) {
+      if (!(err instanceof ImageError || err instanceof StartError)) throw err;
+      this.#waiting.set(container.name, { reason: err.code, message: err.message });
+      return err.retryAfterMs;
+    } finally {
+      this.#report();
+    }
+  }
+
+  async #kill({ container, message, cause }: ContainerKill, isReplaced: boolean): Promise<void> {
+    if (isReplaced) this.containers.replace(container.id);
+    const spec = this.pod.spec.containers.find(({ name }) => name === container.name);
+    const probe = cause === 'liveness' ? spec?.livenessProbe : cause === 'startup' ? spec?.startupProbe : undefined;
+    await this.#stop(container, message, probe?.terminationGracePeriodSeconds);
+  }
+
+  /** Runs the preStop hook, then sends the stop signal; both within the grace period. */
+  async #stop(
+    container: RuntimeContainer,
+    message: string,
+    graceSeconds?: number,
+    turn?: Promise<unknown>,
+  ): Promise<void> {
+    const { pod, containers } = this;
+    const { clock, events } = this.#parts;
+    const seconds =
+      graceSeconds ??
+      pod.metadata.deletionGracePeriodSeconds ??
+      pod.spec.terminationGracePeriodSeconds ??
+      graceSecondsDefault;
+    const spec = [...(pod.spec.initContainers ?? []), ...pod.spec.containers].find(
+      ({ name }) => name === container.name,
+    );
+    events.container(pod, container.name, 'Normal', 'Killing', message);
+    const deadlineMs = clock.monotonicMs() + Number(seconds) * 1000;
+    const { preStop, stopSignal = 'SIGTERM' } = spec?.lifecycle ?? {};
+    const over = new AbortController();
+    const timer = clock.after(Number(seconds) * 1000, () => over.abort(new Error('the grace period is over')));
+    if (spec !== undefined && preStop !== undefined && Number(seconds) > 0) {
+      const place = { container: spec, id: container.id, containers, parts: this.#parts, signal: over.signal };
+      const late = new Promise<void>((resolve) =>
+        over.signal.addEventListener('abort', () => resolve(), { once: true }),
+      );
+      const hook = runHook(preStop, place).catch(() => {
+        if (!over.signal.aborted)
+          events.container(pod, container.name, 'Warning', 'FailedPreStopHook', 'PreStopHook failed');
+      });
+      await Promise.race([hook, late]);
+    }
+    await turn;
+    timer.cancel();
+    const leftMs = Math.max(0, deadlineMs - clock.monotonicMs());
+    await containers.stop(container.id, leftMs, stopSignal.replace(/^SIG/, ''));
+  }
+
+  /** Main containers first; sidecars after them, in reverse order. */
+  async #stopAll(): Promise<void> {
+    const running = runningContainers(this.containers.state);
+    const sidecars = (this.pod.spec.initContainers ?? []).filter(isSidecar).map(({ name }) => name);
+    const exits: Promise<void>[] = [];
+    const stop = (some: readonly RuntimeContainer[]): void => {
+      const turn = Promise.all(exits);
+      exits.push(...some.map((one) => this.#stop(one, `Stopping container ${one.name}`, undefined, turn)));
+    };
+    stop(running.filter(({ name }) => !sidecars.includes(name)));
+    for (const name of [...sidecars].reverse()) stop(running.filter((one) => one.name === name));
+    await Promise.all(exits);
+  }
+
+  /** Starts all containers anew in the same sandbox, init containers first. */
+  async #restartAll(cause: RuntimeContainer): Promise<number> {
+    const message = `Container ${cause.name} exited with code ${cause.exitCode}: all containers will be restarted`;
+    this.#parts.events.pod(this.pod, 'Normal', 'RestartAllContainers', message);
+    await this.#stopAll();
+    for (const { name } of [...(this.pod.spec.initContainers ?? []), ...this.pod.spec.containers])
+      this.#restarts.set(name, (latestContainer(this.containers.state, name)?.restartCount ?? -1) + 1);
+    this.containers.forgetEnded();
+    return 0;
+  }
+
+  async #end(): Promise<number> {
+    const wasEnded = isPodTerminal(this.pod) && this.#status === undefined;
+    this.#stage = 'ending';
+    this.#ending.abort(new Error('the pod is to end'));
+    if (!wasEnded) this.#report();
+    await this.#stopAll();
+    this.containers.closeSandbox();
+    this.#stage = 'ended';
+    this.#parts.prober.forgetPod(podUid(this.pod));
+    if (!wasEnded) this.#report();
+    return 0;
+  }
+
+  /** Makes the status from what runs, and has it written. */
+  #report(): void {
+    const { pod, containers } = this;
+    const { prober, statuses, hostIp, clock } = this.#parts;
+    const state = containers.state;
+    const known =
+      this.#status === undefined
+        ? pod.status
+        : { ...this.#status, conditions: withForeignConditions(this.#status.conditions, pod.status?.conditions) };
+    const before = (reference: string): KnownContainer =>
+      [...(known?.containerStatuses ?? []), ...(known?.initContainerStatuses ?? [])].find(
+        ({ containerID }) => containerID === reference,
+      ) ?? {};
+    if (this.#stage !== 'ended') prober.follow(pod, state, before, this.#stage === 'ending');
+    const status = podStatus({
+      pod,
+      held: this.#held,
+      resizeConditions: this.#resizeProblem === undefined || this.#stage === 'ended' ? [] : [this.#resizeProblem],
+      state,
+      previous: known,
+      waiting: this.#waiting,
+      ready: (id) => prober.ready(id),
+      started: (id) => prober.started(id),
+      hostIps: [hostIp],
+      nowMs: clock.nowMs(),
+      terminated: this.#stage === 'ended',
+      ...(this.#verdict !== undefined && { verdict: this.#verdict }),
+    });
+    this.#status = status;
+    const isOver = status.phase === 'Succeeded' || status.phase === 'Failed';
+    // For others a pod has ended when its containers have stopped.
+    const phase = isOver && this.#stage !== 'ended' ? (pod.status?.phase ?? 'Running') : status.phase;
+    statuses.set(pod, { ...status, phase });
+  }
+
+  /** Ends everything at once, without a word: the pod is gone. */
+  forget(): void {
+    this.#stage = 'ended';
+    this.#tellFirstStep();
+    this.#ending.abort(new Error('the pod is gone'));
+    this.containers.killAll();
+    this.#parts.prober.forgetPod(podUid(this.pod));
+    this.#parts.statuses.forget(podUid(this.pod));
+    this.#parts.images.forgetPod(podUid(this.pod));
+  }
+}
