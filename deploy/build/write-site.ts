@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { cpSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { build } from 'esbuild';
 import { securityPolicy } from '../../pkg/dashboard/files/page-files.ts';
-import { bundleForTab } from '../../pkg/embedded/browser/bundle.ts';
+import { bundleForBrowser } from '../../pkg/embedded/browser/bundle.ts';
 
 const hashOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 8).toUpperCase();
 
@@ -26,11 +26,11 @@ function changeIndex(site: string, worker: string): void {
 export async function writeSite(site: string): Promise<void> {
   cpSync('dist/page', site, { recursive: true });
   const apart = {
-    schemaDocs: writeScript(site, 'docs', await bundleForTab('pkg/embedded/browser/lazy/schema-docs.ts')),
-    yaml: writeScript(site, 'yaml', await bundleForTab('pkg/embedded/browser/lazy/yaml.ts')),
-    re2js: writeScript(site, 'patterns', await bundleForTab('pkg/embedded/browser/lazy/re2js.ts')),
+    schemaDocs: writeScript(site, 'docs', await bundleForBrowser('pkg/embedded/browser/lazy/schema-docs.ts')),
+    yaml: writeScript(site, 'yaml', await bundleForBrowser('pkg/embedded/browser/lazy/yaml.ts')),
+    re2js: writeScript(site, 'patterns', await bundleForBrowser('pkg/embedded/browser/lazy/re2js.ts')),
   };
-  changeIndex(site, writeScript(site, 'cluster', await bundleForTab('pkg/embedded/browser/worker.ts', apart)));
+  changeIndex(site, writeScript(site, 'cluster', await bundleForBrowser('pkg/embedded/browser/worker.ts', apart)));
   const files = readdirSync(site);
   const version = hashOf(files.map((name) => readFileSync(`${site}/${name}`, 'utf8')).join(''));
   await build({

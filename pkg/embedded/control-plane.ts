@@ -12,7 +12,7 @@ import { keyPairFaults } from '../base/key-pair.ts';
 import { silentLogger } from '../base/log.ts';
 import { SystemRandom } from '../base/random.ts';
 import type { KeyPair } from '../pki/certificates.ts';
-import { PlayedCluster } from './simulator/simulated-cluster.ts';
+import { SimulatedCluster } from './simulator/simulated-cluster.ts';
 import { adminKubeconfig } from './admin-kubeconfig.ts';
 import { identityOfProcess, tokenKeyOf, type Identity } from './identity.ts';
 import type { Plane, PlaneOptions } from './plane-contract.ts';
@@ -104,7 +104,7 @@ export async function startControlPlane(
       readText,
       registry: new Registry(),
       outgoing: more.outgoing ?? nodeOutgoing(),
-      played: new PlayedCluster(joinStreams),
+      played: new SimulatedCluster(joinStreams),
       behaviors: behaviorsWith(keyPairFaults),
       controllerOptions: {
         rootCaPem: authority,

@@ -4,9 +4,9 @@ import { text } from 'node:stream/consumers';
 import type { OutgoingRequest, Upgraded } from '../apiserver/contracts/outgoing.ts';
 import { SystemClock } from '../base/clock.ts';
 import { errorMessage } from '../base/errors.ts';
-import type { PlayedNodes } from './simulator/simulated-nodes.ts';
+import type { SimulatedNodes } from './simulator/simulated-nodes.ts';
 import type { Input } from './simulator/process.ts';
-import { runSession, sessionWish } from './simulator/run-session.ts';
+import { runSession, parseSessionRequest } from './simulator/run-session.ts';
 import { acceptSpdyCommand } from '../transport/spdy/accept-spdy-command.ts';
 import { failureText, finish, statusText } from '../transport/spdy/remote-streams.ts';
 import { SpdyServer } from '../transport/spdy/server.ts';
@@ -20,7 +20,7 @@ function connection(): readonly [Duplex, Duplex] {
 }
 
 /** Joins a client of `exec`, `attach` or `port-forward` with a played container, as a kubelet and its runtime do. */
-export function joinStreams(request: OutgoingRequest, nodes: PlayedNodes): Upgraded {
+export function joinStreams(request: OutgoingRequest, nodes: SimulatedNodes): Upgraded {
   const [near, far] = connection();
   const isForward = request.path.startsWith('/portForward/');
   if (isForward) forwardPorts(far, request.path, nodes);
@@ -34,7 +34,7 @@ export function joinStreams(request: OutgoingRequest, nodes: PlayedNodes): Upgra
   return { kind: 'upgraded', socket: near, head: Buffer.alloc(0), rawHeaders };
 }
 
-async function runCommand(socket: Duplex, path: string, nodes: PlayedNodes): Promise<void> {
+async function runCommand(socket: Duplex, path: string, nodes: SimulatedNodes): Promise<void> {
   const { searchParams } = new URL(path, 'https://kubelet');
   const [stdin, stdout, stderr, tty] = ['input', 'output', 'error', 'tty'].map(
     (name) => searchParams.get(name) === '1',
@@ -44,7 +44,7 @@ async function runCommand(socket: Duplex, path: string, nodes: PlayedNodes): Pro
   streams.resize?.resume();
   const write = (stream: Duplex | undefined) => (piece: string) =>
     void (stream?.destroyed === false && stream.write(piece));
-  const session = runSession(sessionWish(path), nodes, {
+  const session = runSession(parseSessionRequest(path), nodes, {
     input: streams.stdin === undefined ? undefined : inputOf(streams.stdin),
     out: write(streams.stdout),
     err: write(streams.stderr),
@@ -67,7 +67,7 @@ function inputOf(stream: Duplex): Input {
 }
 
 /** Each connection has two streams with the same request id: one for its bytes, one for an error. */
-function forwardPorts(socket: Duplex, path: string, nodes: PlayedNodes): void {
+function forwardPorts(socket: Duplex, path: string, nodes: SimulatedNodes): void {
   const [, , namespace = '', name = ''] = new URL(path, 'https://kubelet').pathname.split('/').map(decodeURIComponent);
   const pairs = new Map<string, Partial<Record<'data' | 'error', Duplex>>>();
   new SpdyServer(socket, Buffer.alloc(0), (stream, headers) => {
@@ -86,17 +86,17 @@ function forwardPorts(socket: Duplex, path: string, nodes: PlayedNodes): void {
     }
     data.on('finish', () => error.end());
     const server = createServer(
-      (request, response) => void servePage(request, response, { port, namespace, name }, nodes),
+      (request, response) => void serveClient(request, response, { port, namespace, name }, nodes),
     );
     server.emit('connection', data);
   });
 }
 
-async function servePage(
+async function serveClient(
   request: IncomingMessage,
   response: ServerResponse,
   { port, namespace, name }: { readonly port: number; readonly namespace: string; readonly name: string },
-  nodes: PlayedNodes,
+  nodes: SimulatedNodes,
 ): Promise<void> {
   const serve = nodes.find(namespace, name)?.containers.served(port);
   if (serve === undefined) {

@@ -5,16 +5,16 @@ import type { ClientError } from '../../client/client-error.ts';
 import { customResourceDefinitions, namespaces } from '../../client/resources.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
 import type { SavedState } from './saved-state.ts';
-import { startTabCluster, type TabCluster } from './browser-cluster.ts';
+import { startBrowserCluster, type BrowserCluster } from './browser-cluster.ts';
 
-let cluster: TabCluster | undefined;
+let cluster: BrowserCluster | undefined;
 const hourMs = 3_600_000;
 
 beforeAll(() => setMaxListeners(0));
 afterAll(() => setMaxListeners(10));
 afterEach(() => cluster?.stop());
 
-const clientOf = ({ transport }: TabCluster): ApiClient =>
+const clientOf = ({ transport }: BrowserCluster): ApiClient =>
   new ApiClient({ server: 'https://tab' }, transport, { token: () => undefined }, { clock: new SystemClock() });
 
 async function until(holds: () => boolean): Promise<void> {
@@ -57,7 +57,7 @@ test('what was saved last brings everything back, and the time with it', async (
   const saved: SavedState[] = [];
   // As a browser's database does: it refuses functions.
   const save = (state: SavedState): Promise<void> => Promise.resolve(void saved.push(structuredClone(state)));
-  cluster = await startTabCluster({ save });
+  cluster = await startBrowserCluster({ save });
   await createWidget(clientOf(cluster));
   const service = { metadata: { name: 'web' }, spec: { type: 'NodePort', ports: [{ port: 80 }] } };
   const { spec } = await clientOf(cluster).raw<Service>('POST', services, service);
@@ -67,7 +67,7 @@ test('what was saved last brings everything back, and the time with it', async (
   await until(() => saved.some(isThere));
   await cluster.stop();
 
-  cluster = await startTabCluster({ from: saved.at(-1) });
+  cluster = await startBrowserCluster({ from: saved.at(-1) });
   let aheadMs = 0;
   cluster.followTime((ms) => (aheadMs = ms));
   expect(aheadMs).toBeGreaterThan(hourMs / 2);
@@ -79,7 +79,7 @@ test('what was saved last brings everything back, and the time with it', async (
 
 test('a browser that keeps nothing is not asked again', async () => {
   let asked = 0;
-  cluster = await startTabCluster({
+  cluster = await startBrowserCluster({
     save: () => {
       asked++;
       return Promise.reject(new Error('the disk is full'));

@@ -1,11 +1,11 @@
 import { SystemClock, type Clock } from '../../base/clock.ts';
 import type { Transport } from '../../client/transport.ts';
-import type { PlayedSocket } from '../simulator/in-process-socket.ts';
+import type { InProcessSocket } from '../simulator/in-process-socket.ts';
 import { packLink } from './cluster-link.ts';
-import { newClusterSnapshot } from './initial-snapshot.ts';
+import { initialSnapshot } from './initial-snapshot.ts';
 import { RunningClock } from './running-clock.ts';
 import { savedStateOf, snapshotOf, type SavedState } from './saved-state.ts';
-import { startTabPlane, type TabPlane } from './browser-control-plane.ts';
+import { startBrowserControlPlane, type BrowserControlPlane } from './browser-control-plane.ts';
 
 const nodes = 3;
 
@@ -13,11 +13,11 @@ const nodes = 3;
 const saveEveryMs = 300;
 
 /** A cluster that people play with. Its time goes on by itself, and can be ahead of the computer's. */
-export interface TabCluster {
+export interface BrowserCluster {
   /** Requests of the user who made the cluster, and may do everything. */
   readonly transport: Transport;
   /** Joins that user with a container, for `exec` and `attach`. Rejects if it does not run. */
-  openSocket(path: string): Promise<PlayedSocket>;
+  openSocket(path: string): Promise<InProcessSocket>;
   /** Tells how far its time is ahead, now and whenever that changes. Returns what ends it. */
   followTime(listener: (aheadMs: number) => void): () => void;
   /** What would have happened by then has happened when it resolves. */
@@ -29,7 +29,7 @@ export interface TabCluster {
   stop(): Promise<void>;
 }
 
-export interface TabClusterOptions {
+export interface BrowserClusterOptions {
   /** What to begin with; a new cluster otherwise. */
   readonly from?: SavedState | undefined;
   /** Called again and again while something changes, one call at a time. When it fails, nothing is saved any more. */
@@ -52,7 +52,7 @@ function saveChanges(clock: Clock, changes: () => number, save: () => Promise<vo
   return () => timer.cancel();
 }
 
-export async function startTabCluster(options: TabClusterOptions = {}): Promise<TabCluster> {
+export async function startBrowserCluster(options: BrowserClusterOptions = {}): Promise<BrowserCluster> {
   const { from, save, clock: computer = new SystemClock() } = options;
   const listeners = new Set<(aheadMs: number) => void>();
   const aheadMs = (): number => clock.nowMs() - computer.nowMs();
@@ -64,7 +64,7 @@ export async function startTabCluster(options: TabClusterOptions = {}): Promise<
   };
   // No object is from the future.
   const clock = new RunningClock(computer, Math.max(computer.nowMs(), from?.nowMs ?? 0), moved);
-  const plane: TabPlane = await startTabPlane({
+  const plane: BrowserControlPlane = await startBrowserControlPlane({
     nodes,
     containers: 'played',
     clock,
@@ -96,12 +96,12 @@ export async function startTabCluster(options: TabClusterOptions = {}): Promise<
     },
     advance: (ms) => inTurn(() => plane.advance(ms)),
     link: async () => {
-      const plain = await newClusterSnapshot(nodes, clock.nowMs());
+      const plain = await initialSnapshot(nodes, clock.nowMs());
       return packLink(savedStateOf(plane.snapshot(), clock.nowMs(), plain));
     },
     startOver: () =>
       inTurn(async () => {
-        await plane.restore(await newClusterSnapshot(nodes, clock.nowMs()));
+        await plane.restore(await initialSnapshot(nodes, clock.nowMs()));
         moved();
       }),
     stop: async () => {

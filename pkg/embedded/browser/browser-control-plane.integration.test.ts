@@ -2,9 +2,9 @@ import { setMaxListeners } from 'node:events';
 import path from 'node:path';
 import vm from 'node:vm';
 import { stop } from 'esbuild';
-import { bundleForTab } from './bundle.ts';
+import { bundleForBrowser } from './bundle.ts';
 import { createWorkerContext } from './testing/worker-context.ts';
-import { startTabPlane } from './browser-control-plane.ts';
+import { startBrowserControlPlane } from './browser-control-plane.ts';
 
 // Node counts listeners, browsers do not.
 beforeAll(() => setMaxListeners(0));
@@ -17,7 +17,7 @@ afterAll(async () => {
 async function inTab<T>(entry: string, call: string): Promise<T> {
   const { context, close } = createWorkerContext();
   try {
-    vm.runInContext(await bundleForTab(path.join(__dirname, 'testing', entry)), context);
+    vm.runInContext(await bundleForBrowser(path.join(__dirname, 'testing', entry)), context);
     return (await vm.runInContext(`tab.${call}`, context)) as T;
   } finally {
     close();
@@ -42,7 +42,7 @@ test('containers play there, too: a log, a command, a crash', async () => {
 }, 120_000);
 
 test('who may not run commands in pods joins none', async () => {
-  const plane = await startTabPlane({ nodes: 1, containers: 'played' });
+  const plane = await startBrowserControlPlane({ nodes: 1, containers: 'played' });
   try {
     const path = '/api/v1/namespaces/default/pods/web/exec?command=ls';
     await expect(plane.openSocket(plane.transport('bob'), path)).rejects.toThrow(

@@ -9,18 +9,18 @@ import { ApiClient } from '../../client/api-client.ts';
 import type { Transport } from '../../client/transport.ts';
 import type { Plane, PlaneOptions } from '../plane-contract.ts';
 import { startPlane } from '../plane.ts';
-import { PlayedCluster } from '../simulator/simulated-cluster.ts';
-import type { PlayedSocket } from '../simulator/in-process-socket.ts';
+import { SimulatedCluster } from '../simulator/simulated-cluster.ts';
+import type { InProcessSocket } from '../simulator/in-process-socket.ts';
 
-export interface TabPlane extends Plane {
+export interface BrowserControlPlane extends Plane {
   /** Joins the user of a transport with a played container, as `exec` and `attach` of a terminal need it. */
-  openSocket(transport: Transport, path: string): Promise<PlayedSocket>;
+  openSocket(transport: Transport, path: string): Promise<InProcessSocket>;
 }
 
 /** Starts a control plane in a browser tab, or in its worker. It has no certificates, and no way out. */
-export async function startTabPlane(options: PlaneOptions = {}): Promise<TabPlane> {
+export async function startBrowserControlPlane(options: PlaneOptions = {}): Promise<BrowserControlPlane> {
   const random = new SystemRandom();
-  const played = new PlayedCluster();
+  const played = new SimulatedCluster();
   const plane = await startPlane(options, {
     config: { ...localConfig({ cert: '', key: '' }), hostname: 'tab', port: 443 },
     random,

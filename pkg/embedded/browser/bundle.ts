@@ -32,7 +32,7 @@ const withoutNode: Plugin = {
 };
 
 /** Scripts, by their addresses, that a worker loads when it first needs them. Most visitors never do. */
-export interface ScriptsApart {
+export interface LazyScripts {
   /** The texts of `kubectl explain`: `apart/schema-docs.ts`. */
   readonly schemaDocs: string;
   /** The parser of requests in YAML: `apart/yaml.ts`. The page's own are in JSON. */
@@ -41,7 +41,7 @@ export interface ScriptsApart {
   readonly re2js: string;
 }
 
-const loadedLater = ({ schemaDocs, yaml, re2js }: ScriptsApart): Plugin => ({
+const loadedLater = ({ schemaDocs, yaml, re2js }: LazyScripts): Plugin => ({
   name: 'loaded later',
   setup: ({ onResolve, onLoad }) => {
     onLoad({ filter: /generated\/schema-docs\.ts$/ }, () => ({
@@ -71,7 +71,7 @@ const loadedLater = ({ schemaDocs, yaml, re2js }: ScriptsApart): Plugin => ({
  * Returns a program for a browser's worker as one script that imports nothing. What the entry exports is in the global
  * variable `tab`. Without `apart`, everything is in the script.
  */
-export async function bundleForTab(entry: string, apart?: ScriptsApart): Promise<string> {
+export async function bundleForBrowser(entry: string, apart?: LazyScripts): Promise<string> {
   const { outputFiles } = await build({
     entryPoints: [entry],
     bundle: true,

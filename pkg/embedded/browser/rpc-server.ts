@@ -1,29 +1,29 @@
 import { errorMessage } from '../../base/errors.ts';
 import {
-  answeredHeaders,
-  type WorkerAnswer,
-  type WorkerQuestion,
-  type WorkerWord,
-  type WorkerWords,
+  forwardedHeaders,
+  type RpcMessage,
+  type RpcRequest,
+  type RpcMethod,
+  type RpcMethods,
 } from './rpc/protocol.ts';
-import type { PlayedSocket } from '../simulator/in-process-socket.ts';
-import type { TabCluster } from './browser-cluster.ts';
+import type { InProcessSocket } from '../simulator/in-process-socket.ts';
+import type { BrowserCluster } from './browser-cluster.ts';
 
 /** A page's end of the conversation. */
-export interface PagePort {
-  postMessage(message: WorkerAnswer): void;
+export interface ClientPort {
+  postMessage(message: RpcMessage): void;
   onmessage: ((event: { readonly data: unknown }) => void) | null;
 }
 
 interface OpenRequest {
   readonly stop: AbortController;
   body?: AsyncIterator<string>;
-  socket?: PlayedSocket;
+  socket?: InProcessSocket;
   messages?: AsyncIterator<Uint8Array>;
 }
 
 type Answers = {
-  readonly [Word in WorkerWord]: (asked: WorkerWords[Word]['asked']) => Promise<WorkerWords[Word]['answered']>;
+  readonly [Word in RpcMethod]: (asked: RpcMethods[Word]['asked']) => Promise<RpcMethods[Word]['answered']>;
 };
 
 /** Resolves when nobody holds this lock of the browser any more. */
@@ -33,7 +33,7 @@ export type LockFreed = (name: string) => Promise<void>;
  * Answers a page, from its first message on: what comes before the cluster is ready waits for it. A page that is gone, as its
  * lock tells, leaves no request open.
  */
-export function servePage(port: PagePort, cluster: Promise<TabCluster>, lockFreed: LockFreed): void {
+export function serveClient(port: ClientPort, cluster: Promise<BrowserCluster>, lockFreed: LockFreed): void {
   const open = new Map<number, OpenRequest>();
   let forgetTime = (): void => undefined;
   const cancel = (request: number): void => {
@@ -53,7 +53,7 @@ export function servePage(port: PagePort, cluster: Promise<TabCluster>, lockFree
       const { transport } = await cluster;
       const { status, headers, body } = await transport.send({ ...asked, signal: own.stop.signal });
       own.body = body[Symbol.asyncIterator]();
-      return { status, headers: Object.fromEntries(answeredHeaders.map((name) => [name, headers(name)])) };
+      return { status, headers: Object.fromEntries(forwardedHeaders.map((name) => [name, headers(name)])) };
     },
     more: async ({ request }) => {
       const part = await open.get(request)?.body?.next();
@@ -79,7 +79,7 @@ export function servePage(port: PagePort, cluster: Promise<TabCluster>, lockFree
     here: async ({ lock }) => void lockFreed(lock).then(leave),
   };
   port.onmessage = ({ data }) => {
-    const { id, word, asked } = data as WorkerQuestion;
+    const { id, word, asked } = data as RpcRequest;
     answers[word](asked as never).then(
       (answered) => port.postMessage({ id, answered }),
       (cause: unknown) => port.postMessage({ id, failure: errorMessage(cause) }),

@@ -1,6 +1,6 @@
 import type { EndpointSlice } from '../../generated/types/discovery-v1.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
-import { NetworkFault, type PlayedNetwork } from './network.ts';
+import { NetworkFault, type PodNetwork } from './network.ts';
 import type { Serve } from './http.ts';
 
 /** What the network knows of the cluster. */
@@ -17,8 +17,8 @@ const domain = 'cluster.local';
 const isAddress = (host: string): boolean => /^[\d.]+$|:/.test(host);
 
 /** The network as a pod sees it: names by the cluster's search list, Services by their endpoints that are ready. */
-export function networkOf(view: ClusterView, pod: { readonly ip: string; readonly namespace: string }): PlayedNetwork {
-  const resolve = (name: string): Awaited<ReturnType<PlayedNetwork['resolve']>> => {
+export function networkOf(view: ClusterView, pod: { readonly ip: string; readonly namespace: string }): PodNetwork {
+  const resolve = (name: string): Awaited<ReturnType<PodNetwork['resolve']>> => {
     if (name === 'localhost') return { name, addresses: ['127.0.0.1'] };
     if (isAddress(name)) return { name, addresses: [name] };
     const searches = name.endsWith('.') ? [] : [`${pod.namespace}.svc.${domain}`, `svc.${domain}`, domain];

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { VirtualClock } from '../../base/clock.ts';
-import { type Learner, type Outcome, startLearner } from './testing/test-cluster.ts';
+import { type TestCluster, type Outcome, startTestCluster } from './testing/test-cluster.ts';
 
 const stepMs = 1000;
 const echo = `
@@ -18,9 +18,9 @@ const rollout = echo
   .replaceAll('echo-hname', 'rollout-nginx')
   .replace(/name: rollout-nginx, image: .*? }/, 'name: nginx, image: "nginx:1.15.12" }');
 
-let learner: Learner;
+let learner: TestCluster;
 beforeAll(async () => {
-  learner = await startLearner({ clock: new VirtualClock(Date.parse('2001-01-01T00:30:00Z')), nodes: 3 });
+  learner = await startTestCluster({ clock: new VirtualClock(Date.parse('2001-01-01T00:30:00Z')), nodes: 3 });
 });
 afterAll(() => learner.plane.stop());
 

@@ -9,7 +9,7 @@ import { imageId } from './prepare-container.ts';
 const pullMs = 300;
 
 /** The images of one node, and the registry that they come from: the part of a runtime that a puller needs. */
-export function playedRegistry(
+export function createImageRegistry(
   clock: Clock,
   isKnownOnly: boolean,
 ): Pick<ContainerRuntime, 'imageStatus' | 'pullImage'> {

@@ -1,12 +1,12 @@
 import type { ApiClient } from '../../client/api-client.ts';
 import { errorMessage } from '../../base/errors.ts';
-import type { PlayedNodes } from './simulated-nodes.ts';
+import type { SimulatedNodes } from './simulated-nodes.ts';
 import type { Input } from './process.ts';
-import { runSession, type SessionWish } from './run-session.ts';
+import { runSession, type SessionRequest } from './run-session.ts';
 import { openPipe } from './shell/pipe.ts';
 
 /** A WebSocket without a connection: each message is one piece of bytes. */
-export interface PlayedSocket {
+export interface InProcessSocket {
   readonly messages: AsyncIterable<Uint8Array>;
   send(message: Uint8Array): void;
   close(): void;
@@ -16,7 +16,7 @@ export interface PlayedSocket {
 const channels = { stdin: 0, stdout: 1, stderr: 2, status: 3, closed: 255 } as const;
 
 /** `/api/v1/namespaces/NAMESPACE/pods/POD/exec?command=ls&stdin=true` */
-function wishOf(path: string): SessionWish & { readonly hasInput: boolean } {
+function wishOf(path: string): SessionRequest & { readonly hasInput: boolean } {
   const { pathname, searchParams } = new URL(path, 'https://server');
   const [, namespace = '', pod = '', kind] =
     /^\/api\/v1\/namespaces\/([^/]+)\/pods\/([^/]+)\/(exec|attach)$/.exec(pathname)?.map(decodeURIComponent) ?? [];
@@ -36,7 +36,7 @@ function wishOf(path: string): SessionWish & { readonly hasInput: boolean } {
  * Joins a user with a container where there is no way for an upgraded connection. Whether the user may is asked of the
  * server, as for any client. Rejects if not.
  */
-export async function openPlayedSocket(path: string, nodes: PlayedNodes, client: ApiClient): Promise<PlayedSocket> {
+export async function openInProcessSocket(path: string, nodes: SimulatedNodes, client: ApiClient): Promise<InProcessSocket> {
   const wish = wishOf(path);
   await assertAllowed(wish, client);
   const waiting: Uint8Array[] = [];
@@ -84,7 +84,7 @@ function statusOf(code: number): object {
   return { status: 'Failure', details: { causes: [{ reason: 'ExitCode', message: String(code) }] } };
 }
 
-async function assertAllowed({ kind, namespace, pod }: SessionWish, client: ApiClient): Promise<void> {
+async function assertAllowed({ kind, namespace, pod }: SessionRequest, client: ApiClient): Promise<void> {
   const resourceAttributes = { verb: 'create', resource: 'pods', subresource: kind, namespace, name: pod };
   const review = await client.raw<{ readonly status?: { readonly allowed?: boolean } }>(
     'POST',

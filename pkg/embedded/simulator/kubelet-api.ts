@@ -1,10 +1,10 @@
 import type { OutgoingRequest } from '../../apiserver/contracts/outgoing.ts';
 import type { FunctionAnswer } from '../../apiserver/outgoing/function-outgoing.ts';
 import type { ContainerLog, LogWish } from './container-log.ts';
-import type { PlayedPod } from './simulated-pod.ts';
+import type { SimulatedPod } from './simulated-pod.ts';
 
 export interface KubeletView {
-  readonly find: (namespace: string, name: string) => PlayedPod | undefined;
+  readonly find: (namespace: string, name: string) => SimulatedPod | undefined;
   readonly nowMs: () => number;
 }
 
@@ -38,7 +38,7 @@ function wishOf(query: URLSearchParams, nowMs: number): LogWish {
 }
 
 /** Returns the log, or why there is none in a kubelet's words. */
-function chooseLog({ pod, containers }: PlayedPod, name: string, isPrevious: boolean): ContainerLog | string {
+function chooseLog({ pod, containers }: SimulatedPod, name: string, isPrevious: boolean): ContainerLog | string {
   const { containerStatuses = [], initContainerStatuses = [], ephemeralContainerStatuses = [] } = pod.status ?? {};
   const status = [...containerStatuses, ...initContainerStatuses, ...ephemeralContainerStatuses].find(
     (one) => one.name === name,

@@ -10,7 +10,7 @@ export class NetworkFault extends Error {
 }
 
 /** What a pod reaches: other pods, and Services. Nothing outside of the cluster. */
-export interface PlayedNetwork {
+export interface PodNetwork {
   /** Returns the full name and the addresses for a name as a program writes it. Undefined if there are none. */
   resolve(name: string): Promise<{ readonly name: string; readonly addresses: readonly string[] } | undefined>;
   /** Rejects with NetworkFault. */

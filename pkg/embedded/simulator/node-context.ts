@@ -7,7 +7,7 @@ import type { ImagePuller } from '../../kubelet/images/image-puller.ts';
 import type { NodeFacts } from '../../kubelet/pod/downward.ts';
 import type { Prober } from '../../kubelet/probes/prober.ts';
 import type { Volume } from './files.ts';
-import type { PlayedNetwork } from './network.ts';
+import type { PodNetwork } from './network.ts';
 
 /** What the pods of one played node use of it. */
 export interface NodeParts {
@@ -21,7 +21,7 @@ export interface NodeParts {
   readonly persistent: Map<string, Volume>;
   readonly hostIp: string;
   readonly facts: (podIps: readonly string[]) => NodeFacts;
-  readonly network: (pod: { readonly ip: string; readonly namespace: string }) => PlayedNetwork;
+  readonly network: (pod: { readonly ip: string; readonly namespace: string }) => PodNetwork;
   /** Something has changed in a pod: it takes its next step. */
   readonly stepSoon: (uid: string) => void;
 }

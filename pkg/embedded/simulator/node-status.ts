@@ -4,14 +4,14 @@ import type { NodeCondition, NodeStatus } from '../../generated/types/core-v1.ts
 /** Enough for what people try, and little enough to be full one day. */
 const amounts = { cpu: '8', memory: '32Gi', pods: '110', 'ephemeral-storage': '100Gi' };
 
-export interface PlayedNode {
+export interface NodeIdentity {
   readonly name: string;
   /** Where its kubelet answers. */
   readonly ip: string;
 }
 
 /** The same addresses as those of nodes that run everything at once. */
-export function playedNodes(count: number): readonly PlayedNode[] {
+export function nodeIdentities(count: number): readonly NodeIdentity[] {
   return Array.from({ length: count }, (_, index) => ({
     name: `node-${String(index + 1)}`,
     ip: `198.18.${String(index >> 8)}.${String(index & 255)}`,
@@ -21,7 +21,7 @@ export function playedNodes(count: number): readonly PlayedNode[] {
 export const nodeAllocatable: Readonly<Record<string, string>> = amounts;
 
 /** What a kubelet says of a machine that is well. */
-export function playedNodeStatus({ name, ip }: PlayedNode, nowMs: number): NodeStatus {
+export function readyNodeStatus({ name, ip }: NodeIdentity, nowMs: number): NodeStatus {
   const now = formatTime(nowMs);
   const condition = (type: string, status: 'True' | 'False', reason: string, message: string): NodeCondition => ({
     type,

@@ -5,21 +5,21 @@ import type { Container, Pod } from '../../generated/types/core-v1.ts';
 import { containerHash, podName, podNamespace, podUid } from '../../kubelet/contracts/labels.ts';
 import type { PodRuntimeState, RuntimeContainer } from '../../kubelet/pod/runtime-state.ts';
 import { ContainerLog } from './container-log.ts';
-import { type Ending, PlayedContainer, type PlayedProgram } from './simulated-container.ts';
+import { type Ending, SimulatedContainer, type ContainerConfig } from './simulated-container.ts';
 import type { Serve } from './http.ts';
 
 interface Kept {
   status: RuntimeContainer;
   readonly log: ContainerLog;
   /** Undefined once it has ended. */
-  played: PlayedContainer | undefined;
+  played: SimulatedContainer | undefined;
 }
 
 export interface NewContainer {
   readonly container: Container;
   readonly restartCount: number;
   readonly imageRef: string;
-  readonly what: PlayedProgram;
+  readonly what: ContainerConfig;
   /** Set if the container ran before this program began. */
   readonly known?: { readonly reference: string; readonly startedMs: number };
 }
@@ -88,7 +88,7 @@ export class PodContainers {
     const status = this.#statusOf(container, { reference, restartCount, imageRef, startedAtNs });
     const kept: Kept = { status, log, played: undefined };
     this.#keep(kept);
-    const played = new PlayedContainer(what, log, this.#deps.clock);
+    const played = new SimulatedContainer(what, log, this.#deps.clock);
     kept.played = played;
     void played.ended.then((ending) => {
       log.end(this.#deps.clock.nowMs());
@@ -192,7 +192,7 @@ export class PodContainers {
     return this.#kept.find(({ status }) => status.reference === reference);
   }
 
-  byId(id: string): PlayedContainer | undefined {
+  byId(id: string): SimulatedContainer | undefined {
     return this.#kept.find(({ status }) => status.id === id)?.played;
   }
 

@@ -11,7 +11,7 @@ import { programsOf } from './images/image-commands.ts';
 import type { KnownImage } from './images/known-images.ts';
 import { normalizeImage } from '../../cri/client/image-name.ts';
 import type { NodeParts } from './node-context.ts';
-import type { PlayedProgram } from './simulated-container.ts';
+import type { ContainerConfig } from './simulated-container.ts';
 import { openPipe } from './shell/pipe.ts';
 import { findProgram, type Program, untilTold } from './process.ts';
 
@@ -56,7 +56,7 @@ const unknownProgram =
     return untilTold(process);
   };
 
-export interface PreparedProgram extends PlayedProgram {
+export interface PreparedProgram extends ContainerConfig {
   /** Whether there is such a program. */
   readonly isFound: boolean;
 }

@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { linkSignal } from '../../base/signals.ts';
 import type { Files } from './files.ts';
-import type { PlayedNetwork } from './network.ts';
+import type { PodNetwork } from './network.ts';
 import type { Serve } from './http.ts';
 
 /** What a process reads, piece by piece; undefined at its end. */
@@ -27,7 +27,7 @@ export interface Surroundings {
   readonly env: ReadonlyMap<string, string>;
   /** Aborts when the container ends: nothing in it goes on. */
   readonly killed: AbortSignal;
-  readonly network: PlayedNetwork;
+  readonly network: PodNetwork;
   /** Takes memory for as long as the container runs. Ends the container if that is more than its limit. */
   takeMemory(bytes: number): void;
   /** Answers requests to a port, until the container ends. Throws if something does already. */

@@ -11,7 +11,7 @@ import {
 } from '../../addons/metrics-server/metrics-api.ts';
 import type { NodeSample, UsagePoint } from '../../addons/metrics-server/resource-samples.ts';
 import { UsageStore } from '../../addons/metrics-server/usage-store.ts';
-import type { PlayedPod } from './simulated-pod.ts';
+import type { SimulatedPod } from './simulated-pod.ts';
 
 /** Where the metrics of played nodes are served: no pod and no node has this address. */
 export const metricsIp = '198.18.255.254';
@@ -54,7 +54,7 @@ export const metricsObjects: readonly (readonly [path: string, object: JsonObjec
 /** What the metrics are made from. */
 export interface MeasuredCluster {
   readonly nodes: readonly Node[];
-  readonly pods: readonly PlayedPod[];
+  readonly pods: readonly SimulatedPod[];
   readonly nowMs: number;
 }
 
@@ -107,7 +107,7 @@ function measure({ nodes, pods, nowMs }: MeasuredCluster): UsageStore {
   return store;
 }
 
-function sampleOf(pods: readonly PlayedPod[], atMs: number): NodeSample {
+function sampleOf(pods: readonly SimulatedPod[], atMs: number): NodeSample {
   const point = (cores: number, memoryBytes: number): UsagePoint => ({
     atMs,
     cpuSeconds: (cores * atMs) / 1000,

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { type Learner, startLearner } from './testing/test-cluster.ts';
+import { type TestCluster, startTestCluster } from './testing/test-cluster.ts';
 
-let learner: Learner;
+let learner: TestCluster;
 beforeAll(async () => {
-  learner = await startLearner({ nodes: 1 });
+  learner = await startTestCluster({ nodes: 1 });
 });
 afterAll(() => learner.plane.stop());
 
@@ -27,7 +27,7 @@ test('restored pods run on as they were, and a reset leaves nothing of them', as
 });
 
 test('an image that no table has is refused where only known ones are wanted', async () => {
-  const other = await startLearner({ nodes: 1, containers: 'known' });
+  const other = await startTestCluster({ nodes: 1, containers: 'known' });
   try {
     await other.kubectl('run shop --image=shop-api:1.0');
     await other.until(

@@ -4,12 +4,12 @@ import type { Container, Probe } from '../../generated/types/core-v1.ts';
 import { expand } from '../../kubelet/pod/expand.ts';
 import type { ProbeResult } from '../../kubelet/probes/http-probe.ts';
 import type { ProbeTarget } from '../../kubelet/probes/run-probe.ts';
-import type { PlayedContainer } from './simulated-container.ts';
+import type { SimulatedContainer } from './simulated-container.ts';
 import type { PageAnswer, Serve } from './http.ts';
 import { noInput } from './process.ts';
 
 export interface Probed {
-  readonly container: (id: string) => PlayedContainer | undefined;
+  readonly container: (id: string) => SimulatedContainer | undefined;
   readonly served: (ip: string, port: number) => Serve | 'none' | undefined;
   readonly clock: Clock;
 }

@@ -1,9 +1,9 @@
-import type { PlayedNodes } from './simulated-nodes.ts';
+import type { SimulatedNodes } from './simulated-nodes.ts';
 import { type Input, noInput } from './process.ts';
 import { terminalInput } from './terminal-input.ts';
 
 /** What `exec` and `attach` ask of a kubelet. */
-export interface SessionWish {
+export interface SessionRequest {
   readonly kind: 'exec' | 'attach';
   readonly namespace: string;
   readonly pod: string;
@@ -20,7 +20,7 @@ export interface SessionStreams {
 }
 
 /** Reads what a kubelet's path means: `/exec/NAMESPACE/POD/CONTAINER?command=ls&tty=1`. */
-export function sessionWish(path: string): SessionWish {
+export function parseSessionRequest(path: string): SessionRequest {
   const { pathname, searchParams } = new URL(path, 'https://kubelet');
   const [, kind, namespace = '', pod = '', container = ''] = pathname.split('/').map(decodeURIComponent);
   return {
@@ -34,7 +34,7 @@ export function sessionWish(path: string): SessionWish {
 }
 
 /** Joins a client with a container until the command has ended. Resolves with its exit code; rejects if it does not run. */
-export async function runSession(wish: SessionWish, nodes: PlayedNodes, client: SessionStreams): Promise<number> {
+export async function runSession(wish: SessionRequest, nodes: SimulatedNodes, client: SessionStreams): Promise<number> {
   const played = nodes.find(wish.namespace, wish.pod)?.containers.newest(wish.container)?.played;
   if (played === undefined) throw new Error(`unable to upgrade connection: container not found ("${wish.container}")`);
   const shown =

@@ -7,27 +7,27 @@ import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
 import { DueClock } from './tracking-clock.ts';
 import { answerKubelet } from './kubelet-api.ts';
 import { answerMetricsRequest, metricsIp } from './resource-metrics.ts';
-import { PlayedNodes, type PlayedNodesOptions } from './simulated-nodes.ts';
-import { openPlayedSocket, type PlayedSocket } from './in-process-socket.ts';
+import { SimulatedNodes, type SimulatedNodesOptions } from './simulated-nodes.ts';
+import { openInProcessSocket, type InProcessSocket } from './in-process-socket.ts';
 
 /** The addresses of played nodes and pods: no real network uses them. */
 const playedRange = '198.18.0.0/15';
 
 /** Joins a client of `exec`, `attach` or `port-forward` with a played container. Absent: these answer an error. */
-export type JoinStreams = (request: OutgoingRequest, nodes: PlayedNodes) => Upgraded;
+export type JoinStreams = (request: OutgoingRequest, nodes: SimulatedNodes) => Upgraded;
 
 /** Played nodes, and the API server's way to them. The nodes can be ended and started anew. */
-export class PlayedCluster {
-  #nodes: PlayedNodes | undefined;
+export class SimulatedCluster {
+  #nodes: SimulatedNodes | undefined;
   #clock: DueClock | undefined;
   readonly #join: JoinStreams | undefined;
   constructor(join?: JoinStreams) {
     this.#join = join;
   }
 
-  nodes(client: ApiClient, options: Omit<PlayedNodesOptions, 'clock'>, deps: ClientDependencies): Runnable {
+  nodes(client: ApiClient, options: Omit<SimulatedNodesOptions, 'clock'>, deps: ClientDependencies): Runnable {
     this.#clock = new DueClock(deps.clock);
-    this.#nodes = new PlayedNodes(client, { ...options, clock: this.#clock }, deps);
+    this.#nodes = new SimulatedNodes(client, { ...options, clock: this.#clock }, deps);
     return this.#nodes;
   }
 
@@ -37,10 +37,10 @@ export class PlayedCluster {
   }
 
   /** Joins a user with a container, without a connection. Rejects if the user may not. */
-  async openSocket(path: string, client: ApiClient): Promise<PlayedSocket> {
+  async openSocket(path: string, client: ApiClient): Promise<InProcessSocket> {
     if (this.#nodes === undefined) throw new Error('this control plane plays no containers');
     await this.#nodes.adopted();
-    return openPlayedSocket(path, this.#nodes, client);
+    return openInProcessSocket(path, this.#nodes, client);
   }
 
   /**
@@ -82,7 +82,7 @@ export class PlayedCluster {
   /** A page that a pod serves, for the proxies of pods and Services. */
   async #page(
     request: OutgoingRequest,
-    nodes: PlayedNodes,
+    nodes: SimulatedNodes,
   ): Promise<{ status: number; headers: Record<string, string>; body: string }> {
     const serve = nodes.reach(request.host, request.port);
     if (serve === undefined || serve === 'none')

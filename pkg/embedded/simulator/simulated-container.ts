@@ -27,7 +27,7 @@ export interface Ending {
   readonly reason: string;
 }
 
-export interface PlayedProgram
+export interface ContainerConfig
   extends Pick<Surroundings, 'files' | 'hostname' | 'ip' | 'version' | 'env' | 'network' | 'programs' | 'command'> {
   readonly folder: string;
   readonly program: Program;
@@ -44,7 +44,7 @@ export interface PlayedProgram
 const killedCode = 137;
 
 /** One running container: its first process, and those that `exec` adds. */
-export class PlayedContainer {
+export class SimulatedContainer {
   readonly ended: Promise<Ending>;
   readonly #served = new Map<number, Serve>();
   readonly #killed = new AbortController();
@@ -53,11 +53,11 @@ export class PlayedContainer {
   /** What Ctrl-C in the terminal of the first process does, the last one first. */
   readonly #interrupts: { readonly react: (() => void) | undefined }[] = [];
   readonly #around: Surroundings;
-  readonly #what: PlayedProgram;
+  readonly #what: ContainerConfig;
   #end: (ending: Ending) => void = () => undefined;
   #memoryBytes = 0;
   #memoryBytesMax: number | undefined;
-  constructor(what: PlayedProgram, log: ContainerLog, clock: Clock) {
+  constructor(what: ContainerConfig, log: ContainerLog, clock: Clock) {
     this.#what = what;
     this.#memoryBytesMax = what.memoryBytesMax;
     this.#around = {

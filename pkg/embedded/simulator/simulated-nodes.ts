@@ -18,9 +18,9 @@ import { behindService, type ClusterView, networkOf } from './cluster-network.ts
 import type { Volume } from './files.ts';
 import type { NodeParts } from './node-context.ts';
 import { type MeasuredCluster, metricsObjects } from './resource-metrics.ts';
-import { nodeAllocatable, type PlayedNode, playedNodes, playedNodeStatus } from './node-status.ts';
-import { PlayedPod } from './simulated-pod.ts';
-import { playedRegistry } from './image-registry.ts';
+import { nodeAllocatable, type NodeIdentity, nodeIdentities, readyNodeStatus } from './node-status.ts';
+import { SimulatedPod } from './simulated-pod.ts';
+import { createImageRegistry } from './image-registry.ts';
 import { answerProbe } from './run-probe.ts';
 import type { Serve } from './http.ts';
 
@@ -29,7 +29,7 @@ const heartbeatMs = 10_000;
 const stepsMax = 1_000;
 const pullsMax = 5;
 
-export interface PlayedNodesOptions {
+export interface SimulatedNodesOptions {
   readonly count: number;
   /** Whether images that are in no table cannot be pulled. */
   readonly onlyKnownImages: boolean;
@@ -38,13 +38,13 @@ export interface PlayedNodesOptions {
 }
 
 /** Nodes without a machine whose containers play a script, with all that a kubelet writes about them. */
-export class PlayedNodes implements Runnable {
+export class SimulatedNodes implements Runnable {
   readonly name = 'played nodes';
   readonly #client: ApiClient;
   readonly #deps: ClientDependencies;
-  readonly #options: PlayedNodesOptions;
-  readonly #nodes: readonly PlayedNode[];
-  readonly #pods = new Map<string, PlayedPod>();
+  readonly #options: SimulatedNodesOptions;
+  readonly #nodes: readonly NodeIdentity[];
+  readonly #pods = new Map<string, SimulatedPod>();
   readonly #parts = new Map<string, NodeParts>();
   readonly #queue: WorkQueue;
   readonly #statuses: StatusWriter;
@@ -58,11 +58,11 @@ export class PlayedNodes implements Runnable {
     chance: () => this.#deps.random.next(),
   };
   #addresses = 0;
-  constructor(client: ApiClient, options: PlayedNodesOptions, deps: ClientDependencies) {
+  constructor(client: ApiClient, options: SimulatedNodesOptions, deps: ClientDependencies) {
     this.#client = client;
     this.#deps = deps;
     this.#options = options;
-    this.#nodes = playedNodes(options.count);
+    this.#nodes = nodeIdentities(options.count);
     const { logger } = deps;
     const { clock } = options;
     this.#queue = new WorkQueue({ name: 'played pods', clock, logger, workers: stepsMax });
@@ -99,7 +99,7 @@ export class PlayedNodes implements Runnable {
   }
 
   /** Finds a pod by its name, for logs and commands. */
-  find(namespace: string, name: string): PlayedPod | undefined {
+  find(namespace: string, name: string): SimulatedPod | undefined {
     return [...this.#pods.values()].findLast(
       ({ pod }) => pod.metadata.namespace === namespace && pod.metadata.name === name,
     );
@@ -112,13 +112,13 @@ export class PlayedNodes implements Runnable {
       kind: 'Node' as const,
       metadata: { name: node.name },
       spec: {},
-      status: playedNodeStatus(node, nowMs),
+      status: readyNodeStatus(node, nowMs),
     }));
     return { nodes, nowMs, pods: [...this.#pods.values()] };
   }
 
   /** The pods of a node; undefined if there is no such node. */
-  podsAt(nodeIp: string): readonly PlayedPod[] | undefined {
+  podsAt(nodeIp: string): readonly SimulatedPod[] | undefined {
     const node = this.#nodes.find(({ ip }) => ip === nodeIp);
     return node && [...this.#pods.values()].filter(({ pod }) => pod.spec.nodeName === node.name);
   }
@@ -134,7 +134,7 @@ export class PlayedNodes implements Runnable {
     return this.servedAt(ip, port) ?? behindService(this.#view, ip, port);
   }
 
-  #partsOf({ name, ip }: PlayedNode): NodeParts {
+  #partsOf({ name, ip }: NodeIdentity): NodeParts {
     const { random } = this.#deps;
     const { clock } = this.#options;
     const events = new PodEvents(clock);
@@ -143,7 +143,7 @@ export class PlayedNodes implements Runnable {
     const servedAt = (address: string, port: number): Serve | 'none' | undefined => this.servedAt(address, port);
     const container = (id: string) =>
       [...this.#pods.values()].map(({ containers }) => containers.byId(id)).find((one) => one !== undefined);
-    const cri = playedRegistry(clock, this.#options.onlyKnownImages);
+    const cri = createImageRegistry(clock, this.#options.onlyKnownImages);
     return {
       clock,
       random,
@@ -172,7 +172,7 @@ export class PlayedNodes implements Runnable {
     const parts = this.#parts.get(pod.spec.nodeName ?? '');
     if (parts === undefined) return;
     const known = this.#pods.get(uid);
-    if (known === undefined) this.#pods.set(uid, new PlayedPod(pod, this.#addressOf(pod, parts), parts));
+    if (known === undefined) this.#pods.set(uid, new SimulatedPod(pod, this.#addressOf(pod, parts), parts));
     else known.update(pod);
     this.#statuses.recheck(uid);
     this.#queue.add(uid);
@@ -219,13 +219,13 @@ export class PlayedNodes implements Runnable {
     this.#pods.clear();
   }
 
-  async #register(node: PlayedNode): Promise<void> {
+  async #register(node: NodeIdentity): Promise<void> {
     const labels = {
       'kubernetes.io/hostname': node.name,
       'kubernetes.io/os': 'linux',
       'kubernetes.io/arch': 'amd64',
     };
-    const status = playedNodeStatus(node, this.#deps.clock.nowMs());
+    const status = readyNodeStatus(node, this.#deps.clock.nowMs());
     const { name } = node;
     if (await this.#make('/api/v1/nodes', { metadata: { name, labels }, spec: {}, status })) return;
     // One that had no containers before tells nothing of its machine.

@@ -36,7 +36,7 @@ const graceSecondsDefault = 30;
 type Stage = 'syncing' | 'ending' | 'ended';
 
 /** One pod on a played node: does what its kubelet would do, a step at a time. */
-export class PlayedPod {
+export class SimulatedPod {
   readonly containers: PodContainers;
   pod: Pod;
   readonly #parts: NodeParts;

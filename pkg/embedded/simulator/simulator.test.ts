@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { forwardPort } from './testing/forward-port.ts';
-import { type Learner, startLearner } from './testing/test-cluster.ts';
+import { type TestCluster, startTestCluster } from './testing/test-cluster.ts';
 
-let learner: Learner;
+let learner: TestCluster;
 beforeAll(async () => {
-  learner = await startLearner();
+  learner = await startTestCluster();
 });
 afterAll(() => learner.plane.stop());
 

@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { VirtualClock } from '../../base/clock.ts';
-import { type Learner, startLearner } from './testing/test-cluster.ts';
+import { type TestCluster, startTestCluster } from './testing/test-cluster.ts';
 
 // Long ago: clients check certificates by the time of day.
 const clock = new VirtualClock(Date.parse('2001-01-01T00:30:00Z'));
-let learner: Learner;
+let learner: TestCluster;
 beforeAll(async () => {
-  learner = await startLearner({ clock, nodes: 1 });
+  learner = await startTestCluster({ clock, nodes: 1 });
 });
 afterAll(() => learner.plane.stop());
 

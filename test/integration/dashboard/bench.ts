@@ -9,7 +9,7 @@ import { packRecording } from '../../../pkg/dashboard/source/recording-file.ts';
 import { openBrowser } from './browser.ts';
 import { busyHistory, largeCluster } from './large-cluster.ts';
 import { PaperServer } from './paper-server.ts';
-import { servePage, type Served } from './serve.ts';
+import { serveClient, type Served } from './serve.ts';
 
 const rounds = Number(process.env['BENCH_ROUNDS'] ?? 5);
 /** For each figure. */
@@ -38,7 +38,7 @@ async function firstPicture(browser: Browser): Promise<void> {
     builds.map(async ({ name, dist }) => ({
       name,
       times: [] as number[],
-      ...(await servePage(new PaperServer(largeCluster()), undefined, dist)),
+      ...(await serveClient(new PaperServer(largeCluster()), undefined, dist)),
     })),
   );
   for (let round = 0; round < rounds; round++)
@@ -123,7 +123,7 @@ async function cursor(browser: Browser): Promise<void> {
   const served: Served[] = [];
   for (const { name, dist } of builds) {
     const subject = new RecordedCluster(file);
-    const one = await servePage(subject, subject.path, dist);
+    const one = await serveClient(subject, subject.path, dist);
     served.push(one);
     const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
     await page.goto(one.address);

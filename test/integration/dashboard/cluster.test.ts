@@ -5,7 +5,7 @@ import { SystemClock } from '../../../pkg/base/clock.ts';
 import { KubeconfigCluster } from '../../../pkg/dashboard/proxy/kubeconfig-cluster.ts';
 import { complaintsOf, drawn, openBrowser, viewButtons } from './browser.ts';
 import { preparedTroubles } from './prepared-troubles.ts';
-import { servePage, type Served } from './serve.ts';
+import { serveClient, type Served } from './serve.ts';
 import { startTroubledCluster, type TroubledCluster } from './troubled-cluster.ts';
 
 let cluster: TroubledCluster;
@@ -27,7 +27,7 @@ beforeAll(async () => {
   await kubectl('delete', 'deployment', 'old-shop');
   deleted = [before, Date.now()];
   // The page is opened afterwards: what it shows of all this is the past.
-  served = await servePage(new KubeconfigCluster(cluster.kubeconfig, undefined, new SystemClock()));
+  served = await serveClient(new KubeconfigCluster(cluster.kubeconfig, undefined, new SystemClock()));
   page = await browser.newPage({ viewport: { width: 1440, height: 900 }, locale: 'en' });
   complaints = complaintsOf(page);
   await page.goto(served.address);

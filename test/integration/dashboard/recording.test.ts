@@ -11,7 +11,7 @@ import { packRecording } from '../../../pkg/dashboard/source/recording-file.ts';
 import { complaintsOf, drawn, openBrowser, viewButtons } from './browser.ts';
 import { largeCluster } from './large-cluster.ts';
 import { recordedHistory } from './recorded-history.ts';
-import { servePage, type Served } from './serve.ts';
+import { serveClient, type Served } from './serve.ts';
 
 let folder = '';
 let file = '';
@@ -29,7 +29,7 @@ beforeAll(async () => {
   const text = recordingText(history, new Steps(), { title: 'what happened to the shop', savedAt });
   writeFileSync(file, await packRecording(text));
   const subject = new RecordedCluster(file);
-  [served, browser] = await Promise.all([servePage(subject, subject.path), openBrowser()]);
+  [served, browser] = await Promise.all([serveClient(subject, subject.path), openBrowser()]);
   context = await browser.newContext({ locale: 'en', viewport: { width: 1440, height: 900 }, acceptDownloads: true });
   page = await context.newPage();
   complaints = complaintsOf(page);

@@ -15,7 +15,7 @@ export interface Served {
 const present = path.resolve(__dirname, '../../../dist');
 
 /** The page of a build, by default the present one, about a cluster or a file, as `coxswain page` serves it. */
-export async function servePage(subject: Subject, recording?: string, dist = present): Promise<Served> {
+export async function serveClient(subject: Subject, recording?: string, dist = present): Promise<Served> {
   const built = findPageFiles(dist);
   if (built === undefined) throw new Error(`there is no page in ${dist}: run "make build"`);
   const socket = createServer();

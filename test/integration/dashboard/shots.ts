@@ -4,7 +4,7 @@ import type { Page } from 'playwright-core';
 import { SystemClock } from '../../../pkg/base/clock.ts';
 import { KubeconfigCluster } from '../../../pkg/dashboard/proxy/kubeconfig-cluster.ts';
 import { drawn, openBrowser, viewButtons } from './browser.ts';
-import { servePage } from './serve.ts';
+import { serveClient } from './serve.ts';
 import { startTroubledCluster } from './troubled-cluster.ts';
 
 /** The pictures of README.md, in a folder that no package has. Run with `make page-shots`. */
@@ -48,7 +48,7 @@ async function main(): Promise<void> {
     await cluster.kubectl(...command.split(' '));
     await pause(3000);
   }
-  const served = await servePage(new KubeconfigCluster(cluster.kubeconfig, undefined, new SystemClock()));
+  const served = await serveClient(new KubeconfigCluster(cluster.kubeconfig, undefined, new SystemClock()));
   const page = await browser.newPage({ viewport: { width: 1280, height: 760 }, locale: 'en' });
   await page.goto(served.address);
   await pause(3000);

@@ -1,5 +1,5 @@
 import { VirtualClock } from '../../../base/clock.ts';
-import { type Learner, startLearner } from '../../../embedded/simulator/testing/test-cluster.ts';
+import { type TestCluster, startTestCluster } from '../../../embedded/simulator/testing/test-cluster.ts';
 import type { Begun } from '../start-lesson.ts';
 import type { Kubectl } from '../lesson-kubectl.ts';
 import { namespaceOf, type Lesson } from '../lesson.ts';
@@ -9,15 +9,15 @@ const stepMs = 1000;
 
 /** A cluster whose containers are played, where time passes as fast as this computer can. */
 export class Classroom {
-  readonly learner: Learner;
+  readonly learner: TestCluster;
 
-  private constructor(learner: Learner) {
+  private constructor(learner: TestCluster) {
     this.learner = learner;
   }
 
   static async open(nodes = 3): Promise<Classroom> {
     // Long ago: clients check certificates by the time of day.
-    return new Classroom(await startLearner({ clock: new VirtualClock(Date.parse('2001-01-01T00:30:00Z')), nodes }));
+    return new Classroom(await startTestCluster({ clock: new VirtualClock(Date.parse('2001-01-01T00:30:00Z')), nodes }));
   }
 
   /** kubectl in the lesson's namespace. Time passes until it has answered. */

@@ -1,6 +1,6 @@
 import { errorMessage } from '../../../base/errors.ts';
 import type { PageSocket } from '../page-transport.ts';
-import type { WorkerLine } from './worker-client.ts';
+import type { WorkerClient } from './worker-client.ts';
 
 /** What a WebSocket for `exec` and `attach` does, for a container that plays in the worker. */
 export class ContainerSocket implements PageSocket {
@@ -9,11 +9,11 @@ export class ContainerSocket implements PageSocket {
   onmessage: PageSocket['onmessage'] = null;
   onclose: PageSocket['onclose'] = null;
   refusal: string | undefined;
-  readonly #line: WorkerLine;
+  readonly #line: WorkerClient;
   readonly #request: number;
   #isClosed = false;
 
-  constructor(line: WorkerLine, request: number, path: string) {
+  constructor(line: WorkerClient, request: number, path: string) {
     this.#line = line;
     this.#request = request;
     this.#listen(path)

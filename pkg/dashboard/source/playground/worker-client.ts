@@ -1,9 +1,9 @@
 import { ClientError } from '../../../client/client-error.ts';
-import type { WorkerAnswer, WorkerQuestion, WorkerWord, WorkerWords } from '../../../embedded/browser/rpc/protocol.ts';
+import type { RpcMessage, RpcRequest, RpcMethod, RpcMethods } from '../../../embedded/browser/rpc/protocol.ts';
 
 /** A port of a worker, or a worker itself. */
 export interface WorkerPort {
-  postMessage(message: WorkerQuestion): void;
+  postMessage(message: RpcRequest): void;
   onmessage: ((event: MessageEvent) => void) | null;
 }
 
@@ -15,7 +15,7 @@ interface Settler {
 const lost = (message: string): ClientError => new ClientError('unavailable', message, { status: 0, reason: '' });
 
 /** Questions to a worker, each with its answer. The worker may still be loading: it answers when it can. */
-export class WorkerLine {
+export class WorkerClient {
   readonly #port: WorkerPort;
   readonly #waiting = new Map<number, Settler>();
   #last = 0;
@@ -25,16 +25,16 @@ export class WorkerLine {
 
   constructor(port: WorkerPort) {
     this.#port = port;
-    port.onmessage = ({ data }) => this.#hear(data as WorkerAnswer);
+    port.onmessage = ({ data }) => this.#hear(data as RpcMessage);
   }
 
   /** Rejects with ClientError code `unavailable` if the worker failed. */
-  ask<Word extends WorkerWord>(word: Word, asked: WorkerWords[Word]['asked']): Promise<WorkerWords[Word]['answered']> {
+  ask<Word extends RpcMethod>(word: Word, asked: RpcMethods[Word]['asked']): Promise<RpcMethods[Word]['answered']> {
     if (this.#failure !== undefined) return Promise.reject(lost(this.#failure));
     const id = ++this.#last;
     return new Promise((resolve, reject) => {
       this.#waiting.set(id, { resolve, reject });
-      this.#port.postMessage({ id, word, asked } as WorkerQuestion);
+      this.#port.postMessage({ id, word, asked } as RpcRequest);
     });
   }
 
@@ -45,7 +45,7 @@ export class WorkerLine {
     this.#waiting.clear();
   }
 
-  #hear(answer: WorkerAnswer): void {
+  #hear(answer: RpcMessage): void {
     if ('aheadMs' in answer) {
       this.aheadMs = answer.aheadMs;
       return;

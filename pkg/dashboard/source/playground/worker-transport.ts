@@ -1,15 +1,15 @@
 import type { TransportRequest, TransportResponse } from '../../../client/transport.ts';
 import type { PageSocket, PageTransport } from '../page-transport.ts';
 import { ContainerSocket } from './container-socket.ts';
-import type { WorkerLine } from './worker-client.ts';
+import type { WorkerClient } from './worker-client.ts';
 import { WorkerSocket } from './worker-socket.ts';
 
 /** Requests to the API server in a worker of this page's browser. */
 export class WorkerTransport implements PageTransport {
-  readonly #line: WorkerLine;
+  readonly #line: WorkerClient;
   #last = 0;
 
-  constructor(line: WorkerLine) {
+  constructor(line: WorkerClient) {
     this.#line = line;
   }
 

@@ -8,11 +8,11 @@ import { SystemClock } from '../../../base/clock.ts';
 import { deployments, pods } from '../../../client/resources.ts';
 import { runKubectl } from '../../../kubectl/run.ts';
 import type { Workplace } from '../../../kubectl/terminal.ts';
-import { WorkerLine, type WorkerPort } from './worker-client.ts';
+import { WorkerClient, type WorkerPort } from './worker-client.ts';
 import { WorkerTransport } from './worker-transport.ts';
 import { openMessageSocket } from '../../view/terminal/message-socket.ts';
 import { watchBySocket } from '../watch-socket.ts';
-import { bundleForTab } from '../../../embedded/browser/bundle.ts';
+import { bundleForBrowser } from '../../../embedded/browser/bundle.ts';
 import { memoryDatabases } from '../../../embedded/browser/testing/memory-databases.ts';
 import { createWorkerContext, type WorkerContext } from '../../../embedded/browser/testing/worker-context.ts';
 
@@ -24,7 +24,7 @@ const workers: WorkerContext[] = [];
 // Node counts listeners, browsers do not.
 beforeAll(async () => {
   setMaxListeners(0);
-  script = await bundleForTab(path.join(__dirname, '../../../embedded/browser/worker.ts'));
+  script = await bundleForBrowser(path.join(__dirname, '../../../embedded/browser/worker.ts'));
 }, 60_000);
 afterAll(async () => {
   setMaxListeners(10);
@@ -33,7 +33,7 @@ afterAll(async () => {
 });
 
 /** Runs the site's own worker, and returns a page's line to it. `hash` is what stands behind its address. */
-function startWorker(hash = '', more: object = {}, text = script): WorkerLine {
+function startWorker(hash = '', more: object = {}, text = script): WorkerClient {
   const port: WorkerPort = {
     onmessage: null,
     postMessage: (message) =>
@@ -47,10 +47,10 @@ function startWorker(hash = '', more: object = {}, text = script): WorkerLine {
   });
   workers.push(worker);
   vm.runInContext(text, worker.context);
-  return new WorkerLine(port);
+  return new WorkerClient(port);
 }
 
-const clientOf = (line: WorkerLine): ApiClient =>
+const clientOf = (line: WorkerClient): ApiClient =>
   new ApiClient(
     { server: 'https://tab' },
     new WorkerTransport(line),
@@ -117,7 +117,7 @@ test('a watch by a socket hears each event, until the page closes it', async () 
 }, 120_000);
 
 /** Types a command with kubectl, and returns what it printed. `input` is for a container. */
-async function kubectl(line: WorkerLine, words: string, input: readonly string[] = []): Promise<string> {
+async function kubectl(line: WorkerClient, words: string, input: readonly string[] = []): Promise<string> {
   const transport = new WorkerTransport(line);
   let printed = '';
   const print = (text: string): void => void (printed += text);
@@ -200,11 +200,11 @@ test('what a worker cannot read is set aside for a later version', async () => {
 test('what is seldom needed comes with the first request for it', async () => {
   const entry = (name: string): string => path.join(__dirname, name);
   const names = { schemaDocs: 'schema-docs.js', yaml: 'yaml.js', re2js: 're2js.js' };
-  const text = await bundleForTab(entry('worker.ts'), names);
+  const text = await bundleForBrowser(entry('worker.ts'), names);
   const loaded: string[] = [];
   const parts = new Map<string, string>();
   for (const name of Object.values(names))
-    parts.set(name, await bundleForTab(entry(`apart/${name.replace('.js', '.ts')}`)));
+    parts.set(name, await bundleForBrowser(entry(`apart/${name.replace('.js', '.ts')}`)));
   const importScripts = (name: string): void => {
     loaded.push(name);
     vm.runInContext(parts.get(name) ?? '', workers.at(-1)?.context as vm.Context);

@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { WorkerLine } from '../../source/playground/worker-client.ts';
+import type { WorkerClient } from '../../source/playground/worker-client.ts';
 import type { Language, Text } from '../../model/language.ts';
 import { Icon } from '../icon.tsx';
 import type { Page } from '../page.ts';
@@ -53,7 +53,7 @@ function Link({ page, address }: { readonly page: Page; readonly address: string
 }
 
 /** What only a cluster in a tab can do: jump in time, become a link, and begin anew. */
-export function TabMenu({ page, line }: { readonly page: Page; readonly line: WorkerLine }) {
+export function ClusterMenu({ page, line }: { readonly page: Page; readonly line: WorkerClient }) {
   const [busy, setBusy] = useState(false);
   const [asked, setAsked] = useState(false);
   const [address, setAddress] = useState<string>();

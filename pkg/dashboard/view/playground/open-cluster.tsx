@@ -4,7 +4,7 @@ import { WorkerTransport } from '../../source/playground/worker-transport.ts';
 import { loadEverything } from '../later-parts.ts';
 import type { Page } from '../page.ts';
 import { linkedCluster } from './linked-cluster.ts';
-import { TabMenu } from './cluster-menu.tsx';
+import { ClusterMenu } from './cluster-menu.tsx';
 
 /** The first command, and what it loads, has the line for itself: a browser that keeps the page loads all of it. */
 const firstCommandMs = 5000;
@@ -30,6 +30,6 @@ export function openCluster(worker: string) {
   );
   return {
     transport: new WorkerTransport(line),
-    tools: ({ page }: { readonly page: Page }) => <TabMenu page={page} line={line} />,
+    tools: ({ page }: { readonly page: Page }) => <ClusterMenu page={page} line={line} />,
   };
 }

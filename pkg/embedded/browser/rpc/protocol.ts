@@ -1,15 +1,15 @@
 /** What the page and the worker that holds its cluster say to each other. Everything survives `postMessage`. */
 
 /** Headers that somebody on the page reads. A worker's answer has no others. */
-export const answeredHeaders = ['content-type', 'date', 'retry-after', 'warning'] as const;
+export const forwardedHeaders = ['content-type', 'date', 'retry-after', 'warning'] as const;
 
-export interface AnswerHead {
+export interface ResponseHead {
   readonly status: number;
   readonly headers: Readonly<Partial<Record<string, readonly string[]>>>;
 }
 
 /** Each question by its name: what is asked, and what is answered. */
-export interface WorkerWords {
+export interface RpcMethods {
   /** Starts an HTTP request. Its number is chosen by the page. */
   readonly send: {
     readonly asked: {
@@ -19,7 +19,7 @@ export interface WorkerWords {
       readonly headers: Readonly<Record<string, string>>;
       readonly body?: string | undefined;
     };
-    readonly answered: AnswerHead;
+    readonly answered: ResponseHead;
   };
   /** The next part of the answer's body; undefined at its end. Nothing is sent that was not asked for. */
   readonly more: { readonly asked: { readonly request: number }; readonly answered: string | undefined };
@@ -45,18 +45,18 @@ export interface WorkerWords {
   readonly here: { readonly asked: { readonly lock: string }; readonly answered: void };
 }
 
-export type WorkerWord = keyof WorkerWords;
+export type RpcMethod = keyof RpcMethods;
 
-export type WorkerQuestion = {
-  readonly [Word in WorkerWord]: {
+export type RpcRequest = {
+  readonly [Word in RpcMethod]: {
     readonly id: number;
     readonly word: Word;
-    readonly asked: WorkerWords[Word]['asked'];
+    readonly asked: RpcMethods[Word]['asked'];
   };
-}[WorkerWord];
+}[RpcMethod];
 
 /** The answer to the question of this number, or how far the cluster's time is ahead of the computer's from now on. */
-export type WorkerAnswer =
+export type RpcMessage =
   | { readonly aheadMs: number }
-  | { readonly id: number; readonly answered: WorkerWords[WorkerWord]['answered'] }
+  | { readonly id: number; readonly answered: RpcMethods[RpcMethod]['answered'] }
   | { readonly id: number; readonly failure: string };

@@ -1,14 +1,14 @@
 import { SystemClock } from '../../../base/clock.ts';
 import { ApiClient } from '../../../client/api-client.ts';
 import { deployments, pods } from '../../../client/resources.ts';
-import { startTabPlane } from '../browser-control-plane.ts';
+import { startBrowserControlPlane } from '../browser-control-plane.ts';
 
 const namespace = 'default';
 const app = { app: 'web' };
 
 /** Starts a control plane, waits until a Deployment of three pods has rolled out, and returns the phases of its pods. */
 export async function rollOut(): Promise<readonly (string | undefined)[]> {
-  const plane = await startTabPlane({ nodes: 1 });
+  const plane = await startBrowserControlPlane({ nodes: 1 });
   const client = new ApiClient(
     { server: 'https://tab' },
     plane.transport('kubernetes-admin', 'system:masters'),

@@ -1,13 +1,13 @@
 import { SystemClock } from '../../../base/clock.ts';
 import { runKubectl } from '../../../kubectl/run.ts';
 import type { Workplace } from '../../../kubectl/terminal.ts';
-import { startTabPlane } from '../browser-control-plane.ts';
+import { startBrowserControlPlane } from '../browser-control-plane.ts';
 
 /** Types commands into a terminal of the tab, each until it prints what is expected, and returns what they printed last. */
 export async function learn(
   steps: readonly (readonly [words: string, expected: string])[],
 ): Promise<readonly string[]> {
-  const plane = await startTabPlane({ nodes: 1, containers: 'played' });
+  const plane = await startBrowserControlPlane({ nodes: 1, containers: 'played' });
   const transport = plane.transport('kubernetes-admin', 'system:masters');
   const printed: string[] = [];
   for (const [words, expected] of steps) {

@@ -2,11 +2,11 @@ import { VirtualClock } from '../../../base/clock.ts';
 import { ContainerLog } from '../container-log.ts';
 import { mountedFiles } from '../files.ts';
 import { programsOf } from '../images/image-commands.ts';
-import type { PlayedNetwork } from '../network.ts';
-import { PlayedContainer } from '../simulated-container.ts';
+import type { PodNetwork } from '../network.ts';
+import { SimulatedContainer } from '../simulated-container.ts';
 import { runShell } from './shell.ts';
 
-const network: PlayedNetwork = {
+const network: PodNetwork = {
   nameServer: '10.96.0.10',
   resolve: () => Promise.resolve(undefined),
   ask: () => Promise.reject(new Error('no network')),
@@ -36,7 +36,7 @@ async function run(script: string, clock = new VirtualClock(Date.parse('2026-12-
     memoryBytesMax: undefined,
     memoryBytes: 0,
   };
-  const { ended } = new PlayedContainer(what, log, clock);
+  const { ended } = new SimulatedContainer(what, log, clock);
   let isOver = false;
   void ended.then(() => {
     isOver = true;

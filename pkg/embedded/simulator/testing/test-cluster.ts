@@ -13,7 +13,7 @@ export interface Outcome {
 }
 
 /** Somebody with a cluster whose containers are played, and a terminal. */
-export interface Learner {
+export interface TestCluster {
   readonly plane: ControlPlane;
   /** Files for `-f`, by name. */
   readonly files: Record<string, string>;
@@ -25,14 +25,14 @@ export interface Learner {
 
 const patienceMs = 60_000;
 
-export async function startLearner(options: ControlPlaneOptions = {}): Promise<Learner> {
+export async function startTestCluster(options: ControlPlaneOptions = {}): Promise<TestCluster> {
   const clock: Clock = options.clock ?? new SystemClock();
   const plane = await startControlPlane({ nodes: 2, containers: 'played', ...options });
   const transport = plane.transport('kubernetes-admin', 'system:masters');
   const config = parseKubeconfig(plane.kubeconfig, { file: 'learner' });
   const credentials = new CredentialFiles(config, clock);
   const files: Record<string, string> = {};
-  const kubectl: Learner['kubectl'] = async (words, more, signal = new AbortController().signal) => {
+  const kubectl: TestCluster['kubectl'] = async (words, more, signal = new AbortController().signal) => {
     let [out, err] = ['', ''];
     const terminal: Workplace = {
       transport,
@@ -48,7 +48,7 @@ export async function startLearner(options: ControlPlaneOptions = {}): Promise<L
     const code = await runKubectl(typeof words === 'string' ? words.split(' ') : words, terminal, signal);
     return { code, out, err };
   };
-  const until: Learner['until'] = async (words, shape) => {
+  const until: TestCluster['until'] = async (words, shape) => {
     const deadlineMs = Date.now() + patienceMs;
     for (;;) {
       const { out, err } = await kubectl(words);
