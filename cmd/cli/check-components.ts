@@ -4,7 +4,7 @@ import { errorMessage } from '../../pkg/base/errors.ts';
 import { OptionError, type OptionRow, type Options } from '../../pkg/base/options.ts';
 import type { ClusterSpec } from '../../pkg/cluster/named/cluster-spec.ts';
 import { withPlace } from '../../pkg/cluster/named/spec-values.ts';
-import { componentNames, type ComponentName } from '../../pkg/cluster/component-settings.ts';
+import { componentNames, type ComponentName } from '../../pkg/cluster/config/component-settings.ts';
 import { acceptedFlags as acceptedByEtcd } from '../etcd/accepted-options.ts';
 import { etcdOptions } from '../etcd/options.ts';
 import { acceptedFlags as acceptedByApiserver } from '../kube-apiserver/accepted-options.ts';

@@ -1,5 +1,5 @@
 import { OptionError, Options, type OptionRow } from '../../pkg/base/options.ts';
-import type { ComponentArg } from '../../pkg/cluster/component-settings.ts';
+import type { ComponentArg } from '../../pkg/cluster/config/component-settings.ts';
 
 /** What a component would parse from these flags. Throws an OptionError for an unknown flag or a value of another type. */
 export function optionsOfArgs(

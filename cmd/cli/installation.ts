@@ -6,7 +6,7 @@ import { automaticDrivers, checkDriver } from '../../pkg/cluster/named/drivers.t
 import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
 import { pruneCache } from '../../pkg/cluster/named/prune-cache.ts';
 import { withPlace, choiceOf } from '../../pkg/cluster/named/spec-values.ts';
-import { isUsable, type HostCheck } from '../../pkg/cluster/host-check.ts';
+import { isUsable, type HostCheck } from '../../pkg/cluster/host/host-check.ts';
 import { cacheDirectory } from '../../pkg/cluster/images/host-user.ts';
 import type { CommandLine } from './command-line.ts';
 import { outputFormat } from './inspection.ts';

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { adviceFor, type ClusterSelector } from '../../pkg/cluster/named/advice.ts';
 import { driverOfSpec } from '../../pkg/cluster/named/drivers.ts';
 import type { ClusterHost } from '../../pkg/cluster/named/local-cluster.ts';
-import { MachineError } from '../../pkg/cluster/machine.ts';
+import { MachineError } from '../../pkg/cluster/node.ts';
 import { Progress } from '../../pkg/cluster/progress.ts';
 
 export interface Installation {

@@ -7,7 +7,7 @@ import type { Logger } from '../../pkg/base/log.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import type { Options } from '../../pkg/base/options.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
-import { defaultSettings } from '../../pkg/cluster/cluster-settings.ts';
+import { defaultSettings } from '../../pkg/cluster/config/cluster-settings.ts';
 import { LocalRegistry } from '../../pkg/cluster/images/local-registry.ts';
 import { Reachability } from '../../pkg/cluster/images/reachability.ts';
 import { handOverPorts, hostNetworkFd, openHostPorts } from '../../pkg/cluster/drivers/namespaces/forward-listen.ts';

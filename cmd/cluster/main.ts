@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { OptionError, parseOptions, type Options } from '../../pkg/base/options.ts';
-import { builtInCommand } from '../../pkg/cluster/built-in-kubectl.ts';
-import { findProgram } from '../../pkg/cluster/find-program.ts';
-import { buildImages } from '../../pkg/cluster/bring-up.ts';
+import { builtInCommand } from '../../pkg/cluster/host/built-in-kubectl.ts';
+import { findProgram } from '../../pkg/cluster/host/find-executable.ts';
+import { buildImages } from '../../pkg/cluster/bootstrap/bring-up.ts';
 import { shellArgument } from '../../pkg/cluster/named/advice.ts';
 import { chooseDriver } from '../../pkg/cluster/named/drivers.ts';
 import { freePort } from '../../pkg/cluster/named/free-port.ts';
@@ -11,7 +11,7 @@ import { LocalCluster, type ClusterHost, type RunningCluster } from '../../pkg/c
 import { runningNode, setNodeLink } from '../../pkg/cluster/named/running-node.ts';
 import { runDemo } from '../../pkg/cluster/demo.ts';
 import { buildNodeArchive } from '../../pkg/cluster/drivers/docker/node-image.ts';
-import { MachineError } from '../../pkg/cluster/machine.ts';
+import { MachineError } from '../../pkg/cluster/node.ts';
 import { printStatus } from '../../pkg/cluster/print-status.ts';
 import { giveToUser, reportDriver, reportNotices, saveAndReport } from '../cli/reports.ts';
 import { Session } from '../cli/session.ts';

@@ -3,7 +3,7 @@ import type { ApiServerConfig } from '../../pkg/apiserver/config.ts';
 import { OptionError, type Options } from '../../pkg/base/options.ts';
 import type { ControllerOptions } from '../../pkg/controller/registry.ts';
 import type { ControlPlaneSettings } from '../../pkg/embedded/plane.ts';
-import type { ComponentArg, ComponentName } from '../../pkg/cluster/component-settings.ts';
+import type { ComponentArg, ComponentName } from '../../pkg/cluster/config/component-settings.ts';
 import { optionsOfArgs } from '../cli/component-options.ts';
 import { readFeatureGates } from '../kube-apiserver/feature-gates.ts';
 import { optionRows as apiserverRows } from '../kube-apiserver/options.ts';

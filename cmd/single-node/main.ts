@@ -18,7 +18,7 @@ import { NodeFiles } from '../../pkg/kubeadm/node/files.ts';
 import { places } from '../../pkg/kubeadm/config/places.ts';
 import { main as runCloud } from '../cloud-controller-manager/main.ts';
 import { main as runDns } from '../cluster-dns/main.ts';
-import { defaultSettings } from '../../pkg/cluster/cluster-settings.ts';
+import { defaultSettings } from '../../pkg/cluster/config/cluster-settings.ts';
 import { Reachability } from '../../pkg/cluster/images/reachability.ts';
 import { LayoutRegistry } from '../../pkg/cluster/drivers/namespaces/registry.ts';
 import { ControlServer, type ControlParts } from '../../pkg/cluster/quick/node/control-server.ts';

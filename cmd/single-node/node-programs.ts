@@ -8,9 +8,9 @@ import { completeCluster, defaultCriSocket } from '../../pkg/kubeadm/config/defa
 import { instanceConfiguration, kubeletConfiguration } from '../../pkg/kubeadm/kubelet/kubelet-files.ts';
 import { NodeFiles } from '../../pkg/kubeadm/node/files.ts';
 import { nodeAddresses } from '../../pkg/kubelet/host/machine.ts';
-import { argsOf, type ComponentArg } from '../../pkg/cluster/component-settings.ts';
-import { rootlessKubeletFlags } from '../../pkg/cluster/rootless-kubelet.ts';
-import { sharedDiskSettings } from '../../pkg/cluster/shared-disk.ts';
+import { argsOf, type ComponentArg } from '../../pkg/cluster/config/component-settings.ts';
+import { rootlessKubeletFlags } from '../../pkg/cluster/config/rootless-kubelet.ts';
+import { sharedDiskSettings } from '../../pkg/cluster/config/shared-disk.ts';
 import { main as runProxy } from '../kube-proxy/main.ts';
 import { main as runKubelet } from '../kubelet/main.ts';
 import { main as runNetwork } from '../node-network/main.ts';

@@ -1,5 +1,5 @@
 import type { Options, ProgramOptions } from '../../pkg/base/options.ts';
-import type { ComponentArg } from '../../pkg/cluster/component-settings.ts';
+import type { ComponentArg } from '../../pkg/cluster/config/component-settings.ts';
 
 export const apiPort = 6443;
 

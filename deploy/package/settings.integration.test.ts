@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { silentLogger } from '../../pkg/base/log.ts';
 import { HostImages } from '../../pkg/kubelet/images/host-images.ts';
-import { containerdConfig } from '../../pkg/cluster/containerd-config.ts';
+import { containerdConfig } from '../../pkg/cluster/config/containerd-config.ts';
 import { places, pauseImage } from '../../pkg/kubeadm/config/places.ts';
 
 const read = (file: string): string => readFileSync(path.join(__dirname, 'root', file), 'utf8');

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { builtInKubectl } from './built-in-kubectl.ts';
-import { MachineError, type MachineDriver } from './machine.ts';
+import { builtInKubectl } from './host/built-in-kubectl.ts';
+import { MachineError, type MachineDriver } from './node.ts';
 import type { Progress } from './progress.ts';
 
 export interface DemoOptions {

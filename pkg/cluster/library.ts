@@ -7,4 +7,4 @@ export {
   type CommandResult,
   type Machine,
   type StopOptions,
-} from './machine.ts';
+} from './node.ts';

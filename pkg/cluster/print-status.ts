@@ -1,7 +1,7 @@
-import type { BringUpOptions } from './bring-up.ts';
-import { builtInKubectl } from './built-in-kubectl.ts';
-import { missingQuorum } from './control-planes.ts';
-import type { ForwardedPort, Machine } from './machine.ts';
+import type { BringUpOptions } from './bootstrap/bring-up.ts';
+import { builtInKubectl } from './host/built-in-kubectl.ts';
+import { missingQuorum } from './bootstrap/control-planes.ts';
+import type { ForwardedPort, Machine } from './node.ts';
 
 function portLine({ service, servicePort, protocol, kind, port, wanted }: ForwardedPort): string {
   const taken = port === wanted ? '' : `  (${wanted} is not available on this host)`;

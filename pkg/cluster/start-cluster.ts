@@ -1,12 +1,12 @@
 import path from 'node:path';
 import type { JsonObject } from '../base/json.ts';
-import { runningCluster } from './bring-up.ts';
+import { runningCluster } from './bootstrap/bring-up.ts';
 import { Fields } from './named/config-fields.ts';
 import { specOfFields } from './named/config-file.ts';
 import { labOfSpec } from './named/lab-of-spec.ts';
 import { LocalCluster } from './named/local-cluster.ts';
-import type { Cluster } from './machine.ts';
-import { packageDirectory } from './package-directory.ts';
+import type { Cluster } from './node.ts';
+import { packageDirectory } from './host/package-directory.ts';
 import { Progress } from './progress.ts';
 
 /** Most options are the fields of a config file for `coxswain create`. Relative paths start at the working directory. */

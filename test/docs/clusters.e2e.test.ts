@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { runCommand } from '../../pkg/cluster/run-command.ts';
+import { runCommand } from '../../pkg/cluster/host/run-command.ts';
 import { blockOf, repository } from './page-blocks.ts';
 
 jest.setTimeout(600_000);

@@ -3,7 +3,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import tls from 'node:tls';
 import { errorMessage } from '../../base/errors.ts';
-import { MachineError } from '../machine.ts';
+import { MachineError } from '../node.ts';
 import { invokingUser, type Environment } from './host-user.ts';
 
 /** The system's bundle on Debian and Arch, Fedora, openSUSE, and Alpine and macOS. */

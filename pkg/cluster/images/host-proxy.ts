@@ -1,5 +1,5 @@
 import { BlockList, isIP } from 'node:net';
-import { MachineError } from '../machine.ts';
+import { MachineError } from '../node.ts';
 import { podNetworkCidr } from '../topology.ts';
 import type { Environment } from './host-user.ts';
 

@@ -2,7 +2,7 @@ import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { X509Certificate } from 'node:crypto';
-import { mustRun } from '../run-command.ts';
+import { mustRun } from '../host/run-command.ts';
 import { hostCaBundle } from './host-cas.ts';
 import { hostCredentials, hostDockerConfig } from './host-credentials.ts';
 import { invokingUser } from './host-user.ts';

@@ -1,5 +1,5 @@
-import { MachineError } from '../machine.ts';
-import type { RegistryMirror } from '../cluster-settings.ts';
+import { MachineError } from '../node.ts';
+import type { RegistryMirror } from '../config/cluster-settings.ts';
 
 export interface HostsOptions {
   /** The cluster's own registry, which is asked before all others. */

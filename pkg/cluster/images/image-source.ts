@@ -6,7 +6,7 @@ import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { Parser, type ReadEntry } from 'tar';
 import { errorMessage } from '../../base/errors.ts';
-import { MachineError } from '../machine.ts';
+import { MachineError } from '../node.ts';
 import { writeBlob } from './blob-writer.ts';
 import type { Environment } from './host-user.ts';
 import { blobFile } from './oci.ts';

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { create } from 'tar';
 import { errorMessage } from '../../base/errors.ts';
 import { nameAnnotation } from '../drivers/namespaces/layout-images.ts';
-import { MachineError, type Machine } from '../machine.ts';
+import { MachineError, type Machine } from '../node.ts';
 import { addToLayout } from './add-to-layout.ts';
 import type { Environment } from './host-user.ts';
 import { blobFile } from './oci.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { NetworkSettings } from '../cluster-settings.ts';
+import type { NetworkSettings } from '../config/cluster-settings.ts';
 import { dial, secure } from './dial.ts';
 import type { Environment } from './host-user.ts';
 import { mirrorApi } from './hosts-files.ts';

@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'nod
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { errorCode, errorMessage, isNotFound } from '../../base/errors.ts';
-import { MachineError } from '../machine.ts';
+import { MachineError } from '../node.ts';
 
 /**
  * One command changes a cluster at a time. Each contender creates a file of its own in the state directory, and holds

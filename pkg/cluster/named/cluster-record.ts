@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises';
 import path from 'node:path';
 import { errorCode, errorMessage } from '../../base/errors.ts';
 import { replaceFile } from '../../base/replace-file.ts';
-import { MachineError } from '../machine.ts';
+import { MachineError } from '../node.ts';
 import { addOnNames, driverNames, type ClusterSpec } from './cluster-spec.ts';
 
 /** What a state directory says about its cluster. */

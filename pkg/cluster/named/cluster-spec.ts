@@ -1,7 +1,7 @@
 import { isIPv4 } from 'node:net';
 import { OptionError } from '../../base/option-error.ts';
-import { defaultSettings, type ClusterSettings, type HostMount, type RegistryMirror } from '../cluster-settings.ts';
-import type { ComponentSettings } from '../component-settings.ts';
+import { defaultSettings, type ClusterSettings, type HostMount, type RegistryMirror } from '../config/cluster-settings.ts';
+import type { ComponentSettings } from '../config/component-settings.ts';
 import type { Environment } from '../images/host-user.ts';
 import { machinesOf, type MachineSpec } from '../topology.ts';
 

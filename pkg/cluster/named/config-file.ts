@@ -5,8 +5,8 @@ import { readYamlDocuments, rejectRepeatedKeys } from '../../api/yaml/read-yaml.
 import { errorMessage } from '../../base/errors.ts';
 import type { JsonValue } from '../../base/json.ts';
 import { OptionError } from '../../base/option-error.ts';
-import type { HostMount } from '../cluster-settings.ts';
-import { componentNames, type ComponentArg } from '../component-settings.ts';
+import type { HostMount } from '../config/cluster-settings.ts';
+import { componentNames, type ComponentArg } from '../config/component-settings.ts';
 import { driverNames, type ClusterSpec } from './cluster-spec.ts';
 import { Fields, type ClusterConfig } from './config-fields.ts';
 import { kindApiVersion, kindConfig } from './kind-config.ts';

@@ -1,10 +1,10 @@
 import path from 'node:path';
 import { DockerDriver } from '../drivers/docker/docker-driver.ts';
 import { dockerChecks } from '../drivers/docker/host-checks.ts';
-import { isUsable, type HostCheck } from '../host-check.ts';
+import { isUsable, type HostCheck } from '../host/host-check.ts';
 import type { Environment } from '../images/host-user.ts';
 import { labHostChecks } from '../drivers/namespaces/host-checks.ts';
-import { MachineError, type MachineDriver } from '../machine.ts';
+import { MachineError, type MachineDriver } from '../node.ts';
 import { apiPort } from '../topology.ts';
 import { VagrantDriver } from '../drivers/vagrant/vagrant-driver.ts';
 import { nodesOf, settingsOf, unsupportedFlags, type ClusterSpec, type DriverName } from './cluster-spec.ts';

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { cp, mkdir, readdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
-import type { CommandResult, Machine } from '../machine.ts';
+import type { CommandResult, Machine } from '../node.ts';
 
 /** Longer logs lose their beginning. One file is in memory at a time. */
 const logBytesMax = 32 * 2 ** 20;

@@ -1,5 +1,5 @@
 import { createServer } from 'node:net';
-import { MachineError } from '../machine.ts';
+import { MachineError } from '../node.ts';
 
 /** Below the node ports, and below the ports that the kernel gives to outgoing connections while a cluster is stopped. */
 const range = { first: 20_000, count: 10_000 };

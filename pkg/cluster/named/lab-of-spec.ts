@@ -1,4 +1,4 @@
-import { componentNames, argsOf } from '../component-settings.ts';
+import { componentNames, argsOf } from '../config/component-settings.ts';
 import type { Environment } from '../images/host-user.ts';
 import { LabDriver } from '../drivers/namespaces/lab-driver.ts';
 import { nodesOf, settingsOf, type ClusterSpec } from './cluster-spec.ts';

@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { DockerDriver } from '../drivers/docker/docker-driver.ts';
 import { loadImages, type LoadedImage } from '../images/load-images.ts';
-import { MachineError } from '../machine.ts';
+import { MachineError } from '../node.ts';
 import type { LocalCluster } from './local-cluster.ts';
 
 /** Copies images to every node of a cluster, and to nodes that are added later. */

@@ -2,18 +2,18 @@ import { existsSync, readFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import path from 'node:path';
 import { SystemClock } from '../../base/clock.ts';
-import { bringUp, type BringUpOptions } from '../bring-up.ts';
+import { bringUp, type BringUpOptions } from '../bootstrap/bring-up.ts';
 import { announceRegistry } from '../images/announce-registry.ts';
 import type { Environment } from '../images/host-user.ts';
 import { LabDriver } from '../drivers/namespaces/lab-driver.ts';
-import { MachineError, type Machine, type MachineDriver } from '../machine.ts';
-import { isOwnKubeconfig, removeEmpty } from '../own-folders.ts';
+import { MachineError, type Machine, type MachineDriver } from '../node.ts';
+import { isOwnKubeconfig, removeEmpty } from '../host/state-directory.ts';
 import type { Progress } from '../progress.ts';
 import { bringUpQuick, isQuick, keepState } from '../quick/quick-cluster.ts';
-import { removeWorkers } from '../remove-workers.ts';
+import { removeWorkers } from '../bootstrap/remove-workers.ts';
 import { openedManifest, readManifest } from '../snapshot/open-cluster.ts';
 import { isControlPlane } from '../topology.ts';
-import { isOtherRelease, upgradeCluster } from '../upgrade.ts';
+import { isOtherRelease, upgradeCluster } from '../bootstrap/upgrade.ts';
 import { withClusterLock } from './cluster-lock.ts';
 import {
   hasRecord,

@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import type { BringUpOptions } from '../bring-up.ts';
-import { MachineError, type Machine, type MachineDriver } from '../machine.ts';
+import type { BringUpOptions } from '../bootstrap/bring-up.ts';
+import { MachineError, type Machine, type MachineDriver } from '../node.ts';
 import { Progress } from '../progress.ts';
 import { adviceFor } from './advice.ts';
 import type { ClusterSpec } from './cluster-spec.ts';

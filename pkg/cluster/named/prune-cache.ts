@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import path from 'node:path';
-import { removeEmpty } from '../own-folders.ts';
+import { removeEmpty } from '../host/state-directory.ts';
 
 /**
  * Empties the user's cache, and returns the names of what it removed. Clusters have hard links to the files that they

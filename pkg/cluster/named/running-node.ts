@@ -1,5 +1,5 @@
 import { OptionError } from '../../base/option-error.ts';
-import { MachineError, type Machine, type MachineDriver } from '../machine.ts';
+import { MachineError, type Machine, type MachineDriver } from '../node.ts';
 
 export function isNodeName(word: string): boolean {
   return /^[mw]\d*-k8s$/.test(word);

@@ -4,8 +4,8 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
 import { OptionError } from '../../base/option-error.ts';
-import type { HostMount, RegistryMirror } from '../cluster-settings.ts';
-import { componentNames, type ComponentArg, type ComponentName } from '../component-settings.ts';
+import type { HostMount, RegistryMirror } from '../config/cluster-settings.ts';
+import { componentNames, type ComponentArg, type ComponentName } from '../config/component-settings.ts';
 
 export const defaultRegistryPort = 5001;
 

@@ -6,7 +6,7 @@ import { errorCode, errorMessage, isNotFound } from '../../base/errors.ts';
 import { replaceFile } from '../../base/replace-file.ts';
 import { readTextFile } from '../../base/text-file.ts';
 import type { Environment, HostUser } from '../images/host-user.ts';
-import { MachineError } from '../machine.ts';
+import { MachineError } from '../node.ts';
 import { ownHome, sudoUser } from './home-directories.ts';
 import { checkKubeconfig, KubeconfigTextError } from './kubeconfig-text.ts';
 

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
-import { MachineError } from '../machine.ts';
+import { MachineError } from '../node.ts';
 import { httpGet } from './http-get.ts';
 import { inParallel } from './in-parallel.ts';
 import { hostArchitecture, packageName, parseIndex, type DebianFile } from './package-list.ts';

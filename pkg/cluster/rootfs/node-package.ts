@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { link, mkdir, open, readdir, rename, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { MachineError } from '../machine.ts';
-import { mustRun } from '../run-command.ts';
+import { MachineError } from '../node.ts';
+import { mustRun } from '../host/run-command.ts';
 import { installRootfs } from './rootfs.ts';
 
 /** The release artifact with the nodes' root filesystem and the built-in images: an npm package without code. */

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { MachineError } from '../machine.ts';
+import { MachineError } from '../node.ts';
 
 /** One file of a Debian archive. */
 export interface DebianFile {

@@ -1,9 +1,9 @@
 import { open, readdir, stat } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
-import { findProgram } from '../find-program.ts';
-import { MachineError } from '../machine.ts';
-import { mustRun } from '../run-command.ts';
+import { findProgram } from '../host/find-executable.ts';
+import { MachineError } from '../node.ts';
+import { mustRun } from '../host/run-command.ts';
 import { inParallel } from './in-parallel.ts';
 
 /** Nodes need none of these. The copyright files in /usr/share/doc stay, because the result is redistributed. */

@@ -12,7 +12,7 @@ import {
   tarHeader,
   tarPadding,
 } from '../../base/tar-header.ts';
-import { MachineError } from '../machine.ts';
+import { MachineError } from '../node.ts';
 
 /** One file in an archive: where its bytes lie. */
 export interface Member {

@@ -1,6 +1,6 @@
 import { statfs } from 'node:fs/promises';
 import { errorMessage } from '../../base/errors.ts';
-import { MachineError } from '../machine.ts';
+import { MachineError } from '../node.ts';
 
 /** Node, most programs, and GNU tar after a short write. */
 const fullDisk = /ENOSPC|EDQUOT|No space left on device|Disk quota exceeded|Wrote only \d+ of \d+ bytes/i;

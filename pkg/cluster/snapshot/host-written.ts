@@ -1,5 +1,5 @@
 import { walkTree } from '../../base/file-tree.ts';
-import { MachineError } from '../machine.ts';
+import { MachineError } from '../node.ts';
 
 /**
  * Paths in a node's directory that the host creates, replaces, removes, reads or mounts by name, from outside the node.

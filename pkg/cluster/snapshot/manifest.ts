@@ -1,4 +1,4 @@
-import { MachineError } from '../machine.ts';
+import { MachineError } from '../node.ts';
 import type { MachineSpec } from '../topology.ts';
 import { checkManifest, otherProcessor, type Format, type Heading } from './checked-manifest.ts';
 

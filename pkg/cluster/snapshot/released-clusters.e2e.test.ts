@@ -5,9 +5,9 @@ import path from 'node:path';
 import { removeTree } from '../../base/file-tree.ts';
 import { freePorts } from '../../base/testing/free-ports.ts';
 import { createCertificate, type KeyPair } from '../../pki/certificates.ts';
-import type { Cluster } from '../machine.ts';
+import type { Cluster } from '../node.ts';
 import { Progress } from '../progress.ts';
-import { mustRun } from '../run-command.ts';
+import { mustRun } from '../host/run-command.ts';
 import { startCluster } from '../start-cluster.ts';
 import { openCluster } from './open-cluster.ts';
 

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { extractTar, tarCreateFlags } from '../../base/extract-tar.ts';
 import { syncDirectory } from '../../base/replace-file.ts';
 import { toolboxFor } from '../drivers/namespaces/toolbox.ts';
-import { MachineError, type Machine } from '../machine.ts';
+import { MachineError, type Machine } from '../node.ts';
 import type { Progress } from '../progress.ts';
 import { quickFlags } from '../quick/quick-lab.ts';
 import { currentRootfs } from '../rootfs/rootfs.ts';
@@ -13,7 +13,7 @@ import { isControlPlane, type MachineSpec } from '../topology.ts';
 import { type NewMember, writeArchive } from './archive.ts';
 import { namingFullDisk } from './disk-full.ts';
 import { isOnlyHosts, writtenAtBoot } from './host-lines.ts';
-import { broughtImages, imagesOf, isBuiltImage, writeLayout, type ImageName } from './machine-images.ts';
+import { broughtImages, imagesOf, isBuiltImage, writeLayout, type ImageName } from './node-images.ts';
 import { savedFolder } from './open-cluster.ts';
 import { formatVersion, type Compression, type Manifest } from './manifest.ts';
 

@@ -11,13 +11,13 @@ import {
 } from 'testcontainers';
 import { parseKubeconfig } from '../../client/kubeconfig.ts';
 import { ensureOwnImage } from '../drivers/docker/own-image.ts';
-import { defaultSettings } from '../cluster-settings.ts';
+import { defaultSettings } from '../config/cluster-settings.ts';
 import { engineFacts, type EngineFacts } from '../drivers/docker/engine.ts';
 import { engineSettings, nodeContainer } from '../drivers/docker/node-container.ts';
 import { nodeSetup } from '../drivers/docker/node-files.ts';
 import { nodeImage } from '../topology.ts';
 import { noteCluster, recordCluster, type RecordOptions } from '../../dashboard/record/record-on-failure.ts';
-import { withServer } from '../own-kubeconfig.ts';
+import { withServer } from '../host/admin-kubeconfig.ts';
 import { ControlClient } from '../quick/control-client.ts';
 import { fileOfArchive, startFailure } from './container-output.ts';
 import { readSavedFile } from '../snapshot/node-file.ts';

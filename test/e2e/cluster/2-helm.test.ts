@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { runCommand } from '../../../pkg/cluster/run-command.ts';
+import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import { kubeconfig, kubectl, repository, tryKubectl } from './cluster.ts';
 
 const program = path.join(repository, '.cache/clients/helm');

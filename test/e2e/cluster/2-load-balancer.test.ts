@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import type { ForwardedPort } from '../../../pkg/cluster/machine.ts';
-import { runCommand } from '../../../pkg/cluster/run-command.ts';
+import type { ForwardedPort } from '../../../pkg/cluster/node.ts';
+import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import { apply, curl, eventually, kubectl, machine, readyPods, stateDirectory, tryKubectl } from './cluster.ts';
 
 const namespace = 'balanced';

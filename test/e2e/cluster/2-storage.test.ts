@@ -1,7 +1,7 @@
 import { buildSync } from 'esbuild';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { mustRun } from '../../../pkg/cluster/run-command.ts';
+import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
 import { blockOf } from '../../docs/page-blocks.ts';
 import {
   apply,

@@ -4,8 +4,8 @@ import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { LabDriver } from '../../../pkg/cluster/drivers/namespaces/lab-driver.ts';
 import type { LabMachine } from '../../../pkg/cluster/drivers/namespaces/lab-machine.ts';
-import type { CommandResult } from '../../../pkg/cluster/machine.ts';
-import { runCommand } from '../../../pkg/cluster/run-command.ts';
+import type { CommandResult } from '../../../pkg/cluster/node.ts';
+import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
 
 export const repository = path.resolve(__dirname, '../../..');
 export const stateDirectory = path.join(repository, '.coxswain');

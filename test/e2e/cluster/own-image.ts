@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { mustRun } from '../../../pkg/cluster/run-command.ts';
+import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
 import { repository } from './cluster.ts';
 
 const images = path.join(repository, 'deploy/images');

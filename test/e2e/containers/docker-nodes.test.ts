@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { freePort } from '../../../pkg/base/testing/free-ports.ts';
-import type { CommandResult } from '../../../pkg/cluster/machine.ts';
-import { runCommand } from '../../../pkg/cluster/run-command.ts';
+import type { CommandResult } from '../../../pkg/cluster/node.ts';
+import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import { makeLocalImage } from './local-image.ts';
 import { startMockHub, type MockHub } from './mock-hub.ts';
 import { until } from './until.ts';

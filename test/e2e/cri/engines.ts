@@ -3,7 +3,7 @@ import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, write
 import path from 'node:path';
 import { SystemClock } from '../../../pkg/base/clock.ts';
 import { CriClient } from '../../../pkg/cri/client/cri-client.ts';
-import { containerdConfig, installedOciRuntime } from '../../../pkg/cluster/containerd-config.ts';
+import { containerdConfig, installedOciRuntime } from '../../../pkg/cluster/config/containerd-config.ts';
 
 export const work = process.env['CRI_WORK'] ?? '';
 const repository = path.resolve(__dirname, '../../..');

@@ -12,7 +12,7 @@ import type { FileSystem } from '../../../pkg/etcd/wal/file-system.ts';
 import { alignedBytes, encodeFrame, headerBytes, type WalRecord } from '../../../pkg/etcd/wal/frame.ts';
 import { readSegment } from '../../../pkg/etcd/wal/wal-reader.ts';
 import { replay } from '../../../pkg/etcd/wal/wal-replay.ts';
-import { MachineError } from '../../../pkg/cluster/machine.ts';
+import { MachineError } from '../../../pkg/cluster/node.ts';
 import { listArchive, readMember } from '../../../pkg/cluster/snapshot/archive.ts';
 import { plainConf } from '../../../pkg/etcd/raft/types.ts';
 import { rejection, utf8, type Target } from '../target.ts';

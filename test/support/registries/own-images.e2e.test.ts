@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { DockerEngine } from '../../../pkg/cluster/drivers/namespaces/docker-engine.ts';
-import { mustRun } from '../../../pkg/cluster/run-command.ts';
+import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
 import { sampleImage, sampleLayoutFiles, tarOf } from '../../../pkg/cluster/testing/sample-images.ts';
 import { blockOf, repository } from '../../docs/page-blocks.ts';
 import { MockHost } from './mock-host.ts';

@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
 import { errorMessage } from '../../../base/errors.ts';
-import { MachineError } from '../../machine.ts';
+import { MachineError } from '../../node.ts';
 import { hasStatus } from './engine.ts';
 
 const mtuOption = 'com.docker.network.driver.mtu';

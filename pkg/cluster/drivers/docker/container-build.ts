@@ -5,7 +5,7 @@ import { Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import type { Container, ContainerCreateOptions } from 'dockerode';
 import { create, Parser, type ReadEntry } from 'tar';
-import { MachineError } from '../../machine.ts';
+import { MachineError } from '../../node.ts';
 import { followEngine, type EngineRow } from './follow.ts';
 
 /** Official, and for both processors. Its Node.js is the one that runs in the nodes. */

@@ -1,4 +1,4 @@
-import { defaultSettings, type ClusterSettings } from '../../cluster-settings.ts';
+import { defaultSettings, type ClusterSettings } from '../../config/cluster-settings.ts';
 import { checkSettings } from './container-settings.ts';
 import { bootSettingsFile, nodeSetup } from './node-files.ts';
 

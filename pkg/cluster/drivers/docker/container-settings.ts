@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import type Docker from 'dockerode';
-import type { ClusterSettings } from '../../cluster-settings.ts';
-import { MachineError } from '../../machine.ts';
+import type { ClusterSettings } from '../../config/cluster-settings.ts';
+import { MachineError } from '../../node.ts';
 import { apiPort } from '../../topology.ts';
 import { pushPort } from './node-files.ts';
 

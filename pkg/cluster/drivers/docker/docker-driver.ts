@@ -1,9 +1,9 @@
 import path from 'node:path';
 import type Docker from 'dockerode';
 import { errorMessage } from '../../../base/errors.ts';
-import { defaultSettings, type ClusterSettings } from '../../cluster-settings.ts';
+import { defaultSettings, type ClusterSettings } from '../../config/cluster-settings.ts';
 import type { LoadedImage } from '../../images/load-images.ts';
-import { MachineError, type ForwardedPort, type Machine, type MachineDriver } from '../../machine.ts';
+import { MachineError, type ForwardedPort, type Machine, type MachineDriver } from '../../node.ts';
 import { apiPort, isControlPlane, machineSpecs, machinesOf, nodeImage, type MachineSpec } from '../../topology.ts';
 import { createNetwork, subnetOf } from './cluster-network.ts';
 import { removeBuilds } from './container-build.ts';

@@ -4,7 +4,7 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Container } from 'dockerode';
 import { errorMessage } from '../../../base/errors.ts';
-import { MachineError, type CommandOptions, type CommandResult, type Machine } from '../../machine.ts';
+import { MachineError, type CommandOptions, type CommandResult, type Machine } from '../../node.ts';
 import { archiveOf, bootSettingsFile, type NodeFile } from './node-files.ts';
 import { attachCommand, exitCodeOf } from './node-shell.ts';
 

@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { DockerOptions } from 'dockerode';
 import { errorCode, errorMessage } from '../../../base/errors.ts';
 import { invokingUser, type Environment } from '../../images/host-user.ts';
-import { MachineError } from '../../machine.ts';
+import { MachineError } from '../../node.ts';
 
 /** Where a container engine listens. */
 export interface EngineAddress {

@@ -1,7 +1,7 @@
 import type Docker from 'dockerode';
 import { errorCode, errorMessage } from '../../../base/errors.ts';
 import type { Environment } from '../../images/host-user.ts';
-import { MachineError } from '../../machine.ts';
+import { MachineError } from '../../node.ts';
 import { engineAddresses, type EngineAddress } from './engine-address.ts';
 
 /** What differs between the engines that serve Docker's API. */

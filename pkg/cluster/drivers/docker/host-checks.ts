@@ -1,8 +1,8 @@
 import { errorMessage } from '../../../base/errors.ts';
-import type { HostCheck } from '../../host-check.ts';
+import type { HostCheck } from '../../host/host-check.ts';
 import { isLoopback } from '../../images/host-proxy.ts';
 import type { Environment } from '../../images/host-user.ts';
-import { MachineError } from '../../machine.ts';
+import { MachineError } from '../../node.ts';
 import type { EngineAddress } from './engine-address.ts';
 import { connectEngine, engineFacts, type EngineFacts } from './engine.ts';
 

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { Header } from 'tar';
 import { shellWord } from '../../../base/program-shell.ts';
-import type { NetworkSettings, RegistryMirror } from '../../cluster-settings.ts';
+import type { NetworkSettings, RegistryMirror } from '../../config/cluster-settings.ts';
 import { hostCaBundle } from '../../images/host-cas.ts';
 import { hostDockerConfig } from '../../images/host-credentials.ts';
 import { hostnameOf, isLoopback, proxyVariables } from '../../images/host-proxy.ts';

@@ -1,6 +1,6 @@
 import path from 'node:path';
-import { buildImages } from '../../bring-up.ts';
-import { packageDirectory } from '../../package-directory.ts';
+import { buildImages } from '../../bootstrap/bring-up.ts';
+import { packageDirectory } from '../../host/package-directory.ts';
 import { Progress } from '../../progress.ts';
 import { ensureNodeImage, type ImageEngine } from './node-image.ts';
 

@@ -9,8 +9,8 @@ import { replaceFile } from '../../../base/replace-file.ts';
 import type { ClientDependencies } from '../../../client/api-client.ts';
 import type { HostListener, PortRequest } from '../namespaces/forward-listen.ts';
 import { ServiceForwarder } from '../namespaces/forward-services.ts';
-import type { ForwardedPort } from '../../machine.ts';
-import { withServer } from '../../own-kubeconfig.ts';
+import type { ForwardedPort } from '../../node.ts';
+import { withServer } from '../../host/admin-kubeconfig.ts';
 import type { DockerMachine } from './docker-machine.ts';
 import { RelayClient } from './relay.ts';
 

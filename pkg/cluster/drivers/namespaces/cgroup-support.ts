@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { findProgram } from '../../find-program.ts';
-import { MachineError } from '../../machine.ts';
+import { findProgram } from '../../host/find-executable.ts';
+import { MachineError } from '../../node.ts';
 
 /** What pods are limited with. */
 const needed = ['cpu', 'memory', 'pids'];

@@ -10,7 +10,7 @@ import { connectClient } from '../../../client/connect-client.ts';
 import { Informer } from '../../../client/informer.ts';
 import { loadKubeconfig, type ClientConfig } from '../../../client/kubeconfig.ts';
 import { services } from '../../../client/resources.ts';
-import type { ForwardedPort } from '../../machine.ts';
+import type { ForwardedPort } from '../../node.ts';
 import { passOn } from './forward.ts';
 import { passDatagrams } from './forward-datagrams.ts';
 import type { HostListener, PortRequest } from './forward-listen.ts';

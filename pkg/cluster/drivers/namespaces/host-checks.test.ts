@@ -1,4 +1,4 @@
-import { isUsable } from '../../host-check.ts';
+import { isUsable } from '../../host/host-check.ts';
 import { labHostChecks, type HostFacts } from './host-checks.ts';
 import { canLowerOomScore } from './services.ts';
 import { parseIdRange } from './user-namespace.ts';

@@ -1,7 +1,7 @@
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import { release } from 'node:os';
-import type { HostCheck } from '../../host-check.ts';
-import { MachineError } from '../../machine.ts';
+import type { HostCheck } from '../../host/host-check.ts';
+import { MachineError } from '../../node.ts';
 import { requireControllers, whyNotDelegated } from './cgroup-support.ts';
 import { hasIdMapTools, isRoot, subordinateRanges, userName } from './user-namespace.ts';
 

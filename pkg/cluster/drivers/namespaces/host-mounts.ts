@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { replaceFile } from '../../../base/replace-file.ts';
-import type { HostMount } from '../../cluster-settings.ts';
-import { MachineError } from '../../machine.ts';
+import type { HostMount } from '../../config/cluster-settings.ts';
+import { MachineError } from '../../node.ts';
 
 /** In the lab's directory. deploy/lab/inside.sh reads it whenever a node boots. */
 const mountsFile = 'mounts.json';

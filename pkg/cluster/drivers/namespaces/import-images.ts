@@ -1,6 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { containerdConfig } from '../../containerd-config.ts';
+import { containerdConfig } from '../../config/containerd-config.ts';
 import { toolboxFor } from './toolbox.ts';
 
 /** An image that gets another name. */

@@ -3,9 +3,9 @@ import { copyFile, link, mkdir, readdir, rename, rm, symlink, writeFile } from '
 import path from 'node:path';
 import { errorCode } from '../../../base/errors.ts';
 import { replaceFile } from '../../../base/replace-file.ts';
-import type { ClusterSettings, HostMount } from '../../cluster-settings.ts';
-import { MachineError, type ForwardedPort, type Machine, type MachineDriver } from '../../machine.ts';
-import { claimFolders, isOwnKubeconfig, kubectlCache, removeEmpty, removeOwn } from '../../own-folders.ts';
+import type { ClusterSettings, HostMount } from '../../config/cluster-settings.ts';
+import { MachineError, type ForwardedPort, type Machine, type MachineDriver } from '../../node.ts';
+import { claimFolders, isOwnKubeconfig, kubectlCache, removeEmpty, removeOwn } from '../../host/state-directory.ts';
 import { buildRootfs } from '../../rootfs/build-rootfs.ts';
 import { currentRootfs, removeEarlierRootfs } from '../../rootfs/rootfs.ts';
 import { keepSharedCache } from '../../rootfs/shared-cache.ts';

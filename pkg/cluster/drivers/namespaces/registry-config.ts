@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { errorCode, isNotFound } from '../../../base/errors.ts';
-import type { NetworkSettings } from '../../cluster-settings.ts';
+import type { NetworkSettings } from '../../config/cluster-settings.ts';
 import { PushedImages } from '../../images/pushed-images.ts';
 import { savedFolder } from '../../snapshot/open-cluster.ts';
 import type { NodeImagesOptions } from './registry.ts';

@@ -1,10 +1,10 @@
 import { existsSync, lstatSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { removeTree } from '../../../base/file-tree.ts';
-import { MachineError, type CommandOptions, type CommandResult } from '../../machine.ts';
-import { packageDirectory } from '../../package-directory.ts';
+import { MachineError, type CommandOptions, type CommandResult } from '../../node.ts';
+import { packageDirectory } from '../../host/package-directory.ts';
 import { currentRootfs, withOwnLibraries } from '../../rootfs/rootfs.ts';
-import { checkResult, runCommand } from '../../run-command.ts';
+import { checkResult, runCommand } from '../../host/run-command.ts';
 import { labPid } from './lab-process.ts';
 import { isRoot, joinUserNamespaceFlags, newUserNamespaceFlags } from './user-namespace.ts';
 

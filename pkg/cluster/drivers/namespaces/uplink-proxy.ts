@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { errorMessage } from '../../../base/errors.ts';
-import type { NetworkSettings } from '../../cluster-settings.ts';
+import type { NetworkSettings } from '../../config/cluster-settings.ts';
 import { dial, DialError, proxyLogin, secure, splice } from '../../images/dial.ts';
 import { portOf } from '../../images/host-proxy.ts';
 import type { Environment } from '../../images/host-user.ts';

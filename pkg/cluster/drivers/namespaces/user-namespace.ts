@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, readlinkSync } from 'node:fs';
 import { userInfo } from 'node:os';
-import { findProgram } from '../../find-program.ts';
+import { findProgram } from '../../host/find-executable.ts';
 
 export interface IdRange {
   readonly start: number;

@@ -2,9 +2,9 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import type { ClusterSettings } from '../../cluster-settings.ts';
-import { MachineError, type Machine, type MachineDriver } from '../../machine.ts';
-import { mustRun, runCommand } from '../../run-command.ts';
+import type { ClusterSettings } from '../../config/cluster-settings.ts';
+import { MachineError, type Machine, type MachineDriver } from '../../node.ts';
+import { mustRun, runCommand } from '../../host/run-command.ts';
 import { VagrantMachine } from './vagrant-machine.ts';
 
 export interface VagrantDriverOptions {

@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { shellWord } from '../../../base/program-shell.ts';
-import { MachineError, type CommandOptions, type CommandResult, type Machine } from '../../machine.ts';
-import { runCommand } from '../../run-command.ts';
+import { MachineError, type CommandOptions, type CommandResult, type Machine } from '../../node.ts';
+import { runCommand } from '../../host/run-command.ts';
 
 export interface VagrantMachineOptions {
   readonly name: string;

@@ -1,0 +1,32 @@
+import type { Clock } from '../../base/clock.ts';
+import type { Machine, MachineDriver } from '../node.ts';
+
+/**
+ * By node name: a time just before the node booted, on its own clock. A status from before that time says nothing about
+ * the present. Nodes that were running already have no entry.
+ */
+export type BootTimes = ReadonlyMap<string, number>;
+
+/** Whether a time of the API, which has whole seconds, lies before `ms`. */
+export const isBefore = (time: string | undefined, ms: number): boolean =>
+  time !== undefined && Date.parse(time) < Math.floor(ms / 1000) * 1000;
+
+/** Call before `driver.up`. Returns a function that gives the boot times of the nodes that `up` has started. */
+export async function noteBoots(
+  driver: Pick<MachineDriver, 'machines' | 'isHalted'>,
+  clock: Clock,
+): Promise<(machines: readonly Machine[]) => Promise<BootTimes>> {
+  const beganMs = clock.nowMs();
+  const before = driver.isHalted === true ? [] : await driver.machines();
+  const running = new Set(before.filter(({ isUp }) => isUp).map(({ name }) => name));
+  const bootMsOf = async (machine: Machine): Promise<number> => {
+    if (machine.sharesDisk === true) return beganMs;
+    // A virtual machine has its own clock. Rounding makes the result early, never late.
+    const nodeMs = Number.parseInt((await machine.exec(['date', '+%s'])).stdout) * 1000;
+    return Number.isNaN(nodeMs) ? beganMs : nodeMs - (clock.nowMs() - beganMs);
+  };
+  return async (machines) => {
+    const booted = machines.filter(({ name }) => !running.has(name));
+    return new Map(await Promise.all(booted.map(async (machine) => [machine.name, await bootMsOf(machine)] as const)));
+  };
+}

@@ -1,0 +1,319 @@
+import { X509Certificate } from 'node:crypto';
+import { mkdtempSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { VirtualClock } from '../../base/clock.ts';
+import { createAuthority } from '../../pki/certificates.ts';
+import type { CommandOptions, CommandResult, Machine, MachineDriver } from '../node.ts';
+import { Progress } from '../progress.ts';
+import { patientAsk, startOn, type BringUpOptions, type BringUpParts } from './bring-up.ts';
+import { machineSpecs } from '../topology.ts';
+
+type Answer = (command: string) => Partial<CommandResult> | undefined;
+
+/** A machine that is a set of files and a list of the commands it was given. */
+class FakeMachine implements Machine {
+  readonly isUp = true;
+  readonly kubeletLog = 'read /var/log/kubelet.log';
+  readonly readyTimeoutMs = 120_000;
+  readonly commands: string[] = [];
+  readonly files = new Map<string, string>();
+  readonly name: string;
+  readonly ip: string;
+  readonly #answer: Answer;
+  constructor(name: string, ip: string, answer: Answer) {
+    this.name = name;
+    this.ip = ip;
+    this.#answer = answer;
+  }
+  exec(command: readonly string[], { onLine }: CommandOptions = {}): Promise<CommandResult> {
+    // A shell that becomes the program which it is given.
+    const text = command.join(' ').replace(/^sh -c echo .* exec "\$0" "\$@" /, '');
+    const result = { code: 0, stdout: '', stderr: '' };
+    this.commands.push(text);
+    if (text.startsWith('kubeadm init')) onLine?.('[wait-control-plane] Waiting for the kubelet');
+    const answer = this.#answer(text);
+    if (answer?.code === undefined || answer.code === 0) {
+      if (text.startsWith('kubeadm init'))
+        this.files.set('/etc/kubernetes/admin.conf', 'clusters:\n- cluster:\n    server: https://192.168.1.10:6443\n');
+      if (text.startsWith('kubeadm join')) this.files.set('/var/lib/kubelet/config.yaml', '');
+    }
+    const outcome = { ...result, ...answer };
+    // A real init ends later than the line that it prints.
+    return text.startsWith('kubeadm init')
+      ? new Promise((resolve) => void setImmediate(resolve, outcome))
+      : Promise.resolve(outcome);
+  }
+  writeFile(file: string, content: string): Promise<void> {
+    this.files.set(file, content);
+    return Promise.resolve();
+  }
+  readFile(file: string): Promise<string> {
+    const text = this.files.get(file);
+    return text === undefined ? Promise.reject(new Error(`${file}: no such file`)) : Promise.resolve(text);
+  }
+  powerOff(): Promise<void> {
+    return Promise.resolve();
+  }
+  powerOn(): Promise<void> {
+    return Promise.resolve();
+  }
+}
+
+/** An API server that has these nodes, all Ready, and the images. */
+function parts(...names: readonly string[]): BringUpParts {
+  const status = { conditions: [{ type: 'Ready', status: 'True' }] };
+  const list = { items: names.map((name) => ({ metadata: { name }, status })) };
+  const raw = <T>(_method: string, place: string): Promise<T> =>
+    Promise.resolve((place === '/api/v1/pods' ? { items: [] } : list) as T);
+  return { images: () => Promise.resolve('layout'), api: () => ({ raw, close: () => undefined }) };
+}
+
+interface Rig {
+  readonly options: BringUpOptions;
+  readonly machines: readonly FakeMachine[];
+  readonly clock: VirtualClock;
+  readonly downs: { readonly purge: boolean }[];
+  readonly lines: string[];
+}
+
+const folders: string[] = [];
+
+function rig(answer: Answer = () => undefined): Rig {
+  const folder = mkdtempSync(path.join(tmpdir(), 'coxswain-start-'));
+  folders.push(folder);
+  // Nobody has made it where the machines bring their images.
+  const stateDirectory = path.join(folder, '.coxswain');
+  // The driver may name the workers first.
+  const machines = [...machineSpecs].reverse().map(({ name, ip }) => new FakeMachine(name, ip, answer));
+  const [downs, lines]: [{ readonly purge: boolean }[], string[]] = [[], []];
+  const clock = new VirtualClock();
+  const driver: MachineDriver = {
+    name: 'fake',
+    apiServer: 'https://127.0.0.1:7443',
+    up: () => Promise.resolve(machines),
+    machines: () => machines,
+    halt: () => Promise.resolve(),
+    down: (options) => {
+      downs.push(options);
+      return Promise.resolve();
+    },
+  };
+  const progress = new Progress(
+    (text) => lines.push(text),
+    () => clock.monotonicMs(),
+    false,
+  );
+  const options = { stateDirectory, deployDirectory: 'deploy', bundle: 'bundle', driver, progress, clock };
+  return { options, machines, clock, downs, lines };
+}
+
+test('a machine that needs five seconds for an answer is given them', async () => {
+  const clock = new VirtualClock();
+  const raw = <T>(_method: string, _path: string, _body: unknown, { deadlineMs = 0 } = {}): Promise<T> =>
+    new Promise((resolve, reject) => {
+      clock.after(Math.min(deadlineMs, 5000), () =>
+        deadlineMs < 5000 ? reject(new Error('late')) : resolve('ok' as T),
+      );
+    });
+  const ask = patientAsk({ raw }, clock);
+  const answers: unknown[] = [];
+  const asking = (async () => {
+    for (let i = 0; i < 3; i++) answers.push(await ask('/readyz'));
+  })();
+  await clock.advanceAsync(30_000);
+  await asking;
+  expect(answers).toEqual([undefined, undefined, 'ok']);
+});
+
+const all = parts(...machineSpecs.map(({ name }) => name));
+
+afterAll(() => {
+  for (const folder of folders) rmSync(folder, { recursive: true });
+});
+
+test('the control plane comes first, then the workers join; the kubeconfig is for this machine and its owner', async () => {
+  const { options, machines, downs, lines } = rig();
+  const cluster = await startOn(options, all);
+  const [w2, w1, control] = machines;
+  expect(control?.commands[0]).toMatch(/^kubeadm init --apiserver-advertise-address=192\.168\.1\.10 /);
+  for (const worker of [w1, w2])
+    expect(worker?.commands).toEqual([expect.stringMatching(/^kubeadm join 192\.168\.1\.10:6443 /)]);
+  expect(cluster.kubeconfig).toContain('server: https://127.0.0.1:7443');
+  expect(statSync(cluster.kubeconfigFile).mode & 0o777).toBe(0o600);
+  expect(cluster.machines).toHaveLength(3);
+  expect(lines.map((line) => line.trim().split('  ')[0])).toEqual([
+    'ok machines',
+    'ok control plane (kubeadm init)',
+    'ok workers (kubeadm join)',
+    'ok nodes ready',
+  ]);
+  await cluster.stop();
+  expect(downs).toEqual([{ purge: false }]);
+});
+
+test('a cluster that is up is left as it is; a worker that never joined joins', async () => {
+  const { options, machines } = rig();
+  await startOn(options, all);
+  for (const machine of machines) machine.commands.length = 0;
+  machines[0]?.files.delete('/var/lib/kubelet/config.yaml');
+  await startOn(options, all);
+  expect(machines.flatMap(({ commands }) => commands).filter((command) => command.startsWith('kubeadm'))).toEqual([
+    expect.stringContaining('kubeadm join'),
+  ]);
+});
+
+test('the pool of load-balancer addresses is written once: a user who deletes it has another load balancer', async () => {
+  const { options } = rig();
+  const posts: string[] = [];
+  const api = all.api(options.stateDirectory, options.clock);
+  const raw = <T>(method: string, place: string): Promise<T> => {
+    if (method === 'POST') posts.push(place);
+    return api.raw<T>(method, place);
+  };
+  const counting: BringUpParts = { ...all, api: () => ({ ...api, raw }) };
+  await startOn(options, counting);
+  await startOn(options, counting);
+  expect(posts).toEqual(['/api/v1/namespaces/kube-system/configmaps']);
+});
+
+test('without a pod network nodes need not be Ready: the user installs one', async () => {
+  const { options, machines, lines } = rig();
+  const items = machineSpecs.map(({ name }) => ({ metadata: { name }, status: {} }));
+  const raw = <T>(): Promise<T> => Promise.resolve({ items } as T);
+  await startOn(
+    { ...options, skipPhases: ['addon/node-network', 'addon/ingress'], podNetworkCidr: '10.244.0.0/16' },
+    { ...all, api: () => ({ raw, close: () => undefined }) },
+  );
+  const init = machines[2]?.commands[0]?.split(' ');
+  expect(init).toContain('--skip-phases=addon/node-network,addon/ingress');
+  expect(init).toContain('--pod-network-cidr=10.244.0.0/16');
+  expect(lines.at(-1)).toContain('nodes registered');
+});
+
+test('an init that was interrupted is run again, which finishes it', async () => {
+  const { options, machines } = rig();
+  await startOn(options, all);
+  const control = machines[2];
+  control?.files.set('/etc/kubernetes/tmp/kubeadm-progress.json', '{}');
+  control?.commands.splice(0);
+  await startOn(options, all);
+  expect(control?.commands[0]).toMatch(/^kubeadm init/);
+});
+
+test('a join that was interrupted is run again, too', async () => {
+  const { options, machines } = rig();
+  await startOn(options, all);
+  const worker = machines[0];
+  worker?.files.set('/etc/kubernetes/tmp/kubeadm-progress.json', '{}');
+  worker?.commands.splice(0);
+  await startOn(options, all);
+  expect(worker?.commands).toEqual([expect.stringMatching(/^kubeadm join/)]);
+});
+
+test('a cluster of one machine loses its taint when it is new, and not again', async () => {
+  const { options, machines } = rig();
+  const control = machines.filter(({ name }) => name === 'm-k8s');
+  const driver = { ...options.driver, up: () => Promise.resolve(control) };
+  const taints = (): number =>
+    control.flatMap(({ commands }) => commands).filter((command) => command.includes('taint')).length;
+  await startOn({ ...options, driver }, parts('m-k8s'));
+  await startOn({ ...options, driver }, parts('m-k8s'));
+  expect(taints()).toBe(1);
+});
+
+test('a start that fails says on which machine, with the last lines of the program and the fix', async () => {
+  const { options } = rig((command) =>
+    command.startsWith('kubeadm join') ? { code: 1, stderr: 'error: the token has expired\n' } : undefined,
+  );
+  await expect(startOn(options, all)).rejects.toMatchObject({
+    name: 'MachineError',
+    code: 'boot-failed',
+    message: expect.stringMatching(/kubeadm join on w\d-k8s ended with code 1: error: the token has expired/) as string,
+    fix: expect.stringContaining('/var/log/kubelet.log') as string,
+  });
+});
+
+test('workers join while the control plane starts; when it does not, they are told to stop', async () => {
+  const { options, machines } = rig((command) =>
+    command.startsWith('kubeadm init') ? { code: 1, stderr: 'no room' } : undefined,
+  );
+  await expect(startOn(options, all)).rejects.toMatchObject({ message: expect.stringContaining('no room') as string });
+  for (const worker of machines.slice(0, 2))
+    expect(worker.commands).toEqual([
+      expect.stringMatching(/^kubeadm join/),
+      expect.stringMatching(/^sh -c pid=.*kubeadm-join\.pid.* kill "\$pid"/),
+    ]);
+});
+
+test('nodes that do not become Ready within two minutes are named', async () => {
+  const { options, clock } = rig();
+  let failure: unknown;
+  const started = startOn(options, parts('m-k8s', 'w1-k8s')).catch((err: unknown) => {
+    failure = err;
+  });
+  while (failure === undefined) {
+    // The kubeconfig is written to a real disk in between.
+    await new Promise(setImmediate);
+    await clock.advanceAsync(1_000);
+  }
+  await started;
+  expect(failure).toMatchObject({ code: 'timeout', message: 'not Ready: w2-k8s: it is not registered' });
+});
+
+test('certificates that end within a month are renewed when the cluster is started again; a failure names the machine', async () => {
+  const { options, machines } = rig((command) =>
+    command.includes('kubeadm certs renew all') ? { code: 1, stderr: 'no authority' } : undefined,
+  );
+  await startOn(options, all);
+  expect(machines.flatMap(({ commands }) => commands).filter((command) => command.includes('renew'))).toEqual([]);
+  await expect(startOn(options, all)).rejects.toMatchObject({
+    message: expect.stringMatching(/certificates of m-k8s end within 30 days .*: no authority/) as string,
+  });
+});
+
+test('after a boot, neither a Ready status from before it nor another Node counts', async () => {
+  const { options, clock } = rig();
+  await startOn(options, all);
+  clock.advance(60_000);
+  const nodeOf = (name: string, ms: number): object => ({
+    metadata: { name },
+    status: { conditions: [{ type: 'Ready', status: 'True', lastHeartbeatTime: new Date(ms).toISOString() }] },
+  });
+  const items = [
+    nodeOf('w1-k8s', clock.nowMs() - 5000),
+    ...['m-k8s', 'w2-k8s', 'other'].map((name) => nodeOf(name, clock.nowMs())),
+  ];
+  const api = (): ReturnType<BringUpParts['api']> => ({ raw: async <T>() => ({ items }) as T, close: () => undefined });
+  let outcome: unknown;
+  const settle = (result: unknown): void => void (outcome = result);
+  startOn({ ...options, driver: { ...options.driver, isHalted: true } }, { ...all, api }).then(settle, settle);
+  while (outcome === undefined) {
+    await new Promise(setImmediate);
+    await clock.advanceAsync(1_000);
+  }
+  expect(outcome).toMatchObject({ message: 'not Ready: w1-k8s: its kubelet has not reported since the boot' });
+});
+
+test('a kubelet whose certificate has expired gets a new one from the CA, and is restarted', async () => {
+  const { options, machines, clock } = rig();
+  await startOn(options, all);
+  const dayMs = 86_400_000;
+  clock.advance(400 * dayMs);
+  const [expired, valid, control] = machines;
+  const authority = await createAuthority('kubernetes', 0, clock.nowMs() + 3000 * dayMs);
+  control?.files
+    .set('/etc/kubernetes/pki/ca.crt', authority.certPem)
+    .set('/etc/kubernetes/pki/ca.key', authority.keyPem);
+  const link = '/var/lib/kubelet/pki/kubelet-client-current.pem';
+  expired?.files.set(link, (await createAuthority('old', 0, clock.nowMs() - dayMs)).certPem);
+  valid?.files.set(link, authority.certPem);
+  await startOn(options, all);
+  const [, file = ''] =
+    /ln -sfn (\S+) \S+current.pem\nsystemctl restart kubelet/.exec(expired?.commands.join('\n') ?? '') ?? [];
+  const renewed = new X509Certificate(expired?.files.get(file) ?? '');
+  expect(renewed.subject).toBe('O=system:nodes\nCN=system:node:w2-k8s');
+  expect(renewed.verify(new X509Certificate(authority.certPem).publicKey)).toBe(true);
+  expect(Date.parse(renewed.validTo)).toBeGreaterThan(clock.nowMs() + 360 * dayMs);
+  expect(valid?.commands.join()).not.toContain('restart');
+});

@@ -1,0 +1,244 @@
+import { existsSync } from 'node:fs';
+import { mkdir, readFile } from 'node:fs/promises';
+import path from 'node:path';
+import { restMs } from '../../base/backoff.ts';
+import type { Clock } from '../../base/clock.ts';
+import { silentLogger } from '../../base/log.ts';
+import { SystemRandom } from '../../base/random.ts';
+import { replaceFile } from '../../base/replace-file.ts';
+import type { ApiClient } from '../../client/api-client.ts';
+import { connectClient } from '../../client/connect-client.ts';
+import { hasCode } from '../../client/client-error.ts';
+import { loadKubeconfig } from '../../client/kubeconfig.ts';
+import { MachineError, type Cluster, type Machine } from '../node.ts';
+import { isOwnKubeconfig } from '../host/state-directory.ts';
+import { refreshedKubeconfig, withServer } from '../host/admin-kubeconfig.ts';
+import { noteBoots, type BootTimes } from './boot-times.ts';
+import { type PodRow, reportMissing, waitForPods } from './wait-for-pods.ts';
+import { joinControlPlanes, permitPods } from './control-planes.ts';
+import { releaseLeases } from './release-leases.ts';
+import { renewControlPlanes, renewKubelets } from './renew-certificates.ts';
+import { again, hasFile, initialise, join, kubeadm, type KubeadmOptions } from './run-kubeadm.ts';
+import { buildImages } from '../rootfs/build-images.ts';
+import { apiPort, balancerPool, isControlPlane } from '../topology.ts';
+import type { Progress } from '../progress.ts';
+import { type Ask, waitForNodes } from './wait-for-nodes.ts';
+import { JoiningWorkers } from './join-workers.ts';
+
+export interface BringUpOptions extends KubeadmOptions {
+  /** Holds the kubeconfig, and the caches of packages and images. */
+  readonly stateDirectory: string;
+  readonly deployDirectory: string;
+  readonly bundle: string;
+  readonly progress: Progress;
+  readonly clock: Clock;
+  /** Takes the images that are there, without a look at whether they are up to date. */
+  readonly hasImages?: boolean;
+}
+
+/** Whether nodes get a pod network by themselves. */
+function bringsNetwork({ skipPhases = [] }: Pick<BringUpOptions, 'skipPhases'>): boolean {
+  return !skipPhases.includes('addon') && !skipPhases.includes('addon/node-network');
+}
+
+export { buildImages };
+
+/** Where a bring-up gets its images, and how it asks the API server; tests bring their own. */
+export interface BringUpParts {
+  /** Returns an OCI layout with the images of all control-plane components. */
+  readonly images: (options: BringUpOptions) => Promise<string>;
+  /** Connects as the user of the kubeconfig in this file. */
+  readonly api: (file: string, clock: Clock) => Pick<ApiClient, 'raw' | 'close'>;
+}
+
+const realParts: BringUpParts = {
+  images: buildImages,
+  // Not kubectl, which takes a tenth of a second of processor time each, while the nodes are starting.
+  api: (file, clock) =>
+    connectClient(loadKubeconfig(file), { clock, random: new SystemRandom(), logger: silentLogger }),
+};
+
+/** Returns the OCI layout with the images of this build, which is made where nobody says that it is there. */
+export async function presentImages(options: BringUpOptions, parts = realParts): Promise<string> {
+  return options.hasImages === true || (await options.driver.hasImages?.()) === true
+    ? path.join(options.stateDirectory, 'cache', 'layout')
+    : parts.images(options);
+}
+
+const answerMs = { first: 2_000, most: 60_000 };
+
+/**
+ * Reads from an API server that may not be up yet; undefined when it does not answer. A slow machine gets twice the time
+ * after each silence.
+ */
+export function patientAsk(client: Pick<ApiClient, 'raw'>, clock: Clock): Ask {
+  let [deadlineMs, pauseMs] = [answerMs.first, 0];
+  return async <T>(path: string) => {
+    if (pauseMs > 0) await pause(clock, pauseMs);
+    const startMs = clock.monotonicMs();
+    const answer = await client.raw<T>('GET', path, undefined, { deadlineMs }).catch(() => undefined);
+    const tookMs = clock.monotonicMs() - startMs;
+    if (answer === undefined && tookMs >= deadlineMs) deadlineMs = Math.min(2 * deadlineMs, answerMs.most);
+    pauseMs = restMs(tookMs);
+    return answer;
+  };
+}
+
+/** Waits for the nodes of a cluster that is up, as its administrator. */
+export function connectedNodes({ stateDirectory, clock }: BringUpOptions): {
+  readonly ready: (machines: readonly Machine[], detail: (text: string) => void, boots?: BootTimes) => Promise<void>;
+  readonly close: () => void;
+} {
+  const client = realParts.api(path.join(stateDirectory, 'kubeconfig'), clock);
+  const ask = patientAsk(client, clock);
+  return {
+    ready: (machines, detail, boots = new Map()) => waitForNodes(machines, { ask, clock, detail, boots }),
+    close: () => client.close(),
+  };
+}
+
+/**
+ * Builds images, starts the nodes, runs kubeadm init and join, and returns when every node has reported Ready since its boot. A second call does what
+ * is missing.
+ */
+export async function bringUp(options: BringUpOptions, parts = realParts): Promise<readonly Machine[]> {
+  const { progress, driver, clock } = options;
+  const images = await presentImages(options, parts);
+  const offMs = driver.isHalted === true ? clock.nowMs() : 0;
+  const bootTimesOf = await noteBoots(driver, clock);
+  const machines = await progress.phase('machines', (detail) => driver.up(images, detail));
+  const [control, ...others] = machines.filter(isControlPlane);
+  const workers = machines.filter((machine) => !isControlPlane(machine));
+  const endpoint = `${driver.sharedAddress ?? control?.ip}:${apiPort}`;
+  if (control === undefined)
+    throw new MachineError(
+      'boot-failed',
+      'there is no control-plane node',
+      'run "coxswain delete", then "coxswain create"',
+    );
+  let isOld = false;
+  const joining = new JoiningWorkers(workers, (worker, wrap) => join(worker, endpoint, options, wrap));
+  const client = await progress.phase('control plane (kubeadm init)', async (detail) => {
+    const hear = (line: string): void => {
+      detail(line);
+      // Several machines take their places in the control plane first.
+      if (line.startsWith('[wait-control-plane]') && others.length === 0) joining.begin();
+    };
+    try {
+      isOld = await initialise(control, options, hear);
+    } catch (err) {
+      await joining.abandon();
+      throw err;
+    }
+    if (isOld) await Promise.all([renewControlPlanes(others), renewKubelets(machines, control, clock.nowMs())]);
+    const connected = parts.api(await writeKubeconfig(control, options), clock);
+    await waitForApi(control, patientAsk(connected, clock), clock).catch((err: unknown) => {
+      connected.close();
+      throw err;
+    });
+    return connected;
+  });
+  const ask = patientAsk(client, clock);
+  try {
+    const released = offMs === 0 ? undefined : releaseLeases(client, offMs).catch(() => undefined);
+    if (others.length > 0)
+      await progress.phase('more control planes (kubeadm join --control-plane)', (detail) =>
+        joinControlPlanes(others, control, endpoint, (machine, args) => kubeadm(machine, args, detail), options),
+      );
+    if (workers.length > 0) await progress.phase('workers (kubeadm join)', () => joining.finish());
+    // Once: somebody may have given the taint back.
+    else if (!(await hasFile(control, poolMark))) await permitPods(control);
+    await ensureAddressPool(client, control);
+    const boots: BootTimes = isOld ? await bootTimesOf(machines) : new Map();
+    await progress.phase(bringsNetwork(options) ? 'nodes ready' : 'nodes registered', (detail) =>
+      waitForNodes(machines, { ask, clock, detail, boots, needsReady: bringsNetwork(options) }),
+    );
+    const pods = async (): Promise<readonly PodRow[] | undefined> =>
+      (await ask<{ readonly items: readonly PodRow[] }>('/api/v1/pods'))?.items;
+    if (isOld) await reportMissing(progress, 'pods run again', (detail) => waitForPods(pods, clock, detail, boots));
+    await released;
+  } finally {
+    client.close();
+  }
+  return machines;
+}
+
+/** Brings a cluster up on the machines of any driver. */
+export async function startOn(options: BringUpOptions, parts?: BringUpParts): Promise<Cluster> {
+  return runningCluster(options, await bringUp(options, parts));
+}
+
+export async function runningCluster(
+  options: Pick<BringUpOptions, 'stateDirectory' | 'driver'>,
+  machines: readonly Machine[],
+): Promise<Cluster> {
+  const kubeconfigFile = path.join(options.stateDirectory, 'kubeconfig');
+  const stop: Cluster['stop'] = ({ purge = false } = {}) => options.driver.down({ purge });
+  return {
+    kubeconfig: await readFile(kubeconfigFile, 'utf8'),
+    kubeconfigFile,
+    machines,
+    stop,
+    [Symbol.asyncDispose]: stop,
+  };
+}
+
+/** On the first control-plane machine, until `kubeadm reset`: the cluster has had all that only a new one gets. */
+const poolMark = '/var/lib/kubelet/load-balancer-addresses';
+
+/**
+ * Addresses for Services of type LoadBalancer. The user's own pool stays, and one that the user has deleted, to install
+ * another load balancer, does not come back.
+ */
+async function ensureAddressPool(client: Pick<ApiClient, 'raw'>, control: Machine): Promise<void> {
+  if (await hasFile(control, poolMark)) return;
+  const addresses = balancerPool(control.ip);
+  const metadata = { name: 'load-balancer-addresses', namespace: 'kube-system' };
+  const pool = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { addresses } };
+  await client.raw('POST', '/api/v1/namespaces/kube-system/configmaps', pool).catch((err: unknown) => {
+    if (!hasCode(err, 'alreadyExists')) throw err;
+  });
+  await control.writeFile(poolMark, `${addresses}\n`);
+}
+
+async function waitForApi(control: Machine, ask: Ask, clock: Clock): Promise<void> {
+  const deadline = clock.monotonicMs() + control.readyTimeoutMs;
+  for (;;) {
+    if ((await ask('/readyz')) !== undefined) return;
+    if (clock.monotonicMs() > deadline)
+      throw new MachineError(
+        'timeout',
+        `the API server on ${control.name} does not answer`,
+        `${control.kubeletLog}; ${again}`,
+      );
+    await pause(clock, 200);
+  }
+}
+
+/** Writes the administrator's kubeconfig for this machine, and returns its path. */
+export async function writeKubeconfig(
+  control: Machine,
+  { stateDirectory, driver }: Pick<BringUpOptions, 'stateDirectory' | 'driver'>,
+): Promise<string> {
+  const inside = await control.readFile('/etc/kubernetes/admin.conf');
+  const file = path.join(stateDirectory, 'kubeconfig');
+  const server = driver.apiServer;
+  const text = server === undefined ? inside : withServer(inside, server);
+  const present = existsSync(file) ? await readFile(file, 'utf8') : undefined;
+  if (present !== undefined && !isOwnKubeconfig(present, /server: *(\S+)/.exec(text)?.[1]))
+    throw new MachineError(
+      'boot-failed',
+      `${file} is the kubeconfig of another cluster`,
+      'move it, or keep this cluster in a directory of its own (--state-dir=DIR)',
+    );
+  await mkdir(stateDirectory, { recursive: true });
+  const whole = present === undefined ? text : refreshedKubeconfig(present, text);
+  await replaceFile(file, whole, { mode: 0o600 });
+  return file;
+}
+
+function pause(clock: Clock, ms: number): Promise<void> {
+  return new Promise((resolve) => {
+    clock.after(ms, resolve);
+  });
+}

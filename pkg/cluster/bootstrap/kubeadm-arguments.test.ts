@@ -1,0 +1,56 @@
+import { readDocuments } from '../../kubeadm/config/read-documents.ts';
+import { initArguments, joinArguments, type KubeadmSettings } from './kubeadm-arguments.ts';
+import type { Machine } from '../node.ts';
+
+function node(name: string): { readonly machine: Machine; readonly fieldsOf: (kind: string) => unknown } {
+  let config = '';
+  const writeFile = (_: string, text: string): Promise<void> => Promise.resolve(void (config = text));
+  return {
+    machine: { name, ip: '192.168.1.10', writeFile } as Machine,
+    fieldsOf: (kind) => readDocuments(Buffer.from(config), 'config').find((document) => document.kind === kind)?.fields,
+  };
+}
+
+const settings: KubeadmSettings = {
+  featureGates: { DRADeviceTaintRules: true, MemoryQoS: false },
+  extraArgs: [
+    { component: 'kube-apiserver', name: 'audit-policy-file', value: '/audit/policy.yaml' },
+    { component: 'kubelet', name: 'max-pods', value: '50' },
+    { component: 'kubelet', name: 'node-labels', value: 'tier=web', node: 'w1-k8s' },
+  ],
+  mounts: ['/audit', '/aud'].map((nodePath) => ({ hostPath: '/home', nodePath, readOnly: true })),
+};
+
+test('init gets the gates, their API versions, the flags, and the mounts that flags name', async () => {
+  const { machine, fieldsOf } = node('m-k8s');
+  const gates = { name: 'feature-gates', value: 'DRADeviceTaintRules=true,MemoryQoS=false' };
+  expect(await initArguments(machine, undefined, settings)).toContainEqual(expect.stringMatching(/^--config=/));
+  expect(fieldsOf('ClusterConfiguration')).toMatchObject({
+    apiServer: {
+      extraArgs: [
+        { name: 'runtime-config', value: 'resource.k8s.io/v1beta2=true' },
+        gates,
+        { name: 'audit-policy-file' },
+      ],
+      extraVolumes: [{ hostPath: '/audit', mountPath: '/audit', readOnly: true }],
+    },
+    controllerManager: { extraArgs: [gates] },
+    scheduler: { extraArgs: [gates] },
+  });
+  expect(fieldsOf('InitConfiguration')).toMatchObject({
+    nodeRegistration: { kubeletExtraArgs: [{ name: 'max-pods' }] },
+  });
+});
+
+test("join gets the kubelet's flags for that node", async () => {
+  const [worker, control] = [node('w1-k8s'), node('m2-k8s')];
+  await joinArguments(worker.machine, '192.168.1.100:6443', settings);
+  await joinArguments(control.machine, '192.168.1.100:6443', settings, 'key');
+  expect(worker.fieldsOf('JoinConfiguration')).toMatchObject({
+    nodeRegistration: { kubeletExtraArgs: [{ value: '50' }, { value: 'tier=web' }] },
+  });
+  expect(control.fieldsOf('JoinConfiguration')).toMatchObject({
+    nodeRegistration: { kubeletExtraArgs: [{ value: '50' }] },
+    controlPlane: { certificateKey: 'key' },
+  });
+});

@@ -1,0 +1,137 @@
+import { yamlText } from '../../api/yaml/yaml-text.ts';
+import type { JsonValue } from '../../base/json.ts';
+import type { HostMount } from '../config/cluster-settings.ts';
+import { argsOf, mountsNamedBy, type ComponentName, type ComponentSettings } from '../config/component-settings.ts';
+import type { Machine } from '../node.ts';
+import { sharedDiskFlags } from '../config/shared-disk.ts';
+import { apiPort, joinToken, podNetworkCidr } from '../topology.ts';
+
+/** What `kubeadm init` and `kubeadm join` need to know about a new cluster. */
+export interface KubeadmSettings extends ComponentSettings {
+  /** Runs the control plane in two processes. It needs less memory and starts faster, but its parts fail together. */
+  readonly allInOne?: boolean;
+  /** Phases that `kubeadm init` skips. Without addon/node-network, nodes stay NotReady until the user installs a CNI. */
+  readonly skipPhases?: readonly string[];
+  readonly podNetworkCidr?: string | undefined;
+  /** A control-plane pod gets those that its extra flags refer to. */
+  readonly mounts?: readonly HostMount[] | undefined;
+}
+
+const apiVersion = 'kubeadm.k8s.io/v1beta4';
+const configFile = '/etc/kubernetes/kubeadm-config.yaml';
+const extraSans = ['127.0.0.1', 'localhost'];
+
+/** kubeadm's flags cannot express these settings: a comma in a value splits it, and the kubelet has no such flag. */
+function needsConfigFile({ featureGates = {}, extraArgs = [] }: ComponentSettings): boolean {
+  return Object.keys(featureGates).length > 0 || extraArgs.length > 0;
+}
+
+async function configFlag(machine: Machine, documents: readonly object[]): Promise<string> {
+  // Through JSON, which drops undefined fields.
+  const plain = (document: object): JsonValue => JSON.parse(JSON.stringify({ apiVersion, ...document })) as JsonValue;
+  const text = documents.map((document) => yamlText(plain(document))).join('---\n');
+  await machine.writeFile(configFile, text, 0o600);
+  return `--config=${configFile}`;
+}
+
+/** The flags that kubeadm accepts with and without --config. */
+async function nodeFlags(machine: Machine): Promise<readonly string[]> {
+  return [
+    `--node-name=${machine.name}`,
+    ...(machine.criSocket === undefined ? [] : [`--cri-socket=${machine.criSocket}`]),
+    ...(await sharedDiskFlags(machine)),
+  ];
+}
+
+function staticPod(settings: KubeadmSettings, component: ComponentName): object {
+  const extraArgs = argsOf(settings, component);
+  const extraVolumes = mountsNamedBy(extraArgs, settings.mounts ?? []).map(({ nodePath, readOnly }, index) => ({
+    name: `${component}-mount-${index}`,
+    hostPath: nodePath,
+    mountPath: nodePath,
+    readOnly,
+  }));
+  return { extraArgs, extraVolumes };
+}
+
+/** Returns the arguments of `kubeadm init`, and writes the files that they name to the node. */
+export async function initArguments(
+  control: Machine,
+  sharedAddress: string | undefined,
+  settings: KubeadmSettings,
+): Promise<readonly string[]> {
+  const { allInOne = false, skipPhases = [] } = settings;
+  const podSubnet = settings.podNetworkCidr ?? podNetworkCidr;
+  const controlPlaneEndpoint = sharedAddress === undefined ? undefined : `${sharedAddress}:${apiPort}`;
+  const cluster = needsConfigFile(settings)
+    ? [
+        await configFlag(control, [
+          {
+            kind: 'InitConfiguration',
+            localAPIEndpoint: { advertiseAddress: control.ip },
+            bootstrapTokens: [{ token: joinToken, ttl: '0s' }],
+            nodeRegistration: { kubeletExtraArgs: argsOf(settings, 'kubelet', control.name) },
+          },
+          {
+            kind: 'ClusterConfiguration',
+            controlPlaneEndpoint,
+            networking: { podSubnet },
+            featureGates: allInOne ? { AllInOne: true } : undefined,
+            apiServer: { certSANs: extraSans, ...staticPod(settings, 'kube-apiserver') },
+            controllerManager: staticPod(settings, 'kube-controller-manager'),
+            scheduler: staticPod(settings, 'kube-scheduler'),
+            etcd: { local: { extraArgs: argsOf(settings, 'etcd') } },
+          },
+        ]),
+      ]
+    : [
+        `--apiserver-advertise-address=${control.ip}`,
+        `--pod-network-cidr=${podSubnet}`,
+        `--token=${joinToken}`,
+        '--token-ttl=0',
+        `--apiserver-cert-extra-sans=${extraSans.join(',')}`,
+        ...(controlPlaneEndpoint === undefined ? [] : [`--control-plane-endpoint=${controlPlaneEndpoint}`]),
+        ...(allInOne ? ['--feature-gates=AllInOne=true'] : []),
+      ];
+  const skipped = skipPhases.length === 0 ? [] : [`--skip-phases=${skipPhases.join(',')}`];
+  return ['init', ...cluster, ...skipped, ...(await nodeFlags(control))];
+}
+
+/** The same for `kubeadm join`. With `certificateKey`, the node joins the control plane. */
+export async function joinArguments(
+  machine: Machine,
+  endpoint: string,
+  settings: KubeadmSettings,
+  certificateKey?: string,
+): Promise<readonly string[]> {
+  const kubeletExtraArgs = argsOf(settings, 'kubelet', machine.name);
+  const cluster =
+    kubeletExtraArgs.length > 0
+      ? [
+          await configFlag(machine, [
+            {
+              kind: 'JoinConfiguration',
+              discovery: {
+                bootstrapToken: { apiServerEndpoint: endpoint, token: joinToken, unsafeSkipCAVerification: true },
+              },
+              nodeRegistration: { kubeletExtraArgs },
+              ...(certificateKey !== undefined && {
+                controlPlane: { localAPIEndpoint: { advertiseAddress: machine.ip }, certificateKey },
+              }),
+            },
+          ]),
+        ]
+      : [
+          endpoint,
+          `--token=${joinToken}`,
+          '--discovery-token-unsafe-skip-ca-verification',
+          ...(certificateKey === undefined
+            ? []
+            : [
+                '--control-plane',
+                `--apiserver-advertise-address=${machine.ip}`,
+                `--certificate-key=${certificateKey}`,
+              ]),
+        ];
+  return ['join', ...cluster, ...(await nodeFlags(machine))];
+}

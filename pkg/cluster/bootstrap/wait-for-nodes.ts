@@ -1,0 +1,64 @@
+import { type Clock, sleep } from '../../base/clock.ts';
+import { type BootTimes, isBefore } from './boot-times.ts';
+import { type Machine, MachineError } from '../node.ts';
+
+/** Reads a path of the API; undefined when the server does not answer. */
+export type Ask = <T>(path: string) => Promise<T | undefined>;
+
+interface NodeRow {
+  readonly metadata: { readonly name: string };
+  readonly status?: {
+    readonly conditions?: readonly {
+      readonly type: string;
+      readonly status: string;
+      readonly message?: string;
+      readonly lastHeartbeatTime?: string;
+    }[];
+  };
+}
+
+export interface NodeWait {
+  readonly ask: Ask;
+  readonly clock: Clock;
+  readonly detail: (text: string) => void;
+  readonly boots: BootTimes;
+  /** False for a cluster without a pod network, whose nodes cannot be Ready yet. */
+  readonly needsReady?: boolean;
+}
+
+/** Returns why the wait for this node goes on, or undefined. */
+function problemOf(node: NodeRow | undefined, { boots, needsReady = true }: NodeWait): string | undefined {
+  if (node === undefined) return 'it is not registered';
+  const ready = node.status?.conditions?.find(({ type }) => type === 'Ready');
+  // A stopped or saved cluster has every node Ready until the node controller notices the silence.
+  if (isBefore(ready?.lastHeartbeatTime, boots.get(node.metadata.name) ?? 0))
+    return 'its kubelet has not reported since the boot';
+  return !needsReady || ready?.status === 'True' ? undefined : (ready?.message ?? 'its kubelet has not reported');
+}
+
+/** Waits until the kubelet of each of these nodes has reported Ready since its boot. Other Nodes do not count. */
+export async function waitForNodes(machines: readonly Machine[], wait: NodeWait): Promise<void> {
+  const { ask, clock, detail } = wait;
+  const deadline = clock.monotonicMs() + Math.max(...machines.map(({ readyTimeoutMs }) => readyTimeoutMs));
+  for (;;) {
+    const nodes = (await ask<{ readonly items: readonly NodeRow[] }>('/api/v1/nodes'))?.items;
+    const problem = ({ name }: Machine): string | undefined =>
+      nodes === undefined
+        ? 'the API server does not answer'
+        : problemOf(
+            nodes.find(({ metadata }) => metadata.name === name),
+            wait,
+          );
+    const late = machines.filter((machine) => problem(machine) !== undefined);
+    const [first] = late;
+    if (first === undefined) return;
+    detail(`${machines.length - late.length} of ${machines.length}`);
+    if (clock.monotonicMs() > deadline)
+      throw new MachineError(
+        'timeout',
+        `not Ready: ${late.map(({ name }) => name).join(', ')}: ${problem(first)}`,
+        first.kubeletLog,
+      );
+    await sleep(clock, 150);
+  }
+}

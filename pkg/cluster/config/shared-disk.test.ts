@@ -1,0 +1,19 @@
+import type { Machine } from '../node.ts';
+import { sharedDiskFlags } from './shared-disk.ts';
+
+test('the kubelet of a machine without a disk of its own gets thresholds for memory alone', async () => {
+  const written = new Map<string, string>();
+  const machine = (sharesDisk: boolean): Machine =>
+    ({
+      sharesDisk,
+      writeFile: (file: string, text: string) => Promise.resolve(written.set(file, text)),
+    }) as unknown as Machine;
+  expect(await sharedDiskFlags(machine(false))).toEqual([]);
+  expect(written.size).toBe(0);
+  expect(await sharedDiskFlags(machine(true))).toEqual(['--patches=/etc/kubernetes/patches']);
+  const [[file, text] = ['', '']] = written;
+  expect(file).toBe('/etc/kubernetes/patches/kubeletconfiguration+merge.json');
+  expect(JSON.parse(text)).toMatchObject({
+    evictionHard: { 'memory.available': '100Mi', 'nodefs.available': '0%', 'nodefs.inodesFree': '0%' },
+  });
+});

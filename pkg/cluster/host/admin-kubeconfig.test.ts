@@ -1,0 +1,40 @@
+import { parse, stringify } from 'yaml';
+import { refreshedKubeconfig } from './admin-kubeconfig.ts';
+
+const name = 'kubernetes-admin@kubernetes';
+const written = (certificate: string): string =>
+  stringify({
+    clusters: [{ name: 'kubernetes', cluster: { server: 'https://127.0.0.1:6443' } }],
+    users: [{ name: 'kubernetes-admin', user: { 'client-certificate-data': certificate } }],
+    contexts: [{ name, context: { cluster: 'kubernetes', user: 'kubernetes-admin' } }],
+    'current-context': name,
+  });
+
+interface Config {
+  readonly clusters: { name: string; cluster: object }[];
+  readonly users: { name: string; user: object }[];
+  readonly contexts: { name: string; context: object }[];
+  'current-context': string;
+}
+
+test('a namespace, a context and a cluster that somebody has added stay when credentials are written again', () => {
+  const present = parse(written('old')) as Config;
+  present.contexts[0]!.context = { cluster: 'kubernetes', user: 'kubernetes-admin', namespace: 'shop' };
+  present.contexts.push({ name: 'jane', context: { cluster: 'kubernetes', user: 'jane' } });
+  present.users.push({ name: 'jane', user: { token: 'x' } });
+  present.clusters.push({ name: 'other', cluster: { server: 'https://other.example.com' } });
+  present['current-context'] = 'jane';
+  const found = parse(refreshedKubeconfig(stringify(present), written('new'))) as Config;
+  expect(found).toEqual({
+    ...present,
+    users: [{ name: 'kubernetes-admin', user: { 'client-certificate-data': 'new' } }, present.users[1]],
+  });
+});
+
+test('the file leads to its own cluster, whatever it was used for', () => {
+  const present = parse(written('old')) as Config;
+  present.contexts.push({ name: 'other', context: { cluster: 'other', user: 'jane' } });
+  present['current-context'] = 'other';
+  expect((parse(refreshedKubeconfig(stringify(present), written('new'))) as Config)['current-context']).toBe(name);
+  expect(refreshedKubeconfig('', written('new'))).toBe(written('new'));
+});

@@ -1,0 +1,63 @@
+import { readYaml } from '../../api/yaml/read-yaml.ts';
+import { yamlText } from '../../api/yaml/yaml-text.ts';
+import type { JsonValue } from '../../base/json.ts';
+
+interface Entry {
+  readonly name?: string;
+  readonly cluster?: { readonly server?: string };
+  readonly context?: { readonly cluster?: string; readonly user?: string };
+}
+type List = 'clusters' | 'users' | 'contexts';
+type Kubeconfig = { readonly 'current-context'?: string } & { readonly [K in List]?: readonly Entry[] | null };
+
+/** The same kubeconfig for clients that reach the API server elsewhere. */
+export function withServer(kubeconfig: string, url: string): string {
+  return kubeconfig.replace(/server: .*/, `server: ${url}`);
+}
+
+/** The contexts that kubeadm and a quick cluster write. */
+const ownContexts = ['kubernetes-admin@kubernetes', 'admin@embedded'];
+
+/** A state directory may have had a cluster of the other kind before, whose context no longer works. */
+function withoutOtherKind(old: Kubeconfig | null, own: Kubeconfig): Kubeconfig | null {
+  const stale = old?.contexts?.find(({ name = '' }) => ownContexts.includes(name) && name !== own.contexts?.[0]?.name);
+  const { cluster, user } = stale?.context ?? {};
+  const server = old?.clusters?.find(({ name }) => name === cluster)?.cluster?.server ?? '';
+  if (old === null || stale === undefined || !server.startsWith('https://127.0.0.1:')) return old;
+  const contexts = (old.contexts ?? []).filter((entry) => entry !== stale);
+  const isUsed = (field: 'cluster' | 'user', name?: string): boolean =>
+    contexts.some((row) => row.context?.[field] === name);
+  return {
+    ...old,
+    contexts,
+    clusters: (old.clusters ?? []).filter(({ name }) => name !== cluster || isUsed('cluster', name)),
+    users: (old.users ?? []).filter(({ name }) => name !== user || isUsed('user', name)),
+  };
+}
+
+/**
+ * Returns an administrator's kubeconfig with the present credentials of the cluster. What somebody has added stays: the
+ * default namespace of a context, other contexts, other clusters. Its own context is one of this cluster, since whoever
+ * starts the cluster asks the API server that the file names.
+ */
+export function refreshedKubeconfig(present: string, fresh: string): string {
+  const own = readYaml(fresh) as Kubeconfig;
+  const old = withoutOtherKind(readYaml(present) as Kubeconfig | null, own);
+  const [cluster, context] = [own.clusters?.[0]?.name, own.contexts?.[0]?.name];
+  if (cluster === undefined || context === undefined || (old?.contexts ?? []).length === 0) return fresh;
+  const merged = (list: List, wins: Kubeconfig, other: Kubeconfig | null): readonly Entry[] => {
+    const first = wins[list] ?? [];
+    const names = new Set(first.map(({ name }) => name));
+    return [...first, ...(other?.[list] ?? []).filter(({ name }) => !names.has(name))];
+  };
+  const contexts = merged('contexts', old ?? {}, own);
+  const current = contexts.find(({ name }) => name === old?.['current-context']);
+  const result = {
+    ...old,
+    clusters: merged('clusters', own, old),
+    users: merged('users', own, old),
+    contexts,
+    'current-context': current?.context?.cluster === cluster ? current.name : context,
+  };
+  return yamlText(result as object as JsonValue);
+}

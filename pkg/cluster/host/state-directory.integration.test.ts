@@ -1,0 +1,90 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { LabDriver } from '../drivers/namespaces/lab-driver.ts';
+import { claimFolders, isOwnKubeconfig, removeOwn } from './state-directory.ts';
+
+const deployDirectory = path.resolve(__dirname, '../../../deploy');
+let home = '';
+const write = (file: string, text = 'text'): void => {
+  mkdirSync(path.dirname(path.join(home, file)), { recursive: true });
+  writeFileSync(path.join(home, file), text);
+};
+const purge = (): Promise<void> =>
+  new LabDriver({ stateDirectory: home, deployDirectory, bundle: '' }).down({ purge: true });
+
+beforeEach(() => {
+  home = mkdtempSync(path.join(tmpdir(), 'home '));
+});
+afterEach(() => rmSync(home, { recursive: true, force: true }));
+
+const tools = readdirSync(path.join(deployDirectory, 'lab/tools')).map((name) => `bin/${name}`);
+const ofLab = [
+  ...['lab/host-port', 'lab/nodes/m-k8s/pid', 'lab/saved/disks', 'lab/begun.json'],
+  ...['lab/quick.json', 'lab/nodes.former/w1-k8s/pid'],
+  ...['bin/coxswain.cjs', 'bin/docker', 'cache/debs/a.deb', ...tools],
+];
+
+test('a purge leaves a directory that held nothing else than the cluster no trace', async () => {
+  for (const file of ofLab) write(file);
+  write('kubeconfig', 'server: https://127.0.0.1:7443\nuser: kubernetes-admin\n');
+  await purge();
+  expect(existsSync(home)).toBe(false);
+});
+
+test('what a purge by an earlier release has left does not keep a new cluster out', async () => {
+  for (const file of ['bin/sudo', 'bin/etcdctl']) write(file);
+  await claimFolders(home, 'bin', 'cache');
+  write('bin/backup');
+  await expect(claimFolders(home, 'bin')).rejects.toThrow("has files that are not the cluster's");
+});
+
+test("a purge removes the cluster's files from a directory of a person's own, and nothing else", async () => {
+  const kept = ['thesis.tex', 'bin/backup', 'cache/photos/1.jpg', 'lab/notes.txt'];
+  for (const file of [...ofLab, ...kept]) write(file);
+  write('kubeconfig', 'server: https://k8s.example.com:6443\nuser: kubernetes-admin\n');
+  await purge();
+  const files = readdirSync(home, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+  expect(files.map((entry) => path.relative(home, path.join(entry.parentPath, entry.name))).sort()).toEqual(
+    [...kept, 'kubeconfig'].sort(),
+  );
+});
+
+test("folders that are a person's are neither written to nor removed, whatever is in them", async () => {
+  write('bin/docker', 'my own');
+  write('lab/nodes/1', 'a measurement');
+  for (const folder of ['bin', 'lab'] as const)
+    await expect(claimFolders(home, 'cache', folder)).rejects.toMatchObject({
+      message: expect.stringContaining(`${home}/${folder} has files that are not the cluster's`) as string,
+    });
+  await purge();
+  expect(readFileSync(path.join(home, 'bin/docker'), 'utf8')).toBe('my own');
+  expect(existsSync(path.join(home, 'lab/nodes/1'))).toBe(true);
+});
+
+test('kubeconfigs of other clusters are told from those that "up" wrote', () => {
+  const admin = (server: string): string => `clusters: [a]\n    server: ${server}\nuser: kubernetes-admin\n`;
+  expect(isOwnKubeconfig(admin('https://127.0.0.1:6443'))).toBe(true);
+  expect(isOwnKubeconfig(admin('https://192.168.1.10:6443'), 'https://192.168.1.10:6443')).toBe(true);
+  expect(isOwnKubeconfig(admin('https://192.168.1.10:6443'))).toBe(false);
+  expect(isOwnKubeconfig('    server: https://127.0.0.1:32771\nuser: minikube\n')).toBe(false);
+});
+
+const canMount = process.getuid?.() === 0 && spawnSync('unshare', ['-m', 'true']).status === 0;
+
+(canMount ? test : test.skip)(
+  'nothing is removed while a file system is mounted among the files (needs root)',
+  async () => {
+    for (const file of ofLab) write(file);
+    const place = path.join(home, 'cache/debs/disk');
+    mkdirSync(place);
+    spawnSync('mount', ['-t', 'tmpfs', 'tmpfs', place]);
+    try {
+      await expect(removeOwn(home, 'cache')).rejects.toThrow(`a file system is mounted at ${place}`);
+      expect(existsSync(path.join(home, 'cache/debs/a.deb'))).toBe(true);
+    } finally {
+      spawnSync('umount', [place]);
+    }
+  },
+);

@@ -1,0 +1,87 @@
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { broughtImages, isBuiltImage, parseImageList, writeLayout } from './node-images.ts';
+
+const folder = mkdtempSync(path.join(tmpdir(), 'machine-images-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+test('images are read from the list of containerd, without the names that it makes by itself', () => {
+  const list = `REF TYPE DIGEST SIZE PLATFORMS LABELS
+docker.io/own/app:1 application/vnd.oci.image.manifest.v1+json sha256:aa 1.2 MiB linux/amd64 io.cri-containerd.image=managed
+sha256:bb           application/vnd.oci.image.manifest.v1+json sha256:aa 1.2 MiB linux/amd64 -
+`;
+  expect(parseImageList(list)).toEqual([
+    { name: 'docker.io/own/app:1', type: 'application/vnd.oci.image.manifest.v1+json', digest: 'sha256:aa' },
+  ]);
+});
+
+const row = (name: string, digest: string): object => ({ digest, annotations: { 'io.containerd.image.name': name } });
+
+test('only what every installation builds is left out of a file', () => {
+  const layout = path.join(folder, 'layout');
+  mkdirSync(layout);
+  const manifests = [row('docker.io/library/nginx:1.22', 'sha256:n'), row('docker.io/own/app:1', 'sha256:a')];
+  writeFileSync(path.join(layout, 'index.json'), JSON.stringify({ manifests }));
+  writeFileSync(path.join(layout, 'loaded'), 'docker.io/own/app:1\n');
+  const isBuilt = isBuiltImage(layout);
+  expect(isBuilt({ name: 'docker.io/library/nginx:1.22', digest: 'sha256:n' })).toBe(true);
+  expect(isBuilt({ name: 'docker.io/library/nginx@sha256:n', digest: 'sha256:n' })).toBe(true);
+  expect(isBuilt({ name: 'docker.io/library/nginx:1.22', digest: 'sha256:other' })).toBe(false);
+  expect(isBuilt({ name: 'docker.io/own/app:1', digest: 'sha256:a' })).toBe(false);
+  // Of the release that a machine was first started with.
+  expect(isBuilt({ name: 'docker.io/library/coxswain:1.36.0-7b74a416f0', digest: 'sha256:old' })).toBe(true);
+  // An earlier release did not write names.
+  writeFileSync(path.join(layout, 'loaded'), '');
+  expect(isBuiltImage(layout)({ name: 'docker.io/library/nginx:1.22', digest: 'sha256:n' })).toBe(false);
+});
+
+test('images that were brought are known before a machine has fetched them, with those of the file before', () => {
+  const [layout, saved] = [path.join(folder, 'brought'), path.join(folder, 'opened')];
+  const type = 'application/vnd.oci.image.manifest.v1+json';
+  mkdirSync(layout);
+  const manifests = [row('docker.io/library/nginx:1.22', 'sha256:n'), row('docker.io/own/app:1', 'sha256:a')];
+  writeFileSync(path.join(layout, 'index.json'), JSON.stringify({ manifests }));
+  expect(broughtImages(layout, saved)).toEqual([]);
+  // A copy of this folder may share the list, and lack the images that were loaded later.
+  writeFileSync(path.join(layout, 'loaded'), 'docker.io/own/app:1\ndocker.io/own/app:2\n');
+  expect(broughtImages(layout, saved)).toEqual([{ name: 'docker.io/own/app:1', digest: 'sha256:a', type }]);
+  mkdirSync(saved);
+  const index = { ...row('docker.io/own/test:1', 'sha256:t'), mediaType: 'index' };
+  writeFileSync(path.join(saved, 'index.json'), JSON.stringify({ manifests: [index] }));
+  expect(broughtImages(layout, saved)).toContainEqual({
+    name: 'docker.io/own/test:1',
+    digest: 'sha256:t',
+    type: 'index',
+  });
+});
+
+test('a layout has all parts of its images, and of one for many processors those that its machine has', async () => {
+  const [store, layout] = [path.join(folder, 'store'), path.join(folder, 'own')];
+  mkdirSync(store);
+  const parts = {
+    index: { manifests: [{ digest: 'sha256:manifest' }, { digest: 'sha256:arm' }] },
+    manifest: { config: { digest: 'sha256:config' }, layers: [{ digest: 'sha256:layer' }] },
+    config: {},
+    layer: {},
+    other: {},
+  };
+  for (const [name, content] of Object.entries(parts)) writeFileSync(path.join(store, name), JSON.stringify(content));
+  await writeLayout(layout, [{ name: 'own/app:1', type: 'index', digest: 'sha256:index' }], ['/nowhere', store]);
+  expect(readdirSync(path.join(layout, 'blobs/sha256')).sort()).toEqual(['config', 'index', 'layer', 'manifest']);
+  expect(JSON.parse(readFileSync(path.join(layout, 'index.json'), 'utf8'))).toMatchObject({
+    manifests: [
+      { digest: 'sha256:index', mediaType: 'index', annotations: { 'io.containerd.image.name': 'own/app:1' } },
+    ],
+  });
+  // Its machine had that layer unpacked already, and has not fetched it.
+  const built = path.join(folder, 'built');
+  mkdirSync(built);
+  renameSync(path.join(store, 'layer'), path.join(built, 'layer'));
+  const image = { name: 'own/app:1', type: 'index', digest: 'sha256:index' };
+  await writeLayout(path.join(folder, 'shared'), [image], [store, built]);
+  expect(readdirSync(path.join(folder, 'shared/blobs/sha256'))).toContain('layer');
+  await expect(
+    writeLayout(path.join(folder, 'half'), [{ name: 'own/app:1', type: 'index', digest: 'sha256:index' }], [store]),
+  ).rejects.toThrow('a part of the image own/app:1 is missing');
+});
