@@ -14,7 +14,7 @@ import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
 import { isNodeName, runningNode, setNodeLink } from '../../pkg/cluster/named/running-node.ts';
 import { withPlace, hostPathOf, choiceOf } from '../../pkg/cluster/named/spec-values.ts';
 import { describeLoaded } from '../../pkg/cluster/images/load-images.ts';
-import { MachineError } from '../../pkg/cluster/node.ts';
+import { ClusterError } from '../../pkg/cluster/cluster-error.ts';
 import { printStatus } from '../../pkg/cluster/print-status.ts';
 import type { CommandLine } from './command-line.ts';
 import { selectCluster } from './select-cluster.ts';
@@ -68,18 +68,18 @@ export async function load(line: CommandLine, session: Session): Promise<void> {
 }
 
 export async function shell(line: CommandLine, session: Session): Promise<void> {
-  const [node = 'm-k8s'] = line.args;
-  if (!isNodeName(node))
+  const [name = 'm-k8s'] = line.args;
+  if (!isNodeName(name))
     throw new OptionError(
-      `"${node}" is not a node, such as w1-k8s; select a cluster with --name, and put -- before a command`,
+      `"${name}" is not a node, such as w1-k8s; select a cluster with --name, and put -- before a command`,
     );
-  const machine = await runningNode(selectCluster(line, session).cluster.open().driver, node);
-  if (machine.shell !== undefined) {
-    process.exitCode = await machine.shell(line.passed);
+  const node = await runningNode(selectCluster(line, session).cluster.open().driver, name);
+  if (node.shell !== undefined) {
+    process.exitCode = await node.shell(line.passed);
     return;
   }
   if (line.passed.length === 0) throw new OptionError('this driver has no interactive shell; name a command');
-  const { code, stdout, stderr } = await machine.exec(line.passed);
+  const { code, stdout, stderr } = await node.exec(line.passed);
   session.write(stdout);
   process.stderr.write(stderr);
   process.exitCode = code;
@@ -90,12 +90,11 @@ export async function logs(line: CommandLine, session: Session): Promise<void> {
   const isName = second !== undefined || new NamedClusters(session.host()).names().includes(first ?? '');
   const [name, target] = isName ? [first, second] : [undefined, first];
   const cluster = selectCluster(line, session, name).cluster.open();
-  const machines = await cluster.driver.machines();
-  if (!machines.some(({ isUp }) => isUp))
-    throw new MachineError('not-up', 'no node is running', 'run "coxswain start"');
+  const nodes = await cluster.driver.nodes();
+  if (!nodes.some(({ isUp }) => isUp)) throw new ClusterError('not-up', 'no node is running', 'run "coxswain start"');
   const directory = path.resolve(target ?? mkdtempSync(path.join(tmpdir(), 'coxswain-logs-')));
   const problems = await cluster.progress.phase('logs exported', () =>
-    exportLogs({ stateDirectory: cluster.stateDirectory, machines, kubectl: builtInKubectl(cluster) }, directory),
+    exportLogs({ stateDirectory: cluster.stateDirectory, nodes, kubectl: builtInKubectl(cluster) }, directory),
   );
   for (const problem of problems) session.warn(problem);
   session.say(`The logs are in ${directory}`);

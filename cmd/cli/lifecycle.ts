@@ -10,8 +10,8 @@ import { entryNames } from '../../pkg/cluster/named/kubeconfig-text.ts';
 import type { RunningCluster } from '../../pkg/cluster/named/local-cluster.ts';
 import { defaultName, NamedClusters, type CreateOptions } from '../../pkg/cluster/named/named-clusters.ts';
 import { hostPathOf } from '../../pkg/cluster/named/spec-values.ts';
-import { findProgram } from '../../pkg/cluster/host/find-executable.ts';
-import { MachineError } from '../../pkg/cluster/node.ts';
+import { findExecutable } from '../../pkg/cluster/host/find-executable.ts';
+import { ClusterError } from '../../pkg/cluster/cluster-error.ts';
 import { readManifest } from '../../pkg/cluster/snapshot/open-cluster.ts';
 import type { CommandLine } from './command-line.ts';
 import { deleteUnfinished, onInterruption } from './interruption.ts';
@@ -54,7 +54,8 @@ async function creating(
   };
   reportRunning(session, name, await work({ ...options, onBegin }).finally(() => release()));
   const file = options.kubeconfig === undefined ? '' : ` --kubeconfig=${shellArgument(options.kubeconfig)}`;
-  const kubectl = (findProgram('kubectl') ?? findProgram('kubectl.exe')) === undefined ? 'coxswain kubectl' : 'kubectl';
+  const kubectl =
+    (findExecutable('kubectl') ?? findExecutable('kubectl.exe')) === undefined ? 'coxswain kubectl' : 'kubectl';
   session.say(`The current context is ${entryNames(name).context}. Try: ${kubectl}${file} get nodes`);
 }
 
@@ -98,7 +99,7 @@ export async function start(line: CommandLine, session: Session): Promise<void> 
   const changes = { ...specOfFlags(line, process.cwd()), driver: undefined };
   const { name, cluster, clusters } = selectCluster(line, session, line.args[0]);
   if (name === undefined && cluster.record === undefined && line.text('driver') === undefined)
-    throw new MachineError('not-up', `there is no cluster in ${cluster.stateDirectory}`, 'run "coxswain create"');
+    throw new ClusterError('not-up', `there is no cluster in ${cluster.stateDirectory}`, 'run "coxswain create"');
   reportRunning(session, name, await (name === undefined ? cluster.start({}, changes) : clusters.start(name, changes)));
 }
 

@@ -29,7 +29,7 @@ const actions: Readonly<Record<CommandName, (line: CommandLine, session: Session
 async function printCompletions(words: readonly string[], session: Session): Promise<void> {
   const clusters = new NamedClusters(session.host());
   const nodes = async (name = environmentName() ?? clusters.impliedName()): Promise<readonly string[]> =>
-    (await clusters.get(name).open().driver.machines()).map((machine) => machine.name);
+    (await clusters.get(name).open().driver.nodes()).map((node) => node.name);
   const found = await complete(words, { clusters: () => clusters.names(), nodes }).catch(() => []);
   for (const word of found) session.write(`${word}\n`);
 }

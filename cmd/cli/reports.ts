@@ -24,8 +24,8 @@ export function reportDriver(session: Session, { driver, checks, skipped }: Driv
 }
 
 /** What the user should know about a cluster that has started. */
-export function reportNotices(session: Session, { machines, spec, options }: RunningCluster): void {
-  session.write(notices(machines));
+export function reportNotices(session: Session, { nodes, spec, options }: RunningCluster): void {
+  session.write(notices(nodes));
   const notice = options.driver.name === 'lab' ? networkNotice(options.stateDirectory) : undefined;
   if (notice !== undefined) session.warn(notice);
   if (settingsOf(spec, process.env).network.offline)

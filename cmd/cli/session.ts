@@ -3,7 +3,7 @@ import path from 'node:path';
 import { adviceFor, type ClusterSelector } from '../../pkg/cluster/named/advice.ts';
 import { driverOfSpec } from '../../pkg/cluster/named/drivers.ts';
 import type { ClusterHost } from '../../pkg/cluster/named/local-cluster.ts';
-import { MachineError } from '../../pkg/cluster/node.ts';
+import { ClusterError } from '../../pkg/cluster/cluster-error.ts';
 import { Progress } from '../../pkg/cluster/progress.ts';
 
 export interface Installation {
@@ -34,7 +34,7 @@ export class Session {
       installation.deployDirectory ?? path.join(path.dirname(bundle), '..', 'deploy'),
     );
     if (!existsSync(path.join(deployDirectory, 'images')))
-      throw new MachineError(
+      throw new ClusterError(
         'missing-program',
         `${deployDirectory} does not exist: this installation has the components of a node only`,
         'run the command from a checkout of the project, or install it with "npm install -g"',
@@ -43,12 +43,12 @@ export class Session {
     return { bundle, deployDirectory, driverOf: driverOfSpec, env: process.env, progress, say: this.say };
   }
 
-  /** Prints the cause and the fix of a MachineError, and sets the exit code. */
+  /** Prints the cause and the fix of a ClusterError, and sets the exit code. */
   async reporting(work: () => Promise<void>): Promise<void> {
     try {
       await work();
     } catch (err) {
-      if (!(err instanceof MachineError)) throw err;
+      if (!(err instanceof ClusterError)) throw err;
       process.stderr.write(adviceFor(this.selector, `\nfailed: ${err.message}\nfix:    ${err.fix}\n`));
       process.exitCode = 1;
     }

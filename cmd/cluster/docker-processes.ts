@@ -22,7 +22,7 @@ export function forward(stateDirectory: string): Promise<void> {
   const logger = createLogger('docker-forward');
   return runMain(logger, async (signal) => {
     const driver = new DockerDriver({ stateDirectory, deployDirectory: '', bundle: '', hostPort: apiPort });
-    const nodes = await driver.machines();
+    const nodes = await driver.nodes();
     const deps = { clock: new SystemClock(), random: new SystemRandom(), logger };
     await new PortForwarder(stateDirectory).run(nodes, driver.apiServer, deps, signal);
   });

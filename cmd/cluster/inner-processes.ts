@@ -49,10 +49,10 @@ function serve(options: Options): Promise<void> {
 function serviceForwarders(options: Options, logger: Logger): readonly ServiceForwarder[] {
   const kubeconfig = options.optional('kubeconfig');
   if (kubeconfig === undefined) return [];
-  const [stateFile, machines] = [options.required('state-file'), options.list('machines')];
+  const [stateFile, nodes] = [options.required('state-file'), options.list('machines')];
   return [
     new ServiceForwarder(
-      { kubeconfig, stateFile, machines, open: openHostPorts },
+      { kubeconfig, stateFile, nodes, open: openHostPorts },
       { clock: new SystemClock(), random: new SystemRandom(), logger },
     ),
   ];

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { OptionError, parseOptions, type Options } from '../../pkg/base/options.ts';
 import { builtInCommand } from '../../pkg/cluster/host/built-in-kubectl.ts';
-import { findProgram } from '../../pkg/cluster/host/find-executable.ts';
+import { findExecutable } from '../../pkg/cluster/host/find-executable.ts';
 import { buildImages } from '../../pkg/cluster/bootstrap/bring-up.ts';
 import { shellArgument } from '../../pkg/cluster/named/advice.ts';
 import { chooseDriver } from '../../pkg/cluster/named/drivers.ts';
@@ -11,7 +11,7 @@ import { LocalCluster, type ClusterHost, type RunningCluster } from '../../pkg/c
 import { runningNode, setNodeLink } from '../../pkg/cluster/named/running-node.ts';
 import { runDemo } from '../../pkg/cluster/demo.ts';
 import { buildNodeArchive } from '../../pkg/cluster/drivers/docker/node-image.ts';
-import { MachineError } from '../../pkg/cluster/node.ts';
+import { ClusterError } from '../../pkg/cluster/cluster-error.ts';
 import { printStatus } from '../../pkg/cluster/print-status.ts';
 import { giveToUser, reportDriver, reportNotices, saveAndReport } from '../cli/reports.ts';
 import { Session } from '../cli/session.ts';
@@ -34,7 +34,7 @@ function reportUp(session: Session, running: RunningCluster): void {
   giveToUser(kubeconfig);
   reportNotices(session, running);
   const builtIn = builtInCommand(running.options.bundle, ['kubectl']).map(shellArgument).join(' ');
-  const kubectl = findProgram('kubectl') === undefined ? builtIn : 'kubectl';
+  const kubectl = findExecutable('kubectl') === undefined ? builtIn : 'kubectl';
   session.say(
     `up in ${progress.totalSeconds.toFixed(1)} s; try: export KUBECONFIG=${shellArgument(kubeconfig)}; ${kubectl} get pods -A`,
   );
@@ -82,7 +82,7 @@ async function fork({ options, session, host, cluster }: Invocation): Promise<vo
   if (name === undefined) throw new OptionError('fork: name a directory for the copy, for example "fork second"');
   const copy = new LocalCluster(path.resolve(name), host);
   if (existsSync(path.join(copy.stateDirectory, 'lab')))
-    throw new MachineError(
+    throw new ClusterError(
       'boot-failed',
       `there is a cluster in ${name} already`,
       `name another directory, or remove that one: "coxswain cluster down --state-dir=${name}"`,
@@ -105,8 +105,8 @@ async function setLink({ options, session, cluster }: Invocation, isUp: boolean)
 
 async function exec({ options, session, cluster }: Invocation): Promise<void> {
   const [, name = 'm-k8s', ...command] = options.args;
-  const machine = await runningNode(cluster.open().driver, name);
-  const result = await machine.exec(command.length === 0 ? ['true'] : command);
+  const node = await runningNode(cluster.open().driver, name);
+  const result = await node.exec(command.length === 0 ? ['true'] : command);
   session.write(result.stdout);
   process.stderr.write(result.stderr);
   process.exitCode = result.code;

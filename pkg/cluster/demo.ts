@@ -1,11 +1,12 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { builtInKubectl } from './host/built-in-kubectl.ts';
-import { MachineError, type MachineDriver } from './node.ts';
+import { ClusterError } from './cluster-error.ts';
+import type { NodeDriver } from './node.ts';
 import type { Progress } from './progress.ts';
 
 export interface DemoOptions {
-  readonly driver: MachineDriver;
+  readonly driver: NodeDriver;
   readonly stateDirectory: string;
   readonly deployDirectory: string;
   readonly bundle: string;
@@ -21,7 +22,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
     const { code, stdout, stderr } = await run(args, input === undefined ? {} : { input });
     if (code === 0) return stdout;
     const cause = `kubectl ${args.join(' ')} ended with code ${code}: ${stderr.trim()}`;
-    throw new MachineError('command-failed', cause, '"coxswain status" shows the nodes and pods');
+    throw new ClusterError('command-failed', cause, '"coxswain status" shows the nodes and pods');
   };
   const kubectl = (...args: string[]): Promise<string> => mustRun(args);
   // By its content: kubectl takes a path with a comma for two files.
@@ -44,7 +45,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
 }
 
 /** Where this machine's own clients find the page; undefined where they do not. */
-async function localPage(driver: MachineDriver, title: string): Promise<string | undefined> {
+async function localPage(driver: NodeDriver, title: string): Promise<string | undefined> {
   if (driver.hostPorts === undefined) return undefined;
   // The port is there a moment after its Service.
   for (let tries = 0; tries < 25; tries++) {
@@ -65,16 +66,16 @@ async function localPage(driver: MachineDriver, title: string): Promise<string |
   return undefined;
 }
 
-async function fetchTitle(driver: MachineDriver, ip: string): Promise<string> {
-  const worker = (await driver.machines()).at(-1);
-  if (worker === undefined) throw new MachineError('not-up', 'no node is running', 'run "coxswain start"');
+async function fetchTitle(driver: NodeDriver, ip: string): Promise<string> {
+  const worker = (await driver.nodes()).at(-1);
+  if (worker === undefined) throw new ClusterError('not-up', 'no node is running', 'run "coxswain start"');
   const deadline = Date.now() + 20_000;
   for (;;) {
     const page = await worker.exec(['curl', '-sS', '--max-time', '3', `http://${ip}/`]);
     const title = /<title>(.*)<\/title>/.exec(page.stdout)?.[1];
     if (title !== undefined) return title;
     if (Date.now() > deadline)
-      throw new MachineError(
+      throw new ClusterError(
         'timeout',
         `http://${ip}/ does not answer from ${worker.name}: ${page.stderr.trim()}`,
         '"coxswain status" shows the pods; kube-proxy\'s log names failed rules',

@@ -15,7 +15,7 @@ export interface CommandOptions {
 }
 
 /** One Linux machine of a cluster, however it came to be. */
-export interface Machine {
+export interface ClusterNode {
   readonly name: string;
   readonly ip: string;
   readonly isUp: boolean;
@@ -64,7 +64,7 @@ export interface ForwardedPort {
 /**
  * Makes the machines: the lab (network namespaces), Docker containers or Vagrant. All bring-up above it is the same.
  */
-export interface MachineDriver {
+export interface NodeDriver {
   readonly name: string;
   /** Where this machine's own clients reach the API, when it is not where the nodes do. */
   readonly apiServer?: string;
@@ -82,11 +82,11 @@ export interface MachineDriver {
    * Makes what is missing and boots what is off; idempotent. `images` is an OCI layout that every machine's runtime
    * gets. Workers may still be booting when it resolves: they answer once they are up.
    */
-  up(images: string, progress: (detail: string) => void): Promise<readonly Machine[]>;
+  up(images: string, progress: (detail: string) => void): Promise<readonly ClusterNode[]>;
   /** Whether there are machines, and all of them are off. */
   readonly isHalted?: boolean;
   /** The machines as they are now; empty when the driver is down. */
-  machines(): readonly Machine[] | Promise<readonly Machine[]>;
+  nodes(): readonly ClusterNode[] | Promise<readonly ClusterNode[]>;
   /** Switches all machines off, as if the cord were pulled. Their disks stay, and `up` boots them again. */
   halt(): Promise<void>;
   /** Leaves no process, mount, namespace, interface or cgroup. With `purge` the machines' disks go too. */
@@ -104,32 +104,11 @@ export interface Cluster {
   readonly kubeconfig: string;
   /** The file that holds it, for KUBECONFIG. */
   readonly kubeconfigFile: string;
-  readonly machines: readonly Machine[];
+  readonly nodes: readonly ClusterNode[];
+  /** @deprecated Use `nodes`. */
+  readonly machines: readonly ClusterNode[];
   /** Ends every process of the cluster and removes its disks, mounts and network interfaces. */
   stop(options?: StopOptions): Promise<void>;
   /** `stop`, for `await using cluster = await startCluster()`. */
   [Symbol.asyncDispose](): Promise<void>;
-}
-
-export type MachineErrorCode =
-  | 'missing-program'
-  | 'not-root'
-  | 'port-taken'
-  | 'boot-failed'
-  | 'command-failed'
-  | 'not-up'
-  | 'timeout'
-  | 'bad-file'
-  | 'disk-full';
-
-/** `message` names the cause, `fix` what the user can do about it. */
-export class MachineError extends Error {
-  override readonly name = 'MachineError';
-  readonly code: MachineErrorCode;
-  readonly fix: string;
-  constructor(code: MachineErrorCode, message: string, fix: string, options?: ErrorOptions) {
-    super(message, options);
-    this.code = code;
-    this.fix = fix;
-  }
 }

@@ -1,7 +1,7 @@
 import type { BringUpOptions } from './bootstrap/bring-up.ts';
 import { builtInKubectl } from './host/built-in-kubectl.ts';
 import { missingQuorum } from './bootstrap/control-planes.ts';
-import type { ForwardedPort, Machine } from './node.ts';
+import type { ForwardedPort, ClusterNode } from './node.ts';
 
 function portLine({ service, servicePort, protocol, kind, port, wanted }: ForwardedPort): string {
   const taken = port === wanted ? '' : `  (${wanted} is not available on this host)`;
@@ -11,8 +11,8 @@ function portLine({ service, servicePort, protocol, kind, port, wanted }: Forwar
 }
 
 /** One line for each node that lacks a feature. */
-export function notices(machines: readonly Machine[]): string {
-  return machines.map(({ name, notice }) => (notice === undefined ? '' : `${name} ${notice}\n`)).join('');
+export function notices(nodes: readonly ClusterNode[]): string {
+  return nodes.map(({ name, notice }) => (notice === undefined ? '' : `${name} ${notice}\n`)).join('');
 }
 
 /** Prints the nodes, the published ports and the pods. Returns false unless the API server responds. */
@@ -21,10 +21,10 @@ export async function printStatus(
   write: (text: string) => void,
 ): Promise<boolean> {
   const { driver } = cluster;
-  const machines = await driver.machines();
-  if (!machines.some(({ isUp }) => isUp)) {
+  const nodes = await driver.nodes();
+  if (!nodes.some(({ isUp }) => isUp)) {
     write(
-      machines.length > 0 || driver.isHalted === true
+      nodes.length > 0 || driver.isHalted === true
         ? 'the cluster is stopped; "coxswain start" starts it, with its data\n'
         : 'no cluster is up; "coxswain create" creates one\n',
     );
@@ -33,12 +33,12 @@ export async function printStatus(
   const ports = driver.hostPorts?.() ?? [];
   write(
     [
-      ...machines.map(({ name, ip, isUp }) => `${name.padEnd(8)} ${ip.padEnd(15)} ${isUp ? 'on' : 'off'}\n`),
-      notices(machines),
+      ...nodes.map(({ name, ip, isUp }) => `${name.padEnd(8)} ${ip.padEnd(15)} ${isUp ? 'on' : 'off'}\n`),
+      notices(nodes),
       driver.pageAddress === undefined ? '' : `\nThe cluster in a browser: ${driver.pageAddress}\n`,
       ports.length === 0 ? '' : '\nPublished at 127.0.0.1:\n',
       ...ports.map(portLine),
-      missingQuorum(machines),
+      missingQuorum(nodes),
     ].join(''),
   );
   for (const args of [

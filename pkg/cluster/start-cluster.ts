@@ -48,7 +48,7 @@ export interface ClusterOptions {
 
 /**
  * Starts a cluster of three nodes in Linux namespaces, and returns when every node is Ready. A cluster that runs in the
- * state directory already is used as it is. The user's kubeconfig is not changed. Rejects with a MachineError whose
+ * state directory already is used as it is. The user's kubeconfig is not changed. Rejects with a ClusterError whose
  * `fix` says what to do.
  */
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
@@ -66,5 +66,5 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   const cluster = new LocalCluster(path.resolve(stateDirectory), host, { ...spec, driver: 'lab' });
   const running = await cluster.start({ from: from === undefined ? undefined : path.resolve(from) });
   const stop: Cluster['stop'] = ({ purge = false } = {}) => cluster.delete({ purge });
-  return { ...(await runningCluster(running.options, running.machines)), stop, [Symbol.asyncDispose]: stop };
+  return { ...(await runningCluster(running.options, running.nodes)), stop, [Symbol.asyncDispose]: stop };
 }

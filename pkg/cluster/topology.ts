@@ -1,11 +1,11 @@
 /** The course's three machines and its address ranges. */
-export interface MachineSpec {
+export interface NodeSpec {
   readonly name: string;
   readonly ip: string;
   readonly role: 'control-plane' | 'worker';
 }
 
-export const machineSpecs: readonly MachineSpec[] = [
+export const defaultNodeSpecs: readonly NodeSpec[] = [
   { name: 'm-k8s', ip: '192.168.1.10', role: 'control-plane' },
   { name: 'w1-k8s', ip: '192.168.1.101', role: 'worker' },
   { name: 'w2-k8s', ip: '192.168.1.102', role: 'worker' },
@@ -17,13 +17,13 @@ export function isControlPlane({ name }: { readonly name: string }): boolean {
 }
 
 /** The course's machines, with more of either kind. Addresses from .11 on are left to load balancers. */
-export function machinesOf(controlPlanes: number, workers: number): readonly MachineSpec[] {
+export function nodeSpecsOf(controlPlanes: number, workers: number): readonly NodeSpec[] {
   const numbers = (count: number): readonly number[] => Array.from({ length: count }, (_, index) => index + 1);
   return [
     ...numbers(controlPlanes).map(
-      (n): MachineSpec => ({ name: `m${n === 1 ? '' : n}-k8s`, ip: `192.168.1.${10 * n}`, role: 'control-plane' }),
+      (n): NodeSpec => ({ name: `m${n === 1 ? '' : n}-k8s`, ip: `192.168.1.${10 * n}`, role: 'control-plane' }),
     ),
-    ...numbers(workers).map((n): MachineSpec => ({ name: `w${n}-k8s`, ip: `192.168.1.${100 + n}`, role: 'worker' })),
+    ...numbers(workers).map((n): NodeSpec => ({ name: `w${n}-k8s`, ip: `192.168.1.${100 + n}`, role: 'worker' })),
   ];
 }
 
@@ -32,8 +32,8 @@ export const sharedAddress = '192.168.1.100';
 
 export const podNetworkCidr = '172.16.0.0/16';
 /** Addresses on the machines' network that no machine has, for load balancers. */
-export const balancerPool = (machineIp: string): string =>
-  `${machineIp.replace(/\d+$/, '')}200-${machineIp.replace(/\d+$/, '')}250`;
+export const balancerPool = (nodeIp: string): string =>
+  `${nodeIp.replace(/\d+$/, '')}200-${nodeIp.replace(/\d+$/, '')}250`;
 export const apiPort = 6443;
 /** As in the course: fixed and without an end, so that a worker can join by a command known beforehand. */
 export const joinToken = '123456.1234567890123456';

@@ -71,7 +71,7 @@ async function processes(): Promise<readonly Process[]> {
   const script =
     'for p in /proc/[0-9]*; do [ -r $p/smaps_rollup ] || continue; c=$(tr "\\0" " " < $p/cmdline); echo "$(awk "/^(Rss|Pss):/ {printf \\$2 \\" \\"}" $p/smaps_rollup)$(awk "{print \\$14 + \\$15}" $p/stat) $c"; done 2>/dev/null';
   const rows = await Promise.all(
-    driver.machines().map(async (node) => {
+    driver.nodes().map(async (node) => {
       const { stdout } = await machine(node.name).exec(['sh', '-c', script]);
       return stdout.split('\n').flatMap((line): Process[] => {
         const match = /^(\d+) (\d+) (\d+) .*?\.cjs (\S+)(?:.*--name=(etcd-\d))?/.exec(line);

@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
-import type { Machine, MachineDriver } from '../node.ts';
+import type { ClusterNode, NodeDriver } from '../node.ts';
 
 /**
  * By node name: a time just before the node booted, on its own clock. A status from before that time says nothing about
@@ -13,20 +13,20 @@ export const isBefore = (time: string | undefined, ms: number): boolean =>
 
 /** Call before `driver.up`. Returns a function that gives the boot times of the nodes that `up` has started. */
 export async function noteBoots(
-  driver: Pick<MachineDriver, 'machines' | 'isHalted'>,
+  driver: Pick<NodeDriver, 'nodes' | 'isHalted'>,
   clock: Clock,
-): Promise<(machines: readonly Machine[]) => Promise<BootTimes>> {
+): Promise<(nodes: readonly ClusterNode[]) => Promise<BootTimes>> {
   const beganMs = clock.nowMs();
-  const before = driver.isHalted === true ? [] : await driver.machines();
+  const before = driver.isHalted === true ? [] : await driver.nodes();
   const running = new Set(before.filter(({ isUp }) => isUp).map(({ name }) => name));
-  const bootMsOf = async (machine: Machine): Promise<number> => {
-    if (machine.sharesDisk === true) return beganMs;
+  const bootMsOf = async (node: ClusterNode): Promise<number> => {
+    if (node.sharesDisk === true) return beganMs;
     // A virtual machine has its own clock. Rounding makes the result early, never late.
-    const nodeMs = Number.parseInt((await machine.exec(['date', '+%s'])).stdout) * 1000;
+    const nodeMs = Number.parseInt((await node.exec(['date', '+%s'])).stdout) * 1000;
     return Number.isNaN(nodeMs) ? beganMs : nodeMs - (clock.nowMs() - beganMs);
   };
-  return async (machines) => {
-    const booted = machines.filter(({ name }) => !running.has(name));
-    return new Map(await Promise.all(booted.map(async (machine) => [machine.name, await bootMsOf(machine)] as const)));
+  return async (nodes) => {
+    const booted = nodes.filter(({ name }) => !running.has(name));
+    return new Map(await Promise.all(booted.map(async (node) => [node.name, await bootMsOf(node)] as const)));
   };
 }

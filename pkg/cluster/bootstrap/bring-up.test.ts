@@ -4,15 +4,15 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
 import { createAuthority } from '../../pki/certificates.ts';
-import type { CommandOptions, CommandResult, Machine, MachineDriver } from '../node.ts';
+import type { CommandOptions, CommandResult, ClusterNode, NodeDriver } from '../node.ts';
 import { Progress } from '../progress.ts';
 import { patientAsk, startOn, type BringUpOptions, type BringUpParts } from './bring-up.ts';
-import { machineSpecs } from '../topology.ts';
+import { defaultNodeSpecs } from '../topology.ts';
 
 type Answer = (command: string) => Partial<CommandResult> | undefined;
 
 /** A machine that is a set of files and a list of the commands it was given. */
-class FakeMachine implements Machine {
+class FakeNode implements ClusterNode {
   readonly isUp = true;
   readonly kubeletLog = 'read /var/log/kubelet.log';
   readonly readyTimeoutMs = 120_000;
@@ -71,7 +71,7 @@ function parts(...names: readonly string[]): BringUpParts {
 
 interface Rig {
   readonly options: BringUpOptions;
-  readonly machines: readonly FakeMachine[];
+  readonly nodes: readonly FakeNode[];
   readonly clock: VirtualClock;
   readonly downs: { readonly purge: boolean }[];
   readonly lines: string[];
@@ -85,14 +85,14 @@ function rig(answer: Answer = () => undefined): Rig {
   // Nobody has made it where the machines bring their images.
   const stateDirectory = path.join(folder, '.coxswain');
   // The driver may name the workers first.
-  const machines = [...machineSpecs].reverse().map(({ name, ip }) => new FakeMachine(name, ip, answer));
+  const nodes = [...defaultNodeSpecs].reverse().map(({ name, ip }) => new FakeNode(name, ip, answer));
   const [downs, lines]: [{ readonly purge: boolean }[], string[]] = [[], []];
   const clock = new VirtualClock();
-  const driver: MachineDriver = {
+  const driver: NodeDriver = {
     name: 'fake',
     apiServer: 'https://127.0.0.1:7443',
-    up: () => Promise.resolve(machines),
-    machines: () => machines,
+    up: () => Promise.resolve(nodes),
+    nodes: () => nodes,
     halt: () => Promise.resolve(),
     down: (options) => {
       downs.push(options);
@@ -105,7 +105,7 @@ function rig(answer: Answer = () => undefined): Rig {
     false,
   );
   const options = { stateDirectory, deployDirectory: 'deploy', bundle: 'bundle', driver, progress, clock };
-  return { options, machines, clock, downs, lines };
+  return { options, nodes, clock, downs, lines };
 }
 
 test('a machine that needs five seconds for an answer is given them', async () => {
@@ -126,22 +126,22 @@ test('a machine that needs five seconds for an answer is given them', async () =
   expect(answers).toEqual([undefined, undefined, 'ok']);
 });
 
-const all = parts(...machineSpecs.map(({ name }) => name));
+const all = parts(...defaultNodeSpecs.map(({ name }) => name));
 
 afterAll(() => {
   for (const folder of folders) rmSync(folder, { recursive: true });
 });
 
 test('the control plane comes first, then the workers join; the kubeconfig is for this machine and its owner', async () => {
-  const { options, machines, downs, lines } = rig();
+  const { options, nodes, downs, lines } = rig();
   const cluster = await startOn(options, all);
-  const [w2, w1, control] = machines;
+  const [w2, w1, control] = nodes;
   expect(control?.commands[0]).toMatch(/^kubeadm init --apiserver-advertise-address=192\.168\.1\.10 /);
   for (const worker of [w1, w2])
     expect(worker?.commands).toEqual([expect.stringMatching(/^kubeadm join 192\.168\.1\.10:6443 /)]);
   expect(cluster.kubeconfig).toContain('server: https://127.0.0.1:7443');
   expect(statSync(cluster.kubeconfigFile).mode & 0o777).toBe(0o600);
-  expect(cluster.machines).toHaveLength(3);
+  expect(cluster.nodes).toHaveLength(3);
   expect(lines.map((line) => line.trim().split('  ')[0])).toEqual([
     'ok machines',
     'ok control plane (kubeadm init)',
@@ -153,12 +153,12 @@ test('the control plane comes first, then the workers join; the kubeconfig is fo
 });
 
 test('a cluster that is up is left as it is; a worker that never joined joins', async () => {
-  const { options, machines } = rig();
+  const { options, nodes } = rig();
   await startOn(options, all);
-  for (const machine of machines) machine.commands.length = 0;
-  machines[0]?.files.delete('/var/lib/kubelet/config.yaml');
+  for (const node of nodes) node.commands.length = 0;
+  nodes[0]?.files.delete('/var/lib/kubelet/config.yaml');
   await startOn(options, all);
-  expect(machines.flatMap(({ commands }) => commands).filter((command) => command.startsWith('kubeadm'))).toEqual([
+  expect(nodes.flatMap(({ commands }) => commands).filter((command) => command.startsWith('kubeadm'))).toEqual([
     expect.stringContaining('kubeadm join'),
   ]);
 });
@@ -178,23 +178,23 @@ test('the pool of load-balancer addresses is written once: a user who deletes it
 });
 
 test('without a pod network nodes need not be Ready: the user installs one', async () => {
-  const { options, machines, lines } = rig();
-  const items = machineSpecs.map(({ name }) => ({ metadata: { name }, status: {} }));
+  const { options, nodes, lines } = rig();
+  const items = defaultNodeSpecs.map(({ name }) => ({ metadata: { name }, status: {} }));
   const raw = <T>(): Promise<T> => Promise.resolve({ items } as T);
   await startOn(
     { ...options, skipPhases: ['addon/node-network', 'addon/ingress'], podNetworkCidr: '10.244.0.0/16' },
     { ...all, api: () => ({ raw, close: () => undefined }) },
   );
-  const init = machines[2]?.commands[0]?.split(' ');
+  const init = nodes[2]?.commands[0]?.split(' ');
   expect(init).toContain('--skip-phases=addon/node-network,addon/ingress');
   expect(init).toContain('--pod-network-cidr=10.244.0.0/16');
   expect(lines.at(-1)).toContain('nodes registered');
 });
 
 test('an init that was interrupted is run again, which finishes it', async () => {
-  const { options, machines } = rig();
+  const { options, nodes } = rig();
   await startOn(options, all);
-  const control = machines[2];
+  const control = nodes[2];
   control?.files.set('/etc/kubernetes/tmp/kubeadm-progress.json', '{}');
   control?.commands.splice(0);
   await startOn(options, all);
@@ -202,9 +202,9 @@ test('an init that was interrupted is run again, which finishes it', async () =>
 });
 
 test('a join that was interrupted is run again, too', async () => {
-  const { options, machines } = rig();
+  const { options, nodes } = rig();
   await startOn(options, all);
-  const worker = machines[0];
+  const worker = nodes[0];
   worker?.files.set('/etc/kubernetes/tmp/kubeadm-progress.json', '{}');
   worker?.commands.splice(0);
   await startOn(options, all);
@@ -212,8 +212,8 @@ test('a join that was interrupted is run again, too', async () => {
 });
 
 test('a cluster of one machine loses its taint when it is new, and not again', async () => {
-  const { options, machines } = rig();
-  const control = machines.filter(({ name }) => name === 'm-k8s');
+  const { options, nodes } = rig();
+  const control = nodes.filter(({ name }) => name === 'm-k8s');
   const driver = { ...options.driver, up: () => Promise.resolve(control) };
   const taints = (): number =>
     control.flatMap(({ commands }) => commands).filter((command) => command.includes('taint')).length;
@@ -235,11 +235,11 @@ test('a start that fails says on which machine, with the last lines of the progr
 });
 
 test('workers join while the control plane starts; when it does not, they are told to stop', async () => {
-  const { options, machines } = rig((command) =>
+  const { options, nodes } = rig((command) =>
     command.startsWith('kubeadm init') ? { code: 1, stderr: 'no room' } : undefined,
   );
   await expect(startOn(options, all)).rejects.toMatchObject({ message: expect.stringContaining('no room') as string });
-  for (const worker of machines.slice(0, 2))
+  for (const worker of nodes.slice(0, 2))
     expect(worker.commands).toEqual([
       expect.stringMatching(/^kubeadm join/),
       expect.stringMatching(/^sh -c pid=.*kubeadm-join\.pid.* kill "\$pid"/),
@@ -262,11 +262,11 @@ test('nodes that do not become Ready within two minutes are named', async () => 
 });
 
 test('certificates that end within a month are renewed when the cluster is started again; a failure names the machine', async () => {
-  const { options, machines } = rig((command) =>
+  const { options, nodes } = rig((command) =>
     command.includes('kubeadm certs renew all') ? { code: 1, stderr: 'no authority' } : undefined,
   );
   await startOn(options, all);
-  expect(machines.flatMap(({ commands }) => commands).filter((command) => command.includes('renew'))).toEqual([]);
+  expect(nodes.flatMap(({ commands }) => commands).filter((command) => command.includes('renew'))).toEqual([]);
   await expect(startOn(options, all)).rejects.toMatchObject({
     message: expect.stringMatching(/certificates of m-k8s end within 30 days .*: no authority/) as string,
   });
@@ -296,11 +296,11 @@ test('after a boot, neither a Ready status from before it nor another Node count
 });
 
 test('a kubelet whose certificate has expired gets a new one from the CA, and is restarted', async () => {
-  const { options, machines, clock } = rig();
+  const { options, nodes, clock } = rig();
   await startOn(options, all);
   const dayMs = 86_400_000;
   clock.advance(400 * dayMs);
-  const [expired, valid, control] = machines;
+  const [expired, valid, control] = nodes;
   const authority = await createAuthority('kubernetes', 0, clock.nowMs() + 3000 * dayMs);
   control?.files
     .set('/etc/kubernetes/pki/ca.crt', authority.certPem)

@@ -10,7 +10,8 @@ import type { ApiClient } from '../../client/api-client.ts';
 import { connectClient } from '../../client/connect-client.ts';
 import { hasCode } from '../../client/client-error.ts';
 import { loadKubeconfig } from '../../client/kubeconfig.ts';
-import { MachineError, type Cluster, type Machine } from '../node.ts';
+import { ClusterError } from '../cluster-error.ts';
+import type { Cluster, ClusterNode } from '../node.ts';
 import { isOwnKubeconfig } from '../host/state-directory.ts';
 import { refreshedKubeconfig, withServer } from '../host/admin-kubeconfig.ts';
 import { noteBoots, type BootTimes } from './boot-times.ts';
@@ -86,13 +87,13 @@ export function patientAsk(client: Pick<ApiClient, 'raw'>, clock: Clock): Ask {
 
 /** Waits for the nodes of a cluster that is up, as its administrator. */
 export function connectedNodes({ stateDirectory, clock }: BringUpOptions): {
-  readonly ready: (machines: readonly Machine[], detail: (text: string) => void, boots?: BootTimes) => Promise<void>;
+  readonly ready: (nodes: readonly ClusterNode[], detail: (text: string) => void, boots?: BootTimes) => Promise<void>;
   readonly close: () => void;
 } {
   const client = realParts.api(path.join(stateDirectory, 'kubeconfig'), clock);
   const ask = patientAsk(client, clock);
   return {
-    ready: (machines, detail, boots = new Map()) => waitForNodes(machines, { ask, clock, detail, boots }),
+    ready: (nodes, detail, boots = new Map()) => waitForNodes(nodes, { ask, clock, detail, boots }),
     close: () => client.close(),
   };
 }
@@ -101,17 +102,17 @@ export function connectedNodes({ stateDirectory, clock }: BringUpOptions): {
  * Builds images, starts the nodes, runs kubeadm init and join, and returns when every node has reported Ready since its boot. A second call does what
  * is missing.
  */
-export async function bringUp(options: BringUpOptions, parts = realParts): Promise<readonly Machine[]> {
+export async function bringUp(options: BringUpOptions, parts = realParts): Promise<readonly ClusterNode[]> {
   const { progress, driver, clock } = options;
   const images = await presentImages(options, parts);
   const offMs = driver.isHalted === true ? clock.nowMs() : 0;
   const bootTimesOf = await noteBoots(driver, clock);
-  const machines = await progress.phase('machines', (detail) => driver.up(images, detail));
-  const [control, ...others] = machines.filter(isControlPlane);
-  const workers = machines.filter((machine) => !isControlPlane(machine));
+  const nodes = await progress.phase('machines', (detail) => driver.up(images, detail));
+  const [control, ...others] = nodes.filter(isControlPlane);
+  const workers = nodes.filter((node) => !isControlPlane(node));
   const endpoint = `${driver.sharedAddress ?? control?.ip}:${apiPort}`;
   if (control === undefined)
-    throw new MachineError(
+    throw new ClusterError(
       'boot-failed',
       'there is no control-plane node',
       'run "coxswain delete", then "coxswain create"',
@@ -130,7 +131,7 @@ export async function bringUp(options: BringUpOptions, parts = realParts): Promi
       await joining.abandon();
       throw err;
     }
-    if (isOld) await Promise.all([renewControlPlanes(others), renewKubelets(machines, control, clock.nowMs())]);
+    if (isOld) await Promise.all([renewControlPlanes(others), renewKubelets(nodes, control, clock.nowMs())]);
     const connected = parts.api(await writeKubeconfig(control, options), clock);
     await waitForApi(control, patientAsk(connected, clock), clock).catch((err: unknown) => {
       connected.close();
@@ -143,15 +144,15 @@ export async function bringUp(options: BringUpOptions, parts = realParts): Promi
     const released = offMs === 0 ? undefined : releaseLeases(client, offMs).catch(() => undefined);
     if (others.length > 0)
       await progress.phase('more control planes (kubeadm join --control-plane)', (detail) =>
-        joinControlPlanes(others, control, endpoint, (machine, args) => kubeadm(machine, args, detail), options),
+        joinControlPlanes(others, control, endpoint, (node, args) => kubeadm(node, args, detail), options),
       );
     if (workers.length > 0) await progress.phase('workers (kubeadm join)', () => joining.finish());
     // Once: somebody may have given the taint back.
     else if (!(await hasFile(control, poolMark))) await permitPods(control);
     await ensureAddressPool(client, control);
-    const boots: BootTimes = isOld ? await bootTimesOf(machines) : new Map();
+    const boots: BootTimes = isOld ? await bootTimesOf(nodes) : new Map();
     await progress.phase(bringsNetwork(options) ? 'nodes ready' : 'nodes registered', (detail) =>
-      waitForNodes(machines, { ask, clock, detail, boots, needsReady: bringsNetwork(options) }),
+      waitForNodes(nodes, { ask, clock, detail, boots, needsReady: bringsNetwork(options) }),
     );
     const pods = async (): Promise<readonly PodRow[] | undefined> =>
       (await ask<{ readonly items: readonly PodRow[] }>('/api/v1/pods'))?.items;
@@ -160,7 +161,7 @@ export async function bringUp(options: BringUpOptions, parts = realParts): Promi
   } finally {
     client.close();
   }
-  return machines;
+  return nodes;
 }
 
 /** Brings a cluster up on the machines of any driver. */
@@ -170,14 +171,15 @@ export async function startOn(options: BringUpOptions, parts?: BringUpParts): Pr
 
 export async function runningCluster(
   options: Pick<BringUpOptions, 'stateDirectory' | 'driver'>,
-  machines: readonly Machine[],
+  nodes: readonly ClusterNode[],
 ): Promise<Cluster> {
   const kubeconfigFile = path.join(options.stateDirectory, 'kubeconfig');
   const stop: Cluster['stop'] = ({ purge = false } = {}) => options.driver.down({ purge });
   return {
     kubeconfig: await readFile(kubeconfigFile, 'utf8'),
     kubeconfigFile,
-    machines,
+    nodes,
+    machines: nodes,
     stop,
     [Symbol.asyncDispose]: stop,
   };
@@ -190,7 +192,7 @@ const poolMark = '/var/lib/kubelet/load-balancer-addresses';
  * Addresses for Services of type LoadBalancer. The user's own pool stays, and one that the user has deleted, to install
  * another load balancer, does not come back.
  */
-async function ensureAddressPool(client: Pick<ApiClient, 'raw'>, control: Machine): Promise<void> {
+async function ensureAddressPool(client: Pick<ApiClient, 'raw'>, control: ClusterNode): Promise<void> {
   if (await hasFile(control, poolMark)) return;
   const addresses = balancerPool(control.ip);
   const metadata = { name: 'load-balancer-addresses', namespace: 'kube-system' };
@@ -201,12 +203,12 @@ async function ensureAddressPool(client: Pick<ApiClient, 'raw'>, control: Machin
   await control.writeFile(poolMark, `${addresses}\n`);
 }
 
-async function waitForApi(control: Machine, ask: Ask, clock: Clock): Promise<void> {
+async function waitForApi(control: ClusterNode, ask: Ask, clock: Clock): Promise<void> {
   const deadline = clock.monotonicMs() + control.readyTimeoutMs;
   for (;;) {
     if ((await ask('/readyz')) !== undefined) return;
     if (clock.monotonicMs() > deadline)
-      throw new MachineError(
+      throw new ClusterError(
         'timeout',
         `the API server on ${control.name} does not answer`,
         `${control.kubeletLog}; ${again}`,
@@ -217,7 +219,7 @@ async function waitForApi(control: Machine, ask: Ask, clock: Clock): Promise<voi
 
 /** Writes the administrator's kubeconfig for this machine, and returns its path. */
 export async function writeKubeconfig(
-  control: Machine,
+  control: ClusterNode,
   { stateDirectory, driver }: Pick<BringUpOptions, 'stateDirectory' | 'driver'>,
 ): Promise<string> {
   const inside = await control.readFile('/etc/kubernetes/admin.conf');
@@ -226,7 +228,7 @@ export async function writeKubeconfig(
   const text = server === undefined ? inside : withServer(inside, server);
   const present = existsSync(file) ? await readFile(file, 'utf8') : undefined;
   if (present !== undefined && !isOwnKubeconfig(present, /server: *(\S+)/.exec(text)?.[1]))
-    throw new MachineError(
+    throw new ClusterError(
       'boot-failed',
       `${file} is the kubeconfig of another cluster`,
       'move it, or keep this cluster in a directory of its own (--state-dir=DIR)',

@@ -1,20 +1,24 @@
 import { keepalivedConfig } from '../config/keepalived-config.ts';
 import { joinControlPlanes, missingQuorum, permitPods } from './control-planes.ts';
-import type { CommandResult, Machine } from '../node.ts';
-import { machinesOf } from '../topology.ts';
+import type { CommandResult, ClusterNode } from '../node.ts';
+import { nodeSpecsOf } from '../topology.ts';
 
-function machine(name: string, isUp = true, answer: (command: string) => Partial<CommandResult> = () => ({})): Machine {
+function node(
+  name: string,
+  isUp = true,
+  answer: (command: string) => Partial<CommandResult> = () => ({}),
+): ClusterNode {
   return {
     name,
     ip: '',
     isUp,
     exec: (command: readonly string[]) =>
       Promise.resolve({ code: 0, stdout: '', stderr: '', ...answer(command.join(' ')) }),
-  } as unknown as Machine;
+  } as unknown as ClusterNode;
 }
 
 test('three control-plane machines leave the addresses of load balancers free, and workers are as in the course', () => {
-  expect(machinesOf(3, 1).map(({ name, ip }) => `${name} ${ip}`)).toEqual([
+  expect(nodeSpecsOf(3, 1).map(({ name, ip }) => `${name} ${ip}`)).toEqual([
     'm-k8s 192.168.1.10',
     'm2-k8s 192.168.1.20',
     'm3-k8s 192.168.1.30',
@@ -24,9 +28,9 @@ test('three control-plane machines leave the addresses of load balancers free, a
 
 test('machines that are not whole join one after the other, with the certificates of the first', async () => {
   const said: string[] = [];
-  const whole = machine('m2-k8s');
-  const missing = machine('m3-k8s', true, () => ({ code: 1 }));
-  await joinControlPlanes([whole, missing], machine('m-k8s'), '192.168.1.100:6443', ({ name }, args) => {
+  const whole = node('m2-k8s');
+  const missing = node('m3-k8s', true, () => ({ code: 1 }));
+  await joinControlPlanes([whole, missing], node('m-k8s'), '192.168.1.100:6443', ({ name }, args) => {
     said.push(`${name} ${args.join(' ')}`);
     return Promise.resolve();
   });
@@ -43,13 +47,13 @@ test.each([
   [[true, false, false], /needs 2 of its 3 members, and m2-k8s, m3-k8s are off/],
 ])('the status of machines that are on %j says what is missing', (on, message) => {
   const names = ['m-k8s', 'm2-k8s', 'm3-k8s'];
-  const text = missingQuorum([...on.map((isUp, index) => machine(names[index] ?? '', isUp)), machine('w1-k8s', false)]);
+  const text = missingQuorum([...on.map((isUp, index) => node(names[index] ?? '', isUp)), node('w1-k8s', false)]);
   if (message === '') expect(text).toBe('');
   else expect(text).toMatch(message);
 });
 
 test('a taint that is gone already is no failure, and an API server that refuses is one', async () => {
-  const says = (stderr: string): Machine => machine('m-k8s', true, () => ({ code: 1, stderr }));
+  const says = (stderr: string): ClusterNode => node('m-k8s', true, () => ({ code: 1, stderr }));
   await permitPods(says('error: taint "node-role.kubernetes.io/control-plane" not found'));
   await expect(permitPods(says('Forbidden'))).rejects.toMatchObject({ code: 'command-failed' });
 });

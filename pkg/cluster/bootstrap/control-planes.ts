@@ -1,38 +1,39 @@
 import { randomBytes } from 'node:crypto';
 import { joinArguments, type KubeadmSettings } from './kubeadm-arguments.ts';
-import { MachineError, type Machine } from '../node.ts';
+import { ClusterError } from '../cluster-error.ts';
+import type { ClusterNode } from '../node.ts';
 import { isControlPlane } from '../topology.ts';
 
-type Kubeadm = (machine: Machine, args: readonly string[]) => Promise<void>;
+type Kubeadm = (node: ClusterNode, args: readonly string[]) => Promise<void>;
 
 /**
  * Makes machines part of the control plane, one after the other: etcd takes one new member at a time. `first` hands out
  * the certificates that all of them share, under a key of this run.
  */
 export async function joinControlPlanes(
-  machines: readonly Machine[],
-  first: Machine,
+  nodes: readonly ClusterNode[],
+  first: ClusterNode,
   endpoint: string,
   kubeadm: Kubeadm,
   settings: KubeadmSettings = {},
 ): Promise<void> {
-  const missing: Machine[] = [];
-  for (const machine of machines) if (!(await isWhole(machine))) missing.push(machine);
+  const missing: ClusterNode[] = [];
+  for (const node of nodes) if (!(await isWhole(node))) missing.push(node);
   if (missing.length === 0) return;
   const key = randomBytes(32).toString('hex');
   await kubeadm(first, ['init', 'phase', 'upload-certs', '--upload-certs', `--certificate-key=${key}`]);
-  for (const machine of missing) await kubeadm(machine, await joinArguments(machine, endpoint, settings, key));
+  for (const node of missing) await kubeadm(node, await joinArguments(node, endpoint, settings, key));
 }
 
 /** kubeadm keeps a list of the phases that it has done until all are. */
-async function isWhole(machine: Machine): Promise<boolean> {
+async function isWhole(node: ClusterNode): Promise<boolean> {
   const script = '[ -e /var/lib/kubelet/config.yaml ] && [ ! -e /etc/kubernetes/tmp/kubeadm-progress.json ]';
-  return (await machine.exec(['sh', '-c', script])).code === 0;
+  return (await node.exec(['sh', '-c', script])).code === 0;
 }
 
 /** Empty while etcd, which has one member on each machine of a control plane, can take writes. */
-export function missingQuorum(machines: readonly Machine[]): string {
-  const members = machines.filter(isControlPlane);
+export function missingQuorum(nodes: readonly ClusterNode[]): string {
+  const members = nodes.filter(isControlPlane);
   const off = members.filter(({ isUp }) => !isUp).map(({ name }) => name);
   const needed = Math.floor(members.length / 2) + 1;
   return members.length - off.length >= needed
@@ -43,10 +44,10 @@ export function missingQuorum(machines: readonly Machine[]): string {
 const taint = 'node-role.kubernetes.io/control-plane';
 
 /** A cluster without workers runs its pods beside the control plane. */
-export async function permitPods(control: Machine): Promise<void> {
+export async function permitPods(control: ClusterNode): Promise<void> {
   const { code, stderr } = await control.exec(['kubectl', 'taint', 'nodes', '--all', `${taint}-`]);
   if (code !== 0 && !stderr.includes('not found'))
-    throw new MachineError(
+    throw new ClusterError(
       'command-failed',
       `the control plane's machines keep their taint, and no pod has a place: ${stderr.trim()}`,
       `run "kubectl taint nodes --all ${taint}-"`,

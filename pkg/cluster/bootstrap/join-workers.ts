@@ -1,4 +1,4 @@
-import type { Machine } from '../node.ts';
+import type { ClusterNode } from '../node.ts';
 
 const pidFile = '/run/kubeadm-join.pid';
 /** The shell becomes the program, so that its pid is the program's. */
@@ -12,10 +12,10 @@ const endJoin = `pid=$(cat ${pidFile}) && grep -qzx join "/proc/$pid/cmdline" &&
  * that of `kubeadm init`.
  */
 export class JoiningWorkers {
-  readonly #workers: readonly Machine[];
-  readonly #join: (worker: Machine, wrap: readonly string[]) => Promise<void>;
+  readonly #workers: readonly ClusterNode[];
+  readonly #join: (worker: ClusterNode, wrap: readonly string[]) => Promise<void>;
   #joining: Promise<readonly PromiseSettledResult<void>[]> | undefined;
-  constructor(workers: readonly Machine[], join: (worker: Machine, wrap: readonly string[]) => Promise<void>) {
+  constructor(workers: readonly ClusterNode[], join: (worker: ClusterNode, wrap: readonly string[]) => Promise<void>) {
     this.#workers = workers;
     this.#join = join;
   }

@@ -1,12 +1,12 @@
 import { readDocuments } from '../../kubeadm/config/read-documents.ts';
 import { initArguments, joinArguments, type KubeadmSettings } from './kubeadm-arguments.ts';
-import type { Machine } from '../node.ts';
+import type { ClusterNode } from '../node.ts';
 
-function node(name: string): { readonly machine: Machine; readonly fieldsOf: (kind: string) => unknown } {
+function fakeNode(name: string): { readonly node: ClusterNode; readonly fieldsOf: (kind: string) => unknown } {
   let config = '';
   const writeFile = (_: string, text: string): Promise<void> => Promise.resolve(void (config = text));
   return {
-    machine: { name, ip: '192.168.1.10', writeFile } as Machine,
+    node: { name, ip: '192.168.1.10', writeFile } as ClusterNode,
     fieldsOf: (kind) => readDocuments(Buffer.from(config), 'config').find((document) => document.kind === kind)?.fields,
   };
 }
@@ -22,9 +22,9 @@ const settings: KubeadmSettings = {
 };
 
 test('init gets the gates, their API versions, the flags, and the mounts that flags name', async () => {
-  const { machine, fieldsOf } = node('m-k8s');
+  const { node, fieldsOf } = fakeNode('m-k8s');
   const gates = { name: 'feature-gates', value: 'DRADeviceTaintRules=true,MemoryQoS=false' };
-  expect(await initArguments(machine, undefined, settings)).toContainEqual(expect.stringMatching(/^--config=/));
+  expect(await initArguments(node, undefined, settings)).toContainEqual(expect.stringMatching(/^--config=/));
   expect(fieldsOf('ClusterConfiguration')).toMatchObject({
     apiServer: {
       extraArgs: [
@@ -43,9 +43,9 @@ test('init gets the gates, their API versions, the flags, and the mounts that fl
 });
 
 test("join gets the kubelet's flags for that node", async () => {
-  const [worker, control] = [node('w1-k8s'), node('m2-k8s')];
-  await joinArguments(worker.machine, '192.168.1.100:6443', settings);
-  await joinArguments(control.machine, '192.168.1.100:6443', settings, 'key');
+  const [worker, control] = [fakeNode('w1-k8s'), fakeNode('m2-k8s')];
+  await joinArguments(worker.node, '192.168.1.100:6443', settings);
+  await joinArguments(control.node, '192.168.1.100:6443', settings, 'key');
   expect(worker.fieldsOf('JoinConfiguration')).toMatchObject({
     nodeRegistration: { kubeletExtraArgs: [{ value: '50' }, { value: 'tier=web' }] },
   });

@@ -2,7 +2,7 @@ import { yamlText } from '../../api/yaml/yaml-text.ts';
 import type { JsonValue } from '../../base/json.ts';
 import type { HostMount } from '../config/cluster-settings.ts';
 import { argsOf, mountsNamedBy, type ComponentName, type ComponentSettings } from '../config/component-settings.ts';
-import type { Machine } from '../node.ts';
+import type { ClusterNode } from '../node.ts';
 import { sharedDiskFlags } from '../config/shared-disk.ts';
 import { apiPort, joinToken, podNetworkCidr } from '../topology.ts';
 
@@ -26,20 +26,20 @@ function needsConfigFile({ featureGates = {}, extraArgs = [] }: ComponentSetting
   return Object.keys(featureGates).length > 0 || extraArgs.length > 0;
 }
 
-async function configFlag(machine: Machine, documents: readonly object[]): Promise<string> {
+async function configFlag(node: ClusterNode, documents: readonly object[]): Promise<string> {
   // Through JSON, which drops undefined fields.
   const plain = (document: object): JsonValue => JSON.parse(JSON.stringify({ apiVersion, ...document })) as JsonValue;
   const text = documents.map((document) => yamlText(plain(document))).join('---\n');
-  await machine.writeFile(configFile, text, 0o600);
+  await node.writeFile(configFile, text, 0o600);
   return `--config=${configFile}`;
 }
 
 /** The flags that kubeadm accepts with and without --config. */
-async function nodeFlags(machine: Machine): Promise<readonly string[]> {
+async function nodeFlags(node: ClusterNode): Promise<readonly string[]> {
   return [
-    `--node-name=${machine.name}`,
-    ...(machine.criSocket === undefined ? [] : [`--cri-socket=${machine.criSocket}`]),
-    ...(await sharedDiskFlags(machine)),
+    `--node-name=${node.name}`,
+    ...(node.criSocket === undefined ? [] : [`--cri-socket=${node.criSocket}`]),
+    ...(await sharedDiskFlags(node)),
   ];
 }
 
@@ -56,7 +56,7 @@ function staticPod(settings: KubeadmSettings, component: ComponentName): object 
 
 /** Returns the arguments of `kubeadm init`, and writes the files that they name to the node. */
 export async function initArguments(
-  control: Machine,
+  control: ClusterNode,
   sharedAddress: string | undefined,
   settings: KubeadmSettings,
 ): Promise<readonly string[]> {
@@ -99,16 +99,16 @@ export async function initArguments(
 
 /** The same for `kubeadm join`. With `certificateKey`, the node joins the control plane. */
 export async function joinArguments(
-  machine: Machine,
+  node: ClusterNode,
   endpoint: string,
   settings: KubeadmSettings,
   certificateKey?: string,
 ): Promise<readonly string[]> {
-  const kubeletExtraArgs = argsOf(settings, 'kubelet', machine.name);
+  const kubeletExtraArgs = argsOf(settings, 'kubelet', node.name);
   const cluster =
     kubeletExtraArgs.length > 0
       ? [
-          await configFlag(machine, [
+          await configFlag(node, [
             {
               kind: 'JoinConfiguration',
               discovery: {
@@ -116,7 +116,7 @@ export async function joinArguments(
               },
               nodeRegistration: { kubeletExtraArgs },
               ...(certificateKey !== undefined && {
-                controlPlane: { localAPIEndpoint: { advertiseAddress: machine.ip }, certificateKey },
+                controlPlane: { localAPIEndpoint: { advertiseAddress: node.ip }, certificateKey },
               }),
             },
           ]),
@@ -127,11 +127,7 @@ export async function joinArguments(
           '--discovery-token-unsafe-skip-ca-verification',
           ...(certificateKey === undefined
             ? []
-            : [
-                '--control-plane',
-                `--apiserver-advertise-address=${machine.ip}`,
-                `--certificate-key=${certificateKey}`,
-              ]),
+            : ['--control-plane', `--apiserver-advertise-address=${node.ip}`, `--certificate-key=${certificateKey}`]),
         ];
-  return ['join', ...cluster, ...(await nodeFlags(machine))];
+  return ['join', ...cluster, ...(await nodeFlags(node))];
 }

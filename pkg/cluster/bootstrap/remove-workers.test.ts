@@ -1,18 +1,18 @@
-import type { Machine } from '../node.ts';
+import type { ClusterNode } from '../node.ts';
 import { Progress } from '../progress.ts';
 import { removeWorkers } from './remove-workers.ts';
 
-const machine = (name: string): Machine => ({ name }) as Machine;
+const node = (name: string): ClusterNode => ({ name }) as ClusterNode;
 
 async function removal(answers: Readonly<Record<string, string>>, left = 1): Promise<readonly string[]> {
   const done: string[] = [];
-  const exec: Machine['exec'] = (command) => {
+  const exec: ClusterNode['exec'] = (command) => {
     const text = command[0] === 'sh' ? `claims of ${command[3]}` : command.slice(1).join(' ');
     done.push(text.replace(/ --.*/, ''));
     const failure = answers[text.split(' ')[0] ?? ''];
     return Promise.resolve({ code: failure === undefined ? 0 : 1, stdout: answers[text] ?? '', stderr: failure ?? '' });
   };
-  const remove = ({ name }: Machine): Promise<void> => {
+  const remove = ({ name }: ClusterNode): Promise<void> => {
     done.push(`off ${name}`);
     return Promise.resolve();
   };
@@ -21,8 +21,8 @@ async function removal(answers: Readonly<Record<string, string>>, left = 1): Pro
     () => 0,
     false,
   );
-  const control = { name: 'm-k8s', exec } as Machine;
-  await removeWorkers({ control, workers: [machine('w2-k8s')], left, remove, progress }).catch((err: unknown) =>
+  const control = { name: 'm-k8s', exec } as ClusterNode;
+  await removeWorkers({ control, workers: [node('w2-k8s')], left, remove, progress }).catch((err: unknown) =>
     done.push((err as Error).message),
   );
   return done;

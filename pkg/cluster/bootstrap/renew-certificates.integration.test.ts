@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import type { Machine } from '../node.ts';
+import type { ClusterNode } from '../node.ts';
 import { endingSoon, renewInTime } from './renew-certificates.ts';
 
 test('a certificate that ends soon is found beside one of a longer life; authorities are not renewed', async () => {
@@ -21,7 +21,7 @@ test('a certificate that ends soon is found beside one of a longer life; authori
   expect(found).toBe(`${folder}/etcd/server.crt\n`);
   // Where files are read from here, a machine is asked only when something ends.
   const renewals: string[] = [];
-  const machineWith = (files: readonly string[]): Machine =>
+  const nodeWith = (files: readonly string[]): ClusterNode =>
     ({
       name: 'm-k8s',
       listFiles: () => Promise.resolve(files),
@@ -31,9 +31,9 @@ test('a certificate that ends soon is found beside one of a longer life; authori
         renewals.push(files.join());
         return Promise.resolve({ code: 0, stdout: '', stderr: '' });
       },
-    }) as unknown as Machine;
-  await renewInTime(machineWith(['apiserver.crt', 'etcd/ca.crt', 'etcd/ca.key']));
-  await renewInTime(machineWith(['apiserver.crt', 'etcd/server.crt']));
+    }) as unknown as ClusterNode;
+  await renewInTime(nodeWith(['apiserver.crt', 'etcd/ca.crt', 'etcd/ca.key']));
+  await renewInTime(nodeWith(['apiserver.crt', 'etcd/server.crt']));
   expect(renewals).toEqual(['apiserver.crt,etcd/server.crt']);
   rmSync(folder, { recursive: true });
 });

@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { errorMessage } from '../../base/errors.ts';
-import { MachineError, type Machine } from '../node.ts';
+import { ClusterError } from '../cluster-error.ts';
+import type { ClusterNode } from '../node.ts';
 
 /** A certificate of kubeadm's is good for a year, and an upgrade renews it. */
 const renewBeforeDays = 30;
@@ -15,7 +16,7 @@ done`;
 const folder = '/etc/kubernetes/pki';
 
 /** As above, where files can be read without a process: ten of them would hold up each boot. */
-async function isEndingSoon(control: Machine, seconds: number): Promise<boolean> {
+async function isEndingSoon(control: ClusterNode, seconds: number): Promise<boolean> {
   const names = (await control.listFiles?.(folder)) ?? [];
   const own = names.filter((name) => name.endsWith('.crt') && !name.endsWith('ca.crt'));
   const texts = await Promise.all(own.map((name) => control.readFile(`${folder}/${name}`)));
@@ -26,7 +27,7 @@ async function isEndingSoon(control: Machine, seconds: number): Promise<boolean>
  * Renews the certificates of a control-plane machine that is started again shortly before they end, or after: it may
  * have slept for months. What runs already reads them after a restart of its container.
  */
-export async function renewInTime(control: Machine): Promise<void> {
+export async function renewInTime(control: ClusterNode): Promise<void> {
   const seconds = renewBeforeDays * 86_400;
   // A file that is no certificate is left to openssl, which names it.
   if (control.listFiles !== undefined && !(await isEndingSoon(control, seconds).catch(() => true))) return;
@@ -34,21 +35,21 @@ export async function renewInTime(control: Machine): Promise<void> {
 kubeadm certs renew all && crictl ps -q --name '^(etcd.*|kube-apiserver|kube-controller-manager|kube-scheduler)$' | xargs -r crictl stop`;
   const { code, stdout, stderr } = await control.exec(['sh', '-c', script]);
   if (code !== 0)
-    throw new MachineError(
+    throw new ClusterError(
       'command-failed',
       `the certificates of ${control.name} end within ${renewBeforeDays} days and could not be renewed: ${stderr.trim() || stdout.trim()}`,
       `run "kubeadm certs renew all" on ${control.name} ("coxswain shell ${control.name}")`,
     );
 }
 
-const readIfThere = (machine: Machine, file: string): Promise<string | undefined> =>
-  machine.readFile(file).catch(() => undefined);
+const readIfThere = (node: ClusterNode, file: string): Promise<string | undefined> =>
+  node.readFile(file).catch(() => undefined);
 
 /** Renews the certificates of further control-plane nodes. Until then etcd has no quorum, and no API server answers. */
-export async function renewControlPlanes(machines: readonly Machine[]): Promise<void> {
+export async function renewControlPlanes(nodes: readonly ClusterNode[]): Promise<void> {
   await Promise.all(
-    machines.map(async (machine) => {
-      if ((await readIfThere(machine, '/etc/kubernetes/admin.conf')) !== undefined) await renewInTime(machine);
+    nodes.map(async (node) => {
+      if ((await readIfThere(node, '/etc/kubernetes/admin.conf')) !== undefined) await renewInTime(node);
     }),
   );
 }
@@ -70,19 +71,19 @@ function expiryMs(pem: string): number {
  * Issues new client certificates to kubelets whose own expire within 30 days, and restarts those kubelets. A kubelet
  * rotates its certificate only while that is still valid.
  */
-export async function renewKubelets(machines: readonly Machine[], control: Machine, nowMs: number): Promise<void> {
+export async function renewKubelets(nodes: readonly ClusterNode[], control: ClusterNode, nowMs: number): Promise<void> {
   await Promise.all(
-    machines.map(async (machine) => {
+    nodes.map(async (node) => {
       // A node that has not joined yet has none.
-      const current = await readIfThere(machine, kubeletPair);
+      const current = await readIfThere(node, kubeletPair);
       if (current === undefined || expiryMs(current) >= nowMs + renewBeforeDays * dayMs) return;
-      await renewKubelet(machine, control, nowMs).catch((cause: unknown) => {
+      await renewKubelet(node, control, nowMs).catch((cause: unknown) => {
         // The kubelet can still rotate it, for example with an external CA.
         if (expiryMs(current) > nowMs) return;
-        throw new MachineError(
+        throw new ClusterError(
           'command-failed',
-          `the kubelet's certificate on ${machine.name} has expired and could not be renewed: ${errorMessage(cause)}`,
-          `write a new /etc/kubernetes/kubelet.conf there with "kubeadm kubeconfig user --org system:nodes --client-name system:node:${machine.name}"`,
+          `the kubelet's certificate on ${node.name} has expired and could not be renewed: ${errorMessage(cause)}`,
+          `write a new /etc/kubernetes/kubelet.conf there with "kubeadm kubeconfig user --org system:nodes --client-name system:node:${node.name}"`,
           { cause },
         );
       });
@@ -90,7 +91,7 @@ export async function renewKubelets(machines: readonly Machine[], control: Machi
   );
 }
 
-async function renewKubelet(machine: Machine, control: Machine, nowMs: number): Promise<void> {
+async function renewKubelet(node: ClusterNode, control: ClusterNode, nowMs: number): Promise<void> {
   const authority = {
     certPem: await control.readFile(`${folder}/ca.crt`),
     keyPem: await control.readFile(`${folder}/ca.key`),
@@ -98,7 +99,7 @@ async function renewKubelet(machine: Machine, control: Machine, nowMs: number): 
   if (expiryMs(authority.certPem) <= nowMs) throw new Error(`the cluster's CA, ${folder}/ca.crt, has expired too`);
   const { createCertificate } = await import('../../pki/certificates.ts');
   const { certPem, keyPem } = await createCertificate(authority, {
-    commonName: `system:node:${machine.name}`,
+    commonName: `system:node:${node.name}`,
     organizations: ['system:nodes'],
     usages: ['client auth'],
     // The node's clock may be behind.
@@ -107,13 +108,13 @@ async function renewKubelet(machine: Machine, control: Machine, nowMs: number): 
   });
   const stamp = new Date(nowMs).toISOString().slice(0, 19).replace(/\D/g, '-');
   const file = `${kubeletPki}/kubelet-client-${stamp}.pem`;
-  await machine.writeFile(file, `${certPem.trimEnd()}\n${keyPem}`, 0o600);
+  await node.writeFile(file, `${certPem.trimEnd()}\n${keyPem}`, 0o600);
   for (const command of [
     ['sync', file],
     ['ln', '-sfn', file, kubeletPair],
     ['systemctl', 'restart', 'kubelet'],
   ]) {
-    const { code, stderr } = await machine.exec(command);
+    const { code, stderr } = await node.exec(command);
     if (code !== 0) throw new Error(`${command.join(' ')}: ${stderr.trim()}`);
   }
 }

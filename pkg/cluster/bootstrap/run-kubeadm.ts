@@ -1,42 +1,43 @@
 import { argsOf } from '../config/component-settings.ts';
 import { initArguments, joinArguments, type KubeadmSettings } from './kubeadm-arguments.ts';
-import { MachineError, type Machine, type MachineDriver } from '../node.ts';
+import { ClusterError } from '../cluster-error.ts';
+import type { ClusterNode, NodeDriver } from '../node.ts';
 import { renewInTime } from './renew-certificates.ts';
 
 export interface KubeadmOptions extends KubeadmSettings {
-  readonly driver: MachineDriver;
+  readonly driver: NodeDriver;
 }
 
 /** Deleting the cluster loses its data, so it is never the first advice. */
 export const again = '"coxswain start" resumes, and "coxswain delete" deletes the cluster';
 
 async function mustExec(
-  machine: Machine,
+  node: ClusterNode,
   command: readonly string[],
   detail?: (text: string) => void,
   wrap: readonly string[] = [],
 ): Promise<void> {
-  const result = await machine.exec([...wrap, ...command], detail === undefined ? {} : { onLine: detail });
+  const result = await node.exec([...wrap, ...command], detail === undefined ? {} : { onLine: detail });
   if (result.code === 0) return;
   const output = (result.stderr.trim() || result.stdout.trim()).split('\n').slice(-8).join('\n');
-  throw new MachineError(
+  throw new ClusterError(
     'boot-failed',
-    `${command.slice(0, 2).join(' ')} on ${machine.name} ended with code ${result.code}: ${output}`,
-    `${machine.kubeletLog}; ${again}`,
+    `${command.slice(0, 2).join(' ')} on ${node.name} ended with code ${result.code}: ${output}`,
+    `${node.kubeletLog}; ${again}`,
   );
 }
 
 export function kubeadm(
-  machine: Machine,
+  node: ClusterNode,
   args: readonly string[],
   detail?: (text: string) => void,
   wrap: readonly string[] = [],
 ): Promise<void> {
-  return mustExec(machine, ['kubeadm', ...args], detail, wrap);
+  return mustExec(node, ['kubeadm', ...args], detail, wrap);
 }
 
-export function hasFile(machine: Machine, file: string): Promise<boolean> {
-  return machine.readFile(file).then(
+export function hasFile(node: ClusterNode, file: string): Promise<boolean> {
+  return node.readFile(file).then(
     () => true,
     () => false,
   );
@@ -46,7 +47,7 @@ export function hasFile(machine: Machine, file: string): Promise<boolean> {
 const progressFile = '/etc/kubernetes/tmp/kubeadm-progress.json';
 
 /** kubeadm has no setting for the flags of kube-proxy. */
-async function addProxyFlags(control: Machine, settings: KubeadmSettings): Promise<void> {
+async function addProxyFlags(control: ClusterNode, settings: KubeadmSettings): Promise<void> {
   const patch = argsOf(settings, 'kube-proxy').map(({ name, value }) => ({
     op: 'add',
     path: '/spec/template/spec/containers/0/command/-',
@@ -59,7 +60,7 @@ async function addProxyFlags(control: Machine, settings: KubeadmSettings): Promi
 
 /** Runs `kubeadm init` unless the node has a control plane already, and returns whether it had one. */
 export async function initialise(
-  control: Machine,
+  control: ClusterNode,
   options: KubeadmOptions,
   detail: (text: string) => void,
 ): Promise<boolean> {
@@ -74,7 +75,7 @@ export async function initialise(
 
 /** Runs `kubeadm join` unless the worker has joined already. */
 export async function join(
-  worker: Machine,
+  worker: ClusterNode,
   endpoint: string,
   settings: KubeadmSettings,
   wrap: readonly string[],

@@ -1,5 +1,6 @@
 import { bringUp, connectedNodes, type BringUpOptions } from './bring-up.ts';
-import { MachineError, type Machine } from '../node.ts';
+import { ClusterError } from '../cluster-error.ts';
+import type { ClusterNode } from '../node.ts';
 import { sharedDiskFlags } from '../config/shared-disk.ts';
 import { isControlPlane } from '../topology.ts';
 
@@ -9,13 +10,13 @@ for process in /proc/[0-9]*; do
   if tr '\\0' '\\n' < $process/cmdline 2>/dev/null | grep -qx -- --config=/var/lib/kubelet/config.yaml; then kill "\${process#/proc/}"; fi
 done`;
 
-async function mustExec(machine: Machine, command: readonly string[], onLine: (line: string) => void): Promise<void> {
-  const { code, stdout, stderr } = await machine.exec(command, { onLine });
+async function mustExec(node: ClusterNode, command: readonly string[], onLine: (line: string) => void): Promise<void> {
+  const { code, stdout, stderr } = await node.exec(command, { onLine });
   if (code === 0) return;
   const words = (stderr.trim() || stdout.trim()).split('\n').slice(-8).join('\n');
-  throw new MachineError(
+  throw new ClusterError(
     'command-failed',
-    `${command.slice(0, 3).join(' ')} on ${machine.name} ended with code ${code}: ${words}`,
+    `${command.slice(0, 3).join(' ')} on ${node.name} ended with code ${code}: ${words}`,
     'fix the error above and run "coxswain upgrade" again; the upgrade resumes',
   );
 }
@@ -27,33 +28,33 @@ async function mustExec(machine: Machine, command: readonly string[], onLine: (l
 export async function upgradeCluster(options: BringUpOptions): Promise<void> {
   const { driver, progress } = options;
   if (driver.name !== 'lab')
-    throw new MachineError(
+    throw new ClusterError(
       'command-failed',
       `machines of ${driver.name} are not upgraded from here`,
       'install the newer package on each machine, then run "kubeadm upgrade apply" on m-k8s and "kubeadm upgrade node" on the others',
     );
-  if ((await driver.machines()).length === 0)
-    throw new MachineError('not-up', 'the cluster is not running', 'run "coxswain start" first');
-  const machines = await bringUp(options);
-  const ordered = [...machines.filter(isControlPlane), ...machines.filter((machine) => !isControlPlane(machine))];
-  const nodes = connectedNodes(options);
+  if ((await driver.nodes()).length === 0)
+    throw new ClusterError('not-up', 'the cluster is not running', 'run "coxswain start" first');
+  const nodes = await bringUp(options);
+  const ordered = [...nodes.filter(isControlPlane), ...nodes.filter((node) => !isControlPlane(node))];
+  const api = connectedNodes(options);
   try {
-    for (const [index, machine] of ordered.entries())
-      await progress.phase(`${machine.name} (kubeadm upgrade ${index === 0 ? 'apply' : 'node'})`, async (detail) => {
+    for (const [index, node] of ordered.entries())
+      await progress.phase(`${node.name} (kubeadm upgrade ${index === 0 ? 'apply' : 'node'})`, async (detail) => {
         const command = index === 0 ? ['kubeadm', 'upgrade', 'apply', '--yes'] : ['kubeadm', 'upgrade', 'node'];
-        await mustExec(machine, [...command, ...(await sharedDiskFlags(machine))], detail);
-        await mustExec(machine, ['sh', '-c', restartKubelet], detail);
-        await nodes.ready(machines, detail);
+        await mustExec(node, [...command, ...(await sharedDiskFlags(node))], detail);
+        await mustExec(node, ['sh', '-c', restartKubelet], detail);
+        await api.ready(nodes, detail);
       });
   } finally {
-    nodes.close();
+    api.close();
   }
 }
 
 /** Whether the control plane runs images of another release than this program's. */
-export async function isOtherRelease(machines: readonly Machine[]): Promise<boolean> {
+export async function isOtherRelease(nodes: readonly ClusterNode[]): Promise<boolean> {
   const script =
     'image=$(kubeadm config images list | head -1) && ! grep -q "image: $image$" /etc/kubernetes/manifests/kube-apiserver.yaml';
-  const control = machines.find(isControlPlane);
+  const control = nodes.find(isControlPlane);
   return control !== undefined && (await control.exec(['sh', '-c', script])).code === 0;
 }

@@ -1,6 +1,7 @@
 import { type Clock, sleep } from '../../base/clock.ts';
 import { type BootTimes, isBefore } from './boot-times.ts';
-import { type Machine, MachineError } from '../node.ts';
+import { ClusterError } from '../cluster-error.ts';
+import type { ClusterNode } from '../node.ts';
 
 /** Reads a path of the API; undefined when the server does not answer. */
 export type Ask = <T>(path: string) => Promise<T | undefined>;
@@ -37,24 +38,24 @@ function problemOf(node: NodeRow | undefined, { boots, needsReady = true }: Node
 }
 
 /** Waits until the kubelet of each of these nodes has reported Ready since its boot. Other Nodes do not count. */
-export async function waitForNodes(machines: readonly Machine[], wait: NodeWait): Promise<void> {
+export async function waitForNodes(nodes: readonly ClusterNode[], wait: NodeWait): Promise<void> {
   const { ask, clock, detail } = wait;
-  const deadline = clock.monotonicMs() + Math.max(...machines.map(({ readyTimeoutMs }) => readyTimeoutMs));
+  const deadline = clock.monotonicMs() + Math.max(...nodes.map(({ readyTimeoutMs }) => readyTimeoutMs));
   for (;;) {
-    const nodes = (await ask<{ readonly items: readonly NodeRow[] }>('/api/v1/nodes'))?.items;
-    const problem = ({ name }: Machine): string | undefined =>
-      nodes === undefined
+    const rows = (await ask<{ readonly items: readonly NodeRow[] }>('/api/v1/nodes'))?.items;
+    const problem = ({ name }: ClusterNode): string | undefined =>
+      rows === undefined
         ? 'the API server does not answer'
         : problemOf(
-            nodes.find(({ metadata }) => metadata.name === name),
+            rows.find(({ metadata }) => metadata.name === name),
             wait,
           );
-    const late = machines.filter((machine) => problem(machine) !== undefined);
+    const late = nodes.filter((node) => problem(node) !== undefined);
     const [first] = late;
     if (first === undefined) return;
-    detail(`${machines.length - late.length} of ${machines.length}`);
+    detail(`${nodes.length - late.length} of ${nodes.length}`);
     if (clock.monotonicMs() > deadline)
-      throw new MachineError(
+      throw new ClusterError(
         'timeout',
         `not Ready: ${late.map(({ name }) => name).join(', ')}: ${problem(first)}`,
         first.kubeletLog,

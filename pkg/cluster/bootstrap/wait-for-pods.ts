@@ -1,6 +1,6 @@
 import { type Clock, sleep } from '../../base/clock.ts';
 import { type BootTimes, isBefore } from './boot-times.ts';
-import { MachineError } from '../node.ts';
+import { ClusterError } from '../cluster-error.ts';
 import type { Progress } from '../progress.ts';
 
 export interface PodRow {
@@ -80,7 +80,7 @@ export async function waitForPods(
     );
     if (clock.monotonicMs() - progressMs > (isCreating === false ? patienceMs.otherwise : patienceMs.creating)) {
       if (left === undefined)
-        throw new MachineError('timeout', 'the API server does not list pods', 'run "coxswain status"');
+        throw new ClusterError('timeout', 'the API server does not list pods', 'run "coxswain status"');
       return left.map(
         (pod) => `pod ${pod.metadata?.namespace}/${pod.metadata?.name} (${waitingReasons(pod)[0] ?? 'not ready'})`,
       );

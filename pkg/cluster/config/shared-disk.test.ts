@@ -1,16 +1,16 @@
-import type { Machine } from '../node.ts';
+import type { ClusterNode } from '../node.ts';
 import { sharedDiskFlags } from './shared-disk.ts';
 
 test('the kubelet of a machine without a disk of its own gets thresholds for memory alone', async () => {
   const written = new Map<string, string>();
-  const machine = (sharesDisk: boolean): Machine =>
+  const node = (sharesDisk: boolean): ClusterNode =>
     ({
       sharesDisk,
       writeFile: (file: string, text: string) => Promise.resolve(written.set(file, text)),
-    }) as unknown as Machine;
-  expect(await sharedDiskFlags(machine(false))).toEqual([]);
+    }) as unknown as ClusterNode;
+  expect(await sharedDiskFlags(node(false))).toEqual([]);
   expect(written.size).toBe(0);
-  expect(await sharedDiskFlags(machine(true))).toEqual(['--patches=/etc/kubernetes/patches']);
+  expect(await sharedDiskFlags(node(true))).toEqual(['--patches=/etc/kubernetes/patches']);
   const [[file, text] = ['', '']] = written;
   expect(file).toBe('/etc/kubernetes/patches/kubeletconfiguration+merge.json');
   expect(JSON.parse(text)).toMatchObject({

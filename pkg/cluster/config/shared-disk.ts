@@ -1,4 +1,4 @@
-import type { Machine } from '../node.ts';
+import type { ClusterNode } from '../node.ts';
 
 const folder = '/etc/kubernetes/patches';
 /** Disk pressure off, as thresholds of nothing; memory as upstream's default. */
@@ -11,8 +11,8 @@ export const sharedDiskSettings = {
  * Returns flags for `kubeadm init`, `join` and `upgrade`. A machine whose disk is its host's must not evict pods because
  * the host's disk is nearly full, as those of developers are.
  */
-export async function sharedDiskFlags(machine: Machine): Promise<readonly string[]> {
-  if (machine.sharesDisk !== true) return [];
-  await machine.writeFile(`${folder}/kubeletconfiguration+merge.json`, `${JSON.stringify(sharedDiskSettings)}\n`);
+export async function sharedDiskFlags(node: ClusterNode): Promise<readonly string[]> {
+  if (node.sharesDisk !== true) return [];
+  await node.writeFile(`${folder}/kubeletconfiguration+merge.json`, `${JSON.stringify(sharedDiskSettings)}\n`);
   return [`--patches=${folder}`];
 }

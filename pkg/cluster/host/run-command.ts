@@ -2,7 +2,8 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
-import { MachineError, type CommandOptions, type CommandResult } from '../node.ts';
+import { ClusterError } from '../cluster-error.ts';
+import type { CommandOptions, CommandResult } from '../node.ts';
 
 type Outputs = Readonly<Record<'stdout' | 'stderr', Readable>>;
 
@@ -26,7 +27,7 @@ export function runCommand(
     if (options.onLine !== undefined) createInterface({ input: child.stdout }).on('line', options.onLine);
     child.on('error', (cause) => {
       reject(
-        new MachineError(
+        new ClusterError(
           'missing-program',
           `cannot run ${program}: ${cause.message}`,
           `install ${program}; "coxswain doctor" checks this host`,
@@ -59,7 +60,7 @@ export async function mustRun(
 export function checkResult(command: readonly string[], result: CommandResult, fix?: string): string {
   if (result.code !== 0) {
     const words = (result.stderr.trim() || result.stdout.trim()).split('\n').slice(-6).join('\n');
-    throw new MachineError(
+    throw new ClusterError(
       'command-failed',
       `${command.join(' ')} ended with code ${result.code}: ${words}`,
       fix ?? 'the message above names the cause',

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { readdir, rmdir } from 'node:fs/promises';
 import path from 'node:path';
 import { toolboxFor } from '../drivers/namespaces/toolbox.ts';
-import { MachineError } from '../node.ts';
+import { ClusterError } from '../cluster-error.ts';
 
 interface OwnFolder {
   /** What is written there. */
@@ -53,7 +53,7 @@ export async function claimFolders(stateDirectory: string, ...wanted: readonly F
     const present = await namesIn(path.join(stateDirectory, name));
     const { proof, leftBehind }: OwnFolder = folders[name];
     if (present.some((entry) => proof.test(entry)) || present.every((entry) => leftBehind?.test(entry))) continue;
-    throw new MachineError(
+    throw new ClusterError(
       'boot-failed',
       `${path.join(stateDirectory, name)} has files that are not the cluster's, such as ${present[0]}`,
       'keep the cluster in a directory of its own (--state-dir=DIR)',
@@ -82,7 +82,7 @@ export async function removeOwn(stateDirectory: string, name: FolderName): Promi
   if (present.length > 0 && !present.some((entry) => proof.test(entry))) return;
   const mounted = mountPoints().find((place) => place.startsWith(`${folder}/`));
   if (mounted !== undefined)
-    throw new MachineError(
+    throw new ClusterError(
       'command-failed',
       `${folder} is not removed: a file system is mounted at ${mounted}`,
       `run "umount ${mounted}" and the command again`,

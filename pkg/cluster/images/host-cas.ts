@@ -3,7 +3,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import tls from 'node:tls';
 import { errorMessage } from '../../base/errors.ts';
-import { MachineError } from '../node.ts';
+import { ClusterError } from '../cluster-error.ts';
 import { invokingUser, type Environment } from './host-user.ts';
 
 /** The system's bundle on Debian and Arch, Fedora, openSUSE, and Alpine and macOS. */
@@ -33,7 +33,7 @@ async function readCaFile(file: string): Promise<readonly string[]> {
     const blocks = certificatesIn(bytes.toString(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf16le' : 'utf8'));
     return (blocks.length > 0 ? blocks : [bytes]).map((block) => new X509Certificate(block).toString().trim());
   } catch (cause) {
-    throw new MachineError(
+    throw new ClusterError(
       'bad-file',
       `cannot read a CA certificate from ${file}: ${errorMessage(cause)}`,
       'pass --ca a file that contains "-----BEGIN CERTIFICATE-----"',

@@ -1,5 +1,5 @@
 import { BlockList, isIP } from 'node:net';
-import { MachineError } from '../node.ts';
+import { ClusterError } from '../cluster-error.ts';
 import { podNetworkCidr } from '../topology.ts';
 import type { Environment } from './host-user.ts';
 
@@ -30,7 +30,7 @@ function parseProxy(name: string, value: string): URL {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (url !== undefined && ['http:', 'https:', 'socks5:', 'socks5h:'].includes(url.protocol)) return url;
   // The value may contain a password.
-  throw new MachineError(
+  throw new ClusterError(
     'boot-failed',
     `${name} is not the URL of an HTTP, HTTPS or SOCKS5 proxy`,
     `set ${name} to a value such as http://proxy.example:3128, or unset it`,

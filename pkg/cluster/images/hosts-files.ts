@@ -1,4 +1,4 @@
-import { MachineError } from '../node.ts';
+import { ClusterError } from '../cluster-error.ts';
 import type { RegistryMirror } from '../config/cluster-settings.ts';
 
 export interface HostsOptions {
@@ -15,13 +15,13 @@ export interface HostsOptions {
 export function mirrorApi({ registry, url }: RegistryMirror): URL {
   const api = URL.canParse(url) ? new URL(url) : undefined;
   if (api === undefined || !/^https?:$/.test(api.protocol) || !/^\w[\w.-]*(:\d+)?$/.test(registry))
-    throw new MachineError(
+    throw new ClusterError(
       'boot-failed',
       `the mirror of "${registry}" is invalid`,
       'write it as REGISTRY=URL, for example --mirror docker.io=https://mirror.example',
     );
   if (api.username !== '' || api.search !== '')
-    throw new MachineError(
+    throw new ClusterError(
       'boot-failed',
       `the URL of the mirror of ${registry} has a login or a query`,
       'leave them out; a mirror receives the credentials of the registry that it mirrors',

@@ -6,7 +6,7 @@ import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { Parser, type ReadEntry } from 'tar';
 import { errorMessage } from '../../base/errors.ts';
-import { MachineError } from '../node.ts';
+import { ClusterError } from '../cluster-error.ts';
 import { writeBlob } from './blob-writer.ts';
 import type { Environment } from './host-user.ts';
 import { blobFile } from './oci.ts';
@@ -14,9 +14,9 @@ import { blobFile } from './oci.ts';
 /** Returns the file that holds a member of an archive or a layout, or undefined when there is no such member. */
 export type SourceFiles = (name: string) => string | undefined;
 
-export function sourceError(problem: string, cause?: unknown): MachineError {
+export function sourceError(problem: string, cause?: unknown): ClusterError {
   const fix = 'name an image of Docker or Podman, a file from "docker save", or an OCI layout';
-  return new MachineError('bad-file', problem, fix, { cause });
+  return new ClusterError('bad-file', problem, fix, { cause });
 }
 
 const memberName = (name: string): string => path.posix.normalize(`/${name}`).slice(1);

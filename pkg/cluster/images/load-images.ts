@@ -5,13 +5,14 @@ import path from 'node:path';
 import { create } from 'tar';
 import { errorMessage } from '../../base/errors.ts';
 import { nameAnnotation } from '../drivers/namespaces/layout-images.ts';
-import { MachineError, type Machine } from '../node.ts';
+import { ClusterError } from '../cluster-error.ts';
+import type { ClusterNode } from '../node.ts';
 import { addToLayout } from './add-to-layout.ts';
 import type { Environment } from './host-user.ts';
 import { blobFile } from './oci.ts';
 import { readImages, type StagedImage } from './read-images.ts';
 
-type Node = Pick<Machine, 'name' | 'isUp' | 'exec'>;
+type Node = Pick<ClusterNode, 'name' | 'isUp' | 'exec'>;
 
 /** How images reach the nodes. */
 export type ImageDelivery =
@@ -134,7 +135,7 @@ async function loadStaged(options: LoadOptions, work: string): Promise<readonly 
     result.status === 'rejected' ? [`${nodes[at]?.name ?? ''}: ${errorMessage(result.reason)}`] : [],
   );
   if (failures.length > 0)
-    throw new MachineError(
+    throw new ClusterError(
       'command-failed',
       `not every node received the images: ${failures.join('; ')}`,
       'run "coxswain start" if a node is stopped, then load the images again',
@@ -150,12 +151,12 @@ async function loadStaged(options: LoadOptions, work: string): Promise<readonly 
 
 /**
  * Puts images on nodes under their full names. An image from an OCI layout or from Docker 25 and later keeps its digest,
- * and every image keeps its ID. Throws MachineError when a source is invalid or a node did not receive an image.
+ * and every image keeps its ID. Throws ClusterError when a source is invalid or a node did not receive an image.
  */
 export async function loadImages(options: LoadOptions): Promise<readonly LoadedImage[]> {
   const layout = 'layout' in options.delivery ? options.delivery.layout : undefined;
   if (layout !== undefined && !existsSync(path.join(layout, 'index.json')))
-    throw new MachineError('not-up', 'there is no cluster to load images into', 'run "coxswain create" first');
+    throw new ClusterError('not-up', 'there is no cluster to load images into', 'run "coxswain create" first');
   const work = await mkdtemp(
     layout === undefined ? path.join(tmpdir(), 'coxswain-load-') : path.join(layout, '.load.'),
   );

@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'nod
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { errorCode, errorMessage, isNotFound } from '../../base/errors.ts';
-import { MachineError } from '../node.ts';
+import { ClusterError } from '../cluster-error.ts';
 
 /**
  * One command changes a cluster at a time. Each contender creates a file of its own in the state directory, and holds
@@ -61,7 +61,7 @@ function announce(file: string): boolean {
     return true;
   } catch (cause) {
     if (isNotFound(cause)) return false;
-    throw new MachineError(
+    throw new ClusterError(
       'bad-file',
       `cannot write to ${path.dirname(file)}: ${errorMessage(cause)}`,
       'run the command as the user who created the cluster',

@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises';
 import path from 'node:path';
 import { errorCode, errorMessage } from '../../base/errors.ts';
 import { replaceFile } from '../../base/replace-file.ts';
-import { MachineError } from '../node.ts';
+import { ClusterError } from '../cluster-error.ts';
 import { addOnNames, driverNames, type ClusterSpec } from './cluster-spec.ts';
 
 /** What a state directory says about its cluster. */
@@ -37,10 +37,10 @@ export function readRecord(stateDirectory: string): ClusterRecord | undefined {
       errorCode(cause) === 'EACCES'
         ? 'run the command as the user who created the cluster, for example with sudo'
         : 'restore the file, or remove the cluster with "coxswain delete"';
-    throw new MachineError('bad-file', `cannot read ${file}: ${errorMessage(cause)}`, fix, { cause });
+    throw new ClusterError('bad-file', `cannot read ${file}: ${errorMessage(cause)}`, fix, { cause });
   }
   if (record?.version === 1 && driverNames.some((name) => name === record.spec?.driver)) return record as ClusterRecord;
-  throw new MachineError(
+  throw new ClusterError(
     'bad-file',
     `${file} is damaged, or a later release of Coxswain wrote it`,
     'use the release that created the cluster, or remove the cluster with "coxswain delete"',

@@ -1,9 +1,14 @@
 import { isIPv4 } from 'node:net';
 import { OptionError } from '../../base/option-error.ts';
-import { defaultSettings, type ClusterSettings, type HostMount, type RegistryMirror } from '../config/cluster-settings.ts';
+import {
+  defaultSettings,
+  type ClusterSettings,
+  type HostMount,
+  type RegistryMirror,
+} from '../config/cluster-settings.ts';
 import type { ComponentSettings } from '../config/component-settings.ts';
 import type { Environment } from '../images/host-user.ts';
-import { machinesOf, type MachineSpec } from '../topology.ts';
+import { nodeSpecsOf, type NodeSpec } from '../topology.ts';
 
 export const driverNames = ['lab', 'docker', 'vagrant'] as const;
 export type DriverName = (typeof driverNames)[number];
@@ -65,8 +70,8 @@ export function settingsOf(spec: ClusterSpec, env: Environment): ClusterSettings
 }
 
 /** Undefined leaves the choice to the driver: an existing cluster keeps its nodes, and a new one gets the default. */
-export function nodesOf({ controlPlanes = 1, workers }: ClusterSpec): readonly MachineSpec[] | undefined {
-  return controlPlanes === 1 && workers === undefined ? undefined : machinesOf(controlPlanes, workers ?? 0);
+export function nodesOf({ controlPlanes = 1, workers }: ClusterSpec): readonly NodeSpec[] | undefined {
+  return controlPlanes === 1 && workers === undefined ? undefined : nodeSpecsOf(controlPlanes, workers ?? 0);
 }
 
 function checkRange(flag: string, value: number | undefined, least: number, most: number): void {

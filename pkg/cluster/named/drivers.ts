@@ -4,13 +4,14 @@ import { dockerChecks } from '../drivers/docker/host-checks.ts';
 import { isUsable, type HostCheck } from '../host/host-check.ts';
 import type { Environment } from '../images/host-user.ts';
 import { labHostChecks } from '../drivers/namespaces/host-checks.ts';
-import { MachineError, type MachineDriver } from '../node.ts';
+import { ClusterError } from '../cluster-error.ts';
+import type { NodeDriver } from '../node.ts';
 import { apiPort } from '../topology.ts';
 import { VagrantDriver } from '../drivers/vagrant/vagrant-driver.ts';
 import { nodesOf, settingsOf, unsupportedFlags, type ClusterSpec, type DriverName } from './cluster-spec.ts';
 import { labOfSpec, type ClusterPaths } from './lab-of-spec.ts';
 
-export function driverOfSpec(spec: ClusterSpec, paths: ClusterPaths, env: Environment): MachineDriver {
+export function driverOfSpec(spec: ClusterSpec, paths: ClusterPaths, env: Environment): NodeDriver {
   switch (spec.driver ?? defaultDriver(process.platform)) {
     case 'lab':
       return labOfSpec(spec, paths, env);
@@ -18,7 +19,7 @@ export function driverOfSpec(spec: ClusterSpec, paths: ClusterPaths, env: Enviro
       return new DockerDriver({
         ...paths,
         hostPort: spec.apiPort ?? apiPort,
-        machines: nodesOf(spec),
+        nodes: nodesOf(spec),
         buildIn: spec.build,
         podNetworkCidr: spec.podNetworkCidr,
         settings: settingsOf(spec, env),
@@ -70,7 +71,7 @@ export async function chooseDriver(spec: ClusterSpec, check: DriverChecks = chec
       if (fix !== undefined) fixes.push(`${driver}: ${fix}`);
     }
   }
-  throw new MachineError(
+  throw new ClusterError(
     'missing-program',
     [`no driver can create this cluster on this host`, ...skipped].join('\n        '),
     [...fixes, '"coxswain doctor" shows all checks'].join('\n        '),

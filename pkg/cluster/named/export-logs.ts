@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { cp, mkdir, readdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
-import type { CommandResult, Machine } from '../node.ts';
+import type { CommandResult, ClusterNode } from '../node.ts';
 
 /** Longer logs lose their beginning. One file is in memory at a time. */
 const logBytesMax = 32 * 2 ** 20;
@@ -18,7 +18,7 @@ const reports: Readonly<Record<string, readonly string[]>> = {
 
 export interface LogSources {
   readonly stateDirectory: string;
-  readonly machines: readonly Machine[];
+  readonly nodes: readonly ClusterNode[];
   readonly kubectl: (args: readonly string[]) => Promise<CommandResult>;
 }
 
@@ -27,7 +27,7 @@ export interface LogSources {
  * A broken cluster is the usual reason to ask, so it collects what it can and returns what it could not.
  */
 export async function exportLogs(
-  { stateDirectory, machines, kubectl }: LogSources,
+  { stateDirectory, nodes, kubectl }: LogSources,
   directory: string,
 ): Promise<readonly string[]> {
   const problems: string[] = [];
@@ -36,23 +36,23 @@ export async function exportLogs(
     await mkdir(path.dirname(file), { recursive: true });
     await writeFile(file, stdout + stderr);
   };
-  const ofNode = async (machine: Machine): Promise<void> => {
-    if (!machine.isUp) throw new Error('the node is stopped');
-    const files = (await machine.exec(['sh', '-c', listLogs])).stdout.split('\n');
+  const ofNode = async (node: ClusterNode): Promise<void> => {
+    if (!node.isUp) throw new Error('the node is stopped');
+    const files = (await node.exec(['sh', '-c', listLogs])).stdout.split('\n');
     for (const file of files.filter((name) => name.startsWith('/var/log/') && path.posix.normalize(name) === name))
       await save(
-        path.join(machine.name, file.slice('/var/log/'.length)),
-        await machine.exec(['tail', '-c', String(logBytesMax), file]),
+        path.join(node.name, file.slice('/var/log/'.length)),
+        await node.exec(['tail', '-c', String(logBytesMax), file]),
       );
-    await save(path.join(machine.name, 'containers.txt'), await machine.exec(['crictl', 'ps', '--all']));
+    await save(path.join(node.name, 'containers.txt'), await node.exec(['crictl', 'ps', '--all']));
   };
   await mkdir(directory, { recursive: true, mode: 0o700 });
   // The lab's own processes: the port forwarder, the registry and the outbound network.
   const lab = path.join(stateDirectory, 'lab');
   for (const name of existsSync(lab) ? await readdir(lab) : [])
     if (name.endsWith('.log')) await cp(path.join(lab, name), path.join(directory, 'host', name));
-  for (const machine of machines)
-    await ofNode(machine).catch((err: unknown) => problems.push(`${machine.name}: ${errorMessage(err)}`));
+  for (const node of nodes)
+    await ofNode(node).catch((err: unknown) => problems.push(`${node.name}: ${errorMessage(err)}`));
   for (const [name, args] of Object.entries(reports)) {
     const result = await kubectl([...args, '--request-timeout=10s']);
     await save(name, result);

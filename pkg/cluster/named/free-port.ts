@@ -1,5 +1,5 @@
 import { createServer } from 'node:net';
-import { MachineError } from '../node.ts';
+import { ClusterError } from '../cluster-error.ts';
 
 /** Below the node ports, and below the ports that the kernel gives to outgoing connections while a cluster is stopped. */
 const range = { first: 20_000, count: 10_000 };
@@ -18,5 +18,5 @@ export async function freePort(reserved: readonly number[] = []): Promise<number
     const port = range.first + Math.floor(Math.random() * range.count);
     if (!reserved.includes(port) && (await isFreePort(port))) return port;
   }
-  throw new MachineError('port-taken', 'found no free port on 127.0.0.1', 'choose one with --api-port');
+  throw new ClusterError('port-taken', 'found no free port on 127.0.0.1', 'choose one with --api-port');
 }

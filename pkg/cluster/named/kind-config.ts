@@ -5,7 +5,7 @@ import type { JsonValue } from '../../base/json.ts';
 import { OptionError } from '../../base/option-error.ts';
 import type { HostMount } from '../config/cluster-settings.ts';
 import type { ComponentArg, ComponentName } from '../config/component-settings.ts';
-import { machinesOf } from '../topology.ts';
+import { nodeSpecsOf } from '../topology.ts';
 import type { ClusterSpec } from './cluster-spec.ts';
 import { Fields, type ClusterConfig } from './config-fields.ts';
 import { withPlace, hostMount, choiceOf } from './spec-values.ts';
@@ -199,7 +199,7 @@ function nodesOf(cluster: Fields): readonly KindNode[] {
   const [controls, workers] = [all.filter((node) => !isWorker(node)), all.filter(isWorker)];
   if (![1, 3, 5].includes(controls.length))
     throw new OptionError(`nodes: must have 1, 3 or 5 control-plane nodes, not ${controls.length}`);
-  const specs = machinesOf(controls.length, workers.length);
+  const specs = nodeSpecsOf(controls.length, workers.length);
   return [...controls, ...workers].map((fields, index) => ({ name: specs[index]?.name ?? '', fields }));
 }
 

@@ -30,7 +30,7 @@ export function labOfSpec(spec: ClusterSpec, paths: ClusterPaths, env: Environme
     ...paths,
     ...(spec.apiPort !== undefined && { hostPort: spec.apiPort }),
     ...(spec.runtime !== undefined && { runtime: spec.runtime }),
-    machines: nodesOf(spec),
+    nodes: nodesOf(spec),
     quick: spec.quick === true ? quickFlags(spec) : undefined,
     settings,
   });

@@ -6,7 +6,8 @@ import { bringUp, type BringUpOptions } from '../bootstrap/bring-up.ts';
 import { announceRegistry } from '../images/announce-registry.ts';
 import type { Environment } from '../images/host-user.ts';
 import { LabDriver } from '../drivers/namespaces/lab-driver.ts';
-import { MachineError, type Machine, type MachineDriver } from '../node.ts';
+import { ClusterError } from '../cluster-error.ts';
+import type { ClusterNode, NodeDriver } from '../node.ts';
 import { isOwnKubeconfig, removeEmpty } from '../host/state-directory.ts';
 import type { Progress } from '../progress.ts';
 import { bringUpQuick, isQuick, keepState } from '../quick/quick-cluster.ts';
@@ -30,9 +31,9 @@ import { resetNodes, restoreCluster, saveCluster, withForkFile, type SaveResult 
 
 /** What all clusters of one command or program share. */
 export interface ClusterHost extends Omit<ClusterPaths, 'stateDirectory'> {
-  readonly driverOf: (spec: ClusterSpec, paths: ClusterPaths, env: Environment) => MachineDriver;
+  readonly driverOf: (spec: ClusterSpec, paths: ClusterPaths, env: Environment) => NodeDriver;
   /** Boots the nodes and waits until they are Ready. Tests bring their own. */
-  readonly bringUp?: (options: BringUpOptions) => Promise<readonly Machine[]>;
+  readonly bringUp?: (options: BringUpOptions) => Promise<readonly ClusterNode[]>;
   readonly env: Environment;
   readonly progress: Progress;
   /** Prints a line for the user. */
@@ -50,7 +51,7 @@ export interface StartOptions {
 
 export interface RunningCluster {
   readonly options: BringUpOptions;
-  readonly machines: readonly Machine[];
+  readonly nodes: readonly ClusterNode[];
   readonly spec: ClusterSpec;
 }
 
@@ -134,11 +135,11 @@ export class LocalCluster {
 
   async #start({ from, hasImages, hasAnyPort }: StartOptions, given: ClusterSpec): Promise<RunningCluster> {
     const { driver: present } = this.open();
-    const nodes = await present.machines();
+    const existing = await present.nodes();
     // Without nodes, a record is that of a start that failed early, perhaps because of its settings, or of a lab whose
     // files were removed. Containers and virtual machines that were removed are created again with the same settings.
     const outlivesNodes = present.name !== 'lab' && this.record?.isComplete === true;
-    const stored = nodes.length > 0 || present.isHalted === true || outlivesNodes ? this.record : undefined;
+    const stored = existing.length > 0 || present.isHalted === true || outlivesNodes ? this.record : undefined;
     const changes = withChanges(this.#asked, withChanges(given, await this.#movedPort(stored, present, given)));
     const spec = this.#specOf(stored, changes);
     checkSpec(spec);
@@ -162,26 +163,26 @@ export class LocalCluster {
     if (!record.isComplete) await this.write(record);
     if (from !== undefined && !(await restoreCluster(options, from)))
       this.#host.say(`The cluster of ${from} is here already, and keeps its changes`);
-    const machines = await (isQuick(options) ? bringUpQuick(options) : (this.#host.bringUp ?? bringUp)(options));
-    if (!isQuick(options) && options.driver.name === 'lab' && nodes.some(({ isUp }) => isUp))
-      if (await isOtherRelease(machines))
+    const nodes = await (isQuick(options) ? bringUpQuick(options) : (this.#host.bringUp ?? bringUp)(options));
+    if (!isQuick(options) && options.driver.name === 'lab' && existing.some(({ isUp }) => isUp))
+      if (await isOtherRelease(nodes))
         this.#host.say('The cluster runs another release of Coxswain; "coxswain upgrade" upgrades it');
-    await removeSurplus(options, machines);
+    await removeSurplus(options, nodes);
     if (spec.registryPort !== undefined) await announceRegistry(this.kubeconfigFile, spec.registryPort);
     const { apiServer } = options.driver;
     const port = apiServer === undefined ? undefined : Number(apiServer.split(':').at(-1));
     if (changes.apiPort !== undefined && port !== undefined && port !== changes.apiPort)
       this.#host.say(`The API server stays at port ${port}: only a stopped cluster of the driver lab can change it`);
-    const workers = machines.filter((machine) => !isControlPlane(machine)).length;
+    const workers = nodes.filter((node) => !isControlPlane(node)).length;
     if (options.driver.name !== 'lab' && workers > (changes.workers ?? workers))
       this.#host.say(`All ${workers} workers stay: the driver ${options.driver.name} cannot remove nodes`);
     const kept = withChanges(record.spec, { apiPort: port });
     await this.write({ ...record, spec: kept, isComplete: true });
-    return { options, machines, spec: kept };
+    return { options, nodes, spec: kept };
   }
 
   /** A stopped lab whose port was chosen for it takes another one when that port is in use. */
-  async #movedPort(record: ClusterRecord | undefined, driver: MachineDriver, given: ClusterSpec): Promise<ClusterSpec> {
+  async #movedPort(record: ClusterRecord | undefined, driver: NodeDriver, given: ClusterSpec): Promise<ClusterSpec> {
     const port = record?.hasAnyPort === true ? record.spec.apiPort : undefined;
     if (port === undefined || (given.apiPort ?? this.#asked.apiPort) !== undefined) return {};
     if (driver.name !== 'lab' || driver.isHalted !== true || (await isFreePort(port))) return {};
@@ -199,7 +200,7 @@ export class LocalCluster {
     return this.locked(async () => {
       const options = this.open();
       const { driver, progress } = options;
-      if (isQuick(options) && (await driver.machines()).length > 0)
+      if (isQuick(options) && (await driver.nodes()).length > 0)
         await progress.phase('state written', () => keepState(options));
       await progress.phase('nodes stopped', () => driver.halt());
     });
@@ -221,7 +222,7 @@ export class LocalCluster {
     return this.locked(() => {
       const options = this.open();
       if (isQuick(options))
-        throw new MachineError(
+        throw new ClusterError(
           'command-failed',
           'a quick cluster is one process, which cannot be replaced while it runs',
           'run "coxswain stop" and "coxswain start": the cluster then runs this release, and its pods restart',
@@ -243,7 +244,7 @@ export class LocalCluster {
         existsSync(path.join(lab, 'begun.json')) ||
         (await openedManifest(lab)) !== undefined;
       if (!knowsStart && this.record !== undefined)
-        throw new MachineError(
+        throw new ClusterError(
           'command-failed',
           'an earlier release created this cluster, and did not record its settings',
           'run "coxswain delete" and "coxswain create" for a new cluster',
@@ -267,10 +268,10 @@ export class LocalCluster {
 }
 
 /** Drains and removes the workers that the user no longer wants. */
-async function removeSurplus({ driver, progress }: BringUpOptions, machines: readonly Machine[]): Promise<void> {
-  const [control] = machines.filter(isControlPlane);
+async function removeSurplus({ driver, progress }: BringUpOptions, nodes: readonly ClusterNode[]): Promise<void> {
+  const [control] = nodes.filter(isControlPlane);
   if (!(driver instanceof LabDriver) || control === undefined) return;
   const workers = driver.surplus;
-  const left = machines.length - machines.filter(isControlPlane).length - workers.length;
-  await removeWorkers({ control, workers, left, remove: (machine) => driver.remove(machine), progress });
+  const left = nodes.length - nodes.filter(isControlPlane).length - workers.length;
+  await removeWorkers({ control, workers, left, remove: (node) => driver.remove(node), progress });
 }

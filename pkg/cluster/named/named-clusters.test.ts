@@ -2,7 +2,8 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { BringUpOptions } from '../bootstrap/bring-up.ts';
-import { MachineError, type Machine, type MachineDriver } from '../node.ts';
+import { ClusterError } from '../cluster-error.ts';
+import type { ClusterNode, NodeDriver } from '../node.ts';
 import { Progress } from '../progress.ts';
 import { adviceFor } from './advice.ts';
 import type { ClusterSpec } from './cluster-spec.ts';
@@ -21,29 +22,29 @@ const userFile = (): string => path.join(home, '.kube', 'config');
 function rig(env: Readonly<Record<string, string>> = {}) {
   const isUp = new Map<string, boolean>();
   const state = { boots: [] as ClusterSpec[], failure: undefined as Error | undefined };
-  const driverOf = (spec: ClusterSpec, { stateDirectory }: { readonly stateDirectory: string }): MachineDriver => {
-    const machines = (): Machine[] =>
-      isUp.has(stateDirectory) ? [{ name: 'm-k8s', isUp: isUp.get(stateDirectory) } as Machine] : [];
+  const driverOf = (spec: ClusterSpec, { stateDirectory }: { readonly stateDirectory: string }): NodeDriver => {
+    const nodes = (): ClusterNode[] =>
+      isUp.has(stateDirectory) ? [{ name: 'm-k8s', isUp: isUp.get(stateDirectory) } as ClusterNode] : [];
     return {
       name: 'docker',
       apiServer: `https://127.0.0.1:${spec.apiPort}`,
-      machines,
+      nodes,
       up: () => {
         state.boots.push(spec);
         isUp.set(stateDirectory, true);
-        return Promise.resolve(machines());
+        return Promise.resolve(nodes());
       },
       halt: () => Promise.resolve(void isUp.set(stateDirectory, false)),
       down: () => Promise.resolve(void isUp.delete(stateDirectory)),
     };
   };
-  const bringUp = async ({ driver, stateDirectory }: BringUpOptions): Promise<readonly Machine[]> => {
-    const machines = await driver.up('', () => undefined);
+  const bringUp = async ({ driver, stateDirectory }: BringUpOptions): Promise<readonly ClusterNode[]> => {
+    const nodes = await driver.up('', () => undefined);
     if (state.failure !== undefined) throw state.failure;
     const names = { context: 'admin', cluster: 'kubernetes', user: 'admin' };
     const entries = { names, cluster: { server: driver.apiServer ?? '' }, user: { token: 't' } };
     writeFileSync(path.join(stateDirectory, 'kubeconfig'), withContext('', entries, true));
-    return machines;
+    return nodes;
   };
   const quiet = (): void => undefined;
   const progress = new Progress(quiet, () => 0, false);
@@ -86,7 +87,7 @@ test('of two concurrent creations of one name, the second fails and leaves the c
 
 test('a failed creation is removed, or with retain kept until the next one', async () => {
   const { clusters, state, isUp } = rig();
-  state.failure = new MachineError('timeout', 'not Ready', 'read the log with "coxswain shell"');
+  state.failure = new ClusterError('timeout', 'not Ready', 'read the log with "coxswain shell"');
   await expect(clusters.create('a', docker)).rejects.toMatchObject({
     fix: expect.stringContaining('--retain') as string,
   });

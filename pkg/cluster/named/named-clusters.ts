@@ -3,7 +3,7 @@ import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { toolboxFor } from '../drivers/namespaces/toolbox.ts';
-import { MachineError } from '../node.ts';
+import { ClusterError } from '../cluster-error.ts';
 import { removeEmpty } from '../host/state-directory.ts';
 import { lockHolder } from './cluster-lock.ts';
 import { hasRecord, readRecord, removeRecord, type ClusterRecord } from './cluster-record.ts';
@@ -77,7 +77,7 @@ export class NamedClusters {
     const directory = this.directoryOf(name);
     if (hasRecord(directory)) return new LocalCluster(directory, this.#host);
     const names = this.names();
-    throw new MachineError(
+    throw new ClusterError(
       'not-up',
       `there is no cluster named "${name}"`,
       names.length === 0
@@ -91,7 +91,7 @@ export class NamedClusters {
     try {
       return readRecord(this.directoryOf(name));
     } catch (err) {
-      if (!(err instanceof MachineError)) throw err;
+      if (!(err instanceof ClusterError)) throw err;
       return undefined;
     }
   }
@@ -100,16 +100,16 @@ export class NamedClusters {
     const cluster = this.get(name);
     const { record } = cluster;
     const { driver } = cluster.open();
-    const machines = await driver.machines();
-    const nodesUp = machines.filter(({ isUp }) => isUp).length;
+    const nodes = await driver.nodes();
+    const nodesUp = nodes.filter(({ isUp }) => isUp).length;
     const unfinished = lockHolder(cluster.stateDirectory) === undefined ? 'Incomplete' : 'Creating';
-    const finished = nodesUp === 0 ? 'Stopped' : nodesUp < machines.length ? 'Degraded' : 'Running';
+    const finished = nodesUp === 0 ? 'Stopped' : nodesUp < nodes.length ? 'Degraded' : 'Running';
     const server = serverOf(record);
     return {
       name,
       status: record?.isComplete === true ? finished : unfinished,
       driver: driver.name,
-      ...(machines.length > 0 && { nodesUp, nodes: machines.length }),
+      ...(nodes.length > 0 && { nodesUp, nodes: nodes.length }),
       ...(server !== undefined && { server }),
     };
   }
@@ -127,7 +127,7 @@ export class NamedClusters {
     // "coxswain delete cluster" means the default cluster, as it does for kind.
     if (/^clusters?$/.test(name)) throw new OptionError(`"${name}" is reserved; choose another cluster name`);
     if (readRecord(this.directoryOf(name))?.isComplete === true)
-      throw new MachineError(
+      throw new ClusterError(
         'boot-failed',
         `a cluster named "${name}" exists already`,
         `choose another name, start it with "coxswain start ${name}", or delete it with "coxswain delete ${name}"`,
@@ -148,9 +148,9 @@ export class NamedClusters {
         if (hasRecord(cluster.stateDirectory)) await cluster.delete();
         const started = await this.#firstStart(cluster, spec, options);
         await this.#addContext(name, cluster, targets, true).catch((err: unknown) => {
-          if (!(err instanceof MachineError)) throw err;
+          if (!(err instanceof ClusterError)) throw err;
           const fix = `${err.fix}. The cluster is running; "coxswain kubeconfig ${name} --merge" adds its context`;
-          throw new MachineError(err.code, err.message, fix, { cause: err });
+          throw new ClusterError(err.code, err.message, fix, { cause: err });
         });
         return started;
       });
@@ -173,20 +173,20 @@ export class NamedClusters {
       await this.#remove(cluster).catch((cause: unknown) =>
         this.#host.say(`Cannot remove the incomplete cluster: ${errorMessage(cause)}`),
       );
-      if (!(err instanceof MachineError) || !hadNodes || !/"coxswain (start|shell|status|reset)/.test(err.fix))
+      if (!(err instanceof ClusterError) || !hadNodes || !/"coxswain (start|shell|status|reset)/.test(err.fix))
         throw err;
       const fix =
         'the incomplete cluster was deleted; add --retain to keep it, then collect its logs with "coxswain logs"';
-      throw new MachineError(err.code, err.message, fix, { cause: err });
+      throw new ClusterError(err.code, err.message, fix, { cause: err });
     }
   }
 
   /** Starts or repairs a cluster, and updates its context: the port or the credentials may have changed. */
   start(name: string, changes: ClusterSpec = {}): Promise<RunningCluster> {
     return this.#restart(name, async (cluster) => {
-      if (cluster.record?.isComplete === true || (await cluster.open().driver.machines()).length > 0)
+      if (cluster.record?.isComplete === true || (await cluster.open().driver.nodes()).length > 0)
         return cluster.start({}, changes);
-      throw new MachineError(
+      throw new ClusterError(
         'not-up',
         `the creation of the cluster "${name}" did not finish`,
         'run the same "coxswain create" command again',
@@ -299,12 +299,12 @@ export class NamedClusters {
 
 function readOwnKubeconfig({ kubeconfigFile }: LocalCluster): string {
   if (existsSync(kubeconfigFile)) return readFileSync(kubeconfigFile, 'utf8');
-  throw new MachineError('not-up', 'the cluster has no kubeconfig yet', 'run "coxswain start"');
+  throw new ClusterError('not-up', 'the cluster has no kubeconfig yet', 'run "coxswain start"');
 }
 
 async function requireFree(flag: string, port: number | undefined): Promise<void> {
   if (port === undefined || (await isFreePort(port))) return;
-  throw new MachineError(
+  throw new ClusterError(
     'port-taken',
     `cannot listen on 127.0.0.1:${port}`,
     `choose another port with --${flag}=PORT, or stop the program that uses this one`,

@@ -1,33 +1,34 @@
 import { OptionError } from '../../base/option-error.ts';
-import { MachineError, type Machine, type MachineDriver } from '../node.ts';
+import { ClusterError } from '../cluster-error.ts';
+import type { ClusterNode, NodeDriver } from '../node.ts';
 
 export function isNodeName(word: string): boolean {
   return /^[mw]\d*-k8s$/.test(word);
 }
 
 /** Returns the node of this name, or without a name any node. Throws unless it is running. */
-export async function runningNode(driver: MachineDriver, name?: string): Promise<Machine> {
-  const machines = await driver.machines();
-  const found = machines.find((machine) => (name === undefined ? machine.isUp : machine.name === name));
+export async function runningNode(driver: NodeDriver, name?: string): Promise<ClusterNode> {
+  const nodes = await driver.nodes();
+  const found = nodes.find((node) => (name === undefined ? node.isUp : node.name === name));
   if (found?.isUp === true) return found;
-  if (name !== undefined && found === undefined && machines.length > 0)
-    throw new MachineError(
+  if (name !== undefined && found === undefined && nodes.length > 0)
+    throw new ClusterError(
       'not-up',
       `the cluster has no node ${name}`,
-      `name one of ${machines.map((machine) => machine.name).join(', ')}`,
+      `name one of ${nodes.map((node) => node.name).join(', ')}`,
     );
-  throw new MachineError(
+  throw new ClusterError(
     'not-up',
     `${name === undefined ? 'the cluster' : `the node ${name}`} is not running`,
-    machines.length > 0 || driver.isHalted === true ? 'run "coxswain start"' : 'run "coxswain create"',
+    nodes.length > 0 || driver.isHalted === true ? 'run "coxswain start"' : 'run "coxswain create"',
   );
 }
 
 /** Disconnects a node from the network, or reconnects it. Returns a line for the user. */
-export async function setNodeLink(driver: MachineDriver, name: string, isUp: boolean): Promise<string> {
-  const machine = await runningNode(driver, name);
-  if (machine.setLink === undefined)
+export async function setNodeLink(driver: NodeDriver, name: string, isUp: boolean): Promise<string> {
+  const node = await runningNode(driver, name);
+  if (node.setLink === undefined)
     throw new OptionError(`the driver ${driver.name} cannot disconnect a node; use the driver lab`);
-  await machine.setLink(isUp);
+  await node.setLink(isUp);
   return isUp ? `${name} is connected again` : `${name} is disconnected; "coxswain connect ${name}" reconnects it`;
 }

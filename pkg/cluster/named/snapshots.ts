@@ -4,11 +4,11 @@ import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import { OptionError } from '../../base/option-error.ts';
 import { presentImages, type BringUpOptions } from '../bootstrap/bring-up.ts';
-import { findProgram } from '../host/find-executable.ts';
+import { findExecutable } from '../host/find-executable.ts';
 import { LabDriver } from '../drivers/namespaces/lab-driver.ts';
 import { toolboxFor } from '../drivers/namespaces/toolbox.ts';
 import { isRoot } from '../drivers/namespaces/user-namespace.ts';
-import { MachineError } from '../node.ts';
+import { ClusterError } from '../cluster-error.ts';
 import { keepState } from '../quick/quick-cluster.ts';
 import { currentRootfs } from '../rootfs/rootfs.ts';
 import { openCluster, resetDisks } from '../snapshot/open-cluster.ts';
@@ -19,7 +19,7 @@ function requireLab({ driver }: BringUpOptions, command: string): LabDriver {
   if (!(driver instanceof LabDriver))
     throw new OptionError(`${command}: the driver ${driver.name} does not support this; use the driver lab`);
   if (driver.runtime === 'docker')
-    throw new MachineError(
+    throw new ClusterError(
       'command-failed',
       `${command}: the images of nodes that run Docker cannot be saved`,
       'create a cluster without --runtime=docker',
@@ -37,20 +37,20 @@ function placesOf({ stateDirectory, deployDirectory }: BringUpOptions): LabPlace
 
 async function copyOf(cluster: BringUpOptions, driver: LabDriver): Promise<Copy> {
   if (driver.quick !== undefined) await keepState({ driver });
-  return copyCluster(placesOf(cluster), driver.machines(), cluster.progress);
+  return copyCluster(placesOf(cluster), driver.nodes(), cluster.progress);
 }
 
 /** Fails before the cluster is copied, which can take minutes. */
 function requireWritable(file: string): void {
   const folder = path.dirname(file);
   if (!existsSync(folder))
-    throw new MachineError(
+    throw new ClusterError(
       'bad-file',
       `${folder} does not exist`,
       `create it ("mkdir -p ${folder}"), or name another file`,
     );
   if (existsSync(file) && !statSync(file).isFile())
-    throw new MachineError('bad-file', `${file} is not a file`, 'name a file, which may be a new one');
+    throw new ClusterError('bad-file', `${file} is not a file`, 'name a file, which may be a new one');
 }
 
 export interface SaveResult {
@@ -109,7 +109,7 @@ export async function withForkFile<T>(
 export async function restoreCluster(cluster: BringUpOptions, file: string): Promise<boolean> {
   const { hostPort } = requireLab(cluster, '--from');
   // Otherwise the disks are extracted with the root filesystem's tools, in a user namespace.
-  const canUseHost = isRoot() && ['tar', 'zstd', 'gzip'].every((name) => findProgram(name) !== undefined);
+  const canUseHost = isRoot() && ['tar', 'zstd', 'gzip'].every((name) => findExecutable(name) !== undefined);
   if (!canUseHost && !existsSync(currentRootfs(path.join(cluster.stateDirectory, 'cache'))))
     await presentImages(cluster);
   return openCluster(file, cluster.stateDirectory, hostPort, cluster.progress);
@@ -120,6 +120,6 @@ export async function resetNodes(cluster: BringUpOptions): Promise<boolean> {
   const driver = requireLab(cluster, 'reset');
   const { root } = placesOf(cluster);
   if (!existsSync(path.join(root, 'machines.json')))
-    throw new MachineError('not-up', 'there is no cluster to reset', 'run "coxswain create"');
+    throw new ClusterError('not-up', 'there is no cluster to reset', 'run "coxswain create"');
   return resetDisks(root, () => driver.halt(), cluster.progress);
 }

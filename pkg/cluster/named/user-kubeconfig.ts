@@ -6,7 +6,7 @@ import { errorCode, errorMessage, isNotFound } from '../../base/errors.ts';
 import { replaceFile } from '../../base/replace-file.ts';
 import { readTextFile } from '../../base/text-file.ts';
 import type { Environment, HostUser } from '../images/host-user.ts';
-import { MachineError } from '../node.ts';
+import { ClusterError } from '../cluster-error.ts';
 import { ownHome, sudoUser } from './home-directories.ts';
 import { checkKubeconfig, KubeconfigTextError } from './kubeconfig-text.ts';
 
@@ -44,9 +44,9 @@ function readText(file: string): string {
   return readTextFile(file);
 }
 
-function failure(file: string, cause: unknown): MachineError {
-  if (cause instanceof MachineError) return cause;
-  return new MachineError(
+function failure(file: string, cause: unknown): ClusterError {
+  if (cause instanceof ClusterError) return cause;
+  return new ClusterError(
     'bad-file',
     `cannot update the kubeconfig ${file}: ${errorMessage(cause)}`,
     'repair that file, or name another one with --kubeconfig',
@@ -91,7 +91,7 @@ async function lock(file: string, timeoutMs: number): Promise<void> {
       if (errorCode(err) !== 'EEXIST') throw err;
     }
     if (performance.now() > deadline)
-      throw new MachineError(
+      throw new ClusterError(
         'timeout',
         `the kubeconfig ${file} is locked`,
         `if no other program is changing it, remove ${file}.lock`,

@@ -1,4 +1,4 @@
-import { lastWords } from './exit-reason.ts';
+import { exitReasonFromLog } from './exit-reason.ts';
 
 test.each([
   ['{"level":"info","msg":"serving"}\nsupervise: ended with code 137: coxswain\n', 'serving'],
@@ -6,5 +6,5 @@ test.each([
   ['{"msg":"x"}\nsingle-node: --from: a.tar has no saved cluster\n', 'single-node: --from: a.tar has no saved cluster'],
   ['', ''],
 ])('what a program said last: %j', (log, words) => {
-  expect(lastWords(log)).toBe(words);
+  expect(exitReasonFromLog(log)).toBe(words);
 });

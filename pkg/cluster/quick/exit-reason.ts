@@ -5,7 +5,7 @@ interface Line {
 }
 
 /** The reason why a program ended, from its log: lines of JSON, and of text where it never came to log. */
-export function lastWords(log: string): string {
+export function exitReasonFromLog(log: string): string {
   const lines = log.trim().split('\n');
   const last = lines.findLast((line) => !line.startsWith('supervise: ')) ?? '';
   try {

@@ -5,13 +5,14 @@ import { parseKubeconfig } from '../../client/kubeconfig.ts';
 import { noteBoots } from '../bootstrap/boot-times.ts';
 import { connectedNodes, presentImages, writeKubeconfig, type BringUpOptions } from '../bootstrap/bring-up.ts';
 import { LabDriver } from '../drivers/namespaces/lab-driver.ts';
-import type { LabMachine } from '../drivers/namespaces/lab-machine.ts';
-import { MachineError, type Machine, type MachineErrorCode } from '../node.ts';
+import type { LabNode } from '../drivers/namespaces/lab-machine.ts';
+import { ClusterError, type ClusterErrorCode } from '../cluster-error.ts';
+import type { ClusterNode } from '../node.ts';
 import { withServer } from '../host/admin-kubeconfig.ts';
 import { reportMissing } from '../bootstrap/wait-for-pods.ts';
 import { apiPort } from '../topology.ts';
 import { ControlClient } from './control-client.ts';
-import { lastWords } from './exit-reason.ts';
+import { exitReasonFromLog } from './exit-reason.ts';
 import { adminFile, controlSocket, joinFile, labAdminFile, logFile } from './quick-lab.ts';
 
 export type QuickOptions = Omit<BringUpOptions, 'driver'> & { readonly driver: LabDriver };
@@ -27,38 +28,38 @@ const endNotedMs = 300;
 const startMs = 300_000;
 
 /** Why the cluster's process has ended since then; undefined while it runs. */
-async function endSince(begunMs: number, machine: LabMachine): Promise<MachineError | undefined> {
-  const ended = statSync(machine.pathFromHere('/run/services/single-node/ended'), { throwIfNoEntry: false });
-  return ended === undefined || ended.mtimeMs <= begunMs ? undefined : failure('boot-failed', 'ended', machine);
+async function endSince(begunMs: number, node: LabNode): Promise<ClusterError | undefined> {
+  const ended = statSync(node.pathFromHere('/run/services/single-node/ended'), { throwIfNoEntry: false });
+  return ended === undefined || ended.mtimeMs <= begunMs ? undefined : failure('boot-failed', 'ended', node);
 }
 
-async function failure(code: MachineErrorCode, what: string, machine: LabMachine): Promise<MachineError> {
-  return new MachineError(
+async function failure(code: ClusterErrorCode, what: string, node: LabNode): Promise<ClusterError> {
+  return new ClusterError(
     code,
-    `the cluster's process ${what}: ${lastWords(await machine.readFile(logFile))}`,
-    `read ${logFile} on ${machine.name} ("coxswain shell"); "coxswain reset" restores the cluster's initial state`,
+    `the cluster's process ${what}: ${exitReasonFromLog(await node.readFile(logFile))}`,
+    `read ${logFile} on ${node.name} ("coxswain shell"); "coxswain reset" restores the cluster's initial state`,
   );
 }
 
-async function waitForControl(begunMs: number, machine: LabMachine): Promise<void> {
+async function waitForControl(begunMs: number, node: LabNode): Promise<void> {
   const deadline = performance.now() + startMs;
-  while (!(await takesConnections({ path: machine.pathFromHere(controlSocket) }))) {
-    const end = await endSince(begunMs, machine);
+  while (!(await takesConnections({ path: node.pathFromHere(controlSocket) }))) {
+    const end = await endSince(begunMs, node);
     if (end !== undefined) throw end;
-    if (performance.now() > deadline) throw await failure('timeout', 'does not answer', machine);
+    if (performance.now() > deadline) throw await failure('timeout', 'does not answer', node);
     await delay(askEveryMs);
   }
 }
 
 /** Starts a cluster with one process on each machine, or what of it is missing, and returns when its pods run. */
-export async function bringUpQuick(options: QuickOptions): Promise<readonly Machine[]> {
+export async function bringUpQuick(options: QuickOptions): Promise<readonly ClusterNode[]> {
   const { driver, progress } = options;
   const images = await presentImages(options);
   // The machines boot again, and what their processes have in memory must outlive that.
   if (driver.lacksUplink) await keepState(options);
   const bootTimesOf = await noteBoots(driver, options.clock);
-  const machines = await progress.phase('machines', (detail) => driver.up(images, detail));
-  const [control, ...workers] = machines;
+  const nodes = await progress.phase('machines', (detail) => driver.up(images, detail));
+  const [control, ...workers] = nodes;
   if (control === undefined) throw new Error('a lab has a machine');
   await reportMissing(progress, 'cluster', async (detail) => {
     detail('control plane');
@@ -67,7 +68,7 @@ export async function bringUpQuick(options: QuickOptions): Promise<readonly Mach
     const outside = (text: string): string => withServer(text, `https://${control.ip}:${apiPort}`);
     await control.writeFile(labAdminFile, outside(await control.readFile(adminFile)), 0o600);
     return askControl(control, async (client) => {
-      const admit = async (worker: LabMachine): Promise<void> =>
+      const admit = async (worker: LabNode): Promise<void> =>
         worker.writeFile(joinFile, outside(await client.call('POST', `/nodes/${worker.name}`)), 0o600);
       await Promise.all(workers.map(admit));
       detail('nodes and pods');
@@ -81,28 +82,28 @@ export async function bringUpQuick(options: QuickOptions): Promise<readonly Mach
   await writeKubeconfig(control, options);
   if (workers.length > 0)
     await progress.phase('nodes ready', async (detail) => {
-      const nodes = connectedNodes(options);
-      await nodes.ready(machines, detail, await bootTimesOf(machines)).finally(() => nodes.close());
+      const api = connectedNodes(options);
+      await api.ready(nodes, detail, await bootTimesOf(nodes)).finally(() => api.close());
     });
-  return machines;
+  return nodes;
 }
 
 /** With the administrator's credentials, which the machine has. */
-async function askControl<T>(machine: LabMachine, ask: (client: ControlClient) => Promise<T>): Promise<T> {
-  const credentials = parseKubeconfig(await machine.readFile(adminFile), { file: adminFile });
-  const client = new ControlClient({ socketPath: machine.pathFromHere(controlSocket) }, credentials);
+async function askControl<T>(node: LabNode, ask: (client: ControlClient) => Promise<T>): Promise<T> {
+  const credentials = parseKubeconfig(await node.readFile(adminFile), { file: adminFile });
+  const client = new ControlClient({ socketPath: node.pathFromHere(controlSocket) }, credentials);
   return ask(client).finally(() => client.close());
 }
 
 /** Writes what the cluster's process has in memory to its machine's disk, unless that is off. */
 export async function keepState({ driver }: Pick<QuickOptions, 'driver'>): Promise<void> {
-  const [machine] = driver.machines();
-  if (machine === undefined) return;
-  await askControl(machine, (client) => client.call('POST', '/kept')).catch((cause: unknown) => {
-    throw new MachineError(
+  const [node] = driver.nodes();
+  if (node === undefined) return;
+  await askControl(node, (client) => client.call('POST', '/kept')).catch((cause: unknown) => {
+    throw new ClusterError(
       'command-failed',
       `the cluster cannot write its state: ${(cause as Error).message}`,
-      `"coxswain start" starts its process again; see ${logFile} on ${machine.name}`,
+      `"coxswain start" starts its process again; see ${logFile} on ${node.name}`,
       { cause },
     );
   });

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { replaceFile } from '../../base/replace-file.ts';
-import type { MachineService } from '../drivers/namespaces/services.ts';
-import { balancerPool, isControlPlane, type MachineSpec } from '../topology.ts';
+import type { NodeService } from '../drivers/namespaces/services.ts';
+import { balancerPool, isControlPlane, type NodeSpec } from '../topology.ts';
 
 /** On the machine's disk: the objects and keys with which the process begins. */
 const stateFile = '/var/lib/coxswain/state.tar';
@@ -28,15 +28,15 @@ export async function keepQuickFlags(root: string, flags: readonly string[]): Pr
 export const joinFile = '/etc/kubernetes/node.conf';
 
 /** The one service of a machine beside its container runtime. */
-export function singleNode(flags: readonly string[], machine: MachineSpec): MachineService {
+export function singleNode(flags: readonly string[], node: NodeSpec): NodeService {
   const controls = [
     `--state=${stateFile}`,
     `--control-socket=${controlSocket}`,
-    `--load-balancer-addresses=${balancerPool(machine.ip)}`,
+    `--load-balancer-addresses=${balancerPool(node.ip)}`,
   ];
-  const own = isControlPlane(machine) ? controls : [`--join=${joinFile}`];
+  const own = isControlPlane(node) ? controls : [`--join=${joinFile}`];
   return {
     name: 'single-node',
-    command: ['coxswain', 'single-node', `--node-name=${machine.name}`, ...own, ...flags],
+    command: ['coxswain', 'single-node', `--node-name=${node.name}`, ...own, ...flags],
   };
 }

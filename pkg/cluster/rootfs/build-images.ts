@@ -2,10 +2,10 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { findProgram } from '../host/find-executable.ts';
+import { findExecutable } from '../host/find-executable.ts';
 import { requireUsableHost } from '../drivers/namespaces/host-checks.ts';
 import { toolboxFor } from '../drivers/namespaces/toolbox.ts';
-import { MachineError } from '../node.ts';
+import { ClusterError } from '../cluster-error.ts';
 import { claimFolders } from '../host/state-directory.ts';
 import type { Progress } from '../progress.ts';
 import { mustRun } from '../host/run-command.ts';
@@ -35,7 +35,7 @@ async function fetchImagePackages(debs: string, deployDirectory: string): Promis
     const gone = path.join(directory, '.gone');
     if (existsSync(gone) || (await fetchPackages(directory, { suite, pinned }, sources, () => undefined))) continue;
     if (suite === 'trixie')
-      throw new MachineError('command-failed', `${sources.mirror} does not have Debian trixie`, 'set DEBIAN_MIRROR');
+      throw new ClusterError('command-failed', `${sources.mirror} does not have Debian trixie`, 'set DEBIAN_MIRROR');
     await writeFile(gone, '');
   }
   // Without the source, the images get Debian's build of busybox.
@@ -49,7 +49,7 @@ async function compileBusybox(cache: string, scripts: string, detail: (text: str
   const script = path.join(scripts, 'build-busybox.sh');
   const source = path.join(cache, 'debs', path.basename(busyboxSource.path));
   const program = `${cache}/busybox-${createHash('sha256').update(readFileSync(script)).digest('hex').slice(0, 12)}`;
-  const hasTools = ['gcc', 'make', 'bzip2'].every((name) => findProgram(name) !== undefined);
+  const hasTools = ['gcc', 'make', 'bzip2'].every((name) => findExecutable(name) !== undefined);
   if (existsSync(program) || !existsSync(source) || !hasTools || !existsSync('/usr/include/stdio.h')) return;
   detail('compiling busybox');
   await mustRun(script, [source, program], { fix: 'unset COXSWAIN_BUSYBOX to use the bundled compiler' });

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { constants, statSync } from 'node:fs';
 import { chmod, copyFile, lstat, mkdir, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { MachineError } from '../node.ts';
+import { ClusterError } from '../cluster-error.ts';
 import { runCommand } from '../host/run-command.ts';
 import { fetchPackages, packageSources } from './fetch-packages.ts';
 import { groupSuites, hostArchitecture, pinnedPackages, type PackageGroup } from './package-list.ts';
@@ -43,7 +43,7 @@ const directories = 'dev proc sys run mnt srv opt/cni/bin home usr/local/bin usr
 export async function addPackages(group: PackageGroup, target: string, build: RootfsBuild): Promise<void> {
   const missing = missingUnpackTools();
   if (missing.length > 0)
-    throw new MachineError(
+    throw new ClusterError(
       'missing-program',
       `unpacking Debian packages for the nodes needs ${missing.join(' and ')}`,
       `install ${missing.join(' and ')}, or install the package coxswain-node-linux-${process.arch} beside coxswain`,
@@ -52,7 +52,7 @@ export async function addPackages(group: PackageGroup, target: string, build: Ro
   const wanted = { suite: groupSuites[group], pinned: pinnedPackages(build.deployDirectory, group) };
   const sources = packageSources(process.env);
   if (!(await fetchPackages(debs, wanted, sources, build.progress)))
-    throw new MachineError(
+    throw new ClusterError(
       'command-failed',
       `${sources.mirror} does not have Debian ${wanted.suite}`,
       'set DEBIAN_MIRROR to a mirror that has it',

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
-import { MachineError } from '../node.ts';
+import { ClusterError } from '../cluster-error.ts';
 import { httpGet } from './http-get.ts';
 import { inParallel } from './in-parallel.ts';
 import { hostArchitecture, packageName, parseIndex, type DebianFile } from './package-list.ts';
@@ -32,8 +32,8 @@ export function packageSources(env: PackageSources['env']): PackageSources {
   };
 }
 
-function downloadError(url: string, cause: unknown): MachineError {
-  return new MachineError(
+function downloadError(url: string, cause: unknown): ClusterError {
+  return new ClusterError(
     'command-failed',
     `cannot download ${url}: ${cause instanceof Error ? cause.message : String(cause)}`,
     'check the network and run the command again, or set DEBIAN_MIRROR to a Debian mirror that this host can reach',

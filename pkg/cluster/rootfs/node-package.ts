@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { link, mkdir, open, readdir, rename, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { MachineError } from '../node.ts';
+import { ClusterError } from '../cluster-error.ts';
 import { mustRun } from '../host/run-command.ts';
 import { installRootfs } from './rootfs.ts';
 
@@ -41,7 +41,7 @@ export async function findNodePackage(deployDirectory: string, bundle: string): 
   };
   const [found, release] = [manifest.coxswain, await bundleRelease(bundle)];
   if (found === undefined || found.release !== release)
-    throw new MachineError(
+    throw new ClusterError(
       'bad-file',
       `${directory} is for release ${found?.release ?? 'unknown'}, and this is release ${release ?? 'unknown'}`,
       `install the ${nodePackageName} archive of the same release, or uninstall it so that nodes are built locally`,

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { MachineError } from '../node.ts';
+import { ClusterError } from '../cluster-error.ts';
 
 /** One file of a Debian archive. */
 export interface DebianFile {
@@ -35,7 +35,7 @@ const architectures: Readonly<Record<string, Architecture>> = {
 export function hostArchitecture(): Architecture {
   const found = architectures[process.arch];
   if (found === undefined)
-    throw new MachineError('boot-failed', `nodes cannot run on ${process.arch}`, 'use an x86-64 or arm64 host');
+    throw new ClusterError('boot-failed', `nodes cannot run on ${process.arch}`, 'use an x86-64 or arm64 host');
   return found;
 }
 

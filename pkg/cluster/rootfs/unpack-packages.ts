@@ -1,8 +1,8 @@
 import { open, readdir, stat } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
-import { findProgram } from '../host/find-executable.ts';
-import { MachineError } from '../node.ts';
+import { findExecutable } from '../host/find-executable.ts';
+import { ClusterError } from '../cluster-error.ts';
 import { mustRun } from '../host/run-command.ts';
 import { inParallel } from './in-parallel.ts';
 
@@ -22,7 +22,7 @@ async function locateData(file: string): Promise<readonly [offset: number, bytes
       if (header.toString('latin1', 0, 11) === 'data.tar.xz') return [at + 60, bytes];
       at += 60 + bytes + (bytes % 2);
     }
-    throw new MachineError('bad-file', `${file} is not a Debian package`, 'delete it and run the command again');
+    throw new ClusterError('bad-file', `${file} is not a Debian package`, 'delete it and run the command again');
   } finally {
     await handle.close();
   }
@@ -30,8 +30,8 @@ async function locateData(file: string): Promise<readonly [offset: number, bytes
 
 /** Names what the host lacks to unpack packages. Node.js cannot decompress xz. */
 export function missingUnpackTools(): readonly string[] {
-  const hasXz = findProgram('dpkg-deb') !== undefined || findProgram('xz') !== undefined;
-  return [...(findProgram('tar') === undefined ? ['tar'] : []), ...(hasXz ? [] : ['xz'])];
+  const hasXz = findExecutable('dpkg-deb') !== undefined || findExecutable('xz') !== undefined;
+  return [...(findExecutable('tar') === undefined ? ['tar'] : []), ...(hasXz ? [] : ['xz'])];
 }
 
 /** Extracts the files of all packages in `directory`. They belong to the caller, and lose their setuid bits. */
@@ -44,7 +44,7 @@ export async function unpackPackages(
   const files = await Promise.all(
     names.map(async (name) => ({ file: path.join(directory, name), ...(await stat(path.join(directory, name))) })),
   );
-  const hasDpkg = findProgram('dpkg-deb') !== undefined;
+  const hasDpkg = findExecutable('dpkg-deb') !== undefined;
   const read = hasDpkg ? 'dpkg-deb --fsys-tarfile "$0"' : 'tail -c "+$(($2 + 1))" "$0" | head -c "$3" | xz -dc';
   const exclusions = excludedFiles.map((pattern) => `--exclude='./usr/${pattern}'`).join(' ');
   const script = `umask 022; ${read} | tar -xf - -C "$1" --no-same-owner --no-same-permissions ${exclusions}`;

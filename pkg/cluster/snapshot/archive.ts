@@ -12,7 +12,7 @@ import {
   tarHeader,
   tarPadding,
 } from '../../base/tar-header.ts';
-import { MachineError } from '../node.ts';
+import { ClusterError } from '../cluster-error.ts';
 
 /** One file in an archive: where its bytes lie. */
 export interface Member {
@@ -27,8 +27,8 @@ const textBytesMax = 16 * 2 ** 20;
 const saveAgain = 'copy it again, or save the cluster again';
 
 /** Returns the error for a saved cluster that cannot be opened. `why` is a clause: "it has no disks". */
-export function damaged(file: string, why: string, cause?: unknown): MachineError {
-  return new MachineError('bad-file', `${file} is damaged: ${why}`, saveAgain, { cause });
+export function damaged(file: string, why: string, cause?: unknown): ClusterError {
+  return new ClusterError('bad-file', `${file} is damaged: ${why}`, saveAgain, { cause });
 }
 
 /**
@@ -37,7 +37,7 @@ export function damaged(file: string, why: string, cause?: unknown): MachineErro
  */
 export async function listArchive(file: string): Promise<readonly Member[]> {
   const unreadable = (cause: Error): never => {
-    throw new MachineError('bad-file', `${file} cannot be read: ${cause.message}`, 'name an existing file', { cause });
+    throw new ClusterError('bad-file', `${file} cannot be read: ${cause.message}`, 'name an existing file', { cause });
   };
   const handle = await open(file).catch(unreadable);
   try {
@@ -47,7 +47,7 @@ export async function listArchive(file: string): Promise<readonly Member[]> {
     for (let at = 0, count = 0; count < membersMax; count++) {
       const cutOff = (await handle.read(block, 0, tarBlockBytes, at).catch(unreadable)).bytesRead < tarBlockBytes;
       if (at === 0 && (cutOff || !isTarHeader(block)))
-        throw new MachineError(
+        throw new ClusterError(
           'bad-file',
           `${file} has no saved cluster`,
           'name a file that "coxswain save" has written',
@@ -56,7 +56,7 @@ export async function listArchive(file: string): Promise<readonly Member[]> {
       const { name = '', type = '', size = Infinity } = cutOff ? {} : parseTarHeader(block);
       const offset = at + tarBlockBytes;
       if (offset + size > total)
-        throw new MachineError('bad-file', `${file} is cut off: its end is missing`, saveAgain);
+        throw new ClusterError('bad-file', `${file} is cut off: its end is missing`, saveAgain);
       at = offset + paddedSize(size);
       // Times and attributes, which another tar has added.
       if (type === 'x' || type === 'g') continue;

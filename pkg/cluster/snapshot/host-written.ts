@@ -1,5 +1,5 @@
 import { walkTree } from '../../base/file-tree.ts';
-import { MachineError } from '../node.ts';
+import { ClusterError } from '../cluster-error.ts';
 
 /**
  * Paths in a node's directory that the host creates, replaces, removes, reads or mounts by name, from outside the node.
@@ -33,7 +33,7 @@ export async function rejectHostLinks(disk: string): Promise<void> {
       const inNode = file.slice(disk.length + 1);
       if (!usedByHost.some((pattern) => pattern.test(inNode))) return false;
       if (stats.isSymbolicLink())
-        throw new MachineError(
+        throw new ClusterError(
           'boot-failed',
           `${file} is a symbolic link, and the host does not write through one`,
           'replace it by a file or directory',

@@ -1,5 +1,5 @@
-import { MachineError } from '../node.ts';
-import type { MachineSpec } from '../topology.ts';
+import { ClusterError } from '../cluster-error.ts';
+import type { NodeSpec } from '../topology.ts';
 import { checkManifest, otherProcessor, type Format, type Heading } from './checked-manifest.ts';
 
 /** Raised when a program that knows the present one could no longer read the file. Later programs read every earlier one. */
@@ -12,7 +12,7 @@ export interface Manifest extends Heading {
   readonly id: string;
   readonly savedAt: string;
   readonly compression: Compression;
-  readonly machines: readonly MachineSpec[];
+  readonly machines: readonly NodeSpec[];
   /** Flags of `coxswain single-node`, when the cluster is that one process. Programs that read version 1 only don't know it. */
   readonly quick?: readonly string[];
   /** What the disks take when they are unpacked. */
@@ -36,7 +36,7 @@ const format: Format<Manifest> = {
     compression: (value) => value === 'zstd' || value === 'gzip',
     machines: (value) =>
       isList(value) &&
-      (value as readonly Partial<MachineSpec>[]).every(
+      (value as readonly Partial<NodeSpec>[]).every(
         (row) => row !== null && /^[mw]\d*-k8s$/.test(row.name ?? '') && /^192\.168\.1\.\d+$/.test(row.ip ?? ''),
       ),
     quick: (value) => value === undefined || isTexts(value),
@@ -49,7 +49,7 @@ const format: Format<Manifest> = {
 /** Reads the manifest of a file; throws when this program cannot open what it describes. */
 export function parseManifest(text: string, file: string): Manifest {
   const refuse = (cause: string, fix: string): never => {
-    throw new MachineError('bad-file', `${file} ${cause}`, fix);
+    throw new ClusterError('bad-file', `${file} ${cause}`, fix);
   };
   const checked = checkManifest(text, format);
   if ('manifest' in checked) {

@@ -2,7 +2,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { copyFile, link, mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { imageName, layoutImages, loadedNames } from '../drivers/namespaces/layout-images.ts';
-import { MachineError, type Machine } from '../node.ts';
+import { ClusterError } from '../cluster-error.ts';
+import type { ClusterNode } from '../node.ts';
 
 /** A name that a machine's containerd has for an image, and what it means. */
 export interface ImageName {
@@ -23,13 +24,13 @@ export function parseImageList(text: string): readonly ImageName[] {
     });
 }
 
-export async function imagesOf(machine: Machine): Promise<readonly ImageName[]> {
-  const { code, stdout, stderr } = await machine.exec(['ctr', '-n', 'k8s.io', 'images', 'ls']);
+export async function imagesOf(node: ClusterNode): Promise<readonly ImageName[]> {
+  const { code, stdout, stderr } = await node.exec(['ctr', '-n', 'k8s.io', 'images', 'ls']);
   if (code === 0) return parseImageList(stdout);
-  throw new MachineError(
+  throw new ClusterError(
     'command-failed',
-    `the container runtime of ${machine.name} does not list its images: ${stderr.trim()}`,
-    `see /var/log/containerd.log there ("coxswain shell ${machine.name}"); "coxswain start" restarts stopped services`,
+    `the container runtime of ${node.name} does not list its images: ${stderr.trim()}`,
+    `see /var/log/containerd.log there ("coxswain shell ${node.name}"); "coxswain start" restarts stopped services`,
   );
 }
 
@@ -110,7 +111,7 @@ export async function writeLayout(
       const [from, to] = [findBlob(folders, part), nameIn(blobs, part)];
       if (existsSync(to)) continue;
       if (from === undefined)
-        throw new MachineError(
+        throw new ClusterError(
           'command-failed',
           `a part of the image ${name} is missing on its machine (${part})`,
           `remove the image there ("crictl rmi ${name}"), or bring it again`,

@@ -8,7 +8,7 @@ import { extractTar, outputOf } from '../../base/extract-tar.ts';
 import { replaceFile } from '../../base/replace-file.ts';
 import { TarError } from '../../base/tar-header.ts';
 import { toolboxFor } from '../drivers/namespaces/toolbox.ts';
-import { MachineError } from '../node.ts';
+import { ClusterError } from '../cluster-error.ts';
 import { claimFolders } from '../host/state-directory.ts';
 import type { Progress } from '../progress.ts';
 import { keepQuickFlags } from '../quick/quick-lab.ts';
@@ -49,7 +49,7 @@ export async function openCluster(
   await claimFolders(stateDirectory, 'lab');
   if (existsSync(path.join(root, 'machines.json'))) {
     if ((await openedManifest(root))?.id === manifest.id) return false;
-    throw new MachineError(
+    throw new ClusterError(
       'boot-failed',
       `there is another cluster in ${stateDirectory}`,
       'delete it with "coxswain delete", or open the file as a second cluster with its own name or --state-dir',
@@ -134,7 +134,7 @@ const unpackedBytesMax = (diskBytes: number, packedBytes: number): number =>
 
 /** Unpacks the disks with which a cluster was opened to `nodes.new`. `origin` names them in errors. */
 async function unpackDisks(root: string, manifest: Manifest, origin: string): Promise<void> {
-  const { compression, diskBytes, machines, savedAt } = manifest;
+  const { compression, diskBytes, machines: nodes, savedAt } = manifest;
   const [fresh, disks] = [path.join(root, 'nodes.new'), path.join(root, savedFolder, 'disks')];
   await toolboxFor(root).remove(fresh);
   await requireSpace(root, diskBytes);
@@ -146,7 +146,7 @@ async function unpackDisks(root: string, manifest: Manifest, origin: string): Pr
       yield* outputOf(wrap([compression, '-dc']), createReadStream(disks));
     } catch (cause) {
       if (isNotFound(cause))
-        throw new MachineError(
+        throw new ClusterError(
           'missing-program',
           `the file is compressed with ${compression}, which is not installed`,
           `install ${compression}`,
@@ -159,7 +159,7 @@ async function unpackDisks(root: string, manifest: Manifest, origin: string): Pr
       root,
       extractTar(unpacked(), fresh, { stripComponents: 1, bytesMax, mustBePlain: isUsedByHost, wrap }),
     );
-    for (const { name } of machines) {
+    for (const { name } of nodes) {
       const kubelet = path.join(fresh, name, 'var-lib/kubelet');
       await mkdir(kubelet, { recursive: true });
       await replaceFile(path.join(kubelet, savedAtFile), `${savedAt}\n`);

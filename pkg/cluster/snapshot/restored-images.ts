@@ -42,13 +42,13 @@ export class RestoredImages {
   }
 
   /** The containerd root that this machine starts from. */
-  async templateFor(machine: string, digest: string): Promise<string> {
+  async templateFor(node: string, digest: string): Promise<string> {
     const file = path.join(this.#folder, 'manifest.json');
     if (!existsSync(file)) return this.#base;
     const { builtImages, ownImages } = JSON.parse(await readFile(file, 'utf8')) as Manifest;
     const aliases = standIns(builtImages, layoutImages(this.#layout).map(imageName));
     const hasOwn = Object.values(ownImages).some((names) => names.length > 0);
-    if (aliases.length === 0 && (ownImages[machine] ?? []).length === 0) return this.#base;
+    if (aliases.length === 0 && (ownImages[node] ?? []).length === 0) return this.#base;
     return (this.#making ??= this.#make(digest, aliases, hasOwn));
   }
 

@@ -5,11 +5,12 @@ import path from 'node:path';
 import { extractTar, tarCreateFlags } from '../../base/extract-tar.ts';
 import { syncDirectory } from '../../base/replace-file.ts';
 import { toolboxFor } from '../drivers/namespaces/toolbox.ts';
-import { MachineError, type Machine } from '../node.ts';
+import { ClusterError } from '../cluster-error.ts';
+import type { ClusterNode } from '../node.ts';
 import type { Progress } from '../progress.ts';
 import { quickFlags } from '../quick/quick-lab.ts';
 import { currentRootfs } from '../rootfs/rootfs.ts';
-import { isControlPlane, type MachineSpec } from '../topology.ts';
+import { isControlPlane, type NodeSpec } from '../topology.ts';
 import { type NewMember, writeArchive } from './archive.ts';
 import { namingFullDisk } from './disk-full.ts';
 import { isOnlyHosts, writtenAtBoot } from './host-lines.ts';
@@ -69,36 +70,36 @@ async function copyDisks(scripts: string, root: string, nodes: string): Promise<
 /** Copies a running cluster of the lab. It goes on; only while its disks are copied does it stand still. */
 export async function copyCluster(
   { root, scripts, layout }: LabPlaces,
-  machines: readonly Machine[],
+  nodes: readonly ClusterNode[],
   progress: Progress,
 ): Promise<Copy> {
-  const off = machines.filter(({ isUp }) => !isUp).map(({ name }) => name);
-  if (machines.length === 0 || off.length > 0)
-    throw new MachineError(
+  const off = nodes.filter(({ isUp }) => !isUp).map(({ name }) => name);
+  if (nodes.length === 0 || off.length > 0)
+    throw new ClusterError(
       'not-up',
-      machines.length === 0 ? 'no cluster is up' : `${off.join(', ')} is off`,
+      nodes.length === 0 ? 'no cluster is up' : `${off.join(', ')} is off`,
       'run "coxswain start", then save the cluster',
     );
   const folder = path.join(root, copyFolder);
-  const nodes = path.join(folder, 'nodes');
+  const disks = path.join(folder, 'nodes');
   await toolboxFor(root).remove(folder);
   await mkdir(folder, { mode: 0o700 });
   const stoodStillMs = await progress.phase('disks copied, while the cluster stands still', async () =>
-    namingFullDisk(root, copyDisks(scripts, root, nodes)),
+    namingFullDisk(root, copyDisks(scripts, root, disks)),
   );
   const rootfs = currentRootfs(path.join(root, '../cache'));
   // Nodes that an earlier release has booted lie over the host's files.
-  await dropHostFiles(nodes, existsSync(rootfs) ? rootfs : '/');
+  await dropHostFiles(disks, existsSync(rootfs) ? rootfs : '/');
   return progress.phase('images that others have not', async () => {
     // After the disks: an image that a pod had by then is still there.
-    const lists = await Promise.all(machines.map(imagesOf));
+    const lists = await Promise.all(nodes.map(imagesOf));
     const isBuilt = isBuiltImage(layout);
-    const onMachines = lists.flat();
+    const onNodes = lists.flat();
     const opened = path.join(root, savedFolder, 'images');
     // Later ones replace earlier ones: pods run with what the machines have.
-    const all = [...broughtImages(layout, opened), ...onMachines.filter((image) => !isBuilt(image))];
+    const all = [...broughtImages(layout, opened), ...onNodes.filter((image) => !isBuilt(image))];
     const own = new Map(all.map((image): [string, ImageName] => [image.name, image]));
-    const stores = machines.map(({ name }) => path.join(root, 'nodes', name, contentStore));
+    const stores = nodes.map(({ name }) => path.join(root, 'nodes', name, contentStore));
     const layouts = [layout, opened].map((name) => path.join(name, 'blobs/sha256'));
     await namingFullDisk(root, writeLayout(path.join(folder, 'images'), [...own.values()], [...stores, ...layouts]));
     const quick = quickFlags(root);
@@ -110,18 +111,18 @@ export async function copyCluster(
       savedAt: new Date().toISOString(),
       processor: process.arch,
       compression: await compression(root),
-      machines: machines.map(
-        (machine): MachineSpec => ({
-          name: machine.name,
-          ip: machine.ip,
-          role: isControlPlane(machine) ? 'control-plane' : 'worker',
+      machines: nodes.map(
+        (node): NodeSpec => ({
+          name: node.name,
+          ip: node.ip,
+          role: isControlPlane(node) ? 'control-plane' : 'worker',
         }),
       ),
       ...(quick !== undefined && { quick }),
-      diskBytes: 1024 * Number.parseInt((await toolboxFor(root).run(['du', '-sk', nodes])).stdout),
-      builtImages: [...new Set(onMachines.map(({ name }) => name))].filter((name) => !own.has(name)).sort(),
+      diskBytes: 1024 * Number.parseInt((await toolboxFor(root).run(['du', '-sk', disks])).stdout),
+      builtImages: [...new Set(onNodes.map(({ name }) => name))].filter((name) => !own.has(name)).sort(),
       ownImages: Object.fromEntries(
-        machines.map(({ name }, index) => [
+        nodes.map(({ name }, index) => [
           name,
           (lists[index] ?? []).map((image) => image.name).filter((image) => own.has(image)),
         ]),

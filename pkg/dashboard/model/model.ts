@@ -85,7 +85,7 @@ function askedBy(world: World, pods: Iterable<ObjectId>): ReadonlyMap<string, nu
   return asked;
 }
 
-function machinesOf(world: World, before: Model | undefined): readonly Machine[] {
+function nodeSpecsOf(world: World, before: Model | undefined): readonly Machine[] {
   const sameNodes = before?.world.of('nodes') === world.of('nodes');
   const changed = before && sameNodes ? differingIds(before.world.of('pods'), world.of('pods')) : undefined;
   const pods = changed ?? world.of('pods').keys();
@@ -137,7 +137,7 @@ export function servicesFor({ namespace, labels }: Workload, services: readonly 
  */
 export function modelOf(world: World, before?: Model): Model {
   return {
-    machines: machinesOf(world, before),
+    machines: nodeSpecsOf(world, before),
     workloads: kept(before?.workloads, workloadsOf(world, before)),
     services: servicesOf(world, before),
     world,

@@ -52,7 +52,7 @@ async function healthy(): Promise<void> {
 }
 
 beforeAll(async () => {
-  if (driver.machines().some(({ name }) => name === 'm2-k8s') && process.env['KEEP_CLUSTER'] === '1') return;
+  if (driver.nodes().some(({ name }) => name === 'm2-k8s') && process.env['KEEP_CLUSTER'] === '1') return;
   runCluster('down');
   runCluster('up', '--control-planes=3');
   await healthy();

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { LabDriver } from '../../../pkg/cluster/drivers/namespaces/lab-driver.ts';
-import { labPid, machinePids } from '../../../pkg/cluster/drivers/namespaces/lab-process.ts';
+import { labPid, nodePids } from '../../../pkg/cluster/drivers/namespaces/lab-process.ts';
 import { eventually, repository } from './cluster.ts';
 
 // A lab of its own, beside that of the other tests; images come from their cache.
@@ -97,13 +97,13 @@ test('a cluster that has run, and was asked by "status", leaves nothing on the h
 
 test.each([
   ['while the lab boots', () => existsSync(path.join(root, 'cgroup')), undefined],
-  ['while its machines boot, and one of them is killed, too', () => machinePids(root, 'm-k8s') !== undefined, 'm-k8s'],
+  ['while its machines boot, and one of them is killed, too', () => nodePids(root, 'm-k8s') !== undefined, 'm-k8s'],
 ])('a start that is killed %s leaves nothing on the host after "down"', async (_, reached, machine) => {
   const before = host();
   await upAndKill(reached);
   if (machine !== undefined)
     await driver
-      .machines()
+      .nodes()
       .find(({ name }) => name === machine)
       ?.powerOff();
   const { status, stderr } = spawnSync('nsenter', cluster('down'), options);
@@ -126,7 +126,7 @@ test('"up" mends what it finds, and keeps what the cluster holds', async () => {
   expect(kubectl('create', 'configmap', 'kept')).toBe('configmap/kept created\n');
   // The words of a supervisor name its service.
   await driver
-    .machines()
+    .nodes()
     .find(({ name }) => name === 'w1-k8s')
     ?.exec(['pkill', '-f', 'kubelet']);
   up([]);

@@ -3,7 +3,7 @@ import { existsSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { LabDriver } from '../../../pkg/cluster/drivers/namespaces/lab-driver.ts';
-import type { LabMachine } from '../../../pkg/cluster/drivers/namespaces/lab-machine.ts';
+import type { LabNode } from '../../../pkg/cluster/drivers/namespaces/lab-machine.ts';
 import type { CommandResult } from '../../../pkg/cluster/node.ts';
 import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
 
@@ -41,8 +41,8 @@ export function recreateCluster(): void {
   rmSync(conditionFile, { force: true });
 }
 
-export function machine(name: string): LabMachine {
-  const found = driver.machines().find((row) => row.name === name);
+export function machine(name: string): LabNode {
+  const found = driver.nodes().find((row) => row.name === name);
   if (found === undefined) throw new Error(`the lab has no machine ${name} that is up`);
   return found;
 }
@@ -208,5 +208,5 @@ export async function killOne(node: string, pattern: string): Promise<void> {
 }
 
 export function isClusterUp(): boolean {
-  return existsSync(kubeconfig) && driver.machines().length > 0;
+  return existsSync(kubeconfig) && driver.nodes().length > 0;
 }

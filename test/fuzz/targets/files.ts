@@ -12,7 +12,7 @@ import type { FileSystem } from '../../../pkg/etcd/wal/file-system.ts';
 import { alignedBytes, encodeFrame, headerBytes, type WalRecord } from '../../../pkg/etcd/wal/frame.ts';
 import { readSegment } from '../../../pkg/etcd/wal/wal-reader.ts';
 import { replay } from '../../../pkg/etcd/wal/wal-replay.ts';
-import { MachineError } from '../../../pkg/cluster/node.ts';
+import { ClusterError } from '../../../pkg/cluster/cluster-error.ts';
 import { listArchive, readMember } from '../../../pkg/cluster/snapshot/archive.ts';
 import { plainConf } from '../../../pkg/etcd/raft/types.ts';
 import { rejection, utf8, type Target } from '../target.ts';
@@ -90,7 +90,7 @@ export function tar(): Target {
         }
         return 'listed';
       } catch (err) {
-        return rejection(err, MachineError).replace(file, '');
+        return rejection(err, ClusterError).replace(file, '');
       }
     },
     close: () => rmSync(directory, { recursive: true }),

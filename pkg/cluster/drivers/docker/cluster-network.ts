@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
 import { errorMessage } from '../../../base/errors.ts';
-import { MachineError } from '../../node.ts';
+import { ClusterError } from '../../cluster-error.ts';
 import { hasStatus } from './engine.ts';
 
 const mtuOption = 'com.docker.network.driver.mtu';
@@ -48,7 +48,7 @@ export async function createNetwork(
     } catch (cause) {
       // Another cluster that is created at the same time can take the range in between.
       if (attempt < createAttempts && /overlaps|already used/.test(errorMessage(cause))) continue;
-      throw new MachineError(
+      throw new ClusterError(
         'boot-failed',
         `cannot create the network ${name}: ${errorMessage(cause)}`,
         'list the networks with "docker network ls", and remove unused ones with "docker network prune"',

@@ -5,7 +5,7 @@ import { Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import type { Container, ContainerCreateOptions } from 'dockerode';
 import { create, Parser, type ReadEntry } from 'tar';
-import { MachineError } from '../../node.ts';
+import { ClusterError } from '../../cluster-error.ts';
 import { followEngine, type EngineRow } from './follow.ts';
 
 /** Official, and for both processors. Its Node.js is the one that runs in the nodes. */
@@ -68,7 +68,7 @@ async function pullBase(docker: BuildEngine, progress: (detail: string) => void)
   try {
     await followEngine(docker, await docker.pull(baseImage), say);
   } catch (cause) {
-    throw new MachineError(
+    throw new ClusterError(
       'missing-program',
       `Docker cannot pull ${baseImage}, in which the image of a node is built: ${(cause as Error).message}`,
       `see that "docker pull ${baseImage}" works: it needs a way to Docker Hub, or a mirror or proxy in Docker's settings`,
@@ -91,7 +91,7 @@ async function buildTools(docker: BuildEngine, context: string, progress: (detai
     await followEngine(docker, answer, hear);
   } catch (cause) {
     const last = said.join('').trim().split('\n').slice(-6).join('\n');
-    throw new MachineError(
+    throw new ClusterError(
       'command-failed',
       `the packages that the build needs could not be installed in a container: ${(cause as Error).message}\n${last}`,
       'see that containers reach deb.debian.org: "docker run --rm debian:13 apt-get update"',
@@ -158,7 +158,7 @@ async function runToEnd(container: BuildContainer, progress: (detail: string) =>
 }
 
 /** `coxswain cluster` says "failed: CAUSE" and "fix: WHAT TO DO". */
-function buildFailure(terminal: string, code: number): MachineError {
+function buildFailure(terminal: string, code: number): ClusterError {
   const output = terminal.replaceAll('\r\n', '\n');
   const own = /failed: ([^]*?)\nfix: +(.*)/.exec(output);
   const last = output
@@ -166,7 +166,7 @@ function buildFailure(terminal: string, code: number): MachineError {
     .split(/[\r\n]+/)
     .slice(-6)
     .join('\n');
-  return new MachineError(
+  return new ClusterError(
     'command-failed',
     `the image of a node could not be built in a container, which ended with code ${code}: ${own?.[1] ?? last}`,
     own?.[2] ?? 'the message above names the cause',

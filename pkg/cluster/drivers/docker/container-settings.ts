@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import type Docker from 'dockerode';
 import type { ClusterSettings } from '../../config/cluster-settings.ts';
-import { MachineError } from '../../node.ts';
+import { ClusterError } from '../../cluster-error.ts';
 import { apiPort } from '../../topology.ts';
 import { pushPort } from './node-files.ts';
 
@@ -18,18 +18,18 @@ export function checkSettings(settings: ClusterSettings, created: ClusterSetting
       of.network.localRegistryPort,
     ]);
   if (created !== undefined && fixed(created) !== fixed(settings))
-    throw new MachineError(
+    throw new ClusterError(
       'boot-failed',
       'the mounts and the registry port of Docker nodes are fixed when the cluster is created',
       'leave out --mount and --registry, or delete the cluster and create it again',
     );
   if (network.offline && network.mirrors.length > 0)
-    throw new MachineError('boot-failed', 'offline nodes cannot reach a mirror', 'leave out --mirror or --offline');
+    throw new ClusterError('boot-failed', 'offline nodes cannot reach a mirror', 'leave out --mirror or --offline');
   for (const { hostPath, nodePath } of mounts) {
     if (statSync(hostPath, { throwIfNoEntry: false }) === undefined)
-      throw new MachineError('bad-file', `cannot mount ${hostPath}: it does not exist`, 'create it first');
+      throw new ClusterError('bad-file', `cannot mount ${hostPath}: it does not exist`, 'create it first');
     if (reservedPaths.test(nodePath.replace(/(.)\/+$/, '$1')))
-      throw new MachineError(
+      throw new ClusterError(
         'boot-failed',
         `cannot mount at ${nodePath}: a node needs that path`,
         'choose another one',

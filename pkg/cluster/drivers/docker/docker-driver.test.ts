@@ -2,7 +2,7 @@ import { createServer, type Server } from 'node:http';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { machinesOf } from '../../topology.ts';
+import { nodeSpecsOf } from '../../topology.ts';
 import { DockerDriver } from './docker-driver.ts';
 
 let [directory, former]: (string | undefined)[] = [];
@@ -35,10 +35,10 @@ test('machines keep the port that they were made with', async () => {
   const driver = new DockerDriver({ stateDirectory: '/state', deployDirectory: '', bundle: '', hostPort: 6443 });
   const labels = { 'io.coxswain.machine': 'm-k8s', 'io.coxswain.ip': '172.18.0.10' };
   containers = [{ Id: 'a', State: 'running', Labels: { ...labels, 'io.coxswain.port': '7443' } }];
-  await driver.machines();
+  await driver.nodes();
   expect(driver.apiServer).toBe('https://127.0.0.1:7443');
   containers = [];
-  await driver.machines();
+  await driver.nodes();
   expect(driver.apiServer).toBe('https://127.0.0.1:6443');
 });
 
@@ -47,13 +47,13 @@ test('a cluster keeps its number of workers until another one is asked for', asy
   const names = (driver: DockerDriver): readonly string[] => driver.wanted.map(({ name }) => name);
   const driver = new DockerDriver(options);
   containers = [];
-  await driver.machines();
+  await driver.nodes();
   expect(names(driver)).toEqual(['m-k8s', 'w1-k8s', 'w2-k8s']);
   const labels = { 'io.coxswain.machine': 'm-k8s', 'io.coxswain.ip': '172.18.0.10', 'io.coxswain.workers': '1' };
   containers = [{ Id: 'a', State: 'running', Labels: labels }];
-  await driver.machines();
+  await driver.nodes();
   expect(names(driver)).toEqual(['m-k8s', 'w1-k8s']);
-  const asked = new DockerDriver({ ...options, machines: machinesOf(1, 3) });
-  await asked.machines();
+  const asked = new DockerDriver({ ...options, nodes: nodeSpecsOf(1, 3) });
+  await asked.nodes();
   expect(names(asked)).toEqual(['m-k8s', 'w1-k8s', 'w2-k8s', 'w3-k8s']);
 });

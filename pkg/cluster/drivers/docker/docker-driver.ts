@@ -3,12 +3,13 @@ import type Docker from 'dockerode';
 import { errorMessage } from '../../../base/errors.ts';
 import { defaultSettings, type ClusterSettings } from '../../config/cluster-settings.ts';
 import type { LoadedImage } from '../../images/load-images.ts';
-import { MachineError, type ForwardedPort, type Machine, type MachineDriver } from '../../node.ts';
-import { apiPort, isControlPlane, machineSpecs, machinesOf, nodeImage, type MachineSpec } from '../../topology.ts';
+import { ClusterError } from '../../cluster-error.ts';
+import type { ForwardedPort, ClusterNode, NodeDriver } from '../../node.ts';
+import { apiPort, isControlPlane, defaultNodeSpecs, nodeSpecsOf, nodeImage, type NodeSpec } from '../../topology.ts';
 import { createNetwork, subnetOf } from './cluster-network.ts';
 import { removeBuilds } from './container-build.ts';
 import { checkSettings, mountsOf, publishedPorts } from './container-settings.ts';
-import { DockerMachine } from './docker-machine.ts';
+import { DockerNode } from './docker-machine.ts';
 import { connectEngine, engineFacts, type EngineFacts } from './engine.ts';
 import { loadIntoNodes } from './load-into-nodes.ts';
 import { engineSettings, nodeContainer } from './node-container.ts';
@@ -24,7 +25,7 @@ export interface DockerDriverOptions {
   /** Where 127.0.0.1 listens for the API of a cluster that is made. */
   readonly hostPort: number;
   /** Undefined: those that the cluster was made with, or else the usual three. */
-  readonly machines?: readonly MachineSpec[] | undefined;
+  readonly nodes?: readonly NodeSpec[] | undefined;
   /** Where the image of a node is built when Docker has none of this build. */
   readonly buildIn?: BuildPlace | undefined;
   /** Without them, a cluster keeps those it was created with, and a new cluster gets the defaults. */
@@ -45,11 +46,11 @@ interface ContainerPlan {
   readonly subnet: string;
 }
 
-const addressIn = (subnet: string, { ip }: Pick<MachineSpec, 'ip'>): string =>
+const addressIn = (subnet: string, { ip }: Pick<NodeSpec, 'ip'>): string =>
   [...subnet.split('.').slice(0, 3), ip.split('.')[3]].join('.');
 
 /** Nodes that are containers of Docker or Podman, on a bridge network of their own. */
-export class DockerDriver implements MachineDriver {
+export class DockerDriver implements NodeDriver {
   readonly name = 'docker';
   readonly #options: DockerDriverOptions;
   #engine: Docker | undefined;
@@ -99,7 +100,7 @@ export class DockerDriver implements MachineDriver {
     return this.#forwarder.ports();
   }
 
-  async machines(): Promise<readonly DockerMachine[]> {
+  async nodes(): Promise<readonly DockerNode[]> {
     const docker = await this.#docker();
     const rows = await docker.listContainers({ all: true, filters: this.#filters });
     const port = Number(rows.find(({ Labels }) => portLabel in Labels)?.Labels[portLabel]);
@@ -114,14 +115,14 @@ export class DockerDriver implements MachineDriver {
     const found = rows.map(({ Id, State, Labels }) => {
       const name = Labels['io.coxswain.machine'] ?? '';
       const ip = Labels['io.coxswain.ip'] ?? '';
-      return new DockerMachine(name, ip, State === 'running', docker.getContainer(Id));
+      return new DockerNode(name, ip, State === 'running', docker.getContainer(Id));
     });
     return found.sort((a, b) => a.name.localeCompare(b.name));
   }
 
   /** What `up` makes, as far as it is missing. Known after a look at the machines. */
-  get wanted(): readonly MachineSpec[] {
-    return this.#options.machines ?? (this.#workers === undefined ? machineSpecs : machinesOf(1, this.#workers));
+  get wanted(): readonly NodeSpec[] {
+    return this.#options.nodes ?? (this.#workers === undefined ? defaultNodeSpecs : nodeSpecsOf(1, this.#workers));
   }
 
   async hasImages(): Promise<boolean> {
@@ -131,9 +132,9 @@ export class DockerDriver implements MachineDriver {
     );
   }
 
-  async up(images: string, progress: (detail: string) => void): Promise<readonly Machine[]> {
+  async up(images: string, progress: (detail: string) => void): Promise<readonly ClusterNode[]> {
     const docker = await this.#docker();
-    const existing = await this.machines();
+    const existing = await this.nodes();
     const isEarlierRelease = existing.length > 0 && this.#created === undefined;
     const settings = this.#options.settings ?? this.#created ?? defaultSettings(process.env);
     checkSettings(settings, isEarlierRelease ? defaultSettings({}) : this.#created);
@@ -145,26 +146,26 @@ export class DockerDriver implements MachineDriver {
     const plan = { settings, engine, subnet };
     for (const spec of this.wanted)
       if (!existing.some(({ name }) => name === spec.name)) await this.#create(docker, spec, plan);
-    const machines = await this.machines();
-    const control = machines.find(isControlPlane);
+    const nodes = await this.nodes();
+    const control = nodes.find(isControlPlane);
     if (isEarlierRelease)
       control?.warn(
         'an earlier release created these nodes: create the cluster again for registry settings, --offline and ports at localhost',
       );
-    else await this.#configure(machines, plan);
-    for (const machine of machines)
-      if (!this.wanted.some(({ name }) => name === machine.name))
-        machine.warn('the docker driver cannot remove a worker: create the cluster again with fewer');
+    else await this.#configure(nodes, plan);
+    for (const node of nodes)
+      if (!this.wanted.some(({ name }) => name === node.name))
+        node.warn('the docker driver cannot remove a worker: create the cluster again with fewer');
     progress('booting');
     const isBooting = control?.isUp === false;
     if (isBooting) await this.#forwarder.cleanUp();
-    await Promise.all(machines.map((machine) => machine.powerOn()));
+    await Promise.all(nodes.map((node) => node.powerOn()));
     if (!isEarlierRelease && (isBooting || !this.#forwarder.isRunning)) this.#forwarder.start(this.#options.bundle);
-    return machines;
+    return nodes;
   }
 
-  async #configure(machines: readonly DockerMachine[], { settings, engine, subnet }: ContainerPlan): Promise<void> {
-    const control = machines.find(isControlPlane);
+  async #configure(nodes: readonly DockerNode[], { settings, engine, subnet }: ContainerPlan): Promise<void> {
+    const control = nodes.find(isControlPlane);
     const { files, warnings } = await nodeSetup({
       network: settings.network,
       engine,
@@ -174,10 +175,10 @@ export class DockerDriver implements MachineDriver {
       podNetworkCidr: this.#options.podNetworkCidr,
     });
     control?.warn(...warnings);
-    await Promise.all(machines.map((machine) => machine.configure(files)));
+    await Promise.all(nodes.map((node) => node.configure(files)));
   }
 
-  async #create(docker: Docker, spec: MachineSpec, { settings, engine, subnet }: ContainerPlan): Promise<void> {
+  async #create(docker: Docker, spec: NodeSpec, { settings, engine, subnet }: ContainerPlan): Promise<void> {
     const ip = addressIn(subnet, spec);
     const ports = spec.role === 'control-plane' ? publishedPorts(settings, this.#hostPort) : {};
     try {
@@ -208,7 +209,7 @@ export class DockerDriver implements MachineDriver {
         },
       });
     } catch (cause) {
-      throw new MachineError(
+      throw new ClusterError(
         'boot-failed',
         `${engine.product} cannot create the container of ${spec.name}: ${errorMessage(cause)}`,
         /already in use/.test(errorMessage(cause))
@@ -221,15 +222,15 @@ export class DockerDriver implements MachineDriver {
 
   /** Puts images on all nodes. `sources` are archives, OCI layouts, and names of images in Docker or Podman. */
   async loadImages(sources: readonly string[], progress: (detail: string) => void): Promise<readonly LoadedImage[]> {
-    const nodes = await this.machines();
+    const nodes = await this.nodes();
     if (nodes.length === 0)
-      throw new MachineError('not-up', 'there is no cluster to load images into', 'run "coxswain create" first');
+      throw new ClusterError('not-up', 'there is no cluster to load images into', 'run "coxswain create" first');
     const { architecture } = await engineFacts(await this.#docker());
     return loadIntoNodes(nodes, { sources, architecture, progress });
   }
 
   async halt(): Promise<void> {
-    await Promise.all((await this.machines()).map((machine) => machine.powerOff()));
+    await Promise.all((await this.nodes()).map((node) => node.powerOff()));
     await this.#forwarder.cleanUp();
   }
 

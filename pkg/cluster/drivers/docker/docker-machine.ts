@@ -4,7 +4,8 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Container } from 'dockerode';
 import { errorMessage } from '../../../base/errors.ts';
-import { MachineError, type CommandOptions, type CommandResult, type Machine } from '../../node.ts';
+import { ClusterError } from '../../cluster-error.ts';
+import type { CommandOptions, CommandResult, ClusterNode } from '../../node.ts';
 import { archiveOf, bootSettingsFile, type NodeFile } from './node-files.ts';
 import { attachCommand, exitCodeOf } from './node-shell.ts';
 
@@ -14,7 +15,7 @@ const lookEveryMs = 50;
 type ExecOptions = Omit<CommandOptions, 'input'> & { readonly input?: string | Readable };
 
 /** A node that is a container. Its disk is kept while it is stopped. */
-export class DockerMachine implements Machine {
+export class DockerNode implements ClusterNode {
   readonly name: string;
   readonly ip: string;
   readonly readyTimeoutMs = 120_000;
@@ -88,7 +89,7 @@ export class DockerMachine implements Machine {
   async mustExec(command: readonly string[], options?: ExecOptions): Promise<string> {
     const result = await this.exec(command, options);
     if (result.code === 0) return result.stdout;
-    throw new MachineError(
+    throw new ClusterError(
       'command-failed',
       `${command.join(' ')} on ${this.name} exited with code ${result.code}: ${result.stderr.trim()}`,
       `read the node's log: docker logs ${this.#id}`,
@@ -163,18 +164,18 @@ export class DockerMachine implements Machine {
     this.#isUp = true;
   }
 
-  #startFailure(cause: unknown): MachineError {
+  #startFailure(cause: unknown): ClusterError {
     const message = `cannot start the container of ${this.name}: ${errorMessage(cause)}`;
     return /address already in use|port is already allocated|ports are not available/i.test(message)
-      ? new MachineError('port-taken', message, 'free that port, or create the cluster with another one', { cause })
-      : new MachineError('boot-failed', message, '"coxswain doctor" checks the engine', { cause });
+      ? new ClusterError('port-taken', message, 'free that port, or create the cluster with another one', { cause })
+      : new ClusterError('boot-failed', message, '"coxswain doctor" checks the engine', { cause });
   }
 
   /** boot.sh prints "failed: CAUSE" and "fix: WHAT TO DO". */
-  async #bootFailure(): Promise<MachineError> {
+  async #bootFailure(): Promise<ClusterError> {
     const log = (await this.#container.logs({ stderr: true, stdout: true, tail: 20 })).toString();
     const own = /failed: (.*)\n[^]*?fix: (.*)/.exec(log);
-    return new MachineError(
+    return new ClusterError(
       'boot-failed',
       `${this.name} does not boot: ${own?.[1] ?? log.trim()}`,
       own?.[2] ?? `read the node's log: docker logs ${this.#id}`,

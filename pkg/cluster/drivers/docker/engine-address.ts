@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { DockerOptions } from 'dockerode';
 import { errorCode, errorMessage } from '../../../base/errors.ts';
 import { invokingUser, type Environment } from '../../images/host-user.ts';
-import { MachineError } from '../../node.ts';
+import { ClusterError } from '../../cluster-error.ts';
 
 /** Where a container engine listens. */
 export interface EngineAddress {
@@ -28,7 +28,7 @@ function readJson<T>(file: string): T | undefined {
     ) as T;
   } catch (cause) {
     if (errorCode(cause) === 'ENOENT') return undefined;
-    throw new MachineError(
+    throw new ClusterError(
       'bad-file',
       `cannot read ${file}: ${errorMessage(cause)}`,
       'fix the file, or set DOCKER_HOST',
@@ -42,7 +42,7 @@ function optionsOf(url: string, env: Environment, tlsDirectory?: string): Docker
   if (socketPath !== undefined) return { socketPath };
   const parsed = URL.canParse(url) ? new URL(url) : undefined;
   if (parsed?.protocol !== 'tcp:' && parsed?.protocol !== 'ssh:')
-    throw new MachineError('missing-program', `the engine's address ${url} is not supported`, contextFix);
+    throw new ClusterError('missing-program', `the engine's address ${url} is not supported`, contextFix);
   const { hostname: host, port, username } = parsed;
   if (parsed.protocol === 'ssh:')
     return { protocol: 'ssh', host, port: port || 22, username, sshOptions: { agent: env['SSH_AUTH_SOCK'] ?? '' } };
@@ -60,7 +60,7 @@ function contextAddress(name: string, configDirectory: string, env: Environment)
   const url = readJson<{ readonly Endpoints?: { readonly docker?: { readonly Host?: string } } }>(
     path.join(configDirectory, 'contexts', 'meta', id, 'meta.json'),
   )?.Endpoints?.docker?.Host;
-  if (url === undefined) throw new MachineError('missing-program', `${origin} does not exist`, contextFix);
+  if (url === undefined) throw new ClusterError('missing-program', `${origin} does not exist`, contextFix);
   return { url, origin, options: optionsOf(url, env, path.join(configDirectory, 'contexts', 'tls', id, 'docker')) };
 }
 

@@ -1,7 +1,7 @@
 import type Docker from 'dockerode';
 import { errorCode, errorMessage } from '../../../base/errors.ts';
 import type { Environment } from '../../images/host-user.ts';
-import { MachineError } from '../../node.ts';
+import { ClusterError } from '../../cluster-error.ts';
 import { engineAddresses, type EngineAddress } from './engine-address.ts';
 
 /** What differs between the engines that serve Docker's API. */
@@ -62,7 +62,7 @@ export interface ConnectedEngine {
 /** Docker Desktop wakes its virtual machine for a request, which takes several seconds. */
 const pingMs = 20_000;
 
-/** Connects to the engine that the docker command would use, or else to Podman. Throws MachineError if none responds. */
+/** Connects to the engine that the docker command would use, or else to Podman. Throws ClusterError if none responds. */
 export async function connectEngine(env: Environment = process.env): Promise<ConnectedEngine> {
   // Loaded on demand: the other drivers start faster without it.
   const { default: Engine } = await import('dockerode');
@@ -77,9 +77,9 @@ export async function connectEngine(env: Environment = process.env): Promise<Con
     }
   const failure = failures.length === 1 ? failures[0] : failures.find(({ cause }) => errorCode(cause) !== 'ENOENT');
   const start = 'start Docker, or Podman\'s service ("systemctl --user start podman.socket" or "podman machine start")';
-  if (failure === undefined) throw new MachineError('missing-program', 'neither Docker nor Podman is running', start);
+  if (failure === undefined) throw new ClusterError('missing-program', 'neither Docker nor Podman is running', start);
   const { address, cause } = failure;
-  throw new MachineError(
+  throw new ClusterError(
     'missing-program',
     `no container engine responds at ${address.url} (${address.origin}): ${errorMessage(cause)}`,
     errorCode(cause) === 'EACCES' ? 'add yourself to the group "docker" and log in again, or use sudo' : start,

@@ -2,7 +2,7 @@ import { errorMessage } from '../../../base/errors.ts';
 import type { HostCheck } from '../../host/host-check.ts';
 import { isLoopback } from '../../images/host-proxy.ts';
 import type { Environment } from '../../images/host-user.ts';
-import { MachineError } from '../../node.ts';
+import { ClusterError } from '../../cluster-error.ts';
 import type { EngineAddress } from './engine-address.ts';
 import { connectEngine, engineFacts, type EngineFacts } from './engine.ts';
 
@@ -57,7 +57,7 @@ export async function dockerChecks(env: Environment = process.env): Promise<read
     const { docker, address } = await connectEngine(env);
     return engineChecks(await engineFacts(docker), address);
   } catch (err) {
-    const fix = err instanceof MachineError && { fix: err.fix };
+    const fix = err instanceof ClusterError && { fix: err.fix };
     return [{ name: 'container engine', status: 'failed', detail: errorMessage(err), ...fix }];
   }
 }

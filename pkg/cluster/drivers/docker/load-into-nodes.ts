@@ -2,7 +2,7 @@ import { createReadStream } from 'node:fs';
 import { loadImages, type LoadedImage, type LoadOptions } from '../../images/load-images.ts';
 import { imageName, type LayoutImage } from '../namespaces/layout-images.ts';
 import { isControlPlane } from '../../topology.ts';
-import type { DockerMachine } from './docker-machine.ts';
+import type { DockerNode } from './docker-machine.ts';
 import { listedImages, markLoaded } from './served-images.ts';
 
 /** What the control plane's registry serves. Its blobs are those of that node's containerd. */
@@ -10,7 +10,7 @@ const servedIndex = '/var/lib/coxswain/served/index.json';
 const ctrImages = ['ctr', '--namespace', 'k8s.io', 'images'];
 
 /** Lets the cluster's registry serve the images too: to pods whose pull policy is Always, and to later nodes. */
-async function serve(control: DockerMachine, loaded: readonly LoadedImage[]): Promise<void> {
+async function serve(control: DockerNode, loaded: readonly LoadedImage[]): Promise<void> {
   const { code, stdout } = await control.exec(['cat', servedIndex]);
   // A node of an earlier release has no such registry.
   if (code !== 0) return;
@@ -24,7 +24,7 @@ async function serve(control: DockerMachine, loaded: readonly LoadedImage[]): Pr
 }
 
 export async function loadIntoNodes(
-  nodes: readonly DockerMachine[],
+  nodes: readonly DockerNode[],
   options: Omit<LoadOptions, 'nodes' | 'delivery'>,
 ): Promise<readonly LoadedImage[]> {
   const importArchive = async (name: string, file: string): Promise<void> => {

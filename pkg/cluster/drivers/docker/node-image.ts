@@ -9,7 +9,7 @@ import { nodeImageSettings } from '../../images/built-in-images.ts';
 import { ImageStore } from '../namespaces/image-store.ts';
 import { imageName, type LayoutImage } from '../namespaces/layout-images.ts';
 import { toolboxFor } from '../namespaces/toolbox.ts';
-import { MachineError } from '../../node.ts';
+import { ClusterError } from '../../cluster-error.ts';
 import { mustRun } from '../../host/run-command.ts';
 import { nodeImage } from '../../topology.ts';
 import { buildInContainer, type BuildEngine } from './container-build.ts';
@@ -108,7 +108,7 @@ export async function buildNodeArchive(
 export function buildPlace(asked?: BuildPlace): BuildPlace {
   const isPossible = process.platform === 'linux' && process.getuid?.() === 0 && existsSync('/usr/bin/dpkg-deb');
   if (asked !== 'host' || isPossible) return asked ?? (isPossible ? 'host' : 'container');
-  throw new MachineError(
+  throw new ClusterError(
     'not-root',
     'without a container, the image of a node is built only on Debian or Ubuntu, as root',
     'leave out BUILD=host (--build=host), or run the command with sudo on such a machine',

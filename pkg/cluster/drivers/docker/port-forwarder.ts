@@ -11,7 +11,7 @@ import type { HostListener, PortRequest } from '../namespaces/forward-listen.ts'
 import { ServiceForwarder } from '../namespaces/forward-services.ts';
 import type { ForwardedPort } from '../../node.ts';
 import { withServer } from '../../host/admin-kubeconfig.ts';
-import type { DockerMachine } from './docker-machine.ts';
+import type { DockerNode } from './docker-machine.ts';
 import { RelayClient } from './relay.ts';
 
 const exitWaitMs = 5_000;
@@ -85,7 +85,7 @@ export class PortForwarder {
 
   /** The body of the process. `nodes` begins with the control plane. */
   async run(
-    nodes: readonly DockerMachine[],
+    nodes: readonly DockerNode[],
     apiServer: string,
     deps: ClientDependencies,
     stop: AbortSignal,
@@ -106,7 +106,7 @@ export class PortForwarder {
       const options = {
         kubeconfig: this.#file('kubeconfig'),
         stateFile: this.#file('ports.json'),
-        machines: nodes.map(({ ip }) => ip),
+        nodes: nodes.map(({ ip }) => ip),
         open: openPorts,
         pass: relay.pass.bind(relay),
       };

@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { findProgram } from '../../host/find-executable.ts';
-import { MachineError } from '../../node.ts';
+import { findExecutable } from '../../host/find-executable.ts';
+import { ClusterError } from '../../cluster-error.ts';
 
 /** What pods are limited with. */
 const needed = ['cpu', 'memory', 'pids'];
@@ -16,12 +16,12 @@ export function requireControllers(root = '/sys/fs/cgroup'): void {
   const missing = needed.filter((name) => !present.includes(name));
   if (missing.length === 0) return;
   if (!existsSync(unified) && present.length === 0)
-    throw new MachineError(
+    throw new ClusterError(
       'boot-failed',
       `no cgroups are mounted at ${root}`,
       `run "mount -t cgroup2 cgroup2 ${root}" as root`,
     );
-  throw new MachineError(
+  throw new ClusterError(
     'boot-failed',
     `pods cannot be limited: this machine has no cgroup controller for ${missing.join(', ')}`,
     `boot with ${missing.map((name) => `cgroup_enable=${name}`).join(' ')} on the kernel command line; in a container, see that it gets all controllers`,
@@ -36,7 +36,7 @@ export function whyNotDelegated(root = '/sys/fs/cgroup'): string | undefined {
   if (!existsSync(path.join(root, 'cgroup.controllers'))) return 'the host does not use cgroup v2';
   const file = path.join(root, userManager(), 'cgroup.controllers');
   const isManaged = existsSync(file) && existsSync(`${runtimeDirectory()}/systemd/private`);
-  if (!isManaged || findProgram('systemd-run') === undefined) return 'systemd runs no service manager for this user';
+  if (!isManaged || findExecutable('systemd-run') === undefined) return 'systemd runs no service manager for this user';
   const missing = needed.filter((name) => !readFileSync(file, 'utf8').trim().split(' ').includes(name));
   return missing.length === 0 ? undefined : `systemd does not delegate these controllers: ${missing.join(', ')}`;
 }
@@ -45,7 +45,7 @@ let systemdVersion: number | undefined;
 
 /** Returns a prefix that runs a command in a new cgroup, which the user's systemd delegates and later removes. */
 export function delegatedScope(): readonly string[] {
-  const program = findProgram('systemd-run') ?? 'systemd-run';
+  const program = findExecutable('systemd-run') ?? 'systemd-run';
   systemdVersion ??= Number(/\d+/.exec(spawnSync(program, ['--version'], { encoding: 'utf8' }).stdout)?.[0]);
   return [
     ...['/usr/bin/env', `XDG_RUNTIME_DIR=${runtimeDirectory()}`, program, '--user', '--scope', '--quiet', '--collect'],

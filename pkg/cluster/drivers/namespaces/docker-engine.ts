@@ -5,7 +5,7 @@ import path from 'node:path';
 import { addPackages } from '../../rootfs/build-rootfs.ts';
 import { pauseImage } from '../../topology.ts';
 import { seedImages } from './seed-images.ts';
-import type { MachineService } from './services.ts';
+import type { NodeService } from './services.ts';
 import { standardPath, toolboxFor } from './toolbox.ts';
 
 const registry = '192.168.1.1:5000';
@@ -97,7 +97,7 @@ kill $pid; wait $pid; true`;
 }
 
 /** What systemd starts on a machine with Docker. */
-export const dockerServices: readonly MachineService[] = [
+export const dockerServices: readonly NodeService[] = [
   { name: 'docker', command: ['sh', '-c', startEngine] },
   {
     name: 'cri-docker',

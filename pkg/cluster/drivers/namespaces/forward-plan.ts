@@ -49,7 +49,7 @@ const insteadOffset = 8000;
  * Returns the TCP and UDP ports that the Services want on the host. A node port leads to the machines; a load balancer's port to
  * its address, or to the machines while it has none. The ingress chooses first, then the oldest Service.
  */
-export function planPorts(services: readonly ServiceRow[], machines: readonly string[]): readonly PlannedPort[] {
+export function planPorts(services: readonly ServiceRow[], nodes: readonly string[]): readonly PlannedPort[] {
   const rank = ({ metadata }: ServiceRow): string =>
     `${metadata.name === ingressName ? 0 : 1} ${metadata.creationTimestamp ?? ''} ${metadata.namespace}/${metadata.name}`;
   const result: PlannedPort[] = [];
@@ -60,11 +60,10 @@ export function planPorts(services: readonly ServiceRow[], machines: readonly st
     for (const { port, nodePort = 0, protocol = 'TCP' } of spec.ports ?? []) {
       if (protocol !== 'TCP' && protocol !== 'UDP') continue;
       const about = { service: `${metadata.namespace}/${metadata.name}`, servicePort: port, protocol } as const;
-      const onMachines = nodePort === 0 ? [] : machines.map((host) => ({ host, port: nodePort }));
-      if (onMachines.length > 0)
-        result.push({ ...about, kind: 'NodePort', candidates: [nodePort, 0], targets: onMachines });
+      const onNodes = nodePort === 0 ? [] : nodes.map((host) => ({ host, port: nodePort }));
+      if (onNodes.length > 0) result.push({ ...about, kind: 'NodePort', candidates: [nodePort, 0], targets: onNodes });
       if (spec.type !== 'LoadBalancer' && metadata.name !== ingressName) continue;
-      const targets = addresses.length > 0 ? addresses.map((host) => ({ host, port })) : onMachines;
+      const targets = addresses.length > 0 ? addresses.map((host) => ({ host, port })) : onNodes;
       const candidates = [port, ...(port + insteadOffset < 65_536 ? [port + insteadOffset] : []), 0];
       if (targets.length > 0) result.push({ ...about, kind: 'LoadBalancer', candidates, targets });
     }

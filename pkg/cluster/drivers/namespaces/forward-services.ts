@@ -21,7 +21,7 @@ export interface ServiceForwarderOptions {
   readonly kubeconfig: string;
   /** File with what is open, for `make status`. */
   readonly stateFile: string;
-  readonly machines: readonly string[];
+  readonly nodes: readonly string[];
   readonly open: (requests: readonly PortRequest[]) => Promise<readonly (HostListener | undefined)[]>;
   /** Passes on what arrives at a port, for a process that cannot reach the targets directly. */
   readonly pass?: (server: HostListener['server'], targets: () => PlannedPort['targets']) => void;
@@ -77,7 +77,7 @@ export class ServiceForwarder implements Runnable {
   }
 
   async sync(rows: readonly ServiceRow[]): Promise<void> {
-    const wanted = new Map(planPorts(rows, this.#options.machines).map((port) => [idOf(port), port]));
+    const wanted = new Map(planPorts(rows, this.#options.nodes).map((port) => [idOf(port), port]));
     let isChanged = false;
     for (const [id, { listener }] of this.#open)
       if (!wanted.has(id)) {

@@ -4,7 +4,7 @@ import { passOn } from './forward.ts';
 import { passDatagrams } from './forward-datagrams.ts';
 import { planPorts, type ServiceRow } from './forward-plan.ts';
 
-const machines = ['192.168.1.10', '192.168.1.101'];
+const nodes = ['192.168.1.10', '192.168.1.101'];
 const service = (name: string, spec: ServiceRow['spec'], ip?: string): ServiceRow => ({
   metadata: { name, namespace: 'default', creationTimestamp: `2026-01-01T00:00:0${name.length}Z` },
   spec,
@@ -19,7 +19,7 @@ test('node ports lead to the machines, load balancers to their address, and the 
       service('db', { type: 'ClusterIP', ports: [{ port: 5432 }] }),
       service('ingress', { type: 'NodePort', ports: [{ port: 443, nodePort: 30003 }] }),
     ],
-    machines,
+    nodes,
   );
   expect(rows.map(({ service: name, kind, candidates, targets }) => [name, kind, candidates, targets[0]])).toEqual([
     ['default/ingress', 'NodePort', [30003, 0], { host: '192.168.1.10', port: 30003 }],

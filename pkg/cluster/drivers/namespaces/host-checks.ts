@@ -1,7 +1,7 @@
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import { release } from 'node:os';
 import type { HostCheck } from '../../host/host-check.ts';
-import { MachineError } from '../../node.ts';
+import { ClusterError } from '../../cluster-error.ts';
 import { requireControllers, whyNotDelegated } from './cgroup-support.ts';
 import { hasIdMapTools, isRoot, subordinateRanges, userName } from './user-namespace.ts';
 
@@ -53,7 +53,7 @@ function cgroupProblem(): HostFacts['cgroupProblem'] {
     requireControllers();
     return undefined;
   } catch (err) {
-    if (err instanceof MachineError) return err;
+    if (err instanceof ClusterError) return err;
     throw err;
   }
 }
@@ -177,5 +177,5 @@ export function labHostChecks(facts = hostFacts()): readonly HostCheck[] {
 /** Throws for the first requirement that the host does not meet, of those named or else of all. */
 export function requireUsableHost(names?: readonly string[]): void {
   const failed = labHostChecks().find(({ name, status }) => status === 'failed' && names?.includes(name) !== false);
-  if (failed !== undefined) throw new MachineError('boot-failed', failed.detail, failed.fix ?? 'run "coxswain doctor"');
+  if (failed !== undefined) throw new ClusterError('boot-failed', failed.detail, failed.fix ?? 'run "coxswain doctor"');
 }

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { replaceFile } from '../../../base/replace-file.ts';
 import type { HostMount } from '../../config/cluster-settings.ts';
-import { MachineError } from '../../node.ts';
+import { ClusterError } from '../../cluster-error.ts';
 
 /** In the lab's directory. deploy/lab/inside.sh reads it whenever a node boots. */
 const mountsFile = 'mounts.json';
@@ -21,13 +21,13 @@ export function checkedMounts(
 ): readonly HostMount[] {
   const checked = mounts.map(({ hostPath, nodePath, readOnly }): HostMount => {
     if (!existsSync(hostPath))
-      throw new MachineError('bad-file', `cannot mount ${hostPath}: it does not exist`, 'create it first');
+      throw new ClusterError('bad-file', `cannot mount ${hostPath}: it does not exist`, 'create it first');
     const target = path.resolve('/', nodePath);
     // Nodes have Coxswain's programs at the same paths as the host, which a mount at its own path preserves.
     const programs = target === path.resolve(hostPath) ? [] : [own.bin, own.scripts];
     const hidden = [...reserved, ...programs].find((needed) => target === '/' || `${needed}/`.startsWith(`${target}/`));
     if (hidden !== undefined)
-      throw new MachineError(
+      throw new ClusterError(
         'bad-file',
         `cannot mount ${hostPath} at ${target}: it would hide ${hidden}, which nodes need`,
         'choose another path on the nodes, such as /src',
@@ -36,7 +36,7 @@ export function checkedMounts(
   });
   const repeated = checked.find((mount, index) => checked.findIndex((m) => m.nodePath === mount.nodePath) < index);
   if (repeated !== undefined)
-    throw new MachineError('bad-file', `two mounts use ${repeated.nodePath}`, 'give each its own path on the nodes');
+    throw new ClusterError('bad-file', `two mounts use ${repeated.nodePath}`, 'give each its own path on the nodes');
   return checked.sort((a, b) => a.nodePath.length - b.nodePath.length);
 }
 

@@ -4,20 +4,21 @@ import path from 'node:path';
 import { errorCode } from '../../../base/errors.ts';
 import { replaceFile } from '../../../base/replace-file.ts';
 import type { ClusterSettings, HostMount } from '../../config/cluster-settings.ts';
-import { MachineError, type ForwardedPort, type Machine, type MachineDriver } from '../../node.ts';
+import { ClusterError } from '../../cluster-error.ts';
+import type { ForwardedPort, ClusterNode, NodeDriver } from '../../node.ts';
 import { claimFolders, isOwnKubeconfig, kubectlCache, removeEmpty, removeOwn } from '../../host/state-directory.ts';
 import { buildRootfs } from '../../rootfs/build-rootfs.ts';
 import { currentRootfs, removeEarlierRootfs } from '../../rootfs/rootfs.ts';
 import { keepSharedCache } from '../../rootfs/shared-cache.ts';
-import { apiPort, isControlPlane, machineSpecs, sharedAddress, type MachineSpec } from '../../topology.ts';
+import { apiPort, isControlPlane, defaultNodeSpecs, sharedAddress, type NodeSpec } from '../../topology.ts';
 import { delegatedScope, whyNotDelegated } from './cgroup-support.ts';
 import { DockerEngine, dockerCriSocket, dockerServices } from './docker-engine.ts';
 import { requireUsableHost } from './host-checks.ts';
 import { checkedMounts, savedMounts, saveMounts } from './host-mounts.ts';
 import { ImageStore } from './image-store.ts';
-import { LabMachine, type LabPaths } from './lab-machine.ts';
+import { LabNode, type LabPaths } from './lab-machine.ts';
 import { LabNetwork } from './lab-network.ts';
-import { bootProcesses, labHasCgroups, labPid, machinePids } from './lab-process.ts';
+import { bootProcesses, labHasCgroups, labPid, nodePids } from './lab-process.ts';
 import { containerd, prepareBoot } from './services.ts';
 import { startScript } from './start-script.ts';
 import { Toolbox } from './toolbox.ts';
@@ -36,7 +37,7 @@ export interface LabDriverOptions {
   /** Where 127.0.0.1 listens for the API when the lab boots; unless said, where it did before, or 6443. */
   readonly hostPort?: number;
   /** Which machines a lab has that is made; one that exists keeps its own. Three unless said, or one for a quick cluster. */
-  readonly machines?: readonly MachineSpec[] | undefined;
+  readonly nodes?: readonly NodeSpec[] | undefined;
   /** The container runtime of machines that are made; containerd unless said. */
   readonly runtime?: 'containerd' | 'docker';
   /** Lets machines and pods use this machine's network, and pull images through it; decided when the lab boots. */
@@ -57,7 +58,7 @@ export const begunFile = 'begun.json';
 const systemTools = ['systemctl', 'service', 'journalctl', 'poweroff', 'halt', 'shutdown', 'sudo'];
 
 /** Three nodes on one Linux host, made of namespaces on a bridge. See README.md. */
-export class LabDriver implements MachineDriver {
+export class LabDriver implements NodeDriver {
   readonly name = 'lab';
   readonly #options: LabDriverOptions;
   readonly #paths: LabPaths;
@@ -124,10 +125,10 @@ export class LabDriver implements MachineDriver {
   }
 
   /** A lab keeps the machines that it was made with. */
-  get #specs(): readonly MachineSpec[] {
+  get #specs(): readonly NodeSpec[] {
     return existsSync(this.#specsFile)
-      ? (JSON.parse(readFileSync(this.#specsFile, 'utf8')) as readonly MachineSpec[])
-      : (this.#options.machines ?? (this.#options.quick === undefined ? machineSpecs : machineSpecs.slice(0, 1)));
+      ? (JSON.parse(readFileSync(this.#specsFile, 'utf8')) as readonly NodeSpec[])
+      : (this.#options.nodes ?? (this.#options.quick === undefined ? defaultNodeSpecs : defaultNodeSpecs.slice(0, 1)));
   }
 
   get sharedAddress(): string | undefined {
@@ -148,7 +149,7 @@ export class LabDriver implements MachineDriver {
     return this.#labPid === undefined && existsSync(this.#specsFile);
   }
 
-  machines(): readonly LabMachine[] {
+  nodes(): readonly LabNode[] {
     if (this.#labPid === undefined) return [];
     const isDocker = this.runtime === 'docker';
     const socket = isDocker ? { criSocket: dockerCriSocket } : {};
@@ -160,20 +161,18 @@ export class LabDriver implements MachineDriver {
       ...socket,
     };
     const { quick } = this;
-    const prepare = async (disk: string, spec: MachineSpec): Promise<void> => {
+    const prepare = async (disk: string, spec: NodeSpec): Promise<void> => {
       const cluster = quick === undefined ? undefined : singleNode(quick, spec);
       await prepareBoot(disk, spec, { ...options, cluster });
       await this.#network.configureNode(path.join(disk, 'etc/upper'));
     };
-    return this.#specs.map(
-      (spec) => new LabMachine({ ...spec, ...socket }, this.#paths, (disk) => prepare(disk, spec)),
-    );
+    return this.#specs.map((spec) => new LabNode({ ...spec, ...socket }, this.#paths, (disk) => prepare(disk, spec)));
   }
 
   /** One process a machine, or kubeadm's many: a lab stays what it was made as. */
   #refuseOtherKind(): void {
     if (this.#options.quick !== undefined && this.quick === undefined)
-      throw new MachineError(
+      throw new ClusterError(
         'boot-failed',
         'there is a cluster that is not a quick one',
         'omit --quick to go on with it; "coxswain delete" deletes it',
@@ -182,33 +181,33 @@ export class LabDriver implements MachineDriver {
 
   /** Workers come and go; the control plane of a lab stays as it was made. */
   #refuseOtherControlPlane(): void {
-    const names = (specs: readonly MachineSpec[]): string => specs.map(({ name }) => name).join(', ');
-    const { machines = this.#specs } = this.#options;
-    const [asked, present] = [machines, this.#specs].map((specs) => names(specs.filter(isControlPlane)));
+    const names = (specs: readonly NodeSpec[]): string => specs.map(({ name }) => name).join(', ');
+    const { nodes = this.#specs } = this.#options;
+    const [asked, present] = [nodes, this.#specs].map((specs) => names(specs.filter(isControlPlane)));
     if (asked !== present)
-      throw new MachineError(
+      throw new ClusterError(
         'boot-failed',
-        `there is a cluster of other machines: ${names(this.#specs)}, not ${names(machines)}`,
+        `there is a cluster of other machines: ${names(this.#specs)}, not ${names(nodes)}`,
         `pass --control-planes=${this.#specs.filter(isControlPlane).length}, or omit it and --workers, to go on with that cluster; "coxswain delete" deletes it`,
       );
   }
 
   /** Those that are there, and those that are asked for: workers join a lab that exists, and leave it only when drained. */
-  get #wantedSpecs(): readonly MachineSpec[] {
+  get #wantedSpecs(): readonly NodeSpec[] {
     const present = this.#specs;
-    const others = (this.#options.machines ?? []).filter(({ name }) => !present.some((spec) => spec.name === name));
+    const others = (this.#options.nodes ?? []).filter(({ name }) => !present.some((spec) => spec.name === name));
     return [...present, ...others];
   }
 
-  get surplus(): readonly LabMachine[] {
-    const { machines } = this.#options;
-    return this.machines().filter(({ name }) => machines?.some((spec) => spec.name === name) === false);
+  get surplus(): readonly LabNode[] {
+    const { nodes } = this.#options;
+    return this.nodes().filter(({ name }) => nodes?.some((spec) => spec.name === name) === false);
   }
 
-  async remove(machine: Machine): Promise<void> {
-    await machine.powerOff();
-    await writeFile(this.#specsFile, JSON.stringify(this.#specs.filter(({ name }) => name !== machine.name)));
-    await this.#toolbox.remove(path.join(this.#paths.root, 'nodes', machine.name));
+  async remove(node: ClusterNode): Promise<void> {
+    await node.powerOff();
+    await writeFile(this.#specsFile, JSON.stringify(this.#specs.filter(({ name }) => name !== node.name)));
+    await this.#toolbox.remove(path.join(this.#paths.root, 'nodes', node.name));
   }
 
   /** Unpacks the images for the machines' containerd. */
@@ -218,7 +217,7 @@ export class LabDriver implements MachineDriver {
     await keepSharedCache(this.#cache);
   }
 
-  async up(images: string, progress: (detail: string) => void): Promise<readonly LabMachine[]> {
+  async up(images: string, progress: (detail: string) => void): Promise<readonly LabNode[]> {
     this.#refuseUnsupported();
     const mounts = checkedMounts(this.#options.settings?.mounts ?? savedMounts(this.#paths.root), this.#paths);
     await claimFolders(this.#options.stateDirectory, 'lab', 'bin', 'cache');
@@ -241,32 +240,32 @@ export class LabDriver implements MachineDriver {
     const hosts = this.#specs.map(({ ip, name }) => `${ip} ${name}\n`).join('');
     await writeFile(path.join(this.#paths.root, 'hosts'), hosts);
     const restored = new RestoredImages(path.join(this.#paths.root, savedFolder), this.#images.template, images);
-    const boot = async (machine: LabMachine): Promise<void> => {
-      if (machine.isUp) return machine.mend(hosts);
-      progress(`booting ${machine.name}`);
-      const disk = path.join(this.#paths.root, 'nodes', machine.name, 'var-lib', runtime);
+    const boot = async (node: LabNode): Promise<void> => {
+      if (node.isUp) return node.mend(hosts);
+      progress(`booting ${node.name}`);
+      const disk = path.join(this.#paths.root, 'nodes', node.name, 'var-lib', runtime);
       if (runtime === 'docker') await this.#docker.seed(disk, digest);
-      else await this.#images.seed(disk, digest, () => restored.templateFor(machine.name, digest));
-      await machine.powerOn();
+      else await this.#images.seed(disk, digest, () => restored.templateFor(node.name, digest));
+      await node.powerOn();
     };
-    const machines = this.machines();
-    await Promise.all(machines.filter(isControlPlane).map(boot));
-    for (const worker of machines.filter((machine) => !isControlPlane(machine))) worker.waitFor(boot(worker));
+    const nodes = this.nodes();
+    await Promise.all(nodes.filter(isControlPlane).map(boot));
+    for (const worker of nodes.filter((node) => !isControlPlane(node))) worker.waitFor(boot(worker));
     if (runtime === 'containerd') await keepSharedCache(this.#cache);
-    return machines;
+    return nodes;
   }
 
   /** A lab that an earlier release has booted has the host's tools, which may be too old to boot another node. */
   get #needsNewerLab(): boolean {
     const pid = this.#labPid;
     if (pid === undefined || existsSync(`/proc/${pid}/root/.host`)) return false;
-    return this.#wantedSpecs.some(({ name }) => machinePids(this.#paths.root, name) === undefined);
+    return this.#wantedSpecs.some(({ name }) => nodePids(this.#paths.root, name) === undefined);
   }
 
   #refuseUnsupported(): void {
     requireUsableHost();
     if (!isRoot() && this.runtime === 'docker')
-      throw new MachineError(
+      throw new ClusterError(
         'not-root',
         'nodes with a Docker Engine need root',
         'run the command as root, or use the default runtime, containerd',
@@ -281,7 +280,7 @@ export class LabDriver implements MachineDriver {
 
   async #installPrograms(): Promise<void> {
     if (!existsSync(this.#options.bundle))
-      throw new MachineError('missing-program', `${this.#options.bundle} does not exist`, 'install Coxswain again');
+      throw new ClusterError('missing-program', `${this.#options.bundle} does not exist`, 'install Coxswain again');
     await mkdir(this.#paths.bin, { recursive: true });
     const bundle = path.join(this.#paths.bin, 'coxswain.cjs');
     await rm(`${bundle}.new`, { force: true });
@@ -380,7 +379,7 @@ export class LabDriver implements MachineDriver {
         setTimeout(resolve, 20);
       });
     if (pid !== undefined && existsSync(`/proc/${pid}`))
-      throw new MachineError(
+      throw new ClusterError(
         'timeout',
         `the lab's first process (${pid}) does not end`,
         'see "ps" for processes in state D',

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { LabDriver } from './lab-driver.ts';
-import { enter, LabMachine } from './lab-machine.ts';
+import { enter, LabNode } from './lab-machine.ts';
 import { labPid } from './lab-process.ts';
 
 const deployDirectory = path.resolve(__dirname, '../../../../deploy');
@@ -17,13 +17,13 @@ const canBoot = isRoot && spawnSync('sh', ['-c', 'command -v tini-static && unsh
     const stateDirectory = mkdtempSync(path.join(tmpdir(), 'lab-link-'));
     const root = path.join(stateDirectory, 'lab');
     mkdirSync(path.join(root, 'nodes/m-k8s'), { recursive: true });
-    const machine = new LabMachine(
+    const node = new LabNode(
       { name: 'm-k8s', ip: '192.168.1.10', role: 'control-plane' },
       { root, scripts, bin: '' },
       () => Promise.resolve(),
     );
     try {
-      await expect(machine.setLink(false)).rejects.toThrow('the lab is not up');
+      await expect(node.setLink(false)).rejects.toThrow('the lab is not up');
       spawnSync(path.join(scripts, 'lab-up.sh'), [root]);
       const inLab = (command: string): string => {
         const { stdout, stderr } = spawnSync('nsenter', enter(scripts, [labPid(root) ?? 0], ['sh', '-c', command]));
@@ -34,9 +34,9 @@ const canBoot = isRoot && spawnSync('sh', ['-c', 'command -v tini-static && unsh
       inLab('ip link add v-m-k8s up type veth peer name other');
       const isUp = (): boolean => /<[^>]*\bUP\b/.test(inLab('ip link show v-m-k8s'));
       expect(isUp()).toBe(true);
-      await machine.setLink(false);
+      await node.setLink(false);
       expect(isUp()).toBe(false);
-      await machine.setLink(true);
+      await node.setLink(true);
       expect(isUp()).toBe(true);
     } finally {
       await new LabDriver({ stateDirectory, deployDirectory, bundle: '' }).down({ purge: false });

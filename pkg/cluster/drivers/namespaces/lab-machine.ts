@@ -4,11 +4,12 @@ import { readFileSync } from 'node:fs';
 import { chmod, lstat, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { constants } from 'node:os';
 import path from 'node:path';
-import { MachineError, type CommandOptions, type CommandResult, type Machine } from '../../node.ts';
+import { ClusterError } from '../../cluster-error.ts';
+import type { CommandOptions, CommandResult, ClusterNode } from '../../node.ts';
 import { checkResult, runCommand } from '../../host/run-command.ts';
-import type { MachineSpec } from '../../topology.ts';
+import type { NodeSpec } from '../../topology.ts';
 import { delegatedScope, isBelowUserManager } from './cgroup-support.ts';
-import { labHasCgroups, labPid, machinePids } from './lab-process.ts';
+import { labHasCgroups, labPid, nodePids } from './lab-process.ts';
 import { standardPath, Toolbox, type Command } from './toolbox.ts';
 import { hasSingleId, isRoot, joinUserNamespaceFlags } from './user-namespace.ts';
 
@@ -70,7 +71,7 @@ export interface LabPaths {
 }
 
 /** One node of the lab: a set of namespaces whose first process's pid, as the lab counts, lies in nodes/NAME/pid. */
-export class LabMachine implements Machine {
+export class LabNode implements ClusterNode {
   readonly name: string;
   readonly ip: string;
   readonly readyTimeoutMs = 120_000;
@@ -80,7 +81,7 @@ export class LabMachine implements Machine {
   readonly criSocket?: string;
   #booting: Promise<void> = Promise.resolve();
   constructor(
-    spec: MachineSpec & Pick<Machine, 'criSocket'>,
+    spec: NodeSpec & Pick<ClusterNode, 'criSocket'>,
     paths: LabPaths,
     prepareBoot: (disk: string) => Promise<void>,
   ) {
@@ -101,14 +102,14 @@ export class LabMachine implements Machine {
     return path.join(this.#paths.root, 'nodes', this.name);
   }
 
-  get #pids(): readonly [lab: number, machine: number] | undefined {
-    return machinePids(this.#paths.root, this.name);
+  get #pids(): readonly [lab: number, node: number] | undefined {
+    return nodePids(this.#paths.root, this.name);
   }
 
   /** As above, for what needs the machine to be on. */
-  get #livingPids(): readonly [lab: number, machine: number] {
+  get #livingPids(): readonly [lab: number, node: number] {
     const pids = this.#pids;
-    if (pids === undefined) throw new MachineError('not-up', `${this.name} is not up`, 'run "coxswain start"');
+    if (pids === undefined) throw new ClusterError('not-up', `${this.name} is not up`, 'run "coxswain start"');
     return pids;
   }
 
@@ -228,7 +229,7 @@ cd /run/services; for name in *; do [ -e "$name/stopped" ] || systemctl start "$
 
   async setLink(isUp: boolean): Promise<void> {
     const lab = labPid(this.#paths.root);
-    if (lab === undefined) throw new MachineError('not-up', 'the lab is not up', 'run "coxswain start"');
+    if (lab === undefined) throw new ClusterError('not-up', 'the lab is not up', 'run "coxswain start"');
     const set = ['ip', 'link', 'set', `v-${this.name}`, isUp ? 'up' : 'down'];
     await this.#mustRun([lab], set);
   }
@@ -236,7 +237,7 @@ cd /run/services; for name in *; do [ -e "$name/stopped" ] || systemctl start "$
   async powerOn(): Promise<void> {
     if (this.isUp) return;
     const lab = labPid(this.#paths.root);
-    if (lab === undefined) throw new MachineError('not-up', 'the lab is not up', 'run "coxswain start"');
+    if (lab === undefined) throw new ClusterError('not-up', 'the lab is not up', 'run "coxswain start"');
     await this.#prepareBoot(this.#disk);
     const boot = [path.join(this.#paths.scripts, 'node-up.sh'), this.#paths.root, this.name, this.ip];
     await this.#mustRun([lab], boot);

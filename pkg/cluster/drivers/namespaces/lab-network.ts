@@ -6,8 +6,9 @@ import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { replaceFile } from '../../../base/replace-file.ts';
 import { defaultSettings, type NetworkSettings } from '../../config/cluster-settings.ts';
-import { MachineError, type ForwardedPort } from '../../node.ts';
-import { apiPort, isControlPlane, type MachineSpec } from '../../topology.ts';
+import { ClusterError } from '../../cluster-error.ts';
+import type { ForwardedPort } from '../../node.ts';
+import { apiPort, isControlPlane, type NodeSpec } from '../../topology.ts';
 import { tunFix, tunProblem } from './host-checks.ts';
 import { isListening } from './is-listening.ts';
 import type { LabPaths } from './lab-machine.ts';
@@ -21,13 +22,13 @@ import {
   type RegistryConfig,
 } from './registry-config.ts';
 import { checkNetworkSettings, withUplink, writeRegistryFiles } from './registry-node-files.ts';
-import type { MachineService } from './services.ts';
+import type { NodeService } from './services.ts';
 import { spawnInLab, spawnOnHost } from './spawn-service.ts';
 import { toolboxFor } from './toolbox.ts';
 
 /** What the network needs to know about its cluster. */
 export interface NetworkedCluster {
-  readonly specs: readonly MachineSpec[];
+  readonly specs: readonly NodeSpec[];
   readonly sharedAddress: string | undefined;
   readonly runtime: 'containerd' | 'docker';
   /** The port of 127.0.0.1 for the API server. */
@@ -120,7 +121,7 @@ export class LabNetwork {
     return !isDeepStrictEqual(this.#wanted, this.#present);
   }
 
-  /** Throws MachineError for settings that cannot be honored. Call it before a running cluster is stopped for them. */
+  /** Throws ClusterError for settings that cannot be honored. Call it before a running cluster is stopped for them. */
   async check(): Promise<void> {
     if (this.#labPid !== undefined && !this.needsRestart) return;
     await checkNetworkSettings(this.#wanted, this.#options.cluster().runtime);
@@ -138,7 +139,7 @@ export class LabNetwork {
   }
 
   /** Returns the container runtime's services, with the environment that they need to pull images. */
-  runtimeServices(services: readonly MachineService[]): readonly MachineService[] {
+  runtimeServices(services: readonly NodeService[]): readonly NodeService[] {
     const config = readRegistryConfig(this.#paths.root);
     return config === undefined ? services : withUplink(services, config.network);
   }
@@ -262,7 +263,7 @@ function listenOn(port: number, flag: string): Promise<Server> {
     const server = createServer();
     server.once('error', (cause) => {
       reject(
-        new MachineError(
+        new ClusterError(
           'port-taken',
           `127.0.0.1:${port} cannot be listened on: ${cause.message}`,
           `choose another port with ${flag}=PORT, or stop what listens there ("ss -ltnp | grep ${port}" names it)`,

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { LabDriver } from './lab-driver.ts';
-import { labPid, machinePids, uplinkPid } from './lab-process.ts';
+import { labPid, nodePids, uplinkPid } from './lab-process.ts';
 
 const deployDirectory = path.resolve(__dirname, '../../../../deploy');
 const scripts = path.join(deployDirectory, 'lab');
@@ -39,9 +39,9 @@ test('after a reboot, the numbers in files of a lab are those of strangers, who 
   writeFileSync(path.join(root, 'pid'), `${first}\n`);
   writeFileSync(path.join(root, 'nodes/m-k8s/pid'), '1\n');
   writeFileSync(path.join(root, 'uplink.pid'), `${uplink}\n`);
-  expect([labPid(root), machinePids(root, 'm-k8s'), uplinkPid(root)]).toEqual([undefined, undefined, undefined]);
+  expect([labPid(root), nodePids(root, 'm-k8s'), uplinkPid(root)]).toEqual([undefined, undefined, undefined]);
   const driver = new LabDriver({ stateDirectory, deployDirectory, bundle: '' });
-  expect(driver.machines()).toEqual([]);
+  expect(driver.nodes()).toEqual([]);
   writeFileSync(path.join(root, 'host-port'), '7443');
   expect(driver.apiServer).toBe('https://127.0.0.1:7443'); // the port that it had
   await driver.down({ purge: false });

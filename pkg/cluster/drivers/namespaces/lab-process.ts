@@ -60,7 +60,7 @@ export function bootProcesses(root: string): readonly number[] {
 }
 
 /** The first process of a machine, as the lab counts, and the lab's; undefined when one of them does not run. */
-export function machinePids(root: string, name: string): readonly [lab: number, machine: number] | undefined {
+export function nodePids(root: string, name: string): readonly [lab: number, node: number] | undefined {
   const lab = labPid(root);
   const pid = Number(firstLine(path.join(root, 'nodes', name, 'pid')));
   const group = `${firstLine(path.join(root, 'cgroup'))}/${name}`;

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { linkTestRootfs } from '../../rootfs/rootfs.fixture.ts';
 import { saveMounts } from './host-mounts.ts';
 import { LabDriver } from './lab-driver.ts';
-import { LabMachine } from './lab-machine.ts';
+import { LabNode } from './lab-machine.ts';
 import { Toolbox } from './toolbox.ts';
 
 const deployDirectory = path.resolve(__dirname, '../../../../deploy');
@@ -15,10 +15,10 @@ const paths = { root: inState('lab'), scripts: path.join(deployDirectory, 'lab')
 const toolbox = new Toolbox(stateDirectory);
 // Without services: no container runtime starts.
 const [one, two] = [1, 2].map(
-  (n) => new LabMachine({ name: `w${n}-k8s`, ip: `192.168.1.10${n}`, role: 'worker' }, paths, () => Promise.resolve()),
-) as [LabMachine, LabMachine];
+  (n) => new LabNode({ name: `w${n}-k8s`, ip: `192.168.1.10${n}`, role: 'worker' }, paths, () => Promise.resolve()),
+) as [LabNode, LabNode];
 
-async function on(node: LabMachine, script: string): Promise<string> {
+async function on(node: LabNode, script: string): Promise<string> {
   const { stdout, stderr } = await node.exec(['sh', '-c', script]);
   return (stdout + stderr).trim();
 }

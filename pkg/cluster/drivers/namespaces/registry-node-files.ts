@@ -7,10 +7,10 @@ import { nodeImageSettings, nodeImageSettingsFile } from '../../images/built-in-
 import { hostCaBundle } from '../../images/host-cas.ts';
 import { clusterNoProxy, hostnameOf, isLoopback, proxyVariables } from '../../images/host-proxy.ts';
 import { hostsFiles, mirrorApi } from '../../images/hosts-files.ts';
-import { MachineError } from '../../node.ts';
+import { ClusterError } from '../../cluster-error.ts';
 import { nodeHeader, pullsFromOutside, registryAddress, registryUrl, type RegistryConfig } from './registry-config.ts';
 import { keyHeader } from './registry.ts';
-import type { MachineService } from './services.ts';
+import type { NodeService } from './services.ts';
 
 /** Below a node's /etc. It holds the node's key, so it is not part of a command line. */
 const proxyFile = 'coxswain/proxy.env';
@@ -23,7 +23,7 @@ const generated = '# Coxswain writes this file each time the node starts.\n';
 
 const isOnLoopback = (url: string): boolean => isLoopback(hostnameOf(new URL(url)));
 
-/** Throws MachineError for settings that nodes cannot honor, before anything has changed. */
+/** Throws ClusterError for settings that nodes cannot honor, before anything has changed. */
 export async function checkNetworkSettings(
   network: NetworkSettings,
   runtime: RegistryConfig['runtime'],
@@ -35,7 +35,7 @@ export async function checkNetworkSettings(
     runtime === 'docker' &&
     network.mirrors.some(({ registry, url }) => registry !== 'docker.io' || isOnLoopback(url))
   )
-    throw new MachineError(
+    throw new ClusterError(
       'boot-failed',
       "the Docker runtime takes mirrors only for docker.io, and none on the host's loopback",
       'leave --mirror out, or create the cluster with the containerd runtime',
@@ -43,7 +43,7 @@ export async function checkNetworkSettings(
 }
 
 /** Returns a container runtime's services, changed so that they pull through the uplink process. */
-export function withUplink(services: readonly MachineService[], network: NetworkSettings): readonly MachineService[] {
+export function withUplink(services: readonly NodeService[], network: NetworkSettings): readonly NodeService[] {
   if (!pullsFromOutside(network)) return services;
   const mirrorFlags = network.mirrors.flatMap((mirror) => {
     const { protocol, host, href } = mirrorApi(mirror);

@@ -6,23 +6,23 @@ import { containerdConfig } from '../../config/containerd-config.ts';
 import { keepalivedConfig } from '../../config/keepalived-config.ts';
 import { rootlessKubeletFlags } from '../../config/rootless-kubelet.ts';
 import { rejectHostLinks } from '../../snapshot/host-written.ts';
-import { isControlPlane, type MachineSpec } from '../../topology.ts';
+import { isControlPlane, type NodeSpec } from '../../topology.ts';
 import { isRoot } from './user-namespace.ts';
 
 const kubeletCommand =
   'exec kubelet --config=/var/lib/kubelet/config.yaml --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf --kubeconfig=/etc/kubernetes/kubelet.conf $(. /var/lib/kubelet/kubeadm-flags.env; echo "$KUBELET_KUBEADM_ARGS")';
 
 /** A program that runs for as long as its machine is on. */
-export interface MachineService {
+export interface NodeService {
   readonly name: string;
   /** Started once this file exists. */
   readonly condition?: string;
   readonly command: readonly string[];
 }
 
-export const containerd: MachineService = { name: 'containerd', command: ['containerd'] };
+export const containerd: NodeService = { name: 'containerd', command: ['containerd'] };
 /** Starts once kubeadm has configured it. */
-function kubelet({ hasCgroups }: BootOptions): MachineService {
+function kubelet({ hasCgroups }: BootOptions): NodeService {
   const flags = rootlessKubeletFlags({ inUserNamespace: !isRoot(), hasCgroups });
   return {
     name: 'kubelet',
@@ -32,7 +32,7 @@ function kubelet({ hasCgroups }: BootOptions): MachineService {
 }
 
 /** Only who has an API server may have the address at which clients look for one. */
-const keepalived: MachineService = {
+const keepalived: NodeService = {
   name: 'keepalived',
   condition: '/etc/kubernetes/manifests/kube-apiserver.yaml',
   command: ['keepalived', '-P', '-n', '-l', '-f', '/etc/keepalived/keepalived.conf'],
@@ -44,9 +44,9 @@ export interface BootOptions {
   /** Absent where one machine is the whole control plane. */
   readonly sharedAddress: string | undefined;
   /** What runs the containers. */
-  readonly runtime: readonly MachineService[];
+  readonly runtime: readonly NodeService[];
   /** The cluster, where it is one process of this machine; absent where kubeadm makes it. */
-  readonly cluster?: MachineService | undefined;
+  readonly cluster?: NodeService | undefined;
   readonly criSocket?: string;
   readonly hasCgroups: boolean;
 }
@@ -80,15 +80,15 @@ async function keepPods(kubeletConfig: string): Promise<void> {
  * Writes a machine's settings and the services that start with it to its disk, while it is off. What inside.sh mounts at
  * /etc lies there in etc/upper, and /var/lib in var-lib.
  */
-export async function prepareBoot(disk: string, machine: MachineSpec, options: BootOptions): Promise<void> {
+export async function prepareBoot(disk: string, node: NodeSpec, options: BootOptions): Promise<void> {
   const { scripts, sharedAddress, runtime, criSocket } = options;
   await rejectHostLinks(disk);
-  const shares = sharedAddress !== undefined && isControlPlane(machine);
+  const shares = sharedAddress !== undefined && isControlPlane(node);
   const settings: Readonly<Record<string, string | false>> = {
     'containerd/config.toml': criSocket === undefined && runtimeConfig(options),
     'crictl.yaml': criSocket !== undefined && `runtime-endpoint: ${criSocket}\n`,
     'keepalived/keepalived.conf':
-      shares && keepalivedConfig({ name: machine.name, address: sharedAddress, device: 'eth0' }),
+      shares && keepalivedConfig({ name: node.name, address: sharedAddress, device: 'eth0' }),
   };
   for (const [name, text] of Object.entries(settings)) {
     if (text === false) continue;

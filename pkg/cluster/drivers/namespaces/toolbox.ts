@@ -1,7 +1,8 @@
 import { existsSync, lstatSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { removeTree } from '../../../base/file-tree.ts';
-import { MachineError, type CommandOptions, type CommandResult } from '../../node.ts';
+import { ClusterError } from '../../cluster-error.ts';
+import type { CommandOptions, CommandResult } from '../../node.ts';
 import { packageDirectory } from '../../host/package-directory.ts';
 import { currentRootfs, withOwnLibraries } from '../../rootfs/rootfs.ts';
 import { checkResult, runCommand } from '../../host/run-command.ts';
@@ -59,7 +60,7 @@ export class Toolbox {
     const [program = '', ...args] = [...(options.prefix ?? []), ...this.command(command)];
     const result = await runCommand(program, args, options);
     if (result.code !== 0 && /^(unshare|new[ug]idmap): /.test(result.stderr))
-      throw new MachineError(
+      throw new ClusterError(
         'not-root',
         `cannot create the cluster's namespaces: ${result.stderr.trim()}`,
         'run "coxswain doctor", which explains what an administrator must allow',

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, readlinkSync } from 'node:fs';
 import { userInfo } from 'node:os';
-import { findProgram } from '../../host/find-executable.ts';
+import { findExecutable } from '../../host/find-executable.ts';
 
 export interface IdRange {
   readonly start: number;
@@ -42,7 +42,7 @@ export function subordinateRanges(): { readonly users: IdRange; readonly groups:
 }
 
 export function hasIdMapTools(): boolean {
-  return findProgram('newuidmap') !== undefined && findProgram('newgidmap') !== undefined;
+  return findExecutable('newuidmap') !== undefined && findExecutable('newgidmap') !== undefined;
 }
 
 /** Flags of unshare for a user namespace in which this user is root, and its subordinate IDs, if any, follow. */

@@ -3,9 +3,10 @@ import { existsSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { ClusterSettings } from '../../config/cluster-settings.ts';
-import { MachineError, type Machine, type MachineDriver } from '../../node.ts';
+import { ClusterError } from '../../cluster-error.ts';
+import type { ClusterNode, NodeDriver } from '../../node.ts';
 import { mustRun, runCommand } from '../../host/run-command.ts';
-import { VagrantMachine } from './vagrant-machine.ts';
+import { VagrantNode } from './vagrant-machine.ts';
 
 export interface VagrantDriverOptions {
   /** Where the SSH settings are kept. */
@@ -33,7 +34,7 @@ function rejectSettings({ network, mounts }: ClusterSettings): void {
   };
   const given = Object.entries(flags).flatMap(([flag, isGiven]) => (isGiven ? [flag] : []));
   if (given.length > 0)
-    throw new MachineError(
+    throw new ClusterError(
       'boot-failed',
       `the vagrant driver does not support ${given.join(', ')}`,
       'leave that out, or use another driver',
@@ -41,7 +42,7 @@ function rejectSettings({ network, mounts }: ClusterSettings): void {
 }
 
 /** Virtual machines by VirtualBox or libvirt. The Vagrantfile makes the whole cluster; this class runs it and looks. */
-export class VagrantDriver implements MachineDriver {
+export class VagrantDriver implements NodeDriver {
   readonly name = 'vagrant';
   readonly #options: VagrantDriverOptions;
   constructor(options: VagrantDriverOptions) {
@@ -57,7 +58,7 @@ export class VagrantDriver implements MachineDriver {
     return path.join(this.#options.stateDirectory, 'vagrant-ssh-config');
   }
 
-  async up(_images: string, progress: (detail: string) => void): Promise<readonly Machine[]> {
+  async up(_images: string, progress: (detail: string) => void): Promise<readonly ClusterNode[]> {
     const { deployDirectory, stateDirectory, bundle, settings } = this.#options;
     if (settings !== undefined) rejectSettings(settings);
     progress('making the package');
@@ -67,17 +68,17 @@ export class VagrantDriver implements MachineDriver {
     await this.#vagrant(['up'], progress);
     await mkdir(stateDirectory, { recursive: true });
     await writeFile(this.#sshConfig, await this.#vagrant(['ssh-config']), { mode: 0o600 });
-    return this.machines();
+    return this.nodes();
   }
 
-  machines(): readonly VagrantMachine[] {
+  nodes(): readonly VagrantNode[] {
     if (!existsSync(this.#sshConfig)) return [];
     const env = { ...process.env, ...this.#env };
     const { stdout, error } = spawnSync('vagrant', ['status', '--machine-readable'], { env, encoding: 'utf8' });
     if (error !== undefined) throw missing(error);
     return vagrantStates(stdout).map(({ name, state }) => {
       const worker = /^w(\d+)-k8s$/.exec(name)?.[1];
-      return new VagrantMachine({
+      return new VagrantNode({
         name,
         ip: `${this.#options.network}.${worker === undefined ? 10 : 100 + Number(worker)}`,
         isUp: state === 'running',
@@ -105,8 +106,8 @@ export class VagrantDriver implements MachineDriver {
   }
 }
 
-function missing(cause: unknown): MachineError {
-  return new MachineError(
+function missing(cause: unknown): ClusterError {
+  return new ClusterError(
     'missing-program',
     'vagrant is not installed',
     'install Vagrant, and VirtualBox or libvirt for it; vagrant/README.md names the packages',
@@ -124,11 +125,11 @@ export function vagrantStates(text: string): readonly { readonly name: string; r
 }
 
 /** The Vagrantfile's own checks say "failed: CAUSE" and "fix: WHAT TO DO"; of everything else, the last words. */
-export function vagrantFailure(args: readonly string[], stdout: string, stderr: string): MachineError {
+export function vagrantFailure(args: readonly string[], stdout: string, stderr: string): ClusterError {
   const own = /^failed: ([^\n]*)\nfix: +(.*)$/ms.exec(stderr);
-  if (own !== null) return new MachineError('boot-failed', own[1] ?? '', (own[2] ?? '').trim());
+  if (own !== null) return new ClusterError('boot-failed', own[1] ?? '', (own[2] ?? '').trim());
   const words = `${stdout.trimEnd()}\n${stderr.trimEnd()}`.trim().split('\n').slice(-12).join('\n');
-  return new MachineError(
+  return new ClusterError(
     'boot-failed',
     `vagrant ${args.join(' ')} failed: ${words}`,
     'see "When it fails" in vagrant/README.md; the same command goes on where it ended',

@@ -1,10 +1,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { shellWord } from '../../../base/program-shell.ts';
-import { MachineError, type CommandOptions, type CommandResult, type Machine } from '../../node.ts';
+import { ClusterError } from '../../cluster-error.ts';
+import type { CommandOptions, CommandResult, ClusterNode } from '../../node.ts';
 import { runCommand } from '../../host/run-command.ts';
 
-export interface VagrantMachineOptions {
+export interface VagrantNodeOptions {
   readonly name: string;
   readonly ip: string;
   readonly isUp: boolean;
@@ -15,13 +16,13 @@ export interface VagrantMachineOptions {
 }
 
 /** One of Vagrant's virtual machines, reached by SSH. Commands run as root. */
-export class VagrantMachine implements Machine {
+export class VagrantNode implements ClusterNode {
   readonly name: string;
   readonly ip: string;
   readonly readyTimeoutMs = 30 * 60_000;
   #isUp: boolean;
-  readonly #options: VagrantMachineOptions;
-  constructor(options: VagrantMachineOptions) {
+  readonly #options: VagrantNodeOptions;
+  constructor(options: VagrantNodeOptions) {
     this.name = options.name;
     this.ip = options.ip;
     this.#isUp = options.isUp;
@@ -54,7 +55,7 @@ export class VagrantMachine implements Machine {
   async #must(command: readonly string[], options?: CommandOptions): Promise<string> {
     const result = await this.exec(command, options);
     if (result.code === 0) return result.stdout;
-    throw new MachineError(
+    throw new ClusterError(
       'command-failed',
       `${command.join(' ')} on ${this.name} ended with code ${result.code}: ${result.stderr.trim()}`,
       `see that the machine is up: "vagrant status" in vagrant/`,
