@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { shellWord } from '../../pkg/base/program-shell.ts';
 import { blockOf, repository } from '../../test/docs/page-blocks.ts';
-import { coxswain } from './test-program.ts';
+import { coxswain } from './test-process.ts';
 
 const page = 'cmd/control-plane/README.md';
 const folder = mkdtempSync(path.join(tmpdir(), 'control-plane-examples-'));

@@ -14,7 +14,7 @@ import { UnknownController } from '../../pkg/controller/registry.ts';
 import type { Snapshot } from '../../pkg/embedded/control-plane.ts';
 import { checkKubeconfigFile, writeKubeconfig } from '../../pkg/embedded/server/kubeconfig-file.ts';
 import { controlPlaneOptions } from './options.ts';
-import { ServedPlane } from '../../pkg/embedded/server/served-plane.ts';
+import { ServedPlane } from '../../pkg/embedded/server/control-plane-server.ts';
 import { readSavedState } from '../../pkg/embedded/state/read-state.ts';
 
 const outputs = ['text', 'json'];

@@ -8,7 +8,7 @@ import path from 'node:path';
 import { AppsV1Api, CoreV1Api, KubeConfig } from '@kubernetes/client-node';
 import { freePorts } from '../../pkg/base/testing/free-ports.ts';
 import { createAuthority, createCertificate, type KeyPair } from '../../pkg/pki/certificates.ts';
-import { coxswain } from '../control-plane/test-program.ts';
+import { coxswain } from '../control-plane/test-process.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'envtest-'));
 const assets = path.join(folder, 'assets');

@@ -4,7 +4,7 @@ import { homedir } from 'node:os';
 import path from 'node:path';
 import { errorMessage } from '../../pkg/base/errors.ts';
 import { OptionError, parseOptions, type ProgramOptions } from '../../pkg/base/options.ts';
-import { assetScripts, controllersVariable } from './asset-scripts.ts';
+import { assetScripts, controllersVariable } from '../../pkg/embedded/envtest/asset-scripts.ts';
 
 const table: ProgramOptions = {
   name: 'coxswain envtest-assets',

@@ -2,7 +2,7 @@
 import type { ApiServerConfig } from '../../pkg/apiserver/config.ts';
 import { OptionError, type Options } from '../../pkg/base/options.ts';
 import type { ControllerOptions } from '../../pkg/controller/registry.ts';
-import type { ControlPlaneSettings } from '../../pkg/embedded/plane.ts';
+import type { ControlPlaneSettings } from '../../pkg/embedded/core.ts';
 import type { ComponentArg, ComponentName } from '../../pkg/cluster/config/component-settings.ts';
 import { optionsOfArgs } from '../cli/component-options.ts';
 import { readFeatureGates } from '../kube-apiserver/feature-gates.ts';

@@ -6,16 +6,16 @@ import { errorMessage } from '../../pkg/base/errors.ts';
 import { OptionError } from '../../pkg/base/options.ts';
 import { errorText } from '../../pkg/kubectl/error-text.ts';
 import { CopyError } from '../../pkg/what-if/copy/copy-error.ts';
-import { CommandRefused } from '../../pkg/what-if/foretell.ts';
+import { CommandRefused } from '../../pkg/what-if/simulate-command.ts';
 import { isClean } from '../../pkg/what-if/outcome/outcome.ts';
 import { printOutcome } from '../../pkg/what-if/outcome/print-outcome.ts';
 import type { CommandWorld } from '../../pkg/what-if/simulation/simulation.ts';
 import { whatIf } from '../../pkg/what-if/what-if.ts';
 import { chooseContext, LazyTransport } from '../kubectl/connection.ts';
 import { KubeconfigFiles } from '../kubectl/kubeconfig-files.ts';
-import { withPlace } from './no-answer.ts';
-import { ProgressLine } from './progress-line.ts';
-import { help, readQuestion } from './words.ts';
+import { withPlace } from './connection-error.ts';
+import { ProgressLine } from '../../pkg/base/progress-line.ts';
+import { help, readQuestion } from '../../pkg/what-if/arguments.ts';
 
 /** Some pod has no place, or may not leave the one it has. */
 const troubleCode = 3;

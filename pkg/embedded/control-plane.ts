@@ -15,12 +15,12 @@ import type { KeyPair } from '../pki/certificates.ts';
 import { SimulatedCluster } from './simulator/simulated-cluster.ts';
 import { adminKubeconfig } from './admin-kubeconfig.ts';
 import { identityOfProcess, tokenKeyOf, type Identity } from './identity.ts';
-import type { Plane, PlaneOptions } from './plane-contract.ts';
-import { joinStreams } from './played-streams.ts';
-import { startPlane, type ControlPlaneSettings } from './plane.ts';
-import { UnheldClock } from './unheld-clock.ts';
+import type { Plane, PlaneOptions } from './core-types.ts';
+import { joinStreams } from './simulated-streams.ts';
+import { startPlane, type ControlPlaneSettings } from './core.ts';
+import { UnheldClock } from './unref-clock.ts';
 
-export type { Snapshot } from './plane-contract.ts';
+export type { Snapshot } from './core-types.ts';
 
 export interface ControlPlaneOptions extends PlaneOptions {
   /** Default: a free one. */

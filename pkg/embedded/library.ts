@@ -1,8 +1,8 @@
 /** What `import ... from 'coxswain/testing'` gives. */
 export type { ControlPlaneOptions, Snapshot } from './control-plane.ts';
-export { startControlPlane, type ControlPlane } from './recorded-plane.ts';
+export { startControlPlane, type ControlPlane } from './recorded-control-plane.ts';
 export { recordOnFailure, type FailureOptions, type RecordOptions } from '../dashboard/record/record-on-failure.ts';
-export type { Faults, Refusal, WriteFilter } from './faults.ts';
+export type { Faults, Refusal, WriteFilter } from './faults/faults.ts';
 export { VirtualClock } from '../base/clock.ts';
 
 import { followWork } from '../base/node-follower.ts';

@@ -2,11 +2,11 @@ import type { Clock } from '../base/clock.ts';
 import { ApiClient } from '../client/api-client.ts';
 import type { Transport } from '../client/transport.ts';
 import { copyCluster } from './copy/copy-cluster.ts';
-import { readingTransport } from './copy/reading-transport.ts';
-import { foretell } from './foretell.ts';
+import { readingTransport } from './copy/read-only-transport.ts';
+import { foretell } from './simulate-command.ts';
 import type { Outcome } from './outcome/outcome.ts';
 import { type CommandWorld, Simulation } from './simulation/simulation.ts';
-import { foretellUpgrade } from './upgrade.ts';
+import { foretellUpgrade } from './simulate-upgrade.ts';
 
 /**
  * Tells what a command of kubectl, or `upgrade`, leads to in the cluster behind the transport, which is only read from.

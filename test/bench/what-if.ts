@@ -9,7 +9,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
-import { madeUpNode } from '../../pkg/embedded/made-up-node.ts';
+import { madeUpNode } from '../../pkg/embedded/fake-nodes/fake-node.ts';
 
 const nodes = Number(process.env['BENCH_NODES'] ?? 20);
 const pods = Number(process.env['BENCH_PODS'] ?? 400);

@@ -69,7 +69,7 @@ export const ways: Readonly<Record<string, string | Readonly<Record<string, stri
     withSavedCluster: 'test/e2e/containers/saved.test.ts',
   },
   'pkg/addons/vpa/README.md': { 'vpa.yaml': 'test/e2e/cluster/2-pages.test.ts' },
-  'pkg/what-if/README.md': { 'coxswain what-if drain w1-k8s': 'cmd/what-if/program.integration.test.ts' },
+  'pkg/what-if/README.md': { 'coxswain what-if drain w1-k8s': 'cmd/what-if/main.integration.test.ts' },
   'test/README.md': { 'e2e.test': { not: 'the suite is a program of upstream, which no package has' } },
   'test/support/docker/README.md': { 'engine.sh start': 'test/e2e/cluster/2-pages.test.ts' },
   'test/parity/decisions/README.md': { 'make judge': { not: '"make test" runs the same program, on all recordings' } },

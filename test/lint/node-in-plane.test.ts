@@ -2,7 +2,7 @@ import { nodeInPlane } from './node-in-plane.ts';
 import { filesWithNode } from './runtime-imports.ts';
 import { readSources } from './source-tree.ts';
 
-const found = filesWithNode(readSources(), ['pkg/embedded/plane.ts']);
+const found = filesWithNode(readSources(), ['pkg/embedded/core.ts']);
 
 test('the control plane knows nothing of Node, but for a list of files that gets shorter', () => {
   const added = [...found].filter(([file]) => !nodeInPlane.includes(file));

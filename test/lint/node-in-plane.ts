@@ -1,5 +1,5 @@
 /**
- * Files that the control plane within a process (pkg/embedded/plane.ts) reaches, and that import something that only Node
+ * Files that the control plane within a process (pkg/embedded/core.ts) reaches, and that import something that only Node
  * has. A browser tab needs a stand-in for each. The list may only get shorter: a new file gets what it needs as an
  * argument.
  */

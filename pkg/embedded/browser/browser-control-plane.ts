@@ -7,8 +7,8 @@ import { Registry } from '../../base/registry.ts';
 import { SystemRandom } from '../../base/random.ts';
 import { ApiClient } from '../../client/api-client.ts';
 import type { Transport } from '../../client/transport.ts';
-import type { Plane, PlaneOptions } from '../plane-contract.ts';
-import { startPlane } from '../plane.ts';
+import type { Plane, PlaneOptions } from '../core-types.ts';
+import { startPlane } from '../core.ts';
 import { SimulatedCluster } from '../simulator/simulated-cluster.ts';
 import type { InProcessSocket } from '../simulator/in-process-socket.ts';
 

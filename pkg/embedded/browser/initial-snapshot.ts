@@ -1,5 +1,5 @@
 import { VirtualClock } from '../../base/clock.ts';
-import type { Snapshot } from '../plane-contract.ts';
+import type { Snapshot } from '../core-types.ts';
 import { startBrowserControlPlane } from './browser-control-plane.ts';
 
 /** Controllers and nodes have done what they do in a new cluster. */

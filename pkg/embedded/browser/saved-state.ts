@@ -1,7 +1,7 @@
 import { storeKey } from '../../apiserver/storage/keys.ts';
 import type { ObjectKey, StorageResource } from '../../apiserver/storage/storage.ts';
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
-import type { Snapshot } from '../plane-contract.ts';
+import type { Snapshot } from '../core-types.ts';
 
 /**
  * A cluster as browsers keep it and links hold it, for years: later versions may add members, and read what has none of them.

@@ -1,7 +1,7 @@
 import { BatchV1Api, CoreV1Api, KubeConfig } from '@kubernetes/client-node';
 import { VirtualClock } from '../../../pkg/base/clock.ts';
 import type { ControlPlaneOptions } from '../../../pkg/embedded/control-plane.ts';
-import { ServedPlane } from './served-plane.ts';
+import { ServedPlane } from './control-plane-server.ts';
 import { apiOf } from './test-api.ts';
 
 const started: ServedPlane[] = [];

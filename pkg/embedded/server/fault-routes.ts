@@ -1,4 +1,4 @@
-import type { Refusal } from '../../../pkg/embedded/faults.ts';
+import type { Refusal } from '../faults/faults.ts';
 import type { ApiRoute } from './route.ts';
 import { unknownName } from './unknown-name.ts';
 

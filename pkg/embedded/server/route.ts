@@ -1,6 +1,6 @@
 import type { JsonObject } from '../../../pkg/base/json.ts';
 import type { BodyFields } from './fields.ts';
-import type { PlaneActions } from './plane-actions.ts';
+import type { PlaneActions } from './control-actions.ts';
 
 export interface RouteCall {
   readonly plane: PlaneActions;

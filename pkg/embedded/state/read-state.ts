@@ -3,7 +3,7 @@ import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { errorMessage } from '../../../pkg/base/errors.ts';
 import { readEtcdState } from './etcd-state.ts';
-import { readListedState, stateBytesMax } from './listed-state.ts';
+import { readListedState, stateBytesMax } from './manifest-state.ts';
 import type { SavedState } from '../../../pkg/embedded/state/saved-state.ts';
 
 /** Every database of etcd has it in its first page. */

@@ -6,7 +6,7 @@ import { storeKey } from '../../apiserver/storage/keys.ts';
 import type { ObjectKey, StorageResource } from '../../apiserver/storage/storage.ts';
 import { isJsonObject, jsonObjects, type JsonObject } from '../../base/json.ts';
 import { keyPairFaults } from '../../base/key-pair.ts';
-import type { Snapshot } from '../plane-contract.ts';
+import type { Snapshot } from '../core-types.ts';
 
 /** The objects of a file, and what was left out of them: one line each, with the reason. */
 export interface SavedState {

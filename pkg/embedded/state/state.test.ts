@@ -6,7 +6,7 @@ import { AppsV1Api, CoreV1Api, KubeConfig } from '@kubernetes/client-node';
 import { stringify } from 'yaml';
 import { databaseStatus } from '../../../pkg/etcd/snapshot/database-status.ts';
 import { openDatabase } from '../../../pkg/etcd/snapshot/database-format.ts';
-import { ServedPlane } from '../server/served-plane.ts';
+import { ServedPlane } from '../server/control-plane-server.ts';
 import { apiOf } from '../server/test-api.ts';
 import { readStateBytes, readSavedState } from './read-state.ts';
 import type { SavedState } from '../../../pkg/embedded/state/saved-state.ts';

@@ -7,7 +7,7 @@ import { apiVersionOf, type ApiObject } from '../../client/resource.ts';
 import { qualifiedResource } from '../../apiserver/contracts/stored-resources.ts';
 import { builtInResources } from '../../embedded/state/saved-state.ts';
 import { stateOfObjects } from '../../embedded/state/state-of-objects.ts';
-import type { Snapshot } from '../../embedded/plane-contract.ts';
+import type { Snapshot } from '../../embedded/core-types.ts';
 import { copiedKinds, webhookKinds } from './copied-kinds.ts';
 import { CopyError } from './copy-error.ts';
 import { type Listed, listObjects } from './list-objects.ts';

@@ -2,7 +2,7 @@ import { controllerOf } from '../../api/meta/accessors.ts';
 import { topController } from '../../api/meta/top-controller.ts';
 import { isMirrorPod, isPodActive, isPodScheduled, podCondition } from '../../api/pod.ts';
 import type { ApiObject } from '../../client/resource.ts';
-import type { Snapshot } from '../../embedded/plane-contract.ts';
+import type { Snapshot } from '../../embedded/core-types.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { groupBy } from './group.ts';
 import type { WaitingPod, Workload } from './outcome.ts';

@@ -1,5 +1,5 @@
 import type { JsonObject } from '../../base/json.ts';
-import type { Snapshot } from '../../embedded/plane-contract.ts';
+import type { Snapshot } from '../../embedded/core-types.ts';
 import { stateOfObjects } from '../../embedded/state/state-of-objects.ts';
 import { ClusterView } from '../outcome/cluster-view.ts';
 import { idleControllers } from './idle-controllers.ts';

@@ -5,18 +5,18 @@ import { SystemRandom } from '../../base/random.ts';
 import { ApiClient, type ClientDependencies } from '../../client/api-client.ts';
 import { Informer } from '../../client/informer.ts';
 import { events, nodes, pods, services as serviceKind } from '../../client/resources.ts';
-import type { Plane, Snapshot } from '../../embedded/plane-contract.ts';
+import type { Plane, Snapshot } from '../../embedded/core-types.ts';
 import type { Event, Pod } from '../../generated/types/core-v1.ts';
 import { isPodReady } from '../../api/pod.ts';
 import { runKubectl } from '../../kubectl/run.ts';
 import { ClusterView } from '../outcome/cluster-view.ts';
-import { EvictionAnswers } from './eviction-answers.ts';
+import { EvictionAnswers } from './eviction-results.ts';
 import { idleControllers } from './idle-controllers.ts';
 import { pendingTimers } from './pending-timers.ts';
 import { ServiceGaps } from './service-gaps.ts';
 import { StandInKubelets } from './stand-in-kubelets.ts';
-import { StandInProvisioner } from './stand-in-provisioner.ts';
-import { startClosedPlane } from './start-plane.ts';
+import { StandInProvisioner } from '../../embedded/fake-nodes/fake-provisioner.ts';
+import { startClosedPlane } from './isolated-control-plane.ts';
 import type { UncopiedObjects } from './uncopied-objects.ts';
 
 /** Of `kubectl drain` between two requests for the same eviction. */

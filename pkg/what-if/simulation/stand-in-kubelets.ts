@@ -6,7 +6,7 @@ import { hasCode } from '../../client/client-error.ts';
 import type { Informer } from '../../client/informer.ts';
 import { pods } from '../../client/resources.ts';
 import type { Node, Pod } from '../../generated/types/core-v1.ts';
-import { isStarting, runningStatus } from './started-pod.ts';
+import { isStarting, runningStatus } from '../../embedded/fake-nodes/pod-status.ts';
 
 /** How long a new pod is not ready: longer than a step of the simulation's time, so that what is missing meanwhile is seen. */
 const startMs = 8_000;

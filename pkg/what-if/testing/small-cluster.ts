@@ -1,7 +1,7 @@
 import { SystemClock } from '../../base/clock.ts';
 import type { Transport, TransportRequest } from '../../client/transport.ts';
 import { type ControlPlane, startControlPlane } from '../../embedded/control-plane.ts';
-import { madeUpLabel, madeUpNode } from '../../embedded/made-up-node.ts';
+import { madeUpLabel, madeUpNode } from '../../embedded/fake-nodes/fake-node.ts';
 import { runKubectl } from '../../kubectl/run.ts';
 import type { Outcome } from '../outcome/outcome.ts';
 import { jsonResponse } from '../simulation/responses.ts';

@@ -6,7 +6,7 @@ import { silentLogger } from '../../../pkg/base/log.ts';
 import { SystemRandom } from '../../../pkg/base/random.ts';
 import { connectClient } from '../../../pkg/client/connect-client.ts';
 import { loadKubeconfig } from '../../../pkg/client/kubeconfig.ts';
-import { MadeUpNodes } from '../../../pkg/embedded/made-up-nodes.ts';
+import { MadeUpNodes } from '../../../pkg/embedded/fake-nodes/fake-kubelet.ts';
 import { run, startServer, type Server } from './server.ts';
 
 const architecture = process.arch === 'arm64' ? 'aarch64' : 'x86_64';

@@ -11,11 +11,11 @@ import type { Transport } from '../client/transport.ts';
 import { defaultOptions } from '../controller/default-options.ts';
 import type { ControllerOptions } from '../controller/registry.ts';
 import type { BuildOptions } from '../scheduler/scheduler-parts.ts';
-import { Faults } from './faults.ts';
-import { InProcessEntrance } from './in-process-entrance.ts';
-import { KnownCallers } from './known-callers.ts';
-import { Loops, managerName, type NodesWithContainers } from './loops.ts';
-import type { Plane, PlaneOptions, Snapshot } from './plane-contract.ts';
+import { Faults } from './faults/faults.ts';
+import { InProcessEntrance } from './in-process-listener.ts';
+import { KnownCallers } from './in-process-authenticator.ts';
+import { Loops, managerName, type NodesWithContainers } from './controller-runner.ts';
+import type { Plane, PlaneOptions, Snapshot } from './core-types.ts';
 import { advanceTime } from './virtual-time.ts';
 
 /** What the flags of the control plane's components would set, if they were processes of their own. */

@@ -1,4 +1,4 @@
-import { readQuestion } from './words.ts';
+import { readQuestion } from './arguments.ts';
 
 const read = (line: string): ReturnType<typeof readQuestion> => readQuestion(line.split(' '));
 

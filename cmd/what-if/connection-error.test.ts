@@ -1,5 +1,5 @@
 import { connectionError } from '../../pkg/client/client-error.ts';
-import { withPlace } from './no-answer.ts';
+import { withPlace } from './connection-error.ts';
 
 test.each([
   [

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { SmallCluster } from '../../pkg/what-if/testing/small-cluster.ts';
 import { blockOf } from '../../test/docs/page-blocks.ts';
-import { coxswain } from '../control-plane/test-program.ts';
+import { coxswain } from '../control-plane/test-process.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'what-if-'));
 let cluster: SmallCluster;

@@ -1,12 +1,12 @@
-import { formatTime } from '../api/meta/time.ts';
-import { errorMessage } from '../base/errors.ts';
-import { type Runnable as Service, runServices } from '../base/lifecycle.ts';
-import { sleep } from '../base/clock.ts';
-import type { ApiClient, ClientDependencies } from '../client/api-client.ts';
-import { Informer } from '../client/informer.ts';
-import { leases, nodes, pods } from '../client/resources.ts';
-import type { Container, ContainerStatus, Node, Pod, PodStatus } from '../generated/types/core-v1.ts';
-import { madeUpLabel, madeUpNode } from './made-up-node.ts';
+import { formatTime } from '../../api/meta/time.ts';
+import { errorMessage } from '../../base/errors.ts';
+import { type Runnable as Service, runServices } from '../../base/lifecycle.ts';
+import { sleep } from '../../base/clock.ts';
+import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
+import { Informer } from '../../client/informer.ts';
+import { leases, nodes, pods } from '../../client/resources.ts';
+import type { Container, ContainerStatus, Node, Pod, PodStatus } from '../../generated/types/core-v1.ts';
+import { madeUpLabel, madeUpNode } from './fake-node.ts';
 
 const heartbeatMs = 10_000;
 

@@ -8,11 +8,11 @@ import { ClientError } from '../../client/client-error.ts';
 import { nodes, pods, serviceAccounts } from '../../client/resources.ts';
 import { controllers, selectControllers } from '../../controller/registry.ts';
 import { startControlPlane, type ControlPlane, type ControlPlaneOptions, type Snapshot } from '../control-plane.ts';
-import { madeUpAddress, madeUpLabel, madeUpNode } from '../made-up-node.ts';
-import { controlPage } from './control-page.ts';
-import type { PlaneActions } from './plane-actions.ts';
+import { madeUpAddress, madeUpLabel, madeUpNode } from '../fake-nodes/fake-node.ts';
+import { controlPage } from './control-handler.ts';
+import type { PlaneActions } from './control-actions.ts';
 import { writeEtcdState } from '../state/etcd-state.ts';
-import { localOutgoing } from '../state/local-outgoing.ts';
+import { localOutgoing } from '../state/loopback-outgoing.ts';
 import { readStateBytes } from '../state/read-state.ts';
 import type { SavedState } from '../state/saved-state.ts';
 

@@ -1,5 +1,5 @@
-import { formatTime } from '../api/meta/time.ts';
-import type { Node } from '../generated/types/core-v1.ts';
+import { formatTime } from '../../api/meta/time.ts';
+import type { Node } from '../../generated/types/core-v1.ts';
 
 /** Nodes with this label live like made-up ones, where `labelledNodes` is on. */
 export const madeUpLabel = 'coxswain.io/made-up';

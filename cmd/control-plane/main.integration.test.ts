@@ -5,7 +5,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { CoreV1Api, KubeConfig } from '@kubernetes/client-node';
-import { coxswain, killPrograms, startProgram, stopProgram } from './test-program.ts';
+import { coxswain, killPrograms, startProgram, stopProgram } from './test-process.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'control-plane-program-'));
 beforeAll(() => void coxswain(), 120_000);

@@ -5,8 +5,8 @@ import type { VirtualClock } from '../../base/clock.ts';
 import { keyPairFaults } from '../../base/key-pair.ts';
 import { SystemRandom } from '../../base/random.ts';
 import { Registry } from '../../base/registry.ts';
-import type { Plane, Snapshot } from '../../embedded/plane-contract.ts';
-import { startPlane } from '../../embedded/plane.ts';
+import type { Plane, Snapshot } from '../../embedded/core-types.ts';
+import { startPlane } from '../../embedded/core.ts';
 import { withoutUnneededWrites } from './unneeded-writes.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { CoreV1Api, KubeConfig } from '@kubernetes/client-node';
-import { startControlPlane, type ControlPlane } from './control-plane.ts';
+import { startControlPlane, type ControlPlane } from '../control-plane.ts';
 
 let controlPlane: ControlPlane | undefined;
 afterEach(() => controlPlane?.stop());

@@ -5,8 +5,8 @@ import type { ApiClient, ClientDependencies } from '../client/api-client.ts';
 import { runControllers } from '../controller/controller-manager.ts';
 import { controllers, selectControllers, type ControllerOptions } from '../controller/registry.ts';
 import { buildScheduler, type BuildOptions } from '../scheduler/scheduler-parts.ts';
-import type { Faults } from './faults.ts';
-import { MadeUpNodes } from './made-up-nodes.ts';
+import type { Faults } from './faults/faults.ts';
+import { MadeUpNodes } from './fake-nodes/fake-kubelet.ts';
 
 /** The user whose writes are those of the loops. */
 export const managerName = 'system:kube-controller-manager';

@@ -6,7 +6,7 @@ import { faultRoutes } from './fault-routes.ts';
 import { readFields } from './fields.ts';
 import { nodeRoutes } from './node-routes.ts';
 import { openApiDocument } from './open-api.ts';
-import type { PlaneActions } from './plane-actions.ts';
+import type { PlaneActions } from './control-actions.ts';
 import { statusOfSuccess, type ApiRoute } from './route.ts';
 import { stateRoutes } from './state-routes.ts';
 import { timeRoutes } from './time-routes.ts';

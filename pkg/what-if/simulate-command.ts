@@ -5,7 +5,7 @@ import { CopyError } from './copy/copy-error.ts';
 import { ClusterView, newlyWaiting } from './outcome/cluster-view.ts';
 import { comparePods, refusedPods } from './outcome/compare.ts';
 import { drainFlags, neededDrainFlags } from './outcome/drain-flags.ts';
-import { heldUpPods } from './outcome/held-up.ts';
+import { heldUpPods } from './outcome/blocked-pods.ts';
 import { notesOn } from './outcome/notes.ts';
 import type { Outcome } from './outcome/outcome.ts';
 import { type CommandWorld, longPatienceMs, type Simulation } from './simulation/simulation.ts';

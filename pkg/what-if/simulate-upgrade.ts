@@ -2,7 +2,7 @@ import type { Node } from '../generated/types/core-v1.ts';
 import { ClusterView, newlyWaiting } from './outcome/cluster-view.ts';
 import { comparePods, refusedPods } from './outcome/compare.ts';
 import { drainFlags } from './outcome/drain-flags.ts';
-import { heldUpPods } from './outcome/held-up.ts';
+import { heldUpPods } from './outcome/blocked-pods.ts';
 import { notesOn } from './outcome/notes.ts';
 import type { Outcome, UpgradedNode } from './outcome/outcome.ts';
 import { type CommandWorld, longPatienceMs, shortPatienceMs, type Simulation } from './simulation/simulation.ts';

@@ -3,7 +3,7 @@ import type { MemorySnapshot } from '../apiserver/storage/memory-storage.ts';
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/log.ts';
 import type { Transport } from '../client/transport.ts';
-import type { Faults } from './faults.ts';
+import type { Faults } from './faults/faults.ts';
 
 export interface PlaneOptions {
   /**

@@ -1,6 +1,6 @@
-import type { AdmissionAttributes, AdmissionPlugin } from '../apiserver/contracts/admission-plugin.ts';
-import { ApiError } from '../apiserver/contracts/api-error.ts';
-import type { Storage, StorageEvent, StorageResource, WatchOptions } from '../apiserver/storage/storage.ts';
+import type { AdmissionAttributes, AdmissionPlugin } from '../../apiserver/contracts/admission-plugin.ts';
+import { ApiError } from '../../apiserver/contracts/api-error.ts';
+import type { Storage, StorageEvent, StorageResource, WatchOptions } from '../../apiserver/storage/storage.ts';
 
 /** Which writes a fault is for; a member that is absent matches all. */
 export interface WriteFilter {
