@@ -5,11 +5,11 @@ import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { CoreV1Api, KubeConfig } from '@kubernetes/client-node';
-import { coxswain, killPrograms, startProgram, stopProgram } from './test-process.ts';
+import { coxswain, killProcesses, startProcess, stopProcess } from './test-process.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'control-plane-program-'));
 beforeAll(() => void coxswain(), 120_000);
-afterEach(killPrograms);
+afterEach(killProcesses);
 afterAll(() => {
   rmSync(folder, { recursive: true });
 });
@@ -22,7 +22,7 @@ const coreOf = (kubeconfig: string): CoreV1Api => {
 
 test("a client finds its way by the kubeconfig, which is nobody else's to read and gone at the end", async () => {
   const file = path.join(folder, 'kubeconfig');
-  const program = await startProgram(`--kubeconfig=${file}`);
+  const program = await startProcess(`--kubeconfig=${file}`);
   expect(program.ready).toEqual({
     url: expect.stringMatching(/^https:\/\/127\.0\.0\.1:\d+$/) as string,
     kubeconfig: file,
@@ -31,7 +31,7 @@ test("a client finds its way by the kubeconfig, which is nobody else's to read a
   expect(statSync(file).mode & 0o777).toBe(0o600);
   const { items } = await coreOf(file).listNamespace();
   expect(items.map(({ metadata }) => metadata?.name)).toContain('kube-system');
-  expect(await stopProgram(program)).toBe(0);
+  expect(await stopProcess(program)).toBe(0);
   expect(existsSync(file)).toBe(false);
   expect(program.errors()).toBe('');
 });

@@ -14,14 +14,14 @@ import { UnknownController } from '../../pkg/controller/registry.ts';
 import type { Snapshot } from '../../pkg/embedded/control-plane.ts';
 import { checkKubeconfigFile, writeKubeconfig } from '../../pkg/embedded/server/kubeconfig-file.ts';
 import { controlPlaneOptions } from './options.ts';
-import { ServedPlane } from '../../pkg/embedded/server/control-plane-server.ts';
+import { ControlPlaneServer } from '../../pkg/embedded/server/control-plane-server.ts';
 import { readSavedState } from '../../pkg/embedded/state/read-state.ts';
 
 const outputs = ['text', 'json'];
 
-async function start(...options: Parameters<typeof ServedPlane.start>): Promise<ServedPlane> {
+async function start(...options: Parameters<typeof ControlPlaneServer.start>): Promise<ControlPlaneServer> {
   try {
-    return await ServedPlane.start(...options);
+    return await ControlPlaneServer.start(...options);
   } catch (err) {
     if (err instanceof UnknownController) throw new OptionError(err.message);
     if ((err as NodeJS.ErrnoException).syscall !== 'listen') throw err;
@@ -81,7 +81,7 @@ function cannotSave(file: string, cause: unknown): OptionError {
   return new OptionError(`--save: ${file} cannot be written: ${errorMessage(cause)}`);
 }
 
-async function save(file: string, plane: ServedPlane): Promise<void> {
+async function save(file: string, plane: ControlPlaneServer): Promise<void> {
   await replaceFile(file, await plane.save(), { mode: 0o600 }).catch((err: unknown) => {
     throw cannotSave(file, err);
   });

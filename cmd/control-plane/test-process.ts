@@ -6,7 +6,7 @@ import { bundledProgram } from '../../pkg/base/testing/bundled-program.ts';
 /** For tests: the program `coxswain`. */
 export const coxswain = (): string => bundledProgram('coxswain');
 
-export interface StartedProgram {
+export interface StartedProcess {
   readonly child: ChildProcess;
   readonly ready: { readonly url: string; readonly kubeconfig: string; readonly pid: number };
   /** Everything it has printed to stderr. */
@@ -16,7 +16,7 @@ export interface StartedProgram {
 const living = new Set<ChildProcess>();
 
 /** Starts `coxswain control-plane` and resolves when it prints that it is ready. */
-export async function startProgram(...flags: readonly string[]): Promise<StartedProgram> {
+export async function startProcess(...flags: readonly string[]): Promise<StartedProcess> {
   const child = spawn(process.execPath, [coxswain(), 'control-plane', '--output=json', ...flags]);
   living.add(child);
   let errors = '';
@@ -27,11 +27,11 @@ export async function startProgram(...flags: readonly string[]): Promise<Started
   });
   ended.catch(() => undefined);
   const [line] = (await Promise.race([once(child.stdout, 'data'), ended])) as [Buffer];
-  return { child, ready: JSON.parse(line.toString()) as StartedProgram['ready'], errors: () => errors };
+  return { child, ready: JSON.parse(line.toString()) as StartedProcess['ready'], errors: () => errors };
 }
 
 /** Sends SIGTERM and resolves to the exit code. */
-export async function stopProgram({ child }: StartedProgram): Promise<number | null> {
+export async function stopProcess({ child }: StartedProcess): Promise<number | null> {
   if (child.exitCode !== null) return child.exitCode;
   child.kill('SIGTERM');
   const [code] = (await once(child, 'close')) as [number | null];
@@ -39,6 +39,6 @@ export async function stopProgram({ child }: StartedProgram): Promise<number | n
 }
 
 /** For afterEach: a test that fails leaves no program behind. */
-export function killPrograms(): void {
+export function killProcesses(): void {
   for (const child of living) child.kill('SIGKILL');
 }

@@ -6,16 +6,16 @@ import { errorMessage } from '../../pkg/base/errors.ts';
 import { OptionError } from '../../pkg/base/options.ts';
 import { errorText } from '../../pkg/kubectl/error-text.ts';
 import { CopyError } from '../../pkg/what-if/copy/copy-error.ts';
-import { CommandRefused } from '../../pkg/what-if/simulate-command.ts';
+import { CommandError } from '../../pkg/what-if/simulate-command.ts';
 import { isClean } from '../../pkg/what-if/outcome/outcome.ts';
 import { printOutcome } from '../../pkg/what-if/outcome/print-outcome.ts';
-import type { CommandWorld } from '../../pkg/what-if/simulation/simulation.ts';
+import type { CommandEnvironment } from '../../pkg/what-if/simulation/simulation.ts';
 import { whatIf } from '../../pkg/what-if/what-if.ts';
 import { chooseContext, LazyTransport } from '../kubectl/connection.ts';
 import { KubeconfigFiles } from '../kubectl/kubeconfig-files.ts';
 import { withPlace } from './connection-error.ts';
 import { ProgressLine } from '../../pkg/base/progress-line.ts';
-import { help, readQuestion } from '../../pkg/what-if/arguments.ts';
+import { help, parseArguments } from '../../pkg/what-if/arguments.ts';
 
 /** Some pod has no place, or may not leave the one it has. */
 const troubleCode = 3;
@@ -29,14 +29,14 @@ async function readStdin(): Promise<string> {
   return Buffer.concat(chunks).toString('utf8');
 }
 
-const files: Omit<CommandWorld, 'namespace'> = {
+const files: Omit<CommandEnvironment, 'namespace'> = {
   readFile: (path) => (path === '-' ? readStdin() : readFile(path, 'utf8')),
   listDirectory: async (path) =>
     statSync(path, { throwIfNoEntry: false })?.isDirectory() === true ? readdirSync(path).sort() : undefined,
 };
 
 async function run(argv: readonly string[], signal: AbortSignal): Promise<number> {
-  const { words, connection, output } = readQuestion(argv);
+  const { words, connection, output } = parseArguments(argv);
   const clock = new SystemClock();
   const context = chooseContext(new KubeconfigFiles(connection.text('kubeconfig')), connection);
   const transport = new LazyTransport(() => context, clock);
@@ -73,7 +73,7 @@ export async function main(argv: readonly string[]): Promise<void> {
       process.exitCode = interruptedCode;
       return;
     }
-    const isTold = err instanceof CopyError || err instanceof CommandRefused;
+    const isTold = err instanceof CopyError || err instanceof CommandError;
     process.stderr.write(`${isTold ? errorMessage(err) : errorText(err).text}\n`);
     process.exitCode = 1;
   }

@@ -14,15 +14,15 @@ import { SystemRandom } from '../base/random.ts';
 import type { KeyPair } from '../pki/certificates.ts';
 import { SimulatedCluster } from './simulator/simulated-cluster.ts';
 import { adminKubeconfig } from './admin-kubeconfig.ts';
-import { identityOfProcess, tokenKeyOf, type Identity } from './identity.ts';
-import type { Plane, PlaneOptions } from './core-types.ts';
+import { processIdentity, tokenKeyOf, type Identity } from './identity.ts';
+import type { CoreControlPlane, CoreOptions } from './core-types.ts';
 import { joinStreams } from './simulated-streams.ts';
-import { startPlane, type ControlPlaneSettings } from './core.ts';
-import { UnheldClock } from './unref-clock.ts';
+import { startCore, type ControlPlaneSettings } from './core.ts';
+import { UnrefClock } from './unref-clock.ts';
 
 export type { Snapshot } from './core-types.ts';
 
-export interface ControlPlaneOptions extends PlaneOptions {
+export interface ControlPlaneOptions extends CoreOptions {
   /** Default: a free one. */
   readonly port?: number;
   /**
@@ -47,7 +47,7 @@ export interface NodeAccess {
 }
 
 /** A control plane in this process that any client can reach, with TLS on a port of its own. */
-export interface ControlPlane extends Plane {
+export interface ControlPlane extends CoreControlPlane {
   readonly url: string;
   /** For an administrator; any client reads it. */
   readonly kubeconfig: string;
@@ -68,9 +68,9 @@ export async function startControlPlane(
     ControlPlaneSettings = {},
 ): Promise<ControlPlane> {
   const { access, port: wantedPort = 0, keepsProcess = !isInJest(), logger = silentLogger } = options;
-  const clock = options.clock ?? (keepsProcess ? new SystemClock() : new UnheldClock());
+  const clock = options.clock ?? (keepsProcess ? new SystemClock() : new UnrefClock());
   const random = new SystemRandom();
-  const identity = access?.identity ?? (await identityOfProcess());
+  const identity = access?.identity ?? (await processIdentity());
   const admin = await identity.issue('kubernetes-admin', 'system:masters');
   const { certPem: authority } = identity.authority;
   const tokenKey = tokenKeyOf(access?.serviceAccountKeyPem);
@@ -95,7 +95,7 @@ export async function startControlPlane(
   const { port } = socket.address() as AddressInfo;
   if (!keepsProcess) socket.unref();
   const config = { ...local, port, socket, keepsProcess, tlsAtFirstClient: true };
-  const plane = await startPlane(
+  const plane = await startCore(
     { ...options, clock, logger },
     {
       config,
@@ -104,7 +104,7 @@ export async function startControlPlane(
       readText,
       registry: new Registry(),
       outgoing: more.outgoing ?? nodeOutgoing(),
-      played: new SimulatedCluster(joinStreams),
+      simulator: new SimulatedCluster(joinStreams),
       behaviors: behaviorsWith(keyPairFaults),
       controllerOptions: {
         rootCaPem: authority,
@@ -117,7 +117,7 @@ export async function startControlPlane(
         ...more.controllerOptions,
       },
       schedulerOptions: more.schedulerOptions,
-      entrance: (server) => buildListener(config, server, { clock, logger, random, readText }),
+      listener: (server) => buildListener(config, server, { clock, logger, random, readText }),
     },
   ).catch((err: unknown) => {
     socket.close();

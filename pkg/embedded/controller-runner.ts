@@ -6,13 +6,13 @@ import { runControllers } from '../controller/controller-manager.ts';
 import { controllers, selectControllers, type ControllerOptions } from '../controller/registry.ts';
 import { buildScheduler, type BuildOptions } from '../scheduler/scheduler-parts.ts';
 import type { Faults } from './faults/faults.ts';
-import { MadeUpNodes } from './fake-nodes/fake-kubelet.ts';
+import { FakeKubelet } from './fake-nodes/fake-kubelet.ts';
 
 /** The user whose writes are those of the loops. */
 export const managerName = 'system:kube-controller-manager';
 
 /** Makes nodes whose containers do something. */
-export interface NodesWithContainers {
+export interface NodeSimulator {
   nodes(
     client: ApiClient,
     options: { readonly count: number; readonly onlyKnownImages: boolean },
@@ -20,7 +20,7 @@ export interface NodesWithContainers {
   ): Service;
 }
 
-export interface WantedLoops {
+export interface ControllerRunnerOptions {
   /** Nodes with the label for it are without a machine, too. */
   readonly labelledNodes: boolean;
   /** Names as kube-controller-manager's --controllers takes them. */
@@ -30,26 +30,26 @@ export interface WantedLoops {
   /** Nodes without a machine. */
   readonly nodes: number;
   /** Absent: every pod runs at once. */
-  readonly withContainers?: NodesWithContainers;
+  readonly withContainers?: NodeSimulator;
   readonly onlyKnownImages?: boolean;
   readonly options: ControllerOptions;
 }
 
-interface LoopDeps extends ClientDependencies {
+interface ControllerRunnerDeps extends ClientDependencies {
   readonly faults: Faults;
   /** Where the loops note their steps. */
   readonly steps: StepNotes;
 }
 
 /** The controllers and the scheduler: all that writes by itself. They can be ended and started anew. */
-export class Loops {
-  readonly #wanted: WantedLoops;
+export class ControllerRunner {
+  readonly #wanted: ControllerRunnerOptions;
   readonly #connect: () => ApiClient;
-  readonly #deps: LoopDeps;
+  readonly #deps: ControllerRunnerDeps;
   #running: { readonly stop: AbortController; readonly ended: Promise<void> } | undefined;
   #budget = Infinity;
   #spent: () => void = () => undefined;
-  constructor(wanted: WantedLoops, connect: () => ApiClient, deps: LoopDeps) {
+  constructor(wanted: ControllerRunnerOptions, connect: () => ApiClient, deps: ControllerRunnerDeps) {
     this.#wanted = wanted;
     this.#connect = connect;
     this.#deps = deps;
@@ -99,7 +99,7 @@ export class Loops {
       const manager = { client, clientOf: () => writer, selected, options };
       services.push({ name: 'controllers', run: (signal) => runControllers(manager, this.#deps, signal) });
     }
-    if (this.#wanted.labelledNodes) services.push(new MadeUpNodes(client.named('kubelet'), 'labelled', this.#deps));
+    if (this.#wanted.labelledNodes) services.push(new FakeKubelet(client.named('kubelet'), 'labelled', this.#deps));
     if (scheduler) {
       const parts = buildScheduler(
         client.named('kube-scheduler'),
@@ -113,7 +113,7 @@ export class Loops {
     if (nodes > 0)
       services.push(
         withContainers?.nodes(kubelet, { count: nodes, onlyKnownImages }, this.#deps) ??
-          new MadeUpNodes(kubelet, nodes, this.#deps),
+          new FakeKubelet(kubelet, nodes, this.#deps),
       );
     return services;
   }

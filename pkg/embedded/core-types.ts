@@ -5,7 +5,7 @@ import type { Logger } from '../base/log.ts';
 import type { Transport } from '../client/transport.ts';
 import type { Faults } from './faults/faults.ts';
 
-export interface PlaneOptions {
+export interface CoreOptions {
   /**
    * Names as kube-controller-manager's --controllers takes them: `deployment-controller`, `*`, `-job-controller`.
    * Default: all; an empty list: none.
@@ -39,7 +39,7 @@ export interface PlaneOptions {
 export type Snapshot = MemorySnapshot;
 
 /** A control plane that knows nothing of sockets: its store, API server, controllers and scheduler. */
-export interface Plane {
+export interface CoreControlPlane {
   /** Requests of a user without a connection. They are authorized and admitted like all others. */
   transport(user: string, ...groups: readonly string[]): Transport;
   readonly faults: Faults;

@@ -12,10 +12,10 @@ import { defaultOptions } from '../controller/default-options.ts';
 import type { ControllerOptions } from '../controller/registry.ts';
 import type { BuildOptions } from '../scheduler/scheduler-parts.ts';
 import { Faults } from './faults/faults.ts';
-import { InProcessEntrance } from './in-process-listener.ts';
-import { KnownCallers } from './in-process-authenticator.ts';
-import { Loops, managerName, type NodesWithContainers } from './controller-runner.ts';
-import type { Plane, PlaneOptions, Snapshot } from './core-types.ts';
+import { InProcessListener } from './in-process-listener.ts';
+import { InProcessAuthenticator } from './in-process-authenticator.ts';
+import { ControllerRunner, managerName, type NodeSimulator } from './controller-runner.ts';
+import type { CoreControlPlane, CoreOptions, Snapshot } from './core-types.ts';
 import { advanceTime } from './virtual-time.ts';
 
 /** What the flags of the control plane's components would set, if they were processes of their own. */
@@ -26,16 +26,16 @@ export interface ControlPlaneSettings {
 }
 
 /** What a control plane has from the program around it: files, randomness, hashes, and sockets if there are some. */
-export interface Surroundings
+export interface CoreDependencies
   extends Omit<ApiServerDeps, 'storage' | 'clock' | 'logger' | 'plugins' | 'authenticators'> {
   readonly config: ApiServerConfig;
   /** What differs from the controllers' defaults. */
   readonly controllerOptions: Partial<ControllerOptions>;
   readonly schedulerOptions?: BuildOptions | undefined;
   /** What the controllers and the scheduler send goes through it. */
-  readonly loopsThrough?: (server: Transport) => Transport;
+  readonly wrapControllerTransport?: (server: Transport) => Transport;
   /** The nodes for the option `containers`, and the server's way to them. Absent: the option is refused. */
-  readonly played?: NodesWithContainers & {
+  readonly simulator?: NodeSimulator & {
     outgoing(
       outside: Outgoing,
       cluster: { readonly clock: Clock; readonly serviceRanges: readonly string[] },
@@ -43,13 +43,13 @@ export interface Surroundings
     nextDueMs(): number;
   };
   /** Another way to the server than `transport`; it runs as long as the control plane. */
-  readonly entrance?: (server: ApiServer) => Promise<Service>;
+  readonly listener?: (server: ApiServer) => Promise<Service>;
 }
 
 const mastersGroup = 'system:masters';
 
 /** Starts a control plane and resolves when it is ready. */
-export async function startPlane(options: PlaneOptions, around: Surroundings): Promise<Plane> {
+export async function startCore(options: CoreOptions, around: CoreDependencies): Promise<CoreControlPlane> {
   const {
     controllers = ['*'],
     scheduler = true,
@@ -61,12 +61,12 @@ export async function startPlane(options: PlaneOptions, around: Surroundings): P
     config,
     controllerOptions,
     schedulerOptions,
-    entrance,
-    played,
-    loopsThrough = (server) => server,
+    listener,
+    simulator,
+    wrapControllerTransport = (server) => server,
     ...outside
   } = around;
-  const withContainers = options.containers === undefined ? undefined : played;
+  const withContainers = options.containers === undefined ? undefined : simulator;
   if (
     options.containers !== undefined &&
     (withContainers === undefined || !/^(?:played|known)$/.test(options.containers))
@@ -79,7 +79,7 @@ export async function startPlane(options: PlaneOptions, around: Surroundings): P
   // What happened between the two states is not known here.
   if (after !== undefined) memory.compact(await memory.currentRevision());
   const faults = new Faults();
-  const callers = new KnownCallers();
+  const callers = new InProcessAuthenticator();
   const server = await buildApiServer(config, {
     ...outside,
     ...deps,
@@ -89,16 +89,17 @@ export async function startPlane(options: PlaneOptions, around: Surroundings): P
     plugins: [faults.plugin],
     authenticators: [callers],
   });
-  const within = new InProcessEntrance(server, deps);
-  const entrances = entrance === undefined ? [within] : [within, await entrance(server)];
+  const within = new InProcessListener(server, deps);
+  const listeners = listener === undefined ? [within] : [within, await listener(server)];
   const stopping = new AbortController();
-  const serving = runServices(server.services(...entrances), stopping.signal);
-  const transport: Plane['transport'] = (user, ...groups) => within.transport(callers.admit(user, ...groups));
+  const serving = runServices(server.services(...listeners), stopping.signal);
+  const transport: CoreControlPlane['transport'] = (user, ...groups) =>
+    within.transport(callers.admit(user, ...groups));
   const connect = (way: Transport): ApiClient =>
     new ApiClient({ server: 'https://embedded' }, way, { token: () => undefined }, deps);
   const probe = connect(transport('kubernetes-admin', mastersGroup));
   while (!(await isReady(probe))) await new Promise(setImmediate);
-  const loops = new Loops(
+  const loops = new ControllerRunner(
     {
       labelledNodes: options.labelledNodes ?? false,
       controllers,
@@ -114,7 +115,7 @@ export async function startPlane(options: PlaneOptions, around: Surroundings): P
         ...controllerOptions,
       },
     },
-    () => connect(loopsThrough(transport(managerName, mastersGroup))),
+    () => connect(wrapControllerTransport(transport(managerName, mastersGroup))),
     { ...deps, faults, steps: server.journal },
   );
   loops.start();

@@ -53,7 +53,7 @@ let own: Promise<Identity> | undefined;
  * The identity of all control planes of this process that bring none of their own: certificates are a third of the work
  * of a start. A kubeconfig of one is therefore good for the others, each at its own port.
  */
-export function identityOfProcess(): Promise<Identity> {
+export function processIdentity(): Promise<Identity> {
   own ??= createIdentity().then(({ issue, ...identity }) => {
     const issued = new Map<string, Promise<KeyPair>>();
     return {

@@ -5,7 +5,7 @@ import type { User } from '../apiserver/contracts/user.ts';
  * Knows the callers of this process by an object that only the caller and this authenticator hold. No request over a
  * connection has one.
  */
-export class KnownCallers implements Authenticator {
+export class InProcessAuthenticator implements Authenticator {
   readonly #users = new WeakMap<object, User>();
 
   /** Returns the credential of a user. */

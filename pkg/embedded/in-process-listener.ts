@@ -12,7 +12,7 @@ import { InProcessResponse } from './in-process-response.ts';
 const clientGone = new Error('the client disconnected');
 
 /** Brings an API server the requests of its own process, without a connection. */
-export class InProcessEntrance implements Service {
+export class InProcessListener implements Service {
   readonly name = 'in-process entrance';
   readonly #answer: ApiServer['answer'];
   readonly #logger: Logger;

@@ -1,14 +1,18 @@
 import { noteCluster, recordCluster, type RecordOptions } from '../dashboard/record/record-on-failure.ts';
-import { startControlPlane as start, type ControlPlane as Plane, type ControlPlaneOptions } from './control-plane.ts';
+import {
+  startControlPlane as start,
+  type ControlPlane as CoreControlPlane,
+  type ControlPlaneOptions,
+} from './control-plane.ts';
 
 /** A control plane whose past can be kept as a file. */
-export interface ControlPlane extends Plane {
+export interface ControlPlane extends CoreControlPlane {
   /** Writes what it did since its start, or since a revision. `coxswain page FILE` shows it in a browser. */
   record(file: string, options?: RecordOptions): Promise<void>;
   fork(options?: ControlPlaneOptions): Promise<ControlPlane>;
 }
 
-function recorded(plane: Plane): ControlPlane {
+function recorded(plane: CoreControlPlane): ControlPlane {
   const { beforeLoss } = noteCluster(plane);
   const stop = (): Promise<void> => beforeLoss(true).then(() => plane.stop());
   return {

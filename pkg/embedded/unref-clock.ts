@@ -3,7 +3,7 @@ import type { Clock, Timer } from '../base/clock.ts';
 const timerLimitMs = 2 ** 31 - 1;
 
 /** The time of day, with timers that do not keep a process alive: it may end while they wait. None waits longer than 24 days. */
-export class UnheldClock implements Clock {
+export class UnrefClock implements Clock {
   nowMs(): number {
     return Date.now();
   }

@@ -1,6 +1,6 @@
-import { readQuestion } from './arguments.ts';
+import { parseArguments } from './arguments.ts';
 
-const read = (line: string): ReturnType<typeof readQuestion> => readQuestion(line.split(' '));
+const read = (line: string): ReturnType<typeof parseArguments> => parseArguments(line.split(' '));
 
 test.each([
   ['drain w1 -o json --context shop', ['drain', 'w1']],

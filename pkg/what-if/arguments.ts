@@ -65,7 +65,7 @@ function checkCommand(args: readonly string[]): void {
 }
 
 /** Throws OptionError for a command line that is no question. */
-export function readQuestion(argv: readonly string[]): Question {
+export function parseArguments(argv: readonly string[]): Question {
   const [output = 'text', given] = splitOutput(argv);
   if (output !== 'text' && output !== 'json') throw new OptionError(`--output: "${output}" is neither text nor json`);
   try {

@@ -5,14 +5,14 @@ import { CopyError } from './copy/copy-error.ts';
 import { ClusterView, newlyWaiting } from './outcome/cluster-view.ts';
 import { comparePods, refusedPods } from './outcome/compare.ts';
 import { drainFlags, neededDrainFlags } from './outcome/drain-flags.ts';
-import { heldUpPods } from './outcome/blocked-pods.ts';
+import { blockedPods } from './outcome/blocked-pods.ts';
 import { notesOn } from './outcome/notes.ts';
 import type { Outcome } from './outcome/outcome.ts';
-import { type CommandWorld, longPatienceMs, type Simulation } from './simulation/simulation.ts';
+import { type CommandEnvironment, longPatienceMs, type Simulation } from './simulation/simulation.ts';
 import { UncopiedObjects } from './simulation/uncopied-objects.ts';
 
 /** The command cannot be carried out, in the real cluster neither. Its message is kubectl's. */
-export class CommandRefused extends Error {
+export class CommandError extends Error {
   override readonly name = 'CommandRefused';
   readonly code = 'REFUSED';
 }
@@ -23,10 +23,10 @@ export function withFlags(words: readonly string[], flags: readonly string[]): r
 }
 
 /** Carries out a command of kubectl in the copy, and tells what it leads to. Throws CommandRefused. */
-export async function foretell(
+export async function simulateCommand(
   simulation: Simulation,
   words: readonly string[],
-  world: CommandWorld,
+  world: CommandEnvironment,
   { webhooks, resources }: ClusterCopy,
 ): Promise<Outcome> {
   await simulation.settle(longPatienceMs);
@@ -45,13 +45,13 @@ export async function foretell(
   const absent = [...uncopied.resources].sort().join(', ');
   if (exitCode !== undefined && exitCode !== 0 && evictions.refused.size === 0) {
     if (absent !== '') throw new CopyError(`there is no answer: the command needs ${absent}, which are not copied`);
-    throw new CommandRefused(errors.trim() || `the command ended with ${exitCode}`);
+    throw new CommandError(errors.trim() || `the command ended with ${exitCode}`);
   }
   const isFinal = await simulation.followTimers(earlierTimers);
   const after = new ClusterView(simulation.snapshot());
   const pods = comparePods(before, after);
   const waiting = newlyWaiting(before, after);
-  const heldUp = heldUpPods(before, after, evictions.refused);
+  const heldUp = blockedPods(before, after, evictions.refused);
   const services = new Set(
     after.list('services').map(({ metadata }) => `${metadata.namespace ?? ''}/${metadata.name ?? ''}`),
   );

@@ -2,10 +2,10 @@ import type { Node } from '../generated/types/core-v1.ts';
 import { ClusterView, newlyWaiting } from './outcome/cluster-view.ts';
 import { comparePods, refusedPods } from './outcome/compare.ts';
 import { drainFlags } from './outcome/drain-flags.ts';
-import { heldUpPods } from './outcome/blocked-pods.ts';
+import { blockedPods } from './outcome/blocked-pods.ts';
 import { notesOn } from './outcome/notes.ts';
 import type { Outcome, UpgradedNode } from './outcome/outcome.ts';
-import { type CommandWorld, longPatienceMs, shortPatienceMs, type Simulation } from './simulation/simulation.ts';
+import { type CommandEnvironment, longPatienceMs, shortPatienceMs, type Simulation } from './simulation/simulation.ts';
 
 const controlPlaneLabel = 'node-role.kubernetes.io/control-plane';
 const isControlPlane = ({ metadata }: Node): boolean => metadata.labels?.[controlPlaneLabel] !== undefined;
@@ -20,13 +20,13 @@ function inOrder(nodes: readonly Node[]): readonly Node[] {
 }
 
 /** Drains a node and lets pods come back to it, as one upgrades it. One that cannot be drained is left for the next. */
-async function upgradeNode(simulation: Simulation, node: Node, world: CommandWorld): Promise<UpgradedNode> {
+async function upgradeNode(simulation: Simulation, node: Node, world: CommandEnvironment): Promise<UpgradedNode> {
   const { name = '' } = node.metadata;
   simulation.gaps.begin();
   const before = new ClusterView(simulation.snapshot());
   const { exitCode, evictions } = await simulation.run(['drain', name, ...drainFlags], world, shortPatienceMs);
   const away = new ClusterView(simulation.snapshot());
-  const heldUp = heldUpPods(before, away, evictions.refused);
+  const heldUp = blockedPods(before, away, evictions.refused);
   const waiting = newlyWaiting(before, away);
   if (node.spec.unschedulable !== true) await simulation.run(['uncordon', name], world, shortPatienceMs);
   const { lasting, passing } = simulation.gaps.found;
@@ -40,9 +40,9 @@ async function upgradeNode(simulation: Simulation, node: Node, world: CommandWor
 }
 
 /** Upgrades the machines one after the other, in the copy. */
-export async function foretellUpgrade(
+export async function simulateUpgrade(
   simulation: Simulation,
-  world: CommandWorld,
+  world: CommandEnvironment,
   webhooks: readonly string[],
 ): Promise<Outcome> {
   await simulation.settle(longPatienceMs);

@@ -2,11 +2,11 @@ import type { Clock } from '../base/clock.ts';
 import { ApiClient } from '../client/api-client.ts';
 import type { Transport } from '../client/transport.ts';
 import { copyCluster } from './copy/copy-cluster.ts';
-import { readingTransport } from './copy/read-only-transport.ts';
-import { foretell } from './simulate-command.ts';
+import { readOnlyTransport } from './copy/read-only-transport.ts';
+import { simulateCommand } from './simulate-command.ts';
 import type { Outcome } from './outcome/outcome.ts';
-import { type CommandWorld, Simulation } from './simulation/simulation.ts';
-import { foretellUpgrade } from './simulate-upgrade.ts';
+import { type CommandEnvironment, Simulation } from './simulation/simulation.ts';
+import { simulateUpgrade } from './simulate-upgrade.ts';
 
 /**
  * Tells what a command of kubectl, or `upgrade`, leads to in the cluster behind the transport, which is only read from.
@@ -15,13 +15,13 @@ import { foretellUpgrade } from './simulate-upgrade.ts';
 export async function whatIf(
   words: readonly string[],
   cluster: { readonly transport: Transport; readonly clock: Clock },
-  world: CommandWorld,
+  world: CommandEnvironment,
   signal: AbortSignal,
 ): Promise<Outcome> {
   const { transport, clock } = cluster;
   const reader = new ApiClient(
     { server: 'https://cluster', userAgent: 'coxswain-what-if' },
-    readingTransport(transport),
+    readOnlyTransport(transport),
     { token: () => undefined },
     { clock },
   );
@@ -32,8 +32,8 @@ export async function whatIf(
   try {
     const outcome =
       words[0] === 'upgrade'
-        ? await foretellUpgrade(simulation, world, copy.webhooks)
-        : await foretell(simulation, words, world, copy);
+        ? await simulateUpgrade(simulation, world, copy.webhooks)
+        : await simulateCommand(simulation, words, world, copy);
     return { ...outcome, notes: [...outcome.notes, ...copy.gaps] };
   } finally {
     await simulation.stop();

@@ -9,7 +9,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
-import { madeUpNode } from '../../pkg/embedded/fake-nodes/fake-node.ts';
+import { fakeNode } from '../../pkg/embedded/fake-nodes/fake-node.ts';
 
 const nodes = Number(process.env['BENCH_NODES'] ?? 20);
 const pods = Number(process.env['BENCH_PODS'] ?? 400);
@@ -67,7 +67,7 @@ async function main(): Promise<void> {
   const items = [
     ...['default', 'kube-system'].map((name) => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } })),
     { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'default', namespace: 'default' } },
-    ...Array.from({ length: nodes }, (_, at) => madeUpNode(`node-${at + 1}`, at, createdMs)),
+    ...Array.from({ length: nodes }, (_, at) => fakeNode(`node-${at + 1}`, at, createdMs)),
     ...Array.from({ length: pods / replicas }, (_, at) => appObjects(`app-${at}`, at * replicas)).flat(),
   ];
   writeFileSync(state, JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));

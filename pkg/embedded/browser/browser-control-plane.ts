@@ -7,28 +7,28 @@ import { Registry } from '../../base/registry.ts';
 import { SystemRandom } from '../../base/random.ts';
 import { ApiClient } from '../../client/api-client.ts';
 import type { Transport } from '../../client/transport.ts';
-import type { Plane, PlaneOptions } from '../core-types.ts';
-import { startPlane } from '../core.ts';
+import type { CoreControlPlane, CoreOptions } from '../core-types.ts';
+import { startCore } from '../core.ts';
 import { SimulatedCluster } from '../simulator/simulated-cluster.ts';
 import type { InProcessSocket } from '../simulator/in-process-socket.ts';
 
-export interface BrowserControlPlane extends Plane {
+export interface BrowserControlPlane extends CoreControlPlane {
   /** Joins the user of a transport with a played container, as `exec` and `attach` of a terminal need it. */
   openSocket(transport: Transport, path: string): Promise<InProcessSocket>;
 }
 
 /** Starts a control plane in a browser tab, or in its worker. It has no certificates, and no way out. */
-export async function startBrowserControlPlane(options: PlaneOptions = {}): Promise<BrowserControlPlane> {
+export async function startBrowserControlPlane(options: CoreOptions = {}): Promise<BrowserControlPlane> {
   const random = new SystemRandom();
   const played = new SimulatedCluster();
-  const plane = await startPlane(options, {
+  const plane = await startCore(options, {
     config: { ...localConfig({ cert: '', key: '' }), hostname: 'tab', port: 443 },
     random,
     registry: new Registry(),
     outgoing: functionOutgoing(({ host }) => {
       throw new Error(`a tab has no way to ${host}`);
     }),
-    played,
+    simulator: played,
     // The authorities of clients with certificates: there are none.
     readText: (name) =>
       name === 'ca.crt' ? Promise.resolve('') : Promise.reject(new Error(`a tab has no file ${name}`)),

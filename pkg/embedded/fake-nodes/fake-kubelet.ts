@@ -6,7 +6,7 @@ import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
 import { Informer } from '../../client/informer.ts';
 import { leases, nodes, pods } from '../../client/resources.ts';
 import type { Container, ContainerStatus, Node, Pod, PodStatus } from '../../generated/types/core-v1.ts';
-import { madeUpLabel, madeUpNode } from './fake-node.ts';
+import { fakeNodeLabel, fakeNode } from './fake-node.ts';
 
 const heartbeatMs = 10_000;
 
@@ -14,7 +14,7 @@ const heartbeatMs = 10_000;
  * Nodes without a machine. They are Ready and renew their Leases; a pod that is bound to one runs at once, and one that
  * is not to be restarted for ever succeeds at once. No container exists: logs and exec fail.
  */
-export class MadeUpNodes implements Service {
+export class FakeKubelet implements Service {
   readonly name = 'made-up nodes';
   readonly #client: ApiClient;
   readonly #deps: ClientDependencies;
@@ -23,7 +23,7 @@ export class MadeUpNodes implements Service {
   readonly #labelled = new Set<string>();
   #addresses: number;
   #isTaken: (address: string) => boolean = () => false;
-  /** So many, or those that others create with the label `madeUpLabel`. */
+  /** So many, or those that others create with the label `fakeNodeLabel`. */
   constructor(client: ApiClient, which: number | 'labelled', deps: ClientDependencies) {
     this.#client = client;
     this.#deps = deps;
@@ -58,13 +58,13 @@ export class MadeUpNodes implements Service {
   }
 
   async #register(name: string, index: number): Promise<void> {
-    const node = madeUpNode(name, index, this.#deps.clock.nowMs());
+    const node = fakeNode(name, index, this.#deps.clock.nowMs());
     await this.#exists(() => this.#client.raw('POST', '/api/v1/nodes', node));
   }
 
   /** Nodes that others create live from their first event on, and pods that were bound to them before. */
   #follow(bound: Informer<Pod>, signal: AbortSignal): Informer<Node> {
-    const informer = new Informer(this.#client, nodes, { labelSelector: madeUpLabel }, this.#deps);
+    const informer = new Informer(this.#client, nodes, { labelSelector: fakeNodeLabel }, this.#deps);
     informer.onChange(({ kind, object }) => {
       const name = object.metadata.name ?? '';
       if (kind === 'deleted') this.#labelled.delete(name);

@@ -2,15 +2,15 @@ import { formatTime } from '../../api/meta/time.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 
 /** Nodes with this label live like made-up ones, where `labelledNodes` is on. */
-export const madeUpLabel = 'coxswain.io/made-up';
+export const fakeNodeLabel = 'coxswain.io/made-up';
 
 const podsPerNodeMax = 250;
 
 /** The address of the node with this number, up to 65,535. */
-export const madeUpAddress = (index: number): string => `198.18.${String(index >> 8)}.${String(index & 255)}`;
+export const fakeNodeAddress = (index: number): string => `198.18.${String(index >> 8)}.${String(index & 255)}`;
 
 /** A node as a kubelet would register it. */
-export function madeUpNode(name: string, index: number, nowMs: number): Node {
+export function fakeNode(name: string, index: number, nowMs: number): Node {
   const now = formatTime(nowMs);
   const amounts = { cpu: '32', memory: '256Gi', pods: String(podsPerNodeMax), 'ephemeral-storage': '1Ti' };
   return {
@@ -25,7 +25,7 @@ export function madeUpNode(name: string, index: number, nowMs: number): Node {
       capacity: amounts,
       allocatable: amounts,
       addresses: [
-        { type: 'InternalIP', address: madeUpAddress(index) },
+        { type: 'InternalIP', address: fakeNodeAddress(index) },
         { type: 'Hostname', address: name },
       ],
       conditions: [

@@ -32,7 +32,7 @@ function volumeFor(claim: PersistentVolumeClaim, provisioner: string): Omit<Pers
  * Makes the volumes that drivers outside of the control plane would make. They can be reached from every node: which ones
  * a real volume has is known to its driver alone.
  */
-export class StandInProvisioner implements Runnable {
+export class FakeProvisioner implements Runnable {
   readonly name = 'stand-in provisioner';
   readonly #client: ApiClient;
   readonly #deps: ClientDependencies;

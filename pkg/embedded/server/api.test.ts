@@ -1,10 +1,10 @@
 import { BatchV1Api, CoreV1Api, KubeConfig } from '@kubernetes/client-node';
 import { VirtualClock } from '../../../pkg/base/clock.ts';
 import type { ControlPlaneOptions } from '../../../pkg/embedded/control-plane.ts';
-import { ServedPlane } from './control-plane-server.ts';
+import { ControlPlaneServer } from './control-plane-server.ts';
 import { apiOf } from './test-api.ts';
 
-const started: ServedPlane[] = [];
+const started: ControlPlaneServer[] = [];
 afterEach(async () => {
   await Promise.all(started.splice(0).map((plane) => plane.stop()));
 });
@@ -22,7 +22,7 @@ interface Started {
 }
 
 async function start(options: ControlPlaneOptions, nodes = 0): Promise<Started> {
-  const plane = await ServedPlane.start(options, { nodes });
+  const plane = await ControlPlaneServer.start(options, { nodes });
   started.push(plane);
   const { kubeconfig } = plane.controlPlane;
   const api = apiOf(kubeconfig);

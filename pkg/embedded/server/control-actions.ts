@@ -1,7 +1,7 @@
 import type { ControlPlane } from '../../../pkg/embedded/control-plane.ts';
 
 /** What the HTTP API asks of a control plane. False means that there is nothing of that name. */
-export interface PlaneActions {
+export interface ControlActions {
   readonly controlPlane: Pick<ControlPlane, 'faults'>;
   /** Brings back what was there when clients could first use it. */
   reset(): Promise<void>;

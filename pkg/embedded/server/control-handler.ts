@@ -6,7 +6,7 @@ import { faultRoutes } from './fault-routes.ts';
 import { readFields } from './fields.ts';
 import { nodeRoutes } from './node-routes.ts';
 import { openApiDocument } from './open-api.ts';
-import type { PlaneActions } from './control-actions.ts';
+import type { ControlActions } from './control-actions.ts';
 import { statusOfSuccess, type ApiRoute } from './route.ts';
 import { stateRoutes } from './state-routes.ts';
 import { timeRoutes } from './time-routes.ts';
@@ -48,7 +48,7 @@ const json = (status: number, body: string): Answer => ({
 
 async function answer(
   { info, request, cancellation }: Exchange,
-  plane: PlaneActions | undefined,
+  plane: ControlActions | undefined,
 ): Promise<Answer | undefined> {
   const path = info.path.slice(base.length).replace(/\/+$/, '');
   if (path === '/openapi.json' && info.method === 'GET') return json(200, document);
@@ -76,7 +76,7 @@ async function answer(
 }
 
 /** What Kubernetes has no API for. Who may use it is decided as for every path: administrators may. */
-export function controlPage(plane: () => PlaneActions | undefined): SitePage {
+export function controlHandler(plane: () => ControlActions | undefined): SitePage {
   return {
     path: `${base}/*`,
     also: () => [`${base}/openapi.json`],

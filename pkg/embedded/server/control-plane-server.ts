@@ -8,11 +8,11 @@ import { ClientError } from '../../client/client-error.ts';
 import { nodes, pods, serviceAccounts } from '../../client/resources.ts';
 import { controllers, selectControllers } from '../../controller/registry.ts';
 import { startControlPlane, type ControlPlane, type ControlPlaneOptions, type Snapshot } from '../control-plane.ts';
-import { madeUpAddress, madeUpLabel, madeUpNode } from '../fake-nodes/fake-node.ts';
-import { controlPage } from './control-handler.ts';
-import type { PlaneActions } from './control-actions.ts';
+import { fakeNodeAddress, fakeNodeLabel, fakeNode } from '../fake-nodes/fake-node.ts';
+import { controlHandler } from './control-handler.ts';
+import type { ControlActions } from './control-actions.ts';
 import { writeEtcdState } from '../state/etcd-state.ts';
-import { localOutgoing } from '../state/loopback-outgoing.ts';
+import { loopbackOutgoing } from '../state/loopback-outgoing.ts';
 import { readStateBytes } from '../state/read-state.ts';
 import type { SavedState } from '../state/saved-state.ts';
 
@@ -24,13 +24,13 @@ interface Fork {
 }
 
 /** A control plane with the HTTP API for what Kubernetes has none for, and its forks. */
-export class ServedPlane implements PlaneActions {
+export class ControlPlaneServer implements ControlActions {
   readonly controlPlane: ControlPlane;
   readonly #options: ControlPlaneOptions;
   readonly #clock: Clock;
   readonly #client: ApiClient;
   readonly #kept = new Map<string, Snapshot>();
-  readonly #forks = new Map<string, ServedPlane>();
+  readonly #forks = new Map<string, ControlPlaneServer>();
   readonly #held = new Map<string, () => void>();
   #initial: Snapshot;
   #count = 0;
@@ -56,15 +56,15 @@ export class ServedPlane implements PlaneActions {
   static async start(
     options: ControlPlaneOptions,
     { nodes: nodeCount = 0, isForeign = false } = {},
-  ): Promise<ServedPlane> {
+  ): Promise<ControlPlaneServer> {
     const selected = selectControllers(controllers, options.controllers ?? ['*']);
-    let served: ServedPlane | undefined;
+    let served: ControlPlaneServer | undefined;
     const origin = { isForeign };
     const controlPlane = await startControlPlane(
       { ...options, labelledNodes: true },
-      { pages: [controlPage(() => served)], outgoing: localOutgoing(nodeOutgoing(), () => origin.isForeign) },
+      { pages: [controlHandler(() => served)], outgoing: loopbackOutgoing(nodeOutgoing(), () => origin.isForeign) },
     );
-    const plane = new ServedPlane(controlPlane, options, origin);
+    const plane = new ControlPlaneServer(controlPlane, options, origin);
     try {
       for (let n = 0; n < nodeCount; n++) await plane.addNode();
       if (selected.some(({ name }) => name === 'serviceaccount-controller')) await plane.#defaultAccount();
@@ -143,7 +143,7 @@ export class ServedPlane implements PlaneActions {
   async fork(): Promise<Fork> {
     const clock = this.#clock instanceof VirtualClock ? { clock: new VirtualClock(this.#clock.nowMs()) } : {};
     const from = this.controlPlane.snapshot();
-    const fork = await ServedPlane.start({ ...this.#options, ...clock, port: 0, from }, this.#origin);
+    const fork = await ControlPlaneServer.start({ ...this.#options, ...clock, port: 0, from }, this.#origin);
     const name = String(++this.#count);
     this.#forks.set(name, fork);
     return { name, controlPlane: fork.controlPlane };
@@ -185,9 +185,9 @@ export class ServedPlane implements PlaneActions {
     const name = wanted ?? `node-${number}`;
     const addresses = new Set(items.flatMap(({ status }) => status?.addresses?.map(({ address }) => address) ?? []));
     let index = 0;
-    while (addresses.has(madeUpAddress(index))) index++;
-    const node = madeUpNode(name, index, this.#clock.nowMs());
-    const labels = { ...node.metadata.labels, [madeUpLabel]: '' };
+    while (addresses.has(fakeNodeAddress(index))) index++;
+    const node = fakeNode(name, index, this.#clock.nowMs());
+    const labels = { ...node.metadata.labels, [fakeNodeLabel]: '' };
     await asked(this.#client.raw('POST', '/api/v1/nodes', { ...node, metadata: { ...node.metadata, labels } }));
     return name;
   }

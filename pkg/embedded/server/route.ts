@@ -1,9 +1,9 @@
 import type { JsonObject } from '../../../pkg/base/json.ts';
 import type { BodyFields } from './fields.ts';
-import type { PlaneActions } from './control-actions.ts';
+import type { ControlActions } from './control-actions.ts';
 
 export interface RouteCall {
-  readonly plane: PlaneActions;
+  readonly plane: ControlActions;
   /** The value of {name} in the path. */
   readonly name: string;
   /** The members of a JSON body, checked. */

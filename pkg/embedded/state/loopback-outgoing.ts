@@ -6,7 +6,7 @@ const local = /^(localhost|127\.\d+\.\d+\.\d+|::1)$/;
  * Reaches nothing but this machine while `isClosed` says so. The objects of another cluster name its kubelets, pods and
  * webhooks: those addresses may belong to other machines by now, or still be in use.
  */
-export function localOutgoing(outgoing: Outgoing, isClosed: () => boolean): Outgoing {
+export function loopbackOutgoing(outgoing: Outgoing, isClosed: () => boolean): Outgoing {
   const check = (host: string): void => {
     if (!isClosed() || local.test(host)) return;
     throw new Error(`${host} is not called: this control plane has the saved state of another cluster`);

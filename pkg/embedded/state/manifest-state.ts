@@ -32,7 +32,7 @@ function* objectsIn(value: unknown, inherited: JsonObject = {}): Generator<JsonO
  * Reads the output of `kubectl get -o yaml` or `-o json`: objects, lists, several documents. Of several files, one that
  * cannot be read is left out as a whole. Throws if the only file cannot be read.
  */
-export function readListedState(files: readonly StateFile[], nowMs: number): SavedState {
+export function readManifestState(files: readonly StateFile[], nowMs: number): SavedState {
   const unread: string[] = [];
   const objects = files.flatMap(({ name, bytes }) => {
     try {

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { errorMessage } from '../../../pkg/base/errors.ts';
 import { readEtcdState } from './etcd-state.ts';
-import { readListedState, stateBytesMax } from './manifest-state.ts';
+import { readManifestState, stateBytesMax } from './manifest-state.ts';
 import type { SavedState } from '../../../pkg/embedded/state/saved-state.ts';
 
 /** Every database of etcd has it in its first page. */
@@ -36,7 +36,7 @@ export function readStateBytes(name: string, file: Buffer, nowMs: number): Saved
   const bytes = unpacked(name, file);
   const state = bytes.subarray(markAt, markAt + databaseMark.length).equals(databaseMark)
     ? readEtcdState(name, bytes)
-    : readListedState([{ name, bytes }], nowMs);
+    : readManifestState([{ name, bytes }], nowMs);
   return checked(name, state);
 }
 
@@ -45,7 +45,7 @@ export function readSavedState(file: string, nowMs: number): SavedState {
   if (!statSync(file).isDirectory()) return readStateBytes(file, readFileSync(file), nowMs);
   const names = readdirSync(file, { recursive: true, encoding: 'utf8' }).filter((name) => /\.(json|ya?ml)$/.test(name));
   const files = names.sort().map((name) => ({ name, bytes: readFileSync(path.join(file, name)) }));
-  return checked(file, readListedState(files, nowMs));
+  return checked(file, readManifestState(files, nowMs));
 }
 
 function checked(name: string, state: SavedState): SavedState {

@@ -6,14 +6,14 @@ import { AppsV1Api, CoreV1Api, KubeConfig } from '@kubernetes/client-node';
 import { stringify } from 'yaml';
 import { databaseStatus } from '../../../pkg/etcd/snapshot/database-status.ts';
 import { openDatabase } from '../../../pkg/etcd/snapshot/database-format.ts';
-import { ServedPlane } from '../server/control-plane-server.ts';
+import { ControlPlaneServer } from '../server/control-plane-server.ts';
 import { apiOf } from '../server/test-api.ts';
 import { readStateBytes, readSavedState } from './read-state.ts';
 import type { SavedState } from '../../../pkg/embedded/state/saved-state.ts';
 
 const nowMs = Date.parse('2026-01-01T00:00:00Z');
 const folder = mkdtempSync(path.join(tmpdir(), 'saved-state-'));
-const started: ServedPlane[] = [];
+const started: ControlPlaneServer[] = [];
 afterEach(async () => {
   await Promise.all(started.splice(0).map((plane) => plane.stop()));
 });
@@ -23,7 +23,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 async function open(state?: SavedState): Promise<{ readonly config: KubeConfig; readonly kubeconfig: string }> {
   const from = state === undefined ? {} : { from: state.snapshot };
   const options = { isForeign: state !== undefined };
-  const plane = await ServedPlane.start({ controllers: [], scheduler: false, ...from }, options);
+  const plane = await ControlPlaneServer.start({ controllers: [], scheduler: false, ...from }, options);
   started.push(plane);
   const { kubeconfig } = plane.controlPlane;
   const config = new KubeConfig();

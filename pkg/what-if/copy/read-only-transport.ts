@@ -1,7 +1,7 @@
 import type { Transport } from '../../client/transport.ts';
 
 /** The way to the real cluster: nothing can be written on it, and no Secret read. */
-export function readingTransport(transport: Transport): Transport {
+export function readOnlyTransport(transport: Transport): Transport {
   return {
     send: (request) => {
       const { method, path, body = '' } = request;

@@ -1,7 +1,7 @@
 import { isPodTerminating } from '../../api/pod.ts';
 import type { Node, Pod } from '../../generated/types/core-v1.ts';
 import type { ClusterView } from './cluster-view.ts';
-import type { HeldUpPod } from './outcome.ts';
+import type { BlockedPod } from './outcome.ts';
 
 function whyItStays({ metadata, spec }: Pod, nodes: readonly Node[]): string {
   const [finalizer] = metadata.finalizers ?? [];
@@ -12,11 +12,11 @@ function whyItStays({ metadata, spec }: Pod, nodes: readonly Node[]): string {
 }
 
 /** Pods that should go and are still there: they may not be evicted, or do not end. */
-export function heldUpPods(
+export function blockedPods(
   before: ClusterView,
   after: ClusterView,
   refused: ReadonlyMap<string, string>,
-): readonly HeldUpPod[] {
+): readonly BlockedPod[] {
   const ended = new Set(
     before
       .list<Pod>('pods')

@@ -12,7 +12,7 @@ export interface Outcome {
   /** Pods that their controllers may not create. */
   readonly refused: readonly RefusedPods[];
   /** Pods that may not be evicted. */
-  readonly heldUp: readonly HeldUpPod[];
+  readonly heldUp: readonly BlockedPod[];
   readonly services: ServiceOutcome;
   /** Of `upgrade`: the nodes in their order. */
   readonly nodes?: readonly UpgradedNode[];
@@ -61,7 +61,7 @@ export interface RefusedPods {
   readonly reason: string;
 }
 
-export interface HeldUpPod {
+export interface BlockedPod {
   readonly namespace: string;
   readonly pod: string;
   readonly node: string;
@@ -80,7 +80,7 @@ export interface ServiceOutcome {
 export interface UpgradedNode {
   readonly name: string;
   readonly drained: boolean;
-  readonly heldUp: readonly HeldUpPod[];
+  readonly heldUp: readonly BlockedPod[];
   /** Without a machine while the node is away. */
   readonly waiting: readonly WaitingPod[];
   readonly services: ServiceOutcome;

@@ -2,7 +2,7 @@ import { describeLayout, alignColumns } from '../../kubectl/output/align-columns
 import { groupByWorkload } from './cluster-view.ts';
 import { groupBy } from './group.ts';
 import { someOf } from './notes.ts';
-import type { HeldUpPod, Outcome, ServiceOutcome, UpgradedNode, WaitingPod, Workload } from './outcome.ts';
+import type { BlockedPod, Outcome, ServiceOutcome, UpgradedNode, WaitingPod, Workload } from './outcome.ts';
 
 const nameOf = ({ kind, namespace, name }: Workload): string => `${kind} ${namespace}/${name}`;
 const count = (number: number, one: string, many = `${one}s`): string => `${number} ${number === 1 ? one : many}`;
@@ -44,7 +44,7 @@ function waitingRows(waiting: readonly WaitingPod[]): readonly string[] {
   );
 }
 
-function heldUpRows(heldUp: readonly HeldUpPod[]): readonly string[] {
+function heldUpRows(heldUp: readonly BlockedPod[]): readonly string[] {
   const reasons = groupBy(heldUp, ({ reason, node, namespace }) => `${node} ${namespace} ${reason}`);
   return [...reasons.values()].map(
     (pods) =>

@@ -11,7 +11,7 @@ function reasonIn(text: string): string {
 }
 
 /** Listens to what the API server answers to evictions. */
-export class EvictionAnswers {
+export class EvictionResults {
   readonly #refused = new Map<string, string>();
   readonly #evicted = new Set<string>();
 

@@ -5,8 +5,8 @@ import type { VirtualClock } from '../../base/clock.ts';
 import { keyPairFaults } from '../../base/key-pair.ts';
 import { SystemRandom } from '../../base/random.ts';
 import { Registry } from '../../base/registry.ts';
-import type { Plane, Snapshot } from '../../embedded/core-types.ts';
-import { startPlane } from '../../embedded/core.ts';
+import type { CoreControlPlane, Snapshot } from '../../embedded/core-types.ts';
+import { startCore } from '../../embedded/core.ts';
 import { withoutUnneededWrites } from './unneeded-writes.ts';
 
 /**
@@ -42,8 +42,12 @@ const controllers = [
  * A control plane that begins with these objects. It has no port, no certificates, and no way out. Controllers that are
  * idle are not started.
  */
-export function startClosedPlane(from: Snapshot, clock: VirtualClock, idle: readonly string[]): Promise<Plane> {
-  return startPlane(
+export function startIsolatedControlPlane(
+  from: Snapshot,
+  clock: VirtualClock,
+  idle: readonly string[],
+): Promise<CoreControlPlane> {
+  return startCore(
     { from, clock, controllers: controllers.filter((name) => !idle.includes(name)) },
     {
       config: { ...localConfig({ cert: '', key: '' }), hostname: 'what-if', port: 443 },
@@ -56,7 +60,7 @@ export function startClosedPlane(from: Snapshot, clock: VirtualClock, idle: read
       readText: (name) => (name === 'ca.crt' ? Promise.resolve('') : Promise.reject(new Error(`there is no ${name}`))),
       behaviors: behaviorsWith(keyPairFaults),
       controllerOptions: {},
-      loopsThrough: (server) => withoutUnneededWrites(server, idle.includes('deployment-controller')),
+      wrapControllerTransport: (server) => withoutUnneededWrites(server, idle.includes('deployment-controller')),
     },
   );
 }

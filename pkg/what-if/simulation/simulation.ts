@@ -5,18 +5,18 @@ import { SystemRandom } from '../../base/random.ts';
 import { ApiClient, type ClientDependencies } from '../../client/api-client.ts';
 import { Informer } from '../../client/informer.ts';
 import { events, nodes, pods, services as serviceKind } from '../../client/resources.ts';
-import type { Plane, Snapshot } from '../../embedded/core-types.ts';
+import type { CoreControlPlane, Snapshot } from '../../embedded/core-types.ts';
 import type { Event, Pod } from '../../generated/types/core-v1.ts';
 import { isPodReady } from '../../api/pod.ts';
 import { runKubectl } from '../../kubectl/run.ts';
 import { ClusterView } from '../outcome/cluster-view.ts';
-import { EvictionAnswers } from './eviction-results.ts';
+import { EvictionResults } from './eviction-results.ts';
 import { idleControllers } from './idle-controllers.ts';
 import { pendingTimers } from './pending-timers.ts';
 import { ServiceGaps } from './service-gaps.ts';
 import { StandInKubelets } from './stand-in-kubelets.ts';
-import { StandInProvisioner } from '../../embedded/fake-nodes/fake-provisioner.ts';
-import { startClosedPlane } from './isolated-control-plane.ts';
+import { FakeProvisioner } from '../../embedded/fake-nodes/fake-provisioner.ts';
+import { startIsolatedControlPlane } from './isolated-control-plane.ts';
 import type { UncopiedObjects } from './uncopied-objects.ts';
 
 /** Of `kubectl drain` between two requests for the same eviction. */
@@ -36,7 +36,7 @@ export const shortPatienceMs = 20_000;
 const masters = 'system:masters';
 
 /** What of a command the user gives. */
-export interface CommandWorld {
+export interface CommandEnvironment {
   /** Of the current context. */
   readonly namespace: string;
   readFile(path: string): Promise<string>;
@@ -49,7 +49,7 @@ export interface CommandEnd {
   /** Undefined: the command still waited when nothing changed any more, and was ended. */
   readonly exitCode: number | undefined;
   readonly errors: string;
-  readonly evictions: EvictionAnswers;
+  readonly evictions: EvictionResults;
 }
 
 const stateOf = (pod: Pod): string =>
@@ -58,7 +58,7 @@ const stateOf = (pod: Pod): string =>
 /** A copy of a cluster in which time passes as fast as its controllers work. */
 export class Simulation {
   readonly gaps: ServiceGaps;
-  readonly #plane: Plane;
+  readonly #plane: CoreControlPlane;
   readonly #clock: VirtualClock;
   readonly #client: ApiClient;
   readonly #pods: Informer<Pod>;
@@ -69,7 +69,7 @@ export class Simulation {
   #reading: Promise<unknown> = Promise.resolve();
   #changes = 0;
   #isSettled = true;
-  private constructor(plane: Plane, clock: VirtualClock, signal: AbortSignal) {
+  private constructor(plane: CoreControlPlane, clock: VirtualClock, signal: AbortSignal) {
     this.#signal = signal;
     this.#plane = plane;
     this.#clock = clock;
@@ -85,7 +85,7 @@ export class Simulation {
       if (kind !== 'updated' || stateOf(previous) !== stateOf(object)) this.#changes++;
     });
     const kubelets = new StandInKubelets(this.#client, observed, deps);
-    const provisioner = new StandInProvisioner(this.#client, deps);
+    const provisioner = new FakeProvisioner(this.#client, deps);
     this.#running = runServices(
       [observed.nodes, this.#pods, this.#refusals, services, kubelets, provisioner],
       this.#stopping.signal,
@@ -100,7 +100,7 @@ export class Simulation {
     signal: AbortSignal,
   ): Promise<Simulation> {
     const clock = new VirtualClock(nowMs);
-    const plane = await startClosedPlane(from, clock, idleControllers(words, new ClusterView(from)));
+    const plane = await startIsolatedControlPlane(from, clock, idleControllers(words, new ClusterView(from)));
     return new Simulation(plane, clock, signal);
   }
 
@@ -156,12 +156,12 @@ export class Simulation {
   /** Runs a command of kubectl as an administrator, while time passes. */
   async run(
     args: readonly string[],
-    world: CommandWorld,
+    world: CommandEnvironment,
     patienceMs: number,
     uncopied?: UncopiedObjects,
   ): Promise<CommandEnd> {
     const transport = this.#plane.transport('kubernetes-admin', masters);
-    const evictions = new EvictionAnswers();
+    const evictions = new EvictionResults();
     const ending = new AbortController();
     let [errors, exitCode]: [string, number | undefined] = ['', undefined];
     const terminal = {

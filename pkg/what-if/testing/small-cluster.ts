@@ -1,11 +1,11 @@
 import { SystemClock } from '../../base/clock.ts';
 import type { Transport, TransportRequest } from '../../client/transport.ts';
 import { type ControlPlane, startControlPlane } from '../../embedded/control-plane.ts';
-import { madeUpLabel, madeUpNode } from '../../embedded/fake-nodes/fake-node.ts';
+import { fakeNodeLabel, fakeNode } from '../../embedded/fake-nodes/fake-node.ts';
 import { runKubectl } from '../../kubectl/run.ts';
 import type { Outcome } from '../outcome/outcome.ts';
 import { jsonResponse } from '../simulation/responses.ts';
-import type { CommandWorld } from '../simulation/simulation.ts';
+import type { CommandEnvironment } from '../simulation/simulation.ts';
 import { whatIf } from '../what-if.ts';
 
 const clock = new SystemClock();
@@ -33,13 +33,13 @@ export class SmallCluster {
   }
 
   async addNode(name: string): Promise<void> {
-    const { metadata, status, ...node } = madeUpNode(name, this.#nodes++, clock.nowMs());
-    const labels = { ...metadata.labels, [madeUpLabel]: '' };
+    const { metadata, status, ...node } = fakeNode(name, this.#nodes++, clock.nowMs());
+    const labels = { ...metadata.labels, [fakeNodeLabel]: '' };
     const sized = { ...status, capacity: amounts, allocatable: amounts };
     await this.kubectl('create -f -', JSON.stringify({ ...node, metadata: { ...metadata, labels }, status: sized }));
   }
 
-  #world(input: string): CommandWorld {
+  #world(input: string): CommandEnvironment {
     return { namespace: 'default', readFile: () => Promise.resolve(input) };
   }
 
