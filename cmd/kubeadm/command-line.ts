@@ -1,6 +1,6 @@
 import { OptionError, parseOptions, type OptionRow, type Options } from '../../pkg/base/options.ts';
-import { kubernetesVersion } from '../../pkg/kubeadm/config/places.ts';
-import { allRows, commonRows, rowsOf, type OptionName } from './options.ts';
+import { kubernetesVersion } from '../../pkg/kubeadm/config/constants.ts';
+import { allRows, commonRows, rowsOf, type OptionName } from '../../pkg/kubeadm/commands/options.ts';
 
 export interface Invocation {
   readonly options: Options;

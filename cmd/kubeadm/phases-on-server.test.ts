@@ -5,7 +5,7 @@ import { ClusterSession } from '../../pkg/kubeadm/cluster/session.ts';
 import type { InitContext } from '../../pkg/kubeadm/init/init-context.ts';
 import { initPhases } from '../../pkg/kubeadm/init/init-phases.ts';
 import { runPhases } from '../../pkg/kubeadm/phases/phase.ts';
-import { makeRig, nodeOf, settingsOf, type Rig } from '../../pkg/kubeadm/testing/rig.ts';
+import { makeRig, nodeOf, settingsOf, type Rig } from '../../pkg/kubeadm/testing/fixture.ts';
 
 let rig: Rig;
 let server: ControlPlane;

@@ -7,9 +7,9 @@ import { errorText } from '../../pkg/kubectl/error-text.ts';
 import { splitConnectionFlags } from '../../pkg/kubectl/connection-flags.ts';
 import { complete } from '../../pkg/kubectl/complete.ts';
 import { runKubectl } from '../../pkg/kubectl/run.ts';
-import { chooseContext, LazyTransport } from './connection.ts';
-import { KubeconfigFiles } from './kubeconfig-files.ts';
-import { processTerminal, type Streams } from './terminal.ts';
+import { chooseContext, LazyTransport } from '../../pkg/kubectl/host/connection.ts';
+import { KubeconfigFiles } from '../../pkg/kubectl/host/kubeconfig-files.ts';
+import { processTerminal, type Streams } from '../../pkg/kubectl/host/process-terminal.ts';
 
 export async function main(argv: readonly string[]): Promise<void> {
   // Each request listens to one signal, and a drain asks all pods of a node at once. Node would warn of a leak.

@@ -9,9 +9,9 @@ import { type ControlPlane, startControlPlane } from '../../pkg/embedded/control
 import { splitConnectionFlags } from '../../pkg/kubectl/connection-flags.ts';
 import { runKubectl } from '../../pkg/kubectl/run.ts';
 import type { MessageSocket, Workplace } from '../../pkg/kubectl/terminal.ts';
-import { chooseContext, LazyTransport } from './connection.ts';
-import { KubeconfigFiles } from './kubeconfig-files.ts';
-import { processTerminal } from './terminal.ts';
+import { chooseContext, LazyTransport } from '../../pkg/kubectl/host/connection.ts';
+import { KubeconfigFiles } from '../../pkg/kubectl/host/kubeconfig-files.ts';
+import { processTerminal } from '../../pkg/kubectl/host/process-terminal.ts';
 
 const clock = new SystemClock();
 let plane: ControlPlane;

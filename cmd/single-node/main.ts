@@ -15,7 +15,7 @@ import { startControlPlane } from '../../pkg/embedded/control-plane.ts';
 import { createIdentity, tokenKeyOf } from '../../pkg/embedded/identity.ts';
 import { completeCluster } from '../../pkg/kubeadm/config/defaults.ts';
 import { NodeFiles } from '../../pkg/kubeadm/node/files.ts';
-import { places } from '../../pkg/kubeadm/config/places.ts';
+import { places } from '../../pkg/kubeadm/config/constants.ts';
 import { main as runCloud } from '../cloud-controller-manager/main.ts';
 import { main as runDns } from '../cluster-dns/main.ts';
 import { defaultSettings } from '../../pkg/cluster/config/cluster-settings.ts';

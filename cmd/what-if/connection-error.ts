@@ -1,7 +1,7 @@
 import { ClientError } from '../../pkg/client/client-error.ts';
 import { errorText } from '../../pkg/kubectl/error-text.ts';
 import { CopyError } from '../../pkg/what-if/copy/copy-error.ts';
-import { defaultServer } from '../kubectl/connection.ts';
+import { defaultServer } from '../../pkg/kubectl/host/connection.ts';
 
 const nowhere = `there is no cluster to ask: no kubeconfig names one, and nobody answers at ${defaultServer}
 KUBECONFIG or --kubeconfig says which file to read; without them it is ~/.kube/config`;

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { silentLogger } from '../../pkg/base/log.ts';
 import { HostImages } from '../../pkg/kubelet/images/host-images.ts';
 import { containerdConfig } from '../../pkg/cluster/config/containerd-config.ts';
-import { places, pauseImage } from '../../pkg/kubeadm/config/places.ts';
+import { places, pauseImage } from '../../pkg/kubeadm/config/constants.ts';
 
 const read = (file: string): string => readFileSync(path.join(__dirname, 'root', file), 'utf8');
 

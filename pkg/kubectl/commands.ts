@@ -27,7 +27,7 @@ import { logs } from './verbs/logs.ts';
 import { cordon, uncordon } from './verbs/nodes/cordon.ts';
 import { drain } from './verbs/nodes/drain.ts';
 import { taint } from './verbs/nodes/taint.ts';
-import { kuberc, plugin } from './verbs/not-here.ts';
+import { kuberc, plugin } from './verbs/unsupported-commands.ts';
 import { options } from './verbs/options.ts';
 import { patch } from './verbs/patch.ts';
 import { portForward } from './verbs/port-forward.ts';

@@ -24,12 +24,12 @@ import { kubeconfig } from '../../../pkg/kubeadm/pki/kubeconfigs.ts';
 import { renewableRows, renewCertificate, renewableOf } from '../../../pkg/kubeadm/pki/renew.ts';
 import { writeSigningRequests } from '../../../pkg/kubeadm/pki/signing-requests.ts';
 import { presentEndpoint } from '../../../pkg/kubeadm/upgrade/upgrade-context.ts';
-import { places } from '../../../pkg/kubeadm/config/places.ts';
+import { places } from '../../../pkg/kubeadm/config/constants.ts';
 import type { Invocation, KubeadmCommand } from '../command-line.ts';
-import { configDocuments, GivenOptions, readConfigFile } from '../config-source.ts';
-import type { OptionName } from '../options.ts';
-import { outputVersion, printOutput } from '../print-output.ts';
-import { clock, machineDefaults, random, say } from '../surroundings.ts';
+import { configDocuments, GivenOptions, readConfigFile } from '../../../pkg/kubeadm/commands/config-source.ts';
+import type { OptionName } from '../../../pkg/kubeadm/commands/options.ts';
+import { outputVersion, printOutput } from '../../../pkg/kubeadm/commands/print-output.ts';
+import { clock, machineDefaults, random, say } from '../../../pkg/kubeadm/commands/environment.ts';
 import { initDocuments } from './init.ts';
 
 const files = new NodeFiles('/');

@@ -1,6 +1,6 @@
 import { OptionError } from '../../../pkg/base/options.ts';
 import type { KubeadmCommand } from '../command-line.ts';
-import { commonRows } from '../options.ts';
+import { commonRows } from '../../../pkg/kubeadm/commands/options.ts';
 
 /**
  * A shell function that offers the next words of a command, or its flags:

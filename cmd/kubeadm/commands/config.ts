@@ -16,10 +16,10 @@ import { allImages } from '../../../pkg/kubeadm/plan/images.ts';
 import { yamlText } from '../../../pkg/api/yaml/yaml-text.ts';
 import { kubeletConfiguration } from '../../../pkg/kubeadm/kubelet/kubelet-files.ts';
 import type { Invocation, KubeadmCommand } from '../command-line.ts';
-import { configDocuments, GivenOptions, readConfigFile } from '../config-source.ts';
-import type { OptionName } from '../options.ts';
-import { outputVersion, printOutput } from '../print-output.ts';
-import { clock, machineDefaults, say } from '../surroundings.ts';
+import { configDocuments, GivenOptions, readConfigFile } from '../../../pkg/kubeadm/commands/config-source.ts';
+import type { OptionName } from '../../../pkg/kubeadm/commands/options.ts';
+import { outputVersion, printOutput } from '../../../pkg/kubeadm/commands/print-output.ts';
+import { clock, machineDefaults, say } from '../../../pkg/kubeadm/commands/environment.ts';
 import { initDocuments } from './init.ts';
 
 /** Values that stand for the reader's own. */

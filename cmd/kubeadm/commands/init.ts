@@ -10,13 +10,13 @@ import { initPhases, showDryRun } from '../../../pkg/kubeadm/init/init-phases.ts
 import { checkSameRun, endProgress, readProgress, writeProgress } from '../../../pkg/kubeadm/node/progress.ts';
 import { phaseList, runPhases } from '../../../pkg/kubeadm/phases/phase.ts';
 import { newCertificateKey } from '../../../pkg/kubeadm/cluster/certificate-copies.ts';
-import { places } from '../../../pkg/kubeadm/config/places.ts';
+import { places } from '../../../pkg/kubeadm/config/constants.ts';
 import { ignoredChecks } from '../../../pkg/kubeadm/preflight/run-checks.ts';
 import type { Invocation, KubeadmCommand } from '../command-line.ts';
-import { configDocuments, given, GivenOptions } from '../config-source.ts';
-import type { OptionName } from '../options.ts';
-import { phaseOf } from '../phase-words.ts';
-import { clock, machineDefaults, random, runContext, say } from '../surroundings.ts';
+import { configDocuments, given, GivenOptions } from '../../../pkg/kubeadm/commands/config-source.ts';
+import type { OptionName } from '../../../pkg/kubeadm/commands/options.ts';
+import { phaseOf } from '../../../pkg/kubeadm/commands/phase-arguments.ts';
+import { clock, machineDefaults, random, runContext, say } from '../../../pkg/kubeadm/commands/environment.ts';
 
 function gateValue(name: string, text: string): boolean {
   if (/^(1|t|T|true|TRUE|True)$/.test(text)) return true;

@@ -4,10 +4,10 @@ import { phaseList, runPhases } from '../../../pkg/kubeadm/phases/phase.ts';
 import { ignoredChecks } from '../../../pkg/kubeadm/preflight/run-checks.ts';
 import { resetPhases, type ResetContext } from '../../../pkg/kubeadm/reset/reset-phases.ts';
 import type { Invocation, KubeadmCommand } from '../command-line.ts';
-import { configDocuments, given, GivenOptions } from '../config-source.ts';
-import type { OptionName } from '../options.ts';
-import { phaseOf } from '../phase-words.ts';
-import { confirm, runContext, say } from '../surroundings.ts';
+import { configDocuments, given, GivenOptions } from '../../../pkg/kubeadm/commands/config-source.ts';
+import type { OptionName } from '../../../pkg/kubeadm/commands/options.ts';
+import { phaseOf } from '../../../pkg/kubeadm/commands/phase-arguments.ts';
+import { confirm, runContext, say } from '../../../pkg/kubeadm/commands/environment.ts';
 
 async function resetContext(invocation: Invocation): Promise<ResetContext> {
   const options = new GivenOptions(invocation);

@@ -13,10 +13,10 @@ import { KubeadmError } from '../../../pkg/kubeadm/config/kubeadm-error.ts';
 import { NodeFiles } from '../../../pkg/kubeadm/node/files.ts';
 import { tableText } from '../../../pkg/kubeadm/node/table-text.ts';
 import type { Invocation, KubeadmCommand } from '../command-line.ts';
-import { given, GivenOptions, readConfigFile } from '../config-source.ts';
-import type { OptionName } from '../options.ts';
-import { outputVersion, printOutput } from '../print-output.ts';
-import { clock, printWarning, random, say } from '../surroundings.ts';
+import { given, GivenOptions, readConfigFile } from '../../../pkg/kubeadm/commands/config-source.ts';
+import type { OptionName } from '../../../pkg/kubeadm/commands/options.ts';
+import { outputVersion, printOutput } from '../../../pkg/kubeadm/commands/print-output.ts';
+import { clock, printWarning, random, say } from '../../../pkg/kubeadm/commands/environment.ts';
 
 export async function withSession<T>(options: GivenOptions, work: (session: ClusterSession) => Promise<T>): Promise<T> {
   const kubeconfig = options.text('kubeconfig');

@@ -8,17 +8,17 @@ import { upgradeSettings } from '../../../pkg/kubeadm/config/load.ts';
 import { clusterText } from '../../../pkg/kubeadm/config/print.ts';
 import { KubeadmError } from '../../../pkg/kubeadm/config/kubeadm-error.ts';
 import { phaseList, runPhases, type Phase } from '../../../pkg/kubeadm/phases/phase.ts';
-import { places } from '../../../pkg/kubeadm/config/places.ts';
+import { places } from '../../../pkg/kubeadm/config/constants.ts';
 import { ignoredChecks } from '../../../pkg/kubeadm/preflight/run-checks.ts';
 import { diffText, planText } from '../../../pkg/kubeadm/upgrade/plan.ts';
 import { presentEndpoint, presentNodeName, type UpgradeContext } from '../../../pkg/kubeadm/upgrade/upgrade-context.ts';
 import { upgradeApplyPhases, upgradeNodePhases } from '../../../pkg/kubeadm/upgrade/upgrade-phases.ts';
 import { upgradeTarget } from '../../../pkg/kubeadm/upgrade/version-policy.ts';
 import type { Invocation, KubeadmCommand } from '../command-line.ts';
-import { GivenOptions, readConfigFile } from '../config-source.ts';
-import type { OptionName } from '../options.ts';
-import { phaseOf } from '../phase-words.ts';
-import { clock, confirm, runContext, say } from '../surroundings.ts';
+import { GivenOptions, readConfigFile } from '../../../pkg/kubeadm/commands/config-source.ts';
+import type { OptionName } from '../../../pkg/kubeadm/commands/options.ts';
+import { phaseOf } from '../../../pkg/kubeadm/commands/phase-arguments.ts';
+import { clock, confirm, runContext, say } from '../../../pkg/kubeadm/commands/environment.ts';
 
 type Action = 'apply' | 'node' | 'plan' | 'diff';
 

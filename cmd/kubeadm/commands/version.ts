@@ -1,9 +1,9 @@
 import { yamlText } from '../../../pkg/api/yaml/yaml-text.ts';
 import { jsonText } from '../../../pkg/base/json-text.ts';
 import { OptionError } from '../../../pkg/base/options.ts';
-import { kubernetesVersion } from '../../../pkg/kubeadm/config/places.ts';
+import { kubernetesVersion } from '../../../pkg/kubeadm/config/constants.ts';
 import type { Invocation, KubeadmCommand } from '../command-line.ts';
-import { say } from '../surroundings.ts';
+import { say } from '../../../pkg/kubeadm/commands/environment.ts';
 
 function version({ options }: Invocation): void {
   const [major = '', minor = ''] = kubernetesVersion.slice(1).split('.');

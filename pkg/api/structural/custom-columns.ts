@@ -5,7 +5,7 @@ import { formatDouble } from '../../cel/value/text.ts';
 import type { Cell, KindBehavior, TableColumn } from '../behavior.ts';
 import { columnsOf, nameOf } from '../columns.ts';
 import { humanDuration, parseTime } from '../meta/time.ts';
-import { JsonPathError, parseJsonPath, pathStepsMax, type JsonPath } from './json-path.ts';
+import { JsonPathError, parseJsonPath, pathStepsMax, type JsonPath } from '../jsonpath/json-path.ts';
 import { textOrEmpty } from './schema.ts';
 
 interface CustomColumn extends TableColumn {

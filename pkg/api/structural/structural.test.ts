@@ -6,7 +6,7 @@ import { schemaErrorsOf } from '../kinds/apiextensions/schema-validation.ts';
 import { formatFieldError } from '../field-errors.ts';
 import { setSchemaDefaults, dropForbiddenNulls } from './defaulting.ts';
 import { hasFormat, isFormatKnown } from './formats.ts';
-import { parseJsonPath } from './json-path.ts';
+import { parseJsonPath } from '../jsonpath/json-path.ts';
 import { listTypeErrors } from './list-types.ts';
 import { pruneObject } from './prune.ts';
 import { compileRules } from './rule-set.ts';

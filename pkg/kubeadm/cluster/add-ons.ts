@@ -7,8 +7,8 @@ import { localStorageRights, standardClass } from './local-storage.ts';
 import { ingressObjects } from './ingress-addon.ts';
 import { nodeNetworkObjects } from './node-daemons.ts';
 import { standardSnapshotClass, volumeSnapshotRights } from './volume-snapshots.ts';
-import { groupSnapshotDefinitions } from './group-snapshot-definitions.ts';
-import { snapshotDefinitions } from './snapshot-definitions.ts';
+import { groupSnapshotDefinitions } from './group-snapshot-crds.ts';
+import { snapshotDefinitions } from './snapshot-crds.ts';
 
 export interface AddOn {
   /** `kubeadm init --skip-phases=addon/NAME` leaves it out. */

@@ -9,7 +9,7 @@ import { randomToken, tokenSecret } from './tokens.ts';
 import type { ClusterConfiguration } from '../config/kinds.ts';
 import { KubeadmError } from '../config/kubeadm-error.ts';
 import type { NodeFiles } from '../node/files.ts';
-import { defaultNodeTokenGroup } from '../config/places.ts';
+import { defaultNodeTokenGroup } from '../config/constants.ts';
 
 /**
  * What every machine of a control plane has a copy of, encrypted in a Secret for the machines that join:

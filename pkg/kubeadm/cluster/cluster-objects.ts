@@ -4,7 +4,7 @@ import type { ClusterConfiguration } from '../config/kinds.ts';
 import { clusterText } from '../config/print.ts';
 import { commonEndpoint, type ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { kubeconfig } from '../pki/kubeconfigs.ts';
-import { adminGroup, defaultNodeTokenGroup, kubeletClientUser } from '../config/places.ts';
+import { adminGroup, defaultNodeTokenGroup, kubeletClientUser } from '../config/constants.ts';
 
 const rbac = 'rbac.authorization.k8s.io';
 const apiGroup = rbac;

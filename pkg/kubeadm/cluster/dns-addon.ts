@@ -2,8 +2,8 @@ import type { JsonObject } from '../../base/json.ts';
 import type { ClusterConfiguration } from '../config/kinds.ts';
 import { nthAddress } from '../plan/control-plane-node.ts';
 import { coreDnsImage } from '../plan/images.ts';
-import { controlPlaneLabel } from '../config/places.ts';
-import { readyProbes } from './ready-probes.ts';
+import { controlPlaneLabel } from '../config/constants.ts';
+import { readyProbes } from './readiness-probes.ts';
 
 const rbac = 'rbac.authorization.k8s.io';
 const namespace = 'kube-system';

@@ -1,7 +1,7 @@
 import type { JsonObject } from '../../base/json.ts';
 import type { ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { ingressAddonImage } from '../plan/images.ts';
-import { readyProbes } from './ready-probes.ts';
+import { readyProbes } from './readiness-probes.ts';
 
 const rbac = 'rbac.authorization.k8s.io';
 const name = 'ingress';

@@ -1,6 +1,6 @@
 import { folderProvisioner } from '../../api/claim-folders.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { accountRights } from './account-rights.ts';
+import { accountRights } from './service-account-rbac.ts';
 
 /** What the controller manager needs to have folders copied and removed by their node, and to find the data of a snapshot. */
 export const localStorageRights = accountRights('coxswain:local-storage', 'persistent-volume-binder', [

@@ -12,7 +12,7 @@ import { readDocuments } from '../config/read-documents.ts';
 import type { ClusterConfiguration } from '../config/kinds.ts';
 import { KubeadmError } from '../config/kubeadm-error.ts';
 import type { NodeFiles } from '../node/files.ts';
-import { controlPlaneLabel, places } from '../config/places.ts';
+import { controlPlaneLabel, places } from '../config/constants.ts';
 import {
   type Connect,
   connectToApi as connectOverNetwork,

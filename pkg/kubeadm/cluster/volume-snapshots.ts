@@ -1,6 +1,6 @@
 import { folderProvisioner } from '../../api/claim-folders.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { accountRights } from './account-rights.ts';
+import { accountRights } from './service-account-rbac.ts';
 
 const group = 'snapshot.storage.k8s.io';
 const groups = 'groupsnapshot.storage.k8s.io';

@@ -1,5 +1,5 @@
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
-import { defaultNodeTokenGroup, kubernetesVersion, places } from './places.ts';
+import { defaultNodeTokenGroup, kubernetesVersion, places } from './constants.ts';
 import type {
   ApiEndpoint,
   BootstrapToken,

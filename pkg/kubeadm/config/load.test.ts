@@ -3,7 +3,7 @@ import { parse } from 'yaml';
 import { kubeProxyConfiguration } from '../cluster/node-daemons.ts';
 import { componentPod } from '../control-plane/static-pods.ts';
 import { kubeletConfiguration } from '../kubelet/kubelet-files.ts';
-import { machine, nodeOf, settingsOf } from '../testing/rig.ts';
+import { machine, nodeOf, settingsOf } from '../testing/fixture.ts';
 import { joinSettings, resolveVersion, upgradeSettings, withSkippedAddOns } from './load.ts';
 import { clusterText, initText } from './print.ts';
 import { readDocuments } from './read-documents.ts';

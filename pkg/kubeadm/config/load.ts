@@ -1,7 +1,7 @@
 import { parseSemanticVersion } from '../../api/semantic-version.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { KubeadmError } from './kubeadm-error.ts';
-import { kubernetesVersion } from './places.ts';
+import { kubernetesVersion } from './constants.ts';
 import {
   completeCluster,
   completeInit,

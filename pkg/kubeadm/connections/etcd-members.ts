@@ -1,5 +1,5 @@
 import { KubeadmError } from '../config/kubeadm-error.ts';
-import { ask } from './ask.ts';
+import { ask } from './http-get.ts';
 
 /** PEM texts of a client of etcd. */
 export interface EtcdCredentials {

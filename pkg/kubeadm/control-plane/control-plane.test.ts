@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
-import { makeRig, nodeOf, settingsOf, type Rig } from '../testing/rig.ts';
+import { makeRig, nodeOf, settingsOf, type Rig } from '../testing/fixture.ts';
 import { nthAddress, parseToken, type ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { newEtcdPlan, readEtcdPlan } from './etcd-plan.ts';
 import { allImages } from '../plan/images.ts';

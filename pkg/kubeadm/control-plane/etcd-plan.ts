@@ -1,8 +1,8 @@
 import { readYaml } from '../../api/yaml/read-yaml.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
-import { places } from '../config/places.ts';
+import { places } from '../config/constants.ts';
 import type { ControlPlaneNode } from '../plan/control-plane-node.ts';
-import { isAllInOne } from './one-process.ts';
+import { isAllInOne } from './all-in-one.ts';
 
 export interface PlannedMember {
   readonly name: string;

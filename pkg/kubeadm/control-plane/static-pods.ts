@@ -1,10 +1,10 @@
 import { stringify } from 'yaml';
 import type { Pod } from '../../generated/types/core-v1.ts';
-import { places } from '../config/places.ts';
+import { places } from '../config/constants.ts';
 import { localEndpoint, type ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { dataVolume, peerUrl, type EtcdPlan } from './etcd-plan.ts';
 import { controlPlaneImage, foreignEtcdImage } from '../plan/images.ts';
-import { inOneProcess, isAllInOne } from './one-process.ts';
+import { inOneProcess, isAllInOne } from './all-in-one.ts';
 import { type ControlPlaneContainer, type HostMount, probes, staticPod } from '../plan/pod-parts.ts';
 
 /** One pod for all members of this machine; each is a process that can fail alone. */

@@ -11,7 +11,7 @@ import { readEtcdPlan } from '../control-plane/etcd-plan.ts';
 import { etcdPod, manifestFile, manifestText } from '../control-plane/static-pods.ts';
 import type { RunContext } from '../node/run-context.ts';
 import { ensureCertificates } from '../pki/certificates.ts';
-import { makeRig, nodeOf, plainKubeconfig, settingsOf, type Rig } from '../testing/rig.ts';
+import { makeRig, nodeOf, plainKubeconfig, settingsOf, type Rig } from '../testing/fixture.ts';
 import { joinEtcd } from './join-etcd.ts';
 import { leaveEtcd } from './leave-etcd.ts';
 

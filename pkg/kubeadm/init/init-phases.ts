@@ -10,7 +10,7 @@ import {
   kubeadmConfigObjects,
   kubeletConfigObjects,
 } from '../cluster/cluster-objects.ts';
-import { dnsAddon, keepChanges } from '../cluster/kept-changes.ts';
+import { dnsAddon, keepChanges } from '../cluster/preserve-changes.ts';
 import type { ClusterSession } from '../cluster/session.ts';
 import { tokenSecret } from '../cluster/tokens.ts';
 import type { InitSettings } from '../config/load.ts';
@@ -33,7 +33,7 @@ import {
   type CertificateContext,
 } from '../pki/certificates.ts';
 import { ensureKubeconfig, kubeconfigRows } from '../pki/kubeconfigs.ts';
-import { controlPlaneLabel, places } from '../config/places.ts';
+import { controlPlaneLabel, places } from '../config/constants.ts';
 import { initChecks, isPrivilegedUser } from '../preflight/checks.ts';
 import { runChecks } from '../preflight/run-checks.ts';
 import type { InitContext } from './init-context.ts';

@@ -11,9 +11,9 @@ import {
   services,
   storageClasses,
 } from '../../client/resources.ts';
-import { places } from '../config/places.ts';
-import { initContextOf } from '../testing/initialized-machine.ts';
-import { LivingMachine } from '../testing/living-machine.ts';
+import { places } from '../config/constants.ts';
+import { initContextOf } from '../testing/initialized-node.ts';
+import { LivingMachine } from '../testing/simulated-node.ts';
 import { phasesTwice, type PhaseTwice } from '../testing/phases-twice.ts';
 import {
   edited,

@@ -5,7 +5,7 @@ import type { InitSettings } from '../config/load.ts';
 import { checkSameRun, endProgress, readProgress, writeProgress } from '../node/progress.ts';
 import { flagWords } from '../kubelet/start-kubelet.ts';
 import { runPhases } from '../phases/phase.ts';
-import { makeRig, nodeOf, settingsOf, type Rig } from '../testing/rig.ts';
+import { makeRig, nodeOf, settingsOf, type Rig } from '../testing/fixture.ts';
 import type { InitContext } from './init-context.ts';
 import { initPhases } from './init-phases.ts';
 

@@ -1,5 +1,5 @@
 import { commonEndpoint } from '../plan/control-plane-node.ts';
-import { places } from '../config/places.ts';
+import { places } from '../config/constants.ts';
 import type { InitContext } from './init-context.ts';
 import { joinCommandLines, type JoinCommand } from './join-command.ts';
 

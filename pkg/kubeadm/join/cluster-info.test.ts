@@ -8,7 +8,7 @@ import { defaultTimeouts } from '../config/defaults.ts';
 import type { JoinConfiguration, TokenDiscovery } from '../config/kinds.ts';
 import { joinCommandLine, publicKeyHash } from '../init/join-command.ts';
 import { kubeconfig } from '../pki/kubeconfigs.ts';
-import { makeRig } from '../testing/rig.ts';
+import { makeRig } from '../testing/fixture.ts';
 import { clusterOf, discoverByToken, verifySignature } from './cluster-info.ts';
 import { Discovery } from './discovery.ts';
 

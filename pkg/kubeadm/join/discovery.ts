@@ -14,7 +14,7 @@ import type { ClusterConfiguration, JoinConfiguration } from '../config/kinds.ts
 import { KubeadmError } from '../config/kubeadm-error.ts';
 import type { RunContext } from '../node/run-context.ts';
 import { kubeconfig } from '../pki/kubeconfigs.ts';
-import { places } from '../config/places.ts';
+import { places } from '../config/constants.ts';
 import { clusterOf, discoverByToken, fetchText, UnsignedClusterInfo, type ClusterInfo } from './cluster-info.ts';
 
 /**

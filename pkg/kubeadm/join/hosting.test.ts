@@ -1,5 +1,5 @@
 import { ensureCertificates } from '../pki/certificates.ts';
-import { makeRig, nodeOf, settingsOf, startMs } from '../testing/rig.ts';
+import { makeRig, nodeOf, settingsOf, startMs } from '../testing/fixture.ts';
 import { hostingFaults } from './join-phases.ts';
 
 test('a machine joins the control plane without the key of an authority that has signed for it', async () => {

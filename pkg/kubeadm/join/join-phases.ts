@@ -23,7 +23,7 @@ import {
 } from '../pki/certificates.ts';
 import { contextInUse, withCurrentContext } from '../pki/kubeconfig-file.ts';
 import { ensureKubeconfig, kubeconfigRows } from '../pki/kubeconfigs.ts';
-import { controlPlaneLabel, places } from '../config/places.ts';
+import { controlPlaneLabel, places } from '../config/constants.ts';
 import { kubeletClientBinding } from '../cluster/cluster-objects.ts';
 import { isPrivilegedUser, joinChecks, joinControlPlaneChecks } from '../preflight/checks.ts';
 import { runChecks } from '../preflight/run-checks.ts';

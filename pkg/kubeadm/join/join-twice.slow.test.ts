@@ -4,11 +4,11 @@ import { nodes } from '../../client/resources.ts';
 import { ClusterSession } from '../cluster/session.ts';
 import { joinSettings } from '../config/load.ts';
 import { readDocuments } from '../config/read-documents.ts';
-import { places } from '../config/places.ts';
-import { initializedMachine } from '../testing/initialized-machine.ts';
-import { LivingMachine } from '../testing/living-machine.ts';
+import { places } from '../config/constants.ts';
+import { initializedMachine } from '../testing/initialized-node.ts';
+import { LivingMachine } from '../testing/simulated-node.ts';
 import { phasesTwice } from '../testing/phases-twice.ts';
-import { machine as defaults, settingsOf } from '../testing/rig.ts';
+import { machine as defaults, settingsOf } from '../testing/fixture.ts';
 import {
   edited,
   editFile,

@@ -1,6 +1,6 @@
 import { contextInUse, withCurrentContext } from '../pki/kubeconfig-file.ts';
 import type { NodeRegistration } from '../config/kinds.ts';
-import { places } from '../config/places.ts';
+import { places } from '../config/constants.ts';
 import type { RunContext } from '../node/run-context.ts';
 
 /** The kubelet's kubeconfig names the file that the kubelet keeps renewing, instead of holding a certificate that ends. */

@@ -1,6 +1,6 @@
 import { yamlText } from '../../api/yaml/yaml-text.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { places } from '../config/places.ts';
+import { places } from '../config/constants.ts';
 import type { RunContext } from '../node/run-context.ts';
 import { runKubelet } from '../node/service-manager.ts';
 

@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from '@jest/globals';
-import { makeRig, type Rig } from '../testing/rig.ts';
+import { makeRig, type Rig } from '../testing/fixture.ts';
 import { lastLogLine } from './health.ts';
 
 let rig: Rig;

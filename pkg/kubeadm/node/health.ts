@@ -1,6 +1,6 @@
 import { anyServer } from '../../base/any-server.ts';
-import { places } from '../config/places.ts';
-import { ask } from '../connections/ask.ts';
+import { places } from '../config/constants.ts';
+import { ask } from '../connections/http-get.ts';
 import type { NodeFiles } from './files.ts';
 
 /** A process that is starting on a slow machine accepts the connection and answers when it can: asking again would only make it later. */

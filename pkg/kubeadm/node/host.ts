@@ -8,7 +8,7 @@ import { type Clock, sleep } from '../../base/clock.ts';
 import { explain, KubeadmError } from '../config/kubeadm-error.ts';
 import { askHealth } from './health.ts';
 import type { ProgramResult } from '../../base/program-shell.ts';
-import { runProgram } from './run-program.ts';
+import { runProgram } from './run-command.ts';
 
 export interface HostProcess {
   readonly pid: string;

@@ -1,7 +1,7 @@
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { KubeadmError } from '../config/kubeadm-error.ts';
-import { places } from '../config/places.ts';
+import { places } from '../config/constants.ts';
 import type { NodeFiles } from './files.ts';
 
 /** An init or join that is under way, or that was ended in the middle. */

@@ -1,6 +1,6 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { SystemClock } from '../../base/clock.ts';
-import { makeRig, type Rig } from '../testing/rig.ts';
+import { makeRig, type Rig } from '../testing/fixture.ts';
 import type { HostProcess } from './host.ts';
 import { runKubelet, stopKubelet } from './service-manager.ts';
 

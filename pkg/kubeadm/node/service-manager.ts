@@ -1,5 +1,5 @@
 import { sleep } from '../../base/clock.ts';
-import { places } from '../config/places.ts';
+import { places } from '../config/constants.ts';
 import type { HostProcess } from './host.ts';
 import type { RunContext } from './run-context.ts';
 

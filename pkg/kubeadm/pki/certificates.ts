@@ -8,7 +8,7 @@ import type { ClusterConfiguration } from '../config/kinds.ts';
 import { nthAddress, type ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { KubeadmError } from '../config/kubeadm-error.ts';
 import type { NodeFiles } from '../node/files.ts';
-import { kubeletClientUser } from '../config/places.ts';
+import { kubeletClientUser } from '../config/constants.ts';
 
 /** Certificates begin five minutes early: clocks of joining machines may be behind. */
 const earlyMs = 300_000;

@@ -3,7 +3,7 @@ import { createCertificate, type KeyPair } from '../../pki/certificates.ts';
 import { commonEndpoint, localEndpoint, type ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { KubeadmError } from '../config/kubeadm-error.ts';
 import type { NodeFiles } from '../node/files.ts';
-import { adminGroup, places } from '../config/places.ts';
+import { adminGroup, places } from '../config/constants.ts';
 import { certificatesIn, leafLifetime, readAuthority, type CertificateContext } from './certificates.ts';
 import { contextInUse, type CurrentContext } from './kubeconfig-file.ts';
 

@@ -5,7 +5,7 @@ import { parse } from 'yaml';
 import { keyPairFaults } from '../../base/key-pair.ts';
 import { parseSigningRequest } from '../../pki/signing-requests.ts';
 import type { ControlPlaneNode } from '../plan/control-plane-node.ts';
-import { makeRig, nodeOf, settingsOf, startMs, type Rig } from '../testing/rig.ts';
+import { makeRig, nodeOf, settingsOf, startMs, type Rig } from '../testing/fixture.ts';
 import { decrypt, encrypt } from '../cluster/certificate-copies.ts';
 import {
   authorities,

@@ -1,6 +1,6 @@
-import { initializedMachine } from '../testing/initialized-machine.ts';
+import { initializedMachine } from '../testing/initialized-node.ts';
 import { phasesTwice, type PhaseTwice } from '../testing/phases-twice.ts';
-import { nodeOf } from '../testing/rig.ts';
+import { nodeOf } from '../testing/fixture.ts';
 import { otherServer, ownCertificate, secondCluster } from '../testing/user-changes.ts';
 import { authorities } from './certificates.ts';
 import { renewableOf, renewCertificate, type RenewableRow } from './renew.ts';

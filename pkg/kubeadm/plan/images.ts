@@ -1,5 +1,5 @@
 import type { ClusterConfiguration } from '../config/kinds.ts';
-import { dnsImage, image, ingressImage, pauseImage } from '../config/places.ts';
+import { dnsImage, image, ingressImage, pauseImage } from '../config/constants.ts';
 
 const upstreamRepository = 'registry.k8s.io';
 

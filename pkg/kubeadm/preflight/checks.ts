@@ -4,7 +4,7 @@ import { newEtcdPlan, singleMember, type PlannedMember } from '../control-plane/
 import { components, manifestFile } from '../control-plane/static-pods.ts';
 import { explain } from '../config/kubeadm-error.ts';
 import { hasSystemd } from '../node/service-manager.ts';
-import { places } from '../config/places.ts';
+import { places } from '../config/constants.ts';
 import type { Check } from './run-checks.ts';
 
 const megabyte = 2 ** 20;

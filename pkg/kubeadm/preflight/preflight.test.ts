@@ -2,7 +2,7 @@ import { afterEach, describe, expect, test } from '@jest/globals';
 import { joinSettings } from '../config/load.ts';
 import { readDocuments } from '../config/read-documents.ts';
 import type { Host } from '../node/host.ts';
-import { machine, makeRig, nodeOf, settingsOf, type Rig } from '../testing/rig.ts';
+import { machine, makeRig, nodeOf, settingsOf, type Rig } from '../testing/fixture.ts';
 import { initChecks, isPrivilegedUser, joinChecks } from './checks.ts';
 import { ignoredChecks, runChecks } from './run-checks.ts';
 

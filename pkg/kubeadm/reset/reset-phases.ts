@@ -7,7 +7,7 @@ import { leaveEtcd } from '../etcd/leave-etcd.ts';
 import type { RunContext } from '../node/run-context.ts';
 import { stopKubelet } from '../node/service-manager.ts';
 import type { Phase } from '../phases/phase.ts';
-import { places } from '../config/places.ts';
+import { places } from '../config/constants.ts';
 import { isPrivilegedUser } from '../preflight/checks.ts';
 import { runChecks } from '../preflight/run-checks.ts';
 import { refuseMounts, unmountBelow } from './mounts.ts';

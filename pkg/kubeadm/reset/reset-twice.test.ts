@@ -1,9 +1,9 @@
 import { completeReset } from '../config/defaults.ts';
-import { places } from '../config/places.ts';
-import { initializedMachine } from '../testing/initialized-machine.ts';
-import type { LivingMachine } from '../testing/living-machine.ts';
+import { places } from '../config/constants.ts';
+import { initializedMachine } from '../testing/initialized-node.ts';
+import type { LivingMachine } from '../testing/simulated-node.ts';
 import { phasesTwice } from '../testing/phases-twice.ts';
-import { settingsOf } from '../testing/rig.ts';
+import { settingsOf } from '../testing/fixture.ts';
 import { resetPhases } from './reset-phases.ts';
 
 /** One of two machines of a control plane, with pods and with what others have on it. */

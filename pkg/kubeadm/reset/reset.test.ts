@@ -3,7 +3,7 @@ import { afterEach, expect, test } from '@jest/globals';
 import { completeReset } from '../config/defaults.ts';
 import type { ProgramResult } from '../../base/program-shell.ts';
 import { runPhases } from '../phases/phase.ts';
-import { makeRig, type Rig } from '../testing/rig.ts';
+import { makeRig, type Rig } from '../testing/fixture.ts';
 import { resetPhases } from './reset-phases.ts';
 
 const own = '/etc/cni/net.d/10-coxswain.conflist';

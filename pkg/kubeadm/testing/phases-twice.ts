@@ -2,8 +2,8 @@ import { describe, expect, test } from '@jest/globals';
 import { everythingTwice } from '../../base/testing/everything-twice.ts';
 import { Life } from '../../base/testing/life.ts';
 import { phaseRows, type Phase } from '../phases/phase.ts';
-import { LivingMachine } from './living-machine.ts';
-import { identityOf, outcomeOf } from './machine-state.ts';
+import { LivingMachine } from './simulated-node.ts';
+import { identityOf, outcomeOf } from './node-state.ts';
 
 type Changes = Readonly<Record<string, (machine: LivingMachine) => unknown>>;
 

@@ -4,9 +4,9 @@ import { readYaml } from '../../api/yaml/read-yaml.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { ApiObject, Resource } from '../../client/resource.ts';
 import { createAuthority, createCertificate, type KeyPair } from '../../pki/certificates.ts';
-import { places } from '../config/places.ts';
-import type { LivingMachine } from './living-machine.ts';
-import { startMs } from './rig.ts';
+import { places } from '../config/constants.ts';
+import type { LivingMachine } from './simulated-node.ts';
+import { startMs } from './fixture.ts';
 
 /** What people do on a machine of a cluster, and in it. */
 

@@ -2,7 +2,7 @@ import { sleep } from '../../base/clock.ts';
 import { parseDurationMs } from '../../base/duration.ts';
 import { errorCode } from '../../base/errors.ts';
 import { explain, KubeadmError } from '../config/kubeadm-error.ts';
-import { places } from '../config/places.ts';
+import { places } from '../config/constants.ts';
 import { waitFor } from '../connections/api.ts';
 import type { EtcdPlan } from '../control-plane/etcd-plan.ts';
 import { manifestFile } from '../control-plane/static-pods.ts';

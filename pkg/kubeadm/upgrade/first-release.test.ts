@@ -3,7 +3,7 @@ import { parseCluster } from '../cluster/session.ts';
 import { newEtcdPlan } from '../control-plane/etcd-plan.ts';
 import { presentEtcdPlan, renderManifest } from '../control-plane/manifests.ts';
 import { manifestFile } from '../control-plane/static-pods.ts';
-import { makeRig, nodeOf } from '../testing/rig.ts';
+import { makeRig, nodeOf } from '../testing/fixture.ts';
 import { upgradeTarget } from './version-policy.ts';
 
 /** The ConfigMap kubeadm-config as the first release wrote it. */

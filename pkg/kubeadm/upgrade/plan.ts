@@ -3,7 +3,7 @@ import { nodes } from '../../client/resources.ts';
 import { presentEtcdPlan, renderManifest } from '../control-plane/manifests.ts';
 import { components, manifestFile, type Component } from '../control-plane/static-pods.ts';
 import { tableText } from '../node/table-text.ts';
-import { dnsImage, image } from '../config/places.ts';
+import { dnsImage, image } from '../config/constants.ts';
 import type { UpgradeContext } from './upgrade-context.ts';
 import { sameManifest } from './upgrade-static-pods.ts';
 

@@ -4,7 +4,7 @@ import type { Timeouts } from '../config/kinds.ts';
 import type { ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { manifestFile } from '../control-plane/static-pods.ts';
 import type { RunContext } from '../node/run-context.ts';
-import { places } from '../config/places.ts';
+import { places } from '../config/constants.ts';
 
 export interface UpgradeContext extends RunContext {
   readonly session: ClusterSession;

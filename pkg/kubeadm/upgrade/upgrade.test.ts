@@ -8,7 +8,7 @@ import { defaultTimeouts } from '../config/defaults.ts';
 import { newEtcdPlan } from '../control-plane/etcd-plan.ts';
 import { writeManifest } from '../control-plane/manifests.ts';
 import { components, manifestFile } from '../control-plane/static-pods.ts';
-import { makeRig, nodeOf, plainKubeconfig, type Rig } from '../testing/rig.ts';
+import { makeRig, nodeOf, plainKubeconfig, type Rig } from '../testing/fixture.ts';
 import { diffText, manifestChanges } from './plan.ts';
 import { presentEndpoint, presentNodeName, type UpgradeContext } from './upgrade-context.ts';
 import { upgradeStaticPods } from './upgrade-static-pods.ts';

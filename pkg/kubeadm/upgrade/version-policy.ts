@@ -1,7 +1,7 @@
 import { compareSemanticVersions, parseSemanticVersion, type SemanticVersion } from '../../api/semantic-version.ts';
 import { resolveVersion } from '../config/load.ts';
 import { KubeadmError } from '../config/kubeadm-error.ts';
-import { kubernetesVersion } from '../config/places.ts';
+import { kubernetesVersion } from '../config/constants.ts';
 
 function parsed(version: string): SemanticVersion {
   const found = parseSemanticVersion(version.replace(/^v/, ''));

@@ -1,6 +1,6 @@
 import { jsonText } from '../../base/json-text.ts';
 import { typedObject } from '../objects/manifests.ts';
-import { sorted } from '../output/json-path-template.ts';
+import { sorted } from '../../api/jsonpath/template.ts';
 import { asJson, type KubeObject } from '../server/object.ts';
 
 /** Holds what the last `apply` sent, so that the next one knows what was taken out of the file. */

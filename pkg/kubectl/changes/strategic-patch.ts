@@ -7,7 +7,7 @@ import { type MemberSchema, type PatchSchema, patchSchemaOf } from '../../api/pa
 import { isJsonObject, type JsonObject, jsonObjects, type JsonValue } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { goValue } from '../output/go-values.ts';
-import { sorted } from '../output/json-path-template.ts';
+import { sorted } from '../../api/jsonpath/template.ts';
 
 /** Which differences a patch carries. */
 interface Wanted {

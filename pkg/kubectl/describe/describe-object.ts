@@ -2,7 +2,7 @@ import type { Event } from '../../generated/types/core-v1.ts';
 import type { Kind } from '../server/kind.ts';
 import { type KubeObject, objectName } from '../server/object.ts';
 import type { Server } from '../server/server.ts';
-import { anyKind } from './any-kind.ts';
+import { anyKind } from './generic.ts';
 import { autoscaler } from './autoscaler.ts';
 import { configMap } from './config-map.ts';
 import { cronJob } from './cron-job.ts';

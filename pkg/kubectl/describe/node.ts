@@ -8,7 +8,7 @@ import { dateText } from './dates.ts';
 import { withEvents } from './describer.ts';
 import type { Lines } from './lines.ts';
 import { labelsAndAnnotations } from './metadata.ts';
-import { nodeLoadLines } from './node-load.ts';
+import { nodeLoadLines } from './node-resources.ts';
 
 const rolePrefix = 'node-role.kubernetes.io/';
 

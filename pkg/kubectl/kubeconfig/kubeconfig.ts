@@ -4,7 +4,7 @@ import { yamlText } from '../../api/yaml/yaml-text.ts';
 import { compareUtf8 } from '../../base/bytes.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { Failure } from '../failure.ts';
-import { sorted } from '../output/json-path-template.ts';
+import { sorted } from '../../api/jsonpath/template.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;
 

@@ -4,7 +4,7 @@ import { Failure } from '../failure.ts';
 import { yamlDocuments } from '../objects/yaml-documents.ts';
 import type { Workplace } from '../terminal.ts';
 import { BuildError, during } from './build-error.ts';
-import { Folder } from './folder.ts';
+import { Folder } from './directory.ts';
 import { contentHash, generate } from './generate.ts';
 import { type Kustomization, readKustomization } from './kustomization.ts';
 import { renameReferences } from './name-references.ts';

@@ -2,9 +2,9 @@ import { readEnvLines } from '../objects/env-lines.ts';
 import type { JsonObject, JsonValue } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { toBase64, utf8Text } from '../base64.ts';
-import { sorted } from '../output/json-path-template.ts';
+import { sorted } from '../../api/jsonpath/template.ts';
 import { BuildError, during } from './build-error.ts';
-import type { Folder } from './folder.ts';
+import type { Folder } from './directory.ts';
 import type { GeneratorRule, GeneratorOptions, Kustomization } from './kustomization.ts';
 import { idText, BuiltObject, sameId } from './resource.ts';
 

@@ -3,7 +3,7 @@ import { Failure } from '../failure.ts';
 import { yamlDocuments } from '../objects/yaml-documents.ts';
 import { BuildError } from './build-error.ts';
 import type { KindField } from './fields.ts';
-import type { Folder } from './folder.ts';
+import type { Folder } from './directory.ts';
 
 type Texts = Readonly<Record<string, string>>;
 

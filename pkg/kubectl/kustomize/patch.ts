@@ -6,7 +6,7 @@ import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.t
 import { Failure } from '../failure.ts';
 import { yamlDocuments } from '../objects/yaml-documents.ts';
 import { BuildError, during } from './build-error.ts';
-import type { Folder } from './folder.ts';
+import type { Folder } from './directory.ts';
 import type { Kustomization, PatchRule, Selector } from './kustomization.ts';
 import { mergePatch } from './merge-patch.ts';
 import { hasNamespace, idOf, idText, namespaceOf, type BuiltObject, type ResourceId, sameId } from './resource.ts';

@@ -11,7 +11,7 @@ import { jsonText } from '../../base/json-text.ts';
 import { validationOf } from '../changes/write-requests.ts';
 import type { Call } from '../command.ts';
 import { Failure } from '../failure.ts';
-import { sorted } from '../output/json-path-template.ts';
+import { sorted } from '../../api/jsonpath/template.ts';
 import type { Kind } from '../server/kind.ts';
 import { asJson, fromJson, type KubeObject, objectName } from '../server/object.ts';
 import { type InputFile, readFiles } from './read-files.ts';

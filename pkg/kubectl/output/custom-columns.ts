@@ -5,8 +5,8 @@ import type { Workplace } from '../terminal.ts';
 import { alignColumns, type ColumnLayout } from './align-columns.ts';
 import { escapeTerminal } from './escape-terminal.ts';
 import { goValue } from './go-values.ts';
-import { type JsonPathTemplate, relaxedPath } from './json-path-template.ts';
-import { PathSyntaxError } from './path-nodes.ts';
+import { type JsonPathTemplate, relaxedPath } from '../../api/jsonpath/template.ts';
+import { PathSyntaxError } from '../../api/jsonpath/parse.ts';
 
 interface Column {
   readonly header: string;

@@ -7,8 +7,8 @@ import { asJson, type KubeList, type KubeObject } from '../server/object.ts';
 import { failedRead } from '../objects/file-bytes.ts';
 import type { Workplace } from '../terminal.ts';
 import { goSyntax } from './go-values.ts';
-import { JsonPathTemplate, PathError, sorted } from './json-path-template.ts';
-import { PathSyntaxError } from './path-nodes.ts';
+import { JsonPathTemplate, PathError, sorted } from '../../api/jsonpath/template.ts';
+import { PathSyntaxError } from '../../api/jsonpath/parse.ts';
 
 /** Turns an object, or a list, into the text that --output asks for. */
 export type Printer = (object: KubeObject | KubeList) => string;

@@ -2,8 +2,8 @@ import { compareQuantities, isQuantity } from '../../api/quantity.ts';
 import { compareUtf8 } from '../../base/bytes.ts';
 import { isJsonNumber, type JsonValue } from '../../base/json.ts';
 import { Failure } from '../failure.ts';
-import { type JsonPathTemplate, relaxedPath } from './json-path-template.ts';
-import { PathSyntaxError } from './path-nodes.ts';
+import { type JsonPathTemplate, relaxedPath } from '../../api/jsonpath/template.ts';
+import { PathSyntaxError } from '../../api/jsonpath/parse.ts';
 
 /** Throws Failure for a path that cannot be read. */
 export function sortPath(text: string): JsonPathTemplate {

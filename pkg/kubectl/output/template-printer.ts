@@ -7,7 +7,7 @@ import type { Workplace } from '../terminal.ts';
 import { GoTemplate, TemplateError } from './go-template/go-template.ts';
 import { printedValue } from './go-template/go-text.ts';
 import { TemplateSyntaxError } from './go-template/parse.ts';
-import { sorted } from './json-path-template.ts';
+import { sorted } from '../../api/jsonpath/template.ts';
 
 interface Source {
   /** The template, or the name of its file. */

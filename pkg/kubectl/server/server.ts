@@ -9,7 +9,7 @@ import { escapeTerminal } from '../output/escape-terminal.ts';
 import type { Terminal } from '../terminal.ts';
 import { findKind, type Kind, kindsOf } from './kind.ts';
 import type { KubeList, KubeObject } from './object.ts';
-import { refusedLine } from './refused-line.ts';
+import { refusedLine } from './connection-refused-log.ts';
 
 export type Query = Readonly<Record<string, string | number | boolean | undefined>>;
 

@@ -1,6 +1,6 @@
 import type { Call } from '../command.ts';
 import type { Query } from '../server/server.ts';
-import { copyAnswer } from './copy-answer.ts';
+import { copyAnswer } from './copy-response.ts';
 
 export interface LoggedContainer {
   readonly namespace: string;

@@ -3,7 +3,7 @@ import { Failure } from '../failure.ts';
 import { fileFlags } from '../flags/flag-sets.ts';
 import { duration, on, text } from '../flags/flag.ts';
 import { chooseContainer } from '../objects/containers.ts';
-import { podOwner, podsOf } from '../objects/pods-of.ts';
+import { podOwner, podsOf } from '../objects/pods-for-object.ts';
 
 /** Flags of the commands that connect to a running container. */
 export const containerFlags = {

@@ -14,7 +14,7 @@ import { fileFlags, printFlags, recordFlags, validateFlags } from '../flags/flag
 import { on, text } from '../flags/flag.ts';
 import { allObjects, errorsOfEach, type FoundObject } from '../objects/read-objects.ts';
 import { yamlDocuments } from '../objects/yaml-documents.ts';
-import { sorted } from '../output/json-path-template.ts';
+import { sorted } from '../../api/jsonpath/template.ts';
 import { pluralOf } from '../server/kind.ts';
 import { asJson, fromJson, type KubeObject } from '../server/object.ts';
 

@@ -3,7 +3,7 @@ import type { Call, Command } from '../command.ts';
 import { Failure, StatusError, usageFailure } from '../failure.ts';
 import { duration, int, on, text } from '../flags/flag.ts';
 import { chooseContainer, containerNames } from '../objects/containers.ts';
-import { podOwner, podsOf } from '../objects/pods-of.ts';
+import { podOwner, podsOf } from '../objects/pods-for-object.ts';
 import type { Query } from '../server/server.ts';
 import { copyLog, type LoggedContainer } from '../streams/copy-log.ts';
 

@@ -19,7 +19,7 @@ import { fileFlags, printFlags, recordFlags, writeFlags } from '../flags/flag-se
 import { on, text } from '../flags/flag.ts';
 import { failedRead } from '../objects/file-bytes.ts';
 import { forEachObject } from '../objects/read-objects.ts';
-import { sorted } from '../output/json-path-template.ts';
+import { sorted } from '../../api/jsonpath/template.ts';
 import { asJson, fromJson, type KubeObject } from '../server/object.ts';
 
 type Type = 'strategic' | 'merge' | 'json';

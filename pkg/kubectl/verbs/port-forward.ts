@@ -2,7 +2,7 @@ import type { Container, Pod, Service } from '../../generated/types/core-v1.ts';
 import type { Call, Command } from '../command.ts';
 import { Failure, usageFailure } from '../failure.ts';
 import { duration, list } from '../flags/flag.ts';
-import { podOwner, podsOf } from '../objects/pods-of.ts';
+import { podOwner, podsOf } from '../objects/pods-for-object.ts';
 import type { PortPair } from '../terminal.ts';
 
 const portMax = 65_535;

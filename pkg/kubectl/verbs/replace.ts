@@ -9,7 +9,7 @@ import { deleteFlags, fileFlags, printFlags, recordFlags, validateFlags, writeFl
 import { on, text } from '../flags/flag.ts';
 import { allObjects, errorsOfEach, forEachObject, type FoundObject } from '../objects/read-objects.ts';
 import type { KubeObject } from '../server/object.ts';
-import { sendRaw } from '../streams/copy-answer.ts';
+import { sendRaw } from '../streams/copy-response.ts';
 import { deleteObjects, propagationOf } from './delete/delete.ts';
 
 const manager = 'kubectl-replace';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { image } from '../../../pkg/kubeadm/config/places.ts';
+import { image } from '../../../pkg/kubeadm/config/constants.ts';
 import { apply, eventually, kubectl, readyPods, tryKubectl } from './cluster.ts';
 
 /** A new name for each run, because the last namespace may still be terminating. */

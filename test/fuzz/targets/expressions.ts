@@ -1,4 +1,4 @@
-import { JsonPathError, parseJsonPath } from '../../../pkg/api/structural/json-path.ts';
+import { JsonPathError, parseJsonPath } from '../../../pkg/api/jsonpath/json-path.ts';
 import { compile, perCallCostLimit } from '../../../pkg/cel/compile.ts';
 import { declareEnvironment } from '../../../pkg/cel/environment.ts';
 import { CelError } from '../../../pkg/cel/errors.ts';
@@ -6,8 +6,8 @@ import { toCel } from '../../../pkg/cel/schema/to-cel.ts';
 import { dynType } from '../../../pkg/cel/types.ts';
 import { GoTemplate, TemplateError } from '../../../pkg/kubectl/output/go-template/go-template.ts';
 import { TemplateSyntaxError } from '../../../pkg/kubectl/output/go-template/parse.ts';
-import { JsonPathTemplate, PathError } from '../../../pkg/kubectl/output/json-path-template.ts';
-import { PathSyntaxError } from '../../../pkg/kubectl/output/path-nodes.ts';
+import { JsonPathTemplate, PathError } from '../../../pkg/api/jsonpath/template.ts';
+import { PathSyntaxError } from '../../../pkg/api/jsonpath/parse.ts';
 import { pick } from '../mutate.ts';
 import { recordedCelRules } from '../recorded-inputs.ts';
 import { rejection, utf8, type Target } from '../target.ts';

@@ -5,7 +5,7 @@ import { age, columnsOf, nameOf, stringAt } from '../../columns.ts';
 import { invalid, required } from '../../field-errors.ts';
 import { conditionListErrors } from '../../meta/condition-errors.ts';
 import { mapItems, setAbsent, strategy, mapMember } from '../../strategy.ts';
-import { JsonPathError, parseJsonPath } from '../../structural/json-path.ts';
+import { JsonPathError, parseJsonPath } from '../../jsonpath/json-path.ts';
 import { compareUtf8 } from '../../../base/bytes.ts';
 import { mutatingPolicyErrors, policyBindingErrors, validatingPolicyErrors } from './policy-errors.ts';
 import { staticNameWarnings } from './static-names.ts';

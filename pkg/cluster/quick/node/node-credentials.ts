@@ -3,7 +3,7 @@ import type { ApiClient } from '../../../client/api-client.ts';
 import { hasCode } from '../../../client/client-error.ts';
 import type { Identity } from '../../../embedded/identity.ts';
 import { nodeNetworkRules } from '../../../kubeadm/cluster/node-daemons.ts';
-import { places } from '../../../kubeadm/config/places.ts';
+import { places } from '../../../kubeadm/config/constants.ts';
 import { NodeFiles } from '../../../kubeadm/node/files.ts';
 
 /** The kubeconfig file of each component of a node. */

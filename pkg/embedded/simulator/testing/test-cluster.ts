@@ -1,6 +1,6 @@
 import { type Clock, SystemClock } from '../../../base/clock.ts';
 import { type ControlPlane, startControlPlane, type ControlPlaneOptions } from '../../control-plane.ts';
-import { openWebSocket } from '../../../../cmd/kubectl/web-socket.ts';
+import { openWebSocket } from '../../../kubectl/host/web-socket.ts';
 import { CredentialFiles } from '../../../client/credentials.ts';
 import { parseKubeconfig } from '../../../client/kubeconfig.ts';
 import { runKubectl } from '../../../kubectl/run.ts';

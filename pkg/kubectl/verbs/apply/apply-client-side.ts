@@ -10,7 +10,7 @@ import { createObject, patchObject } from '../../changes/write-requests.ts';
 import type { Call } from '../../command.ts';
 import { Failure, plainMessage, StatusError, whileDoing } from '../../failure.ts';
 import type { FoundObject } from '../../objects/read-objects.ts';
-import { sorted } from '../../output/json-path-template.ts';
+import { sorted } from '../../../api/jsonpath/template.ts';
 import { asJson, fromJson, type KubeObject, objectName } from '../../server/object.ts';
 import { type ObjectPlace, pathOf } from '../../server/server.ts';
 import { deleteOptionsOf } from '../delete/delete.ts';

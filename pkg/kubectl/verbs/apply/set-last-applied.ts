@@ -8,7 +8,7 @@ import { rejectIf } from '../../failure.ts';
 import { list, on, text } from '../../flags/flag.ts';
 import { printFlags } from '../../flags/flag-sets.ts';
 import { type FoundObject, forEachObject } from '../../objects/read-objects.ts';
-import { sorted } from '../../output/json-path-template.ts';
+import { sorted } from '../../../api/jsonpath/template.ts';
 import { asJson } from '../../server/object.ts';
 
 async function run(call: Call): Promise<undefined> {

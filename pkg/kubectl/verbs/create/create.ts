@@ -8,7 +8,7 @@ import { Failure, unsupported, usageFailure, whileDoing } from '../../failure.ts
 import { fileFlags, printFlags, recordFlags, validateFlags, writeFlags } from '../../flags/flag-sets.ts';
 import { on, text } from '../../flags/flag.ts';
 import { forEachObject } from '../../objects/read-objects.ts';
-import { sendRaw } from '../../streams/copy-answer.ts';
+import { sendRaw } from '../../streams/copy-response.ts';
 import { clusterRole } from './cluster-role.ts';
 import { configMap } from './config-map.ts';
 import { cronJob } from './cron-job.ts';

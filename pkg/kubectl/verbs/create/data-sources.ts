@@ -7,7 +7,7 @@ import { Failure, rejectIf } from '../../failure.ts';
 import { list, many, on } from '../../flags/flag.ts';
 import { readEnvLines } from '../../objects/env-lines.ts';
 import { fileErrorReason, readBytes } from '../../objects/file-bytes.ts';
-import { sorted } from '../../output/json-path-template.ts';
+import { sorted } from '../../../api/jsonpath/template.ts';
 import type { Draft } from './generator.ts';
 
 export const sourceFlags = {

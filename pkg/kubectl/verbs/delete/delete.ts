@@ -9,9 +9,9 @@ import { errorsOfEach, isNotFoundStatus, visitChoice } from '../../objects/read-
 import { labelOf } from '../../server/kind.ts';
 import type { KubeObject } from '../../server/object.ts';
 import { type ObjectPlace, pathOf } from '../../server/server.ts';
-import { sendRaw } from '../../streams/copy-answer.ts';
+import { sendRaw } from '../../streams/copy-response.ts';
 import { isConfirmed } from './confirm.ts';
-import { type Gone, waitUntilGone } from './wait-until-gone.ts';
+import { type Gone, waitUntilGone } from './wait-for-deletion.ts';
 
 export interface DeletePlan {
   readonly propagationPolicy: string;

@@ -5,7 +5,7 @@ import { fileFlags, printFlags } from '../../flags/flag-sets.ts';
 import { int, list, on, text } from '../../flags/flag.ts';
 import { customColumns } from '../../output/custom-columns.ts';
 import { formats, type Printer, printerOf } from '../../output/printer.ts';
-import { copyAnswer } from '../../streams/copy-answer.ts';
+import { copyAnswer } from '../../streams/copy-response.ts';
 import { printObjects } from './print-objects.ts';
 import { printTables } from './print-tables.ts';
 import { watchObjects } from './watch-objects.ts';

@@ -6,7 +6,7 @@ import { duration, int, on, text } from '../../flags/flag.ts';
 import { chooseNodes } from './choose-nodes.ts';
 import { markNodes } from './cordon.ts';
 import { evictPods } from './evict.ts';
-import { podsToMove, qualifiedPodName } from './pods-to-move.ts';
+import { podsToMove, qualifiedPodName } from './pods-to-evict.ts';
 
 async function drainOne(call: Call, node: string): Promise<void> {
   const { terminal } = call;

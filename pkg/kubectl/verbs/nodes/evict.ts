@@ -7,7 +7,7 @@ import { Failure, StatusError, throwAll } from '../../failure.ts';
 import { followObject } from '../../objects/follow-object.ts';
 import { errorsOfEach } from '../../objects/read-objects.ts';
 import { pathOf } from '../../server/server.ts';
-import { qualifiedPodName } from './pods-to-move.ts';
+import { qualifiedPodName } from './pods-to-evict.ts';
 
 const retryDelayMs = 5000;
 

@@ -1,6 +1,6 @@
 import type { Command } from '../../command.ts';
 import { history } from './history.ts';
-import { pause, restart, resume } from './switches.ts';
+import { pause, restart, resume } from './pause-resume-restart.ts';
 import { status } from './status.ts';
 import { undo } from './undo.ts';
 

@@ -4,7 +4,7 @@ import { resultPrinter } from '../../changes/result-printer.ts';
 import type { Call, Command } from '../../command.ts';
 import { Failure, rejectIf } from '../../failure.ts';
 import { allWithSelector } from '../../objects/choose.ts';
-import { sorted } from '../../output/json-path-template.ts';
+import { sorted } from '../../../api/jsonpath/template.ts';
 import type { JsonValue } from '../../../base/json.ts';
 import { subjectFlags, subjectsOf } from '../create/role-binding.ts';
 import { changeObjects, objectsToSet, withoutRecord } from './change-objects.ts';

@@ -1,8 +1,8 @@
 import type { JsonValue } from '../../../base/json.ts';
 import { Failure } from '../../failure.ts';
-import type { JsonPathTemplate } from '../../output/json-path-template.ts';
-import { relaxedPath } from '../../output/json-path-template.ts';
-import { PathSyntaxError } from '../../output/path-nodes.ts';
+import type { JsonPathTemplate } from '../../../api/jsonpath/template.ts';
+import { relaxedPath } from '../../../api/jsonpath/template.ts';
+import { PathSyntaxError } from '../../../api/jsonpath/parse.ts';
 import { asJson, type KubeObject } from '../../server/object.ts';
 
 /** What --for waits for. */

@@ -3,8 +3,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { isJsonObject, type JsonValue } from '../../base/json.ts';
 import { isTemporaryName } from '../../base/replace-file.ts';
-import { places } from '../config/places.ts';
-import type { LivingMachine } from './living-machine.ts';
+import { places } from '../config/constants.ts';
+import type { LivingMachine } from './simulated-node.ts';
 
 function textsOf(folder: string): ReadonlyMap<string, string> {
   const entries = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());

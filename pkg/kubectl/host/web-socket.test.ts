@@ -1,10 +1,10 @@
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { WebSocketServer } from 'ws';
-import { SystemClock } from '../../pkg/base/clock.ts';
-import { CredentialFiles } from '../../pkg/client/credentials.ts';
-import { runKubectl } from '../../pkg/kubectl/run.ts';
-import type { Workplace } from '../../pkg/kubectl/terminal.ts';
+import { SystemClock } from '../../base/clock.ts';
+import { CredentialFiles } from '../../client/credentials.ts';
+import { runKubectl } from '../run.ts';
+import type { Workplace } from '../terminal.ts';
 import { openWebSocket } from './web-socket.ts';
 
 /** Stands for the API server: a pod whose only command repeats its input. */

@@ -16,7 +16,7 @@ import {
   reference,
   rules,
   textSchema,
-} from './definition-parts.ts';
+} from './crd-parts.ts';
 
 /**
  * The definitions of snapshot.storage.k8s.io/v1 as drivers, sidecars and backup programs expect them: names, fields,

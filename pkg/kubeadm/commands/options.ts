@@ -1,5 +1,5 @@
-import type { OptionRow } from '../../pkg/base/options.ts';
-import { places } from '../../pkg/kubeadm/config/places.ts';
+import type { OptionRow } from '../../base/options.ts';
+import { places } from '../config/constants.ts';
 
 type Row = Omit<OptionRow, 'name'>;
 

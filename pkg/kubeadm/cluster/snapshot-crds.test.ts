@@ -2,8 +2,8 @@ import { expect, test } from '@jest/globals';
 import { formatFieldError } from '../../api/field-errors.ts';
 import { behaviorOf } from '../../api/kinds/behaviors.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { groupSnapshotDefinitions } from './group-snapshot-definitions.ts';
-import { snapshotDefinitions } from './snapshot-definitions.ts';
+import { groupSnapshotDefinitions } from './group-snapshot-crds.ts';
+import { snapshotDefinitions } from './snapshot-crds.ts';
 
 const behavior = behaviorOf('apiextensions.k8s.io', 'v1', 'CustomResourceDefinition');
 

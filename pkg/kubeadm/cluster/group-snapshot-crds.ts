@@ -16,7 +16,7 @@ import {
   rules,
   type SchemaRule,
   textSchema,
-} from './definition-parts.ts';
+} from './crd-parts.ts';
 
 /**
  * The definitions of groupsnapshot.storage.k8s.io, snapshots of several volumes at one moment, with the fields and rules

@@ -1,18 +1,18 @@
 import { existsSync, mkdirSync, readFileSync, realpathSync, type Stats, statSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
-import { isNotFound } from '../../pkg/base/errors.ts';
-import { isJsonObject, type JsonObject } from '../../pkg/base/json.ts';
-import { replaceFileSync } from '../../pkg/base/replace-file.ts';
-import { Failure } from '../../pkg/kubectl/failure.ts';
+import { isNotFound } from '../../base/errors.ts';
+import { isJsonObject, type JsonObject } from '../../base/json.ts';
+import { replaceFileSync } from '../../base/replace-file.ts';
+import { Failure } from '../failure.ts';
 import {
   emptyKubeconfig,
   type Fields,
   type Kubeconfig,
   mergeKubeconfigs,
   readKubeconfig,
-} from '../../pkg/kubectl/kubeconfig/kubeconfig.ts';
-import { failedRead } from '../../pkg/kubectl/objects/file-bytes.ts';
+} from '../kubeconfig/kubeconfig.ts';
+import { failedRead } from '../objects/file-bytes.ts';
 
 const fileFields = ['certificate-authority', 'client-certificate', 'client-key', 'tokenFile'];
 

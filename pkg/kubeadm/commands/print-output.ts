@@ -1,7 +1,7 @@
-import { yamlText } from '../../pkg/api/yaml/yaml-text.ts';
-import type { JsonObject } from '../../pkg/base/json.ts';
-import { jsonText } from '../../pkg/base/json-text.ts';
-import { OptionError } from '../../pkg/base/options.ts';
+import { yamlText } from '../../api/yaml/yaml-text.ts';
+import type { JsonObject } from '../../base/json.ts';
+import { jsonText } from '../../base/json-text.ts';
+import { OptionError } from '../../base/options.ts';
 import type { GivenOptions } from './config-source.ts';
 
 /** Prints for a person, or the same as objects for a program. */

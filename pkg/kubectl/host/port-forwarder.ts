@@ -2,11 +2,11 @@ import { type AddressInfo, createServer, isIP, type Server, type Socket } from '
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { errorMessage } from '../../pkg/base/errors.ts';
-import type { Status } from '../../pkg/generated/types/meta-v1.ts';
-import { Failure } from '../../pkg/kubectl/failure.ts';
-import type { ForwardingNotes, PortPair, Workplace } from '../../pkg/kubectl/terminal.ts';
-import { SpdyClient } from '../../pkg/transport/spdy/client.ts';
+import { errorMessage } from '../../base/errors.ts';
+import type { Status } from '../../generated/types/meta-v1.ts';
+import { Failure } from '../failure.ts';
+import type { ForwardingNotes, PortPair, Workplace } from '../terminal.ts';
+import { SpdyClient } from '../../transport/spdy/client.ts';
 import type { LazyTransport } from './connection.ts';
 
 type Forward = NonNullable<Workplace['forwardPorts']>;

@@ -2,9 +2,9 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { shellWord } from '../../pkg/base/program-shell.ts';
-import { readTextFile } from '../../pkg/base/text-file.ts';
-import { Failure } from '../../pkg/kubectl/failure.ts';
+import { shellWord } from '../../base/program-shell.ts';
+import { readTextFile } from '../../base/text-file.ts';
+import { Failure } from '../failure.ts';
 
 /** Opens a text in the user's editor and returns what is there when it is closed. */
 export async function editText(text: string, suffix: string): Promise<string> {

@@ -4,9 +4,9 @@ import type { InitSettings } from '../config/load.ts';
 import type { InitContext } from '../init/init-context.ts';
 import { initPhases } from '../init/init-phases.ts';
 import { runPhases } from '../phases/phase.ts';
-import { places } from '../config/places.ts';
-import { LivingMachine } from './living-machine.ts';
-import { nodeOf, settingsOf } from './rig.ts';
+import { places } from '../config/constants.ts';
+import { LivingMachine } from './simulated-node.ts';
+import { nodeOf, settingsOf } from './fixture.ts';
 
 export function initContextOf(machine: LivingMachine, life: Life, settings: InitSettings = settingsOf()): InitContext {
   const context = machine.context(life);

@@ -1,6 +1,6 @@
 import { isJsonNumber, isJsonObject, type JsonValue } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
-import { parseTemplate, type PathNode, PathSyntaxError } from './path-nodes.ts';
+import { parseTemplate, type PathNode, PathSyntaxError } from './parse.ts';
 
 /** A template that can be read but not filled with this object, such as one that wants the first item of none. */
 export class PathError extends Error {

@@ -2,7 +2,7 @@ import { createServer, type RequestListener } from 'node:http';
 import { createServer as createTls } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { createAuthority, createCertificate } from '../../pki/certificates.ts';
-import { ask } from './ask.ts';
+import { ask } from './http-get.ts';
 
 const answer: RequestListener = (request, response) => {
   if (request.url === '/silent') return;

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
-import { isNotFound } from '../../pkg/base/errors.ts';
-import type { JsonObject, JsonValue } from '../../pkg/base/json.ts';
-import { OptionError, type Options } from '../../pkg/base/options.ts';
-import { apiVersion, timeoutNames } from '../../pkg/kubeadm/config/kinds.ts';
-import { readDocuments, type ConfigDocument } from '../../pkg/kubeadm/config/read-documents.ts';
-import type { Invocation } from './command-line.ts';
+import { isNotFound } from '../../base/errors.ts';
+import type { JsonObject, JsonValue } from '../../base/json.ts';
+import { OptionError, type Options } from '../../base/options.ts';
+import { apiVersion, timeoutNames } from '../config/kinds.ts';
+import { readDocuments, type ConfigDocument } from '../config/read-documents.ts';
+import type { Invocation } from '../../../cmd/kubeadm/command-line.ts';
 import type { OptionName } from './options.ts';
 
 /** Flags that go with --config; others would set a field of the file a second time. */

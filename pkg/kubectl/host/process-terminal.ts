@@ -2,14 +2,14 @@ import { lstatSync, readdirSync, statSync } from 'node:fs';
 import { readFile, realpath } from 'node:fs/promises';
 import type { Readable, Writable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { compareUtf8 } from '../../pkg/base/bytes.ts';
-import type { Clock } from '../../pkg/base/clock.ts';
-import { decodeText } from '../../pkg/base/decode-text.ts';
-import { errorMessage } from '../../pkg/base/errors.ts';
-import { jsonText } from '../../pkg/base/json-text.ts';
-import { Failure } from '../../pkg/kubectl/failure.ts';
-import { kubeconfigObject, kubeconfigText } from '../../pkg/kubectl/kubeconfig/kubeconfig.ts';
-import type { Workplace } from '../../pkg/kubectl/terminal.ts';
+import { compareUtf8 } from '../../base/bytes.ts';
+import type { Clock } from '../../base/clock.ts';
+import { decodeText } from '../../base/decode-text.ts';
+import { errorMessage } from '../../base/errors.ts';
+import { jsonText } from '../../base/json-text.ts';
+import { Failure } from '../failure.ts';
+import { kubeconfigObject, kubeconfigText } from '../kubeconfig/kubeconfig.ts';
+import type { Workplace } from '../terminal.ts';
 import type { LazyTransport } from './connection.ts';
 import { editText, keepText } from './editor.ts';
 import type { KubeconfigFiles } from './kubeconfig-files.ts';
@@ -97,7 +97,7 @@ export function processTerminal(
     realPath: realpath,
     isLink: async (path) => lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true,
     keyPairProblem: async (certificate, key) =>
-      (await import('../../pkg/base/key-pair.ts')).keyPairFaults(certificate, key)[0],
+      (await import('../../base/key-pair.ts')).keyPairFaults(certificate, key)[0],
     out: (text) => void stdout.write(text),
     outBytes: (bytes) => void stdout.write(bytes),
     err: (text) => void stderr.write(text),
@@ -118,11 +118,11 @@ export function processTerminal(
       write: async (text) => files.write(text),
     },
     forwardPorts: async (...forwarding) => {
-      const { forwardPorts } = await import('./forward-ports.ts');
+      const { forwardPorts } = await import('./port-forwarder.ts');
       await forwardPorts(transport, ...forwarding);
     },
     serveApi: async (site, signal) => {
-      const { serveApi } = await import('./serve-api.ts');
+      const { serveApi } = await import('./proxy-server.ts');
       await serveApi(transport, site, signal);
     },
     archives: async () => (await import('./archives.ts')).archives,

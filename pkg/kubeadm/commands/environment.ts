@@ -2,15 +2,15 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
-import { SystemClock } from '../../pkg/base/clock.ts';
-import { SystemRandom } from '../../pkg/base/random.ts';
-import { randomToken } from '../../pkg/kubeadm/cluster/tokens.ts';
-import type { MachineDefaults } from '../../pkg/kubeadm/config/defaults.ts';
-import { Patches } from '../../pkg/kubeadm/node/patches.ts';
-import { KubeadmError } from '../../pkg/kubeadm/config/kubeadm-error.ts';
-import { NodeFiles } from '../../pkg/kubeadm/node/files.ts';
-import { SystemHost } from '../../pkg/kubeadm/node/host.ts';
-import type { RunContext } from '../../pkg/kubeadm/node/run-context.ts';
+import { SystemClock } from '../../base/clock.ts';
+import { SystemRandom } from '../../base/random.ts';
+import { randomToken } from '../cluster/tokens.ts';
+import type { MachineDefaults } from '../config/defaults.ts';
+import { Patches } from '../node/patches.ts';
+import { KubeadmError } from '../config/kubeadm-error.ts';
+import { NodeFiles } from '../node/files.ts';
+import { SystemHost } from '../node/host.ts';
+import type { RunContext } from '../node/run-context.ts';
 
 /** The real machine, clock and random numbers; nothing below cmd/ reaches for them itself. */
 export const clock = new SystemClock();

@@ -22,8 +22,8 @@ import type { Host } from '../node/host.ts';
 import type { ProgramResult } from '../../base/program-shell.ts';
 import type { RunContext } from '../node/run-context.ts';
 import { flagWords } from '../kubelet/start-kubelet.ts';
-import { places } from '../config/places.ts';
-import { fakeHost, startMs } from './rig.ts';
+import { places } from '../config/constants.ts';
+import { fakeHost, startMs } from './fixture.ts';
 
 const snapshotClasses = kindRow({
   group: 'snapshot.storage.k8s.io',

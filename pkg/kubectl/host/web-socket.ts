@@ -2,12 +2,12 @@ import { on } from 'node:events';
 import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { WebSocket } from 'ws';
-import { verifyingAgent } from '../../pkg/pki/verify-peer.ts';
-import type { CredentialFiles } from '../../pkg/client/credentials.ts';
-import type { ClientConfig } from '../../pkg/client/kubeconfig.ts';
-import type { Status } from '../../pkg/generated/types/meta-v1.ts';
-import { StatusError } from '../../pkg/kubectl/failure.ts';
-import type { MessageSocket } from '../../pkg/kubectl/terminal.ts';
+import { verifyingAgent } from '../../pki/verify-peer.ts';
+import type { CredentialFiles } from '../../client/credentials.ts';
+import type { ClientConfig } from '../../client/kubeconfig.ts';
+import type { Status } from '../../generated/types/meta-v1.ts';
+import { StatusError } from '../failure.ts';
+import type { MessageSocket } from '../terminal.ts';
 
 export interface SocketRequest {
   readonly config: ClientConfig;

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { JsonPathTemplate } from './json-path-template.ts';
+import { JsonPathTemplate } from './template.ts';
 
 const list = {
   items: [

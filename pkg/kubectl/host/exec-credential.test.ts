@@ -1,7 +1,7 @@
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import type { Fields } from '../../pkg/kubectl/kubeconfig/kubeconfig.ts';
+import type { Fields } from '../kubeconfig/kubeconfig.ts';
 import { withExecCredential } from './exec-credential.ts';
 import { KubeconfigFiles } from './kubeconfig-files.ts';
 

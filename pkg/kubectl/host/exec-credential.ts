@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
-import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../pkg/base/json.ts';
-import { Failure } from '../../pkg/kubectl/failure.ts';
-import type { Fields } from '../../pkg/kubectl/kubeconfig/kubeconfig.ts';
+import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../base/json.ts';
+import { Failure } from '../failure.ts';
+import type { Fields } from '../kubeconfig/kubeconfig.ts';
 
 const group = 'client.authentication.k8s.io';
 const apiVersions = [`${group}/v1`, `${group}/v1beta1`];

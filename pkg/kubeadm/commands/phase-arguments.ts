@@ -1,5 +1,5 @@
-import { OptionError } from '../../pkg/base/options.ts';
-import type { Phase } from '../../pkg/kubeadm/phases/phase.ts';
+import { OptionError } from '../../base/options.ts';
+import type { Phase } from '../phases/phase.ts';
 
 /** `certs apiserver` is certs/apiserver, `certs all` is certs; what follows the phase is left for the command. */
 export function phaseOf<C>(

@@ -2,9 +2,9 @@ import { createServer, type IncomingMessage, type OutgoingHttpHeaders, type Serv
 import { rmSync, statSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { errorMessage } from '../../pkg/base/errors.ts';
-import { Failure } from '../../pkg/kubectl/failure.ts';
-import type { ProxySite } from '../../pkg/kubectl/terminal.ts';
+import { errorMessage } from '../../base/errors.ts';
+import { Failure } from '../failure.ts';
+import type { ProxySite } from '../terminal.ts';
 import type { LazyTransport } from './connection.ts';
 
 /** Headers of one connection, which the next one has anew. */

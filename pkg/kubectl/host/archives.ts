@@ -1,11 +1,11 @@
 import { closeSync, constants, lstatSync, mkdirSync, openSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { create, Parser, type ReadEntry } from 'tar';
-import { quoteAsGo } from '../../pkg/api/text.ts';
-import { errorMessage } from '../../pkg/base/errors.ts';
-import { Failure } from '../../pkg/kubectl/failure.ts';
-import { escapeTerminal } from '../../pkg/kubectl/output/escape-terminal.ts';
-import type { Archives, Unpacking } from '../../pkg/kubectl/terminal.ts';
+import { quoteAsGo } from '../../api/text.ts';
+import { errorMessage } from '../../base/errors.ts';
+import { Failure } from '../failure.ts';
+import { escapeTerminal } from '../output/escape-terminal.ts';
+import type { Archives, Unpacking } from '../terminal.ts';
 
 /** Files of this computer as tar archives, for `kubectl cp`. */
 export const archives: Archives = {
