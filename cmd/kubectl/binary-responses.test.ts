@@ -10,7 +10,7 @@ import { TlsTransport } from '../../pkg/client/http2-transport.ts';
 import type { Transport } from '../../pkg/client/transport.ts';
 import { createIdentity } from '../../pkg/embedded/identity.ts';
 import { runKubectl } from '../../pkg/kubectl/run.ts';
-import type { Workplace } from '../../pkg/kubectl/terminal.ts';
+import type { ExtendedTerminal } from '../../pkg/kubectl/terminal.ts';
 
 const clock = new SystemClock();
 const all = Buffer.from(Array.from({ length: 256 }, (_, byte) => byte));
@@ -53,7 +53,7 @@ afterAll(async () => {
 async function kubectl(protocol: string, ...words: readonly string[]): Promise<readonly [Buffer, string]> {
   const pieces: Uint8Array[] = [];
   let err = '';
-  const terminal: Workplace = {
+  const terminal: ExtendedTerminal = {
     transport: transports[protocol] as Transport,
     clock,
     namespace: 'default',

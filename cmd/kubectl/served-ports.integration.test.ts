@@ -8,7 +8,7 @@ import { sleep, SystemClock } from '../../pkg/base/clock.ts';
 import { type ControlPlane, startControlPlane } from '../../pkg/embedded/control-plane.ts';
 import { splitConnectionFlags } from '../../pkg/kubectl/connection-flags.ts';
 import { runKubectl } from '../../pkg/kubectl/run.ts';
-import type { MessageSocket, Workplace } from '../../pkg/kubectl/terminal.ts';
+import type { MessageSocket, ExtendedTerminal } from '../../pkg/kubectl/terminal.ts';
 import { chooseContext, LazyTransport } from '../../pkg/kubectl/host/connection.ts';
 import { KubeconfigFiles } from '../../pkg/kubectl/host/kubeconfig-files.ts';
 import { processTerminal } from '../../pkg/kubectl/host/process-terminal.ts';
@@ -17,7 +17,7 @@ const clock = new SystemClock();
 let plane: ControlPlane;
 let folder: string;
 let transport: LazyTransport;
-let terminal: Workplace;
+let terminal: ExtendedTerminal;
 
 beforeAll(async () => {
   plane = await startControlPlane({ nodes: 1, containers: 'played' });
@@ -44,7 +44,7 @@ interface Running {
   stop(): void;
 }
 
-function start(line: string, more: Partial<Workplace> = {}): Running {
+function start(line: string, more: Partial<ExtendedTerminal> = {}): Running {
   const written: string[] = [];
   const stopping = new AbortController();
   const write = (text: string): void => void written.push(text);
@@ -52,7 +52,7 @@ function start(line: string, more: Partial<Workplace> = {}): Running {
   return { out: () => written.join(''), ended, stop: () => stopping.abort(new Error('interrupted')) };
 }
 
-async function kubectl(line: string, more?: Partial<Workplace>): Promise<string> {
+async function kubectl(line: string, more?: Partial<ExtendedTerminal>): Promise<string> {
   const running = start(line, more);
   await running.ended;
   return running.out();

@@ -15,7 +15,7 @@ import { startControlPlane } from '../../pkg/embedded/control-plane.ts';
 import { createIdentity, tokenKeyOf } from '../../pkg/embedded/identity.ts';
 import { completeCluster } from '../../pkg/kubeadm/config/defaults.ts';
 import { NodeFiles } from '../../pkg/kubeadm/node/files.ts';
-import { places } from '../../pkg/kubeadm/config/constants.ts';
+import { kubeadmPaths } from '../../pkg/kubeadm/config/constants.ts';
 import { main as runCloud } from '../cloud-controller-manager/main.ts';
 import { main as runDns } from '../cluster-dns/main.ts';
 import { defaultSettings } from '../../pkg/cluster/config/cluster-settings.ts';
@@ -85,11 +85,15 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
   const files = new NodeFiles();
   await Promise.all([
     configureNode(identity.authority.certPem),
-    files.write(places.adminConf, controlPlane.kubeconfig),
-    files.write(places.kubeletConf, await admitNode(nodeName)),
-    files.write(corefilePath, dnsCorefile(completeCluster({}).networking.dnsDomain, places.adminConf, address), 0o644),
+    files.write(kubeadmPaths.adminConf, controlPlane.kubeconfig),
+    files.write(kubeadmPaths.kubeletConf, await admitNode(nodeName)),
+    files.write(
+      corefilePath,
+      dnsCorefile(completeCluster({}).networking.dnsDomain, kubeadmPaths.adminConf, address),
+      0o644,
+    ),
   ]);
-  const client = connectClient(loadKubeconfig(places.adminConf), { clock, random: new SystemRandom(), logger });
+  const client = connectClient(loadKubeconfig(kubeadmPaths.adminConf), { clock, random: new SystemRandom(), logger });
   const balancerAddresses = options.optional('load-balancer-addresses');
   // A saved cluster has them.
   const objects = saved === undefined ? firstObjects({ address, balancerAddresses }) : [];
@@ -119,7 +123,7 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
     // The API server accepts writes already, and pods can take a minute to come back.
     ...(kept === undefined ? [] : [runServices([kept], signal)]),
     ...startNode({
-      kubeconfigs: await splitKubeconfig(places.kubeletConf),
+      kubeconfigs: await splitKubeconfig(kubeadmPaths.kubeletConf),
       name: nodeName,
       address,
       podNetworkCidr,
@@ -132,9 +136,9 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
   const notReady = saved === undefined ? [] : await waitForExpected(client, saved.expected, place, signal);
   client.close();
   if (balancerAddresses !== undefined) {
-    await files.write(places.controllerManagerConf, await kubeconfigOf('system:cloud-controller-manager'));
+    await files.write(kubeadmPaths.controllerManagerConf, await kubeconfigOf('system:cloud-controller-manager'));
     programs.push(
-      runCloud([`--kubeconfig=${places.controllerManagerConf}`, '--leader-elect=false', '--secure-port=0']),
+      runCloud([`--kubeconfig=${kubeadmPaths.controllerManagerConf}`, '--leader-elect=false', '--secure-port=0']),
     );
   }
   const states = new States({ controlPlane, processes: systemPodProcesses(), clock });

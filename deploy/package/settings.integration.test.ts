@@ -5,7 +5,7 @@ import path from 'node:path';
 import { silentLogger } from '../../pkg/base/log.ts';
 import { HostImages } from '../../pkg/kubelet/images/host-images.ts';
 import { containerdConfig } from '../../pkg/cluster/config/containerd-config.ts';
-import { places, pauseImage } from '../../pkg/kubeadm/config/constants.ts';
+import { kubeadmPaths, pauseImage } from '../../pkg/kubeadm/config/constants.ts';
 
 const read = (file: string): string => readFileSync(path.join(__dirname, 'root', file), 'utf8');
 
@@ -24,10 +24,17 @@ test('plugins of pod networks are looked for where published manifests install t
 
 test('the kubelet starts with the files that kubeadm writes, and when it has written them', () => {
   const unit = read('usr/lib/systemd/system/kubelet.service.d/10-kubeadm.conf');
-  for (const file of [places.kubeletConfig, places.kubeletFlags, places.kubeletConf, places.bootstrapKubeletConf])
+  for (const file of [
+    kubeadmPaths.kubeletConfig,
+    kubeadmPaths.kubeletFlags,
+    kubeadmPaths.kubeletConf,
+    kubeadmPaths.bootstrapKubeletConf,
+  ])
     expect(unit).toContain(file);
-  expect(read('usr/lib/systemd/system/kubelet.path')).toContain(`PathChanged=${places.kubeletFlags}\n`);
-  expect(read('usr/lib/systemd/system/kubelet.service')).toContain(`ConditionPathExists=${places.kubeletFlags}\n`);
+  expect(read('usr/lib/systemd/system/kubelet.path')).toContain(`PathChanged=${kubeadmPaths.kubeletFlags}\n`);
+  expect(read('usr/lib/systemd/system/kubelet.service')).toContain(
+    `ConditionPathExists=${kubeadmPaths.kubeletFlags}\n`,
+  );
 });
 
 test('the kubelet learns the built-in images of this package and of earlier ones, and whether it is offline', async () => {

@@ -1,7 +1,7 @@
 import type { FlagTable } from './flags/flag.ts';
 import type { Flags } from './flags/flags.ts';
 import type { Server } from './server/server.ts';
-import type { Workplace } from './terminal.ts';
+import type { ExtendedTerminal } from './terminal.ts';
 
 /** All that a command gets. */
 export interface Call {
@@ -9,7 +9,7 @@ export interface Call {
   readonly command: string;
   readonly flags: Flags;
   readonly server: Server;
-  readonly terminal: Workplace;
+  readonly terminal: ExtendedTerminal;
   readonly signal: AbortSignal;
   /** From --namespace, else from the context. */
   readonly namespace: string;

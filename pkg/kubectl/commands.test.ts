@@ -9,7 +9,7 @@ import { createSigningRequest } from '../pki/signing-requests.ts';
 import { toBase64 } from './base64.ts';
 import { complete } from './complete.ts';
 import { runKubectl } from './run.ts';
-import type { Workplace } from './terminal.ts';
+import type { ExtendedTerminal } from './terminal.ts';
 
 const clock = new SystemClock();
 const signal = new AbortController().signal;
@@ -33,7 +33,7 @@ interface Outcome {
   readonly err: string;
 }
 
-function terminal(written: string[][], more: Partial<Workplace> = {}): Workplace {
+function terminal(written: string[][], more: Partial<ExtendedTerminal> = {}): ExtendedTerminal {
   return {
     transport,
     clock,
@@ -46,7 +46,7 @@ function terminal(written: string[][], more: Partial<Workplace> = {}): Workplace
   };
 }
 
-async function kubectl(line: string, more?: Partial<Workplace>): Promise<Outcome> {
+async function kubectl(line: string, more?: Partial<ExtendedTerminal>): Promise<Outcome> {
   const written: string[][] = [[], []];
   const code = await runKubectl(line.split(' '), terminal(written, more), signal);
   const [out = [], err = []] = written;

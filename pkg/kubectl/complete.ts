@@ -12,11 +12,11 @@ import { objectName } from './server/object.ts';
 import { Server } from './server/server.ts';
 import type { Pod } from '../generated/types/core-v1.ts';
 import { readKubeconfig } from './kubeconfig/kubeconfig.ts';
-import type { Workplace } from './terminal.ts';
+import type { ExtendedTerminal } from './terminal.ts';
 
 interface Place {
   readonly server: Server;
-  readonly terminal: Workplace;
+  readonly terminal: ExtendedTerminal;
   readonly namespace: string;
 }
 
@@ -26,12 +26,12 @@ interface Place {
  */
 export async function complete(
   args: readonly string[],
-  terminal: Workplace,
+  terminal: ExtendedTerminal,
   signal: AbortSignal = new AbortController().signal,
 ): Promise<readonly string[]> {
   const last = args.at(-1) ?? '';
   const before = args.slice(0, -1);
-  const quiet: Workplace = { ...terminal, err: () => undefined };
+  const quiet: ExtendedTerminal = { ...terminal, err: () => undefined };
   const server = new Server(quiet, {}, signal);
   try {
     const found = await candidates(before, last, { server, terminal, namespace: namespaceOf(before, terminal) });
@@ -43,7 +43,7 @@ export async function complete(
   }
 }
 
-function namespaceOf(words: readonly string[], { namespace }: Workplace): string {
+function namespaceOf(words: readonly string[], { namespace }: ExtendedTerminal): string {
   const at = words.findLastIndex((word) => word === '-n' || word === '--namespace');
   const inline = words.findLast((word) => word.startsWith('--namespace='))?.slice('--namespace='.length);
   return (at < 0 ? undefined : words[at + 1]) ?? inline ?? namespace;

@@ -1,7 +1,7 @@
 import { Failure, rejectIf, unsupported } from './failure.ts';
 import type { Flags } from './flags/flags.ts';
 import { logLine } from './output/log-line.ts';
-import type { RequestSettings, Workplace } from './terminal.ts';
+import type { RequestSettings, ExtendedTerminal } from './terminal.ts';
 
 /** From this level on, upstream logs its requests. Higher levels add headers and bodies. */
 const requestLogLevel = 6;
@@ -30,7 +30,7 @@ function impersonationHeaders(flags: Flags): RequestSettings['headers'] {
 }
 
 /** Applies -v and the impersonation flags. Returns the headers that the terminal does not add by itself. */
-export function applyRequestFlags(flags: Flags, terminal: Workplace): Readonly<Record<string, string>> {
+export function applyRequestFlags(flags: Flags, terminal: ExtendedTerminal): Readonly<Record<string, string>> {
   const [headers, level] = [impersonationHeaders(flags), flags.int('v', 0)];
   if (terminal.configureRequests !== undefined) {
     const log = (line: string): void => terminal.err(logLine(terminal, 'I', 'round_trippers.go:632', line));

@@ -11,7 +11,7 @@ import { type Flags, parseFlags } from './flags/flags.ts';
 import { helpText, mainHelpText } from './help-text.ts';
 import { applyRequestFlags } from './request-flags.ts';
 import { Server } from './server/server.ts';
-import type { Terminal, Workplace } from './terminal.ts';
+import type { Terminal, ExtendedTerminal } from './terminal.ts';
 import { checkServerVersion } from './verbs/version.ts';
 
 export type { Terminal } from './terminal.ts';
@@ -77,7 +77,7 @@ function refuseConnectionFlags(command: Command, flags: Flags): void {
 const readsNamespaceFirst =
   /^(annotate|attach|auth reconcile|cp|create token|debug|delete|describe|edit|events|exec|get|label|logs|patch|port-forward|rollout .*|scale|set (?!env).*|taint|top pod)$/;
 
-function rejectMissingContext(command: string, flags: Flags, { missingContext }: Workplace): void {
+function rejectMissingContext(command: string, flags: Flags, { missingContext }: ExtendedTerminal): void {
   if (missingContext === undefined || !readsNamespaceFirst.test(command)) return;
   if (!flags.isSet('namespace') && !flags.has('raw') && !flags.on('local'))
     throw new Failure(`Error in configuration: context was not found for specified context: ${missingContext}`);

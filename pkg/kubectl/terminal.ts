@@ -39,7 +39,7 @@ export interface PortPair {
   readonly remote: number;
 }
 
-export interface ForwardingNotes {
+export interface ForwardingListener {
   /** `host` is one address of several; without it, all of this computer's own. */
   opened(port: PortPair, host?: string): void;
   unopened(port: PortPair, why: string): void;
@@ -48,7 +48,7 @@ export interface ForwardingNotes {
 }
 
 /** How `kubectl proxy` serves the API at this computer. */
-export interface ProxySite {
+export interface ProxyOptions {
   readonly address: string;
   /** 0: any that is free. */
   readonly port: number;
@@ -61,7 +61,7 @@ export interface ProxySite {
 }
 
 /** Takes a tar archive piece by piece. */
-export interface Unpacking {
+export interface ArchiveExtractor {
   write(bytes: Uint8Array): void;
   /** Resolves when all files are written. Rejects with Failure. */
   end(): Promise<void>;
@@ -72,7 +72,7 @@ export interface Archives {
   /** A file or folder, called `name` in the archive. Undefined when there is none. */
   pack(path: string, name: string): AsyncIterable<Uint8Array> | undefined;
   /** Names have to begin with the prefix, and lose it. */
-  unpack(target: string, prefix: string, warn: (text: string) => void): Unpacking;
+  unpack(target: string, prefix: string, warn: (text: string) => void): ArchiveExtractor;
 }
 
 /** What the global flags ask of every request, also of the streams of `exec`, `port-forward` and `proxy`. */
@@ -84,7 +84,7 @@ export interface RequestSettings {
 }
 
 /** What only some terminals have. A command that needs a missing one fails with a message. */
-export interface Workplace extends Terminal {
+export interface ExtendedTerminal extends Terminal {
   /** Called before the first request. */
   readonly configureRequests?: (settings: RequestSettings) => void;
   /** The value of --context, if the kubeconfig has no such context. */
@@ -115,13 +115,13 @@ export interface Workplace extends Terminal {
   readonly forwardPorts?: (
     pod: { readonly namespace: string; readonly name: string },
     ports: readonly PortPair[],
-    notes: ForwardingNotes,
+    notes: ForwardingListener,
     signal: AbortSignal,
     /** Where the ports are opened; `localhost` by default. */
     addresses?: readonly string[],
   ) => Promise<void>;
   /** Serves the API of the server until the signal. */
-  readonly serveApi?: (site: ProxySite, signal: AbortSignal) => Promise<void>;
+  readonly serveApi?: (site: ProxyOptions, signal: AbortSignal) => Promise<void>;
   /** Loaded when a command needs them. */
   readonly archives?: () => Promise<Archives>;
   /** Where the server is, to show it. */

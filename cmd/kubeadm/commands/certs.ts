@@ -24,7 +24,7 @@ import { kubeconfig } from '../../../pkg/kubeadm/pki/kubeconfigs.ts';
 import { renewableRows, renewCertificate, renewableOf } from '../../../pkg/kubeadm/pki/renew.ts';
 import { writeSigningRequests } from '../../../pkg/kubeadm/pki/signing-requests.ts';
 import { presentEndpoint } from '../../../pkg/kubeadm/upgrade/upgrade-context.ts';
-import { places } from '../../../pkg/kubeadm/config/constants.ts';
+import { kubeadmPaths } from '../../../pkg/kubeadm/config/constants.ts';
 import type { Invocation, KubeadmCommand } from '../command-line.ts';
 import { configDocuments, GivenOptions, readConfigFile } from '../../../pkg/kubeadm/commands/config-source.ts';
 import type { OptionName } from '../../../pkg/kubeadm/commands/options.ts';
@@ -44,7 +44,7 @@ async function clusterConfiguration(options: GivenOptions, prefix: string): Prom
   });
   const file = options.text('config');
   if (file !== undefined) return withDirectory(storedCluster(readConfigFile(file)));
-  const path = options.text('kubeconfig') ?? places.adminConf;
+  const path = options.text('kubeconfig') ?? kubeadmPaths.adminConf;
   try {
     const client = connectToApi(loadKubeconfig(path), clock);
     try {
@@ -121,7 +121,7 @@ async function generateRequests(invocation: Invocation): Promise<void> {
   const certificatesDir = options.text('cert-dir') ?? cluster.certificatesDir;
   await writeSigningRequests(
     { cluster: { ...cluster, certificatesDir }, nodeName: init.nodeRegistration.name, endpoint: init.localAPIEndpoint },
-    options.text('kubeconfig-dir') ?? places.kubernetes,
+    options.text('kubeconfig-dir') ?? kubeadmPaths.kubernetes,
     { files, say },
   );
 }
@@ -160,7 +160,7 @@ async function configuredCluster(options: GivenOptions): Promise<ClusterConfigur
   const file = options.text('config');
   if (file !== undefined) return storedCluster(readConfigFile(file));
   // Standard output is the kubeconfig: no word about the cluster may stand before it.
-  const client = connectToApi(loadKubeconfig(places.adminConf), clock);
+  const client = connectToApi(loadKubeconfig(kubeadmPaths.adminConf), clock);
   try {
     const key = { namespace: 'kube-system', name: 'kubeadm-config' };
     const { data = {} } = await client.get(configMaps, key, { deadlineMs: askClusterMs });

@@ -10,7 +10,7 @@ import { initPhases, showDryRun } from '../../../pkg/kubeadm/init/init-phases.ts
 import { checkSameRun, endProgress, readProgress, writeProgress } from '../../../pkg/kubeadm/node/progress.ts';
 import { phaseList, runPhases } from '../../../pkg/kubeadm/phases/phase.ts';
 import { newCertificateKey } from '../../../pkg/kubeadm/cluster/certificate-copies.ts';
-import { places } from '../../../pkg/kubeadm/config/constants.ts';
+import { kubeadmPaths } from '../../../pkg/kubeadm/config/constants.ts';
 import { ignoredChecks } from '../../../pkg/kubeadm/preflight/run-checks.ts';
 import type { Invocation, KubeadmCommand } from '../command-line.ts';
 import { configDocuments, given, GivenOptions } from '../../../pkg/kubeadm/commands/config-source.ts';
@@ -121,7 +121,7 @@ async function initContext(invocation: Invocation, only?: string): Promise<InitC
         secrets: { certificateKey, ...(token !== undefined && { token }) },
       });
     },
-    kubeconfigDirectory: options.text('kubeconfig-dir') ?? places.kubernetes,
+    kubeconfigDirectory: options.text('kubeconfig-dir') ?? kubeadmPaths.kubernetes,
     uploadCerts: options.flag('upload-certs'),
     certificateKey,
     hides: { token: options.flag('skip-token-print'), certificateKey: options.flag('skip-certificate-key-print') },

@@ -10,7 +10,7 @@ import type { JoinContext } from '../../../pkg/kubeadm/join/join-context.ts';
 import { joinPhases } from '../../../pkg/kubeadm/join/join-phases.ts';
 import { checkSameRun, endProgress, readProgress, writeProgress } from '../../../pkg/kubeadm/node/progress.ts';
 import { phaseList, runPhases } from '../../../pkg/kubeadm/phases/phase.ts';
-import { places } from '../../../pkg/kubeadm/config/constants.ts';
+import { kubeadmPaths } from '../../../pkg/kubeadm/config/constants.ts';
 import { ignoredChecks } from '../../../pkg/kubeadm/preflight/run-checks.ts';
 import type { Invocation, KubeadmCommand } from '../command-line.ts';
 import { configDocuments, given, GivenOptions } from '../../../pkg/kubeadm/commands/config-source.ts';
@@ -116,7 +116,7 @@ ${etcd}
 To start administering your cluster from this node, you need to run the following as a regular user:
 
 	mkdir -p $HOME/.kube
-	sudo cp -i ${places.adminConf} $HOME/.kube/config
+	sudo cp -i ${kubeadmPaths.adminConf} $HOME/.kube/config
 	sudo chown $(id -u):$(id -g) $HOME/.kube/config
 
 Run 'kubectl get nodes' to see this node join the cluster.

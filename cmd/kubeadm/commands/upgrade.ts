@@ -8,7 +8,7 @@ import { upgradeSettings } from '../../../pkg/kubeadm/config/load.ts';
 import { clusterText } from '../../../pkg/kubeadm/config/print.ts';
 import { KubeadmError } from '../../../pkg/kubeadm/config/kubeadm-error.ts';
 import { phaseList, runPhases, type Phase } from '../../../pkg/kubeadm/phases/phase.ts';
-import { places } from '../../../pkg/kubeadm/config/constants.ts';
+import { kubeadmPaths } from '../../../pkg/kubeadm/config/constants.ts';
 import { ignoredChecks } from '../../../pkg/kubeadm/preflight/run-checks.ts';
 import { diffText, planText } from '../../../pkg/kubeadm/upgrade/plan.ts';
 import { presentEndpoint, presentNodeName, type UpgradeContext } from '../../../pkg/kubeadm/upgrade/upgrade-context.ts';
@@ -54,7 +54,8 @@ async function open(action: Action, asked: string | undefined, invocation: Invoc
     say,
     dryRun,
     timeoutMs: parseDurationMs(configuration.timeouts.kubernetesAPICall),
-    kubeconfig: options.text('kubeconfig') ?? (endpoint === undefined ? places.kubeletConf : places.adminConf),
+    kubeconfig:
+      options.text('kubeconfig') ?? (endpoint === undefined ? kubeadmPaths.kubeletConf : kubeadmPaths.adminConf),
   });
   say('[upgrade] Reading configuration from the "kubeadm-config" ConfigMap in namespace "kube-system"...');
   const cluster = await session.clusterConfiguration();

@@ -3,10 +3,10 @@ import { clusterRoles } from '../../client/resources.ts';
 import type { ControlPlaneNode } from '../plan/control-plane-node.ts';
 import type { ClusterSession } from './session.ts';
 import { metricsServerObjects } from './metrics-addon.ts';
-import { localStorageRights, standardClass } from './local-storage.ts';
+import { localStorageRbac, standardClass } from './local-storage.ts';
 import { ingressObjects } from './ingress-addon.ts';
 import { nodeNetworkObjects } from './node-daemons.ts';
-import { standardSnapshotClass, volumeSnapshotRights } from './volume-snapshots.ts';
+import { standardSnapshotClass, volumeSnapshotRbac } from './volume-snapshots.ts';
 import { groupSnapshotDefinitions } from './group-snapshot-crds.ts';
 import { snapshotDefinitions } from './snapshot-crds.ts';
 
@@ -48,25 +48,20 @@ export const addOns: readonly AddOn[] = [
   {
     name: 'local-storage',
     prose: 'The default StorageClass; skip it to install another provisioner',
-    objects: () => [...localStorageRights, standardClass],
+    objects: () => [...localStorageRbac, standardClass],
     // The class is the user's once it is made: whether it is the default, for instance.
     upgrade: {
       isInstalled: async (session) => hasRole(session, 'coxswain:local-storage'),
-      objects: localStorageRights,
+      objects: localStorageRbac,
     },
   },
   {
     name: 'volume-snapshots',
     prose: 'VolumeSnapshots, with a default class for local-storage; skip it to install another snapshot controller',
-    objects: () => [
-      ...volumeSnapshotRights,
-      ...groupSnapshotDefinitions,
-      ...snapshotDefinitions,
-      standardSnapshotClass,
-    ],
+    objects: () => [...volumeSnapshotRbac, ...groupSnapshotDefinitions, ...snapshotDefinitions, standardSnapshotClass],
     upgrade: {
       isInstalled: async (session) => hasRole(session, 'coxswain:volume-snapshots'),
-      objects: [...volumeSnapshotRights, ...groupSnapshotDefinitions, ...snapshotDefinitions],
+      objects: [...volumeSnapshotRbac, ...groupSnapshotDefinitions, ...snapshotDefinitions],
     },
   },
   {

@@ -90,7 +90,7 @@ export function clusterInfo(node: ControlPlaneNode, caPem: string): JsonObject {
 }
 
 /** The permissions of joining nodes, and those of the API server on their kubelets. */
-export function bootstrapRights(): readonly JsonObject[] {
+export function bootstrapRbac(): readonly JsonObject[] {
   return [
     kubeletClientBinding,
     ...reader(

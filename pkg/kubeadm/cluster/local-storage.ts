@@ -1,9 +1,9 @@
 import { folderProvisioner } from '../../api/claim-folders.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { accountRights } from './service-account-rbac.ts';
+import { serviceAccountRbac } from './service-account-rbac.ts';
 
 /** What the controller manager needs to have folders copied and removed by their node, and to find the data of a snapshot. */
-export const localStorageRights = accountRights('coxswain:local-storage', 'persistent-volume-binder', [
+export const localStorageRbac = serviceAccountRbac('coxswain:local-storage', 'persistent-volume-binder', [
   { apiGroups: [''], resources: ['nodes'], verbs: ['patch'] },
   {
     apiGroups: ['snapshot.storage.k8s.io'],

@@ -3,7 +3,7 @@ import type { JsonObject } from '../../base/json.ts';
 const rbac = 'rbac.authorization.k8s.io';
 
 /** A role for the service account of one controller, in kube-system. */
-export function accountRights(name: string, account: string, rules: readonly JsonObject[]): readonly JsonObject[] {
+export function serviceAccountRbac(name: string, account: string, rules: readonly JsonObject[]): readonly JsonObject[] {
   return [
     { apiVersion: `${rbac}/v1`, kind: 'ClusterRole', metadata: { name }, rules },
     {

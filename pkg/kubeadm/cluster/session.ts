@@ -12,7 +12,7 @@ import { readDocuments } from '../config/read-documents.ts';
 import type { ClusterConfiguration } from '../config/kinds.ts';
 import { KubeadmError } from '../config/kubeadm-error.ts';
 import type { NodeFiles } from '../node/files.ts';
-import { controlPlaneLabel, places } from '../config/constants.ts';
+import { controlPlaneLabel, kubeadmPaths } from '../config/constants.ts';
 import {
   type Connect,
   connectToApi as connectOverNetwork,
@@ -50,7 +50,7 @@ export class ClusterSession {
 
   /** Connects with the kubeconfig when it is first needed: `init` writes that file in the middle. */
   get client(): ApiClient {
-    const { files, kubeconfig = places.adminConf, clock, connect = connectOverNetwork } = this.#options;
+    const { files, kubeconfig = kubeadmPaths.adminConf, clock, connect = connectOverNetwork } = this.#options;
     this.#client ??= connect(loadKubeconfig(files.resolve(kubeconfig)), clock);
     return this.#client;
   }

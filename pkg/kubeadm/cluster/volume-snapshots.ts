@@ -1,6 +1,6 @@
 import { folderProvisioner } from '../../api/claim-folders.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { accountRights } from './service-account-rbac.ts';
+import { serviceAccountRbac } from './service-account-rbac.ts';
 
 const group = 'snapshot.storage.k8s.io';
 const groups = 'groupsnapshot.storage.k8s.io';
@@ -8,8 +8,8 @@ const groups = 'groupsnapshot.storage.k8s.io';
 const events = { apiGroups: [''], resources: ['events'], verbs: ['create', 'patch'] };
 
 /** What the controller manager needs for snapshots: one part for all drivers, one for the folders of local-storage. */
-export const volumeSnapshotRights: readonly JsonObject[] = [
-  ...accountRights('coxswain:volume-snapshots', 'snapshot-controller', [
+export const volumeSnapshotRbac: readonly JsonObject[] = [
+  ...serviceAccountRbac('coxswain:volume-snapshots', 'snapshot-controller', [
     events,
     { apiGroups: [''], resources: ['persistentvolumeclaims'], verbs: ['patch'] },
     { apiGroups: [group], resources: ['volumesnapshots'], verbs: ['create', 'patch', 'delete'] },
@@ -20,7 +20,7 @@ export const volumeSnapshotRights: readonly JsonObject[] = [
     { apiGroups: [groups], resources: ['volumegroupsnapshots/status'], verbs: ['update'] },
     { apiGroups: [groups], resources: ['volumegroupsnapshotcontents'], verbs: ['get', 'create', 'patch', 'delete'] },
   ]),
-  ...accountRights('coxswain:folder-snapshots', 'folder-snapshotter', [
+  ...serviceAccountRbac('coxswain:folder-snapshots', 'folder-snapshotter', [
     events,
     { apiGroups: [''], resources: ['nodes'], verbs: ['patch'] },
     {

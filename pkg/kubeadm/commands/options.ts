@@ -1,5 +1,5 @@
 import type { OptionRow } from '../../base/options.ts';
-import { places } from '../config/constants.ts';
+import { kubeadmPaths } from '../config/constants.ts';
 
 type Row = Omit<OptionRow, 'name'>;
 
@@ -17,10 +17,10 @@ const rows = {
   'apiserver-bind-port': { type: 'int', prose: 'Port of the API server (default 6443).' },
   'apiserver-cert-extra-sans': list("Further names and addresses for the API server's certificate."),
   'apiserver-extra-args': { type: 'map', prose: 'Further flags of kube-apiserver, as NAME=VALUE.' },
-  'cert-dir': text(`Directory of the certificates (default ${places.pki}).`),
+  'cert-dir': text(`Directory of the certificates (default ${kubeadmPaths.pki}).`),
   'certificate-key': text('Key of 64 hexadecimal digits that encrypts the certificates for joining machines.'),
   'certificate-renewal': flag('Renew the certificates of what is upgraded.', { default: 'true' }),
-  'cleanup-tmp-dir': flag(`Delete ${places.temporary} too.`),
+  'cleanup-tmp-dir': flag(`Delete ${kubeadmPaths.temporary} too.`),
   'client-name': text('Name of the user; the common name of its certificate.'),
   'component-configs': list('Print these kinds too: KubeletConfiguration, KubeProxyConfiguration.'),
   config: text(
@@ -47,8 +47,8 @@ const rows = {
   groups: list('Groups of a client with the token.'),
   'ignore-preflight-errors': list('Checks whose errors are shown as warnings; all: every check.'),
   'image-repository': text('Repository of the images (default registry.k8s.io: those that the machines hold).'),
-  kubeconfig: text(`Kubeconfig to reach the cluster with (default ${places.adminConf}).`),
-  'kubeconfig-dir': text(`Directory of the kubeconfigs (default ${places.kubernetes}).`),
+  kubeconfig: text(`Kubeconfig to reach the cluster with (default ${kubeadmPaths.adminConf}).`),
+  'kubeconfig-dir': text(`Directory of the kubeconfigs (default ${kubeadmPaths.kubernetes}).`),
   'kubernetes-version': text('Version of the control plane; this kubeadm deploys its own.'),
   'new-config': text('File to write; default: standard output.'),
   'node-ip': text("The node's address; default: that from which it reaches the cluster. Ours."),

@@ -1,5 +1,5 @@
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
-import { defaultNodeTokenGroup, kubernetesVersion, places } from './constants.ts';
+import { defaultNodeTokenGroup, kubernetesVersion, kubeadmPaths } from './constants.ts';
 import type {
   ApiEndpoint,
   BootstrapToken,
@@ -120,7 +120,7 @@ export function completeCluster(given: JsonObject, bindPort = defaultBindPort): 
       etcd: {},
       networking: { serviceSubnet: '', podSubnet: '', dnsDomain: '' },
       kubernetesVersion,
-      certificatesDir: places.pki,
+      certificatesDir: kubeadmPaths.pki,
       imageRepository: 'registry.k8s.io',
       clusterName: 'kubernetes',
       encryptionAlgorithm: 'ECDSA-P256',
@@ -134,7 +134,7 @@ export function completeCluster(given: JsonObject, bindPort = defaultBindPort): 
     ...cluster,
     etcd:
       external === undefined
-        ? { local: filled({ dataDir: places.etcdData }, etcd['local']) }
+        ? { local: filled({ dataDir: kubeadmPaths.etcdData }, etcd['local']) }
         : (external as ClusterConfiguration['etcd']),
     networking: filled(
       { serviceSubnet: '10.96.0.0/12', podSubnet: defaultPodSubnet, dnsDomain: 'cluster.local' },
@@ -148,7 +148,7 @@ export function completeJoin(given: JsonObject, machine: MachineDefaults): JoinC
   const discovery = objectAt(given['discovery']) as JoinConfiguration['discovery'];
   const controlPlane = given['controlPlane'];
   return {
-    ...filled({ caCertPath: `${places.pki}/ca.crt` }, given),
+    ...filled({ caCertPath: `${kubeadmPaths.pki}/ca.crt` }, given),
     nodeRegistration: nodeRegistration(given['nodeRegistration'], machine),
     discovery:
       discovery.bootstrapToken === undefined || (discovery.tlsBootstrapToken ?? '') !== ''
@@ -166,7 +166,7 @@ export function completeJoin(given: JsonObject, machine: MachineDefaults): JoinC
 
 export function completeReset(given: JsonObject): ResetConfiguration {
   const reset = filled<ResetConfiguration>(
-    { certificatesDir: places.pki, criSocket: defaultCriSocket, timeouts: defaultTimeouts },
+    { certificatesDir: kubeadmPaths.pki, criSocket: defaultCriSocket, timeouts: defaultTimeouts },
     given,
   );
   return { ...reset, criSocket: withScheme(reset.criSocket), timeouts: filled(defaultTimeouts, given['timeouts']) };

@@ -1,6 +1,6 @@
 import { readYaml } from '../../api/yaml/read-yaml.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
-import { places } from '../config/constants.ts';
+import { kubeadmPaths } from '../config/constants.ts';
 import type { ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { isAllInOne } from './all-in-one.ts';
 
@@ -34,7 +34,7 @@ export function peerUrl(address: string, { peerPort }: PlannedMember): string {
 
 /** One member under the node's name, as on each machine of a control plane that has several. */
 export function singleMember({ cluster, nodeName }: ControlPlaneNode): PlannedMember {
-  return { name: nodeName, dataDir: cluster.etcd.local?.dataDir ?? places.etcdData, ...firstPorts };
+  return { name: nodeName, dataDir: cluster.etcd.local?.dataDir ?? kubeadmPaths.etcdData, ...firstPorts };
 }
 
 /**

@@ -1,6 +1,6 @@
 import { stringify } from 'yaml';
 import type { Pod } from '../../generated/types/core-v1.ts';
-import { places } from '../config/constants.ts';
+import { kubeadmPaths } from '../config/constants.ts';
 import { localEndpoint, type ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { dataVolume, peerUrl, type EtcdPlan } from './etcd-plan.ts';
 import { controlPlaneImage, foreignEtcdImage } from '../plan/images.ts';
@@ -13,7 +13,7 @@ export function etcdPod(node: ControlPlaneNode, plan: EtcdPlan): Pod {
   const ip = endpoint.advertiseAddress;
   const pki = cluster.certificatesDir;
   const foreign = foreignEtcdImage(cluster);
-  const configured = cluster.etcd.local?.dataDir ?? places.etcdData;
+  const configured = cluster.etcd.local?.dataDir ?? kubeadmPaths.etcdData;
   // Somebody may have moved the data to another disk: an etcd that looks for it elsewhere begins an empty cluster.
   const { hostPath, mountPath } = plan.data ?? { hostPath: configured, mountPath: configured };
   const mounts: readonly HostMount[] = [
@@ -161,7 +161,7 @@ function apiserver(node: ControlPlaneNode, etcd: EtcdPlan | undefined): ControlP
 
 function controllerManager(node: ControlPlaneNode): ControlPlaneContainer {
   const { cluster, machine } = node;
-  const conf = places.controllerManagerConf;
+  const conf = kubeadmPaths.controllerManagerConf;
   const pki = cluster.certificatesDir;
   const flags = [
     '--allocate-node-cidrs=true',
@@ -201,7 +201,7 @@ function controllerManager(node: ControlPlaneNode): ControlPlaneContainer {
 
 function scheduler(node: ControlPlaneNode): ControlPlaneContainer {
   const { cluster } = node;
-  const conf = places.schedulerConf;
+  const conf = kubeadmPaths.schedulerConf;
   return {
     name: 'kube-scheduler',
     image: controlPlaneImage(cluster),
@@ -224,7 +224,7 @@ export const components = ['etcd', 'kube-apiserver', 'kube-controller-manager', 
 export type Component = (typeof components)[number];
 
 export function manifestFile(component: Component): string {
-  return `${places.manifests}/${component}.yaml`;
+  return `${kubeadmPaths.manifests}/${component}.yaml`;
 }
 
 /**

@@ -5,7 +5,7 @@ import { kubeProxyObjects } from '../cluster/node-daemons.ts';
 import { connectToApi, createUnlessThere, waitFor } from '../connections/api.ts';
 import {
   adminBinding,
-  bootstrapRights,
+  bootstrapRbac,
   clusterInfo,
   kubeadmConfigObjects,
   kubeletConfigObjects,
@@ -33,7 +33,7 @@ import {
   type CertificateContext,
 } from '../pki/certificates.ts';
 import { ensureKubeconfig, kubeconfigRows } from '../pki/kubeconfigs.ts';
-import { controlPlaneLabel, places } from '../config/constants.ts';
+import { controlPlaneLabel, kubeadmPaths } from '../config/constants.ts';
 import { initChecks, isPrivilegedUser } from '../preflight/checks.ts';
 import { runChecks } from '../preflight/run-checks.ts';
 import type { InitContext } from './init-context.ts';
@@ -100,7 +100,7 @@ const kubeconfigs: InitPhase = {
   run: ({ kubeconfigDirectory, say }) => say(`[kubeconfig] Using kubeconfig folder "${kubeconfigDirectory}"`),
   phases: kubeconfigRows.map((row) => ({
     name: row.name,
-    prose: `Write ${row.file.slice(places.kubernetes.length + 1)}`,
+    prose: `Write ${row.file.slice(kubeadmPaths.kubernetes.length + 1)}`,
     run: async (context) => {
       await ensureKubeconfig(row, context.node, certificateContext(context), context.kubeconfigDirectory);
     },
@@ -129,7 +129,7 @@ const etcd: InitPhase = {
           context.say('[etcd] Using the external etcd of the configuration');
           return;
         }
-        context.say(`[etcd] Creating static Pod manifest for local etcd in "${places.manifests}"`);
+        context.say(`[etcd] Creating static Pod manifest for local etcd in "${kubeadmPaths.manifests}"`);
         await writeManifest('etcd', context.node, await presentEtcdPlan(context.node, context), context);
       },
     },
@@ -139,7 +139,7 @@ const etcd: InitPhase = {
 const controlPlane: InitPhase = {
   name: 'control-plane',
   prose: 'Write the static pods of the control plane',
-  run: ({ say }) => say(`[control-plane] Using manifest folder "${places.manifests}"`),
+  run: ({ say }) => say(`[control-plane] Using manifest folder "${kubeadmPaths.manifests}"`),
   phases: [
     manifest('apiserver', 'kube-apiserver'),
     manifest('controller-manager', 'kube-controller-manager'),
@@ -177,12 +177,15 @@ const waitControlPlane: InitPhase = {
     }
     const { timeouts } = settings.init;
     say(
-      `[wait-control-plane] Waiting for the kubelet to boot up the control plane as static Pods from directory "${places.manifests}"`,
+      `[wait-control-plane] Waiting for the kubelet to boot up the control plane as static Pods from directory "${kubeadmPaths.manifests}"`,
     );
     await waitForKubelet(context, timeouts);
     const timeoutMs = parseDurationMs(timeouts.kubernetesAPICall);
     // Nobody else may ask a server that has not read its rules yet.
-    const superAdmin = (context.connect ?? connectToApi)(loadKubeconfig(files.resolve(places.superAdminConf)), clock);
+    const superAdmin = (context.connect ?? connectToApi)(
+      loadKubeconfig(files.resolve(kubeadmPaths.superAdminConf)),
+      clock,
+    );
     try {
       await waitForComponent('kube-apiserver', node.endpoint, context, timeouts, async () => {
         await superAdmin.raw('GET', '/readyz', undefined, { deadlineMs: 2000 });
@@ -276,7 +279,7 @@ const bootstrapToken: InitPhase = {
     await session.apply([
       ...tokens.map((token) => tokenSecret({ description, ...token }, clock.nowMs())),
       clusterInfo(node, caPem),
-      ...bootstrapRights(),
+      ...bootstrapRbac(),
     ]);
   },
 };
@@ -360,7 +363,7 @@ export async function showDryRun({ files, say }: Pick<InitContext, 'files' | 'sa
   say(`[dryrun] Wrote certificates, kubeconfig files and control plane manifests to the "${files.overlay}" directory`);
   say('[dryrun] The certificates or kubeconfig files would not be printed due to their sensitive nature');
   for (const file of files.written.filter(
-    (name) => name.startsWith(places.manifests) || name.startsWith(places.kubelet),
+    (name) => name.startsWith(kubeadmPaths.manifests) || name.startsWith(kubeadmPaths.kubelet),
   )) {
     const text = (await files.read(file)).trimEnd().replaceAll('\n', '\n\t');
     say(`[dryrun] Would write file "${file}" with content:\n\t${text}`);

@@ -11,7 +11,7 @@ import {
   services,
   storageClasses,
 } from '../../client/resources.ts';
-import { places } from '../config/constants.ts';
+import { kubeadmPaths } from '../config/constants.ts';
 import { initContextOf } from '../testing/initialized-node.ts';
 import { LivingMachine } from '../testing/simulated-node.ts';
 import { phasesTwice, type PhaseTwice } from '../testing/phases-twice.ts';
@@ -42,7 +42,7 @@ const entry =
 const authority = (base: string): PhaseTwice => ({
   keeps: {
     "the authority for a company's own": ownAuthority(base),
-    'where its key is kept': (machine) => machine.files.remove(`${places.pki}/${base}.key`),
+    'where its key is kept': (machine) => machine.files.remove(`${kubeadmPaths.pki}/${base}.key`),
   },
 });
 const certificate = (base: string, signer: string): PhaseTwice => ({
@@ -74,11 +74,11 @@ phasesTwice('kubeadm init', {
     'certs/apiserver-etcd-client': certificate('apiserver-etcd-client', 'etcd/ca'),
     'certs/sa': {},
     kubeconfig: 'writes nothing',
-    'kubeconfig/admin': kubeconfig(places.adminConf),
-    'kubeconfig/super-admin': kubeconfig(places.superAdminConf),
-    'kubeconfig/kubelet': kubeconfig(places.kubeletConf),
-    'kubeconfig/controller-manager': kubeconfig(places.controllerManagerConf),
-    'kubeconfig/scheduler': kubeconfig(places.schedulerConf),
+    'kubeconfig/admin': kubeconfig(kubeadmPaths.adminConf),
+    'kubeconfig/super-admin': kubeconfig(kubeadmPaths.superAdminConf),
+    'kubeconfig/kubelet': kubeconfig(kubeadmPaths.kubeletConf),
+    'kubeconfig/controller-manager': kubeconfig(kubeadmPaths.controllerManagerConf),
+    'kubeconfig/scheduler': kubeconfig(kubeadmPaths.schedulerConf),
     etcd: 'writes nothing',
     'etcd/local': {
       ...manifest('etcd'),
@@ -93,7 +93,7 @@ phasesTwice('kubeadm init', {
     'kubelet-start': {
       setsBack: {
         'a setting of the kubelet, which belongs into the configuration or a patch': (machine) =>
-          editYaml<{ maxPods: number }>(machine, places.kubeletConfig, (config) => {
+          editYaml<{ maxPods: number }>(machine, kubeadmPaths.kubeletConfig, (config) => {
             config.maxPods = 20;
           }),
       },

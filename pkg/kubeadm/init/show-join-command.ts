@@ -1,5 +1,5 @@
 import { commonEndpoint } from '../plan/control-plane-node.ts';
-import { places } from '../config/constants.ts';
+import { kubeadmPaths } from '../config/constants.ts';
 import type { InitContext } from './init-context.ts';
 import { joinCommandLines, type JoinCommand } from './join-command.ts';
 
@@ -17,9 +17,9 @@ export async function showJoinCommand(context: InitContext): Promise<void> {
   say('\nYour Kubernetes control-plane has initialized successfully!\n');
   say('To start using your cluster, you need to run the following as a regular user:\n');
   say('  mkdir -p $HOME/.kube');
-  say(`  sudo cp -i ${places.adminConf} $HOME/.kube/config`);
+  say(`  sudo cp -i ${kubeadmPaths.adminConf} $HOME/.kube/config`);
   say('  sudo chown $(id -u):$(id -g) $HOME/.kube/config\n');
-  say(`Alternatively, if you are the root user, you can run:\n\n  export KUBECONFIG=${places.adminConf}\n`);
+  say(`Alternatively, if you are the root user, you can run:\n\n  export KUBECONFIG=${kubeadmPaths.adminConf}\n`);
   const canGrow = node.cluster.controlPlaneEndpoint !== undefined;
   if (canGrow && context.uploadCerts) {
     const key = hides.certificateKey ? hidden : certificateKey;

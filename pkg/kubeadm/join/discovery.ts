@@ -14,7 +14,7 @@ import type { ClusterConfiguration, JoinConfiguration } from '../config/kinds.ts
 import { KubeadmError } from '../config/kubeadm-error.ts';
 import type { RunContext } from '../node/run-context.ts';
 import { kubeconfig } from '../pki/kubeconfigs.ts';
-import { places } from '../config/constants.ts';
+import { kubeadmPaths } from '../config/constants.ts';
 import { clusterOf, discoverByToken, fetchText, UnsignedClusterInfo, type ClusterInfo } from './cluster-info.ts';
 
 /**
@@ -83,7 +83,7 @@ export class Discovery {
 
   #connect(text: string): ApiClient {
     const { clock, connect = connectOverNetwork } = this.#context;
-    return connect(parseKubeconfig(text, { file: places.bootstrapKubeletConf }), clock);
+    return connect(parseKubeconfig(text, { file: kubeadmPaths.bootstrapKubeletConf }), clock);
   }
 
   async #discover(): Promise<DiscoveredCluster> {

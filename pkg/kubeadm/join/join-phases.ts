@@ -23,7 +23,7 @@ import {
 } from '../pki/certificates.ts';
 import { contextInUse, withCurrentContext } from '../pki/kubeconfig-file.ts';
 import { ensureKubeconfig, kubeconfigRows } from '../pki/kubeconfigs.ts';
-import { controlPlaneLabel, places } from '../config/constants.ts';
+import { controlPlaneLabel, kubeadmPaths } from '../config/constants.ts';
 import { kubeletClientBinding } from '../cluster/cluster-objects.ts';
 import { isPrivilegedUser, joinChecks, joinControlPlaneChecks } from '../preflight/checks.ts';
 import { runChecks } from '../preflight/run-checks.ts';
@@ -166,7 +166,8 @@ const kubeletStart: JoinPhase = {
       join.controlPlane?.localAPIEndpoint.advertiseAddress ??
       (await host.addressTowards(hostname, Number(port || 443)));
     if (!files.exists(join.caCertPath)) await files.write(join.caCertPath, found.caPem, 0o644);
-    if (!files.exists(places.kubeletConf)) await files.write(places.bootstrapKubeletConf, found.bootstrapKubeconfig);
+    if (!files.exists(kubeadmPaths.kubeletConf))
+      await files.write(kubeadmPaths.bootstrapKubeletConf, found.bootstrapKubeconfig);
     const registration = join.nodeRegistration;
     await startKubelet(context, {
       configuration: instanceConfiguration(found.kubelet, registration, files),
@@ -188,7 +189,7 @@ const kubeletWaitBootstrap: JoinPhase = {
     const log = hasSystemd(context) ? '"journalctl -xeu kubelet" names' : '/var/log/kubelet.log names';
     await waitFor(
       `the kubelet to get its certificate; ${log} what failed`,
-      () => Promise.resolve(files.exists(places.kubeletConf) ? true : undefined),
+      () => Promise.resolve(files.exists(kubeadmPaths.kubeletConf) ? true : undefined),
       {
         timeoutMs: parseDurationMs(join.timeouts.tlsBootstrap),
         intervalMs: 30,
@@ -197,7 +198,7 @@ const kubeletWaitBootstrap: JoinPhase = {
       },
     );
     // It holds the token, which is of no more use here.
-    await files.remove(places.bootstrapKubeletConf);
+    await files.remove(kubeadmPaths.bootstrapKubeletConf);
   },
 };
 
@@ -205,12 +206,15 @@ const kubeletWaitBootstrap: JoinPhase = {
 async function useLocalServer(node: ControlPlaneNode, context: JoinContext): Promise<void> {
   const { files, say, discovery } = context;
   const server = `https://${localEndpoint(node.endpoint)}`;
-  const text = await files.read(places.kubeletConf);
+  const text = await files.read(kubeadmPaths.kubeletConf);
   // Another server, such as a load balancer, was chosen by the user and stays.
-  if (contextInUse(text, places.kubeletConf).cluster['server'] !== (await discovery.find()).server) return;
+  if (contextInUse(text, kubeadmPaths.kubeletConf).cluster['server'] !== (await discovery.find()).server) return;
   say(`[kubelet-finalize] Pointing the kubelet to the API server of this machine, ${server}`);
-  await files.write(places.kubeletConf, withCurrentContext(text, places.kubeletConf, { cluster: { server } }));
-  const flags = flagWords(await files.read(places.kubeletFlags));
+  await files.write(
+    kubeadmPaths.kubeletConf,
+    withCurrentContext(text, kubeadmPaths.kubeletConf, { cluster: { server } }),
+  );
+  const flags = flagWords(await files.read(kubeadmPaths.kubeletFlags));
   await runKubelet(context, flags, { changed: true });
 }
 

@@ -4,7 +4,7 @@ import { nodes } from '../../client/resources.ts';
 import { ClusterSession } from '../cluster/session.ts';
 import { joinSettings } from '../config/load.ts';
 import { readDocuments } from '../config/read-documents.ts';
-import { places } from '../config/constants.ts';
+import { kubeadmPaths } from '../config/constants.ts';
 import { initializedMachine } from '../testing/initialized-node.ts';
 import { LivingMachine } from '../testing/simulated-node.ts';
 import { phasesTwice } from '../testing/phases-twice.ts';
@@ -32,7 +32,7 @@ async function secondMachine(): Promise<LivingMachine> {
     ),
   });
   const machine = new LivingMachine(first);
-  const admin = await first.files.read(places.adminConf);
+  const admin = await first.files.read(kubeadmPaths.adminConf);
   rmSync(machine.folder, { recursive: true });
   await machine.files.write(info, admin);
   const url = 'https://192.168.1.10:2380';
@@ -64,7 +64,7 @@ ${more}`;
 const kubeletStart = {
   setsBack: {
     'a setting of the kubelet, which belongs into a patch': (machine: LivingMachine) =>
-      editFile(machine, places.kubeletConfig, (config) => `${config}maxPods: 20\n`),
+      editFile(machine, kubeadmPaths.kubeletConfig, (config) => `${config}maxPods: 20\n`),
   },
 };
 
@@ -88,8 +88,8 @@ phasesTwice('kubeadm join --control-plane', {
     },
     'control-plane-prepare/kubeconfig': {
       keeps: {
-        'the server to a load balancer': otherServer(places.adminConf),
-        'nothing but adds a cluster': secondCluster(places.adminConf),
+        'the server to a load balancer': otherServer(kubeadmPaths.adminConf),
+        'nothing but adds a cluster': secondCluster(kubeadmPaths.adminConf),
       },
     },
     'control-plane-prepare/control-plane': {
@@ -107,7 +107,7 @@ phasesTwice('kubeadm join --control-plane', {
         })),
       },
     },
-    'wait-control-plane': { keeps: { 'the server to a load balancer': otherServer(places.kubeletConf) } },
+    'wait-control-plane': { keeps: { 'the server to a load balancer': otherServer(kubeadmPaths.kubeletConf) } },
   },
 });
 

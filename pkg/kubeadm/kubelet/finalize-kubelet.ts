@@ -1,6 +1,6 @@
 import { contextInUse, withCurrentContext } from '../pki/kubeconfig-file.ts';
 import type { NodeRegistration } from '../config/kinds.ts';
-import { places } from '../config/constants.ts';
+import { kubeadmPaths } from '../config/constants.ts';
 import type { RunContext } from '../node/run-context.ts';
 
 /** The kubelet's kubeconfig names the file that the kubelet keeps renewing, instead of holding a certificate that ends. */
@@ -8,17 +8,20 @@ export async function finalizeKubelet(
   { files, say }: Pick<RunContext, 'files' | 'say'>,
   { kubeletExtraArgs = [] }: Pick<NodeRegistration, 'kubeletExtraArgs'> = {},
 ): Promise<void> {
-  const directory = kubeletExtraArgs.findLast(({ name }) => name === 'cert-dir')?.value ?? `${places.kubelet}/pki`;
+  const directory =
+    kubeletExtraArgs.findLast(({ name }) => name === 'cert-dir')?.value ?? `${kubeadmPaths.kubelet}/pki`;
   const pair = `${directory}/kubelet-client-current.pem`;
-  if (!files.exists(pair) || !files.exists(places.kubeletConf)) return;
-  const text = await files.read(places.kubeletConf);
-  if (contextInUse(text, places.kubeletConf).user['client-certificate'] === pair) return;
-  say(`[kubelet-finalize] Updating "${places.kubeletConf}" to point to a rotatable kubelet client certificate and key`);
+  if (!files.exists(pair) || !files.exists(kubeadmPaths.kubeletConf)) return;
+  const text = await files.read(kubeadmPaths.kubeletConf);
+  if (contextInUse(text, kubeadmPaths.kubeletConf).user['client-certificate'] === pair) return;
+  say(
+    `[kubelet-finalize] Updating "${kubeadmPaths.kubeletConf}" to point to a rotatable kubelet client certificate and key`,
+  );
   const user = {
     'client-certificate': pair,
     'client-key': pair,
     'client-certificate-data': undefined,
     'client-key-data': undefined,
   };
-  await files.write(places.kubeletConf, withCurrentContext(text, places.kubeletConf, { user }));
+  await files.write(kubeadmPaths.kubeletConf, withCurrentContext(text, kubeadmPaths.kubeletConf, { user }));
 }

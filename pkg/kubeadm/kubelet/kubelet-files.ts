@@ -3,7 +3,7 @@ import { overDefaults } from '../config/defaults.ts';
 import type { ClusterConfiguration, NodeRegistration } from '../config/kinds.ts';
 import { nthAddress } from '../plan/control-plane-node.ts';
 import { withExtraArgs } from '../plan/pod-parts.ts';
-import { controlPlaneLabel, places } from '../config/constants.ts';
+import { controlPlaneLabel, kubeadmPaths } from '../config/constants.ts';
 import type { NodeFiles } from '../node/files.ts';
 
 /** Where systemd-resolved keeps the servers that it asks; /etc/resolv.conf names only itself, which no pod reaches. */
@@ -28,7 +28,7 @@ export function kubeletConfiguration(cluster: ClusterConfiguration, given: JsonO
       healthzBindAddress: '127.0.0.1',
       healthzPort: 10248,
       rotateCertificates: true,
-      staticPodPath: places.manifests,
+      staticPodPath: kubeadmPaths.manifests,
     },
     given,
   );

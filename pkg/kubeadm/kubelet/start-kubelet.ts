@@ -1,6 +1,6 @@
 import { yamlText } from '../../api/yaml/yaml-text.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { places } from '../config/constants.ts';
+import { kubeadmPaths } from '../config/constants.ts';
 import type { RunContext } from '../node/run-context.ts';
 import { runKubelet } from '../node/service-manager.ts';
 
@@ -16,16 +16,19 @@ export interface KubeletFiles {
 export async function startKubelet(context: RunContext, { configuration, flags, backup }: KubeletFiles): Promise<void> {
   const { files, patches, say, dryRun } = context;
   const text = yamlText(patches.apply('kubeletconfiguration', configuration, say));
-  const before = [await files.readIfThere(places.kubeletConfig), await files.readIfThere(places.kubeletFlags)];
+  const before = [
+    await files.readIfThere(kubeadmPaths.kubeletConfig),
+    await files.readIfThere(kubeadmPaths.kubeletFlags),
+  ];
   if (backup !== undefined && before[0] !== undefined && before[0] !== text) {
     say(`[kubelet-start] Backing up kubelet config file to ${backup}`);
     await files.write(backup, before[0], 0o644);
   }
-  say(`[kubelet-start] Writing kubelet environment file with flags to file "${places.kubeletFlags}"`);
-  await files.write(places.kubeletFlags, flags, 0o644);
+  say(`[kubelet-start] Writing kubelet environment file with flags to file "${kubeadmPaths.kubeletFlags}"`);
+  await files.write(kubeadmPaths.kubeletFlags, flags, 0o644);
   // Last: a kubelet that is started over and over stays as soon as it finds this file.
-  say(`[kubelet-start] Writing kubelet configuration to file "${places.kubeletConfig}"`);
-  await files.write(places.kubeletConfig, text, 0o644);
+  say(`[kubelet-start] Writing kubelet configuration to file "${kubeadmPaths.kubeletConfig}"`);
+  await files.write(kubeadmPaths.kubeletConfig, text, 0o644);
   if (dryRun) {
     say('[dryrun] Would start the kubelet');
     return;

@@ -1,5 +1,5 @@
 import { anyServer } from '../../base/any-server.ts';
-import { places } from '../config/constants.ts';
+import { kubeadmPaths } from '../config/constants.ts';
 import { ask } from '../connections/http-get.ts';
 import type { NodeFiles } from './files.ts';
 
@@ -16,11 +16,11 @@ export async function askHealth(url: string): Promise<true> {
 /** The last line that a container of a static pod wrote, which is often why it ended; undefined when there is none. */
 export async function lastLogLine(files: NodeFiles, component: string): Promise<string | undefined> {
   const found: string[] = [];
-  for (const pod of await files.list(places.podLogs))
+  for (const pod of await files.list(kubeadmPaths.podLogs))
     if (pod.startsWith(`kube-system_${component}-`))
-      for (const container of await files.list(`${places.podLogs}/${pod}`))
-        for (const log of await files.list(`${places.podLogs}/${pod}/${container}`))
-          found.push(`${places.podLogs}/${pod}/${container}/${log}`);
+      for (const container of await files.list(`${kubeadmPaths.podLogs}/${pod}`))
+        for (const log of await files.list(`${kubeadmPaths.podLogs}/${pod}/${container}`))
+          found.push(`${kubeadmPaths.podLogs}/${pod}/${container}/${log}`);
   const number = (file: string): number => Number(/\/(\d+)\.log$/.exec(file)?.[1] ?? -1);
   // The newest may be empty still: a component that keeps ending is started over and over.
   for (const file of found.sort((a, b) => number(b) - number(a))) {

@@ -1,7 +1,7 @@
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { KubeadmError } from '../config/kubeadm-error.ts';
-import { places } from '../config/constants.ts';
+import { kubeadmPaths } from '../config/constants.ts';
 import type { NodeFiles } from './files.ts';
 
 /** An init or join that is under way, or that was ended in the middle. */
@@ -13,16 +13,16 @@ export interface RunProgress {
 }
 
 export async function readProgress(files: NodeFiles): Promise<RunProgress | undefined> {
-  const text = await files.readIfThere(places.progress);
+  const text = await files.readIfThere(kubeadmPaths.progress);
   return text === undefined ? undefined : (JSON.parse(text) as RunProgress);
 }
 
 export async function writeProgress(files: NodeFiles, progress: RunProgress): Promise<void> {
-  await files.write(places.progress, jsonText(progress));
+  await files.write(kubeadmPaths.progress, jsonText(progress));
 }
 
 export async function endProgress(files: NodeFiles): Promise<void> {
-  await files.remove(places.progress);
+  await files.remove(kubeadmPaths.progress);
 }
 
 /** Names of the fields in which two settings differ, at most two levels deep. */

@@ -1,5 +1,5 @@
 import { sleep } from '../../base/clock.ts';
-import { places } from '../config/constants.ts';
+import { kubeadmPaths } from '../config/constants.ts';
 import type { HostProcess } from './host.ts';
 import type { RunContext } from './run-context.ts';
 
@@ -14,7 +14,7 @@ export function hasSystemd({ files, host }: Pick<ServiceContext, 'files' | 'host
 }
 
 function kubelets({ host }: Pick<ServiceContext, 'host'>): readonly HostProcess[] {
-  return host.processes().filter(({ words }) => words.includes(`--config=${places.kubeletConfig}`));
+  return host.processes().filter(({ words }) => words.includes(`--config=${kubeadmPaths.kubeletConfig}`));
 }
 
 /** How long a supervisor may take to start the kubelet. */

@@ -3,7 +3,7 @@ import { createCertificate, type KeyPair } from '../../pki/certificates.ts';
 import { commonEndpoint, localEndpoint, type ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { KubeadmError } from '../config/kubeadm-error.ts';
 import type { NodeFiles } from '../node/files.ts';
-import { adminGroup, places } from '../config/constants.ts';
+import { adminGroup, kubeadmPaths } from '../config/constants.ts';
 import { certificatesIn, leafLifetime, readAuthority, type CertificateContext } from './certificates.ts';
 import { contextInUse, type CurrentContext } from './kubeconfig-file.ts';
 
@@ -67,7 +67,7 @@ const embedded = 'certificate embedded in the kubeconfig file for';
 export const kubeconfigRows: readonly KubeconfigRow[] = [
   {
     name: 'admin',
-    file: places.adminConf,
+    file: kubeadmPaths.adminConf,
     server: 'common',
     user: () => 'kubernetes-admin',
     organizations: [adminGroup],
@@ -75,7 +75,7 @@ export const kubeconfigRows: readonly KubeconfigRow[] = [
   },
   {
     name: 'super-admin',
-    file: places.superAdminConf,
+    file: kubeadmPaths.superAdminConf,
     server: 'common',
     user: () => 'kubernetes-super-admin',
     organizations: ['system:masters'],
@@ -83,14 +83,14 @@ export const kubeconfigRows: readonly KubeconfigRow[] = [
   },
   {
     name: 'kubelet',
-    file: places.kubeletConf,
+    file: kubeadmPaths.kubeletConf,
     server: 'local',
     user: ({ nodeName }) => `system:node:${nodeName}`,
     organizations: ['system:nodes'],
   },
   {
     name: 'controller-manager',
-    file: places.controllerManagerConf,
+    file: kubeadmPaths.controllerManagerConf,
     server: 'local',
     user: () => 'system:kube-controller-manager',
     organizations: [],
@@ -98,7 +98,7 @@ export const kubeconfigRows: readonly KubeconfigRow[] = [
   },
   {
     name: 'scheduler',
-    file: places.schedulerConf,
+    file: kubeadmPaths.schedulerConf,
     server: 'local',
     user: () => 'system:kube-scheduler',
     organizations: [],
@@ -107,8 +107,8 @@ export const kubeconfigRows: readonly KubeconfigRow[] = [
 ];
 
 /** A row of the table below another directory than /etc/kubernetes. */
-export function kubeconfigFile(row: KubeconfigRow, directory: string = places.kubernetes): string {
-  return `${directory}${row.file.slice(places.kubernetes.length)}`;
+export function kubeconfigFile(row: KubeconfigRow, directory: string = kubeadmPaths.kubernetes): string {
+  return `${directory}${row.file.slice(kubeadmPaths.kubernetes.length)}`;
 }
 
 export function serverOf(row: Pick<KubeconfigRow, 'server'>, node: ControlPlaneNode): string {
@@ -123,7 +123,7 @@ export async function ensureKubeconfig(
   row: KubeconfigRow,
   node: ControlPlaneNode,
   { files, nowMs, say }: CertificateContext,
-  directory: string = places.kubernetes,
+  directory: string = kubeadmPaths.kubernetes,
 ): Promise<void> {
   const file = kubeconfigFile(row, directory);
   const server = serverOf(row, node);

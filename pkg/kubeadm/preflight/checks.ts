@@ -4,7 +4,7 @@ import { newEtcdPlan, singleMember, type PlannedMember } from '../control-plane/
 import { components, manifestFile } from '../control-plane/static-pods.ts';
 import { explain } from '../config/kubeadm-error.ts';
 import { hasSystemd } from '../node/service-manager.ts';
-import { places } from '../config/constants.ts';
+import { kubeadmPaths } from '../config/constants.ts';
 import type { Check } from './run-checks.ts';
 
 const megabyte = 2 ** 20;
@@ -244,10 +244,10 @@ export function joinChecks(join: JoinConfiguration, resumed: boolean): readonly 
       ? []
       : [
           portFree(kubeletPort),
-          fileAvailable(places.kubeletConf),
-          fileAvailable(places.bootstrapKubeletConf),
+          fileAvailable(kubeadmPaths.kubeletConf),
+          fileAvailable(kubeadmPaths.bootstrapKubeletConf),
           ...(join.controlPlane === undefined
-            ? [directoryAvailable(places.manifests), fileAvailable(join.caCertPath)]
+            ? [directoryAvailable(kubeadmPaths.manifests), fileAvailable(join.caCertPath)]
             : []),
         ]),
     ...anyNode(join.nodeRegistration),

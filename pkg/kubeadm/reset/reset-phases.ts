@@ -7,7 +7,7 @@ import { leaveEtcd } from '../etcd/leave-etcd.ts';
 import type { RunContext } from '../node/run-context.ts';
 import { stopKubelet } from '../node/service-manager.ts';
 import type { Phase } from '../phases/phase.ts';
-import { places } from '../config/constants.ts';
+import { kubeadmPaths } from '../config/constants.ts';
 import { isPrivilegedUser } from '../preflight/checks.ts';
 import { runChecks } from '../preflight/run-checks.ts';
 import { refuseMounts, unmountBelow } from './mounts.ts';
@@ -25,53 +25,53 @@ async function cleanUp(context: ResetContext): Promise<void> {
   const { files, host, say, dryRun, reset } = context;
   const etcdData = await etcdDirectory(context);
   const removed = [
-    places.kubeletFlags,
-    places.kubeletConfig,
-    places.bootstrapKubeletConf,
-    places.kubeletConf,
-    places.adminConf,
-    places.superAdminConf,
-    places.controllerManagerConf,
-    places.schedulerConf,
-    places.progress,
-    ...(reset.cleanupTmpDir === true ? [places.temporary] : []),
+    kubeadmPaths.kubeletFlags,
+    kubeadmPaths.kubeletConfig,
+    kubeadmPaths.bootstrapKubeletConf,
+    kubeadmPaths.kubeletConf,
+    kubeadmPaths.adminConf,
+    kubeadmPaths.superAdminConf,
+    kubeadmPaths.controllerManagerConf,
+    kubeadmPaths.schedulerConf,
+    kubeadmPaths.progress,
+    ...(reset.cleanupTmpDir === true ? [kubeadmPaths.temporary] : []),
   ];
   const emptied = [
-    places.manifests,
+    kubeadmPaths.manifests,
     reset.certificatesDir,
     ...(etcdData === undefined ? [] : [etcdData]),
-    places.podAddresses,
-    places.podLogs,
+    kubeadmPaths.podAddresses,
+    kubeadmPaths.podLogs,
   ];
   if (dryRun) {
     say('[dryrun] Would stop the kubelet and the pods of this node');
-    say(`[dryrun] Would delete files: [${[...removed, places.cniConfig].join(' ')}]`);
-    say(`[dryrun] Would delete contents of directories: [${[...emptied, places.kubelet].join(' ')}]`);
+    say(`[dryrun] Would delete files: [${[...removed, kubeadmPaths.cniConfig].join(' ')}]`);
+    say(`[dryrun] Would delete contents of directories: [${[...emptied, kubeadmPaths.kubelet].join(' ')}]`);
     return;
   }
   for (const directory of emptied) await refuseMounts(directory, context);
   say(`[reset] Deleting files: [${removed.join(' ')}]`);
   const manifest = await files.readIfThere(manifestFile('etcd'));
-  if (manifest !== undefined) await files.write(places.resetEtcd, manifest);
+  if (manifest !== undefined) await files.write(kubeadmPaths.resetEtcd, manifest);
   // Before the kubelet ends: it would start the control plane's pods again.
-  await emptyDirectory(places.manifests, context);
+  await emptyDirectory(kubeadmPaths.manifests, context);
   for (const file of removed) await files.remove(file);
   say('[reset] Stopping the kubelet and the pods of this node');
   await stopKubelet(context);
   await removeSandboxes(context);
-  if (files.exists(places.cniConfig)) {
+  if (files.exists(kubeadmPaths.cniConfig)) {
     // The next pod range will be another one: the bridge must not keep this one's address.
-    await host.run('ip', ['link', 'delete', places.bridge]);
-    await files.remove(places.cniConfig);
+    await host.run('ip', ['link', 'delete', kubeadmPaths.bridge]);
+    await files.remove(kubeadmPaths.cniConfig);
   }
   for (const directory of emptied) {
     say(`[reset] Deleting contents of ${directory}`);
     await emptyDirectory(directory, context);
   }
-  await files.remove(places.resetEtcd);
-  await unmountBelow(places.kubelet, reset.unmountFlags ?? [], context);
-  say(`[reset] Deleting contents of ${places.kubelet}`);
-  await emptyDirectory(places.kubelet, context);
+  await files.remove(kubeadmPaths.resetEtcd);
+  await unmountBelow(kubeadmPaths.kubelet, reset.unmountFlags ?? [], context);
+  say(`[reset] Deleting contents of ${kubeadmPaths.kubelet}`);
+  await emptyDirectory(kubeadmPaths.kubelet, context);
   if (etcdData === undefined) say('[reset] No etcd ran here by kubeadm: the data of an external one stays.');
   say(
     '\nRules that kube-proxy made in iptables stay until the machine starts anew, and so do copies of kubeconfigs such as $HOME/.kube/config. Pod networks that others made in /etc/cni/net.d stay, with their interfaces.',
@@ -83,10 +83,10 @@ async function cleanUp(context: ResetContext): Promise<void> {
  * /var/lib/etcd may be that of an external one.
  */
 async function etcdDirectory({ files }: ResetContext): Promise<string | undefined> {
-  const manifest = (await files.readIfThere(manifestFile('etcd'))) ?? (await files.readIfThere(places.resetEtcd));
+  const manifest = (await files.readIfThere(manifestFile('etcd'))) ?? (await files.readIfThere(kubeadmPaths.resetEtcd));
   if (manifest === undefined) return undefined;
   const volumes = (readYaml(manifest) as Pod).spec?.volumes ?? [];
-  return volumes.find(({ name }) => name === dataVolume)?.hostPath?.path ?? places.etcdData;
+  return volumes.find(({ name }) => name === dataVolume)?.hostPath?.path ?? kubeadmPaths.etcdData;
 }
 
 /**

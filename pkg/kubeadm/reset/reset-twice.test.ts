@@ -1,5 +1,5 @@
 import { completeReset } from '../config/defaults.ts';
-import { places } from '../config/constants.ts';
+import { kubeadmPaths } from '../config/constants.ts';
 import { initializedMachine } from '../testing/initialized-node.ts';
 import type { LivingMachine } from '../testing/simulated-node.ts';
 import { phasesTwice } from '../testing/phases-twice.ts';
@@ -14,7 +14,7 @@ async function usedMachine(): Promise<LivingMachine> {
     ),
   });
   for (const [file, text] of [
-    [places.cniConfig, '{}'],
+    [kubeadmPaths.cniConfig, '{}'],
     ['/etc/cni/net.d/87-podman-bridge.conflist', '{}'],
     ['/var/lib/etcd/member/wal', 'data'],
     ['/var/lib/kubelet/pods/1/volumes/a', 'data'],

@@ -4,7 +4,7 @@ import type { InitSettings } from '../config/load.ts';
 import type { InitContext } from '../init/init-context.ts';
 import { initPhases } from '../init/init-phases.ts';
 import { runPhases } from '../phases/phase.ts';
-import { places } from '../config/constants.ts';
+import { kubeadmPaths } from '../config/constants.ts';
 import { LivingMachine } from './simulated-node.ts';
 import { nodeOf, settingsOf } from './fixture.ts';
 
@@ -18,7 +18,7 @@ export function initContextOf(machine: LivingMachine, life: Life, settings: Init
     resumed: false,
     ignoredChecks: new Set(['all']),
     begin: () => Promise.resolve(),
-    kubeconfigDirectory: places.kubernetes,
+    kubeconfigDirectory: kubeadmPaths.kubernetes,
     uploadCerts: true,
     certificateKey: 'ab'.repeat(32),
     hides: { token: false, certificateKey: false },

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { isJsonObject, type JsonValue } from '../../base/json.ts';
 import { isTemporaryName } from '../../base/replace-file.ts';
-import { places } from '../config/constants.ts';
+import { kubeadmPaths } from '../config/constants.ts';
 import type { LivingMachine } from './simulated-node.ts';
 
 function textsOf(folder: string): ReadonlyMap<string, string> {
@@ -14,7 +14,7 @@ function textsOf(folder: string): ReadonlyMap<string, string> {
       // A file that was not finished lies beside the one that it was to become.
       .filter((file) => !isTemporaryName(path.basename(file)))
       // Copies of what was there before.
-      .filter((file) => !file.includes(places.temporary))
+      .filter((file) => !file.includes(kubeadmPaths.temporary))
       .sort()
       .map((file) => [file.slice(folder.length), readFileSync(file, 'utf8')]),
   );

@@ -22,7 +22,7 @@ import type { Host } from '../node/host.ts';
 import type { ProgramResult } from '../../base/program-shell.ts';
 import type { RunContext } from '../node/run-context.ts';
 import { flagWords } from '../kubelet/start-kubelet.ts';
-import { places } from '../config/constants.ts';
+import { kubeadmPaths } from '../config/constants.ts';
 import { fakeHost, startMs } from './fixture.ts';
 
 const snapshotClasses = kindRow({
@@ -161,9 +161,9 @@ export class LivingMachine {
     return fakeHost({
       processes: () => {
         elsewhere(() => this.runKubelet());
-        const flags = this.#textOf(places.kubeletFlags);
-        if (flags === undefined || this.#textOf(places.kubeletConfig) === undefined) return [];
-        return [{ pid: '7', words: [`--config=${places.kubeletConfig}`, ...flagWords(flags)] }];
+        const flags = this.#textOf(kubeadmPaths.kubeletFlags);
+        if (flags === undefined || this.#textOf(kubeadmPaths.kubeletConfig) === undefined) return [];
+        return [{ pid: '7', words: [`--config=${kubeadmPaths.kubeletConfig}`, ...flagWords(flags)] }];
       },
       run: (program, args) => this.#run(life, program, args),
     });
@@ -186,18 +186,18 @@ export class LivingMachine {
 
   /** The kubelet gets its certificate, registers its node and shows the static pods that it runs. */
   runKubelet(): void {
-    const name = /--hostname-override=([^\s"]+)/.exec(this.#textOf(places.kubeletFlags) ?? '')?.[1];
+    const name = /--hostname-override=([^\s"]+)/.exec(this.#textOf(kubeadmPaths.kubeletFlags) ?? '')?.[1];
     if (name === undefined) return;
-    const bootstrap = this.#textOf(places.bootstrapKubeletConf);
-    if (bootstrap !== undefined && !this.files.exists(places.kubeletConf))
-      cpSync(this.files.resolve(places.bootstrapKubeletConf), this.files.resolve(places.kubeletConf));
+    const bootstrap = this.#textOf(kubeadmPaths.bootstrapKubeletConf);
+    if (bootstrap !== undefined && !this.files.exists(kubeadmPaths.kubeletConf))
+      cpSync(this.files.resolve(kubeadmPaths.bootstrapKubeletConf), this.files.resolve(kubeadmPaths.kubeletConf));
     if (this.server.get(nodes, name) === undefined)
       this.server.seed(nodes, {
         metadata: { name, labels: { 'kubernetes.io/hostname': name } },
         status: { conditions: [{ type: 'Ready', status: 'True' }] },
       });
     for (const component of ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler']) {
-      const text = this.#textOf(`${places.manifests}/${component}.yaml`);
+      const text = this.#textOf(`${kubeadmPaths.manifests}/${component}.yaml`);
       if (text !== undefined) this.#show(component, text, name);
       if (text !== undefined && component === 'etcd') this.#startEtcd(text);
     }

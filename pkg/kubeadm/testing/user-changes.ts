@@ -4,7 +4,7 @@ import { readYaml } from '../../api/yaml/read-yaml.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { ApiObject, Resource } from '../../client/resource.ts';
 import { createAuthority, createCertificate, type KeyPair } from '../../pki/certificates.ts';
-import { places } from '../config/constants.ts';
+import { kubeadmPaths } from '../config/constants.ts';
 import type { LivingMachine } from './simulated-node.ts';
 import { startMs } from './fixture.ts';
 
@@ -30,8 +30,8 @@ export function editYaml<T extends object>(
 }
 
 async function writePair(machine: LivingMachine, base: string, { certPem, keyPem }: KeyPair): Promise<void> {
-  await machine.files.write(`${places.pki}/${base}.key`, keyPem);
-  await machine.files.write(`${places.pki}/${base}.crt`, certPem, 0o644);
+  await machine.files.write(`${kubeadmPaths.pki}/${base}.key`, keyPem);
+  await machine.files.write(`${kubeadmPaths.pki}/${base}.crt`, certPem, 0o644);
 }
 
 /** An authority of a company's takes the place of kubeadm's. */
@@ -44,7 +44,7 @@ export const ownAuthority =
 export const ownCertificate =
   (base: string, authority: string, years = 3) =>
   async (machine: LivingMachine): Promise<void> => {
-    const read = (name: string): Promise<string> => machine.files.read(`${places.pki}/${name}`);
+    const read = (name: string): Promise<string> => machine.files.read(`${kubeadmPaths.pki}/${name}`);
     const old = new X509Certificate(await read(`${base}.crt`));
     const names = (old.subjectAltName ?? '').split(', ').filter((name) => name !== '');
     const signer = { certPem: await read(`${authority}.crt`), keyPem: await read(`${authority}.key`) };
@@ -100,7 +100,7 @@ export const edited =
 export const extraFlag =
   (component: string) =>
   (machine: LivingMachine): Promise<void> =>
-    editFile(machine, `${places.manifests}/${component}.yaml`, (text) =>
+    editFile(machine, `${kubeadmPaths.manifests}/${component}.yaml`, (text) =>
       text.replace(/^( +- )(--[^\n]+)$/m, '$1$2\n$1--v=4'),
     );
 
@@ -108,7 +108,7 @@ export const extraFlag =
 export const moveEtcdData = (machine: LivingMachine): Promise<void> =>
   editYaml<{ spec: { volumes: { name: string; hostPath: { path: string } }[] } }>(
     machine,
-    `${places.manifests}/etcd.yaml`,
+    `${kubeadmPaths.manifests}/etcd.yaml`,
     ({ spec }) => {
       spec.volumes.find(({ name }) => name === 'etcd-data')!.hostPath.path = '/fast/etcd';
     },

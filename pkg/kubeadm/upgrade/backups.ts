@@ -2,7 +2,7 @@ import { sleep } from '../../base/clock.ts';
 import { parseDurationMs } from '../../base/duration.ts';
 import { errorCode } from '../../base/errors.ts';
 import { explain, KubeadmError } from '../config/kubeadm-error.ts';
-import { places } from '../config/constants.ts';
+import { kubeadmPaths } from '../config/constants.ts';
 import { waitFor } from '../connections/api.ts';
 import type { EtcdPlan } from '../control-plane/etcd-plan.ts';
 import { manifestFile } from '../control-plane/static-pods.ts';
@@ -12,7 +12,7 @@ const copyAttempts = 5;
 
 /** A new directory such as /etc/kubernetes/tmp/kubeadm-backup-etcd-2026-06-01-12-00-00. */
 export function backupDirectory(name: string, { clock, files }: Pick<UpgradeContext, 'clock' | 'files'>): string {
-  const dated = `${places.temporary}/${name}-${new Date(clock.nowMs()).toISOString().slice(0, 19).replace(/[T:]/g, '-')}`;
+  const dated = `${kubeadmPaths.temporary}/${name}-${new Date(clock.nowMs()).toISOString().slice(0, 19).replace(/[T:]/g, '-')}`;
   for (let count = 1; ; count++) {
     const directory = count === 1 ? dated : `${dated}.${count}`;
     if (!files.exists(directory)) return directory;
@@ -28,7 +28,7 @@ export interface EtcdBackup {
 /** Copies the data of this node's etcd members while they run. Returns undefined if there is none. */
 export async function backUpEtcd(plan: EtcdPlan, context: UpgradeContext): Promise<EtcdBackup | undefined> {
   const { files, node, clock, say } = context;
-  const dataDirectory = plan.data?.hostPath ?? node.cluster.etcd.local?.dataDir ?? places.etcdData;
+  const dataDirectory = plan.data?.hostPath ?? node.cluster.etcd.local?.dataDir ?? kubeadmPaths.etcdData;
   if (!files.exists(dataDirectory)) return undefined;
   const directory = backupDirectory('kubeadm-backup-etcd', context);
   say(`[upgrade/staticpods] Backing up the etcd data in "${dataDirectory}" to "${directory}"`);

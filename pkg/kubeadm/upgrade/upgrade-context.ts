@@ -4,7 +4,7 @@ import type { Timeouts } from '../config/kinds.ts';
 import type { ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { manifestFile } from '../control-plane/static-pods.ts';
 import type { RunContext } from '../node/run-context.ts';
-import { places } from '../config/constants.ts';
+import { kubeadmPaths } from '../config/constants.ts';
 
 export interface UpgradeContext extends RunContext {
   readonly session: ClusterSession;
@@ -33,6 +33,6 @@ export async function presentEndpoint({
 
 /** The name under which this machine's kubelet registered it. */
 export async function presentNodeName({ files, host }: Pick<RunContext, 'files' | 'host'>): Promise<string> {
-  const flags = (await files.readIfThere(places.kubeletFlags)) ?? '';
+  const flags = (await files.readIfThere(kubeadmPaths.kubeletFlags)) ?? '';
   return /--hostname-override=([^\s"]+)/.exec(flags)?.[1] ?? host.hostname.toLowerCase();
 }

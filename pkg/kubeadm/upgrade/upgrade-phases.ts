@@ -4,9 +4,9 @@ import { configMaps, daemonSets, deployments, nodes, pods } from '../../client/r
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { addOns } from '../cluster/add-ons.ts';
 import { kubeProxyObjects } from '../cluster/node-daemons.ts';
-import { bootstrapRights, kubeadmConfigObjects, kubeletConfigObjects } from '../cluster/cluster-objects.ts';
+import { bootstrapRbac, kubeadmConfigObjects, kubeletConfigObjects } from '../cluster/cluster-objects.ts';
 import { dnsAddon, isClass, keepChanges } from '../cluster/preserve-changes.ts';
-import { controlPlaneLabel, places } from '../config/constants.ts';
+import { controlPlaneLabel, kubeadmPaths } from '../config/constants.ts';
 import { instanceConfiguration, kubeletConfiguration } from '../kubelet/kubelet-files.ts';
 import { startKubelet } from '../kubelet/start-kubelet.ts';
 import type { Phase } from '../phases/phase.ts';
@@ -90,13 +90,13 @@ const kubeletConfig: UpgradePhase = {
   prose: "Write this node's kubelet configuration from the cluster's",
   run: async (context) => {
     const { files, node, kubelet, isControlPlane } = context;
-    const present = readYaml((await files.readIfThere(places.kubeletConfig)) ?? '{}') as JsonObject;
+    const present = readYaml((await files.readIfThere(kubeadmPaths.kubeletConfig)) ?? '{}') as JsonObject;
     const criSocket = String(present['containerRuntimeEndpoint'] ?? 'unix:///run/containerd/containerd.sock');
     const shared = isControlPlane ? kubeletConfiguration(node.cluster, kubelet) : kubelet;
     await startKubelet(context, {
       backup: `${backupDirectory('kubeadm-kubelet-config', context)}/config.yaml`,
       configuration: instanceConfiguration(shared, { criSocket }, files),
-      flags: await files.read(places.kubeletFlags),
+      flags: await files.read(kubeadmPaths.kubeletFlags),
     });
   },
 };
@@ -105,7 +105,7 @@ const bootstrapToken: UpgradePhase = {
   name: 'bootstrap-token',
   prose: 'Renew the rights of those who join',
   // Not cluster-info: it may name a load balancer that came later.
-  run: ({ session }) => session.apply(bootstrapRights()),
+  run: ({ session }) => session.apply(bootstrapRbac()),
 };
 
 /**

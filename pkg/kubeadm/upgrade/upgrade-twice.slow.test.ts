@@ -22,7 +22,7 @@ import { manifestFile } from '../control-plane/static-pods.ts';
 import { runPhases } from '../phases/phase.ts';
 import { createCertificate } from '../../pki/certificates.ts';
 import { leafLifetime, readAuthority, writePair } from '../pki/certificates.ts';
-import { places } from '../config/constants.ts';
+import { kubeadmPaths } from '../config/constants.ts';
 import { initializedMachine } from '../testing/initialized-node.ts';
 import type { LivingMachine } from '../testing/simulated-node.ts';
 import { phasesTwice, type PhaseTwice } from '../testing/phases-twice.ts';
@@ -74,13 +74,13 @@ const labelled = <T extends ApiObject>(resource: Resource<T>, key: string): ((ma
 const kubeletConfig: PhaseTwice = {
   keeps: {
     'where the runtime listens': (machine) =>
-      editFile(machine, places.kubeletConfig, (config) => config.replace('containerd/containerd', 'crio/crio')),
+      editFile(machine, kubeadmPaths.kubeletConfig, (config) => config.replace('containerd/containerd', 'crio/crio')),
     'nothing but adds a flag': (machine) =>
-      editFile(machine, places.kubeletFlags, (flags) => flags.replace('"\n', ' --v=4"\n')),
+      editFile(machine, kubeadmPaths.kubeletFlags, (flags) => flags.replace('"\n', ' --v=4"\n')),
   },
   setsBack: {
     'a setting of this kubelet alone, which belongs into a patch': (machine) =>
-      editFile(machine, places.kubeletConfig, (config) => `${config}maxPods: 20\n`),
+      editFile(machine, kubeadmPaths.kubeletConfig, (config) => `${config}maxPods: 20\n`),
   },
 };
 
@@ -176,11 +176,13 @@ phasesTwice('kubeadm upgrade node, on a worker', {
 
 test('what an upgrade sets back in the settings of a kubelet is kept beside them', async () => {
   const machine = await initializedMachine();
-  await editFile(machine, places.kubeletConfig, (config) => `${config}maxPods: 20\n`);
+  await editFile(machine, kubeadmPaths.kubeletConfig, (config) => `${config}maxPods: 20\n`);
   await runPhases(upgradeNodePhases, await contextOf(machine, new Life(machine.folder)), { only: ['kubelet-config'] });
-  const dated = (await machine.files.list(places.temporary)).find((name) => name.startsWith('kubeadm-kubelet-config-'));
-  const backup = await machine.files.read(`${places.temporary}/${dated}/config.yaml`);
-  expect([backup, await machine.files.read(places.kubeletConfig)]).toEqual([
+  const dated = (await machine.files.list(kubeadmPaths.temporary)).find((name) =>
+    name.startsWith('kubeadm-kubelet-config-'),
+  );
+  const backup = await machine.files.read(`${kubeadmPaths.temporary}/${dated}/config.yaml`);
+  expect([backup, await machine.files.read(kubeadmPaths.kubeletConfig)]).toEqual([
     expect.stringContaining('maxPods: 20'),
     expect.not.stringContaining('maxPods'),
   ]);
@@ -226,7 +228,7 @@ test('an upgrade does not install the add-ons that an earlier release skipped wi
 test("the API server's kubelet client certificate has a binding, and loses the administrators' group", async () => {
   const machine = await initializedMachine();
   const { files } = machine;
-  const base = `${places.pki}/apiserver-kubelet-client`;
+  const base = `${kubeadmPaths.pki}/apiserver-kubelet-client`;
   const subject = async (): Promise<string> => new X509Certificate(await files.read(`${base}.crt`)).subject;
   const context = await contextOf(machine, new Life(machine.folder));
   const name = 'kubeadm:apiserver-kubelet-client';

@@ -5,7 +5,7 @@ import { quoteAsGo } from '../../api/text.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { Failure } from '../failure.ts';
 import { escapeTerminal } from '../output/escape-terminal.ts';
-import type { Archives, Unpacking } from '../terminal.ts';
+import type { Archives, ArchiveExtractor } from '../terminal.ts';
 
 /** Files of this computer as tar archives, for `kubectl cp`. */
 export const archives: Archives = {
@@ -32,7 +32,7 @@ export const archives: Archives = {
 const quoted = (name: string): string =>
   quoteAsGo(name).replace(/[\u0080-\u009f]/g, (character) => `\\u00${character.charCodeAt(0).toString(16)}`);
 
-class FileWriter implements Unpacking {
+class FileWriter implements ArchiveExtractor {
   readonly #target: string;
   readonly #prefix: string;
   readonly #warn: (text: string) => void;

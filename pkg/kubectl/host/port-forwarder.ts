@@ -5,11 +5,11 @@ import { text } from 'node:stream/consumers';
 import { errorMessage } from '../../base/errors.ts';
 import type { Status } from '../../generated/types/meta-v1.ts';
 import { Failure } from '../failure.ts';
-import type { ForwardingNotes, PortPair, Workplace } from '../terminal.ts';
+import type { ForwardingListener, PortPair, ExtendedTerminal } from '../terminal.ts';
 import { SpdyClient } from '../../transport/spdy/client.ts';
 import type { LazyTransport } from './connection.ts';
 
-type Forward = NonNullable<Workplace['forwardPorts']>;
+type Forward = NonNullable<ExtendedTerminal['forwardPorts']>;
 
 /** Opens ports of this computer that lead to a pod, each connection by streams of one SPDY connection to the API server. */
 export async function forwardPorts(
@@ -78,7 +78,7 @@ type Accept = (port: PortPair, connection: Socket) => void;
 async function openAll(
   ports: readonly PortPair[],
   hosts: readonly string[],
-  notes: ForwardingNotes,
+  notes: ForwardingListener,
   accept: Accept,
   servers: Server[],
 ): Promise<void> {
@@ -124,7 +124,7 @@ interface Link {
   readonly spdy: SpdyClient;
   /** Connections that may send on when the link has room again. */
   readonly waiting: Set<Socket>;
-  readonly notes: ForwardingNotes;
+  readonly notes: ForwardingListener;
 }
 
 /** One connection has two streams: its bytes, and what went wrong with them. */

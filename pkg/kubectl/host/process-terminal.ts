@@ -9,7 +9,7 @@ import { errorMessage } from '../../base/errors.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { Failure } from '../failure.ts';
 import { kubeconfigObject, kubeconfigText } from '../kubeconfig/kubeconfig.ts';
-import type { Workplace } from '../terminal.ts';
+import type { ExtendedTerminal } from '../terminal.ts';
 import type { LazyTransport } from './connection.ts';
 import { editText, keepText } from './editor.ts';
 import type { KubeconfigFiles } from './kubeconfig-files.ts';
@@ -76,7 +76,7 @@ export function processTerminal(
   },
   files: KubeconfigFiles,
   { stdin, stdout, stderr }: Streams = process,
-): Workplace {
+): ExtendedTerminal {
   const readBytes = (path: string): Promise<Uint8Array> =>
     path === '-' ? buffer(stdin) : /^https?:\/\//.test(path) ? download(path) : readFile(path);
   return {

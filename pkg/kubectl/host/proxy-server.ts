@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { errorMessage } from '../../base/errors.ts';
 import { Failure } from '../failure.ts';
-import type { ProxySite } from '../terminal.ts';
+import type { ProxyOptions } from '../terminal.ts';
 import type { LazyTransport } from './connection.ts';
 
 /** Headers of one connection, which the next one has anew. */
@@ -19,7 +19,7 @@ const ownHeaders = new Set([
 ]);
 
 /** A server at this computer that passes requests on to the API with the user's credentials. */
-export async function serveApi(transport: LazyTransport, site: ProxySite, signal: AbortSignal): Promise<void> {
+export async function serveApi(transport: LazyTransport, site: ProxyOptions, signal: AbortSignal): Promise<void> {
   const server = createServer((request, response) => answer(transport, site, request, response));
   server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) =>
     passOn(transport, site, request, socket, head),
@@ -44,7 +44,7 @@ const addressText = ({ address, port }: AddressInfo): string =>
   `${address.includes(':') ? `[${address}]` : address}:${port}`;
 
 /** The path at the API, or why there is none. */
-function place(site: ProxySite, { method = '', url = '/', headers }: IncomingMessage): string | 403 | 404 {
+function place(site: ProxyOptions, { method = '', url = '/', headers }: IncomingMessage): string | 403 | 404 {
   const [path = ''] = url.split('?');
   const there = site.pathOf(path);
   if (there === undefined) return 404;
@@ -55,7 +55,12 @@ function place(site: ProxySite, { method = '', url = '/', headers }: IncomingMes
 
 const refusals = { 403: 'Forbidden', 404: '404 page not found' } as const;
 
-function answer(transport: LazyTransport, site: ProxySite, request: IncomingMessage, response: ServerResponse): void {
+function answer(
+  transport: LazyTransport,
+  site: ProxyOptions,
+  request: IncomingMessage,
+  response: ServerResponse,
+): void {
   const path = place(site, request);
   if (typeof path === 'number') {
     response.writeHead(path, { 'content-type': 'text/plain; charset=utf-8' }).end(`${refusals[path]}\n`);
@@ -81,7 +86,7 @@ function forwarded({ headers }: IncomingMessage): OutgoingHttpHeaders {
 /** Connections that turn into something else, such as a WebSocket. */
 function passOn(
   transport: LazyTransport,
-  site: ProxySite,
+  site: ProxyOptions,
   request: IncomingMessage,
   socket: Duplex,
   head: Buffer,

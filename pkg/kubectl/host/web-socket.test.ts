@@ -4,7 +4,7 @@ import { WebSocketServer } from 'ws';
 import { SystemClock } from '../../base/clock.ts';
 import { CredentialFiles } from '../../client/credentials.ts';
 import { runKubectl } from '../run.ts';
-import type { Workplace } from '../terminal.ts';
+import type { ExtendedTerminal } from '../terminal.ts';
 import { openWebSocket } from './web-socket.ts';
 
 /** Stands for the API server: a pod whose only command repeats its input. */
@@ -73,7 +73,7 @@ test('exec -i passes input, output, errors and the exit code', async () => {
   const answer = (path: string): string =>
     JSON.stringify(path.includes('/pods/') ? pod : path === '/api' ? discovery : { items: [] });
   const config = { server: url };
-  const terminal: Workplace = {
+  const terminal: ExtendedTerminal = {
     transport: {
       send: ({ path }) =>
         Promise.resolve({

@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
 import { VirtualClock } from '../../base/clock.ts';
-import type { Workplace } from '../terminal.ts';
+import type { ExtendedTerminal } from '../terminal.ts';
 import { buildKustomization } from './build.ts';
 
 /** A terminal whose folders are these files. */
-function terminalWith(files: Readonly<Record<string, string>>, errors: string[] = []): Workplace {
+function terminalWith(files: Readonly<Record<string, string>>, errors: string[] = []): ExtendedTerminal {
   const missing = (): never => {
     throw Object.assign(new Error('ENOENT'), { code: 'ENOENT' });
   };

@@ -2,7 +2,7 @@ import { isJsonObject, type JsonValue } from '../../base/json.ts';
 import { yamlText } from '../../api/yaml/yaml-text.ts';
 import { Failure } from '../failure.ts';
 import { yamlDocuments } from '../objects/yaml-documents.ts';
-import type { Workplace } from '../terminal.ts';
+import type { ExtendedTerminal } from '../terminal.ts';
 import { BuildError, during } from './build-error.ts';
 import { Folder } from './directory.ts';
 import { contentHash, generate } from './generate.ts';
@@ -13,7 +13,7 @@ import { idOf, idText, BuiltObject, type ResourceId, sameId } from './resource.t
 import { addAnnotations, addLabels, addToNames, changeImages, moveToNamespace, setReplicas } from './transform.ts';
 
 /** The objects of a folder with a kustomization, as YAML. Throws Failure in upstream's words. */
-export async function buildKustomization(path: string, terminal: Workplace): Promise<string> {
+export async function buildKustomization(path: string, terminal: ExtendedTerminal): Promise<string> {
   try {
     const folder = await Folder.open(terminal, path);
     const kustomization = await readKustomization(folder, terminal.err);

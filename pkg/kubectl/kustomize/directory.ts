@@ -1,6 +1,6 @@
 import { errorCode, errorMessage } from '../../base/errors.ts';
 import { readBytes } from '../objects/file-bytes.ts';
-import type { Workplace } from '../terminal.ts';
+import type { ExtendedTerminal } from '../terminal.ts';
 import { BuildError } from './build-error.ts';
 
 /** /a/b/../c is /a/c. */
@@ -17,17 +17,17 @@ const isWithin = (path: string, root: string): boolean => root === '/' || path =
 /** The folder of one kustomization. It reads no files outside of itself, except from URLs. */
 export class Folder {
   readonly path: string;
-  readonly #terminal: Workplace;
+  readonly #terminal: ExtendedTerminal;
   /** Those whose kustomizations led here: a kustomization that needs itself has no end. */
   readonly #visited: readonly string[];
-  private constructor(terminal: Workplace, path: string, visited: readonly string[]) {
+  private constructor(terminal: ExtendedTerminal, path: string, visited: readonly string[]) {
     this.#terminal = terminal;
     this.path = path;
     this.#visited = visited;
   }
 
   /** Throws BuildError when there is no such folder. */
-  static async open(terminal: Workplace, path: string): Promise<Folder> {
+  static async open(terminal: ExtendedTerminal, path: string): Promise<Folder> {
     refuseRemote(path);
     const absolute = cleaned(path.startsWith('/') ? path : `${terminal.directory ?? ''}/${path}`);
     await confirm(terminal, absolute, path);
@@ -73,7 +73,7 @@ function refuseRemote(path: string): void {
     throw new BuildError(`this kubectl clones no repositories: clone ${path} first, and name its folder`);
 }
 
-async function confirm(terminal: Workplace, absolute: string, shown: string): Promise<void> {
+async function confirm(terminal: ExtendedTerminal, absolute: string, shown: string): Promise<void> {
   if (terminal.listDirectory === undefined) throw new BuildError('this terminal has no folders');
   if ((await terminal.listDirectory(absolute)) !== undefined) return;
   const doing = 'must build at directory';
@@ -83,7 +83,7 @@ async function confirm(terminal: Workplace, absolute: string, shown: string): Pr
   throw new BuildError(`${doing}: '${shown}': file is not directory`);
 }
 
-async function readOrExplain(terminal: Workplace, absolute: string, shown: string): Promise<Uint8Array> {
+async function readOrExplain(terminal: ExtendedTerminal, absolute: string, shown: string): Promise<Uint8Array> {
   return readBytes(terminal, absolute).catch((err: unknown) => {
     if (errorCode(err) !== 'ENOENT') throw new BuildError(errorMessage(err));
     throw new BuildError(`evalsymlink failure on '${shown}' : lstat ${absolute}: no such file or directory`);

@@ -1,8 +1,8 @@
 import { errorCode, errorMessage } from '../../base/errors.ts';
 import { Failure } from '../failure.ts';
-import type { Workplace } from '../terminal.ts';
+import type { ExtendedTerminal } from '../terminal.ts';
 
-export async function readBytes(terminal: Workplace, path: string): Promise<Uint8Array> {
+export async function readBytes(terminal: ExtendedTerminal, path: string): Promise<Uint8Array> {
   return terminal.readBytes?.(path) ?? new TextEncoder().encode(await terminal.readFile(path));
 }
 

@@ -1,5 +1,5 @@
 import { Failure } from '../failure.ts';
-import type { Workplace } from '../terminal.ts';
+import type { ExtendedTerminal } from '../terminal.ts';
 
 const special = /[*?[\\]/;
 
@@ -20,7 +20,7 @@ function segmentPattern(segment: string, pattern: string): RegExp {
 }
 
 /** Returns the paths that match a pattern with `*`, `?` or `[a-z]`, in order. */
-export async function expandPattern(terminal: Workplace, pattern: string): Promise<readonly string[]> {
+export async function expandPattern(terminal: ExtendedTerminal, pattern: string): Promise<readonly string[]> {
   if (!special.test(pattern)) return [];
   const segments = pattern.split('/');
   const first = segments.findIndex((segment) => special.test(segment));

@@ -1,7 +1,7 @@
 import { errorCode } from '../../base/errors.ts';
 import type { Call } from '../command.ts';
 import { Failure, rejectIf, throwAll } from '../failure.ts';
-import type { Workplace } from '../terminal.ts';
+import type { ExtendedTerminal } from '../terminal.ts';
 import { failedRead, readBytes } from './file-bytes.ts';
 import { expandPattern } from './file-pattern.ts';
 
@@ -20,7 +20,11 @@ export interface InputFiles {
 const quoted = (path: string): string => JSON.stringify(path);
 
 /** Returns the manifests below a directory, or undefined if the path is not one. */
-async function manifestsIn(terminal: Workplace, path: string, deep: boolean): Promise<readonly string[] | undefined> {
+async function manifestsIn(
+  terminal: ExtendedTerminal,
+  path: string,
+  deep: boolean,
+): Promise<readonly string[] | undefined> {
   const names = await terminal.listDirectory?.(path);
   if (names === undefined) return undefined;
   const found: string[] = [];
@@ -36,7 +40,11 @@ async function manifestsIn(terminal: Workplace, path: string, deep: boolean): Pr
 }
 
 /** Reads a file or the manifests of a directory. Returns undefined if the path does not exist. */
-async function readPath(terminal: Workplace, path: string, deep: boolean): Promise<readonly InputFile[] | undefined> {
+async function readPath(
+  terminal: ExtendedTerminal,
+  path: string,
+  deep: boolean,
+): Promise<readonly InputFile[] | undefined> {
   const below = path === '-' ? undefined : await manifestsIn(terminal, path, deep);
   const files: InputFile[] = [];
   for (const each of below ?? [path])

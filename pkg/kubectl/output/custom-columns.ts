@@ -1,7 +1,7 @@
 import { Failure } from '../failure.ts';
 import { failedRead } from '../objects/file-bytes.ts';
 import { asJson, type KubeList, type KubeObject } from '../server/object.ts';
-import type { Workplace } from '../terminal.ts';
+import type { ExtendedTerminal } from '../terminal.ts';
 import { alignColumns, type ColumnLayout } from './align-columns.ts';
 import { escapeTerminal } from './escape-terminal.ts';
 import { goValue } from './go-values.ts';
@@ -19,7 +19,7 @@ interface Column {
  */
 export async function customColumns(
   output: string,
-  terminal: Workplace,
+  terminal: ExtendedTerminal,
   noHeaders: boolean,
 ): Promise<((object: KubeObject | KubeList) => string) | undefined> {
   const [, format, argument = ''] = /^(custom-columns|custom-columns-file)(?:=([\s\S]*))?$/.exec(output) ?? [];
@@ -38,7 +38,7 @@ export async function customColumns(
   };
 }
 
-async function template(terminal: Workplace, file: string): Promise<string> {
+async function template(terminal: ExtendedTerminal, file: string): Promise<string> {
   return terminal.readFile(file).catch(failedRead(`error reading template ${file}, `, file));
 }
 

@@ -5,7 +5,7 @@ import { Failure } from '../failure.ts';
 import type { Flags } from '../flags/flags.ts';
 import { asJson, type KubeList, type KubeObject } from '../server/object.ts';
 import { failedRead } from '../objects/file-bytes.ts';
-import type { Workplace } from '../terminal.ts';
+import type { ExtendedTerminal } from '../terminal.ts';
 import { goSyntax } from './go-values.ts';
 import { JsonPathTemplate, PathError, sorted } from '../../api/jsonpath/template.ts';
 import { PathSyntaxError } from '../../api/jsonpath/parse.ts';
@@ -38,7 +38,7 @@ export interface PrinterOptions {
 /** Undefined when --output is not given. Throws Failure for one that it does not know. */
 export async function printerOf(
   flags: Flags,
-  terminal: Workplace,
+  terminal: ExtendedTerminal,
   { allowed = formats, keepsOrder = false }: PrinterOptions = {},
 ): Promise<Printer | undefined> {
   const output = flags.text('output') ?? (flags.has('template') ? 'go-template' : '');

@@ -3,7 +3,7 @@ import { jsonText, markupSafe } from '../../base/json-text.ts';
 import { Failure } from '../failure.ts';
 import type { Flags } from '../flags/flags.ts';
 import { asJson, type KubeList, type KubeObject } from '../server/object.ts';
-import type { Workplace } from '../terminal.ts';
+import type { ExtendedTerminal } from '../terminal.ts';
 import { GoTemplate, TemplateError } from './go-template/go-template.ts';
 import { printedValue } from './go-template/go-text.ts';
 import { TemplateSyntaxError } from './go-template/parse.ts';
@@ -19,7 +19,7 @@ interface Source {
 export async function templatePrinter(
   source: Source,
   flags: Flags,
-  terminal: Workplace,
+  terminal: ExtendedTerminal,
 ): Promise<(object: KubeObject | KubeList) => string> {
   if (source.text === '') throw new Failure('error: template format specified but no template given');
   const text = source.isFile ? await readTemplate(source.text, terminal) : source.text;
@@ -50,7 +50,7 @@ function parsed(text: string, allowsMissing: boolean): GoTemplate {
   }
 }
 
-async function readTemplate(file: string, terminal: Workplace): Promise<string> {
+async function readTemplate(file: string, terminal: ExtendedTerminal): Promise<string> {
   return terminal.readFile(file).catch((err: unknown) => {
     const reason = errorCode(err) === 'ENOENT' ? 'no such file or directory' : errorMessage(err);
     throw new Failure(`error: error reading --template ${file}, open ${file}: ${reason}`);

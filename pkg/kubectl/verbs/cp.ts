@@ -3,7 +3,7 @@ import { Failure } from '../failure.ts';
 import { int, on, text } from '../flags/flag.ts';
 import { runRemotely } from '../streams/remote-command.ts';
 import { runningContainer } from '../streams/running-container.ts';
-import type { Archives, Workplace } from '../terminal.ts';
+import type { Archives, ExtendedTerminal } from '../terminal.ts';
 
 /** `PATH`, `POD:PATH` or `NAMESPACE/POD:PATH`. */
 interface Place {
@@ -36,7 +36,7 @@ const lastOf = (path: string): string => cleaned(path).split('/').at(-1) ?? '';
 const folderOf = (path: string): string => cleaned(`${cleaned(path)}/..`);
 
 /** Runs a command in the container of a place, with other streams than the terminal's. */
-type Run = (command: readonly string[], streams: Partial<Workplace>) => Promise<number>;
+type Run = (command: readonly string[], streams: Partial<ExtendedTerminal>) => Promise<number>;
 
 async function runnerAt(call: Call, { pod, namespace = call.namespace }: Place): Promise<Run> {
   const container = await runningContainer({ ...call, namespace }, pod, 'exec into');

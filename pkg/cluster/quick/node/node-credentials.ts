@@ -3,14 +3,14 @@ import type { ApiClient } from '../../../client/api-client.ts';
 import { hasCode } from '../../../client/client-error.ts';
 import type { Identity } from '../../../embedded/identity.ts';
 import { nodeNetworkRules } from '../../../kubeadm/cluster/node-daemons.ts';
-import { places } from '../../../kubeadm/config/constants.ts';
+import { kubeadmPaths } from '../../../kubeadm/config/constants.ts';
 import { NodeFiles } from '../../../kubeadm/node/files.ts';
 
 /** The kubeconfig file of each component of a node. */
 export type NodeKubeconfigs = Readonly<Record<'kubelet' | 'kube-proxy' | 'node-network', string>>;
 
 const files: NodeKubeconfigs = {
-  kubelet: places.kubeletConf,
+  kubelet: kubeadmPaths.kubeletConf,
   'kube-proxy': '/etc/kubernetes/kube-proxy.conf',
   'node-network': '/etc/kubernetes/node-network.conf',
 };

@@ -7,7 +7,7 @@ import { ApiClient } from '../../../client/api-client.ts';
 import { SystemClock } from '../../../base/clock.ts';
 import { deployments, pods } from '../../../client/resources.ts';
 import { runKubectl } from '../../../kubectl/run.ts';
-import type { Workplace } from '../../../kubectl/terminal.ts';
+import type { ExtendedTerminal } from '../../../kubectl/terminal.ts';
 import { WorkerClient, type WorkerPort } from './worker-client.ts';
 import { WorkerTransport } from './worker-transport.ts';
 import { openMessageSocket } from '../../view/terminal/message-socket.ts';
@@ -125,7 +125,7 @@ async function kubectl(line: WorkerClient, words: string, input: readonly string
     for (const text of input) yield new TextEncoder().encode(text);
     await new Promise(() => undefined);
   }
-  const terminal: Workplace = {
+  const terminal: ExtendedTerminal = {
     transport,
     clock: new SystemClock(),
     namespace,

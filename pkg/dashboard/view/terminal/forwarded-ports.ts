@@ -1,7 +1,7 @@
 import type { Transport } from '../../../client/transport.ts';
 import type { Status } from '../../../generated/types/meta-v1.ts';
 import { Failure } from '../../../kubectl/failure.ts';
-import type { ForwardingNotes, PortPair, Workplace } from '../../../kubectl/terminal.ts';
+import type { ForwardingListener, PortPair, ExtendedTerminal } from '../../../kubectl/terminal.ts';
 
 /** What a container answered to a browser. */
 export interface WebAnswer {
@@ -11,7 +11,7 @@ export interface WebAnswer {
   readonly text: string;
 }
 
-type Forward = NonNullable<Workplace['forwardPorts']>;
+type Forward = NonNullable<ExtendedTerminal['forwardPorts']>;
 
 /** The first port that no command of the system's own is likely to have. */
 const firstFreePort = 49_152;
@@ -25,7 +25,7 @@ const responseCharactersMax = 4 * 1024 * 1024;
  */
 export class ForwardedPorts {
   readonly #transport: Transport;
-  readonly #notes: ForwardingNotes;
+  readonly #notes: ForwardingListener;
   readonly #prefix: string;
   #lose: (cause: Error) => void = () => undefined;
   readonly ports: readonly PortPair[];

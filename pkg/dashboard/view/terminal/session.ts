@@ -1,6 +1,6 @@
 import { SystemClock, type Clock } from '../../../base/clock.ts';
 import type { Transport } from '../../../client/transport.ts';
-import type { Workplace } from '../../../kubectl/terminal.ts';
+import type { ExtendedTerminal } from '../../../kubectl/terminal.ts';
 import { clockText } from '../clock-text.ts';
 import type { Page } from '../page.ts';
 import type { Browser } from './browser.tsx';
@@ -18,7 +18,7 @@ export interface Entry {
   running: boolean;
 }
 
-type Forward = NonNullable<Workplace['forwardPorts']>;
+type Forward = NonNullable<ExtendedTerminal['forwardPorts']>;
 
 /** What is kept of one command's output: `get -w` and `logs -f` never end. */
 const outputCharactersMax = 200_000;
@@ -154,7 +154,7 @@ export class Session {
     return complete(line.endsWith(' ') ? [...args, ''] : args, await this.#workplace(() => undefined));
   }
 
-  async #workplace(write: (text: string) => void): Promise<Workplace> {
+  async #workplace(write: (text: string) => void): Promise<ExtendedTerminal> {
     const say = (en: string, ko: string): string => this.#page.say({ en, ko });
     const text = async (name: string, content = ''): Promise<string> => {
       const { askText } = await import('./ask-text.ts');

@@ -1,6 +1,6 @@
 import { SystemClock } from '../../../base/clock.ts';
 import { runKubectl } from '../../../kubectl/run.ts';
-import type { Workplace } from '../../../kubectl/terminal.ts';
+import type { ExtendedTerminal } from '../../../kubectl/terminal.ts';
 import { startBrowserControlPlane } from '../browser-control-plane.ts';
 
 /** Types commands into a terminal of the tab, each until it prints what is expected, and returns what they printed last. */
@@ -14,7 +14,7 @@ export async function learn(
     let text = '';
     for (let tries = 0; tries < 400 && !text.includes(expected); tries++) {
       text = '';
-      const terminal: Workplace = {
+      const terminal: ExtendedTerminal = {
         transport,
         clock: new SystemClock(),
         namespace: 'default',

@@ -4,7 +4,7 @@ import { openWebSocket } from '../../../kubectl/host/web-socket.ts';
 import { CredentialFiles } from '../../../client/credentials.ts';
 import { parseKubeconfig } from '../../../client/kubeconfig.ts';
 import { runKubectl } from '../../../kubectl/run.ts';
-import type { Workplace } from '../../../kubectl/terminal.ts';
+import type { ExtendedTerminal } from '../../../kubectl/terminal.ts';
 
 export interface Outcome {
   readonly code: number;
@@ -18,7 +18,7 @@ export interface TestCluster {
   /** Files for `-f`, by name. */
   readonly files: Record<string, string>;
   /** Runs kubectl. The words are those between blanks; an array has them as they are. */
-  kubectl(words: string | readonly string[], more?: Partial<Workplace>, signal?: AbortSignal): Promise<Outcome>;
+  kubectl(words: string | readonly string[], more?: Partial<ExtendedTerminal>, signal?: AbortSignal): Promise<Outcome>;
   /** Runs kubectl until what it prints has this, and returns that. Rejects after a while with what it printed last. */
   until(words: string | readonly string[], shape: RegExp): Promise<string>;
 }
@@ -34,7 +34,7 @@ export async function startTestCluster(options: ControlPlaneOptions = {}): Promi
   const files: Record<string, string> = {};
   const kubectl: TestCluster['kubectl'] = async (words, more, signal = new AbortController().signal) => {
     let [out, err] = ['', ''];
-    const terminal: Workplace = {
+    const terminal: ExtendedTerminal = {
       transport,
       clock,
       namespace: 'default',

@@ -1,9 +1,9 @@
 import type { Call } from '../../command.ts';
 import { Failure } from '../../failure.ts';
 import { type Kubeconfig, kubeconfigText, readKubeconfig } from '../../kubeconfig/kubeconfig.ts';
-import type { Workplace } from '../../terminal.ts';
+import type { ExtendedTerminal } from '../../terminal.ts';
 
-export function kubeconfigOf({ terminal }: Call): NonNullable<Workplace['kubeconfig']> {
+export function kubeconfigOf({ terminal }: Call): NonNullable<ExtendedTerminal['kubeconfig']> {
   if (terminal.kubeconfig === undefined)
     throw new Failure('error: this terminal has one server and one user, and no kubeconfig');
   return terminal.kubeconfig;
