@@ -34,13 +34,13 @@ deps: ## install what everything else needs: npm packages, and apt packages (as 
 .PHONY: node_modules
 node_modules:
 	@if [ package-lock.json -nt node_modules/.package-lock.json ] || [ ! -e node_modules/jest ]; then \
-	  deploy/step.sh 'Installing npm packages' npm ci --include=dev --ignore-scripts --loglevel=error; fi
+	  deploy/build/step.sh 'Installing npm packages' npm ci --include=dev --ignore-scripts --loglevel=error; fi
 
 dist/coxswain.cjs: package-lock.json $(SOURCES)
-	@deploy/programs.sh
+	@deploy/build/programs.sh
 
 dist/index.cjs: dist/coxswain.cjs | node_modules
-	@deploy/step.sh 'library' node deploy/build/build.mjs library
+	@deploy/build/step.sh 'library' node deploy/build/build.mjs library
 
 build: node_modules dist/coxswain.cjs dist/index.cjs ## bundle every process into dist/coxswain.cjs, and the library
 
@@ -62,7 +62,7 @@ release: ## commit and tag VERSION=2.1.0, and build its files into dist/package
 # What can be known at once is said before anything is installed or built.
 .PHONY: check-host needs
 check-host:
-	@$(if $(filter docker vagrant,$(MACHINES)),,deploy/check-host.sh .coxswain $(PORT))
+	@$(if $(filter docker vagrant,$(MACHINES)),,deploy/build/check-host.sh .coxswain $(PORT))
 
 needs: check-host dist/coxswain.cjs
 
@@ -88,7 +88,7 @@ stop: dist/coxswain.cjs ## stop the cluster and keep its data
 	@$(COXSWAIN) cluster stop $(CLUSTER)
 
 down: dist/coxswain.cjs ## delete the cluster; PURGE=1 removes the built images too
-	@$(COXSWAIN) cluster down $(CLUSTER) $(if $(PURGE),--purge; deploy/share.sh forget images || true)
+	@$(COXSWAIN) cluster down $(CLUSTER) $(if $(PURGE),--purge; deploy/build/share.sh forget images || true)
 
 status: dist/coxswain.cjs ## show nodes, pods and published ports
 	@$(COXSWAIN) cluster status $(CLUSTER)

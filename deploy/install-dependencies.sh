@@ -64,7 +64,7 @@ install_packages() { # install_packages ROW...: the required ones among them are
   export DEBIAN_FRONTEND=noninteractive
   log=$(mktemp)
   # A source that fails does not matter if the others have the packages.
-  STEP_LOG=$log deploy/step.sh "apt's lists" sh -c 'apt-get -q update || true'
+  STEP_LOG=$log deploy/build/step.sh "apt's lists" sh -c 'apt-get -q update || true'
   for row in $missing; do name=$(offered "$row"); if [ -n "$name" ]; then names+=("$name"); else lacking+=("${row%%|*}"); fi; done
   for name in ${lacking[@]+"${lacking[@]}"}; do
     ! grep -qE "^$name(\||\$)" <<<"$required" || { grep -m5 -E '^(E|W|Err)' "$log" >&2 || true; fail "apt has no package $name, which the tests need" 'enable the sources that have it (on Ubuntu: "add-apt-repository universe"), then run the command again'; }
@@ -73,7 +73,7 @@ install_packages() { # install_packages ROW...: the required ones among them are
   [ ${#names[@]} -gt 0 ] || return 0
   echo "installing: ${names[*]}"
   # Another program, such as Ubuntu's own updates, may hold apt's lock for a while.
-  STEP_LOG=$log deploy/step.sh 'Debian packages' apt-get -q -o DPkg::Lock::Timeout=300 install -y --no-install-recommends "${names[@]}" || { tail -20 "$log" >&2; fail 'apt-get could not install them' 'see the output above'; }
+  STEP_LOG=$log deploy/build/step.sh 'Debian packages' apt-get -q -o DPkg::Lock::Timeout=300 install -y --no-install-recommends "${names[@]}" || { tail -20 "$log" >&2; fail 'apt-get could not install them' 'see the output above'; }
   required=$(absent "${needed[@]}"); [ -z "$required" ] || fail "the packages are installed, but not the programs that the tests need of ${required//$'\n'/, }" 'install them by hand; this release of your system has them elsewhere'
   # Debian starts the services of its packages, now and at each boot. The cluster starts programs of its own.
   if [ -d /run/systemd/system ]; then

@@ -6,7 +6,7 @@ import type { DriverChoice } from '../../pkg/cluster/named/drivers.ts';
 import type { LocalCluster, RunningCluster } from '../../pkg/cluster/named/local-cluster.ts';
 import { discardSave } from '../../pkg/cluster/named/snapshots.ts';
 import { invokingUser } from '../../pkg/cluster/images/host-user.ts';
-import { networkNotice } from '../../pkg/cluster/drivers/namespaces/lab-network.ts';
+import { networkNotice } from '../../pkg/cluster/drivers/namespaces/sandbox-network.ts';
 import { notices } from '../../pkg/cluster/print-status.ts';
 import { onInterruption } from './interruption.ts';
 import type { Session } from './session.ts';

@@ -14,7 +14,7 @@ import { handOverPorts, hostNetworkFd, openHostPorts } from '../../pkg/cluster/d
 import { ServiceForwarder } from '../../pkg/cluster/drivers/namespaces/forward-services.ts';
 import { uplinkForwarder } from '../../pkg/cluster/drivers/namespaces/forward-uplink.ts';
 import { SocketForwarder } from '../../pkg/cluster/drivers/namespaces/forward.ts';
-import type { PageState } from '../../pkg/cluster/drivers/namespaces/page-port.ts';
+import type { DashboardState } from '../../pkg/cluster/drivers/namespaces/dashboard-port.ts';
 import {
   localRegistryDirectory,
   nodeImagesOptions,
@@ -63,7 +63,7 @@ function pageServers(options: Options, fd: number): readonly Runnable[] {
   const [page, files] = [options.optional('page-file'), findPageFiles(__dirname)];
   if (page === undefined || files === undefined) return [];
   const subject = new KubeconfigCluster(options.required('kubeconfig'), undefined, new SystemClock());
-  const { token } = JSON.parse(readFileSync(page, 'utf8')) as PageState;
+  const { token } = JSON.parse(readFileSync(page, 'utf8')) as DashboardState;
   return [new PageServer({ files: new PageFiles(files), token, subject, socket: { fd } })];
 }
 

@@ -8,7 +8,7 @@ import path from 'node:path';
  */
 export function packageDirectory(): string {
   let folder = __dirname;
-  while (!existsSync(path.join(folder, 'deploy', 'lab'))) {
+  while (!existsSync(path.join(folder, 'deploy', 'node'))) {
     const parent = path.dirname(folder);
     if (parent === folder) throw new Error(`deploy/ is missing beside ${__dirname}: install the package again`);
     folder = parent;

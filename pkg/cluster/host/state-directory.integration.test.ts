@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { LabDriver } from '../drivers/namespaces/lab-driver.ts';
+import { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
 import { claimFolders, isOwnKubeconfig, removeOwn } from './state-directory.ts';
 
 const deployDirectory = path.resolve(__dirname, '../../../deploy');
@@ -12,7 +12,7 @@ const write = (file: string, text = 'text'): void => {
   writeFileSync(path.join(home, file), text);
 };
 const purge = (): Promise<void> =>
-  new LabDriver({ stateDirectory: home, deployDirectory, bundle: '' }).down({ purge: true });
+  new NamespaceDriver({ stateDirectory: home, deployDirectory, bundle: '' }).down({ purge: true });
 
 beforeEach(() => {
   home = mkdtempSync(path.join(tmpdir(), 'home '));

@@ -13,7 +13,7 @@ import {
   loadedNames,
   nameAnnotation,
   type LayoutImage,
-} from '../drivers/namespaces/layout-images.ts';
+} from './layout-index.ts';
 import { blobFile, childrenOf, digestOf, indexType, parseOciManifest } from './oci.ts';
 import type { StagedImage } from './read-images.ts';
 

@@ -1,12 +1,6 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import {
-  imageName,
-  layoutImages,
-  loadedAnnotation,
-  loadedNames,
-  type LayoutImage,
-} from '../drivers/namespaces/layout-images.ts';
+import { imageName, layoutImages, loadedAnnotation, loadedNames, type LayoutImage } from './layout-index.ts';
 import { blobFile, parseOciManifest } from './oci.ts';
 
 /** Where a kubelet looks for the result of `nodeImageSettings`, below /etc. */

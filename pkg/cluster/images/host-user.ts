@@ -27,7 +27,7 @@ function isHostRoot(): boolean {
   return process.getuid?.() === 0 && (map === '' || /^0\s+0\s/.test(map));
 }
 
-/** Returns the user's cache directory. deploy/share.sh follows the same rules. */
+/** Returns the user's cache directory. deploy/build/share.sh follows the same rules. */
 export function cacheDirectory(env: Environment): string {
   const base = env['XDG_CACHE_HOME'] ?? '';
   if (base !== '') return path.join(base, 'coxswain');

@@ -1,13 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { withoutTag } from '../../cri/client/image-name.ts';
-import {
-  imageName,
-  indexesOf,
-  layoutImages,
-  loadedNames,
-  type LayoutImage,
-} from '../drivers/namespaces/layout-images.ts';
+import { imageName, indexesOf, layoutImages, loadedNames, type LayoutImage } from './layout-index.ts';
 import { builtInTest } from './built-in-images.ts';
 import { blobFile, childrenOf, isDigest, mediaTypeOf, parseOciManifest, type OciManifest } from './oci.ts';
 import type { Content, Wanted } from './registry-api.ts';

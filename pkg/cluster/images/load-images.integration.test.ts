@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { imageName, layoutImages } from '../drivers/namespaces/layout-images.ts';
+import { imageName, layoutImages } from './layout-index.ts';
 import { sampleImage, sampleLayoutFiles, tarOf, writeSampleLayout } from '../testing/sample-images.ts';
 import { ImageCatalog } from './image-catalog.ts';
 import { describeLoaded, loadImages, type LoadOptions } from './load-images.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { create } from 'tar';
 import { errorMessage } from '../../base/errors.ts';
-import { nameAnnotation } from '../drivers/namespaces/layout-images.ts';
+import { nameAnnotation } from './layout-index.ts';
 import { ClusterError } from '../cluster-error.ts';
 import type { ClusterNode } from '../node.ts';
 import { addToLayout } from './add-to-layout.ts';

@@ -7,7 +7,7 @@ import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
 import { normalizeImage } from '../../cri/client/image-name.ts';
-import { nameAnnotation } from '../drivers/namespaces/layout-images.ts';
+import { nameAnnotation } from './layout-index.ts';
 import { writeBlob } from './blob-writer.ts';
 import type { Environment } from './host-user.ts';
 import { compressionOf, openSource, readOutput, sourceError, type SourceFiles } from './image-source.ts';

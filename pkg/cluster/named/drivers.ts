@@ -3,7 +3,7 @@ import { DockerDriver } from '../drivers/docker/docker-driver.ts';
 import { dockerChecks } from '../drivers/docker/host-checks.ts';
 import { isUsable, type HostCheck } from '../host/host-check.ts';
 import type { Environment } from '../images/host-user.ts';
-import { labHostChecks } from '../drivers/namespaces/host-checks.ts';
+import { namespaceHostChecks } from '../drivers/namespaces/host-checks.ts';
 import { ClusterError } from '../cluster-error.ts';
 import type { NodeDriver } from '../node.ts';
 import { apiPort } from '../topology.ts';
@@ -46,7 +46,7 @@ export type DriverChecks = (driver: DriverName) => Promise<readonly HostCheck[]>
 
 /** Checks whether this host and this user meet the requirements of a driver. */
 export const checkDriver: DriverChecks = (driver) =>
-  driver === 'docker' ? dockerChecks() : Promise.resolve(driver === 'lab' ? labHostChecks() : []);
+  driver === 'docker' ? dockerChecks() : Promise.resolve(driver === 'lab' ? namespaceHostChecks() : []);
 
 export interface DriverChoice {
   readonly driver: DriverName;

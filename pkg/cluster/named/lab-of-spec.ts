@@ -1,6 +1,6 @@
 import { componentNames, argsOf } from '../config/component-settings.ts';
 import type { Environment } from '../images/host-user.ts';
-import { LabDriver } from '../drivers/namespaces/lab-driver.ts';
+import { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
 import { nodesOf, settingsOf, type ClusterSpec } from './cluster-spec.ts';
 
 /** Where a cluster keeps its state, and the installation that runs it. */
@@ -24,9 +24,9 @@ function quickFlags(spec: ClusterSpec): readonly string[] {
   ];
 }
 
-export function labOfSpec(spec: ClusterSpec, paths: ClusterPaths, env: Environment): LabDriver {
+export function labOfSpec(spec: ClusterSpec, paths: ClusterPaths, env: Environment): NamespaceDriver {
   const settings = settingsOf(spec, env);
-  return new LabDriver({
+  return new NamespaceDriver({
     ...paths,
     ...(spec.apiPort !== undefined && { hostPort: spec.apiPort }),
     ...(spec.runtime !== undefined && { runtime: spec.runtime }),

@@ -5,7 +5,7 @@ import { SystemClock } from '../../base/clock.ts';
 import { bringUp, type BringUpOptions } from '../bootstrap/bring-up.ts';
 import { announceRegistry } from '../images/announce-registry.ts';
 import type { Environment } from '../images/host-user.ts';
-import { LabDriver } from '../drivers/namespaces/lab-driver.ts';
+import { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
 import { ClusterError } from '../cluster-error.ts';
 import type { ClusterNode, NodeDriver } from '../node.ts';
 import { isOwnKubeconfig, removeEmpty } from '../host/state-directory.ts';
@@ -270,7 +270,7 @@ export class LocalCluster {
 /** Drains and removes the workers that the user no longer wants. */
 async function removeSurplus({ driver, progress }: BringUpOptions, nodes: readonly ClusterNode[]): Promise<void> {
   const [control] = nodes.filter(isControlPlane);
-  if (!(driver instanceof LabDriver) || control === undefined) return;
+  if (!(driver instanceof NamespaceDriver) || control === undefined) return;
   const workers = driver.surplus;
   const left = nodes.length - nodes.filter(isControlPlane).length - workers.length;
   await removeWorkers({ control, workers, left, remove: (node) => driver.remove(node), progress });

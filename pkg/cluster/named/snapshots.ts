@@ -5,7 +5,7 @@ import path from 'node:path';
 import { OptionError } from '../../base/option-error.ts';
 import { presentImages, type BringUpOptions } from '../bootstrap/bring-up.ts';
 import { findExecutable } from '../host/find-executable.ts';
-import { LabDriver } from '../drivers/namespaces/lab-driver.ts';
+import { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
 import { toolboxFor } from '../drivers/namespaces/toolbox.ts';
 import { isRoot } from '../drivers/namespaces/user-namespace.ts';
 import { ClusterError } from '../cluster-error.ts';
@@ -15,8 +15,8 @@ import { openCluster, resetDisks } from '../snapshot/open-cluster.ts';
 import { copyCluster, copyFolder, packCopy, partialName, type Copy, type LabPlaces } from '../snapshot/save-cluster.ts';
 
 /** Only the lab keeps the disks of its nodes in the state directory. */
-function requireLab({ driver }: BringUpOptions, command: string): LabDriver {
-  if (!(driver instanceof LabDriver))
+function requireLab({ driver }: BringUpOptions, command: string): NamespaceDriver {
+  if (!(driver instanceof NamespaceDriver))
     throw new OptionError(`${command}: the driver ${driver.name} does not support this; use the driver lab`);
   if (driver.runtime === 'docker')
     throw new ClusterError(
@@ -30,12 +30,12 @@ function requireLab({ driver }: BringUpOptions, command: string): LabDriver {
 function placesOf({ stateDirectory, deployDirectory }: BringUpOptions): LabPlaces {
   return {
     root: path.join(stateDirectory, 'lab'),
-    scripts: path.join(deployDirectory, 'lab'),
+    scripts: path.join(deployDirectory, 'node'),
     layout: path.join(stateDirectory, 'cache', 'layout'),
   };
 }
 
-async function copyOf(cluster: BringUpOptions, driver: LabDriver): Promise<Copy> {
+async function copyOf(cluster: BringUpOptions, driver: NamespaceDriver): Promise<Copy> {
   if (driver.quick !== undefined) await keepState({ driver });
   return copyCluster(placesOf(cluster), driver.nodes(), cluster.progress);
 }

@@ -4,8 +4,8 @@ import { takesConnections } from '../../base/takes-connections.ts';
 import { parseKubeconfig } from '../../client/kubeconfig.ts';
 import { noteBoots } from '../bootstrap/boot-times.ts';
 import { connectedNodes, presentImages, writeKubeconfig, type BringUpOptions } from '../bootstrap/bring-up.ts';
-import { LabDriver } from '../drivers/namespaces/lab-driver.ts';
-import type { LabNode } from '../drivers/namespaces/lab-machine.ts';
+import { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
+import type { NamespaceNode } from '../drivers/namespaces/namespace-node.ts';
 import { ClusterError, type ClusterErrorCode } from '../cluster-error.ts';
 import type { ClusterNode } from '../node.ts';
 import { withServer } from '../host/admin-kubeconfig.ts';
@@ -15,11 +15,11 @@ import { ControlClient } from './control-client.ts';
 import { exitReasonFromLog } from './exit-reason.ts';
 import { adminFile, controlSocket, joinFile, labAdminFile, logFile } from './quick-lab.ts';
 
-export type QuickOptions = Omit<BringUpOptions, 'driver'> & { readonly driver: LabDriver };
+export type QuickOptions = Omit<BringUpOptions, 'driver'> & { readonly driver: NamespaceDriver };
 
 /** Whether the cluster of a lab is, or will be, one process. */
 export function isQuick(options: BringUpOptions): options is BringUpOptions & QuickOptions {
-  return options.driver instanceof LabDriver && options.driver.quick !== undefined;
+  return options.driver instanceof NamespaceDriver && options.driver.quick !== undefined;
 }
 
 const askEveryMs = 10;
@@ -28,12 +28,12 @@ const endNotedMs = 300;
 const startMs = 300_000;
 
 /** Why the cluster's process has ended since then; undefined while it runs. */
-async function endSince(begunMs: number, node: LabNode): Promise<ClusterError | undefined> {
+async function endSince(begunMs: number, node: NamespaceNode): Promise<ClusterError | undefined> {
   const ended = statSync(node.pathFromHere('/run/services/single-node/ended'), { throwIfNoEntry: false });
   return ended === undefined || ended.mtimeMs <= begunMs ? undefined : failure('boot-failed', 'ended', node);
 }
 
-async function failure(code: ClusterErrorCode, what: string, node: LabNode): Promise<ClusterError> {
+async function failure(code: ClusterErrorCode, what: string, node: NamespaceNode): Promise<ClusterError> {
   return new ClusterError(
     code,
     `the cluster's process ${what}: ${exitReasonFromLog(await node.readFile(logFile))}`,
@@ -41,7 +41,7 @@ async function failure(code: ClusterErrorCode, what: string, node: LabNode): Pro
   );
 }
 
-async function waitForControl(begunMs: number, node: LabNode): Promise<void> {
+async function waitForControl(begunMs: number, node: NamespaceNode): Promise<void> {
   const deadline = performance.now() + startMs;
   while (!(await takesConnections({ path: node.pathFromHere(controlSocket) }))) {
     const end = await endSince(begunMs, node);
@@ -68,7 +68,7 @@ export async function bringUpQuick(options: QuickOptions): Promise<readonly Clus
     const outside = (text: string): string => withServer(text, `https://${control.ip}:${apiPort}`);
     await control.writeFile(labAdminFile, outside(await control.readFile(adminFile)), 0o600);
     return askControl(control, async (client) => {
-      const admit = async (worker: LabNode): Promise<void> =>
+      const admit = async (worker: NamespaceNode): Promise<void> =>
         worker.writeFile(joinFile, outside(await client.call('POST', `/nodes/${worker.name}`)), 0o600);
       await Promise.all(workers.map(admit));
       detail('nodes and pods');
@@ -89,7 +89,7 @@ export async function bringUpQuick(options: QuickOptions): Promise<readonly Clus
 }
 
 /** With the administrator's credentials, which the machine has. */
-async function askControl<T>(node: LabNode, ask: (client: ControlClient) => Promise<T>): Promise<T> {
+async function askControl<T>(node: NamespaceNode, ask: (client: ControlClient) => Promise<T>): Promise<T> {
   const credentials = parseKubeconfig(await node.readFile(adminFile), { file: adminFile });
   const client = new ControlClient({ socketPath: node.pathFromHere(controlSocket) }, credentials);
   return ask(client).finally(() => client.close());

@@ -39,7 +39,7 @@ export async function installRootfs(
 }
 
 /** Removes all root filesystems but the current one. Call it only while no node runs. */
-export async function removeEarlierRootfs(cache: string): Promise<void> {
+export async function removeUnusedRootfs(cache: string): Promise<void> {
   const current = path.basename(await readlink(currentRootfs(cache)));
   for (const name of await readdir(cache))
     if (name.startsWith('rootfs-') && name !== current) await rm(path.join(cache, name), { recursive: true });

@@ -7,7 +7,7 @@ export function isOnlyHosts(own: string, host: string, written: RegExp): boolean
   return own.split('\n').every((line) => lines.has(line) || written.test(line));
 }
 
-/** What `deploy/lab/inside.sh` writes to these files of each machine. */
+/** What `deploy/node/inside.sh` writes to these files of each machine. */
 export const writtenAtBoot = {
   passwd: /^root:.*:\/var\/lib\/root:/,
   hosts: /^192\.168\.1\.\d+ [mw]\d*-k8s$/,

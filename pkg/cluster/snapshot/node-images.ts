@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { copyFile, link, mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { imageName, layoutImages, loadedNames } from '../drivers/namespaces/layout-images.ts';
+import { imageName, layoutImages, loadedNames } from '../images/layout-index.ts';
 import { ClusterError } from '../cluster-error.ts';
 import type { ClusterNode } from '../node.ts';
 

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { importImages, type Alias } from '../drivers/namespaces/import-images.ts';
-import { imageName, layoutImages } from '../drivers/namespaces/layout-images.ts';
+import { imageName, layoutImages } from '../images/layout-index.ts';
 import { seedImages } from '../drivers/namespaces/seed-images.ts';
 import { toolboxFor } from '../drivers/namespaces/toolbox.ts';
 import type { Manifest } from './manifest.ts';

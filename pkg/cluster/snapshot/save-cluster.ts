@@ -21,7 +21,7 @@ import { formatVersion, type Compression, type Manifest } from './manifest.ts';
 export interface LabPlaces {
   /** .coxswain/lab */
   readonly root: string;
-  /** deploy/lab */
+  /** deploy/node */
   readonly scripts: string;
   /** The OCI layout with the images that this installation has built. */
   readonly layout: string;

@@ -10,7 +10,7 @@ import {
   type StartedTestContainer,
 } from 'testcontainers';
 import { parseKubeconfig } from '../../client/kubeconfig.ts';
-import { ensureOwnImage } from '../drivers/docker/own-image.ts';
+import { ensurePackagedNodeImage } from '../drivers/docker/packaged-node-image.ts';
 import { defaultSettings } from '../config/cluster-settings.ts';
 import { engineFacts, type EngineFacts } from '../drivers/docker/engine.ts';
 import { engineSettings, nodeContainer } from '../drivers/docker/node-container.ts';
@@ -69,7 +69,7 @@ export class CoxswainContainer extends GenericContainer {
     const runtime = await getContainerRuntimeClient();
     const { dockerode } = runtime.container;
     // Its name must not be looked for in a public registry.
-    if (this.#image === nodeImage) await ensureOwnImage(dockerode, (text) => log.info(text.trim()));
+    if (this.#image === nodeImage) await ensurePackagedNodeImage(dockerode, (text) => log.info(text.trim()));
     await this.#applyHostSettings(await engineFacts(dockerode));
     const names = [runtime.info.containerRuntime.host, ...this.networkAliases];
     this.createOpts.Cmd = ['cluster', `--tls-san=${names.join(',')}`, ...savedFlags, ...this.#flags];

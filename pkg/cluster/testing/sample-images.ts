@@ -3,7 +3,7 @@ import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { Header } from 'tar';
 import { blobFile, digestOf, indexType, manifestType, type Descriptor } from '../images/oci.ts';
-import { nameAnnotation } from '../drivers/namespaces/layout-images.ts';
+import { nameAnnotation } from '../images/layout-index.ts';
 
 export interface SampleBlob extends Descriptor {
   readonly bytes: Buffer;

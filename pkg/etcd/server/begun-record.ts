@@ -12,7 +12,7 @@ export interface BegunRecord extends WalIdentity {
 }
 
 /** The record in the data directory of a member. */
-export function begunFile(dataDirectory: string): string {
+export function creationFlagsFile(dataDirectory: string): string {
   return path.join(dataDirectory, 'member', 'begun');
 }
 
@@ -81,7 +81,7 @@ export function requireBegunLog(
   walDirectory: string,
   identity: WalIdentity | undefined,
 ): void {
-  const file = begunFile(dataDirectory);
+  const file = creationFlagsFile(dataDirectory);
   const begun = readBegun(files, file);
   if (begun === undefined || (begun.memberId === identity?.memberId && begun.clusterId === identity.clusterId)) return;
   if (identity !== undefined)

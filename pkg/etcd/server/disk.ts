@@ -7,7 +7,7 @@ import { WalError } from '../wal/errors.ts';
 import type { FileSystem } from '../wal/file-system.ts';
 import { Wal, walExists } from '../wal/wal.ts';
 import type { WalIdentity } from '../wal/wal-replay.ts';
-import { begunFile, requireBegunLog, writeBegun } from './begun-record.ts';
+import { creationFlagsFile, requireBegunLog, writeBegun } from './begun-record.ts';
 import { bootstrapState, identityInLog } from './bootstrap.ts';
 import type { InitialMembers } from '../snapshot/membership.ts';
 
@@ -44,7 +44,7 @@ export async function openDisk(
   const walDirectory = options.walDirectory ?? path.join(dataDirectory, 'member', 'wal');
   requireBegunLog(files, dataDirectory, walDirectory, identityInLog(files, walDirectory));
   const opened = await openLog(dataDirectory, walDirectory, snapshots, options);
-  await writeBegun(files, begunFile(dataDirectory), { ...identity, walDirectory });
+  await writeBegun(files, creationFlagsFile(dataDirectory), { ...identity, walDirectory });
   return opened;
 }
 

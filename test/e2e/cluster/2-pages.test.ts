@@ -110,7 +110,7 @@ describe('on a machine', () => {
 describe('with a Docker Engine', () => {
   let docker = '';
   beforeAll(async () => {
-    const programs = (await run('deploy/lab/fetch-docker.sh .cache')).trim();
+    const programs = (await run('test/support/docker/fetch-docker.sh .cache')).trim();
     docker = `export PATH=${shellWord(programs)}:$PATH\n`;
   }, 300_000);
 

@@ -4,13 +4,13 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { LabDriver } from '../../../pkg/cluster/drivers/namespaces/lab-driver.ts';
-import { labPid, nodePids } from '../../../pkg/cluster/drivers/namespaces/lab-process.ts';
+import { NamespaceDriver } from '../../../pkg/cluster/drivers/namespaces/namespace-driver.ts';
+import { sandboxPid, nodePids } from '../../../pkg/cluster/drivers/namespaces/sandbox-process.ts';
 import { eventually, repository } from './cluster.ts';
 
 // A lab of its own, beside that of the other tests; images come from their cache.
 const stateDirectory = mkdtempSync(path.join(tmpdir(), "host's "));
-const driver = new LabDriver({ stateDirectory, deployDirectory: path.join(repository, 'deploy'), bundle: '' });
+const driver = new NamespaceDriver({ stateDirectory, deployDirectory: path.join(repository, 'deploy'), bundle: '' });
 const root = path.join(stateDirectory, 'lab');
 const port = 7643;
 const options = { encoding: 'utf8' } as const;
@@ -108,7 +108,7 @@ test.each([
       ?.powerOff();
   const { status, stderr } = spawnSync('nsenter', cluster('down'), options);
   expect([status, stderr]).toEqual([0, '']);
-  expect(labPid(root)).toBeUndefined();
+  expect(sandboxPid(root)).toBeUndefined();
   expect(readdirSync(stateDirectory).sort()).toEqual(['bin', 'cache', 'kubeconfig']);
   expect(host()).toEqual(before);
 });
@@ -136,7 +136,7 @@ test('"up" mends what it finds, and keeps what the cluster holds', async () => {
   const files = ['pid', 'uplink.pid', 'nodes/m-k8s/pid', 'nodes/w1-k8s/pid'].map((name) => path.join(root, name));
   const stopped = spawnSync('nsenter', cluster('stop'), options);
   expect([stopped.status, stopped.stderr]).toEqual([0, '']);
-  expect(labPid(root)).toBeUndefined();
+  expect(sandboxPid(root)).toBeUndefined();
   // As after a reboot: the numbers in files are those of strangers.
   const stranger = spawn('sleep', ['1000'], { argv0: 'slirp4netns', stdio: 'ignore' });
   for (const file of files) writeFileSync(file, `${stranger.pid}\n`);

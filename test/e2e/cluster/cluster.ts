@@ -2,8 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { LabDriver } from '../../../pkg/cluster/drivers/namespaces/lab-driver.ts';
-import type { LabNode } from '../../../pkg/cluster/drivers/namespaces/lab-machine.ts';
+import { NamespaceDriver } from '../../../pkg/cluster/drivers/namespaces/namespace-driver.ts';
+import type { NamespaceNode } from '../../../pkg/cluster/drivers/namespaces/namespace-node.ts';
 import type { CommandResult } from '../../../pkg/cluster/node.ts';
 import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
 
@@ -11,7 +11,7 @@ export const repository = path.resolve(__dirname, '../../..');
 export const stateDirectory = path.join(repository, '.coxswain');
 export const kubeconfig = path.join(stateDirectory, 'kubeconfig');
 
-export const driver = new LabDriver({
+export const driver = new NamespaceDriver({
   stateDirectory,
   deployDirectory: path.join(repository, 'deploy'),
   bundle: path.join(repository, 'dist/coxswain.cjs'),
@@ -41,7 +41,7 @@ export function recreateCluster(): void {
   rmSync(conditionFile, { force: true });
 }
 
-export function machine(name: string): LabNode {
+export function machine(name: string): NamespaceNode {
   const found = driver.nodes().find((row) => row.name === name);
   if (found === undefined) throw new Error(`the lab has no machine ${name} that is up`);
   return found;

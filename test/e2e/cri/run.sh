@@ -13,16 +13,16 @@ stop() {
   if [ -n "$pid" ] && [ -e "/proc/$pid" ]; then
     kill -KILL "$pid"; for _ in $(seq 1 500); do [ -e "/proc/$pid" ] || break; sleep 0.02; done
   fi
-  . deploy/lab/cgroups.sh; sweep_cgroups "$(cat "$work/cgroup" 2>/dev/null || true)"
+  . deploy/node/cgroups.sh; sweep_cgroups "$(cat "$work/cgroup" 2>/dev/null || true)"
   rm -rf "$state"
 }
 trap stop EXIT; trap 'exit 143' TERM INT
-unshare --mount "$rootfs/usr/bin/busybox" sh deploy/lab/toolbox.sh "$rootfs" "$PWD" "$state" "$PWD/deploy/lab/lab-up.sh" "$work"
+unshare --mount "$rootfs/usr/bin/busybox" sh deploy/node/toolbox.sh "$rootfs" "$PWD" "$state" "$PWD/deploy/node/lab-up.sh" "$work"
 export PATH=$PWD/.cache/cri/bin:/usr/local/bin:/usr/sbin:/usr/bin:$PATH
-inside() { nsenter -t "$(cat "$work/pid")" -m -n -p -u -i -- "$PWD/deploy/lab/join.sh" "$@"; }
+inside() { nsenter -t "$(cat "$work/pid")" -m -n -p -u -i -- "$PWD/deploy/node/join.sh" "$@"; }
 echo '192.168.1.50 cri' > "$work/hosts"
-inside "$PWD/deploy/lab/node-up.sh" "$work" cri 192.168.1.50
+inside "$PWD/deploy/node/node-up.sh" "$work" cri 192.168.1.50
 node=$(cat "$work/nodes/cri/pid")
 # CRI_WORK is not on an overlay, because a runtime makes its own. Jest writes to the checkout, which nodes may only read.
-CRI_WORK=/var/lib/cri TMPDIR=/tmp inside nsenter -t "$node" -m -n -p -u -i -- "$PWD/deploy/lab/join.sh" \
+CRI_WORK=/var/lib/cri TMPDIR=/tmp inside nsenter -t "$node" -m -n -p -u -i -- "$PWD/deploy/node/join.sh" \
   bash -c 'mkdir -p "$CRI_WORK" && mount -o remount,bind,rw "$0" && cd "$0" && exec node node_modules/jest/bin/jest.js --selectProjects cri --reporters default ./test/e2e/cri/progress-reporter.cjs --runInBand "$@"' "$PWD" "$@"

@@ -14,15 +14,15 @@ coxswain() { node dist/coxswain/start.cjs "$@"; }
 
 unified_alone() { [ "$(stat -fc %T /sys/fs/cgroup)" = cgroup2fs ]; }
 in_lab() { nsenter -t "$(< /srv/lab/pid)" -m -n -p -u -i -- "$@"; }
-on_machine() { in_lab nsenter -t "$(< /srv/lab/nodes/m-k8s/pid)" -m -n -p -u -i -- "$PWD/deploy/lab/join.sh" "$@"; }
-boot_machine() { in_lab "$PWD/deploy/lab/join.sh" "$PWD/deploy/lab/node-up.sh" /srv/lab m-k8s 192.168.1.10; }
+on_machine() { in_lab nsenter -t "$(< /srv/lab/nodes/m-k8s/pid)" -m -n -p -u -i -- "$PWD/deploy/node/join.sh" "$@"; }
+boot_machine() { in_lab "$PWD/deploy/node/join.sh" "$PWD/deploy/node/node-up.sh" /srv/lab m-k8s 192.168.1.10; }
 one_machine() {
   mkdir -p /srv/lab/nodes/m-k8s/var-lib; touch /srv/lab/hosts
   cp -a .coxswain/cache/containerd/root /srv/lab/nodes/m-k8s/var-lib/containerd
-  deploy/lab/lab-up.sh /srv/lab && boot_machine
+  deploy/node/lab-up.sh /srv/lab && boot_machine
 }
 one_container() {
-  on_machine setsid -f "$PWD/deploy/lab/supervise.sh" /var/log/containerd.log - containerd
+  on_machine setsid -f "$PWD/deploy/node/supervise.sh" /var/log/containerd.log - containerd
   for _ in $(seq 600); do on_machine ctr version && break; sleep 1; done
   on_machine ctr -n k8s.io run -d --net-host --memory-limit 67108864 --cgroup /kubepods/web docker.io/library/nginx:1.22.1 web || return 1
   local folder; folder=$(echo /sys/fs/cgroup/coxswain-lab.*/m-k8s/kubepods/web)
@@ -32,7 +32,7 @@ one_container() {
 boot_again() { in_lab kill -KILL "$(< /srv/lab/nodes/m-k8s/pid)"; boot_machine && on_machine true; }
 no_lab() {
   local pid; pid=$(< /srv/lab/pid); kill -KILL "$pid"; while [ -e "/proc/$pid" ]; do sleep 0.1; done
-  (. deploy/lab/cgroups.sh; sweep_cgroups "$(< /srv/lab/cgroup)"); rm -rf /srv/lab; ! ls -d /sys/fs/cgroup/coxswain-lab.*
+  (. deploy/node/cgroups.sh; sweep_cgroups "$(< /srv/lab/cgroup)"); rm -rf /srv/lab; ! ls -d /sys/fs/cgroup/coxswain-lab.*
 }
 # Each call goes on where the last one gave up: this machine has one processor, and its system calls are slow.
 up() { for _ in 1 2 3; do coxswain cluster up --has-images --workers=0 && return; done; return 1; }

@@ -5,16 +5,16 @@
 # engine.sh stop WORK                      Ends the engine with all of its containers. Images and volumes stay in WORK/docker.
 set -euo pipefail
 here=$(dirname "$(readlink -f "$0")"); repository=$here/../../..
-. "$repository/deploy/lab/cgroups.sh"
+. "$repository/deploy/node/cgroups.sh"
 usage() { sed -n '2,5s/^# //p' "$0" >&2; exit 2; }
 [ $# -ge 2 ] || usage
 verb=$1 work=$(readlink -m "$2"); shift 2
 fail() { printf 'engine: %s\n' "$1" >&2; exit 1; }
 living() { lab_pid "$work" > /dev/null; }
 answers() { curl -fsS -m 2 --unix-socket "$work/docker.sock" http://engine/_ping > /dev/null 2>&1; }
-inside() { nsenter -t "$(cat "$work/pid")" -m -n -p -u -i -- "$repository/deploy/lab/join.sh" "$@"; }
+inside() { nsenter -t "$(cat "$work/pid")" -m -n -p -u -i -- "$repository/deploy/node/join.sh" "$@"; }
 # The repository's cache, unless COXSWAIN_CACHE names another one.
-programs() { "$repository/deploy/lab/fetch-docker.sh" "${COXSWAIN_CACHE:-$repository/.cache}"; }
+programs() { "$repository/test/support/docker/fetch-docker.sh" "${COXSWAIN_CACHE:-$repository/.cache}"; }
 
 case $verb in
 start)
@@ -22,7 +22,7 @@ start)
   [ ${#work} -le 90 ] || fail "$work is too long a path for a socket (90 characters)"
   mkdir -p "$work"; path=$(programs)
   if living && answers; then echo "DOCKER_HOST=unix://$work/docker.sock"; exit 0; fi
-  living || "$repository/deploy/lab/lab-up.sh" "$work"
+  living || "$repository/deploy/node/lab-up.sh" "$work"
   rm -f "$work/docker.sock"
   # A score other than 0 needs CAP_SYS_RESOURCE, which root in a container often lacks. From version 25 on there is no other, and no such flag.
   score=(); if PATH=${path:+$path:}$PATH dockerd --help | grep -e --oom-score-adjust > /dev/null; then score=(--oom-score-adjust=0); fi

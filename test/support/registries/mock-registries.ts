@@ -9,7 +9,7 @@ import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { blobFile, digestOf, type OciManifest } from '../../../pkg/cluster/images/oci.ts';
-import { imageName, layoutImages } from '../../../pkg/cluster/drivers/namespaces/layout-images.ts';
+import { imageName, layoutImages } from '../../../pkg/cluster/images/layout-index.ts';
 import {
   sampleBlob,
   sampleImage,

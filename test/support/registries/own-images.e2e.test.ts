@@ -31,7 +31,7 @@ function writeArchive(version: string, ...names: readonly string[]): readonly st
 
 /** The user's Docker Engine. It builds and pushes, and runs no containers. */
 async function startEngine(): Promise<void> {
-  const programs = (await mustRun(path.join(repository, 'deploy/lab/fetch-docker.sh'), [cache])).trim();
+  const programs = (await mustRun(path.join(repository, 'test/support/docker/fetch-docker.sh'), [cache])).trim();
   const PATH = [programs, file('bin'), process.env['PATH']].filter(Boolean).join(':');
   env = { PATH, DOCKER_HOST: `unix://${file('docker.sock')}`, SSL_CERT_FILE: host.caFile };
   // It ends with its PID namespace when the file "stop" appears.

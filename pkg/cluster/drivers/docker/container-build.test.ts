@@ -47,9 +47,9 @@ async function answer(request: IncomingMessage, response: ServerResponse): Promi
 
 beforeAll(async () => {
   directory = await mkdtemp(path.join(tmpdir(), 'container-build-'));
-  for (const folder of ['docker', 'images', 'lab'])
+  for (const folder of ['images', 'node/docker'])
     await mkdir(path.join(directory, 'deploy', folder), { recursive: true });
-  for (const file of ['deploy/docker/builder.dockerfile', 'coxswain.cjs', 'node.tar'])
+  for (const file of ['deploy/node/docker/builder.dockerfile', 'coxswain.cjs', 'node.tar'])
     await writeFile(path.join(directory, file), `content of ${file}`);
   const socketPath = path.join(directory, 'docker.sock');
   engine = createServer((request, response) => void answer(request, response));

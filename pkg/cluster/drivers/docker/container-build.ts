@@ -6,7 +6,7 @@ import type Docker from 'dockerode';
 import type { Container, ContainerCreateOptions } from 'dockerode';
 import { create, Parser, type ReadEntry } from 'tar';
 import { ClusterError } from '../../cluster-error.ts';
-import { followEngine, type EngineRow } from './follow.ts';
+import { followEngine, type EngineRow } from './engine-progress.ts';
 
 /** Official, and for both processors. Its Node.js is the one that runs in the nodes. */
 export const baseImage = 'node:24-trixie-slim';
@@ -85,8 +85,8 @@ async function buildTools(docker: BuildEngine, context: string, progress: (detai
   };
   try {
     const answer = await docker.buildImage(
-      { context, src: ['docker/builder.dockerfile'] },
-      { t: builderImage, dockerfile: 'docker/builder.dockerfile', buildargs: proxies() },
+      { context, src: ['node/docker/builder.dockerfile'] },
+      { t: builderImage, dockerfile: 'node/docker/builder.dockerfile', buildargs: proxies() },
     );
     await followEngine(docker, answer, hear);
   } catch (cause) {
@@ -110,7 +110,7 @@ async function createBuilder(
   return docker.createContainer({
     name,
     Image: builderImage,
-    Cmd: ['bash', 'deploy/docker/build-in-container.sh', path.basename(bundle)],
+    Cmd: ['bash', 'deploy/node/docker/build-in-container.sh', path.basename(bundle)],
     // As a person would see it: each step when it begins.
     Tty: true,
     Env: Object.entries(proxies()).map(([key, value]) => `${key}=${value}`),
@@ -133,7 +133,7 @@ function sourcesOf({ deployDirectory, bundle }: ContainerBuildParts): readonly R
   const programs = path.basename(bundle, '.cjs');
   const built = [path.basename(bundle), ...(existsSync(path.join(path.dirname(bundle), programs)) ? [programs] : [])];
   return [
-    create({ cwd: deployDirectory, prefix: 'deploy', portable: true }, ['docker', 'images', 'lab']),
+    create({ cwd: deployDirectory, prefix: 'deploy', portable: true }, ['images', 'node']),
     create({ cwd: path.dirname(bundle), prefix: 'dist', portable: true }, built),
   ].map((pack) => Readable.from(pack, { objectMode: false }));
 }

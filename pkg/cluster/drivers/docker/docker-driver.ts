@@ -9,7 +9,7 @@ import { apiPort, isControlPlane, defaultNodeSpecs, nodeSpecsOf, nodeImage, type
 import { createNetwork, subnetOf } from './cluster-network.ts';
 import { removeBuilds } from './container-build.ts';
 import { checkSettings, mountsOf, publishedPorts } from './container-settings.ts';
-import { DockerNode } from './docker-machine.ts';
+import { DockerNode } from './docker-node.ts';
 import { connectEngine, engineFacts, type EngineFacts } from './engine.ts';
 import { loadIntoNodes } from './load-into-nodes.ts';
 import { engineSettings, nodeContainer } from './node-container.ts';

@@ -1,8 +1,8 @@
 import { createReadStream } from 'node:fs';
 import { loadImages, type LoadedImage, type LoadOptions } from '../../images/load-images.ts';
-import { imageName, type LayoutImage } from '../namespaces/layout-images.ts';
+import { imageName, type LayoutImage } from '../../images/layout-index.ts';
 import { isControlPlane } from '../../topology.ts';
-import type { DockerNode } from './docker-machine.ts';
+import type { DockerNode } from './docker-node.ts';
 import { listedImages, markLoaded } from './served-images.ts';
 
 /** What the control plane's registry serves. Its blobs are those of that node's containerd. */

@@ -17,7 +17,7 @@ export interface NodeFile {
   readonly mode: number;
 }
 
-/** deploy/docker/boot.sh reads it. A node must reboot when it changes. */
+/** deploy/node/docker/boot.sh reads it. A node must reboot when it changes. */
 export const bootSettingsFile = '/etc/coxswain/boot.env';
 /** The port of the registry for built-in and loaded images. */
 const imagesPort = 5000;

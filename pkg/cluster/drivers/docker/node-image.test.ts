@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { isOwnImage } from './node-image.ts';
+import { isPackagedImage } from './node-image.ts';
 
 test('the image of a node holds every image that the project builds, and none of users', () => {
   const scripts = path.join(__dirname, '../../../../deploy/images');
@@ -9,6 +9,6 @@ test('the image of a node holds every image that the project builds, and none of
     .map((name) => readFileSync(path.join(scripts, name), 'utf8'));
   const names = new Set(texts.join('\n').match(/(docker\.io|registry\.k8s\.io)\/[a-z/-]+(?=:)/g));
   expect(names).toContain('docker.io/library/coxswain-ingress');
-  expect([...names].filter((name) => !isOwnImage(`${name}:1`))).toEqual([]);
-  expect(isOwnImage('docker.io/library/app:1')).toBe(false);
+  expect([...names].filter((name) => !isPackagedImage(`${name}:1`))).toEqual([]);
+  expect(isPackagedImage('docker.io/library/app:1')).toBe(false);
 });

@@ -7,13 +7,13 @@ import type { ImageInspectInfo } from 'dockerode';
 import { containerdConfig } from '../../config/containerd-config.ts';
 import { nodeImageSettings } from '../../images/built-in-images.ts';
 import { ImageStore } from '../namespaces/image-store.ts';
-import { imageName, type LayoutImage } from '../namespaces/layout-images.ts';
+import { imageName, type LayoutImage } from '../../images/layout-index.ts';
 import { toolboxFor } from '../namespaces/toolbox.ts';
 import { ClusterError } from '../../cluster-error.ts';
 import { mustRun } from '../../host/run-command.ts';
 import { nodeImage } from '../../topology.ts';
 import { buildInContainer, type BuildEngine } from './container-build.ts';
-import { followEngine } from './follow.ts';
+import { followEngine } from './engine-progress.ts';
 
 /** Where the image of a node is built: by this machine's programs, or in a container. */
 export type BuildPlace = 'host' | 'container';
@@ -39,7 +39,7 @@ const ownImages =
   /^(docker\.io\/library\/(busybox|coxswain(-ingress)?|nginx)|registry\.k8s\.io\/(coredns\/coredns|pause)):/;
 
 /** Whether an image comes with the project. Docker would take the marks of deleted files in others for its own. */
-export function isOwnImage(name: string): boolean {
+export function isPackagedImage(name: string): boolean {
   return ownImages.test(name);
 }
 
@@ -87,7 +87,7 @@ export async function buildNodeArchive(
   progress('building the image of a node');
   await toolboxFor(parts.cacheDirectory).mustRun(
     [
-      path.join(parts.deployDirectory, 'docker', 'build-node.sh'),
+      path.join(parts.deployDirectory, 'node/docker/build-node.sh'),
       parts.cacheDirectory,
       parts.bundle,
       store.template,
@@ -120,7 +120,7 @@ async function onlyOwn(layout: string, target: string): Promise<string> {
   const index = JSON.parse(readFileSync(path.join(layout, 'index.json'), 'utf8')) as {
     readonly manifests: readonly LayoutImage[];
   };
-  const manifests = index.manifests.filter((image) => isOwnImage(imageName(image)));
+  const manifests = index.manifests.filter((image) => isPackagedImage(imageName(image)));
   if (manifests.length === index.manifests.length) return layout;
   await rm(target, { recursive: true, force: true });
   await mkdir(target, { recursive: true });
@@ -148,7 +148,7 @@ async function inspectNodeImage(docker: ImageEngine): Promise<ImageInspectInfo |
 
 function inputsOf({ deployDirectory, bundle }: Pick<NodeImageParts, 'deployDirectory' | 'bundle'>): string {
   const hash = createHash('sha256');
-  const folders = [path.join(deployDirectory, 'docker'), path.join(deployDirectory, 'images')];
+  const folders = [path.join(deployDirectory, 'node/docker'), path.join(deployDirectory, 'images')];
   const files = folders
     .filter((folder) => existsSync(folder))
     .flatMap((folder) =>

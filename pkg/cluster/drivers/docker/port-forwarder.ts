@@ -11,7 +11,7 @@ import type { HostListener, PortRequest } from '../namespaces/forward-listen.ts'
 import { ServiceForwarder } from '../namespaces/forward-services.ts';
 import type { ForwardedPort } from '../../node.ts';
 import { withServer } from '../../host/admin-kubeconfig.ts';
-import type { DockerNode } from './docker-machine.ts';
+import type { DockerNode } from './docker-node.ts';
 import { RelayClient } from './relay.ts';
 
 const exitWaitMs = 5_000;

@@ -1,4 +1,4 @@
-import { loadedAnnotation, nameAnnotation, type LayoutImage } from '../namespaces/layout-images.ts';
+import { loadedAnnotation, nameAnnotation, type LayoutImage } from '../../images/layout-index.ts';
 
 /** Parses the table of `ctr images ls`: name, media type, digest and more. */
 export function listedImages(table: string): readonly LayoutImage[] {

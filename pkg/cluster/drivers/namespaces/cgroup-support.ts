@@ -32,7 +32,7 @@ const runtimeDirectory = (): string => `/run/user/${process.getuid?.()}`;
 const userManager = (): string => `user.slice/user-${process.getuid?.()}.slice/user@${process.getuid?.()}.service`;
 
 /** Says why systemd cannot give this user a cgroup with all controllers; undefined when it can. */
-export function whyNotDelegated(root = '/sys/fs/cgroup'): string | undefined {
+export function delegationProblem(root = '/sys/fs/cgroup'): string | undefined {
   if (!existsSync(path.join(root, 'cgroup.controllers'))) return 'the host does not use cgroup v2';
   const file = path.join(root, userManager(), 'cgroup.controllers');
   const isManaged = existsSync(file) && existsSync(`${runtimeDirectory()}/systemd/private`);

@@ -1,11 +1,11 @@
 import { isUsable } from '../../host/host-check.ts';
-import { labHostChecks, type HostFacts } from './host-checks.ts';
+import { namespaceHostChecks, type HostFacts } from './host-checks.ts';
 import { canLowerOomScore } from './services.ts';
 import { parseIdRange } from './user-namespace.ts';
 
 function checks(changes: Partial<HostFacts>, sysctls: Readonly<Record<string, string | undefined>> = {}) {
   const settings = { 'user/max_user_namespaces': '100', 'net/bridge/bridge-nf-call-iptables': '0', ...sysctls };
-  return labHostChecks({
+  return namespaceHostChecks({
     ...{ platform: 'linux', architecture: 'x64', kernel: '6.12.48+deb13-amd64', isRoot: false, user: 'dev' },
     ...{ nodePath: '/usr/bin/node', hasAppArmorProfile: false, hasSubordinateIds: true, hasIdMapTools: true },
     ...{ cgroupProblem: undefined, tunProblem: undefined },

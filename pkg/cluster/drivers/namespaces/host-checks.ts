@@ -2,7 +2,7 @@ import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import { release } from 'node:os';
 import type { HostCheck } from '../../host/host-check.ts';
 import { ClusterError } from '../../cluster-error.ts';
-import { requireControllers, whyNotDelegated } from './cgroup-support.ts';
+import { requireControllers, delegationProblem } from './cgroup-support.ts';
 import { hasIdMapTools, isRoot, subordinateRanges, userName } from './user-namespace.ts';
 
 /** What the checks need to know about the host. */
@@ -46,7 +46,7 @@ export const tunFix = 'as root, run "modprobe tun; chmod 666 /dev/net/tun"';
 
 function cgroupProblem(): HostFacts['cgroupProblem'] {
   if (!isRoot()) {
-    const message = whyNotDelegated();
+    const message = delegationProblem();
     return message === undefined ? undefined : { message };
   }
   try {
@@ -168,7 +168,7 @@ function tun({ tunProblem: problem }: HostFacts): HostCheck {
 }
 
 /** Checks whether this user can run nodes in namespaces of this host, and with which limitations. */
-export function labHostChecks(facts = hostFacts()): readonly HostCheck[] {
+export function namespaceHostChecks(facts = hostFacts()): readonly HostCheck[] {
   if (facts.platform !== 'linux') return [kernel(facts)];
   const checks = [kernel, ...(facts.isRoot ? [] : [userNamespaces, subordinateIds]), cgroups, bridgeFilter, tun];
   return checks.map((check) => check(facts));
@@ -176,6 +176,8 @@ export function labHostChecks(facts = hostFacts()): readonly HostCheck[] {
 
 /** Throws for the first requirement that the host does not meet, of those named or else of all. */
 export function requireUsableHost(names?: readonly string[]): void {
-  const failed = labHostChecks().find(({ name, status }) => status === 'failed' && names?.includes(name) !== false);
+  const failed = namespaceHostChecks().find(
+    ({ name, status }) => status === 'failed' && names?.includes(name) !== false,
+  );
   if (failed !== undefined) throw new ClusterError('boot-failed', failed.detail, failed.fix ?? 'run "coxswain doctor"');
 }

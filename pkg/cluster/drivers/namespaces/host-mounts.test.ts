@@ -2,7 +2,7 @@ import { realpathSync } from 'node:fs';
 import { checkedMounts } from './host-mounts.ts';
 
 const hostPath = realpathSync(__dirname);
-const own = { bin: `${hostPath}/state/bin`, scripts: '/opt/coxswain/deploy/lab' };
+const own = { bin: `${hostPath}/state/bin`, scripts: '/opt/coxswain/deploy/node' };
 const check = (...nodePaths: readonly string[]): readonly string[] =>
   checkedMounts(
     nodePaths.map((nodePath) => ({ hostPath, nodePath, readOnly: false })),

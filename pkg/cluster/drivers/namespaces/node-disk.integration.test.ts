@@ -4,21 +4,22 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { linkTestRootfs } from '../../rootfs/rootfs.fixture.ts';
 import { saveMounts } from './host-mounts.ts';
-import { LabDriver } from './lab-driver.ts';
-import { LabNode } from './lab-machine.ts';
+import { NamespaceDriver } from './namespace-driver.ts';
+import { NamespaceNode } from './namespace-node.ts';
 import { Toolbox } from './toolbox.ts';
 
 const deployDirectory = path.resolve(__dirname, '../../../../deploy');
 const stateDirectory = mkdtempSync(path.join(tmpdir(), "it's [a], state:"));
 const inState = (name: string): string => path.join(stateDirectory, name);
-const paths = { root: inState('lab'), scripts: path.join(deployDirectory, 'lab'), bin: inState('bin') };
+const paths = { root: inState('lab'), scripts: path.join(deployDirectory, 'node'), bin: inState('bin') };
 const toolbox = new Toolbox(stateDirectory);
 // Without services: no container runtime starts.
 const [one, two] = [1, 2].map(
-  (n) => new LabNode({ name: `w${n}-k8s`, ip: `192.168.1.10${n}`, role: 'worker' }, paths, () => Promise.resolve()),
-) as [LabNode, LabNode];
+  (n) =>
+    new NamespaceNode({ name: `w${n}-k8s`, ip: `192.168.1.10${n}`, role: 'worker' }, paths, () => Promise.resolve()),
+) as [NamespaceNode, NamespaceNode];
 
-async function on(node: LabNode, script: string): Promise<string> {
+async function on(node: NamespaceNode, script: string): Promise<string> {
   const { stdout, stderr } = await node.exec(['sh', '-c', script]);
   return (stdout + stderr).trim();
 }
@@ -44,7 +45,7 @@ beforeAll(async () => {
 }, 300_000);
 
 afterAll(async () => {
-  await new LabDriver({ stateDirectory, deployDirectory, bundle: '' }).down({ purge: false });
+  await new NamespaceDriver({ stateDirectory, deployDirectory, bundle: '' }).down({ purge: false });
   execFileSync('rm', ['-rf', stateDirectory]);
 });
 

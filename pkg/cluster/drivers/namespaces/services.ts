@@ -39,7 +39,7 @@ const keepalived: NodeService = {
 };
 
 export interface BootOptions {
-  /** deploy/lab */
+  /** deploy/node */
   readonly scripts: string;
   /** Absent where one machine is the whole control plane. */
   readonly sharedAddress: string | undefined;

@@ -1,13 +1,13 @@
 import { spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync } from 'node:fs';
 import path from 'node:path';
-import { enterCommand, type LabPaths } from './lab-machine.ts';
-import { labPid } from './lab-process.ts';
+import { enterCommand, type SandboxPaths } from './namespace-node.ts';
+import { sandboxPid } from './sandbox-process.ts';
 import { standardPath, Toolbox, type Command } from './toolbox.ts';
 import { isRoot, joinUserNamespaceFlags } from './user-namespace.ts';
 
 function spawnDetached(
-  paths: LabPaths,
+  paths: SandboxPaths,
   name: string,
   [program, ...args]: Command,
   { fds = [], env = {} }: { readonly fds?: readonly number[]; readonly env?: NodeJS.ProcessEnv } = {},
@@ -22,8 +22,13 @@ function spawnDetached(
  * Starts `coxswain ARGS` in the lab's namespaces, with its output in NAME.log. It inherits `fds` as descriptors 3 and
  * up, and can open ports on the host with `openHostPorts`.
  */
-export function spawnInLab(paths: LabPaths, name: string, args: readonly string[], fds: readonly number[] = []): void {
-  const command = enterCommand(paths, [labPid(paths.root) ?? 0], [path.join(paths.bin, 'coxswain'), ...args]);
+export function spawnInSandbox(
+  paths: SandboxPaths,
+  name: string,
+  args: readonly string[],
+  fds: readonly number[] = [],
+): void {
+  const command = enterCommand(paths, [sandboxPid(paths.root) ?? 0], [path.join(paths.bin, 'coxswain'), ...args]);
   const parent: Command = [process.execPath, path.join(paths.bin, 'programs/listen.cjs'), '--parent', `${fds.length}`];
   const env = { PATH: standardPath, LC_ALL: 'C.UTF-8' };
   spawnDetached(paths, name, isRoot() ? command : [...parent, ...command], { fds, env });
@@ -33,8 +38,8 @@ export function spawnInLab(paths: LabPaths, name: string, args: readonly string[
  * Starts `coxswain ARGS` with the host's network, files and Node.js and the user's environment, but in the lab's PID
  * namespace, so that it ends with the cluster.
  */
-export function spawnOnHost(paths: LabPaths, name: string, args: readonly string[]): void {
-  const pid = labPid(paths.root) ?? 0;
+export function spawnOnHost(paths: SandboxPaths, name: string, args: readonly string[]): void {
+  const pid = sandboxPid(paths.root) ?? 0;
   const start = path.join(paths.bin, 'programs/start.cjs');
   const program = [process.execPath, existsSync(start) ? start : path.join(paths.bin, 'coxswain.cjs'), ...args];
   const flags = [...joinUserNamespaceFlags(pid), `--pid=/proc/${pid}/ns/pid`];

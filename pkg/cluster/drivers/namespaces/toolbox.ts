@@ -6,7 +6,7 @@ import type { CommandOptions, CommandResult } from '../../node.ts';
 import { packageDirectory } from '../../host/package-directory.ts';
 import { currentRootfs, withOwnLibraries } from '../../rootfs/rootfs.ts';
 import { checkResult, runCommand } from '../../host/run-command.ts';
-import { labPid } from './lab-process.ts';
+import { sandboxPid } from './sandbox-process.ts';
 import { isRoot, joinUserNamespaceFlags, newUserNamespaceFlags } from './user-namespace.ts';
 
 /** A program and its arguments. */
@@ -44,13 +44,13 @@ export class Toolbox {
     if (rootfs === undefined) return [command[0] ?? '', ...command.slice(1)];
     const deploy = realpathSync(path.join(packageDirectory(), 'deploy'));
     const kept = [path.dirname(deploy), realpathSync(this.#stateDirectory)];
-    const script = [path.join(rootfs, 'usr/bin/busybox'), 'sh', path.join(deploy, 'lab/toolbox.sh'), rootfs, ...kept];
+    const script = [path.join(rootfs, 'usr/bin/busybox'), 'sh', path.join(deploy, 'node/toolbox.sh'), rootfs, ...kept];
     const unshare = (flags: readonly string[]): Command => [
       ...withOwnLibraries(rootfs, 'usr/bin/unshare'),
       ...[...flags, '--mount', '--', ...script, ...command],
     ];
     if (isRoot()) return unshare([]);
-    const pid = labPid(path.join(this.#stateDirectory, 'lab'));
+    const pid = sandboxPid(path.join(this.#stateDirectory, 'lab'));
     if (pid === undefined) return unshare(newUserNamespaceFlags());
     return this.nsenter([...joinUserNamespaceFlags(pid), '--', ...unshare([])]);
   }

@@ -6,7 +6,7 @@ import type { ClusterSettings } from '../../config/cluster-settings.ts';
 import { ClusterError } from '../../cluster-error.ts';
 import type { ClusterNode, NodeDriver } from '../../node.ts';
 import { mustRun, runCommand } from '../../host/run-command.ts';
-import { VagrantNode } from './vagrant-machine.ts';
+import { VagrantNode } from './vagrant-node.ts';
 
 export interface VagrantDriverOptions {
   /** Where the SSH settings are kept. */

@@ -7,7 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { errorMessage } from '../../../base/errors.ts';
 import { replaceFile } from '../../../base/replace-file.ts';
 import { listedImages, markLoaded } from '../../drivers/docker/served-images.ts';
-import { imageName, layoutImages, loadedAnnotation, type LayoutImage } from '../../drivers/namespaces/layout-images.ts';
+import { imageName, layoutImages, loadedAnnotation, type LayoutImage } from '../../images/layout-index.ts';
 
 const blobs = '/var/lib/containerd/io.containerd.content.v1.content/blobs';
 

@@ -2,14 +2,14 @@ import { chmodSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs
 import type { Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { PagePort } from './page-port.ts';
+import { DashboardPort } from './dashboard-port.ts';
 
 let folder = '';
-let page: PagePort;
+let page: DashboardPort;
 const open: Server[] = [];
 beforeEach(() => {
   folder = mkdtempSync(path.join(tmpdir(), 'page-port-'));
-  page = new PagePort(path.join(folder, 'page.json'));
+  page = new DashboardPort(path.join(folder, 'page.json'));
 });
 afterEach(() => {
   for (const server of open.splice(0)) server.close();

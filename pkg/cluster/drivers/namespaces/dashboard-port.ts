@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { createServer, type AddressInfo, type Server } from 'node:net';
 
-export interface PageState {
+export interface DashboardState {
   readonly port: number;
   /** Whoever has it is the cluster's administrator. */
   readonly token: string;
@@ -21,16 +21,16 @@ function listenAt(port: number): Promise<Server | undefined> {
  * Where a lab's page answers at 127.0.0.1 of this machine, and by which token. Both stay as long as the lab's folder does, so
  * that a browser that has the page open finds it again after "make stop" and "make up".
  */
-export class PagePort {
+export class DashboardPort {
   readonly file: string;
   constructor(file: string) {
     this.file = file;
   }
 
   /** Undefined for users who may not read it, and for labs that never had a page. */
-  get #state(): PageState | undefined {
+  get #state(): DashboardState | undefined {
     try {
-      return existsSync(this.file) ? (JSON.parse(readFileSync(this.file, 'utf8')) as PageState) : undefined;
+      return existsSync(this.file) ? (JSON.parse(readFileSync(this.file, 'utf8')) as DashboardState) : undefined;
     } catch {
       return undefined;
     }
@@ -50,7 +50,7 @@ export class PagePort {
     const { port = 0, token = randomBytes(24).toString('base64url') } = this.#state ?? {};
     const server = (await listenAt(port)) ?? (await listenAt(0));
     if (server === undefined) throw new Error('no port of 127.0.0.1 can be listened on');
-    const state: PageState = { port: (server.address() as AddressInfo).port, token };
+    const state: DashboardState = { port: (server.address() as AddressInfo).port, token };
     await writeFile(this.file, JSON.stringify(state), { mode: 0o600 });
     return server;
   }

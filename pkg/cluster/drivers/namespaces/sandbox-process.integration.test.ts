@@ -2,11 +2,11 @@ import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { LabDriver } from './lab-driver.ts';
-import { labPid, nodePids, uplinkPid } from './lab-process.ts';
+import { NamespaceDriver } from './namespace-driver.ts';
+import { sandboxPid, nodePids, uplinkPid } from './sandbox-process.ts';
 
 const deployDirectory = path.resolve(__dirname, '../../../../deploy');
-const scripts = path.join(deployDirectory, 'lab');
+const scripts = path.join(deployDirectory, 'node');
 const isRoot = process.getuid?.() === 0;
 const canBoot = isRoot && spawnSync('sh', ['-c', 'command -v tini-static && unshare -n true']).status === 0;
 
@@ -39,8 +39,8 @@ test('after a reboot, the numbers in files of a lab are those of strangers, who 
   writeFileSync(path.join(root, 'pid'), `${first}\n`);
   writeFileSync(path.join(root, 'nodes/m-k8s/pid'), '1\n');
   writeFileSync(path.join(root, 'uplink.pid'), `${uplink}\n`);
-  expect([labPid(root), nodePids(root, 'm-k8s'), uplinkPid(root)]).toEqual([undefined, undefined, undefined]);
-  const driver = new LabDriver({ stateDirectory, deployDirectory, bundle: '' });
+  expect([sandboxPid(root), nodePids(root, 'm-k8s'), uplinkPid(root)]).toEqual([undefined, undefined, undefined]);
+  const driver = new NamespaceDriver({ stateDirectory, deployDirectory, bundle: '' });
   expect(driver.nodes()).toEqual([]);
   writeFileSync(path.join(root, 'host-port'), '7443');
   expect(driver.apiServer).toBe('https://127.0.0.1:7443'); // the port that it had
@@ -53,11 +53,11 @@ test('after a reboot, the numbers in files of a lab are those of strangers, who 
   'a lab whose start was killed before it had written its number ends with "down" (needs root)',
   async () => {
     spawnSync(path.join(scripts, 'lab-up.sh'), [root]);
-    const pid = labPid(root) ?? 0;
+    const pid = sandboxPid(root) ?? 0;
     expect(readFileSync(`/proc/${pid}/comm`, 'utf8')).toBe('tini-static\n');
     rmSync(path.join(root, 'pid'));
-    expect(labPid(root)).toBeUndefined();
-    await new LabDriver({ stateDirectory, deployDirectory, bundle: '' }).down({ purge: false });
+    expect(sandboxPid(root)).toBeUndefined();
+    await new NamespaceDriver({ stateDirectory, deployDirectory, bundle: '' }).down({ purge: false });
     expect(isAlive(pid)).toBe(false);
   },
   30_000,

@@ -5,7 +5,7 @@
 set -euo pipefail
 root=$1 pid=$2 ranges=10.96.0.0/12,172.16.0.0/16,192.168.1.0/24
 for range in "${@:3}"; do ranges+=,$range; done
-# shellcheck source=deploy/lab/cgroups.sh
+# shellcheck source=deploy/node/cgroups.sh
 . "${0%/*}/cgroups.sh"
 command -v slirp4netns >/dev/null || { echo 'uplink: slirp4netns is not installed' >&2; exit 1; }
 # The rules come first, so that no packet leaves without them. They reject the Service, pod and node ranges, the host's

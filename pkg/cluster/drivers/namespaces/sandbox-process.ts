@@ -40,15 +40,15 @@ function isInit(process: string, kind: 'lab' | 'node', root: string, name = ''):
  * The first process of the lab in this folder, or undefined when it does not run. A number alone proves nothing: the file
  * outlives a reboot, and numbers are used again. The lab's cgroup has a name that no other one ever has.
  */
-export function labPid(root: string): number | undefined {
+export function sandboxPid(root: string): number | undefined {
   const [pid, group] = [Number(firstLine(path.join(root, 'pid'))), firstLine(path.join(root, 'cgroup'))];
   if (!(pid > 0 && group.startsWith('coxswain-lab.'))) return undefined;
   return isInGroup(`/proc/${pid}`, group) || isInit(`/proc/${pid}`, 'lab', root) ? pid : undefined;
 }
 
 /** Whether the running lab has cgroups of its own, so that its nodes can enforce limits. */
-export function labHasCgroups(root: string): boolean {
-  const pid = labPid(root);
+export function sandboxHasCgroups(root: string): boolean {
+  const pid = sandboxPid(root);
   return pid !== undefined && isInGroup(`/proc/${pid}`, firstLine(path.join(root, 'cgroup')));
 }
 
@@ -61,7 +61,7 @@ export function bootProcesses(root: string): readonly number[] {
 
 /** The first process of a machine, as the lab counts, and the lab's; undefined when one of them does not run. */
 export function nodePids(root: string, name: string): readonly [lab: number, node: number] | undefined {
-  const lab = labPid(root);
+  const lab = sandboxPid(root);
   const pid = Number(firstLine(path.join(root, 'nodes', name, 'pid')));
   const group = `${firstLine(path.join(root, 'cgroup'))}/${name}`;
   if (lab === undefined || !(pid > 0)) return undefined;

@@ -2,12 +2,12 @@
 # programs.sh   Builds dist/coxswain.cjs and dist/coxswain unless they are current. Installs the runtime dependencies
 #               first if they are missing or older than the lock file.
 set -euo pipefail
-cd "$(dirname "$(readlink -f "$0")")/.."
+cd "$(dirname "$(readlink -f "$0")")/../.."
 built="$(sed -n -e '2s|^//release=||p' -e 2q dist/coxswain.cjs 2> /dev/null || true) $(cat dist/coxswain/node-version 2> /dev/null || true)"
 if [ -e dist/coxswain.cjs ] && [ "$built" = "$(node deploy/build/release.mjs)" ]; then touch dist/coxswain.cjs; exit; fi
 # npm writes this file last. -nt is also true if it is missing.
 if [ package-lock.json -nt node_modules/.package-lock.json ]; then
   if [ -e node_modules/jest ]; then scope=--include=dev; else scope=--omit=dev; fi
-  deploy/step.sh 'Installing npm packages' sh -c "npm ci $scope --ignore-scripts --loglevel=error > /dev/null"
+  deploy/build/step.sh 'Installing npm packages' sh -c "npm ci $scope --ignore-scripts --loglevel=error > /dev/null"
 fi
-deploy/step.sh 'Building Coxswain' node deploy/build/build.mjs programs
+deploy/build/step.sh 'Building Coxswain' node deploy/build/build.mjs programs

@@ -24,11 +24,11 @@ if command -v crun > /dev/null; then copy crun; fi
 mkdir -p "$programs/opt/cni/bin"; cp /usr/lib/cni/{bandwidth,bridge,host-local,loopback,portmap} "$programs/opt/cni/bin/"
 
 own=$work/own
-install -D boot.sh -t "$own/usr/lib/coxswain/"; install ../lab/supervise.sh ../lab/cgroups.sh "$own/usr/lib/coxswain/"
-install -D -m644 "$bundle" "$own/usr/local/lib/coxswain/coxswain.cjs"; install -D ../images/coxswain.sh "$own/usr/local/bin/coxswain"
+install -D boot.sh -t "$own/usr/lib/coxswain/"; install ../supervise.sh ../cgroups.sh "$own/usr/lib/coxswain/"
+install -D -m644 "$bundle" "$own/usr/local/lib/coxswain/coxswain.cjs"; install -D ../../images/coxswain.sh "$own/usr/local/bin/coxswain"
 if [ -d "${bundle%.cjs}" ]; then
   install -D -m644 -t "$own/usr/local/lib/coxswain/coxswain" "${bundle%.cjs}"/*
-  . ../images/compiled-code.sh; compile_again "$own/usr/local/lib/coxswain/coxswain"
+  . ../../images/compiled-code.sh; compile_again "$own/usr/local/lib/coxswain/coxswain"
 fi
 for program in kubeadm kubelet crictl etcdctl etcdutl; do printf '#!/bin/sh\nexec coxswain %s "$@"\n' $program > "$own/usr/local/bin/$program"; chmod 755 "$own/usr/local/bin/$program"; done
 mkdir -p "$own"/etc/{containerd/certs.d,cni/net.d,kubernetes} "$own"/var/{log/pods,lib/kubelet,lib/cni}
@@ -42,6 +42,6 @@ install -D -m644 /dev/stdin "$own/etc/containerd/certs.d/_default/hosts.toml" <<
 # Files in images keep their owners and modes.
 tar --sort=name --mtime=@0 --numeric-owner --transform 'flags=rhS;s,^[.],usr/lib/coxswain/containerd,' -C "$containerd" -cf "$work/images.tar" .
 jq -n --arg inputs "$inputs" '{"Labels":{"io.coxswain.inputs":$inputs},"Entrypoint":["tini-static","-g","--","/usr/lib/coxswain/boot.sh"],"Cmd":["cluster"],"Volumes":{"/var/lib/containerd":{}},"ExposedPorts":{"6443/tcp":{},"6444/tcp":{}},"StopSignal":"SIGTERM","Env":["PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin","KUBECONFIG=/etc/kubernetes/admin.conf"]}' > "$work/config.json"
-manifest=$(../images/add-image.sh "$layout" "$work/config.json" "$cache/coxswain-base.tar.gz" "$programs" "$work/images.tar" "$own" -- "docker.io/$name")
+manifest=$(../../images/add-image.sh "$layout" "$work/config.json" "$cache/coxswain-base.tar.gz" "$programs" "$work/images.tar" "$own" -- "docker.io/$name")
 jq -c --arg name "$name" '[{Config:"blobs/sha256/\(.config.digest[7:])",RepoTags:[$name],Layers:[.layers[].digest|"blobs/sha256/\(.[7:])"]}]' "$layout/blobs/sha256/${manifest#*:}" > "$layout/manifest.json"
 tar -C "$layout" -cf "$cache/node.tar.new" manifest.json blobs; mv "$cache/node.tar.new" "$cache/node.tar"; rm -rf "$layout"

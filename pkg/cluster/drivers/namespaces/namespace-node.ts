@@ -9,7 +9,7 @@ import type { CommandOptions, CommandResult, ClusterNode } from '../../node.ts';
 import { checkResult, runCommand } from '../../host/run-command.ts';
 import type { NodeSpec } from '../../topology.ts';
 import { delegatedScope, isBelowUserManager } from './cgroup-support.ts';
-import { labHasCgroups, labPid, nodePids } from './lab-process.ts';
+import { sandboxHasCgroups, sandboxPid, nodePids } from './sandbox-process.ts';
 import { standardPath, Toolbox, type Command } from './toolbox.ts';
 import { hasSingleId, isRoot, joinUserNamespaceFlags } from './user-namespace.ts';
 
@@ -30,9 +30,9 @@ export function enter(scripts: string, pids: readonly number[], command: readonl
 }
 
 /** Returns the whole command line for `enter`, with an nsenter that the host need not have. */
-export function enterCommand(paths: LabPaths, pids: readonly number[], command: readonly string[]): Command {
+export function enterCommand(paths: SandboxPaths, pids: readonly number[], command: readonly string[]): Command {
   const nsenter = new Toolbox(path.dirname(paths.root)).nsenter(enter(paths.scripts, pids, command));
-  if (isRoot() || !labHasCgroups(paths.root) || isBelowUserManager()) return nsenter;
+  if (isRoot() || !sandboxHasCgroups(paths.root) || isBelowUserManager()) return nsenter;
   const [program = '', ...args] = delegatedScope();
   return [program, ...args, ...nsenter];
 }
@@ -61,28 +61,28 @@ const shellProfile = `cd; unset KUBECONFIG
 [ ! -e /etc/kubernetes/admin.conf ] || export KUBECONFIG=~/.kube/config:/etc/kubernetes/admin.conf
 exec "$@"`;
 
-export interface LabPaths {
+export interface SandboxPaths {
   /** .coxswain/lab */
   readonly root: string;
-  /** deploy/lab */
+  /** deploy/node */
   readonly scripts: string;
   /** Programs that every machine finds on its PATH. */
   readonly bin: string;
 }
 
 /** One node of the lab: a set of namespaces whose first process's pid, as the lab counts, lies in nodes/NAME/pid. */
-export class LabNode implements ClusterNode {
+export class NamespaceNode implements ClusterNode {
   readonly name: string;
   readonly ip: string;
   readonly readyTimeoutMs = 120_000;
   readonly sharesDisk = true;
-  readonly #paths: LabPaths;
+  readonly #paths: SandboxPaths;
   readonly #prepareBoot: (disk: string) => Promise<void>;
   readonly criSocket?: string;
   #booting: Promise<void> = Promise.resolve();
   constructor(
     spec: NodeSpec & Pick<ClusterNode, 'criSocket'>,
-    paths: LabPaths,
+    paths: SandboxPaths,
     prepareBoot: (disk: string) => Promise<void>,
   ) {
     this.name = spec.name;
@@ -121,7 +121,7 @@ export class LabNode implements ClusterNode {
     const lab = this.#pids?.[0];
     if (lab === undefined) return undefined;
     const limits = [
-      ...(labHasCgroups(this.#paths.root) ? [] : ['does not enforce CPU and memory limits']),
+      ...(sandboxHasCgroups(this.#paths.root) ? [] : ['does not enforce CPU and memory limits']),
       ...(hasSingleId(lab) ? ['runs all containers as one user (runAsUser and fsGroup have no effect)'] : []),
     ];
     return limits.length === 0 ? undefined : `${limits.join(', and ')}; "coxswain doctor" explains why`;
@@ -228,7 +228,7 @@ cd /run/services; for name in *; do [ -e "$name/stopped" ] || systemctl start "$
   }
 
   async setLink(isUp: boolean): Promise<void> {
-    const lab = labPid(this.#paths.root);
+    const lab = sandboxPid(this.#paths.root);
     if (lab === undefined) throw new ClusterError('not-up', 'the lab is not up', 'run "coxswain start"');
     const set = ['ip', 'link', 'set', `v-${this.name}`, isUp ? 'up' : 'down'];
     await this.#mustRun([lab], set);
@@ -236,7 +236,7 @@ cd /run/services; for name in *; do [ -e "$name/stopped" ] || systemctl start "$
 
   async powerOn(): Promise<void> {
     if (this.isUp) return;
-    const lab = labPid(this.#paths.root);
+    const lab = sandboxPid(this.#paths.root);
     if (lab === undefined) throw new ClusterError('not-up', 'the lab is not up', 'run "coxswain start"');
     await this.#prepareBoot(this.#disk);
     const boot = [path.join(this.#paths.scripts, 'node-up.sh'), this.#paths.root, this.name, this.ip];

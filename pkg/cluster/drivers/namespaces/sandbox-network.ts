@@ -11,9 +11,9 @@ import type { ForwardedPort } from '../../node.ts';
 import { apiPort, isControlPlane, type NodeSpec } from '../../topology.ts';
 import { tunFix, tunProblem } from './host-checks.ts';
 import { isListening } from './is-listening.ts';
-import type { LabPaths } from './lab-machine.ts';
-import { labPid, uplinkPid } from './lab-process.ts';
-import { PagePort } from './page-port.ts';
+import type { SandboxPaths } from './namespace-node.ts';
+import { sandboxPid, uplinkPid } from './sandbox-process.ts';
+import { DashboardPort } from './dashboard-port.ts';
 import {
   pullsFromOutside,
   readRegistryConfig,
@@ -23,7 +23,7 @@ import {
 } from './registry-config.ts';
 import { checkNetworkSettings, withUplink, writeRegistryFiles } from './registry-node-files.ts';
 import type { NodeService } from './services.ts';
-import { spawnInLab, spawnOnHost } from './spawn-service.ts';
+import { spawnInSandbox, spawnOnHost } from './spawn-service.ts';
 import { toolboxFor } from './toolbox.ts';
 
 /** What the network needs to know about its cluster. */
@@ -37,8 +37,8 @@ export interface NetworkedCluster {
   readonly adminFile: string;
 }
 
-export interface LabNetworkOptions {
-  readonly paths: LabPaths;
+export interface SandboxNetworkOptions {
+  readonly paths: SandboxPaths;
   /** Called whenever the answer is needed, because it changes while a cluster is created. */
   readonly cluster: () => NetworkedCluster;
   /** Absent: an existing cluster keeps its settings, and a new one gets the defaults. */
@@ -71,16 +71,16 @@ export function networkNotice(stateDirectory: string): string | undefined {
 }
 
 /** Connects a cluster to its host: forwarded ports, the dashboard, the registry and outbound access. */
-export class LabNetwork {
-  readonly #options: LabNetworkOptions;
-  readonly #paths: LabPaths;
-  constructor(options: LabNetworkOptions) {
+export class SandboxNetwork {
+  readonly #options: SandboxNetworkOptions;
+  readonly #paths: SandboxPaths;
+  constructor(options: SandboxNetworkOptions) {
     this.#options = options;
     this.#paths = options.paths;
   }
 
   get #labPid(): number | undefined {
-    return labPid(this.#paths.root);
+    return sandboxPid(this.#paths.root);
   }
 
   #file(name: string): string {
@@ -99,8 +99,8 @@ export class LabNetwork {
     return canonical(uplink === true ? { ...settings, offline: false } : settings);
   }
 
-  get #page(): PagePort {
-    return new PagePort(this.#file('page.json'));
+  get #page(): DashboardPort {
+    return new DashboardPort(this.#file('page.json'));
   }
 
   get pageAddress(): string | undefined {
@@ -218,7 +218,7 @@ export class LabNetwork {
     if (port !== undefined && (await isListening(port))) return;
     const page = await this.#page.listen();
     const flags = ['--kubeconfig', this.#options.cluster().adminFile, '--page-file', file];
-    spawnInLab(this.#paths, 'page', ['cluster', 'page', ...flags], [fileDescriptor(page)]);
+    spawnInSandbox(this.#paths, 'page', ['cluster', 'page', ...flags], [fileDescriptor(page)]);
     page.close();
   }
 
@@ -227,7 +227,7 @@ export class LabNetwork {
     const { specs, sharedAddress, adminFile } = this.#options.cluster();
     const control = specs.find(isControlPlane);
     const hostNetwork = openSync('/proc/self/ns/net', 'r');
-    spawnInLab(
+    spawnInSandbox(
       this.#paths,
       'forward',
       [

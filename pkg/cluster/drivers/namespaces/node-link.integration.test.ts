@@ -2,12 +2,12 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { LabDriver } from './lab-driver.ts';
-import { enter, LabNode } from './lab-machine.ts';
-import { labPid } from './lab-process.ts';
+import { NamespaceDriver } from './namespace-driver.ts';
+import { enter, NamespaceNode } from './namespace-node.ts';
+import { sandboxPid } from './sandbox-process.ts';
 
 const deployDirectory = path.resolve(__dirname, '../../../../deploy');
-const scripts = path.join(deployDirectory, 'lab');
+const scripts = path.join(deployDirectory, 'node');
 const isRoot = process.getuid?.() === 0;
 const canBoot = isRoot && spawnSync('sh', ['-c', 'command -v tini-static && unshare -n true']).status === 0;
 
@@ -17,7 +17,7 @@ const canBoot = isRoot && spawnSync('sh', ['-c', 'command -v tini-static && unsh
     const stateDirectory = mkdtempSync(path.join(tmpdir(), 'lab-link-'));
     const root = path.join(stateDirectory, 'lab');
     mkdirSync(path.join(root, 'nodes/m-k8s'), { recursive: true });
-    const node = new LabNode(
+    const node = new NamespaceNode(
       { name: 'm-k8s', ip: '192.168.1.10', role: 'control-plane' },
       { root, scripts, bin: '' },
       () => Promise.resolve(),
@@ -26,7 +26,7 @@ const canBoot = isRoot && spawnSync('sh', ['-c', 'command -v tini-static && unsh
       await expect(node.setLink(false)).rejects.toThrow('the lab is not up');
       spawnSync(path.join(scripts, 'lab-up.sh'), [root]);
       const inLab = (command: string): string => {
-        const { stdout, stderr } = spawnSync('nsenter', enter(scripts, [labPid(root) ?? 0], ['sh', '-c', command]));
+        const { stdout, stderr } = spawnSync('nsenter', enter(scripts, [sandboxPid(root) ?? 0], ['sh', '-c', command]));
         expect(stderr.toString()).toBe('');
         return stdout.toString();
       };
@@ -39,7 +39,7 @@ const canBoot = isRoot && spawnSync('sh', ['-c', 'command -v tini-static && unsh
       await node.setLink(true);
       expect(isUp()).toBe(true);
     } finally {
-      await new LabDriver({ stateDirectory, deployDirectory, bundle: '' }).down({ purge: false });
+      await new NamespaceDriver({ stateDirectory, deployDirectory, bundle: '' }).down({ purge: false });
       rmSync(stateDirectory, { recursive: true, force: true });
     }
   },

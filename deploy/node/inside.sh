@@ -74,7 +74,7 @@ node)
     for ((at = 0; at < ${#mounts[@]}; at += 3)); do share "/.host${mounts[at]}" "${mounts[@]:at+1:2}"; done
   fi
   # Coxswain's own scripts and programs, at the same paths as on the host. Last, so that no mount hides them.
-  for folder in "${0%/deploy/lab/*}" "${root%/*}"/{bin,cache/node-docker}; do
+  for folder in "${0%/deploy/node/*}" "${root%/*}"/{bin,cache/node-docker}; do
     if [ -d "$folder" ]; then share "$folder" "$folder" ro; fi
   done
   mount_all "$node/fstab"; stage_shares; enter_disk; mount_shares

@@ -37,7 +37,7 @@ const isRoot = process.getuid?.() === 0;
   expect(check()).toMatch(told);
   expect(check({}, [])).toMatch(told);
   const group = `coxswain-lab.${randomBytes(4).toString('hex')}.0`;
-  const script = `. ${__dirname}/lab/cgroups.sh; make_cgroup ${group}; (join_cgroup ${group}; exec sleep 60 > /dev/null 2>&1) & echo $!`;
+  const script = `. ${__dirname}/../node/cgroups.sh; make_cgroup ${group}; (join_cgroup ${group}; exec sleep 60 > /dev/null 2>&1) & echo $!`;
   const pid = Number(spawnSync('bash', ['-c', script]).stdout.toString());
   try {
     writeFileSync(path.join(lab, 'cgroup'), `${group}\n`);
@@ -45,7 +45,7 @@ const isRoot = process.getuid?.() === 0;
     while (!readFileSync(`/proc/${pid}/cmdline`, 'utf8').startsWith('sleep'));
     expect(check()).toBe('0 ');
   } finally {
-    spawnSync('bash', ['-c', `. ${__dirname}/lab/cgroups.sh; sweep_cgroups ${group}`]);
+    spawnSync('bash', ['-c', `. ${__dirname}/../node/cgroups.sh; sweep_cgroups ${group}`]);
   }
 });
 

@@ -5,7 +5,7 @@ import { Progress } from '../../progress.ts';
 import { ensureNodeImage, type ImageEngine } from './node-image.ts';
 
 /** Builds the image of a node from this installation, unless Docker has it. Packages and parts are kept in `.coxswain`. */
-export async function ensureOwnImage(docker: ImageEngine, write: (text: string) => void): Promise<void> {
+export async function ensurePackagedNodeImage(docker: ImageEngine, write: (text: string) => void): Promise<void> {
   const root = packageDirectory();
   const stateDirectory = path.resolve('.coxswain');
   const deployDirectory = path.join(root, 'deploy');

@@ -8,17 +8,17 @@ import { ClusterError } from '../../cluster-error.ts';
 import type { ForwardedPort, ClusterNode, NodeDriver } from '../../node.ts';
 import { claimFolders, isOwnKubeconfig, kubectlCache, removeEmpty, removeOwn } from '../../host/state-directory.ts';
 import { buildRootfs } from '../../rootfs/build-rootfs.ts';
-import { currentRootfs, removeEarlierRootfs } from '../../rootfs/rootfs.ts';
+import { currentRootfs, removeUnusedRootfs } from '../../rootfs/rootfs.ts';
 import { keepSharedCache } from '../../rootfs/shared-cache.ts';
 import { apiPort, isControlPlane, defaultNodeSpecs, sharedAddress, type NodeSpec } from '../../topology.ts';
-import { delegatedScope, whyNotDelegated } from './cgroup-support.ts';
+import { delegatedScope, delegationProblem } from './cgroup-support.ts';
 import { DockerEngine, dockerCriSocket, dockerServices } from './docker-engine.ts';
 import { requireUsableHost } from './host-checks.ts';
 import { checkedMounts, savedMounts, saveMounts } from './host-mounts.ts';
 import { ImageStore } from './image-store.ts';
-import { LabNode, type LabPaths } from './lab-machine.ts';
-import { LabNetwork } from './lab-network.ts';
-import { bootProcesses, labHasCgroups, labPid, nodePids } from './lab-process.ts';
+import { NamespaceNode, type SandboxPaths } from './namespace-node.ts';
+import { SandboxNetwork } from './sandbox-network.ts';
+import { bootProcesses, sandboxHasCgroups, sandboxPid, nodePids } from './sandbox-process.ts';
 import { containerd, prepareBoot } from './services.ts';
 import { startScript } from './start-script.ts';
 import { Toolbox } from './toolbox.ts';
@@ -27,7 +27,7 @@ import { adminFile, keepQuickFlags, labAdminFile, quickFlags, singleNode } from 
 import { savedFolder } from '../../snapshot/open-cluster.ts';
 import { RestoredImages } from '../../snapshot/restored-images.ts';
 
-export interface LabDriverOptions {
+export interface NamespaceDriverOptions {
   /** Where the lab keeps its machines' disks, logs and pids. */
   readonly stateDirectory: string;
   /** deploy/ of this project. */
@@ -52,26 +52,26 @@ const sweep = `set -e; . "$0/cgroups.sh"; . "$0/bridge-filter.sh"
 sweep_cgroups "$(cat "$1/cgroup" 2>/dev/null)"; unload_bridge_filter`;
 
 /** In the lab's directory: the flags with which a cluster of release 1.36.0 began. Newer clusters have none. */
-export const begunFile = 'begun.json';
+export const creationFlagsFile = 'begun.json';
 
 /** What people type on a machine of their own, and courses in their notes. */
 const systemTools = ['systemctl', 'service', 'journalctl', 'poweroff', 'halt', 'shutdown', 'sudo'];
 
 /** Three nodes on one Linux host, made of namespaces on a bridge. See README.md. */
-export class LabDriver implements NodeDriver {
+export class NamespaceDriver implements NodeDriver {
   readonly name = 'lab';
-  readonly #options: LabDriverOptions;
-  readonly #paths: LabPaths;
+  readonly #options: NamespaceDriverOptions;
+  readonly #paths: SandboxPaths;
   readonly #cache: string;
   readonly #toolbox: Toolbox;
   readonly #images: ImageStore;
   readonly #docker: DockerEngine;
-  readonly #network: LabNetwork;
-  constructor(options: LabDriverOptions) {
+  readonly #network: SandboxNetwork;
+  constructor(options: NamespaceDriverOptions) {
     this.#options = options;
     this.#paths = {
       root: path.join(options.stateDirectory, 'lab'),
-      scripts: path.join(realPath(options.deployDirectory), 'lab'),
+      scripts: path.join(realPath(options.deployDirectory), 'node'),
       bin: path.join(options.stateDirectory, 'bin'),
     };
     const cache = path.join(options.stateDirectory, 'cache');
@@ -79,7 +79,7 @@ export class LabDriver implements NodeDriver {
     this.#toolbox = new Toolbox(options.stateDirectory);
     this.#images = new ImageStore(path.join(cache, 'containerd'));
     this.#docker = new DockerEngine({ deployDirectory: options.deployDirectory, cache, bin: this.#paths.bin });
-    this.#network = new LabNetwork({
+    this.#network = new SandboxNetwork({
       paths: this.#paths,
       settings: options.settings?.network,
       uplink: options.uplink,
@@ -91,7 +91,7 @@ export class LabDriver implements NodeDriver {
   }
 
   get #labPid(): number | undefined {
-    return labPid(this.#paths.root);
+    return sandboxPid(this.#paths.root);
   }
 
   /** A lab that is up keeps the port that it was booted with. */
@@ -149,14 +149,14 @@ export class LabDriver implements NodeDriver {
     return this.#labPid === undefined && existsSync(this.#specsFile);
   }
 
-  nodes(): readonly LabNode[] {
+  nodes(): readonly NamespaceNode[] {
     if (this.#labPid === undefined) return [];
     const isDocker = this.runtime === 'docker';
     const socket = isDocker ? { criSocket: dockerCriSocket } : {};
     const options = {
       scripts: this.#paths.scripts,
       sharedAddress: this.sharedAddress,
-      hasCgroups: labHasCgroups(this.#paths.root),
+      hasCgroups: sandboxHasCgroups(this.#paths.root),
       runtime: this.#network.runtimeServices(isDocker ? dockerServices : [containerd]),
       ...socket,
     };
@@ -166,7 +166,9 @@ export class LabDriver implements NodeDriver {
       await prepareBoot(disk, spec, { ...options, cluster });
       await this.#network.configureNode(path.join(disk, 'etc/upper'));
     };
-    return this.#specs.map((spec) => new LabNode({ ...spec, ...socket }, this.#paths, (disk) => prepare(disk, spec)));
+    return this.#specs.map(
+      (spec) => new NamespaceNode({ ...spec, ...socket }, this.#paths, (disk) => prepare(disk, spec)),
+    );
   }
 
   /** One process a machine, or kubeadm's many: a lab stays what it was made as. */
@@ -199,7 +201,7 @@ export class LabDriver implements NodeDriver {
     return [...present, ...others];
   }
 
-  get surplus(): readonly LabNode[] {
+  get surplus(): readonly NamespaceNode[] {
     const { nodes } = this.#options;
     return this.nodes().filter(({ name }) => nodes?.some((spec) => spec.name === name) === false);
   }
@@ -217,7 +219,7 @@ export class LabDriver implements NodeDriver {
     await keepSharedCache(this.#cache);
   }
 
-  async up(images: string, progress: (detail: string) => void): Promise<readonly LabNode[]> {
+  async up(images: string, progress: (detail: string) => void): Promise<readonly NamespaceNode[]> {
     this.#refuseUnsupported();
     const mounts = checkedMounts(this.#options.settings?.mounts ?? savedMounts(this.#paths.root), this.#paths);
     await claimFolders(this.#options.stateDirectory, 'lab', 'bin', 'cache');
@@ -240,7 +242,7 @@ export class LabDriver implements NodeDriver {
     const hosts = this.#specs.map(({ ip, name }) => `${ip} ${name}\n`).join('');
     await writeFile(path.join(this.#paths.root, 'hosts'), hosts);
     const restored = new RestoredImages(path.join(this.#paths.root, savedFolder), this.#images.template, images);
-    const boot = async (node: LabNode): Promise<void> => {
+    const boot = async (node: NamespaceNode): Promise<void> => {
       if (node.isUp) return node.mend(hosts);
       progress(`booting ${node.name}`);
       const disk = path.join(this.#paths.root, 'nodes', node.name, 'var-lib', runtime);
@@ -312,7 +314,7 @@ export class LabDriver implements NodeDriver {
   async #bootLab(images: string, mounts: readonly HostMount[], progress: (detail: string) => void): Promise<void> {
     progress('booting the lab');
     await mkdir(this.#paths.root, { recursive: true });
-    await removeEarlierRootfs(this.#cache);
+    await removeUnusedRootfs(this.#cache);
     try {
       await this.#network.start(images, () => this.#createNamespaces(mounts));
     } catch (err) {
@@ -326,11 +328,11 @@ export class LabDriver implements NodeDriver {
     await writeFile(path.join(this.#paths.root, 'host-port'), String(this.hostPort));
     const specs = this.#specs;
     if (this.quick !== undefined) await keepQuickFlags(this.#paths.root, this.quick);
-    if (!existsSync(this.#specsFile)) await writeFile(path.join(this.#paths.root, begunFile), '[]');
+    if (!existsSync(this.#specsFile)) await writeFile(path.join(this.#paths.root, creationFlagsFile), '[]');
     await writeFile(this.#specsFile, JSON.stringify(specs));
     await writeFile(path.join(this.#paths.root, 'runtime'), this.runtime);
     await saveMounts(this.#paths.root, mounts);
-    const isDelegated = !isRoot() && whyNotDelegated() === undefined;
+    const isDelegated = !isRoot() && delegationProblem() === undefined;
     const script = [path.join(this.#paths.scripts, 'lab-up.sh'), this.#paths.root];
     await this.#toolbox.mustRun(isDelegated ? [...script, '--delegated'] : script, {
       prefix: isDelegated ? delegatedScope() : [],

@@ -10,7 +10,7 @@ IFS=v. read -r _ major minor _ <<< "$(node --version)"
 (( major == 20 && minor >= 19 || major == 22 && minor >= 3 || major > 22 )) || fail "Node.js $major.$minor is not supported" "$newer"
 # Elsewhere, nodes are Docker containers.
 [ "$(uname -s)" = Linux ] || exit 0
-. "${0%/*}/lab/cgroups.sh"
+. "${0%/*}/../node/cgroups.sh"
 if lab_pid "$1/lab" > /dev/null; then exit 0; fi
 port=${2:-$(cat "$1/lab/host-port" 2> /dev/null || echo 6443)}
 if (exec 3<> "/dev/tcp/127.0.0.1/$port") 2> /dev/null; then
