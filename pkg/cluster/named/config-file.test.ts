@@ -80,13 +80,13 @@ kubeadmConfigPatches:
 nodes:
 - role: worker
   labels: {tier: web}
-  extraMounts: [{hostPath: clusters, containerPath: /data}]
+  extraMounts: [{hostPath: named, containerPath: /data}]
 - kubeadmConfigPatches:
   - |
     kind: InitConfiguration
     nodeRegistration:
       kubeletExtraArgs: {node-labels: ingress-ready=true}
-  extraMounts: [{hostPath: clusters, containerPath: /data}]
+  extraMounts: [{hostPath: named, containerPath: /data}]
   extraPortMappings: [{containerPort: 30080, hostPort: 30080}]
 `);
   expect([name, warnings]).toEqual(['app', []]);
