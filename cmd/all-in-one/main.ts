@@ -1,5 +1,5 @@
 import { must } from '../../pkg/base/assert.ts';
-import { splitPrograms } from './split-programs.ts';
+import { splitComponents } from './split-programs.ts';
 
 type Main = (argv: readonly string[]) => Promise<void>;
 
@@ -23,7 +23,7 @@ export async function main(words: readonly string[]): Promise<void> {
     return;
   }
   await Promise.all(
-    splitPrograms(words, Object.keys(programs)).map(async ({ program, argv }) => {
+    splitComponents(words, Object.keys(programs)).map(async ({ program, argv }) => {
       const { main: run } = must(await programs[program]?.(), `${program} is one of the programs`);
       await run(argv);
     }),

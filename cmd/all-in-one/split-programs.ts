@@ -1,13 +1,13 @@
 import { OptionError } from '../../pkg/base/options.ts';
 
 /** A program with its flags, one of several that share a process. */
-export interface ProgramInvocation {
+export interface ComponentInvocation {
   readonly program: string;
   readonly argv: readonly string[];
 }
 
 /** Splits `kube-apiserver --a=1 -- kube-scheduler --b=2` at each `--`. Throws OptionError for a program that is not known. */
-export function splitPrograms(words: readonly string[], known: readonly string[]): readonly ProgramInvocation[] {
+export function splitComponents(words: readonly string[], known: readonly string[]): readonly ComponentInvocation[] {
   const parts: string[][] = [[]];
   for (const word of words)
     if (word === '--') parts.push([]);

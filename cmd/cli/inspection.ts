@@ -9,7 +9,7 @@ import { OptionError } from '../../pkg/base/option-error.ts';
 import { builtInCommand, builtInKubectl } from '../../pkg/cluster/host/built-in-kubectl.ts';
 import { exportLogs } from '../../pkg/cluster/named/export-logs.ts';
 import { entryNames } from '../../pkg/cluster/named/kubeconfig-text.ts';
-import { loadInto } from '../../pkg/cluster/named/load-into.ts';
+import { loadClusterImages } from '../../pkg/cluster/named/load-into.ts';
 import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
 import { isNodeName, runningNode, setNodeLink } from '../../pkg/cluster/named/running-node.ts';
 import { withPlace, hostPathOf, choiceOf } from '../../pkg/cluster/named/spec-values.ts';
@@ -64,7 +64,7 @@ export async function load(line: CommandLine, session: Session): Promise<void> {
   // As kind spells it: "load docker-image app:1".
   const sources = line.args.slice(/^(docker-image|image-archive)$/.test(line.args[0] ?? '') ? 1 : 0);
   if (sources.length === 0) throw new OptionError('name an image, for example "coxswain load app:1"');
-  session.write(describeLoaded(await loadInto(selectCluster(line, session).cluster, sources)));
+  session.write(describeLoaded(await loadClusterImages(selectCluster(line, session).cluster, sources)));
 }
 
 export async function shell(line: CommandLine, session: Session): Promise<void> {

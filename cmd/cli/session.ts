@@ -1,6 +1,6 @@
 import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
-import { adviceFor, type ClusterSelector } from '../../pkg/cluster/named/advice.ts';
+import { withClusterSelector, type ClusterSelector } from '../../pkg/cluster/named/advice.ts';
 import { driverOfSpec } from '../../pkg/cluster/named/drivers.ts';
 import type { ClusterHost } from '../../pkg/cluster/named/local-cluster.ts';
 import { ClusterError } from '../../pkg/cluster/cluster-error.ts';
@@ -19,10 +19,10 @@ export class Session {
     process.stdout.write(text);
   };
 
-  readonly say = (line: string): void => this.write(`${adviceFor(this.selector, line)}\n`);
+  readonly say = (line: string): void => this.write(`${withClusterSelector(this.selector, line)}\n`);
 
   readonly warn = (line: string): void => {
-    process.stderr.write(`Warning: ${adviceFor(this.selector, line)}\n`);
+    process.stderr.write(`Warning: ${withClusterSelector(this.selector, line)}\n`);
   };
 
   /** The installation that this process belongs to, unless flags name another one. */
@@ -49,7 +49,7 @@ export class Session {
       await work();
     } catch (err) {
       if (!(err instanceof ClusterError)) throw err;
-      process.stderr.write(adviceFor(this.selector, `\nfailed: ${err.message}\nfix:    ${err.fix}\n`));
+      process.stderr.write(withClusterSelector(this.selector, `\nfailed: ${err.message}\nfix:    ${err.fix}\n`));
       process.exitCode = 1;
     }
   }

@@ -1,7 +1,7 @@
 import type { OptionRow } from '../../pkg/base/options.ts';
 
 /** Of the processes that a cluster starts itself. */
-export const innerFlags: readonly OptionRow[] = [
+export const internalFlags: readonly OptionRow[] = [
   {
     name: 'target',
     type: 'string',

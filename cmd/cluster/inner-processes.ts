@@ -29,7 +29,7 @@ import { KubeconfigCluster } from '../../pkg/dashboard/proxy/kubeconfig-cluster.
 import { PageServer } from '../../pkg/dashboard/proxy/page-server.ts';
 
 /** The hidden subcommands of `coxswain cluster`: the processes that a cluster starts itself. */
-export const innerCommands: Readonly<Record<string, (options: Options) => Promise<void>>> = {
+export const internalCommands: Readonly<Record<string, (options: Options) => Promise<void>>> = {
   forward: serve,
   page: serve,
   listen: (options) => handOverPorts(options.args.slice(1)),

@@ -17,8 +17,8 @@ import { giveToUser, reportDriver, reportNotices, saveAndReport } from '../cli/r
 import { Session } from '../cli/session.ts';
 import { specOfOptions, stateDirectoryOf } from './cluster-of-flags.ts';
 import { clusterFlags } from './flags.ts';
-import { innerFlags } from './inner-flags.ts';
-import { innerCommands } from './inner-processes.ts';
+import { internalFlags } from './inner-flags.ts';
+import { internalCommands } from './inner-processes.ts';
 
 interface Invocation {
   readonly options: Options;
@@ -196,12 +196,12 @@ export async function main(argv: readonly string[]): Promise<void> {
       version: '1.36.0',
       prose: `Manages the cluster of a state directory. For named clusters, see "coxswain --help".\n\nCommands:\n${listing()}`,
       usage: 'COMMAND [flags]',
-      rows: [...clusterFlags, ...innerFlags.map((row) => ({ ...row, hidden: true }))],
+      rows: [...clusterFlags, ...internalFlags.map((row) => ({ ...row, hidden: true }))],
     },
     withCommandSeparated(argv),
   );
   const [name = ''] = options.args;
-  const inner = Object.hasOwn(innerCommands, name) ? innerCommands[name] : undefined;
+  const inner = Object.hasOwn(internalCommands, name) ? internalCommands[name] : undefined;
   const session = new Session();
   if (inner !== undefined) {
     process.umask(0o022);

@@ -5,7 +5,7 @@ import { setFlagsFromString } from 'node:v8';
  * was compiled under other flags, that of node's own modules too, which then costs each start 50 ms more. The heap keeps
  * its sizes: V8 reads them when it makes the heap, and the growth at each collection.
  */
-export function setHeapFlagsAside(): () => void {
+export function suspendHeapFlags(): () => void {
   const given = process.execArgv.filter((flag) =>
     /^--(max-semi-space-size|max-old-space-size|heap-growing-percent)=/.test(flag),
   );

@@ -22,7 +22,7 @@ export function hasInterruptBudget(v8Version: string): boolean {
  * again; compiling it took a tenth of their processor time. An API server that went on like this would need half as much
  * again for a request.
  */
-export function optimiseLater(program: string | undefined): void {
+export function deferOptimization(program: string | undefined): void {
   if (!hasInterruptBudget(process.versions.v8)) return;
   const budget = program === 'kube-apiserver' ? budgetBytes.ofApiServer : budgetBytes.whileStarting;
   setFlagsFromString(`--interrupt-budget=${budget}`);

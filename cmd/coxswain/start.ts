@@ -3,14 +3,14 @@ import { createRequire } from 'node:module';
 import path from 'node:path';
 import { withProgram } from '../cli/command-names.ts';
 import { compileProgram } from './compiled-program.ts';
-import { setHeapFlagsAside } from './heap-flags.ts';
-import { optimiseLater } from './start-up-flags.ts';
+import { suspendHeapFlags } from './heap-flags.ts';
+import { deferOptimization } from './start-up-flags.ts';
 
 /**
  * start.cjs PROGRAM [FLAGS]   Starts a program from the file that holds it alone and with its compiled code, or from the
  * bundle of all programs.
  */
-const restoreHeapFlags = setHeapFlagsAside();
+const restoreHeapFlags = suspendHeapFlags();
 process.argv.push(...withProgram(process.argv.splice(2)));
 const bundle = path.join(__dirname, '../coxswain.cjs');
 const program = path.join(__dirname, `${path.basename(process.argv[2] ?? '')}.cjs`);
@@ -26,4 +26,4 @@ process.argv[1] = bundle;
 if (!process.sourceMapsEnabled && existsSync(program.replace(/\.cjs$/, '.cache'))) compileProgram(program).run();
 else createRequire(__filename)(bundle);
 restoreHeapFlags();
-optimiseLater(process.argv[2]);
+deferOptimization(process.argv[2]);

@@ -21,9 +21,9 @@ import { main as runDns } from '../cluster-dns/main.ts';
 import { defaultSettings } from '../../pkg/cluster/config/cluster-settings.ts';
 import { Reachability } from '../../pkg/cluster/images/reachability.ts';
 import { LayoutRegistry } from '../../pkg/cluster/drivers/namespaces/registry.ts';
-import { ControlServer, type ControlParts } from '../../pkg/cluster/quick/node/control-server.ts';
+import { ControlServer, type ControlHandlers } from '../../pkg/cluster/quick/node/control-server.ts';
 import { dnsCorefile, dnsReadyUrl } from '../../pkg/cluster/quick/node/dns.ts';
-import { firstObjects } from '../../pkg/cluster/quick/node/first-objects.ts';
+import { initialObjects } from '../../pkg/cluster/quick/node/first-objects.ts';
 import { ImageIndex } from '../../pkg/cluster/quick/node/image-index.ts';
 import { grantNodeNetwork, nodeKubeconfig, splitKubeconfig } from '../../pkg/cluster/quick/node/node-credentials.ts';
 import { configureNode, join, ownAddress, startNode } from './node-programs.ts';
@@ -31,10 +31,10 @@ import { extraArgsOf, singleNodeOptions } from './options.ts';
 import { systemPodProcesses } from '../../pkg/cluster/quick/node/pod-processes.ts';
 import { waitUntilUsable } from '../../pkg/cluster/quick/node/readiness.ts';
 import { waitForExpected } from '../../pkg/cluster/snapshot/node/expected.ts';
-import { KeptState, reserveRevisions } from '../../pkg/cluster/snapshot/node/kept-state.ts';
+import { StateWriter, reserveRevisions } from '../../pkg/cluster/snapshot/node/kept-state.ts';
 import { fillDisks, openNode } from '../../pkg/cluster/snapshot/node/open-node.ts';
 import { saveNode } from '../../pkg/cluster/snapshot/node/save-node.ts';
-import { States } from '../../pkg/cluster/quick/node/states.ts';
+import { SnapshotStore } from '../../pkg/cluster/quick/node/states.ts';
 
 const corefilePath = '/etc/coredns/Corefile';
 /** As /etc/containerd/certs.d/_default/hosts.toml of the node's image has it. */
@@ -79,8 +79,8 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
   const kubeconfigOf = async (user: string): Promise<string> =>
     adminKubeconfig(controlPlane.url, identity.authority.certPem, await identity.issue(user, 'system:masters'));
   const admitNode = (name: string): Promise<string> => nodeKubeconfig(identity, controlPlane.url, name);
-  let tellReady = (_: ControlParts): void => undefined;
-  const ready = new Promise<ControlParts>((resolve) => (tellReady = resolve));
+  let tellReady = (_: ControlHandlers): void => undefined;
+  const ready = new Promise<ControlHandlers>((resolve) => (tellReady = resolve));
   const controlPlace = options.optional('control-socket') ?? options.int('control-port');
   const files = new NodeFiles();
   await Promise.all([
@@ -96,7 +96,7 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
   const client = connectClient(loadKubeconfig(kubeadmPaths.adminConf), { clock, random: new SystemRandom(), logger });
   const balancerAddresses = options.optional('load-balancer-addresses');
   // A saved cluster has them.
-  const objects = saved === undefined ? firstObjects({ address, balancerAddresses }) : [];
+  const objects = saved === undefined ? initialObjects({ address, balancerAddresses }) : [];
   for (const [path, object] of objects) await client.raw('POST', path, object);
   await grantNodeNetwork(client);
   const parts = {
@@ -106,7 +106,7 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
     currentRevision: () => controlPlane.currentRevision(),
     images,
   };
-  const kept = stateFile === undefined ? undefined : new KeptState(stateFile, parts, { clock, logger });
+  const kept = stateFile === undefined ? undefined : new StateWriter(stateFile, parts, { clock, logger });
   // A pod that starts before its image is there would wait for the next attempt. With --state, all is on this disk.
   if (from !== stateFile) await disks;
   const reachability = new Reachability(defaultSettings(process.env).network, process.env);
@@ -141,7 +141,7 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
       runCloud([`--kubeconfig=${kubeadmPaths.controllerManagerConf}`, '--leader-elect=false', '--secure-port=0']),
     );
   }
-  const states = new States({ controlPlane, processes: systemPodProcesses(), clock });
+  const states = new SnapshotStore({ controlPlane, processes: systemPodProcesses(), clock });
   // With its keys, so that kubeconfigs stay good when the machine loses its power.
   if (saved === undefined) await kept?.write();
   tellReady({

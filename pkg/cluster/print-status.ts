@@ -1,6 +1,6 @@
 import type { BringUpOptions } from './bootstrap/bring-up.ts';
 import { builtInKubectl } from './host/built-in-kubectl.ts';
-import { missingQuorum } from './bootstrap/control-planes.ts';
+import { quorumWarning } from './bootstrap/control-planes.ts';
 import type { ForwardedPort, ClusterNode } from './node.ts';
 
 function portLine({ service, servicePort, protocol, kind, port, wanted }: ForwardedPort): string {
@@ -38,7 +38,7 @@ export async function printStatus(
       driver.pageAddress === undefined ? '' : `\nThe cluster in a browser: ${driver.pageAddress}\n`,
       ports.length === 0 ? '' : '\nPublished at 127.0.0.1:\n',
       ...ports.map(portLine),
-      missingQuorum(nodes),
+      quorumWarning(nodes),
     ].join(''),
   );
   for (const args of [

@@ -3,7 +3,7 @@ import type { JsonObject } from '../base/json.ts';
 import { runningCluster } from './bootstrap/bring-up.ts';
 import { Fields } from './named/config-fields.ts';
 import { specOfFields } from './named/config-file.ts';
-import { labOfSpec } from './named/lab-of-spec.ts';
+import { namespaceDriverOf } from './named/lab-of-spec.ts';
 import { LocalCluster } from './named/local-cluster.ts';
 import type { Cluster } from './node.ts';
 import { packageDirectory } from './host/package-directory.ts';
@@ -58,7 +58,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   const host = {
     deployDirectory: path.join(root, 'deploy'),
     bundle: path.join(root, 'dist', 'coxswain.cjs'),
-    driverOf: labOfSpec,
+    driverOf: namespaceDriverOf,
     env: process.env,
     progress: new Progress(onProgress, () => performance.now(), false),
     say: (line: string) => onProgress(`${line}\n`),

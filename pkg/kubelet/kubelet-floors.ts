@@ -398,7 +398,7 @@ function makeSession(deps: KubeletDeps, below: WithWorkers, connect: ApiSessionD
     nodeName: identity.name,
     hostname: identity.hostname,
     leaseSeconds: settings.leaseSeconds,
-    claimFolders: new ClaimFolders(logger),
+    claimDirectories: new ClaimFolders(logger),
     alongside: (client) => [
       new PluginRegistry(path.join(rootDir, 'plugins_registry'), plugins, deps),
       csiLimits(client, csiDrivers, deps),

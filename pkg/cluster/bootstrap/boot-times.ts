@@ -12,7 +12,7 @@ export const isBefore = (time: string | undefined, ms: number): boolean =>
   time !== undefined && Date.parse(time) < Math.floor(ms / 1000) * 1000;
 
 /** Call before `driver.up`. Returns a function that gives the boot times of the nodes that `up` has started. */
-export async function noteBoots(
+export async function trackBoots(
   driver: Pick<NodeDriver, 'nodes' | 'isHalted'>,
   clock: Clock,
 ): Promise<(nodes: readonly ClusterNode[]) => Promise<BootTimes>> {

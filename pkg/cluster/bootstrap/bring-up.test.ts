@@ -6,7 +6,7 @@ import { VirtualClock } from '../../base/clock.ts';
 import { createAuthority } from '../../pki/certificates.ts';
 import type { CommandOptions, CommandResult, ClusterNode, NodeDriver } from '../node.ts';
 import { Progress } from '../progress.ts';
-import { patientAsk, startOn, type BringUpOptions, type BringUpParts } from './bring-up.ts';
+import { createApiPoller, startOn, type BringUpOptions, type BringUpDependencies } from './bring-up.ts';
 import { defaultNodeSpecs } from '../topology.ts';
 
 type Answer = (command: string) => Partial<CommandResult> | undefined;
@@ -61,7 +61,7 @@ class FakeNode implements ClusterNode {
 }
 
 /** An API server that has these nodes, all Ready, and the images. */
-function parts(...names: readonly string[]): BringUpParts {
+function parts(...names: readonly string[]): BringUpDependencies {
   const status = { conditions: [{ type: 'Ready', status: 'True' }] };
   const list = { items: names.map((name) => ({ metadata: { name }, status })) };
   const raw = <T>(_method: string, place: string): Promise<T> =>
@@ -116,7 +116,7 @@ test('a machine that needs five seconds for an answer is given them', async () =
         deadlineMs < 5000 ? reject(new Error('late')) : resolve('ok' as T),
       );
     });
-  const ask = patientAsk({ raw }, clock);
+  const ask = createApiPoller({ raw }, clock);
   const answers: unknown[] = [];
   const asking = (async () => {
     for (let i = 0; i < 3; i++) answers.push(await ask('/readyz'));
@@ -171,7 +171,7 @@ test('the pool of load-balancer addresses is written once: a user who deletes it
     if (method === 'POST') posts.push(place);
     return api.raw<T>(method, place);
   };
-  const counting: BringUpParts = { ...all, api: () => ({ ...api, raw }) };
+  const counting: BringUpDependencies = { ...all, api: () => ({ ...api, raw }) };
   await startOn(options, counting);
   await startOn(options, counting);
   expect(posts).toEqual(['/api/v1/namespaces/kube-system/configmaps']);
@@ -284,7 +284,10 @@ test('after a boot, neither a Ready status from before it nor another Node count
     nodeOf('w1-k8s', clock.nowMs() - 5000),
     ...['m-k8s', 'w2-k8s', 'other'].map((name) => nodeOf(name, clock.nowMs())),
   ];
-  const api = (): ReturnType<BringUpParts['api']> => ({ raw: async <T>() => ({ items }) as T, close: () => undefined });
+  const api = (): ReturnType<BringUpDependencies['api']> => ({
+    raw: async <T>() => ({ items }) as T,
+    close: () => undefined,
+  });
   let outcome: unknown;
   const settle = (result: unknown): void => void (outcome = result);
   startOn({ ...options, driver: { ...options.driver, isHalted: true } }, { ...all, api }).then(settle, settle);

@@ -14,17 +14,17 @@ import { ClusterError } from '../cluster-error.ts';
 import type { Cluster, ClusterNode } from '../node.ts';
 import { isOwnKubeconfig } from '../host/state-directory.ts';
 import { refreshedKubeconfig, withServer } from '../host/admin-kubeconfig.ts';
-import { noteBoots, type BootTimes } from './boot-times.ts';
+import { trackBoots, type BootTimes } from './boot-times.ts';
 import { type PodRow, reportMissing, waitForPods } from './wait-for-pods.ts';
-import { joinControlPlanes, permitPods } from './control-planes.ts';
+import { joinControlPlanes, untaintControlPlanes } from './control-planes.ts';
 import { releaseLeases } from './release-leases.ts';
 import { renewControlPlanes, renewKubelets } from './renew-certificates.ts';
-import { again, hasFile, initialise, join, kubeadm, type KubeadmOptions } from './run-kubeadm.ts';
+import { again, hasFile, initControlPlane, join, kubeadm, type KubeadmOptions } from './run-kubeadm.ts';
 import { buildImages } from '../rootfs/build-images.ts';
 import { apiPort, balancerPool, isControlPlane } from '../topology.ts';
 import type { Progress } from '../progress.ts';
-import { type Ask, waitForNodes } from './wait-for-nodes.ts';
-import { JoiningWorkers } from './join-workers.ts';
+import { type ApiPoller, waitForNodes } from './wait-for-nodes.ts';
+import { WorkerJoiner } from './join-workers.ts';
 
 export interface BringUpOptions extends KubeadmOptions {
   /** Holds the kubeconfig, and the caches of packages and images. */
@@ -38,21 +38,21 @@ export interface BringUpOptions extends KubeadmOptions {
 }
 
 /** Whether nodes get a pod network by themselves. */
-function bringsNetwork({ skipPhases = [] }: Pick<BringUpOptions, 'skipPhases'>): boolean {
+function installsPodNetwork({ skipPhases = [] }: Pick<BringUpOptions, 'skipPhases'>): boolean {
   return !skipPhases.includes('addon') && !skipPhases.includes('addon/node-network');
 }
 
 export { buildImages };
 
 /** Where a bring-up gets its images, and how it asks the API server; tests bring their own. */
-export interface BringUpParts {
+export interface BringUpDependencies {
   /** Returns an OCI layout with the images of all control-plane components. */
   readonly images: (options: BringUpOptions) => Promise<string>;
   /** Connects as the user of the kubeconfig in this file. */
   readonly api: (file: string, clock: Clock) => Pick<ApiClient, 'raw' | 'close'>;
 }
 
-const realParts: BringUpParts = {
+const defaultDependencies: BringUpDependencies = {
   images: buildImages,
   // Not kubectl, which takes a tenth of a second of processor time each, while the nodes are starting.
   api: (file, clock) =>
@@ -60,7 +60,7 @@ const realParts: BringUpParts = {
 };
 
 /** Returns the OCI layout with the images of this build, which is made where nobody says that it is there. */
-export async function presentImages(options: BringUpOptions, parts = realParts): Promise<string> {
+export async function ensureImages(options: BringUpOptions, parts = defaultDependencies): Promise<string> {
   return options.hasImages === true || (await options.driver.hasImages?.()) === true
     ? path.join(options.stateDirectory, 'cache', 'layout')
     : parts.images(options);
@@ -72,7 +72,7 @@ const answerMs = { first: 2_000, most: 60_000 };
  * Reads from an API server that may not be up yet; undefined when it does not answer. A slow machine gets twice the time
  * after each silence.
  */
-export function patientAsk(client: Pick<ApiClient, 'raw'>, clock: Clock): Ask {
+export function createApiPoller(client: Pick<ApiClient, 'raw'>, clock: Clock): ApiPoller {
   let [deadlineMs, pauseMs] = [answerMs.first, 0];
   return async <T>(path: string) => {
     if (pauseMs > 0) await pause(clock, pauseMs);
@@ -86,12 +86,12 @@ export function patientAsk(client: Pick<ApiClient, 'raw'>, clock: Clock): Ask {
 }
 
 /** Waits for the nodes of a cluster that is up, as its administrator. */
-export function connectedNodes({ stateDirectory, clock }: BringUpOptions): {
+export function connectNodeWaiter({ stateDirectory, clock }: BringUpOptions): {
   readonly ready: (nodes: readonly ClusterNode[], detail: (text: string) => void, boots?: BootTimes) => Promise<void>;
   readonly close: () => void;
 } {
-  const client = realParts.api(path.join(stateDirectory, 'kubeconfig'), clock);
-  const ask = patientAsk(client, clock);
+  const client = defaultDependencies.api(path.join(stateDirectory, 'kubeconfig'), clock);
+  const ask = createApiPoller(client, clock);
   return {
     ready: (nodes, detail, boots = new Map()) => waitForNodes(nodes, { ask, clock, detail, boots }),
     close: () => client.close(),
@@ -102,11 +102,11 @@ export function connectedNodes({ stateDirectory, clock }: BringUpOptions): {
  * Builds images, starts the nodes, runs kubeadm init and join, and returns when every node has reported Ready since its boot. A second call does what
  * is missing.
  */
-export async function bringUp(options: BringUpOptions, parts = realParts): Promise<readonly ClusterNode[]> {
+export async function bringUp(options: BringUpOptions, parts = defaultDependencies): Promise<readonly ClusterNode[]> {
   const { progress, driver, clock } = options;
-  const images = await presentImages(options, parts);
+  const images = await ensureImages(options, parts);
   const offMs = driver.isHalted === true ? clock.nowMs() : 0;
-  const bootTimesOf = await noteBoots(driver, clock);
+  const bootTimesOf = await trackBoots(driver, clock);
   const nodes = await progress.phase('machines', (detail) => driver.up(images, detail));
   const [control, ...others] = nodes.filter(isControlPlane);
   const workers = nodes.filter((node) => !isControlPlane(node));
@@ -118,7 +118,7 @@ export async function bringUp(options: BringUpOptions, parts = realParts): Promi
       'run "coxswain delete", then "coxswain create"',
     );
   let isOld = false;
-  const joining = new JoiningWorkers(workers, (worker, wrap) => join(worker, endpoint, options, wrap));
+  const joining = new WorkerJoiner(workers, (worker, wrap) => join(worker, endpoint, options, wrap));
   const client = await progress.phase('control plane (kubeadm init)', async (detail) => {
     const hear = (line: string): void => {
       detail(line);
@@ -126,20 +126,20 @@ export async function bringUp(options: BringUpOptions, parts = realParts): Promi
       if (line.startsWith('[wait-control-plane]') && others.length === 0) joining.begin();
     };
     try {
-      isOld = await initialise(control, options, hear);
+      isOld = await initControlPlane(control, options, hear);
     } catch (err) {
       await joining.abandon();
       throw err;
     }
     if (isOld) await Promise.all([renewControlPlanes(others), renewKubelets(nodes, control, clock.nowMs())]);
     const connected = parts.api(await writeKubeconfig(control, options), clock);
-    await waitForApi(control, patientAsk(connected, clock), clock).catch((err: unknown) => {
+    await waitForApi(control, createApiPoller(connected, clock), clock).catch((err: unknown) => {
       connected.close();
       throw err;
     });
     return connected;
   });
-  const ask = patientAsk(client, clock);
+  const ask = createApiPoller(client, clock);
   try {
     const released = offMs === 0 ? undefined : releaseLeases(client, offMs).catch(() => undefined);
     if (others.length > 0)
@@ -148,11 +148,11 @@ export async function bringUp(options: BringUpOptions, parts = realParts): Promi
       );
     if (workers.length > 0) await progress.phase('workers (kubeadm join)', () => joining.finish());
     // Once: somebody may have given the taint back.
-    else if (!(await hasFile(control, poolMark))) await permitPods(control);
+    else if (!(await hasFile(control, poolMark))) await untaintControlPlanes(control);
     await ensureAddressPool(client, control);
     const boots: BootTimes = isOld ? await bootTimesOf(nodes) : new Map();
-    await progress.phase(bringsNetwork(options) ? 'nodes ready' : 'nodes registered', (detail) =>
-      waitForNodes(nodes, { ask, clock, detail, boots, needsReady: bringsNetwork(options) }),
+    await progress.phase(installsPodNetwork(options) ? 'nodes ready' : 'nodes registered', (detail) =>
+      waitForNodes(nodes, { ask, clock, detail, boots, needsReady: installsPodNetwork(options) }),
     );
     const pods = async (): Promise<readonly PodRow[] | undefined> =>
       (await ask<{ readonly items: readonly PodRow[] }>('/api/v1/pods'))?.items;
@@ -165,7 +165,7 @@ export async function bringUp(options: BringUpOptions, parts = realParts): Promi
 }
 
 /** Brings a cluster up on the machines of any driver. */
-export async function startOn(options: BringUpOptions, parts?: BringUpParts): Promise<Cluster> {
+export async function startOn(options: BringUpOptions, parts?: BringUpDependencies): Promise<Cluster> {
   return runningCluster(options, await bringUp(options, parts));
 }
 
@@ -203,7 +203,7 @@ async function ensureAddressPool(client: Pick<ApiClient, 'raw'>, control: Cluste
   await control.writeFile(poolMark, `${addresses}\n`);
 }
 
-async function waitForApi(control: ClusterNode, ask: Ask, clock: Clock): Promise<void> {
+async function waitForApi(control: ClusterNode, ask: ApiPoller, clock: Clock): Promise<void> {
   const deadline = clock.monotonicMs() + control.readyTimeoutMs;
   for (;;) {
     if ((await ask('/readyz')) !== undefined) return;

@@ -1,5 +1,5 @@
 import { keepalivedConfig } from '../config/keepalived-config.ts';
-import { joinControlPlanes, missingQuorum, permitPods } from './control-planes.ts';
+import { joinControlPlanes, quorumWarning, untaintControlPlanes } from './control-planes.ts';
 import type { CommandResult, ClusterNode } from '../node.ts';
 import { nodeSpecsOf } from '../topology.ts';
 
@@ -47,15 +47,15 @@ test.each([
   [[true, false, false], /needs 2 of its 3 members, and m2-k8s, m3-k8s are off/],
 ])('the status of machines that are on %j says what is missing', (on, message) => {
   const names = ['m-k8s', 'm2-k8s', 'm3-k8s'];
-  const text = missingQuorum([...on.map((isUp, index) => node(names[index] ?? '', isUp)), node('w1-k8s', false)]);
+  const text = quorumWarning([...on.map((isUp, index) => node(names[index] ?? '', isUp)), node('w1-k8s', false)]);
   if (message === '') expect(text).toBe('');
   else expect(text).toMatch(message);
 });
 
 test('a taint that is gone already is no failure, and an API server that refuses is one', async () => {
   const says = (stderr: string): ClusterNode => node('m-k8s', true, () => ({ code: 1, stderr }));
-  await permitPods(says('error: taint "node-role.kubernetes.io/control-plane" not found'));
-  await expect(permitPods(says('Forbidden'))).rejects.toMatchObject({ code: 'command-failed' });
+  await untaintControlPlanes(says('error: taint "node-role.kubernetes.io/control-plane" not found'));
+  await expect(untaintControlPlanes(says('Forbidden'))).rejects.toMatchObject({ code: 'command-failed' });
 });
 
 test('keepalived prefers a machine whose API server is ready, and lets a machine that comes back take nothing', () => {

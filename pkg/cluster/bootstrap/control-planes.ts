@@ -32,7 +32,7 @@ async function isWhole(node: ClusterNode): Promise<boolean> {
 }
 
 /** Empty while etcd, which has one member on each machine of a control plane, can take writes. */
-export function missingQuorum(nodes: readonly ClusterNode[]): string {
+export function quorumWarning(nodes: readonly ClusterNode[]): string {
   const members = nodes.filter(isControlPlane);
   const off = members.filter(({ isUp }) => !isUp).map(({ name }) => name);
   const needed = Math.floor(members.length / 2) + 1;
@@ -44,7 +44,7 @@ export function missingQuorum(nodes: readonly ClusterNode[]): string {
 const taint = 'node-role.kubernetes.io/control-plane';
 
 /** A cluster without workers runs its pods beside the control plane. */
-export async function permitPods(control: ClusterNode): Promise<void> {
+export async function untaintControlPlanes(control: ClusterNode): Promise<void> {
   const { code, stderr } = await control.exec(['kubectl', 'taint', 'nodes', '--all', `${taint}-`]);
   if (code !== 0 && !stderr.includes('not found'))
     throw new ClusterError(

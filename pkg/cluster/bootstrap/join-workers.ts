@@ -11,7 +11,7 @@ const endJoin = `pid=$(cat ${pidFile}) && grep -qzx join "/proc/$pid/cmdline" &&
  * Joins workers while the control plane still starts: `kubeadm join` waits for it, and half of its time goes by beside
  * that of `kubeadm init`.
  */
-export class JoiningWorkers {
+export class WorkerJoiner {
   readonly #workers: readonly ClusterNode[];
   readonly #join: (worker: ClusterNode, wrap: readonly string[]) => Promise<void>;
   #joining: Promise<readonly PromiseSettledResult<void>[]> | undefined;

@@ -1,4 +1,4 @@
-import { permitPods } from './control-planes.ts';
+import { untaintControlPlanes } from './control-planes.ts';
 import { ClusterError } from '../cluster-error.ts';
 import type { ClusterNode } from '../node.ts';
 import type { Progress } from '../progress.ts';
@@ -26,7 +26,7 @@ export async function removeWorkers({ control, workers, left, remove, progress }
     if (code === 0) return stdout;
     throw new ClusterError('command-failed', `${node.name} stays: ${stderr.trim() || stdout.trim()}`, fix);
   };
-  if (workers.length > 0 && left === 0) await permitPods(control);
+  if (workers.length > 0 && left === 0) await untaintControlPlanes(control);
   for (const worker of [...workers].reverse())
     await progress.phase(`${worker.name} drained and removed`, async (detail) => {
       const { name } = worker;

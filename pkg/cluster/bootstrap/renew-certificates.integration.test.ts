@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { ClusterNode } from '../node.ts';
-import { endingSoon, renewInTime } from './renew-certificates.ts';
+import { endingSoon, renewIfExpiring } from './renew-certificates.ts';
 
 test('a certificate that ends soon is found beside one of a longer life; authorities are not renewed', async () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'renew-'));
@@ -32,8 +32,8 @@ test('a certificate that ends soon is found beside one of a longer life; authori
         return Promise.resolve({ code: 0, stdout: '', stderr: '' });
       },
     }) as unknown as ClusterNode;
-  await renewInTime(nodeWith(['apiserver.crt', 'etcd/ca.crt', 'etcd/ca.key']));
-  await renewInTime(nodeWith(['apiserver.crt', 'etcd/server.crt']));
+  await renewIfExpiring(nodeWith(['apiserver.crt', 'etcd/ca.crt', 'etcd/ca.key']));
+  await renewIfExpiring(nodeWith(['apiserver.crt', 'etcd/server.crt']));
   expect(renewals).toEqual(['apiserver.crt,etcd/server.crt']);
   rmSync(folder, { recursive: true });
 });

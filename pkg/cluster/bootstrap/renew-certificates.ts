@@ -27,7 +27,7 @@ async function isEndingSoon(control: ClusterNode, seconds: number): Promise<bool
  * Renews the certificates of a control-plane machine that is started again shortly before they end, or after: it may
  * have slept for months. What runs already reads them after a restart of its container.
  */
-export async function renewInTime(control: ClusterNode): Promise<void> {
+export async function renewIfExpiring(control: ClusterNode): Promise<void> {
   const seconds = renewBeforeDays * 86_400;
   // A file that is no certificate is left to openssl, which names it.
   if (control.listFiles !== undefined && !(await isEndingSoon(control, seconds).catch(() => true))) return;
@@ -49,7 +49,7 @@ const readIfThere = (node: ClusterNode, file: string): Promise<string | undefine
 export async function renewControlPlanes(nodes: readonly ClusterNode[]): Promise<void> {
   await Promise.all(
     nodes.map(async (node) => {
-      if ((await readIfThere(node, '/etc/kubernetes/admin.conf')) !== undefined) await renewInTime(node);
+      if ((await readIfThere(node, '/etc/kubernetes/admin.conf')) !== undefined) await renewIfExpiring(node);
     }),
   );
 }

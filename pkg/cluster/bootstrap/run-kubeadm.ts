@@ -2,7 +2,7 @@ import { argsOf } from '../config/component-settings.ts';
 import { initArguments, joinArguments, type KubeadmSettings } from './kubeadm-arguments.ts';
 import { ClusterError } from '../cluster-error.ts';
 import type { ClusterNode, NodeDriver } from '../node.ts';
-import { renewInTime } from './renew-certificates.ts';
+import { renewIfExpiring } from './renew-certificates.ts';
 
 export interface KubeadmOptions extends KubeadmSettings {
   readonly driver: NodeDriver;
@@ -59,13 +59,13 @@ async function addProxyFlags(control: ClusterNode, settings: KubeadmSettings): P
 }
 
 /** Runs `kubeadm init` unless the node has a control plane already, and returns whether it had one. */
-export async function initialise(
+export async function initControlPlane(
   control: ClusterNode,
   options: KubeadmOptions,
   detail: (text: string) => void,
 ): Promise<boolean> {
   if ((await hasFile(control, '/etc/kubernetes/admin.conf')) && !(await hasFile(control, progressFile))) {
-    await renewInTime(control);
+    await renewIfExpiring(control);
     return true;
   }
   await kubeadm(control, await initArguments(control, options.driver.sharedAddress, options), detail);

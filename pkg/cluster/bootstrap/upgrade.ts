@@ -1,4 +1,4 @@
-import { bringUp, connectedNodes, type BringUpOptions } from './bring-up.ts';
+import { bringUp, connectNodeWaiter, type BringUpOptions } from './bring-up.ts';
 import { ClusterError } from '../cluster-error.ts';
 import type { ClusterNode } from '../node.ts';
 import { sharedDiskFlags } from '../config/shared-disk.ts';
@@ -37,7 +37,7 @@ export async function upgradeCluster(options: BringUpOptions): Promise<void> {
     throw new ClusterError('not-up', 'the cluster is not running', 'run "coxswain start" first');
   const nodes = await bringUp(options);
   const ordered = [...nodes.filter(isControlPlane), ...nodes.filter((node) => !isControlPlane(node))];
-  const api = connectedNodes(options);
+  const api = connectNodeWaiter(options);
   try {
     for (const [index, node] of ordered.entries())
       await progress.phase(`${node.name} (kubeadm upgrade ${index === 0 ? 'apply' : 'node'})`, async (detail) => {

@@ -4,7 +4,7 @@ import { ClusterError } from '../cluster-error.ts';
 import type { ClusterNode } from '../node.ts';
 
 /** Reads a path of the API; undefined when the server does not answer. */
-export type Ask = <T>(path: string) => Promise<T | undefined>;
+export type ApiPoller = <T>(path: string) => Promise<T | undefined>;
 
 interface NodeRow {
   readonly metadata: { readonly name: string };
@@ -19,7 +19,7 @@ interface NodeRow {
 }
 
 export interface NodeWait {
-  readonly ask: Ask;
+  readonly ask: ApiPoller;
   readonly clock: Clock;
   readonly detail: (text: string) => void;
   readonly boots: BootTimes;

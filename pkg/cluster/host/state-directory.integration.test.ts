@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
-import { claimFolders, isOwnKubeconfig, removeOwn } from './state-directory.ts';
+import { claimDirectories, isOwnKubeconfig, removeOwnedFiles } from './state-directory.ts';
 
 const deployDirectory = path.resolve(__dirname, '../../../deploy');
 let home = '';
@@ -35,9 +35,9 @@ test('a purge leaves a directory that held nothing else than the cluster no trac
 
 test('what a purge by an earlier release has left does not keep a new cluster out', async () => {
   for (const file of ['bin/sudo', 'bin/etcdctl']) write(file);
-  await claimFolders(home, 'bin', 'cache');
+  await claimDirectories(home, 'bin', 'cache');
   write('bin/backup');
-  await expect(claimFolders(home, 'bin')).rejects.toThrow("has files that are not the cluster's");
+  await expect(claimDirectories(home, 'bin')).rejects.toThrow("has files that are not the cluster's");
 });
 
 test("a purge removes the cluster's files from a directory of a person's own, and nothing else", async () => {
@@ -55,7 +55,7 @@ test("folders that are a person's are neither written to nor removed, whatever i
   write('bin/docker', 'my own');
   write('lab/nodes/1', 'a measurement');
   for (const folder of ['bin', 'lab'] as const)
-    await expect(claimFolders(home, 'cache', folder)).rejects.toMatchObject({
+    await expect(claimDirectories(home, 'cache', folder)).rejects.toMatchObject({
       message: expect.stringContaining(`${home}/${folder} has files that are not the cluster's`) as string,
     });
   await purge();
@@ -81,7 +81,7 @@ const canMount = process.getuid?.() === 0 && spawnSync('unshare', ['-m', 'true']
     mkdirSync(place);
     spawnSync('mount', ['-t', 'tmpfs', 'tmpfs', place]);
     try {
-      await expect(removeOwn(home, 'cache')).rejects.toThrow(`a file system is mounted at ${place}`);
+      await expect(removeOwnedFiles(home, 'cache')).rejects.toThrow(`a file system is mounted at ${place}`);
       expect(existsSync(path.join(home, 'cache/debs/a.deb'))).toBe(true);
     } finally {
       spawnSync('umount', [place]);

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { toolboxFor } from '../drivers/namespaces/toolbox.ts';
 import { ClusterError } from '../cluster-error.ts';
 
-interface OwnFolder {
+interface OwnedDirectory {
   /** What is written there. */
   readonly names: RegExp;
   /** Those of them that nobody else has: a folder with one of them is the cluster's. They are written first. */
@@ -34,9 +34,9 @@ const folders = {
       /^(cgroup|pid|mounts\.json|ready|fstab|hosts|host-port|(begun|quick|machines|registry)\.json|runtime|registry\.key|local-registry|network-notice|nodes(\.new|\.former)?|saved(\.new)?|saving|ports\.json(\.new)?|page\.json|uplink\.(pid|ready|sock)|(lab|forward|page|uplink)\.log)$/,
     proof: /^(cgroup|host-port)$/,
   },
-} as const satisfies Readonly<Record<string, OwnFolder>>;
+} as const satisfies Readonly<Record<string, OwnedDirectory>>;
 
-export type FolderName = keyof typeof folders;
+export type DirectoryName = keyof typeof folders;
 
 async function namesIn(folder: string): Promise<readonly string[]> {
   try {
@@ -48,10 +48,10 @@ async function namesIn(folder: string): Promise<readonly string[]> {
 }
 
 /** Throws when a folder that the cluster would write to is somebody else's. */
-export async function claimFolders(stateDirectory: string, ...wanted: readonly FolderName[]): Promise<void> {
+export async function claimDirectories(stateDirectory: string, ...wanted: readonly DirectoryName[]): Promise<void> {
   for (const name of wanted) {
     const present = await namesIn(path.join(stateDirectory, name));
-    const { proof, leftBehind }: OwnFolder = folders[name];
+    const { proof, leftBehind }: OwnedDirectory = folders[name];
     if (present.some((entry) => proof.test(entry)) || present.every((entry) => leftBehind?.test(entry))) continue;
     throw new ClusterError(
       'boot-failed',
@@ -75,7 +75,7 @@ function mountPoints(): readonly string[] {
  * Removes what the cluster has written to one of its folders, and the folder if nothing else is in it. Throws, before
  * anything is removed, when a file system is mounted in it: its files would go, too.
  */
-export async function removeOwn(stateDirectory: string, name: FolderName): Promise<void> {
+export async function removeOwnedFiles(stateDirectory: string, name: DirectoryName): Promise<void> {
   const folder = path.join(stateDirectory, name);
   const { names, proof } = folders[name];
   const present = await namesIn(folder);

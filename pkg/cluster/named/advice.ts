@@ -14,7 +14,7 @@ export function shellArgument(word: string): string {
  * Drivers do not know how the user selected their cluster, and suggest commands such as "coxswain delete". Copied as it
  * is, that would act on the default cluster. This adds the flag that selects the right one.
  */
-export function adviceFor(selector: ClusterSelector | undefined, text: string): string {
+export function withClusterSelector(selector: ClusterSelector | undefined, text: string): string {
   if (selector === undefined || ('name' in selector && selector.name === 'default')) return text;
   return text.replace(
     new RegExp(`"coxswain (${commands})((?: [^"]*)?)"`, 'g'),

@@ -9,12 +9,12 @@ import type { NodeDriver } from '../node.ts';
 import { apiPort } from '../topology.ts';
 import { VagrantDriver } from '../drivers/vagrant/vagrant-driver.ts';
 import { nodesOf, settingsOf, unsupportedFlags, type ClusterSpec, type DriverName } from './cluster-spec.ts';
-import { labOfSpec, type ClusterPaths } from './lab-of-spec.ts';
+import { namespaceDriverOf, type ClusterPaths } from './lab-of-spec.ts';
 
 export function driverOfSpec(spec: ClusterSpec, paths: ClusterPaths, env: Environment): NodeDriver {
   switch (spec.driver ?? defaultDriver(process.platform)) {
     case 'lab':
-      return labOfSpec(spec, paths, env);
+      return namespaceDriverOf(spec, paths, env);
     case 'docker':
       return new DockerDriver({
         ...paths,

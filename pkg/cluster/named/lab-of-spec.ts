@@ -24,7 +24,7 @@ function quickFlags(spec: ClusterSpec): readonly string[] {
   ];
 }
 
-export function labOfSpec(spec: ClusterSpec, paths: ClusterPaths, env: Environment): NamespaceDriver {
+export function namespaceDriverOf(spec: ClusterSpec, paths: ClusterPaths, env: Environment): NamespaceDriver {
   const settings = settingsOf(spec, env);
   return new NamespaceDriver({
     ...paths,

@@ -5,7 +5,7 @@ import { ClusterError } from '../cluster-error.ts';
 import type { LocalCluster } from './local-cluster.ts';
 
 /** Copies images to every node of a cluster, and to nodes that are added later. */
-export function loadInto(cluster: LocalCluster, sources: readonly string[]): Promise<readonly LoadedImage[]> {
+export function loadClusterImages(cluster: LocalCluster, sources: readonly string[]): Promise<readonly LoadedImage[]> {
   return cluster.locked(async () => {
     const { driver, progress, stateDirectory } = cluster.open();
     const nodes = await driver.nodes();

@@ -10,7 +10,7 @@ import { ClusterError } from '../cluster-error.ts';
 import type { ClusterNode, NodeDriver } from '../node.ts';
 import { isOwnKubeconfig, removeEmpty } from '../host/state-directory.ts';
 import type { Progress } from '../progress.ts';
-import { bringUpQuick, isQuick, keepState } from '../quick/quick-cluster.ts';
+import { bringUpQuick, isQuick, flushState } from '../quick/quick-cluster.ts';
 import { removeWorkers } from '../bootstrap/remove-workers.ts';
 import { openedManifest, readManifest } from '../snapshot/open-cluster.ts';
 import { isControlPlane } from '../topology.ts';
@@ -201,7 +201,7 @@ export class LocalCluster {
       const options = this.open();
       const { driver, progress } = options;
       if (isQuick(options) && (await driver.nodes()).length > 0)
-        await progress.phase('state written', () => keepState(options));
+        await progress.phase('state written', () => flushState(options));
       await progress.phase('nodes stopped', () => driver.halt());
     });
   }

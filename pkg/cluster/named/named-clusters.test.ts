@@ -5,7 +5,7 @@ import type { BringUpOptions } from '../bootstrap/bring-up.ts';
 import { ClusterError } from '../cluster-error.ts';
 import type { ClusterNode, NodeDriver } from '../node.ts';
 import { Progress } from '../progress.ts';
-import { adviceFor } from './advice.ts';
+import { withClusterSelector } from './advice.ts';
 import type { ClusterSpec } from './cluster-spec.ts';
 import { chooseDriver } from './drivers.ts';
 import { withContext } from './kubeconfig-text.ts';
@@ -167,9 +167,11 @@ test('the best driver that works and supports the settings is chosen', async () 
 
 test('advice names the cluster that it is about', () => {
   const advice = '"coxswain start" or "coxswain shell w1-k8s", not "coxswain delete other" or "coxswain doctor"';
-  expect(adviceFor({ name: 'default' }, advice)).toBe(advice);
-  expect(adviceFor({ name: 'dev' }, advice)).toBe(
+  expect(withClusterSelector({ name: 'default' }, advice)).toBe(advice);
+  expect(withClusterSelector({ name: 'dev' }, advice)).toBe(
     '"coxswain start --name=dev" or "coxswain shell --name=dev w1-k8s", not "coxswain delete other" or "coxswain doctor"',
   );
-  expect(adviceFor({ stateDirectory: 'a b' }, '"coxswain create"')).toBe(`"coxswain cluster up --state-dir='a b'"`);
+  expect(withClusterSelector({ stateDirectory: 'a b' }, '"coxswain create"')).toBe(
+    `"coxswain cluster up --state-dir='a b'"`,
+  );
 });

@@ -3,16 +3,23 @@ import { existsSync, rmSync, statSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import { OptionError } from '../../base/option-error.ts';
-import { presentImages, type BringUpOptions } from '../bootstrap/bring-up.ts';
+import { ensureImages, type BringUpOptions } from '../bootstrap/bring-up.ts';
 import { findExecutable } from '../host/find-executable.ts';
 import { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
 import { toolboxFor } from '../drivers/namespaces/toolbox.ts';
 import { isRoot } from '../drivers/namespaces/user-namespace.ts';
 import { ClusterError } from '../cluster-error.ts';
-import { keepState } from '../quick/quick-cluster.ts';
+import { flushState } from '../quick/quick-cluster.ts';
 import { currentRootfs } from '../rootfs/rootfs.ts';
 import { openCluster, resetDisks } from '../snapshot/open-cluster.ts';
-import { copyCluster, copyFolder, packCopy, partialName, type Copy, type LabPlaces } from '../snapshot/save-cluster.ts';
+import {
+  copyCluster,
+  copyDirectory,
+  packCopy,
+  partialName,
+  type ClusterCopy,
+  type SnapshotPaths,
+} from '../snapshot/save-cluster.ts';
 
 /** Only the lab keeps the disks of its nodes in the state directory. */
 function requireLab({ driver }: BringUpOptions, command: string): NamespaceDriver {
@@ -27,7 +34,7 @@ function requireLab({ driver }: BringUpOptions, command: string): NamespaceDrive
   return driver;
 }
 
-function placesOf({ stateDirectory, deployDirectory }: BringUpOptions): LabPlaces {
+function placesOf({ stateDirectory, deployDirectory }: BringUpOptions): SnapshotPaths {
   return {
     root: path.join(stateDirectory, 'lab'),
     scripts: path.join(deployDirectory, 'node'),
@@ -35,8 +42,8 @@ function placesOf({ stateDirectory, deployDirectory }: BringUpOptions): LabPlace
   };
 }
 
-async function copyOf(cluster: BringUpOptions, driver: NamespaceDriver): Promise<Copy> {
-  if (driver.quick !== undefined) await keepState({ driver });
+async function copyOf(cluster: BringUpOptions, driver: NamespaceDriver): Promise<ClusterCopy> {
+  if (driver.quick !== undefined) await flushState({ driver });
   return copyCluster(placesOf(cluster), driver.nodes(), cluster.progress);
 }
 
@@ -64,7 +71,7 @@ export async function saveCluster(cluster: BringUpOptions, file: string): Promis
   requireWritable(file);
   const copy = await copyOf(cluster, driver);
   try {
-    return { bytes: await packCopy(copy, file, cluster.progress), pausedMs: copy.stoodStillMs };
+    return { bytes: await packCopy(copy, file, cluster.progress), pausedMs: copy.pausedMs };
   } finally {
     await toolboxFor(copy.folder).remove(copy.folder);
   }
@@ -73,7 +80,7 @@ export async function saveCluster(cluster: BringUpOptions, file: string): Promis
 /** Removes what an unfinished `saveCluster` has written. Synchronous, for signal handlers. */
 export function discardSave(stateDirectory: string, file: string): void {
   rmSync(partialName(file), { force: true });
-  const remove = ['rm', '-rf', '--one-file-system', '--', path.join(stateDirectory, 'lab', copyFolder)];
+  const remove = ['rm', '-rf', '--one-file-system', '--', path.join(stateDirectory, 'lab', copyDirectory)];
   const [program, ...args] = toolboxFor(stateDirectory).command(remove);
   spawnSync(program, args);
 }
@@ -111,7 +118,7 @@ export async function restoreCluster(cluster: BringUpOptions, file: string): Pro
   // Otherwise the disks are extracted with the root filesystem's tools, in a user namespace.
   const canUseHost = isRoot() && ['tar', 'zstd', 'gzip'].every((name) => findExecutable(name) !== undefined);
   if (!canUseHost && !existsSync(currentRootfs(path.join(cluster.stateDirectory, 'cache'))))
-    await presentImages(cluster);
+    await ensureImages(cluster);
   return openCluster(file, cluster.stateDirectory, hostPort, cluster.progress);
 }
 

@@ -2,8 +2,8 @@ import { statSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { takesConnections } from '../../base/takes-connections.ts';
 import { parseKubeconfig } from '../../client/kubeconfig.ts';
-import { noteBoots } from '../bootstrap/boot-times.ts';
-import { connectedNodes, presentImages, writeKubeconfig, type BringUpOptions } from '../bootstrap/bring-up.ts';
+import { trackBoots } from '../bootstrap/boot-times.ts';
+import { connectNodeWaiter, ensureImages, writeKubeconfig, type BringUpOptions } from '../bootstrap/bring-up.ts';
 import { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
 import type { NamespaceNode } from '../drivers/namespaces/namespace-node.ts';
 import { ClusterError, type ClusterErrorCode } from '../cluster-error.ts';
@@ -13,7 +13,7 @@ import { reportMissing } from '../bootstrap/wait-for-pods.ts';
 import { apiPort } from '../topology.ts';
 import { ControlClient } from './control-client.ts';
 import { exitReasonFromLog } from './exit-reason.ts';
-import { adminFile, controlSocket, joinFile, labAdminFile, logFile } from './quick-lab.ts';
+import { adminFile, controlSocket, joinFile, externalAdminFile, logFile } from './quick-lab.ts';
 
 export type QuickOptions = Omit<BringUpOptions, 'driver'> & { readonly driver: NamespaceDriver };
 
@@ -54,10 +54,10 @@ async function waitForControl(begunMs: number, node: NamespaceNode): Promise<voi
 /** Starts a cluster with one process on each machine, or what of it is missing, and returns when its pods run. */
 export async function bringUpQuick(options: QuickOptions): Promise<readonly ClusterNode[]> {
   const { driver, progress } = options;
-  const images = await presentImages(options);
+  const images = await ensureImages(options);
   // The machines boot again, and what their processes have in memory must outlive that.
-  if (driver.lacksUplink) await keepState(options);
-  const bootTimesOf = await noteBoots(driver, options.clock);
+  if (driver.lacksUplink) await flushState(options);
+  const bootTimesOf = await trackBoots(driver, options.clock);
   const nodes = await progress.phase('machines', (detail) => driver.up(images, detail));
   const [control, ...workers] = nodes;
   if (control === undefined) throw new Error('a lab has a machine');
@@ -66,7 +66,7 @@ export async function bringUpQuick(options: QuickOptions): Promise<readonly Clus
     const begunMs = Date.now();
     await waitForControl(begunMs, control);
     const outside = (text: string): string => withServer(text, `https://${control.ip}:${apiPort}`);
-    await control.writeFile(labAdminFile, outside(await control.readFile(adminFile)), 0o600);
+    await control.writeFile(externalAdminFile, outside(await control.readFile(adminFile)), 0o600);
     return askControl(control, async (client) => {
       const admit = async (worker: NamespaceNode): Promise<void> =>
         worker.writeFile(joinFile, outside(await client.call('POST', `/nodes/${worker.name}`)), 0o600);
@@ -82,7 +82,7 @@ export async function bringUpQuick(options: QuickOptions): Promise<readonly Clus
   await writeKubeconfig(control, options);
   if (workers.length > 0)
     await progress.phase('nodes ready', async (detail) => {
-      const api = connectedNodes(options);
+      const api = connectNodeWaiter(options);
       await api.ready(nodes, detail, await bootTimesOf(nodes)).finally(() => api.close());
     });
   return nodes;
@@ -96,7 +96,7 @@ async function askControl<T>(node: NamespaceNode, ask: (client: ControlClient) =
 }
 
 /** Writes what the cluster's process has in memory to its machine's disk, unless that is off. */
-export async function keepState({ driver }: Pick<QuickOptions, 'driver'>): Promise<void> {
+export async function flushState({ driver }: Pick<QuickOptions, 'driver'>): Promise<void> {
   const [node] = driver.nodes();
   if (node === undefined) return;
   await askControl(node, (client) => client.call('POST', '/kept')).catch((cause: unknown) => {

@@ -8,7 +8,7 @@ import { balancerPool, isControlPlane, type NodeSpec } from '../topology.ts';
 const stateFile = '/var/lib/coxswain/state.tar';
 export const adminFile = '/etc/kubernetes/admin.conf';
 /** The administrator's kubeconfig for processes of the lab outside of the machine: `adminFile` names its loopback. */
-export const labAdminFile = '/etc/kubernetes/lab-admin.conf';
+export const externalAdminFile = '/etc/kubernetes/lab-admin.conf';
 export const controlSocket = '/run/coxswain.sock';
 export const logFile = '/var/log/single-node.log';
 
@@ -20,7 +20,7 @@ export function quickFlags(root: string): readonly string[] | undefined {
   return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as readonly string[]) : undefined;
 }
 
-export async function keepQuickFlags(root: string, flags: readonly string[]): Promise<void> {
+export async function saveQuickFlags(root: string, flags: readonly string[]): Promise<void> {
   await replaceFile(path.join(root, quickFile), JSON.stringify(flags));
 }
 
@@ -28,7 +28,7 @@ export async function keepQuickFlags(root: string, flags: readonly string[]): Pr
 export const joinFile = '/etc/kubernetes/node.conf';
 
 /** The one service of a machine beside its container runtime. */
-export function singleNode(flags: readonly string[], node: NodeSpec): NodeService {
+export function singleNodeService(flags: readonly string[], node: NodeSpec): NodeService {
   const controls = [
     `--state=${stateFile}`,
     `--control-socket=${controlSocket}`,

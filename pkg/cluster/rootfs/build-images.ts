@@ -6,7 +6,7 @@ import { findExecutable } from '../host/find-executable.ts';
 import { requireUsableHost } from '../drivers/namespaces/host-checks.ts';
 import { toolboxFor } from '../drivers/namespaces/toolbox.ts';
 import { ClusterError } from '../cluster-error.ts';
-import { claimFolders } from '../host/state-directory.ts';
+import { claimDirectories } from '../host/state-directory.ts';
 import type { Progress } from '../progress.ts';
 import { mustRun } from '../host/run-command.ts';
 import { buildRootfs } from './build-rootfs.ts';
@@ -64,7 +64,7 @@ export async function buildImages({ stateDirectory, deployDirectory, bundle, pro
   requireUsableHost(['kernel', 'user namespaces']);
   const cache = path.join(stateDirectory, 'cache');
   const [debs, layout] = [path.join(cache, 'debs'), path.join(cache, 'layout')];
-  await claimFolders(stateDirectory, 'cache');
+  await claimDirectories(stateDirectory, 'cache');
   await mkdir(stateDirectory, { recursive: true });
   await takeSharedCache(cache);
   await mkdir(debs, { recursive: true });

@@ -24,7 +24,7 @@ export type ManifestFault =
   { readonly kind: 'other file'; readonly format: unknown } | (Refusal & { readonly kind: 'refused' });
 
 /** Why the images of a cluster don't run here; undefined when they do. */
-export function otherProcessor({ processor }: Heading): Refusal | undefined {
+export function architectureMismatch({ processor }: Heading): Refusal | undefined {
   if (processor === process.arch) return undefined;
   return {
     cause: `has images for processors of the kind ${processor}, and this machine's is ${process.arch}`,

@@ -8,7 +8,7 @@ const fullDisk = /ENOSPC|EDQUOT|No space left on device|Disk quota exceeded|Wrot
 const makeRoom = (folder: string): string => `free some space there ("df -h ${folder}")`;
 
 /** Reports a failure of `work` for lack of space as such, and not by a program's last lines. */
-export async function namingFullDisk<T>(folder: string, work: Promise<T>): Promise<T> {
+export async function reportFullDisk<T>(folder: string, work: Promise<T>): Promise<T> {
   return work.catch((cause: unknown) => {
     if (cause instanceof ClusterError && cause.code === 'disk-full') throw cause;
     if (!fullDisk.test(errorMessage(cause))) throw cause;

@@ -1,10 +1,14 @@
-import { isOnlyHosts, writtenAtBoot } from './host-lines.ts';
+import { hasOnlyHostLines, writtenAtBoot } from './host-lines.ts';
 
 test("a machine's copy of a file of its host stays behind unless somebody has added to it", () => {
   const { passwd, hosts } = writtenAtBoot;
   expect(
-    isOnlyHosts('root:x:0:0:root:/var/lib/root:/bin/bash\nnobody:x\n', 'root:x:0:0:root:/root\nnobody:x\n', passwd),
+    hasOnlyHostLines(
+      'root:x:0:0:root:/var/lib/root:/bin/bash\nnobody:x\n',
+      'root:x:0:0:root:/root\nnobody:x\n',
+      passwd,
+    ),
   ).toBe(true);
-  expect(isOnlyHosts('127.0.0.1 host\n192.168.1.101 w1-k8s\n', '127.0.0.1 host\n', hosts)).toBe(true);
-  expect(isOnlyHosts('127.0.0.1 host\n10.0.0.9 registry\n', '127.0.0.1 host\n', hosts)).toBe(false);
+  expect(hasOnlyHostLines('127.0.0.1 host\n192.168.1.101 w1-k8s\n', '127.0.0.1 host\n', hosts)).toBe(true);
+  expect(hasOnlyHostLines('127.0.0.1 host\n10.0.0.9 registry\n', '127.0.0.1 host\n', hosts)).toBe(false);
 });

@@ -2,7 +2,7 @@
  * Whether a machine's copy of a file of its host, such as /etc/passwd, has nothing but the host's lines and what each boot
  * writes. A machine on another host gets that one's lines then.
  */
-export function isOnlyHosts(own: string, host: string, written: RegExp): boolean {
+export function hasOnlyHostLines(own: string, host: string, written: RegExp): boolean {
   const lines = new Set(host.split('\n'));
   return own.split('\n').every((line) => lines.has(line) || written.test(line));
 }

@@ -1,6 +1,6 @@
 import { ClusterError } from '../cluster-error.ts';
 import type { NodeSpec } from '../topology.ts';
-import { checkManifest, otherProcessor, type Format, type Heading } from './checked-manifest.ts';
+import { checkManifest, architectureMismatch, type Format, type Heading } from './checked-manifest.ts';
 
 /** Raised when a program that knows the present one could no longer read the file. Later programs read every earlier one. */
 export const formatVersion = 2;
@@ -53,7 +53,7 @@ export function parseManifest(text: string, file: string): Manifest {
   };
   const checked = checkManifest(text, format);
   if ('manifest' in checked) {
-    const refusal = otherProcessor(checked.manifest);
+    const refusal = architectureMismatch(checked.manifest);
     return refusal === undefined ? checked.manifest : refuse(refusal.cause, refusal.fix);
   }
   const { fault } = checked;

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { broughtImages, isBuiltImage, parseImageList, writeLayout } from './node-images.ts';
+import { userImages, isBuiltImage, parseImageList, writeLayout } from './node-images.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'machine-images-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -42,14 +42,14 @@ test('images that were brought are known before a machine has fetched them, with
   mkdirSync(layout);
   const manifests = [row('docker.io/library/nginx:1.22', 'sha256:n'), row('docker.io/own/app:1', 'sha256:a')];
   writeFileSync(path.join(layout, 'index.json'), JSON.stringify({ manifests }));
-  expect(broughtImages(layout, saved)).toEqual([]);
+  expect(userImages(layout, saved)).toEqual([]);
   // A copy of this folder may share the list, and lack the images that were loaded later.
   writeFileSync(path.join(layout, 'loaded'), 'docker.io/own/app:1\ndocker.io/own/app:2\n');
-  expect(broughtImages(layout, saved)).toEqual([{ name: 'docker.io/own/app:1', digest: 'sha256:a', type }]);
+  expect(userImages(layout, saved)).toEqual([{ name: 'docker.io/own/app:1', digest: 'sha256:a', type }]);
   mkdirSync(saved);
   const index = { ...row('docker.io/own/test:1', 'sha256:t'), mediaType: 'index' };
   writeFileSync(path.join(saved, 'index.json'), JSON.stringify({ manifests: [index] }));
-  expect(broughtImages(layout, saved)).toContainEqual({
+  expect(userImages(layout, saved)).toContainEqual({
     name: 'docker.io/own/test:1',
     digest: 'sha256:t',
     type: 'index',

@@ -60,7 +60,7 @@ export function isBuiltImage(layout: string): (image: Pick<ImageName, 'name' | '
  * Images that somebody has brought, and that a pod may ask for although no machine has fetched them yet. `saved` is the
  * layout that came with the cluster, if one did.
  */
-export function broughtImages(layout: string, saved: string): readonly ImageName[] {
+export function userImages(layout: string, saved: string): readonly ImageName[] {
   const loaded = loadedNames(layout);
   const images = [
     ...(existsSync(saved) ? layoutImages(saved) : []),

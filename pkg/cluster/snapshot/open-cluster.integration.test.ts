@@ -5,9 +5,9 @@ import path from 'node:path';
 import { removeTree, walkTree } from '../../base/file-tree.ts';
 import { Life } from '../../base/testing/life.ts';
 import { latin1File, makeDeepTree } from '../../base/testing/odd-files.ts';
-import { copyFolder } from '../../kubelet/volumes/copy-folder.ts';
+import { copyDirectory } from '../../kubelet/volumes/copy-folder.ts';
 import { Progress } from '../progress.ts';
-import { namingFullDisk } from './disk-full.ts';
+import { reportFullDisk } from './disk-full.ts';
 import { rejectHostLinks } from './host-written.ts';
 import type { Manifest } from './manifest.ts';
 import { openCluster, readManifest } from './open-cluster.ts';
@@ -38,7 +38,7 @@ async function save(diskBytes = 4096): Promise<void> {
     machines: [{ name: 'm-k8s', ip: '192.168.1.10', role: 'control-plane' }],
   };
   fs.writeFileSync(path.join(folder, 'manifest.json'), JSON.stringify(manifest));
-  await packCopy({ folder, manifest, stoodStillMs: 0 }, file, progress);
+  await packCopy({ folder, manifest, pausedMs: 0 }, file, progress);
 }
 
 async function open(state = 'state'): Promise<string> {
@@ -76,7 +76,7 @@ test('a save and a volume copy keep odd names, deep trees, links and sparse file
   await rejectHostLinks(opened);
   expect(await contentOf(path.join(opened, 'mnt/volume'))).toEqual(expected);
   expect(fs.readdirSync(path.dirname(opened))).toEqual(['m-k8s']);
-  await copyFolder(volume, path.join(work, 'clone'), new AbortController().signal);
+  await copyDirectory(volume, path.join(work, 'clone'), new AbortController().signal);
   expect(await contentOf(path.join(work, 'clone'))).toEqual(expected);
 });
 
@@ -118,7 +118,7 @@ test('rejects disks that exceed their manifest or the free space', async () => {
 });
 
 test.each(['tar: Wrote only 2048 of 10240 bytes', 'ENOSPC: no space left'])('"%s" is a full disk', async (message) => {
-  await expect(namingFullDisk('/x', Promise.reject(new Error(message)))).rejects.toMatchObject({ code: 'disk-full' });
+  await expect(reportFullDisk('/x', Promise.reject(new Error(message)))).rejects.toMatchObject({ code: 'disk-full' });
 });
 
 test('a save in which any I/O call fails leaves a whole file and nothing else', async () => {

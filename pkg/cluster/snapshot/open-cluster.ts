@@ -9,16 +9,16 @@ import { replaceFile } from '../../base/replace-file.ts';
 import { TarError } from '../../base/tar-header.ts';
 import { toolboxFor } from '../drivers/namespaces/toolbox.ts';
 import { ClusterError } from '../cluster-error.ts';
-import { claimFolders } from '../host/state-directory.ts';
+import { claimDirectories } from '../host/state-directory.ts';
 import type { Progress } from '../progress.ts';
-import { keepQuickFlags } from '../quick/quick-lab.ts';
+import { saveQuickFlags } from '../quick/quick-lab.ts';
 import { damaged, listArchive, memberStream, readMember } from './archive.ts';
-import { namingFullDisk, requireSpace } from './disk-full.ts';
+import { reportFullDisk, requireSpace } from './disk-full.ts';
 import { isUsedByHost } from './host-written.ts';
 import { parseManifest, type Manifest } from './manifest.ts';
 
 /** Below a lab: the state that it was opened with. */
-export const savedFolder = 'saved';
+export const savedDirectory = 'saved';
 
 /** Reads what a file says of itself; throws when it is no whole file with a cluster that this release can open. */
 export async function readManifest(file: string): Promise<Manifest> {
@@ -30,7 +30,7 @@ export async function readManifest(file: string): Promise<Manifest> {
 
 /** The state that a lab was opened with; undefined for others. */
 export async function openedManifest(root: string): Promise<Manifest | undefined> {
-  const file = path.join(root, savedFolder, 'manifest.json');
+  const file = path.join(root, savedDirectory, 'manifest.json');
   return existsSync(file) ? parseManifest(await readFile(file, 'utf8'), file) : undefined;
 }
 
@@ -46,7 +46,7 @@ export async function openCluster(
 ): Promise<boolean> {
   const manifest = await readManifest(file);
   const root = path.join(stateDirectory, 'lab');
-  await claimFolders(stateDirectory, 'lab');
+  await claimDirectories(stateDirectory, 'lab');
   if (existsSync(path.join(root, 'machines.json'))) {
     if ((await openedManifest(root))?.id === manifest.id) return false;
     throw new ClusterError(
@@ -58,7 +58,7 @@ export async function openCluster(
   await mkdir(root, { recursive: true });
   // First: with it, the folder is known as a lab's.
   await writeFile(path.join(root, 'host-port'), String(hostPort));
-  await progress.phase('file opened', () => namingFullDisk(root, unpack(file, root, manifest)));
+  await progress.phase('file opened', () => reportFullDisk(root, unpack(file, root, manifest)));
   return true;
 }
 
@@ -74,7 +74,7 @@ export async function resetDisks(root: string, halt: () => Promise<void>, progre
     string,
   ];
   if (manifest !== undefined)
-    await progress.phase('disks of the beginning', () => unpackDisks(root, manifest, path.join(root, savedFolder)));
+    await progress.phase('disks of the beginning', () => unpackDisks(root, manifest, path.join(root, savedDirectory)));
   await progress.phase('machines off', halt);
   // At once: an interruption must not leave a cluster without disks, which would start as a new one.
   await toolboxFor(root).remove(former);
@@ -90,7 +90,7 @@ export async function resetDisks(root: string, halt: () => Promise<void>, progre
 }
 
 async function unpack(file: string, root: string, manifest: Manifest): Promise<void> {
-  const [saved, nodes] = [path.join(root, savedFolder), path.join(root, 'nodes')];
+  const [saved, nodes] = [path.join(root, savedDirectory), path.join(root, 'nodes')];
   for (const left of [saved, nodes, `${nodes}.new`]) await toolboxFor(root).remove(left);
   await requireSpace(root, (await stat(file)).size + manifest.diskBytes);
   try {
@@ -104,7 +104,7 @@ async function unpack(file: string, root: string, manifest: Manifest): Promise<v
     throw err;
   }
   await writeFile(path.join(root, 'runtime'), 'containerd');
-  if (manifest.quick !== undefined) await keepQuickFlags(root, manifest.quick);
+  if (manifest.quick !== undefined) await saveQuickFlags(root, manifest.quick);
   // Last: with it, there is a cluster.
   await replaceFile(path.join(root, 'machines.json'), JSON.stringify(manifest.machines));
 }
@@ -135,7 +135,7 @@ const unpackedBytesMax = (diskBytes: number, packedBytes: number): number =>
 /** Unpacks the disks with which a cluster was opened to `nodes.new`. `origin` names them in errors. */
 async function unpackDisks(root: string, manifest: Manifest, origin: string): Promise<void> {
   const { compression, diskBytes, machines: nodes, savedAt } = manifest;
-  const [fresh, disks] = [path.join(root, 'nodes.new'), path.join(root, savedFolder, 'disks')];
+  const [fresh, disks] = [path.join(root, 'nodes.new'), path.join(root, savedDirectory, 'disks')];
   await toolboxFor(root).remove(fresh);
   await requireSpace(root, diskBytes);
   await mkdir(fresh);
@@ -155,7 +155,7 @@ async function unpackDisks(root: string, manifest: Manifest, origin: string): Pr
     }
   }
   try {
-    await namingFullDisk(
+    await reportFullDisk(
       root,
       extractTar(unpacked(), fresh, { stripComponents: 1, bytesMax, mustBePlain: isUsedByHost, wrap }),
     );

@@ -1,4 +1,4 @@
-import { standIns } from './restored-images.ts';
+import { imageAliases } from './restored-images.ts';
 
 test('pods of another release find the images of this one under the names that they know', () => {
   const present = [
@@ -7,10 +7,10 @@ test('pods of another release find the images of this one under the names that t
     'docker.io/library/nginx:1.14',
     'docker.io/library/nginx:1.22',
   ];
-  expect(standIns(['docker.io/library/coxswain:1.37.0-aaaaaaaaaa'], present)).toEqual([
+  expect(imageAliases(['docker.io/library/coxswain:1.37.0-aaaaaaaaaa'], present)).toEqual([
     { from: 'docker.io/library/coxswain:1.37.0-bbbbbbbbbb', to: 'docker.io/library/coxswain:1.37.0-aaaaaaaaaa' },
   ]);
-  expect(standIns(['docker.io/library/coxswain:1.36.0', 'docker.io/library/nginx:1.14', 'own:1'], present)).toEqual([
-    { from: 'docker.io/library/coxswain:1.37.0', to: 'docker.io/library/coxswain:1.36.0' },
-  ]);
+  expect(imageAliases(['docker.io/library/coxswain:1.36.0', 'docker.io/library/nginx:1.14', 'own:1'], present)).toEqual(
+    [{ from: 'docker.io/library/coxswain:1.37.0', to: 'docker.io/library/coxswain:1.36.0' }],
+  );
 });

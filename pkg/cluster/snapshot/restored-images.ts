@@ -11,7 +11,7 @@ import type { Manifest } from './manifest.ts';
  * Names that pods of a saved cluster have for images that another release builds under other names. The tag of the
  * cluster's own programs ends with the release: 1.36.0-7b74a416f0.
  */
-export function standIns(wanted: readonly string[], present: readonly string[]): readonly Alias[] {
+export function imageAliases(wanted: readonly string[], present: readonly string[]): readonly Alias[] {
   const parts = (name: string): readonly [repository: string, version: string] => {
     const colon = name.lastIndexOf(':');
     return [name.slice(0, colon), name.slice(colon + 1).replace(/-[0-9a-f]{10}$/, '')];
@@ -46,7 +46,7 @@ export class RestoredImages {
     const file = path.join(this.#folder, 'manifest.json');
     if (!existsSync(file)) return this.#base;
     const { builtImages, ownImages } = JSON.parse(await readFile(file, 'utf8')) as Manifest;
-    const aliases = standIns(builtImages, layoutImages(this.#layout).map(imageName));
+    const aliases = imageAliases(builtImages, layoutImages(this.#layout).map(imageName));
     const hasOwn = Object.values(ownImages).some((names) => names.length > 0);
     if (aliases.length === 0 && (ownImages[node] ?? []).length === 0) return this.#base;
     return (this.#making ??= this.#make(digest, aliases, hasOwn));

@@ -12,13 +12,13 @@ import { quickFlags } from '../quick/quick-lab.ts';
 import { currentRootfs } from '../rootfs/rootfs.ts';
 import { isControlPlane, type NodeSpec } from '../topology.ts';
 import { type NewMember, writeArchive } from './archive.ts';
-import { namingFullDisk } from './disk-full.ts';
-import { isOnlyHosts, writtenAtBoot } from './host-lines.ts';
-import { broughtImages, imagesOf, isBuiltImage, writeLayout, type ImageName } from './node-images.ts';
-import { savedFolder } from './open-cluster.ts';
+import { reportFullDisk } from './disk-full.ts';
+import { hasOnlyHostLines, writtenAtBoot } from './host-lines.ts';
+import { userImages, imagesOf, isBuiltImage, writeLayout, type ImageName } from './node-images.ts';
+import { savedDirectory } from './open-cluster.ts';
 import { formatVersion, type Compression, type Manifest } from './manifest.ts';
 
-export interface LabPlaces {
+export interface SnapshotPaths {
   /** .coxswain/lab */
   readonly root: string;
   /** deploy/node */
@@ -28,15 +28,15 @@ export interface LabPlaces {
 }
 
 /** A cluster as it was at one moment, in a folder: `manifest.json`, `nodes` and `images`. */
-export interface Copy {
+export interface ClusterCopy {
   readonly folder: string;
   readonly manifest: Manifest;
   /** For how long the cluster stood still. */
-  readonly stoodStillMs: number;
+  readonly pausedMs: number;
 }
 
 /** Below a lab; what an interrupted copy has left there goes with the next one. */
-export const copyFolder = 'saving';
+export const copyDirectory = 'saving';
 
 const contentStore = 'var-lib/containerd/io.containerd.content.v1.content/blobs/sha256';
 
@@ -49,7 +49,7 @@ async function dropHostFiles(nodes: string, rootfs: string): Promise<void> {
       const file = path.join(etc, name);
       if (!existsSync(file)) continue;
       const [own, host] = await Promise.all([readFile(file, 'utf8'), readFile(path.join(rootfs, 'etc', name), 'utf8')]);
-      if (isOnlyHosts(own, host, written)) await rm(file);
+      if (hasOnlyHostLines(own, host, written)) await rm(file);
     }
   }
 }
@@ -57,22 +57,22 @@ async function dropHostFiles(nodes: string, rootfs: string): Promise<void> {
 /** Returns for how many milliseconds the cluster stood still. */
 async function copyDisks(scripts: string, root: string, nodes: string): Promise<number> {
   const toolbox = toolboxFor(root);
-  const stoodStillMs = Number(await toolbox.mustRun([path.join(scripts, 'save-disks.sh'), root, nodes]));
+  const pausedMs = Number(await toolbox.mustRun([path.join(scripts, 'save-disks.sh'), root, nodes]));
   // The script writes an archive instead if a path is too long for cp.
   const archive = `${nodes}.tar`;
   if (existsSync(archive)) {
     await extractTar(createReadStream(archive), nodes, { wrap: (command) => toolbox.command(command) });
     await rm(archive);
   }
-  return stoodStillMs;
+  return pausedMs;
 }
 
 /** Copies a running cluster of the lab. It goes on; only while its disks are copied does it stand still. */
 export async function copyCluster(
-  { root, scripts, layout }: LabPlaces,
+  { root, scripts, layout }: SnapshotPaths,
   nodes: readonly ClusterNode[],
   progress: Progress,
-): Promise<Copy> {
+): Promise<ClusterCopy> {
   const off = nodes.filter(({ isUp }) => !isUp).map(({ name }) => name);
   if (nodes.length === 0 || off.length > 0)
     throw new ClusterError(
@@ -80,12 +80,12 @@ export async function copyCluster(
       nodes.length === 0 ? 'no cluster is up' : `${off.join(', ')} is off`,
       'run "coxswain start", then save the cluster',
     );
-  const folder = path.join(root, copyFolder);
+  const folder = path.join(root, copyDirectory);
   const disks = path.join(folder, 'nodes');
   await toolboxFor(root).remove(folder);
   await mkdir(folder, { mode: 0o700 });
-  const stoodStillMs = await progress.phase('disks copied, while the cluster stands still', async () =>
-    namingFullDisk(root, copyDisks(scripts, root, disks)),
+  const pausedMs = await progress.phase('disks copied, while the cluster stands still', async () =>
+    reportFullDisk(root, copyDisks(scripts, root, disks)),
   );
   const rootfs = currentRootfs(path.join(root, '../cache'));
   // Nodes that an earlier release has booted lie over the host's files.
@@ -95,13 +95,13 @@ export async function copyCluster(
     const lists = await Promise.all(nodes.map(imagesOf));
     const isBuilt = isBuiltImage(layout);
     const onNodes = lists.flat();
-    const opened = path.join(root, savedFolder, 'images');
+    const opened = path.join(root, savedDirectory, 'images');
     // Later ones replace earlier ones: pods run with what the machines have.
-    const all = [...broughtImages(layout, opened), ...onNodes.filter((image) => !isBuilt(image))];
+    const all = [...userImages(layout, opened), ...onNodes.filter((image) => !isBuilt(image))];
     const own = new Map(all.map((image): [string, ImageName] => [image.name, image]));
     const stores = nodes.map(({ name }) => path.join(root, 'nodes', name, contentStore));
     const layouts = [layout, opened].map((name) => path.join(name, 'blobs/sha256'));
-    await namingFullDisk(root, writeLayout(path.join(folder, 'images'), [...own.values()], [...stores, ...layouts]));
+    await reportFullDisk(root, writeLayout(path.join(folder, 'images'), [...own.values()], [...stores, ...layouts]));
     const quick = quickFlags(root);
     const manifest: Manifest = {
       format: 'coxswain-cluster',
@@ -129,7 +129,7 @@ export async function copyCluster(
       ),
     };
     await writeFile(path.join(folder, 'manifest.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
-    return { folder, manifest, stoodStillMs };
+    return { folder, manifest, pausedMs };
   });
 }
 
@@ -144,16 +144,16 @@ const packers: Readonly<Record<Compression, string>> = { zstd: 'zstd -q -T0 --lo
  * Writes a copy to `file`, which is replaced at the end, whole: an archive of `manifest.json`, which any tar shows,
  * `images`, and the packed disks.
  */
-export async function packCopy({ folder, manifest }: Copy, file: string, progress: Progress): Promise<number> {
+export async function packCopy({ folder, manifest }: ClusterCopy, file: string, progress: Progress): Promise<number> {
   const script = `set -o pipefail; LC_ALL=C tar -C "$0" "$@" | ${packers[manifest.compression]} > "$0/disks"`;
   const flags = [...tarCreateFlags, '--xattrs-exclude=trusted.overlay.origin', 'nodes'];
   await progress.phase('disks packed', (detail) =>
     showingSize(path.join(folder, 'disks'), detail, () =>
-      namingFullDisk(folder, toolboxFor(folder).mustRun(['bash', '-c', script, folder, ...flags])),
+      reportFullDisk(folder, toolboxFor(folder).mustRun(['bash', '-c', script, folder, ...flags])),
     ),
   );
   await progress.phase('file written', (detail) =>
-    showingSize(partialName(file), detail, () => namingFullDisk(path.dirname(file), writeSavedFile(folder, file))),
+    showingSize(partialName(file), detail, () => reportFullDisk(path.dirname(file), writeSavedFile(folder, file))),
   );
   return (await stat(file)).size;
 }

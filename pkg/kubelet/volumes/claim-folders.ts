@@ -14,7 +14,7 @@ import type { Logger } from '../../base/log.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { nodes } from '../../client/resources.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
-import { copyFolder, makeClaimFolder, partOf } from './copy-folder.ts';
+import { copyDirectory, makeClaimFolder, partOf } from './copy-folder.ts';
 import { Turns } from '../contracts/turns.ts';
 
 interface RunningCopy {
@@ -98,7 +98,7 @@ export class ClaimFolders {
       if (found !== undefined) return { kind: 'done', atMs: found.ctimeMs };
       // The folder of a claim is made by its first pod: before that, the volume is empty.
       if (isFolderVolumeName(source)) await makeClaimFolder(from);
-      await copyFolder(from, to, signal);
+      await copyDirectory(from, to, signal);
       return { kind: 'done', atMs: (await stat(to)).ctimeMs };
     } catch (err) {
       return { kind: 'failed', message: errorMessage(err) };

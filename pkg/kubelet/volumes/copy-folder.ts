@@ -38,7 +38,7 @@ export const partOf = (target: string): string => path.join(path.dirname(target)
  * systems that can share blocks do (btrfs, XFS), which takes no time and no space. What is written to the source
  * meanwhile may be in the copy or not.
  */
-export async function copyFolder(source: string, target: string, signal: AbortSignal): Promise<void> {
+export async function copyDirectory(source: string, target: string, signal: AbortSignal): Promise<void> {
   const part = partOf(target);
   await removeTree(part);
   try {

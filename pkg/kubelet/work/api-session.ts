@@ -36,7 +36,7 @@ export interface ApiSessionDeps {
   readonly workers: PodWorkers;
   readonly statuses: StatusWriter;
   readonly objects: ClusterObjects;
-  readonly claimFolders: ClaimFolders;
+  readonly claimDirectories: ClaimFolders;
   readonly events: PodEvents;
   readonly clock: Clock;
   readonly random: Random;
@@ -134,7 +134,7 @@ export class ApiSession implements Runnable {
 
   /** Follows this node's own object. */
   #ownNode(client: ApiClient): Runnable {
-    const { nodeName, agent, claimFolders } = this.#deps;
+    const { nodeName, agent, claimDirectories } = this.#deps;
     const informer = new Informer(
       client,
       nodes,
@@ -144,7 +144,7 @@ export class ApiSession implements Runnable {
     informer.onChange(({ kind, object }) => {
       if (kind === 'deleted') return;
       agent.observe(object);
-      claimFolders.observe(client, object);
+      claimDirectories.observe(client, object);
     });
     return informer;
   }

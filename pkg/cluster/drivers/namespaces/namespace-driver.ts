@@ -6,7 +6,13 @@ import { replaceFile } from '../../../base/replace-file.ts';
 import type { ClusterSettings, HostMount } from '../../config/cluster-settings.ts';
 import { ClusterError } from '../../cluster-error.ts';
 import type { ForwardedPort, ClusterNode, NodeDriver } from '../../node.ts';
-import { claimFolders, isOwnKubeconfig, kubectlCache, removeEmpty, removeOwn } from '../../host/state-directory.ts';
+import {
+  claimDirectories,
+  isOwnKubeconfig,
+  kubectlCache,
+  removeEmpty,
+  removeOwnedFiles,
+} from '../../host/state-directory.ts';
 import { buildRootfs } from '../../rootfs/build-rootfs.ts';
 import { currentRootfs, removeUnusedRootfs } from '../../rootfs/rootfs.ts';
 import { keepSharedCache } from '../../rootfs/shared-cache.ts';
@@ -23,8 +29,8 @@ import { containerd, prepareBoot } from './services.ts';
 import { startScript } from './start-script.ts';
 import { Toolbox } from './toolbox.ts';
 import { isRoot } from './user-namespace.ts';
-import { adminFile, keepQuickFlags, labAdminFile, quickFlags, singleNode } from '../../quick/quick-lab.ts';
-import { savedFolder } from '../../snapshot/open-cluster.ts';
+import { adminFile, saveQuickFlags, externalAdminFile, quickFlags, singleNodeService } from '../../quick/quick-lab.ts';
+import { savedDirectory } from '../../snapshot/open-cluster.ts';
 import { RestoredImages } from '../../snapshot/restored-images.ts';
 
 export interface NamespaceDriverOptions {
@@ -162,7 +168,7 @@ export class NamespaceDriver implements NodeDriver {
     };
     const { quick } = this;
     const prepare = async (disk: string, spec: NodeSpec): Promise<void> => {
-      const cluster = quick === undefined ? undefined : singleNode(quick, spec);
+      const cluster = quick === undefined ? undefined : singleNodeService(quick, spec);
       await prepareBoot(disk, spec, { ...options, cluster });
       await this.#network.configureNode(path.join(disk, 'etc/upper'));
     };
@@ -222,7 +228,7 @@ export class NamespaceDriver implements NodeDriver {
   async up(images: string, progress: (detail: string) => void): Promise<readonly NamespaceNode[]> {
     this.#refuseUnsupported();
     const mounts = checkedMounts(this.#options.settings?.mounts ?? savedMounts(this.#paths.root), this.#paths);
-    await claimFolders(this.#options.stateDirectory, 'lab', 'bin', 'cache');
+    await claimDirectories(this.#options.stateDirectory, 'lab', 'bin', 'cache');
     this.#refuseOtherKind();
     this.#refuseOtherControlPlane();
     await this.#network.check();
@@ -241,7 +247,7 @@ export class NamespaceDriver implements NodeDriver {
     if (specs.length > this.#specs.length) await writeFile(this.#specsFile, JSON.stringify(specs));
     const hosts = this.#specs.map(({ ip, name }) => `${ip} ${name}\n`).join('');
     await writeFile(path.join(this.#paths.root, 'hosts'), hosts);
-    const restored = new RestoredImages(path.join(this.#paths.root, savedFolder), this.#images.template, images);
+    const restored = new RestoredImages(path.join(this.#paths.root, savedDirectory), this.#images.template, images);
     const boot = async (node: NamespaceNode): Promise<void> => {
       if (node.isUp) return node.mend(hosts);
       progress(`booting ${node.name}`);
@@ -327,7 +333,7 @@ export class NamespaceDriver implements NodeDriver {
   async #createNamespaces(mounts: readonly HostMount[]): Promise<void> {
     await writeFile(path.join(this.#paths.root, 'host-port'), String(this.hostPort));
     const specs = this.#specs;
-    if (this.quick !== undefined) await keepQuickFlags(this.#paths.root, this.quick);
+    if (this.quick !== undefined) await saveQuickFlags(this.#paths.root, this.quick);
     if (!existsSync(this.#specsFile)) await writeFile(path.join(this.#paths.root, creationFlagsFile), '[]');
     await writeFile(this.#specsFile, JSON.stringify(specs));
     await writeFile(path.join(this.#paths.root, 'runtime'), this.runtime);
@@ -343,7 +349,7 @@ export class NamespaceDriver implements NodeDriver {
   /** The administrator's kubeconfig on the control-plane machine, which a process inside the lab can use. */
   get #adminFile(): string {
     const control = this.#specs.find(isControlPlane);
-    const file = path.relative('/etc', this.quick === undefined ? adminFile : labAdminFile);
+    const file = path.relative('/etc', this.quick === undefined ? adminFile : externalAdminFile);
     return path.join(this.#paths.root, 'nodes', control?.name ?? '', 'etc/upper', file);
   }
 
@@ -359,11 +365,11 @@ export class NamespaceDriver implements NodeDriver {
   async down({ purge }: { readonly purge: boolean }): Promise<void> {
     await this.halt();
     const { stateDirectory } = this.#options;
-    await removeOwn(stateDirectory, 'lab');
+    await removeOwnedFiles(stateDirectory, 'lab');
     await rm(kubectlCache(stateDirectory), { recursive: true, force: true });
     if (!purge) return;
-    await removeOwn(stateDirectory, 'bin');
-    await removeOwn(stateDirectory, 'cache');
+    await removeOwnedFiles(stateDirectory, 'bin');
+    await removeOwnedFiles(stateDirectory, 'cache');
     const kubeconfig = path.join(stateDirectory, 'kubeconfig');
     if (existsSync(kubeconfig) && isOwnKubeconfig(readFileSync(kubeconfig, 'utf8'))) await rm(kubeconfig);
     await removeEmpty(stateDirectory);

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { errorCode, isNotFound } from '../../../base/errors.ts';
 import type { NetworkSettings } from '../../config/cluster-settings.ts';
 import { PushedImages } from '../../images/pushed-images.ts';
-import { savedFolder } from '../../snapshot/open-cluster.ts';
+import { savedDirectory } from '../../snapshot/open-cluster.ts';
 import type { NodeImagesOptions } from './registry.ts';
 
 /** Where nodes reach the cluster's registry, which is also the proxy of their container runtimes. */
@@ -44,7 +44,7 @@ export function pullsFromOutside({ offline, mirrors }: NetworkSettings): boolean
 }
 
 export function nodeImagesOptions(root: string, { network, runtime, key }: RegistryConfig): NodeImagesOptions {
-  const [saved, port] = [path.join(root, savedFolder, 'images'), network.localRegistryPort];
+  const [saved, port] = [path.join(root, savedDirectory, 'images'), network.localRegistryPort];
   const advice = 'load it with "coxswain load IMAGE", or run "coxswain start --offline=false" to pull it';
   return {
     // A Docker Engine cannot send the key.

@@ -10,7 +10,7 @@ import type { Runnable } from '../../../base/lifecycle.ts';
 import { aborted } from '../../../base/signals.ts';
 import type { Identity } from '../../../embedded/identity.ts';
 import type { ImageIndex } from './image-index.ts';
-import type { States } from './states.ts';
+import type { SnapshotStore } from './states.ts';
 
 interface Answer {
   readonly status: number;
@@ -18,15 +18,15 @@ interface Answer {
 }
 
 /** What there is from the moment when the API server answers. */
-export interface ControlBasis {
+export interface ControlCredentials {
   readonly identity: Pick<Identity, 'authority' | 'serving'>;
   /** Makes the kubeconfig with which a machine joins as this node. */
   readonly admitNode: (name: string) => Promise<string>;
 }
 
 /** What there is once the cluster is ready. */
-export interface ControlParts {
-  readonly states: Pick<States, 'take' | 'restore' | 'forget'>;
+export interface ControlHandlers {
+  readonly states: Pick<SnapshotStore, 'take' | 'restore' | 'forget'>;
   readonly images: Pick<ImageIndex, 'add'>;
   /** Pods and Services of the saved state that did not become ready again. */
   readonly notReady?: readonly string[];
@@ -57,12 +57,12 @@ function isAdministrator(request: IncomingMessage): boolean {
 export class ControlServer implements Runnable {
   readonly name = 'control server';
   readonly #place: number | string;
-  readonly #basis: ControlBasis;
-  readonly #ready: Promise<ControlParts>;
+  readonly #basis: ControlCredentials;
+  readonly #ready: Promise<ControlHandlers>;
   /** One copy after the other: each lets the pods stand still. */
   #lastSave: Promise<unknown> = Promise.resolve();
   /** Listens at a port, or at a socket in the file system. */
-  constructor(place: number | string, basis: ControlBasis, ready: Promise<ControlParts>) {
+  constructor(place: number | string, basis: ControlCredentials, ready: Promise<ControlHandlers>) {
     this.#place = place;
     this.#basis = basis;
     this.#ready = ready;

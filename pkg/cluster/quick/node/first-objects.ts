@@ -3,7 +3,7 @@ import { poolName } from '../../../addons/cloud/local/local-provider.ts';
 import { standardClass } from '../../../kubeadm/cluster/local-storage.ts';
 import { dnsObjects } from './dns.ts';
 
-export interface FirstObjectsOptions {
+export interface InitialObjectsOptions {
   /** The node's own. */
   readonly address: string;
   /** The pool from which Services of type LoadBalancer get theirs. */
@@ -11,10 +11,10 @@ export interface FirstObjectsOptions {
 }
 
 /** What a new cluster has beside what every API server writes: collections, and an object for each. */
-export function firstObjects({
+export function initialObjects({
   address,
   balancerAddresses,
-}: FirstObjectsOptions): readonly (readonly [path: string, object: JsonObject])[] {
+}: InitialObjectsOptions): readonly (readonly [path: string, object: JsonObject])[] {
   const pool = { metadata: { name: poolName, namespace: 'kube-system' }, data: { addresses: balancerAddresses ?? '' } };
   return [
     ...dnsObjects(address),

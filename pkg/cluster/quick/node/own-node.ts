@@ -10,7 +10,7 @@ function isWritable(file: string): boolean {
 }
 
 /** What this node can do. It may differ from one start to the next, so it is not a flag that a saved cluster keeps. */
-export function ownNode(): { readonly inUserNamespace: boolean; readonly hasCgroups: boolean } {
+export function nodeCapabilities(): { readonly inUserNamespace: boolean; readonly hasCgroups: boolean } {
   const inUserNamespace = !readFileSync('/proc/self/uid_map', 'utf8').includes('4294967295');
   const files = ['/sys/fs/cgroup/cgroup.procs', '/sys/fs/cgroup/memory/tasks'];
   return { inUserNamespace, hasCgroups: !inUserNamespace || files.some(isWritable) };

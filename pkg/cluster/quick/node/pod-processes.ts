@@ -7,7 +7,7 @@ import type { Pod } from '../../../generated/types/core-v1.ts';
 import { parseCgroupMounts } from '../../../kubelet/cgroups/cgroup-tree.ts';
 import { podCgroupName } from '../../../kubelet/cgroups/pod-cgroups.ts';
 import { containerProcesses, podUidOf } from '../../../kubelet/cgroups/process-groups.ts';
-import { ownNode } from './own-node.ts';
+import { nodeCapabilities } from './own-node.ts';
 
 /** The processes of pods, found by their cgroups. */
 export interface PodProcesses {
@@ -62,7 +62,7 @@ const signals: Pick<PodProcesses, 'kill' | 'lives'> = {
 
 /** Reads one hierarchy of the kernel's; the runtime puts each process into all of them. */
 export function systemPodProcesses(): PodProcesses {
-  if (!ownNode().hasCgroups)
+  if (!nodeCapabilities().hasCgroups)
     return { ...signals, list: processesOfPod, exists: (group) => processesOfPod(group).length > 0 };
   const mounts = parseCgroupMounts(readFileSync('/proc/self/mountinfo', 'utf8'));
   const root = mounts.find(({ controllers }) => controllers.includes('memory')) ?? mounts[0];

@@ -3,7 +3,7 @@ import type { Snapshot } from '../../../embedded/control-plane.ts';
 import { listedImages } from '../../drivers/docker/served-images.ts';
 import { partialImages } from './image-index.ts';
 import { podGroups } from './pod-processes.ts';
-import { States } from './states.ts';
+import { SnapshotStore } from './states.ts';
 
 const state = (...uids: readonly string[]): Snapshot => {
   const items = uids.map((uid) => [
@@ -17,7 +17,7 @@ const state = (...uids: readonly string[]): Snapshot => {
 };
 
 function rig(): {
-  readonly states: States;
+  readonly states: SnapshotStore;
   readonly living: Map<string, number[]>;
   readonly clock: VirtualClock;
   set(next: Snapshot): void;
@@ -44,7 +44,7 @@ function rig(): {
     lives: (pid: number) => [...living.values()].flat().includes(pid),
   };
   const clock = new VirtualClock();
-  const states = new States({ controlPlane, processes, clock });
+  const states = new SnapshotStore({ controlPlane, processes, clock });
   return { states, living, clock, set: (next) => (now = next) };
 }
 

@@ -10,21 +10,21 @@ const lateEveryMs = 100;
 /** The kubelet has seen the end of its pods by then, and makes no more cgroups for them. */
 const lateMs = 3_000;
 
-export interface StatesDependencies {
+export interface SnapshotStoreDependencies {
   readonly controlPlane: Pick<ControlPlane, 'snapshot' | 'restore'>;
   readonly processes: PodProcesses;
   readonly clock: Clock;
 }
 
 /** Named states of the cluster. A restore changes the objects and ends the processes of pods that are gone. */
-export class States {
-  readonly #deps: StatesDependencies;
+export class SnapshotStore {
+  readonly #deps: SnapshotStoreDependencies;
   readonly #kept = new Map<string, Snapshot>();
   #count = 0;
   /** The cgroups of pods in the state that was restored last. */
   #stays: ReadonlySet<string> = new Set();
   #last: Promise<unknown> = Promise.resolve();
-  constructor(deps: StatesDependencies) {
+  constructor(deps: SnapshotStoreDependencies) {
     this.#deps = deps;
     this.#kept.set(initialState, deps.controlPlane.snapshot());
   }

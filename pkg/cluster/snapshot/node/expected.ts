@@ -16,7 +16,7 @@ const askEveryMs = 30;
 const connectMs = 1_000;
 
 /** What worked when a cluster was saved, and works again before it is called ready. */
-export interface Expected {
+export interface ExpectedWorkloads {
   /** Uids of pods that were ready. */
   readonly pods: ReadonlySet<string>;
   /** Services that the API server calls: webhooks, and other API servers. */
@@ -52,7 +52,7 @@ function servedNames(slices: readonly EndpointSlice[]): ReadonlySet<string> {
   );
 }
 
-export function expectedOf(snapshot: Snapshot): Expected {
+export function expectedOf(snapshot: Snapshot): ExpectedWorkloads {
   const served = servedNames(objectsOf(snapshot, 'endpointslices.discovery.k8s.io'));
   const services = Object.entries(calls)
     .flatMap(([name, servicesOf]) => objectsOf<JsonObject>(snapshot, name).flatMap(servicesOf))
@@ -76,7 +76,7 @@ export function expectedOf(snapshot: Snapshot): Expected {
  */
 export async function waitForExpected(
   client: Pick<ApiClient, 'raw'>,
-  expected: Expected,
+  expected: ExpectedWorkloads,
   { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
   signal: AbortSignal,
 ): Promise<readonly string[]> {
@@ -96,7 +96,7 @@ export async function waitForExpected(
   }
 }
 
-async function podsToCome(client: Pick<ApiClient, 'raw'>, { pods }: Expected): Promise<readonly string[]> {
+async function podsToCome(client: Pick<ApiClient, 'raw'>, { pods }: ExpectedWorkloads): Promise<readonly string[]> {
   const { items } = await client.raw<{ readonly items: readonly Pod[] }>('GET', '/api/v1/pods');
   return items.flatMap((pod) => {
     const { uid = '', namespace, name, deletionTimestamp } = pod.metadata;

@@ -7,7 +7,7 @@ import { silentLogger } from '../../../base/log.ts';
 import { everythingTwice } from '../../../base/testing/everything-twice.ts';
 import { type Snapshot, startControlPlane } from '../../../embedded/control-plane.ts';
 import { readSavedFile } from '../node-file.ts';
-import { KeptState, reserveRevisions } from './kept-state.ts';
+import { StateWriter, reserveRevisions } from './kept-state.ts';
 import { readState } from './open-node.ts';
 import { ObjectPacker } from './packed-objects.ts';
 
@@ -40,7 +40,7 @@ test('what changes is in the file within ten seconds, with the revision that cli
   const clock = new VirtualClock(0);
   let [state, revision] = [snapshotOf('hello', 1), 40];
   const authority = { certPem: 'certificate', keyPem: 'key' };
-  const kept = new KeptState(
+  const kept = new StateWriter(
     file,
     {
       node: 'm-k8s',
@@ -74,7 +74,7 @@ test('what changes is in the file within ten seconds, with the revision that cli
 });
 
 const deps = { clock: new VirtualClock(0), logger: silentLogger };
-const partsOf = (greeting: string): ConstructorParameters<typeof KeptState>[1] => ({
+const partsOf = (greeting: string): ConstructorParameters<typeof StateWriter>[1] => ({
   node: 'm-k8s',
   keys: { authority: { certPem: 'certificate', keyPem: 'key' }, serviceAccountKeyPem: 'account key' },
   snapshot: () => snapshotOf(greeting, 1),
@@ -83,13 +83,13 @@ const partsOf = (greeting: string): ConstructorParameters<typeof KeptState>[1] =
 });
 
 test('each start gets new revisions, even if it is killed before it writes or its file is set back', async () => {
-  await new KeptState(file, partsOf('hello'), deps).write();
+  await new StateWriter(file, partsOf('hello'), deps).write();
   const start = async (nowMs: number): Promise<number> =>
     reserveRevisions(await readSavedFile(file), file, { ...deps, clock: new VirtualClock(nowMs) });
   expect([await start(0), await start(0)]).toEqual([1_000_040, 2_000_040]);
   const nowMs = Date.UTC(2027, 0, 1);
   const beforeReset = await start(nowMs);
-  await new KeptState(file, partsOf('hello'), deps).write();
+  await new StateWriter(file, partsOf('hello'), deps).write();
   expect(await start(nowMs + 5000)).toBeGreaterThanOrEqual(beforeReset + 1_000_000);
 });
 
@@ -120,13 +120,13 @@ test('a change packs only the objects near it again, into a list that earlier re
 everythingTwice<string>('the state file', {
   world: async () => {
     const own = path.join(mkdtempSync(path.join(tmpdir(), 'kept-state-')), 'state.tar');
-    await new KeptState(own, partsOf('old'), deps).write();
+    await new StateWriter(own, partsOf('old'), deps).write();
     return own;
   },
   folder: path.dirname,
   run: async (own) => {
     await reserveRevisions(await readSavedFile(own), own, deps);
-    await new KeptState(own, partsOf('new'), deps).write();
+    await new StateWriter(own, partsOf('new'), deps).write();
   },
   outcome: async (own) => [
     readdirSync(path.dirname(own)),

@@ -24,7 +24,7 @@ function writeStateFile(file: string, members: readonly NewMember[]): Promise<vo
 }
 
 /** Keeps objects and keys in a file for the next start. Volumes and images are on the node's disk anyway. */
-export class KeptState implements Runnable {
+export class StateWriter implements Runnable {
   readonly name = 'kept state';
   readonly #file: string;
   readonly #parts: StateParts;

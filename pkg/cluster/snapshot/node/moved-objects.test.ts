@@ -11,7 +11,7 @@ import type { ApiClient } from '../../../client/api-client.ts';
 import { until } from '../../../client/testing/until.ts';
 import { dnsObjects } from '../../quick/node/dns.ts';
 import { expectedOf } from './expected.ts';
-import { movedObjects, packObjects, unpackObjects } from './moved-objects.ts';
+import { relocateObjects, packObjects, unpackObjects } from './moved-objects.ts';
 import { isInternal, ObjectPacker } from './packed-objects.ts';
 
 const clock = new SystemClock();
@@ -79,7 +79,7 @@ test('a control plane that begins with a saved cluster has all of its objects, a
         client.raw<JsonObject>('GET', `${dnsObjects('')[0]?.[0] ?? ''}/kube-dns`),
         client.raw('GET', `${hooks}/hook`),
       ]),
-    movedObjects(read, place),
+    relocateObjects(read, place),
   );
   expect(slice).toMatchObject({ endpoints: [{ addresses: ['172.17.0.3'], conditions: { ready: true } }] });
   expect(service).toMatchObject({ spec: { clusterIP: '10.96.0.10' } });
@@ -90,7 +90,7 @@ const snapshotOf = (name: string, ...objects: readonly object[]): Snapshot =>
     [name, { resource: { name }, items: new Map(objects.map((object, index) => [String(index), { object }])) }],
   ]) as unknown as Snapshot;
 const moved = (name: string, ...objects: readonly object[]): readonly unknown[] =>
-  [...movedObjects(snapshotOf(name, ...objects), place).values()].flatMap(({ items }) =>
+  [...relocateObjects(snapshotOf(name, ...objects), place).values()].flatMap(({ items }) =>
     [...items.values()].map(({ object }) => object),
   );
 

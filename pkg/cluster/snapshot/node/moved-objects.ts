@@ -14,13 +14,13 @@ export const objectsOf = <T>(snapshot: Snapshot, name: string): readonly T[] =>
   );
 
 /** The machine on which a saved cluster begins. */
-export interface NewPlace {
+export interface NodeLocation {
   readonly address: string;
   readonly podNetworkCidr: string;
 }
 
 /** What an object is when it begins there; undefined: it is gone. */
-type Move = (object: JsonObject, place: NewPlace) => JsonObject | undefined;
+type Move = (object: JsonObject, place: NodeLocation) => JsonObject | undefined;
 
 const isApiServers = ({ metadata }: JsonObject): boolean =>
   part(metadata)['namespace'] === 'default' && part(metadata)['name'] === 'kubernetes';
@@ -70,7 +70,7 @@ const moves: Readonly<Record<string, Move>> = {
 };
 
 /** The objects of a cluster that begins elsewhere, or anew. */
-export function movedObjects(snapshot: Snapshot, place: NewPlace): Snapshot {
+export function relocateObjects(snapshot: Snapshot, place: NodeLocation): Snapshot {
   return new Map(
     [...snapshot].map(([prefix, { resource, items }]) => {
       const move = moves[resource.name];

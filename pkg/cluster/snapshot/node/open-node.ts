@@ -12,19 +12,19 @@ import { OptionError } from '../../../base/option-error.ts';
 import { replaceFile } from '../../../base/replace-file.ts';
 import type { Snapshot } from '../../../embedded/control-plane.ts';
 import { memberStream } from '../archive.ts';
-import { otherProcessor } from '../checked-manifest.ts';
-import { standIns } from '../restored-images.ts';
+import { architectureMismatch } from '../checked-manifest.ts';
+import { imageAliases } from '../restored-images.ts';
 import type { SavedState } from '../../../embedded/state/saved-state.ts';
 import { readSavedFile, type SavedFile, type SavedPart } from '../node-file.ts';
 import type { ImageIndex } from '../../quick/node/image-index.ts';
-import { expectedOf, type Expected } from './expected.ts';
-import { movedObjects, type NewPlace } from './moved-objects.ts';
+import { expectedOf, type ExpectedWorkloads } from './expected.ts';
+import { relocateObjects, type NodeLocation } from './moved-objects.ts';
 import { unpackObjects } from './packed-objects.ts';
 import type { SavedKeys } from './save-node.ts';
 import { kubeletRoot } from './volume-paths.ts';
 
 /** Where a cluster begins. */
-export interface Place extends NewPlace {
+export interface Place extends NodeLocation {
   readonly node: string;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -47,7 +47,7 @@ export interface OpenedNode {
   readonly keys: SavedKeys;
   /** Before anything of it runs here. */
   readonly snapshot: Snapshot;
-  readonly expected: Expected;
+  readonly expected: ExpectedWorkloads;
 }
 
 /** Reads keys and objects. `nowMs` is for objects without a time. */
@@ -66,7 +66,7 @@ export async function openNode(name: string, place: Place): Promise<OpenedNode> 
     throw new OptionError((cause as Error).message, { cause });
   });
   const { node: savedNode, leftOut } = file.manifest;
-  const refusal = otherProcessor(file.manifest);
+  const refusal = architectureMismatch(file.manifest);
   if (refusal !== undefined) throw new OptionError(`--from: ${name} ${refusal.cause}; ${refusal.fix}`);
   if (savedNode !== node)
     throw new OptionError(
@@ -79,7 +79,7 @@ export async function openNode(name: string, place: Place): Promise<OpenedNode> 
   return {
     file,
     keys,
-    snapshot: movedObjects(state.snapshot, place),
+    snapshot: relocateObjects(state.snapshot, place),
     expected: expectedOf(state.snapshot),
   };
 }
@@ -103,7 +103,7 @@ export async function fillDisks({ file }: OpenedNode, images: ImageIndex): Promi
     const own = partOf(file, 'images.tar');
     const { ok, text: said } = own === undefined ? { ok: true, text: '' } : await images.add(own);
     if (!ok) throw new Error(`the images of the saved cluster cannot be unpacked: ${said}`);
-    await images.name(standIns(builtImages, images.builtIn()));
+    await images.name(imageAliases(builtImages, images.builtIn()));
   };
   await Promise.all([unpack(), bring()]);
 }

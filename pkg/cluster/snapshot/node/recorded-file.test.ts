@@ -10,7 +10,7 @@ import { startControlPlane } from '../../../embedded/control-plane.ts';
 import { createIdentity } from '../../../embedded/identity.ts';
 import { readSavedFile } from '../node-file.ts';
 import { readState } from './open-node.ts';
-import { movedObjects } from './moved-objects.ts';
+import { relocateObjects } from './moved-objects.ts';
 
 const recorded = path.resolve(__dirname, '../../../../test/recorded/stores/saved-node-1.tar.gz');
 
@@ -28,7 +28,7 @@ test('a file of format 1 opens whole: who trusted that cluster trusts this one, 
     const controlPlane = await startControlPlane({
       controllers: [],
       scheduler: false,
-      from: movedObjects(state.snapshot, { address: '127.0.0.1', podNetworkCidr: '172.16.0.0/16' }),
+      from: relocateObjects(state.snapshot, { address: '127.0.0.1', podNetworkCidr: '172.16.0.0/16' }),
       access: {
         address: '127.0.0.1',
         identity: await createIdentity([], keys.authority),

@@ -31,7 +31,7 @@ export interface SavedParts {
 const run = promisify(execFile);
 const work = '/var/lib/coxswain';
 
-const podsStand = (verb: 'freeze' | 'thaw'): Promise<unknown> =>
+const setPodFreezer = (verb: 'freeze' | 'thaw'): Promise<unknown> =>
   run('bash', ['-c', `set -euo pipefail; . /usr/lib/coxswain/cgroups.sh; ${verb}_cgroup kubepods`]);
 
 /** Of tar: a file changed while it was read. */
@@ -50,7 +50,7 @@ async function copyVolumes(
   { snapshot, bootMs }: SavedParts,
 ): Promise<{ readonly objects: Snapshot; readonly leftOut: readonly string[] }> {
   try {
-    await podsStand('freeze');
+    await setPodFreezer('freeze');
     const objects = snapshot();
     const { whole, ofNode, leftOut } = volumePaths(objects);
     const written = (await Promise.all(ofNode.map((place) => writtenSince(place, bootMs)))).flat();
@@ -72,7 +72,7 @@ async function copyVolumes(
     });
     return { objects, leftOut };
   } finally {
-    await podsStand('thaw');
+    await setPodFreezer('thaw');
   }
 }
 
