@@ -1,5 +1,5 @@
 import { must } from '../../pkg/base/assert.ts';
-import { splitComponents } from './split-programs.ts';
+import { splitComponents } from './split-components.ts';
 
 type Main = (argv: readonly string[]) => Promise<void>;
 

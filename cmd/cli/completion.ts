@@ -1,4 +1,4 @@
-import { components, tools } from '../coxswain/program-list.ts';
+import { components, tools } from '../coxswain/subcommands.ts';
 import { flagOf, type CommandRow, type Completes } from './command-line.ts';
 import { commands, isCommand, type shells } from './commands.ts';
 import { visibleFlags } from './help.ts';

@@ -1,4 +1,4 @@
-import { components, tools } from '../coxswain/program-list.ts';
+import { components, tools } from '../coxswain/subcommands.ts';
 import type { CommandRow, FlagRow } from './command-line.ts';
 import { commands } from './commands.ts';
 

@@ -9,7 +9,7 @@ import { OptionError } from '../../pkg/base/option-error.ts';
 import { builtInCommand, builtInKubectl } from '../../pkg/cluster/host/built-in-kubectl.ts';
 import { exportLogs } from '../../pkg/cluster/named/export-logs.ts';
 import { entryNames } from '../../pkg/cluster/named/kubeconfig-text.ts';
-import { loadClusterImages } from '../../pkg/cluster/named/load-into.ts';
+import { loadClusterImages } from '../../pkg/cluster/named/load-images.ts';
 import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
 import { isNodeName, runningNode, setNodeLink } from '../../pkg/cluster/named/running-node.ts';
 import { withPlace, hostPathOf, choiceOf } from '../../pkg/cluster/named/spec-values.ts';

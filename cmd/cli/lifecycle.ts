@@ -1,7 +1,7 @@
 /** The commands that create, change and delete clusters. */
 import path from 'node:path';
 import { OptionError } from '../../pkg/base/option-error.ts';
-import { shellArgument } from '../../pkg/cluster/named/advice.ts';
+import { shellArgument } from '../../pkg/cluster/named/fix-commands.ts';
 import { readRecord } from '../../pkg/cluster/named/cluster-record.ts';
 import { checkRestorable, checkSpec } from '../../pkg/cluster/named/cluster-spec.ts';
 import { readConfigFile } from '../../pkg/cluster/named/config-file.ts';

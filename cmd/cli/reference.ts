@@ -1,5 +1,5 @@
 import { clusterFlags } from '../cluster/flags.ts';
-import { components, tools } from '../coxswain/program-list.ts';
+import { components, tools } from '../coxswain/subcommands.ts';
 import type { CommandRow } from './command-line.ts';
 import { commands } from './commands.ts';
 import { flagProse, flagSyntax, nameRule, usageLine, visibleFlags, wrapped } from './help.ts';

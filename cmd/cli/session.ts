@@ -1,6 +1,6 @@
 import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
-import { withClusterSelector, type ClusterSelector } from '../../pkg/cluster/named/advice.ts';
+import { withClusterSelector, type ClusterSelector } from '../../pkg/cluster/named/fix-commands.ts';
 import { driverOfSpec } from '../../pkg/cluster/named/drivers.ts';
 import type { ClusterHost } from '../../pkg/cluster/named/local-cluster.ts';
 import { ClusterError } from '../../pkg/cluster/cluster-error.ts';

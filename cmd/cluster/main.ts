@@ -4,7 +4,7 @@ import { OptionError, parseOptions, type Options } from '../../pkg/base/options.
 import { builtInCommand } from '../../pkg/cluster/host/built-in-kubectl.ts';
 import { findExecutable } from '../../pkg/cluster/host/find-executable.ts';
 import { buildImages } from '../../pkg/cluster/bootstrap/bring-up.ts';
-import { shellArgument } from '../../pkg/cluster/named/advice.ts';
+import { shellArgument } from '../../pkg/cluster/named/fix-commands.ts';
 import { chooseDriver } from '../../pkg/cluster/named/drivers.ts';
 import { freePort } from '../../pkg/cluster/named/free-port.ts';
 import { LocalCluster, type ClusterHost, type RunningCluster } from '../../pkg/cluster/named/local-cluster.ts';
@@ -15,10 +15,10 @@ import { ClusterError } from '../../pkg/cluster/cluster-error.ts';
 import { printStatus } from '../../pkg/cluster/print-status.ts';
 import { giveToUser, reportDriver, reportNotices, saveAndReport } from '../cli/reports.ts';
 import { Session } from '../cli/session.ts';
-import { specOfOptions, stateDirectoryOf } from './cluster-of-flags.ts';
+import { specOfOptions, stateDirectoryOf } from './spec-of-options.ts';
 import { clusterFlags } from './flags.ts';
-import { internalFlags } from './inner-flags.ts';
-import { internalCommands } from './inner-processes.ts';
+import { internalFlags } from './internal-flags.ts';
+import { internalCommands } from './internal-commands.ts';
 
 interface Invocation {
   readonly options: Options;

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { compileProgram } from './compiled-program.ts';
+import { compileProgram } from './code-cache.ts';
 
 /**
  * compile.cjs PROGRAM [FLAGS]   Runs a program of this directory, without flags its --help, and when it ends writes what

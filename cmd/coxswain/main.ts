@@ -1,5 +1,5 @@
 import { withProgram } from '../cli/command-names.ts';
-import type { components, tools } from './program-list.ts';
+import type { components, tools } from './subcommands.ts';
 import { runProgram } from './run-program.ts';
 
 type ProgramName = Exclude<keyof typeof components | keyof typeof tools, 'playground'> | 'cli';
@@ -30,8 +30,8 @@ const programs: Readonly<Record<ProgramName, Load>> = {
   kubectl: () => import('../kubectl/main.ts'),
   'what-if': () => import('../what-if/main.ts'),
   crictl: () => import('../crictl/main.ts'),
-  page: () => import('../page/main.ts'),
-  play: () => import('../play/main.ts'),
+  page: () => import('../dashboard/main.ts'),
+  play: () => import('../playground/main.ts'),
   cluster: () => import('../cluster/main.ts'),
   cli: () => import('../cli/main.ts'),
 };

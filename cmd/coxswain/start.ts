@@ -2,9 +2,9 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { withProgram } from '../cli/command-names.ts';
-import { compileProgram } from './compiled-program.ts';
+import { compileProgram } from './code-cache.ts';
 import { suspendHeapFlags } from './heap-flags.ts';
-import { deferOptimization } from './start-up-flags.ts';
+import { deferOptimization } from './jit-flags.ts';
 
 /**
  * start.cjs PROGRAM [FLAGS]   Starts a program from the file that holds it alone and with its compiled code, or from the

@@ -23,18 +23,18 @@ import { Reachability } from '../../pkg/cluster/images/reachability.ts';
 import { LayoutRegistry } from '../../pkg/cluster/drivers/namespaces/registry.ts';
 import { ControlServer, type ControlHandlers } from '../../pkg/cluster/quick/node/control-server.ts';
 import { dnsCorefile, dnsReadyUrl } from '../../pkg/cluster/quick/node/dns.ts';
-import { initialObjects } from '../../pkg/cluster/quick/node/first-objects.ts';
+import { initialObjects } from '../../pkg/cluster/quick/node/initial-objects.ts';
 import { ImageIndex } from '../../pkg/cluster/quick/node/image-index.ts';
 import { grantNodeNetwork, nodeKubeconfig, splitKubeconfig } from '../../pkg/cluster/quick/node/node-credentials.ts';
-import { configureNode, join, ownAddress, startNode } from './node-programs.ts';
+import { configureNode, join, ownAddress, startNode } from './node-components.ts';
 import { extraArgsOf, singleNodeOptions } from './options.ts';
 import { systemPodProcesses } from '../../pkg/cluster/quick/node/pod-processes.ts';
 import { waitUntilUsable } from '../../pkg/cluster/quick/node/readiness.ts';
-import { waitForExpected } from '../../pkg/cluster/snapshot/node/expected.ts';
-import { StateWriter, reserveRevisions } from '../../pkg/cluster/snapshot/node/kept-state.ts';
+import { waitForExpected } from '../../pkg/cluster/snapshot/node/expected-workloads.ts';
+import { StateWriter, reserveRevisions } from '../../pkg/cluster/snapshot/node/state-writer.ts';
 import { fillDisks, openNode } from '../../pkg/cluster/snapshot/node/open-node.ts';
 import { saveNode } from '../../pkg/cluster/snapshot/node/save-node.ts';
-import { SnapshotStore } from '../../pkg/cluster/quick/node/states.ts';
+import { SnapshotStore } from '../../pkg/cluster/quick/node/snapshot-store.ts';
 
 const corefilePath = '/etc/coredns/Corefile';
 /** As /etc/containerd/certs.d/_default/hosts.toml of the node's image has it. */

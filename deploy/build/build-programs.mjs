@@ -12,7 +12,11 @@ import { nodeVersion, release } from './release.mjs';
 
 // V8 parses a whole file before it runs any of it, and keeps the text. From a file of its own, a command starts in half
 // the time and with 15 MB less memory.
-const programs = readdirSync('cmd').filter((name) => name !== 'coxswain' && existsSync(`cmd/${name}/main.ts`));
+const directories = readdirSync('cmd').filter((name) => name !== 'coxswain' && existsSync(`cmd/${name}/main.ts`));
+// dist/coxswain/page.cjs and play.cjs are released paths.
+const bundleNames = { dashboard: 'page', playground: 'play' };
+const directoryOf = new Map(directories.map((directory) => [bundleNames[directory] ?? directory, directory]));
+const programs = [...directoryOf.keys()];
 
 /** The entry of one program's file. Called as coxswain.cjs is, with the program's name before its flags. */
 const entries = {
@@ -21,7 +25,7 @@ const entries = {
     onResolve({ filter: /^program:/ }, ({ path }) => ({ path: path.replace('program:', ''), namespace: 'program' }));
     onLoad({ filter: /./, namespace: 'program' }, ({ path }) => ({
       resolveDir: 'cmd/coxswain',
-      contents: `import { main } from '../${path}/main.ts';
+      contents: `import { main } from '../${directoryOf.get(path)}/main.ts';
 import { runProgram } from './run-program.ts';
 const [name, ...argv] = process.argv.slice(2);
 runProgram('${path === 'cli' ? 'coxswain' : path}', async () => {

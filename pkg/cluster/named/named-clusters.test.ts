@@ -5,7 +5,7 @@ import type { BringUpOptions } from '../bootstrap/bring-up.ts';
 import { ClusterError } from '../cluster-error.ts';
 import type { ClusterNode, NodeDriver } from '../node.ts';
 import { Progress } from '../progress.ts';
-import { withClusterSelector } from './advice.ts';
+import { withClusterSelector } from './fix-commands.ts';
 import type { ClusterSpec } from './cluster-spec.ts';
 import { chooseDriver } from './drivers.ts';
 import { withContext } from './kubeconfig-text.ts';

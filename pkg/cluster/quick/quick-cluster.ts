@@ -13,7 +13,7 @@ import { reportMissing } from '../bootstrap/wait-for-pods.ts';
 import { apiPort } from '../topology.ts';
 import { ControlClient } from './control-client.ts';
 import { exitReasonFromLog } from './exit-reason.ts';
-import { adminFile, controlSocket, joinFile, externalAdminFile, logFile } from './quick-lab.ts';
+import { adminFile, controlSocket, joinFile, externalAdminFile, logFile } from './quick-node.ts';
 
 export type QuickOptions = Omit<BringUpOptions, 'driver'> & { readonly driver: NamespaceDriver };
 

@@ -8,8 +8,8 @@ import { latin1File, makeDeepTree } from '../../base/testing/odd-files.ts';
 import { copyDirectory } from '../../kubelet/volumes/copy-folder.ts';
 import { Progress } from '../progress.ts';
 import { reportFullDisk } from './disk-full.ts';
-import { rejectHostLinks } from './host-written.ts';
-import type { Manifest } from './manifest.ts';
+import { rejectHostLinks } from './host-paths.ts';
+import type { Manifest } from '../../embedded/saved-file/cluster-manifest.ts';
 import { openCluster, readManifest } from './open-cluster.ts';
 import { packCopy } from './save-cluster.ts';
 

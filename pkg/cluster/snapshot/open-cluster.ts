@@ -11,11 +11,11 @@ import { toolboxFor } from '../drivers/namespaces/toolbox.ts';
 import { ClusterError } from '../cluster-error.ts';
 import { claimDirectories } from '../host/state-directory.ts';
 import type { Progress } from '../progress.ts';
-import { saveQuickFlags } from '../quick/quick-lab.ts';
-import { damaged, listArchive, memberStream, readMember } from './archive.ts';
+import { saveQuickFlags } from '../quick/quick-node.ts';
+import { damaged, listArchive, memberStream, readMember } from '../../embedded/saved-file/archive.ts';
 import { reportFullDisk, requireSpace } from './disk-full.ts';
-import { isUsedByHost } from './host-written.ts';
-import { parseManifest, type Manifest } from './manifest.ts';
+import { isUsedByHost } from './host-paths.ts';
+import { parseManifest, type Manifest } from '../../embedded/saved-file/cluster-manifest.ts';
 
 /** Below a lab: the state that it was opened with. */
 export const savedDirectory = 'saved';

@@ -5,7 +5,7 @@ import { importImages, type Alias } from '../drivers/namespaces/import-images.ts
 import { imageName, layoutImages } from '../images/layout-index.ts';
 import { seedImages } from '../drivers/namespaces/seed-images.ts';
 import { toolboxFor } from '../drivers/namespaces/toolbox.ts';
-import type { Manifest } from './manifest.ts';
+import type { Manifest } from '../../embedded/saved-file/cluster-manifest.ts';
 
 /**
  * Names that pods of a saved cluster have for images that another release builds under other names. The tag of the

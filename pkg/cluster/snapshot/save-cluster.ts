@@ -8,15 +8,15 @@ import { toolboxFor } from '../drivers/namespaces/toolbox.ts';
 import { ClusterError } from '../cluster-error.ts';
 import type { ClusterNode } from '../node.ts';
 import type { Progress } from '../progress.ts';
-import { quickFlags } from '../quick/quick-lab.ts';
+import { quickFlags } from '../quick/quick-node.ts';
 import { currentRootfs } from '../rootfs/rootfs.ts';
 import { isControlPlane, type NodeSpec } from '../topology.ts';
-import { type NewMember, writeArchive } from './archive.ts';
+import { type NewMember, writeArchive } from '../../embedded/saved-file/archive.ts';
 import { reportFullDisk } from './disk-full.ts';
-import { hasOnlyHostLines, writtenAtBoot } from './host-lines.ts';
+import { hasOnlyHostLines, writtenAtBoot } from './host-files.ts';
 import { userImages, imagesOf, isBuiltImage, writeLayout, type ImageName } from './node-images.ts';
 import { savedDirectory } from './open-cluster.ts';
-import { formatVersion, type Compression, type Manifest } from './manifest.ts';
+import { formatVersion, type Compression, type Manifest } from '../../embedded/saved-file/cluster-manifest.ts';
 
 export interface SnapshotPaths {
   /** .coxswain/lab */

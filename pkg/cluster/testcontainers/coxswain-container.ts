@@ -20,7 +20,7 @@ import { noteCluster, recordCluster, type RecordOptions } from '../../dashboard/
 import { withServer } from '../host/admin-kubeconfig.ts';
 import { ControlClient } from '../quick/control-client.ts';
 import { fileOfArchive, startFailure } from './container-output.ts';
-import { readSavedFile } from '../snapshot/node-file.ts';
+import { readSavedFile } from '../../embedded/saved-file/node-file.ts';
 
 const apiPort = 6443;
 const controlPort = 6444;

@@ -13,7 +13,7 @@ import { alignedBytes, encodeFrame, headerBytes, type WalRecord } from '../../..
 import { readSegment } from '../../../pkg/etcd/wal/wal-reader.ts';
 import { replay } from '../../../pkg/etcd/wal/wal-replay.ts';
 import { ClusterError } from '../../../pkg/cluster/cluster-error.ts';
-import { listArchive, readMember } from '../../../pkg/cluster/snapshot/archive.ts';
+import { listArchive, readMember } from '../../../pkg/embedded/saved-file/archive.ts';
 import { plainConf } from '../../../pkg/etcd/raft/types.ts';
 import { rejection, utf8, type Target } from '../target.ts';
 

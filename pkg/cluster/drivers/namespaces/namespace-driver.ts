@@ -29,7 +29,7 @@ import { containerd, prepareBoot } from './services.ts';
 import { startScript } from './start-script.ts';
 import { Toolbox } from './toolbox.ts';
 import { isRoot } from './user-namespace.ts';
-import { adminFile, saveQuickFlags, externalAdminFile, quickFlags, singleNodeService } from '../../quick/quick-lab.ts';
+import { adminFile, saveQuickFlags, externalAdminFile, quickFlags, singleNodeService } from '../../quick/quick-node.ts';
 import { savedDirectory } from '../../snapshot/open-cluster.ts';
 import { RestoredImages } from '../../snapshot/restored-images.ts';
 

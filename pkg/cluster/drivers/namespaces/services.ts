@@ -5,7 +5,7 @@ import { shellWord } from '../../../base/program-shell.ts';
 import { containerdConfig } from '../../config/containerd-config.ts';
 import { keepalivedConfig } from '../../config/keepalived-config.ts';
 import { rootlessKubeletFlags } from '../../config/rootless-kubelet.ts';
-import { rejectHostLinks } from '../../snapshot/host-written.ts';
+import { rejectHostLinks } from '../../snapshot/host-paths.ts';
 import { isControlPlane, type NodeSpec } from '../../topology.ts';
 import { isRoot } from './user-namespace.ts';
 

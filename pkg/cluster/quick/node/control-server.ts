@@ -10,7 +10,7 @@ import type { Runnable } from '../../../base/lifecycle.ts';
 import { aborted } from '../../../base/signals.ts';
 import type { Identity } from '../../../embedded/identity.ts';
 import type { ImageIndex } from './image-index.ts';
-import type { SnapshotStore } from './states.ts';
+import type { SnapshotStore } from './snapshot-store.ts';
 
 interface Answer {
   readonly status: number;

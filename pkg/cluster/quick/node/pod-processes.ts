@@ -7,7 +7,7 @@ import type { Pod } from '../../../generated/types/core-v1.ts';
 import { parseCgroupMounts } from '../../../kubelet/cgroups/cgroup-tree.ts';
 import { podCgroupName } from '../../../kubelet/cgroups/pod-cgroups.ts';
 import { containerProcesses, podUidOf } from '../../../kubelet/cgroups/process-groups.ts';
-import { nodeCapabilities } from './own-node.ts';
+import { nodeCapabilities } from './node-capabilities.ts';
 
 /** The processes of pods, found by their cgroups. */
 export interface PodProcesses {

@@ -6,10 +6,15 @@ import { tarCreateFlags, tarEnvironment } from '../../../base/extract-tar.ts';
 import type { Snapshot } from '../../../embedded/control-plane.ts';
 import { exists } from '../../../kubelet/contracts/folder-entries.ts';
 import type { KeyPair } from '../../../pki/certificates.ts';
-import { bufferMember, type NewMember } from '../archive.ts';
-import { savedFormat, savedVersion, type SavedManifest, type SavedPart } from '../node-file.ts';
+import { bufferMember, type NewMember } from '../../../embedded/saved-file/archive.ts';
+import {
+  savedFormat,
+  savedVersion,
+  type SavedManifest,
+  type SavedPart,
+} from '../../../embedded/saved-file/node-file.ts';
 import type { ImageIndex } from '../../quick/node/image-index.ts';
-import { ObjectPacker } from './packed-objects.ts';
+import { ObjectPacker } from '../../../embedded/state/packed-objects.ts';
 import { isTakenWhole, volumePaths, writtenSince } from './volume-paths.ts';
 
 /** What others trust in a cluster. Nobody who has them needs another certificate or token. */

@@ -4,7 +4,7 @@ import { claimFoldersRoot } from '../../../api/claim-folders.ts';
 import { walkTree } from '../../../base/file-tree.ts';
 import type { Snapshot } from '../../../embedded/control-plane.ts';
 import type { PersistentVolume, Pod } from '../../../generated/types/core-v1.ts';
-import { objectsOf } from './moved-objects.ts';
+import { objectsOf } from './relocate-objects.ts';
 
 export const kubeletRoot = '/var/lib/kubelet';
 const podsRoot = `${kubeletRoot}/pods`;

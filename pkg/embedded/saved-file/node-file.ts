@@ -1,5 +1,5 @@
 import { listArchive, readMember, type Member } from './archive.ts';
-import { checkManifest, type Format, type Heading } from './checked-manifest.ts';
+import { checkManifest, type Format, type Heading } from './manifest.ts';
 
 export const savedFormat = 'coxswain-node';
 /** Raised when a program that knows the present one could no longer read the file. Later programs read every earlier one. */

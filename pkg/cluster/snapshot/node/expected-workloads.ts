@@ -8,7 +8,7 @@ import type { ApiClient } from '../../../client/api-client.ts';
 import type { Snapshot } from '../../../embedded/control-plane.ts';
 import type { Pod, Service } from '../../../generated/types/core-v1.ts';
 import type { EndpointSlice } from '../../../generated/types/discovery-v1.ts';
-import { objectsOf } from './moved-objects.ts';
+import { objectsOf } from './relocate-objects.ts';
 
 /** Some pods may never come back: those are their owner's business. */
 const waitMs = 60_000;

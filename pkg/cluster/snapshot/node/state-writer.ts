@@ -6,9 +6,9 @@ import { removeTree } from '../../../base/file-tree.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/log.ts';
 import { isTemporaryName, replaceFile } from '../../../base/replace-file.ts';
-import { memberStream, type NewMember, writeArchive } from '../archive.ts';
-import type { SavedFile } from '../node-file.ts';
-import { ObjectPacker } from './packed-objects.ts';
+import { memberStream, type NewMember, writeArchive } from '../../../embedded/saved-file/archive.ts';
+import type { SavedFile } from '../../../embedded/saved-file/node-file.ts';
+import { ObjectPacker } from '../../../embedded/state/packed-objects.ts';
 import { manifestMember, stateMembers, type StateParts } from './save-node.ts';
 
 /** Half of the ten seconds within which a change is on disk. The other half is for the write. */

@@ -1,4 +1,4 @@
-import { formatVersion, parseManifest, type Manifest } from './manifest.ts';
+import { formatVersion, parseManifest, type Manifest } from './cluster-manifest.ts';
 
 const manifest: Manifest = {
   format: 'coxswain-cluster',

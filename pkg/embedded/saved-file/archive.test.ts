@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { mustRun } from '../host/run-command.ts';
+import { mustRun } from '../../cluster/host/run-command.ts';
 import { listArchive, readMember } from './archive.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'archive-'));

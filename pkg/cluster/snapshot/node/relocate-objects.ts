@@ -5,7 +5,7 @@ import { dnsServiceName } from '../../quick/node/dns.ts';
 
 const part = (value: JsonValue | undefined): JsonObject => (isJsonObject(value) ? value : {});
 
-export { packObjects, unpackObjects } from './packed-objects.ts';
+export { packObjects, unpackObjects } from '../../../embedded/state/packed-objects.ts';
 
 /** All objects of a resource, such as "pods" or "jobs.batch". */
 export const objectsOf = <T>(snapshot: Snapshot, name: string): readonly T[] =>

@@ -12,7 +12,7 @@ import {
   tarHeader,
   tarPadding,
 } from '../../base/tar-header.ts';
-import { ClusterError } from '../cluster-error.ts';
+import { ClusterError } from '../../cluster/cluster-error.ts';
 
 /** One file in an archive: where its bytes lie. */
 export interface Member {

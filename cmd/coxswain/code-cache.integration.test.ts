@@ -30,7 +30,7 @@ function run(script: string, flags: readonly string[] = []): readonly string[] {
     .split('\n');
 }
 
-const load = `import { compileProgram } from './compiled-program.ts';
+const load = `import { compileProgram } from './code-cache.ts';
 import { setHeapFlagsAside } from './heap-flags.ts';
 import { getHeapStatistics } from 'node:v8';
 const program = compileProgram(process.argv[2]);`;

@@ -1,6 +1,6 @@
-import { ClusterError } from '../cluster-error.ts';
-import type { NodeSpec } from '../topology.ts';
-import { checkManifest, architectureMismatch, type Format, type Heading } from './checked-manifest.ts';
+import { ClusterError } from '../../cluster/cluster-error.ts';
+import type { NodeSpec } from '../../cluster/topology.ts';
+import { checkManifest, architectureMismatch, type Format, type Heading } from './manifest.ts';
 
 /** Raised when a program that knows the present one could no longer read the file. Later programs read every earlier one. */
 export const formatVersion = 2;

@@ -10,9 +10,9 @@ import { SystemRandom } from '../../../base/random.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
 import { until } from '../../../client/testing/until.ts';
 import { dnsObjects } from '../../quick/node/dns.ts';
-import { expectedOf } from './expected.ts';
-import { relocateObjects, packObjects, unpackObjects } from './moved-objects.ts';
-import { isInternal, ObjectPacker } from './packed-objects.ts';
+import { expectedOf } from './expected-workloads.ts';
+import { relocateObjects, packObjects, unpackObjects } from './relocate-objects.ts';
+import { isInternal, ObjectPacker } from '../../../embedded/state/packed-objects.ts';
 
 const clock = new SystemClock();
 const place = { address: '172.17.0.3', podNetworkCidr: '172.16.0.0/16' };

@@ -1,4 +1,4 @@
-import { splitComponents } from './split-programs.ts';
+import { splitComponents } from './split-components.ts';
 
 const known = ['api', 'scheduler'];
 

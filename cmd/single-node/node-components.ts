@@ -16,7 +16,7 @@ import { main as runKubelet } from '../kubelet/main.ts';
 import { main as runNetwork } from '../node-network/main.ts';
 import { type NodeKubeconfigs, splitKubeconfig } from '../../pkg/cluster/quick/node/node-credentials.ts';
 import { extraArgsOf } from './options.ts';
-import { nodeCapabilities } from '../../pkg/cluster/quick/node/own-node.ts';
+import { nodeCapabilities } from '../../pkg/cluster/quick/node/node-capabilities.ts';
 
 const kubeletConfig = '/var/lib/kubelet/config.yaml';
 

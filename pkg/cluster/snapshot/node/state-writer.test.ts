@@ -6,10 +6,10 @@ import { VirtualClock } from '../../../base/clock.ts';
 import { silentLogger } from '../../../base/log.ts';
 import { everythingTwice } from '../../../base/testing/everything-twice.ts';
 import { type Snapshot, startControlPlane } from '../../../embedded/control-plane.ts';
-import { readSavedFile } from '../node-file.ts';
-import { StateWriter, reserveRevisions } from './kept-state.ts';
+import { readSavedFile } from '../../../embedded/saved-file/node-file.ts';
+import { StateWriter, reserveRevisions } from './state-writer.ts';
 import { readState } from './open-node.ts';
-import { ObjectPacker } from './packed-objects.ts';
+import { ObjectPacker } from '../../../embedded/state/packed-objects.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'kept-state-'));
 const file = path.join(folder, 'state.tar');

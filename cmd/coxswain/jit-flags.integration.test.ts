@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { hasInterruptBudget } from './start-up-flags.ts';
+import { hasInterruptBudget } from './jit-flags.ts';
 
 test('a flag that V8 lacks is never set, because V8 prints an error for it at each start', () => {
   const known = execFileSync(process.execPath, ['--v8-options'], { encoding: 'utf8' });

@@ -3,7 +3,7 @@ import type { Snapshot } from '../../../embedded/control-plane.ts';
 import { listedImages } from '../../drivers/docker/served-images.ts';
 import { partialImages } from './image-index.ts';
 import { podGroups } from './pod-processes.ts';
-import { SnapshotStore } from './states.ts';
+import { SnapshotStore } from './snapshot-store.ts';
 
 const state = (...uids: readonly string[]): Snapshot => {
   const items = uids.map((uid) => [

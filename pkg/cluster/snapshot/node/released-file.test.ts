@@ -8,9 +8,9 @@ import { json } from 'node:stream/consumers';
 import { gunzipSync } from 'node:zlib';
 import { startControlPlane } from '../../../embedded/control-plane.ts';
 import { createIdentity } from '../../../embedded/identity.ts';
-import { readSavedFile } from '../node-file.ts';
+import { readSavedFile } from '../../../embedded/saved-file/node-file.ts';
 import { readState } from './open-node.ts';
-import { relocateObjects } from './moved-objects.ts';
+import { relocateObjects } from './relocate-objects.ts';
 
 const recorded = path.resolve(__dirname, '../../../../test/recorded/stores/saved-node-1.tar.gz');
 

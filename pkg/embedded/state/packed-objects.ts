@@ -2,12 +2,12 @@ import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { getHeapStatistics } from 'node:v8';
 import { createGzip, gunzipSync, gzipSync } from 'node:zlib';
-import { readJson } from '../../../api/decode/json-text.ts';
-import { jsonText } from '../../../base/json-text.ts';
-import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../../base/json.ts';
-import type { Snapshot } from '../../../embedded/control-plane.ts';
-import type { SavedState } from '../../../embedded/state/saved-state.ts';
-import { stateOfObjects } from '../../../embedded/state/state-of-objects.ts';
+import { readJson } from '../../api/decode/json-text.ts';
+import { jsonText } from '../../base/json-text.ts';
+import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../base/json.ts';
+import type { Snapshot } from '../control-plane.ts';
+import type { SavedState } from './saved-state.ts';
+import { stateOfObjects } from './state-of-objects.ts';
 
 /** API servers rebuild these records, which list allocated ports and running servers. */
 export const isInternal = (prefix: string): boolean =>

@@ -1,4 +1,4 @@
-import { hasOnlyHostLines, writtenAtBoot } from './host-lines.ts';
+import { hasOnlyHostLines, writtenAtBoot } from './host-files.ts';
 
 test("a machine's copy of a file of its host stays behind unless somebody has added to it", () => {
   const { passwd, hosts } = writtenAtBoot;
