@@ -170,7 +170,7 @@ page-test: node_modules dist/coxswain.cjs ## the page in a real Chromium, beside
 	@npx jest --selectProjects page
 
 page-shots: node_modules dist/coxswain.cjs ## take the pictures of README.md anew
-	@npx tsx test/integration/dashboard/shots.ts
+	@npx tsx test/integration/dashboard/screenshots.ts
 
 page-bench: node_modules dist/coxswain.cjs ## how soon the page shows 2,000 pods, and what a step of its cursor costs: BENCH_ROUNDS, BENCH_OTHER=dist of another build
 	@npx tsx test/integration/dashboard/bench.ts

@@ -290,27 +290,27 @@ export const rooms: Readonly<Record<string, Room>> = {
   'pkg/kubeadm': { layer: 3, uses: Object.keys(kubeadm) },
   'pkg/cluster': { layer: 3, uses: ['pkg/base', 'pkg/api', 'pkg/client', 'pkg/cri/client', 'pkg/pki'] },
   'pkg/dashboard/files': { layer: 1, uses: [] },
-  'pkg/dashboard/proxy': { layer: 3, uses: ['pkg/base', 'pkg/api', 'pkg/client', 'pkg/pki', 'pkg/dashboard/files'] },
-  'pkg/dashboard/history': { layer: 2, pure: true, uses: ['pkg/base', 'pkg/client'] },
+  'pkg/dashboard/server': { layer: 3, uses: ['pkg/base', 'pkg/api', 'pkg/client', 'pkg/pki', 'pkg/dashboard/files'] },
+  'pkg/recording/history': { layer: 2, pure: true, uses: ['pkg/base', 'pkg/client'] },
   'pkg/dashboard/model': {
     layer: 2,
     pure: true,
-    uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/client', 'pkg/dashboard/history'],
+    uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/client', 'pkg/recording/history'],
   },
   'pkg/dashboard/lessons': {
     layer: 3,
     pure: true,
-    uses: ['pkg/generated', 'pkg/client', 'pkg/dashboard/history', 'pkg/dashboard/model'],
+    uses: ['pkg/generated', 'pkg/client', 'pkg/recording/history', 'pkg/dashboard/model'],
   },
-  'pkg/dashboard/record': {
+  'pkg/recording': {
     layer: 3,
-    uses: ['pkg/base', 'pkg/client', 'pkg/dashboard/history', 'pkg/dashboard/source'],
+    uses: ['pkg/base', 'pkg/client', 'pkg/recording/history', 'pkg/dashboard/source'],
   },
   'pkg/dashboard/source': {
     layer: 3,
-    uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/api/kinds', 'pkg/client', 'pkg/dashboard/history'],
+    uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/api/kinds', 'pkg/client', 'pkg/recording/history'],
   },
-  'pkg/dashboard/packet': {
+  'pkg/dashboard/routing': {
     layer: 4,
     uses: [
       'pkg/generated',
@@ -318,7 +318,7 @@ export const rooms: Readonly<Record<string, Room>> = {
       'pkg/client',
       'pkg/proxy',
       'pkg/addons/dns',
-      'pkg/dashboard/history',
+      'pkg/recording/history',
       'pkg/dashboard/model',
     ],
   },
@@ -331,14 +331,14 @@ export const rooms: Readonly<Record<string, Room>> = {
       'pkg/client',
       'pkg/kubectl',
       'pkg/dashboard/lessons',
-      'pkg/dashboard/history',
+      'pkg/recording/history',
       'pkg/dashboard/model',
       'pkg/dashboard/source',
-      'pkg/dashboard/packet',
+      'pkg/dashboard/routing',
       'pkg/embedded/browser/shims',
     ],
   },
-  'pkg/cluster/testcontainers': { layer: 4, uses: ['pkg/client', 'pkg/cluster', 'pkg/dashboard/record'] },
+  'pkg/cluster/testcontainers': { layer: 4, uses: ['pkg/client', 'pkg/cluster', 'pkg/recording'] },
   'pkg/embedded/simulator': {
     layer: 4,
     uses: [

@@ -24,9 +24,9 @@ import {
 } from '../../pkg/cluster/drivers/namespaces/registry-config.ts';
 import { LayoutRegistry } from '../../pkg/cluster/drivers/namespaces/registry.ts';
 import { Uplink } from '../../pkg/cluster/drivers/namespaces/uplink.ts';
-import { findPageFiles, PageFiles } from '../../pkg/dashboard/files/page-files.ts';
-import { KubeconfigCluster } from '../../pkg/dashboard/proxy/kubeconfig-cluster.ts';
-import { PageServer } from '../../pkg/dashboard/proxy/page-server.ts';
+import { findPageFiles, PageFiles } from '../../pkg/dashboard/server/static-files.ts';
+import { KubeconfigCluster } from '../../pkg/dashboard/server/kubeconfig-backend.ts';
+import { PageServer } from '../../pkg/dashboard/server/dashboard-server.ts';
 
 /** The hidden subcommands of `coxswain cluster`: the processes that a cluster starts itself. */
 export const internalCommands: Readonly<Record<string, (options: Options) => Promise<void>>> = {

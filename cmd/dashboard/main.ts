@@ -11,11 +11,11 @@ import { runServices } from '../../pkg/base/lifecycle.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { OptionError, parseOptions, type OptionRow, type Options } from '../../pkg/base/options.ts';
 import { KubeconfigError } from '../../pkg/client/kubeconfig.ts';
-import { findPageFiles, PageFiles } from '../../pkg/dashboard/files/page-files.ts';
-import { KubeconfigCluster } from '../../pkg/dashboard/proxy/kubeconfig-cluster.ts';
-import { pageAddress } from '../../pkg/dashboard/proxy/page-address.ts';
-import { PageServer } from '../../pkg/dashboard/proxy/page-server.ts';
-import { RecordedCluster } from '../../pkg/dashboard/proxy/recorded-cluster.ts';
+import { findPageFiles, PageFiles } from '../../pkg/dashboard/server/static-files.ts';
+import { KubeconfigCluster } from '../../pkg/dashboard/server/kubeconfig-backend.ts';
+import { pageAddress } from '../../pkg/dashboard/server/dashboard-url.ts';
+import { PageServer } from '../../pkg/dashboard/server/dashboard-server.ts';
+import { RecordedCluster } from '../../pkg/dashboard/server/recording-backend.ts';
 
 const rows: readonly OptionRow[] = [
   {

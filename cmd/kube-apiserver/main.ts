@@ -19,7 +19,7 @@ import { gitVersion } from '../../pkg/apiserver/site/version.ts';
 import type { ConfiguredEncryption, EncryptionDeps } from '../../pkg/apiserver/storage/encryption/encryption.ts';
 import { raftPage } from '../../pkg/apiserver/site/raft-page.ts';
 import { openStorage } from '../../pkg/apiserver/storage/open-storage.ts';
-import { findPageFiles } from '../../pkg/dashboard/files/page-files.ts';
+import { findPageFiles } from '../../pkg/dashboard/server/static-files.ts';
 import { StoreMembers } from '../../pkg/etcd/client/store-members.ts';
 import { readFeatureGates } from './feature-gates.ts';
 import { acceptedFlags } from './accepted-options.ts';

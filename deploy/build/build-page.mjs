@@ -22,7 +22,7 @@ function sourceAddress() {
 }
 
 /** kube-proxy's renderer runs in the page, too, and browsers have no hash that answers at once. */
-export const pageAlias = { 'node:crypto': './pkg/dashboard/packet/browser-crypto.ts' };
+export const pageAlias = { 'node:crypto': './pkg/dashboard/routing/browser-crypto.ts' };
 
 export async function buildPage() {
   rmSync('dist/page', { recursive: true, force: true });

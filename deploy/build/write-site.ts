@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { cpSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { build } from 'esbuild';
-import { securityPolicy } from '../../pkg/dashboard/files/page-files.ts';
+import { securityPolicy } from '../../pkg/dashboard/server/static-files.ts';
 import { bundleForBrowser } from '../../pkg/embedded/browser/bundle.ts';
 
 const hashOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 8).toUpperCase();

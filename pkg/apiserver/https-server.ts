@@ -3,7 +3,7 @@ import { Listener, type ListenerOptions, type ServingCertificates } from './requ
 import type { NamedCertificate } from './request/tls-options.ts';
 import { buildApiServer, type ApiServer, type ApiServerDeps } from './server.ts';
 import type { Runnable } from '../base/lifecycle.ts';
-import { PageFiles } from '../dashboard/files/page-files.ts';
+import { PageFiles } from '../dashboard/server/static-files.ts';
 
 /** An API server with a port of its own. */
 export interface HttpsServer extends Pick<ApiServer, 'answer' | 'inFlight'> {

@@ -61,7 +61,7 @@ import type { Storage } from './storage/storage.ts';
 import { storageMetrics } from './storage/storage-metrics.ts';
 import { hostCheck } from './streams/host-check.ts';
 import { streamHandlers } from './streams/stream-handlers.ts';
-import type { PageFiles } from '../dashboard/files/page-files.ts';
+import type { PageFiles } from '../dashboard/server/static-files.ts';
 
 export interface ApiServerDeps {
   readonly storage: Storage;

@@ -3,10 +3,10 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { CoreV1Api, KubeConfig } from '@kubernetes/client-node';
-import { History } from '../dashboard/history/history.ts';
-import { readRecording } from '../dashboard/history/recording.ts';
-import { Steps } from '../dashboard/history/steps.ts';
-import { unpackRecording } from '../dashboard/source/recording-file.ts';
+import { History } from '../recording/history/history.ts';
+import { readRecording } from '../recording/history/recording.ts';
+import { Steps } from '../recording/history/steps.ts';
+import { unpackRecording } from '../recording/compression.ts';
 import { recordOnFailure, startControlPlane, type ControlPlane } from './library.ts';
 
 let plane: ControlPlane;

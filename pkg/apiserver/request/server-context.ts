@@ -11,7 +11,7 @@ import type { InFlight } from './in-flight.ts';
 import type { OriginCheck } from './cors.ts';
 import type { Journal } from '../steps/journal.ts';
 import type { Site } from '../site/site.ts';
-import type { PageFiles } from '../../dashboard/files/page-files.ts';
+import type { PageFiles } from '../../dashboard/server/static-files.ts';
 
 /** The parts of the server that the stages of a request use; tests replace them one by one. */
 export interface ServerContext extends ObjectContext {

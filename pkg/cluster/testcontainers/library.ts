@@ -1,3 +1,3 @@
 /** What `import ... from 'coxswain/testcontainers'` gives. */
 export { CoxswainContainer, StartedCoxswainContainer, type ClusterState } from './coxswain-container.ts';
-export { recordOnFailure, type FailureOptions, type RecordOptions } from '../../dashboard/record/record-on-failure.ts';
+export { recordOnFailure, type FailureOptions, type RecordOptions } from '../../recording/record-on-failure.ts';

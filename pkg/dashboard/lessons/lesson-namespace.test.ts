@@ -3,7 +3,7 @@ import { beginLesson, hasArrived } from './start-lesson.ts';
 import { findOwnWork, leaveLesson } from './clean-up-lesson.ts';
 import type { Kubectl } from './lesson-kubectl.ts';
 import type { Lesson } from './lesson.ts';
-import { World } from '../history/world.ts';
+import { World } from '../../recording/history/cluster-state.ts';
 import { modelOf } from '../model/model.ts';
 import { lessons, lessonsOn } from './lessons.ts';
 import { Classroom } from './testing/lesson-cluster.ts';

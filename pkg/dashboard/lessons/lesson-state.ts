@@ -1,6 +1,6 @@
 import type { ApiObject } from '../../client/resource.ts';
 import { objectsOf, type Model } from '../model/model.ts';
-import type { PodSeen } from '../model/pod-seen.ts';
+import type { PodSeen } from '../model/pod-view.ts';
 import type { Workload } from '../model/workloads.ts';
 
 /** What a check looks at: the cluster as the page shows it, and where the lesson takes place. */

@@ -1,7 +1,7 @@
 import type { ContainerStatus, Pod } from '../../generated/types/core-v1.ts';
 import type { ApiObject } from '../../client/resource.ts';
-import type { ObjectId } from '../history/change.ts';
-import type { LogSource } from '../history/log-book.ts';
+import type { ObjectId } from '../../recording/history/change.ts';
+import type { LogSource } from './log-buffer.ts';
 
 /** One run of a container whose log a machine still has. */
 export interface ContainerRun extends LogSource {

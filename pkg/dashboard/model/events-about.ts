@@ -1,6 +1,6 @@
 import type { ApiObject } from '../../client/resource.ts';
 import type { Event } from '../../generated/types/core-v1.ts';
-import type { Objects, World } from '../history/world.ts';
+import type { Objects, World } from '../../recording/history/cluster-state.ts';
 import { objectsOf } from './model.ts';
 
 type StoredEvent = Event & ApiObject;

@@ -1,8 +1,8 @@
 import type { Event } from '../../generated/types/core-v1.ts';
-import { partsOf, type Change, type ObjectId } from '../history/change.ts';
-import { isBookkeeping, tell } from './tell.ts';
-import type { Trouble } from './troubles.ts';
-import { lookUp } from './look-up.ts';
+import { partsOf, type Change, type ObjectId } from '../../recording/history/change.ts';
+import { isBookkeeping, tell } from './describe.ts';
+import type { Trouble } from './problems.ts';
+import { lookUp } from './lookup.ts';
 
 /** As many as one reads. */
 const linesMax = 8;

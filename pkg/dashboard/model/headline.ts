@@ -1,6 +1,6 @@
 import type { Text } from './language.ts';
 import type { Model } from './model.ts';
-import type { Trouble } from './troubles.ts';
+import type { Trouble } from './problems.ts';
 
 /** Kinds whose pods are to run for ever: one that is missing has yet to come. */
 const lasting: ReadonlySet<string> = new Set(['Deployment', 'StatefulSet', 'DaemonSet', 'ReplicaSet']);

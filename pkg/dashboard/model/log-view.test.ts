@@ -1,6 +1,6 @@
 import type { ApiObject } from '../../client/resource.ts';
-import type { Change } from '../history/change.ts';
-import type { LogLine } from '../history/log-book.ts';
+import type { Change } from '../../recording/history/change.ts';
+import type { LogLine } from './log-buffer.ts';
 import { cutAtMatches, fittingLines, linesUntil, plainLine, podsThatWent } from './log-view.ts';
 import type { Workload } from './workloads.ts';
 

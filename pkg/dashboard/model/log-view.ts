@@ -1,6 +1,6 @@
 import { matchesLabels, requirementsOfMap } from '../../api/selectors/label-selector.ts';
-import { partsOf, type Change, type ObjectId } from '../history/change.ts';
-import type { LogLine } from '../history/log-book.ts';
+import { partsOf, type Change, type ObjectId } from '../../recording/history/change.ts';
+import type { LogLine } from './log-buffer.ts';
 import type { Workload } from './workloads.ts';
 
 export interface LogFilter {

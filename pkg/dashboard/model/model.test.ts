@@ -1,7 +1,7 @@
 import { recordedHistory } from '../../../test/integration/dashboard/recorded-history.ts';
-import { World } from '../history/world.ts';
+import { World } from '../../recording/history/cluster-state.ts';
 import { modelOf, type Model } from './model.ts';
-import { troublesOf } from './troubles.ts';
+import { troublesOf } from './problems.ts';
 
 const history = recordedHistory();
 const { length } = history.changes;

@@ -3,11 +3,11 @@ import { quantityToNumber } from '../../api/quantity.ts';
 import type { ApiObject } from '../../client/resource.ts';
 import type { Node, Pod, Service } from '../../generated/types/core-v1.ts';
 import type { EndpointSlice } from '../../generated/types/discovery-v1.ts';
-import type { ObjectId } from '../history/change.ts';
-import { differingIds, type Objects, type World } from '../history/world.ts';
+import type { ObjectId } from '../../recording/history/change.ts';
+import { differingIds, type Objects, type World } from '../../recording/history/cluster-state.ts';
 import { byName } from './by-name.ts';
-import { kept, sameItems } from './kept.ts';
-import { seenPod } from './pod-seen.ts';
+import { kept, sameItems } from './reuse.ts';
+import { seenPod } from './pod-view.ts';
 import { workloadsOf, type Workload } from './workloads.ts';
 
 export interface Machine {

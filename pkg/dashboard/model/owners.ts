@@ -1,9 +1,9 @@
 import { topController } from '../../api/meta/top-controller.ts';
 import type { ApiObject } from '../../client/resource.ts';
 import type { PodTemplateSpec } from '../../generated/types/core-v1.ts';
-import type { ObjectId } from '../history/change.ts';
-import type { Objects, World } from '../history/world.ts';
-import { sameItems } from './kept.ts';
+import type { ObjectId } from '../../recording/history/change.ts';
+import type { Objects, World } from '../../recording/history/cluster-state.ts';
+import { sameItems } from './reuse.ts';
 
 /** An object that asks for pods. */
 export interface Sized extends ApiObject {

@@ -1,11 +1,11 @@
 import type { ApiObject } from '../../client/resource.ts';
 import type { Pod, PodTemplateSpec } from '../../generated/types/core-v1.ts';
-import { partsOf, type ObjectId } from '../history/change.ts';
-import { differingIds, type World } from '../history/world.ts';
+import { partsOf, type ObjectId } from '../../recording/history/change.ts';
+import { differingIds, type World } from '../../recording/history/cluster-state.ts';
 import { byName } from './by-name.ts';
-import { sameItems } from './kept.ts';
+import { sameItems } from './reuse.ts';
 import { imagesOf, kinds, ownersOf, type Owners, type Sized, type Top, type Version } from './owners.ts';
-import { seenPod, type PodSeen } from './pod-seen.ts';
+import { seenPod, type PodSeen } from './pod-view.ts';
 
 /** What somebody runs: a Deployment with its ReplicaSets and pods, or whatever else stands at the top of some pods. */
 export interface Workload {

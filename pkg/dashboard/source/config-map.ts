@@ -1,5 +1,5 @@
 import type { Transport } from '../../client/transport.ts';
-import { askJson } from './ask-json.ts';
+import { askJson } from '../../recording/get-json.ts';
 
 interface ConfigMaps {
   readonly items?: readonly { readonly data?: Readonly<Record<string, string>> }[];

@@ -1,6 +1,6 @@
 import { ClientError } from '../../client/client-error.ts';
 import type { TransportRequest, TransportResponse } from '../../client/transport.ts';
-import type { PageTransport } from './page-transport.ts';
+import type { PageTransport } from './browser-transport.ts';
 
 async function* textOf(body: ReadableStream<Uint8Array> | null): AsyncGenerator<string> {
   if (body === null) return;

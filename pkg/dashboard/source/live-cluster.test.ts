@@ -1,6 +1,6 @@
-import { History } from '../history/history.ts';
+import { History } from '../../recording/history/history.ts';
 import { LiveCluster } from './live-cluster.ts';
-import type { PageTransport } from './page-transport.ts';
+import type { PageTransport } from './browser-transport.ts';
 
 test('a compaction between the search for the oldest revision and the first list does not stop the dashboard', async () => {
   const transport: PageTransport = {

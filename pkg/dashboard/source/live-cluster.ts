@@ -1,13 +1,13 @@
 import { ClientError, hasCode } from '../../client/client-error.ts';
 import { apiVersionOf, collectionPath, type ApiObject, type Resource } from '../../client/resource.ts';
 import type { WatchEvent } from '../../client/watch-stream.ts';
-import { idOf, resourceName, type ObjectId } from '../history/change.ts';
-import type { History } from '../history/history.ts';
-import { askJson } from './ask-json.ts';
-import type { PageTransport } from './page-transport.ts';
-import { oldestRevision } from './oldest-revision.ts';
+import { idOf, resourceName, type ObjectId } from '../../recording/history/change.ts';
+import type { History } from '../../recording/history/history.ts';
+import { askJson } from '../../recording/get-json.ts';
+import type { PageTransport } from './browser-transport.ts';
+import { oldestRevision } from '../../recording/oldest-revision.ts';
 import { watchBySocket } from './watch-socket.ts';
-import { watchedResources } from './watched-resources.ts';
+import { watchedResources } from '../../recording/watched-resources.ts';
 
 /** Watches of a machine that was cut off say nothing, as those of a quiet cluster do: so the server is asked now and then. */
 const signOfLifeMs = 5000;

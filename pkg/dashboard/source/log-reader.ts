@@ -1,7 +1,7 @@
-import { partsOf, type ObjectId } from '../history/change.ts';
-import { LogBook, type LogSource } from '../history/log-book.ts';
+import { partsOf, type ObjectId } from '../../recording/history/change.ts';
+import { LogBook, type LogSource } from '../model/log-buffer.ts';
 import { readPodLog, type LogTransport } from './pod-log.ts';
-import type { StampedLine } from './stamped-lines.ts';
+import type { StampedLine } from './log-line-parser.ts';
 
 /** What is read of the lines that a container wrote before somebody looked. */
 export const tailMax = 2000;

@@ -1,8 +1,8 @@
 import { ClientError } from '../../client/client-error.ts';
 import type { Transport } from '../../client/transport.ts';
-import { askJson } from './ask-json.ts';
-import type { PageSocket } from './page-transport.ts';
-import { StampedLines, type StampedLine } from './stamped-lines.ts';
+import { askJson } from '../../recording/get-json.ts';
+import type { PageSocket } from './browser-transport.ts';
+import { StampedLines, type StampedLine } from './log-line-parser.ts';
 
 export interface LogRequest {
   readonly namespace: string;

@@ -14,7 +14,7 @@ import { service } from '../../api/kinds/core/service.ts';
 import { endpointSlice } from '../../api/kinds/discovery/endpoint-slice.ts';
 import { kinds } from '../../generated/schema.ts';
 import type { KindRow } from '../../generated/schema-types.ts';
-import { watchedResources } from './watched-resources.ts';
+import { watchedResources } from '../../recording/watched-resources.ts';
 
 const behaviors: Readonly<Record<string, KindBehavior>> = {
   nodes: node,

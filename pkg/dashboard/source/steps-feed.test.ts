@@ -1,5 +1,5 @@
 import type { StepNews } from '../../base/step.ts';
-import type { PageSocket, PageTransport } from './page-transport.ts';
+import type { PageSocket, PageTransport } from './browser-transport.ts';
 import { hearSteps } from './steps-feed.ts';
 
 const writeOf = (revision: number): StepNews => ({

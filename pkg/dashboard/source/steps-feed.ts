@@ -1,5 +1,5 @@
 import type { StepNews } from '../../base/step.ts';
-import type { PageTransport } from './page-transport.ts';
+import type { PageTransport } from './browser-transport.ts';
 
 const path = '/debug/steps';
 const retryMs = 4000;

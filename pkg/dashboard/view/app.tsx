@@ -1,16 +1,16 @@
 import type { FunctionComponent } from 'preact';
-import { Finder } from './finder.tsx';
-import { JourneyView } from './journey/journey-view.tsx';
-import { LogsView } from './logs/logs-view.tsx';
-import type { Page, ViewName } from './page.ts';
-import { PacketView } from './packet/packet-view.tsx';
-import { RaftView } from './raft/raft-view.tsx';
-import { Side, sideOf } from './side/side.tsx';
-import { StageView } from './stage/stage-view.tsx';
+import { Finder } from './search-dialog.tsx';
+import { JourneyView } from './trace/lazy.tsx';
+import { LogsView } from './logs/lazy.tsx';
+import type { Page, ViewName } from './store.ts';
+import { PacketView } from './routing/lazy.tsx';
+import { RaftView } from './etcd/lazy.tsx';
+import { Side, sideOf } from './sidebar/sidebar.tsx';
+import { StageView } from './overview/overview-view.tsx';
 import { Terminal } from './terminal/terminal.tsx';
 import { Timeline } from './timeline/timeline.tsx';
-import { Top } from './top.tsx';
-import { WhyView } from './why/why-view.tsx';
+import { Top } from './header.tsx';
+import { WhyView } from './problems/lazy.tsx';
 
 const views: Readonly<Record<ViewName, FunctionComponent<{ readonly page: Page }>>> = {
   stage: StageView,

@@ -1,9 +1,9 @@
-import type { Change } from '../history/change.ts';
-import { isBookkeeping, tell } from '../model/tell.ts';
-import { clockText } from './clock-text.ts';
-import { authorText, Glyph } from './glyph.tsx';
-import type { Page } from './page.ts';
-import { rich } from './rich.tsx';
+import type { Change } from '../../recording/history/change.ts';
+import { isBookkeeping, tell } from '../model/describe.ts';
+import { clockText } from './format-time.ts';
+import { authorText, Glyph } from './role-icon.tsx';
+import type { Page } from './store.ts';
+import { rich } from './rich-text.tsx';
 
 /** One change: when, who, what. Leads to its moment. */
 export function ChangeLine({ page, change }: { readonly page: Page; readonly change: Change }) {

@@ -1,6 +1,6 @@
 import { Icon } from './icon.tsx';
-import type { Page } from './page.ts';
-import { words } from './words.ts';
+import type { Page } from './store.ts';
+import { words } from './labels.ts';
 
 export function CloseButton({ page, close }: { readonly page: Page; readonly close: () => void }) {
   return (

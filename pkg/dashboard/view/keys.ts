@@ -1,5 +1,5 @@
-import { viewNames, type Page } from './page.ts';
-import { stepBy, togglePlay, zoom } from './timeline/travel.ts';
+import { viewNames, type Page } from './store.ts';
+import { stepBy, togglePlay, zoom } from './timeline/navigation.ts';
 
 /** What a key does, unless somebody types or holds a modifier. */
 export function listenToKeys(page: Page): void {

@@ -1,6 +1,6 @@
 import type { FunctionComponent } from 'preact';
-import type { Page } from './page.ts';
-import { rich } from './rich.tsx';
+import type { Page } from './store.ts';
+import { rich } from './rich-text.tsx';
 
 type View = FunctionComponent<{ readonly page: Page }>;
 

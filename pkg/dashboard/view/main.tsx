@@ -1,14 +1,14 @@
 import { render } from 'preact';
 import { FetchTransport } from '../source/fetch-transport.ts';
 import { LiveCluster } from '../source/live-cluster.ts';
-import type { PageTransport } from '../source/page-transport.ts';
+import type { PageTransport } from '../source/browser-transport.ts';
 import { hearSteps } from '../source/steps-feed.ts';
 import './styles/all.css';
-import { followAddress, readAddress, writeAddress } from './address.ts';
+import { followAddress, readAddress, writeAddress } from './url-state.ts';
 import { App } from './app.tsx';
 import { listenToKeys } from './keys.ts';
-import { loadViews } from './later-parts.ts';
-import { Page, type Source } from './page.ts';
+import { loadViews } from './preload.ts';
+import { Page, type Source } from './store.ts';
 import { fetchRecording, linkedRecording, openRecording, takeDroppedFiles } from './recording/open-recording.ts';
 import { takeToken } from './token.ts';
 

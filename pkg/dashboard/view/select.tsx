@@ -1,5 +1,5 @@
 import type { Text } from '../model/language.ts';
-import type { Page } from './page.ts';
+import type { Page } from './store.ts';
 
 interface SelectProps {
   readonly page: Page;

@@ -2,13 +2,13 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';
-import { recordingText } from '../../../pkg/dashboard/history/recording.ts';
-import { Steps } from '../../../pkg/dashboard/history/steps.ts';
-import { RecordedCluster } from '../../../pkg/dashboard/proxy/recorded-cluster.ts';
-import { packRecording } from '../../../pkg/dashboard/source/recording-file.ts';
+import { recordingText } from '../../../pkg/recording/history/recording.ts';
+import { Steps } from '../../../pkg/recording/history/steps.ts';
+import { RecordedCluster } from '../../../pkg/dashboard/server/recording-backend.ts';
+import { packRecording } from '../../../pkg/recording/compression.ts';
 import { openBrowser } from './browser.ts';
 import { busyHistory, largeCluster } from './large-cluster.ts';
-import { PaperServer } from './paper-server.ts';
+import { PaperServer } from './fake-server.ts';
 import { serveClient, type Served } from './serve.ts';
 
 const rounds = Number(process.env['BENCH_ROUNDS'] ?? 5);

@@ -2,11 +2,11 @@ import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { SystemClock } from '../../../pkg/base/clock.ts';
-import { KubeconfigCluster } from '../../../pkg/dashboard/proxy/kubeconfig-cluster.ts';
+import { KubeconfigCluster } from '../../../pkg/dashboard/server/kubeconfig-backend.ts';
 import { complaintsOf, drawn, openBrowser, viewButtons } from './browser.ts';
-import { preparedTroubles } from './prepared-troubles.ts';
+import { preparedTroubles } from './prepared-problems.ts';
 import { serveClient, type Served } from './serve.ts';
-import { startTroubledCluster, type TroubledCluster } from './troubled-cluster.ts';
+import { startTroubledCluster, type TroubledCluster } from './broken-cluster.ts';
 
 let cluster: TroubledCluster;
 let served: Served;

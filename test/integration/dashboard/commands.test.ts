@@ -1,12 +1,12 @@
 import path from 'node:path';
 import type { ApiObject } from '../../../pkg/client/resource.ts';
-import { idOf } from '../../../pkg/dashboard/history/change.ts';
-import { World } from '../../../pkg/dashboard/history/world.ts';
-import { watchedResources } from '../../../pkg/dashboard/source/watched-resources.ts';
+import { idOf } from '../../../pkg/recording/history/change.ts';
+import { World } from '../../../pkg/recording/history/cluster-state.ts';
+import { watchedResources } from '../../../pkg/recording/watched-resources.ts';
 import { modelOf } from '../../../pkg/dashboard/model/model.ts';
-import { troublesOf, type Trouble } from '../../../pkg/dashboard/model/troubles.ts';
-import { preparedTroubles } from './prepared-troubles.ts';
-import { startTroubledCluster, type TroubledCluster } from './troubled-cluster.ts';
+import { troublesOf, type Trouble } from '../../../pkg/dashboard/model/problems.ts';
+import { preparedTroubles } from './prepared-problems.ts';
+import { startTroubledCluster, type TroubledCluster } from './broken-cluster.ts';
 
 const deadlineMs = 90_000;
 

@@ -1,6 +1,6 @@
 import type { ApiObject } from '../../../pkg/client/resource.ts';
-import type { ObjectId } from '../../../pkg/dashboard/history/change.ts';
-import { History } from '../../../pkg/dashboard/history/history.ts';
+import type { ObjectId } from '../../../pkg/recording/history/change.ts';
+import { History } from '../../../pkg/recording/history/history.ts';
 
 const [machines, workloads, podsOfEach] = [50, 100, 20];
 const startTime = Date.parse('2026-01-01T12:00:00Z');

@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { SystemClock } from '../../../pkg/base/clock.ts';
 import { type ControlPlane, startControlPlane } from '../../../pkg/embedded/control-plane.ts';
-import { KubeconfigCluster } from '../../../pkg/dashboard/proxy/kubeconfig-cluster.ts';
+import { KubeconfigCluster } from '../../../pkg/dashboard/server/kubeconfig-backend.ts';
 import { complaintsOf, openBrowser } from './browser.ts';
 import { serveClient, type Served } from './serve.ts';
 

@@ -4,9 +4,9 @@ import { gzipSync } from 'node:zlib';
 import { mergePatchBetween } from '../../../pkg/api/patch/merge-patch.ts';
 import type { JsonObject } from '../../../pkg/base/json.ts';
 import type { ApiObject } from '../../../pkg/client/resource.ts';
-import { idOf } from '../../../pkg/dashboard/history/change.ts';
-import { watchedResources } from '../../../pkg/dashboard/source/watched-resources.ts';
-import { startTroubledCluster } from './troubled-cluster.ts';
+import { idOf } from '../../../pkg/recording/history/change.ts';
+import { watchedResources } from '../../../pkg/recording/watched-resources.ts';
+import { startTroubledCluster } from './broken-cluster.ts';
 
 /**
  * Writes pkg/dashboard/model/testdata/cluster.jsonl.gz: each line is a change, as a merge patch of the object that was. Run with

@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import path from 'node:path';
-import { findPageFiles, PageFiles } from '../../../pkg/dashboard/files/page-files.ts';
-import { pageAddress } from '../../../pkg/dashboard/proxy/page-address.ts';
-import { PageServer, type Subject } from '../../../pkg/dashboard/proxy/page-server.ts';
+import { findPageFiles, PageFiles } from '../../../pkg/dashboard/server/static-files.ts';
+import { pageAddress } from '../../../pkg/dashboard/server/dashboard-url.ts';
+import { PageServer, type Subject } from '../../../pkg/dashboard/server/dashboard-server.ts';
 
 const token = 'of-the-test';
 

@@ -1,6 +1,6 @@
 import type { ApiObject } from '../../../client/resource.ts';
 import type { Pod } from '../../../generated/types/core-v1.ts';
-import { World } from '../../history/world.ts';
+import { World } from '../../../recording/history/cluster-state.ts';
 import { modelOf, type Model } from '../model.ts';
 import { placementMatrix } from './placement-matrix.ts';
 

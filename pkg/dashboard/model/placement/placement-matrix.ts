@@ -5,7 +5,7 @@ import type { Pod } from '../../../generated/types/core-v1.ts';
 import { asIs, type Text } from '../language.ts';
 import type { Machine, Model } from '../model.ts';
 import { amountText } from './amounts.ts';
-import { filters, labelText, missingLabels, refusalOf, shortOf, type Filter } from './refusals.ts';
+import { filters, labelText, missingLabels, refusalOf, shortOf, type Filter } from './filters.ts';
 
 export interface PlacementMatrix {
   readonly columns: readonly { readonly filter: string; readonly title: Text }[];

@@ -1,7 +1,7 @@
 import { eventsAbout } from '../events-about.ts';
 import { whoStillAnswers } from './earlier-version.ts';
-import { shownBy, timeOf, type Cause } from './trouble.ts';
-import { lookUp } from '../look-up.ts';
+import { shownBy, timeOf, type Cause } from './problem.ts';
+import { lookUp } from '../lookup.ts';
 
 /** A kubelet tries all of these again, and what fails once may work the next time. */
 const failuresMin = 3;

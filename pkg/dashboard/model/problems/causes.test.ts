@@ -1,7 +1,7 @@
 import type { ApiObject } from '../../../client/resource.ts';
-import { World } from '../../history/world.ts';
+import { World } from '../../../recording/history/cluster-state.ts';
 import { modelOf } from '../model.ts';
-import { troublesOf, type Trouble } from '../troubles.ts';
+import { troublesOf, type Trouble } from '../problems.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 

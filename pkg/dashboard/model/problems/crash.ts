@@ -1,8 +1,8 @@
 import type { ContainerStateTerminated } from '../../../generated/types/core-v1.ts';
-import { exitWords } from '../exit-words.ts';
+import { exitWords } from '../exit-reason.ts';
 import { joined, wayBack, whoStillAnswers } from './earlier-version.ts';
 import { failedProbe } from './failed-probe.ts';
-import { shownBy, timeOf, type Cause, type PodOfWorkload, type Trouble } from './trouble.ts';
+import { shownBy, timeOf, type Cause, type PodOfWorkload, type Trouble } from './problem.ts';
 import type { Workload } from '../workloads.ts';
 
 export interface Crash {

@@ -1,7 +1,7 @@
 import type { Text } from '../language.ts';
 import type { Workload } from '../workloads.ts';
 import { kubectlCommand } from './kubectl-command.ts';
-import { target, type PodOfWorkload } from './trouble.ts';
+import { target, type PodOfWorkload } from './problem.ts';
 
 /** The newest version before a pod's own that has ready pods: what worked until somebody changed it. */
 function workedBefore({ kind, pods }: Workload, { version }: PodOfWorkload): number | undefined {

@@ -1,15 +1,15 @@
 import type { ApiObject } from '../../../client/resource.ts';
 import type { Job } from '../../../generated/types/batch-v1.ts';
 import type { ContainerStateTerminated, Pod } from '../../../generated/types/core-v1.ts';
-import type { ObjectId } from '../../history/change.ts';
-import type { World } from '../../history/world.ts';
-import { exitWords } from '../exit-words.ts';
+import type { ObjectId } from '../../../recording/history/change.ts';
+import type { World } from '../../../recording/history/cluster-state.ts';
+import { exitWords } from '../exit-reason.ts';
 import type { Text } from '../language.ts';
 import { objectsOf } from '../model.ts';
 import type { Workload } from '../workloads.ts';
 import { joined } from './earlier-version.ts';
-import { shownBy, timeOf, type Cause, type PodOfWorkload } from './trouble.ts';
-import { lookUp } from '../look-up.ts';
+import { shownBy, timeOf, type Cause, type PodOfWorkload } from './problem.ts';
+import { lookUp } from '../lookup.ts';
 
 /** The Job itself, or the latest of a CronJob: one that failed yesterday and ran today is of no interest. */
 function latestJob({ id, kind, object }: Workload, world: World): readonly [ObjectId, Job & ApiObject] | undefined {

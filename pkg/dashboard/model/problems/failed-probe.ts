@@ -1,11 +1,11 @@
 import type { Container, Probe } from '../../../generated/types/core-v1.ts';
-import type { World } from '../../history/world.ts';
+import type { World } from '../../../recording/history/cluster-state.ts';
 import { eventsAbout } from '../events-about.ts';
 import type { Text } from '../language.ts';
 import type { Workload } from '../workloads.ts';
 import { joined, wayBack, whoStillAnswers } from './earlier-version.ts';
 import { kubectlCommand } from './kubectl-command.ts';
-import { shownBy, target, timeOf, type Cause, type PodOfWorkload } from './trouble.ts';
+import { shownBy, target, timeOf, type Cause, type PodOfWorkload } from './problem.ts';
 
 /** Kubernetes' default of `failureThreshold`: less often, and a kubelet does nothing. Programs may need a while. */
 const failuresMin = 3;

@@ -1,6 +1,6 @@
 import { asIs } from '../language.ts';
 import { whoStillAnswers } from './earlier-version.ts';
-import { shownBy, timeOf, type Cause } from './trouble.ts';
+import { shownBy, timeOf, type Cause } from './problem.ts';
 
 /** No rule knows this trouble: what the server says of a pod that does not run, as it is. */
 export const inOwnWords: Cause = (workload) => {

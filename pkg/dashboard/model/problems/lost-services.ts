@@ -1,10 +1,10 @@
 import { matchesLabels, requirementsOfMap } from '../../../api/selectors/label-selector.ts';
 import type { ServicePort } from '../../../generated/types/core-v1.ts';
-import { sameItems } from '../kept.ts';
+import { sameItems } from '../reuse.ts';
 import { servicesFor, type Model, type ServiceSeen } from '../model.ts';
 import type { Workload } from '../workloads.ts';
 import { kubectlCommand } from './kubectl-command.ts';
-import { timeOf, type Trouble } from './trouble.ts';
+import { timeOf, type Trouble } from './problem.ts';
 
 const sameLabels = (selector: Readonly<Record<string, string>>, { labels }: Workload): number =>
   Object.entries(selector).filter(([key, value]) => labels[key] === value).length;

@@ -1,11 +1,11 @@
 import { checkDns1123Subdomain } from '../../../api/names.ts';
 import type { Pod } from '../../../generated/types/core-v1.ts';
-import type { World } from '../../history/world.ts';
+import type { World } from '../../../recording/history/cluster-state.ts';
 import { eventsAbout } from '../events-about.ts';
 import type { Text } from '../language.ts';
 import { joined, whoStillAnswers } from './earlier-version.ts';
 import { kubectlCommand } from './kubectl-command.ts';
-import { shownBy, timeOf, type Cause, type PodOfWorkload } from './trouble.ts';
+import { shownBy, timeOf, type Cause, type PodOfWorkload } from './problem.ts';
 
 interface Missing {
   readonly kind: 'ConfigMap' | 'Secret';

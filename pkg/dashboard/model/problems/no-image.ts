@@ -1,7 +1,7 @@
 import { eventsAbout } from '../events-about.ts';
 import type { Text } from '../language.ts';
 import { joined, wayBack, whoStillAnswers } from './earlier-version.ts';
-import { shownBy, timeOf, type Cause } from './trouble.ts';
+import { shownBy, timeOf, type Cause } from './problem.ts';
 import { stuckContainers } from './waiting-container.ts';
 
 const reasons = new Set([

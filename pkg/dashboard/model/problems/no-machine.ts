@@ -3,13 +3,13 @@ import { podRequests } from '../../../api/resources.ts';
 import type { Text } from '../language.ts';
 import type { Machine, Model } from '../model.ts';
 import { amountText, freeOn } from '../placement/amounts.ts';
-import { closedBy, missingLabels, refusedBy, shortOf, type Filter } from '../placement/refusals.ts';
+import { closedBy, missingLabels, refusedBy, shortOf, type Filter } from '../placement/filters.ts';
 import { smallerRequest } from '../placement/smaller-request.ts';
 import type { Workload } from '../workloads.ts';
 import { joined, whoStillAnswers } from './earlier-version.ts';
 import { waitsForVolume } from './unbound-volume.ts';
 import { kubectlCommand } from './kubectl-command.ts';
-import { shownBy, target, timeOf, type Cause, type PodOfWorkload } from './trouble.ts';
+import { shownBy, target, timeOf, type Cause, type PodOfWorkload } from './problem.ts';
 
 /** The machine that comes closest to taking a pod, and what keeps the pod away from it. */
 interface Closest {

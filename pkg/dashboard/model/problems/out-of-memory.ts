@@ -2,7 +2,7 @@ import { quantityOfInteger, quantityToNumber } from '../../../api/quantity.ts';
 import { crashesOf, crashTrouble } from './crash.ts';
 import { joined, whoStillAnswers } from './earlier-version.ts';
 import { kubectlCommand } from './kubectl-command.ts';
-import { target, type Cause } from './trouble.ts';
+import { target, type Cause } from './problem.ts';
 
 /** A container was killed because it wanted more memory than its limit. */
 export const outOfMemory: Cause = (workload) => {

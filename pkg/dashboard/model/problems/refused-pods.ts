@@ -3,14 +3,14 @@ import { addQuantities, compareQuantities, formatQuantity, isQuantity, parseQuan
 import type { ApiObject } from '../../../client/resource.ts';
 import type { ResourceQuota } from '../../../generated/types/core-v1.ts';
 import type { Condition } from '../../../generated/types/meta-v1.ts';
-import type { World } from '../../history/world.ts';
+import type { World } from '../../../recording/history/cluster-state.ts';
 import { eventsAbout } from '../events-about.ts';
 import type { Text } from '../language.ts';
-import { lookUp } from '../look-up.ts';
+import { lookUp } from '../lookup.ts';
 import type { Workload } from '../workloads.ts';
 import { joined } from './earlier-version.ts';
 import { kubectlCommand } from './kubectl-command.ts';
-import { target, timeOf, type Cause } from './trouble.ts';
+import { target, timeOf, type Cause } from './problem.ts';
 
 interface Refusal {
   readonly message: string;

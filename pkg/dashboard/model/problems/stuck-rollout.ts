@@ -1,6 +1,6 @@
 import type { Deployment } from '../../../generated/types/apps-v1.ts';
 import { kubectlCommand } from './kubectl-command.ts';
-import { target, timeOf, type Cause } from './trouble.ts';
+import { target, timeOf, type Cause } from './problem.ts';
 
 /** A Deployment has made no progress for longer than it allows itself. The cause may be one that no rule knows. */
 export const stuckRollout: Cause = (workload) => {

@@ -1,7 +1,7 @@
 // A tenant chooses the text of events and the size of workloads, and an administrator's dashboard reads them.
-import { World } from '../../history/world.ts';
+import { World } from '../../../recording/history/cluster-state.ts';
 import { modelOf } from '../model.ts';
-import { troublesOf } from '../troubles.ts';
+import { troublesOf } from '../problems.ts';
 
 const resources = { Pod: 'pods', Event: 'events', Node: 'nodes', StatefulSet: 'statefulsets.apps' };
 

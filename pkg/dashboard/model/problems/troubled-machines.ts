@@ -5,8 +5,8 @@ import { objectsOf, type Machine, type Model } from '../model.ts';
 import { joined } from './earlier-version.ts';
 import type { Workload } from '../workloads.ts';
 import { kubectlCommand } from './kubectl-command.ts';
-import { timeOf, type PodOfWorkload, type Trouble } from './trouble.ts';
-import { lookUp } from '../look-up.ts';
+import { timeOf, type PodOfWorkload, type Trouble } from './problem.ts';
+import { lookUp } from '../lookup.ts';
 
 const idOf = ({ name }: Machine): string => `nodes//${name}`;
 

@@ -4,7 +4,7 @@ import { claimNames } from '../../../api/volumes.ts';
 import { eventsAbout } from '../events-about.ts';
 import type { Text } from '../language.ts';
 import { joined, whoStillAnswers } from './earlier-version.ts';
-import { shownBy, timeOf, type Cause } from './trouble.ts';
+import { shownBy, timeOf, type Cause } from './problem.ts';
 
 /** The scheduler's words about a pod that waits for a volume and not for a machine. */
 export const waitsForVolume = (message: string): boolean =>

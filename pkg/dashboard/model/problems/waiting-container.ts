@@ -1,6 +1,6 @@
 import type { Container, ContainerStatus } from '../../../generated/types/core-v1.ts';
 import type { Workload } from '../workloads.ts';
-import type { PodOfWorkload } from './trouble.ts';
+import type { PodOfWorkload } from './problem.ts';
 
 export interface StuckContainer {
   readonly pod: PodOfWorkload;

@@ -1,5 +1,5 @@
 import { errorMessage } from '../../../base/errors.ts';
-import type { PageSocket } from '../page-transport.ts';
+import type { PageSocket } from '../browser-transport.ts';
 import type { WorkerClient } from './worker-client.ts';
 
 /** What a WebSocket for `exec` and `attach` does, for a container that plays in the worker. */

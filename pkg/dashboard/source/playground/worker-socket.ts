@@ -1,5 +1,5 @@
 import type { Transport } from '../../../client/transport.ts';
-import type { PageSocket } from '../page-transport.ts';
+import type { PageSocket } from '../browser-transport.ts';
 
 const encoder = new TextEncoder();
 

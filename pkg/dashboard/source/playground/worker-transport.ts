@@ -1,5 +1,5 @@
 import type { TransportRequest, TransportResponse } from '../../../client/transport.ts';
-import type { PageSocket, PageTransport } from '../page-transport.ts';
+import type { PageSocket, PageTransport } from '../browser-transport.ts';
 import { ContainerSocket } from './container-socket.ts';
 import type { WorkerClient } from './worker-client.ts';
 import { WorkerSocket } from './worker-socket.ts';

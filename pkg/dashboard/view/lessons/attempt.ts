@@ -4,9 +4,9 @@ import { LessonError } from '../../lessons/lesson-error.ts';
 import type { Kubectl } from '../../lessons/lesson-kubectl.ts';
 import type { Lesson } from '../../lessons/lesson.ts';
 import { lookAt } from '../../lessons/lesson-state.ts';
-import { watchedResources } from '../../source/watched-resources.ts';
+import { watchedResources } from '../../../recording/watched-resources.ts';
 import { asIs, type Text } from '../../model/language.ts';
-import type { Page } from '../page.ts';
+import type { Page } from '../store.ts';
 
 type State =
   | { readonly kind: 'unknown' | 'absent' | 'beginning' | 'leaving' }

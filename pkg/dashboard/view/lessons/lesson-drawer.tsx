@@ -1,7 +1,7 @@
 import { useEffect, useRef } from 'preact/hooks';
 import { namespaceOf } from '../../lessons/lesson.ts';
 import { lessonsOn } from '../../lessons/lessons.ts';
-import type { Page, Source } from '../page.ts';
+import type { Page, Source } from '../store.ts';
 import { Attempt } from './attempt.ts';
 import { LessonList } from './lesson-list.tsx';
 import { LessonTask } from './lesson-task.tsx';

@@ -1,6 +1,6 @@
 import { SystemClock } from '../../../base/clock.ts';
 import type { Kubectl } from '../../lessons/lesson-kubectl.ts';
-import type { PageTransport } from '../../source/page-transport.ts';
+import type { PageTransport } from '../../source/browser-transport.ts';
 import { loadKubectl } from '../terminal/load-kubectl.ts';
 
 const clock = new SystemClock();

@@ -1,8 +1,8 @@
 import { topicNames } from '../../lessons/lesson.ts';
 import { lessonsOn, topics } from '../../lessons/lessons.ts';
 import { CloseButton } from '../close-button.tsx';
-import type { Page } from '../page.ts';
-import { words } from '../words.ts';
+import type { Page } from '../store.ts';
+import { words } from '../labels.ts';
 import { lessonText } from './lesson-text.tsx';
 import { lessonWords } from './lesson-labels.ts';
 import type { SolvedLessons } from './solved-lessons.ts';

@@ -3,7 +3,7 @@ import { withNode } from '../../lessons/lesson.ts';
 import { lessonsOn } from '../../lessons/lessons.ts';
 import type { Text } from '../../model/language.ts';
 import { CloseButton } from '../close-button.tsx';
-import type { Page } from '../page.ts';
+import type { Page } from '../store.ts';
 import type { Attempt } from './attempt.ts';
 import { lessonText } from './lesson-text.tsx';
 import { lessonWords } from './lesson-labels.ts';

@@ -1,8 +1,8 @@
-import type { ObjectId } from '../../history/change.ts';
+import type { ObjectId } from '../../../recording/history/change.ts';
 import { containerRuns, isMadeUp, type ContainerRun } from '../../model/container-runs.ts';
 import { modelOf, type Model } from '../../model/model.ts';
 import { LogReader } from '../../source/log-reader.ts';
-import type { Page } from '../page.ts';
+import type { Page } from '../store.ts';
 
 const lookMs = 1000;
 

@@ -1,10 +1,10 @@
 import { useEffect, useRef } from 'preact/hooks';
-import { partsOf, type ObjectId } from '../../history/change.ts';
-import type { LogLine } from '../../history/log-book.ts';
+import { partsOf, type ObjectId } from '../../../recording/history/change.ts';
+import type { LogLine } from '../../model/log-buffer.ts';
 import { cutAtMatches, plainLine } from '../../model/log-view.ts';
-import { clockText } from '../clock-text.ts';
-import { Kept } from '../kept.tsx';
-import type { Page } from '../page.ts';
+import { clockText } from '../format-time.ts';
+import { Kept } from '../memo.tsx';
+import type { Page } from '../store.ts';
 
 /** As near to its end as this, a log follows what comes. */
 const nearEndPixels = 40;

@@ -1,9 +1,9 @@
-import { partsOf, type ObjectId } from '../../history/change.ts';
-import type { LogBook } from '../../history/log-book.ts';
+import { partsOf, type ObjectId } from '../../../recording/history/change.ts';
+import type { LogBook } from '../../model/log-buffer.ts';
 import type { LogProblem } from '../../source/log-reader.ts';
 import type { Text } from '../../model/language.ts';
-import type { Page } from '../page.ts';
-import { rich } from '../rich.tsx';
+import type { Page } from '../store.ts';
+import { rich } from '../rich-text.tsx';
 
 /** More names than these say no more. */
 const namesMax = 3;

@@ -2,7 +2,7 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import type { WorkerClient } from '../../source/playground/worker-client.ts';
 import type { Language, Text } from '../../model/language.ts';
 import { Icon } from '../icon.tsx';
-import type { Page } from '../page.ts';
+import type { Page } from '../store.ts';
 import { linkTo } from './linked-cluster.ts';
 
 const hourMs = 3_600_000;

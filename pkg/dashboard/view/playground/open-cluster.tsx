@@ -1,8 +1,8 @@
 import { openWorker } from '../../source/playground/open-worker.ts';
 import { trustedScript } from '../../source/playground/trusted-script.ts';
 import { WorkerTransport } from '../../source/playground/worker-transport.ts';
-import { loadEverything } from '../later-parts.ts';
-import type { Page } from '../page.ts';
+import { loadEverything } from '../preload.ts';
+import type { Page } from '../store.ts';
 import { linkedCluster } from './linked-cluster.ts';
 import { ClusterMenu } from './cluster-menu.tsx';
 

@@ -1,14 +1,14 @@
-import { resourceName } from '../../history/change.ts';
-import { History } from '../../history/history.ts';
-import { readRecording } from '../../history/recording.ts';
-import { Steps } from '../../history/steps.ts';
+import { resourceName } from '../../../recording/history/change.ts';
+import { History } from '../../../recording/history/history.ts';
+import { readRecording } from '../../../recording/history/recording.ts';
+import { Steps } from '../../../recording/history/steps.ts';
 import { byName } from '../../model/by-name.ts';
 import type { Text } from '../../model/language.ts';
 import { notConnected } from '../../source/live-cluster.ts';
-import { unpackRecording } from '../../source/recording-file.ts';
-import { watchedResources } from '../../source/watched-resources.ts';
-import { loadEverything } from '../later-parts.ts';
-import type { Page } from '../page.ts';
+import { unpackRecording } from '../../../recording/compression.ts';
+import { watchedResources } from '../../../recording/watched-resources.ts';
+import { loadEverything } from '../preload.ts';
+import type { Page } from '../store.ts';
 
 /** What is wrong with the file that was given last. */
 export const failure: { text: Text | undefined } = { text: undefined };

@@ -1,7 +1,7 @@
 import { useRef } from 'preact/hooks';
 import { Icon } from '../icon.tsx';
 import type { Language } from '../../model/language.ts';
-import type { Page } from '../page.ts';
+import type { Page } from '../store.ts';
 import { failure, openRecording } from './open-recording.ts';
 import { saveRecording } from './save-recording.ts';
 

@@ -1,6 +1,6 @@
-import { recordingText } from '../../history/recording.ts';
-import { packRecording } from '../../source/recording-file.ts';
-import type { Page } from '../page.ts';
+import { recordingText } from '../../../recording/history/recording.ts';
+import { packRecording } from '../../../recording/compression.ts';
+import type { Page } from '../store.ts';
 
 /** `cluster-2026-12-24-120103.json.gz` */
 function fileName(time: number): string {

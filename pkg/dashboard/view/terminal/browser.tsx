@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { Page } from '../page.ts';
+import type { Page } from '../store.ts';
 import type { ForwardedPorts, WebAnswer } from './forwarded-ports.ts';
 
 /** Browsers that know this take no plain text as a document. */

@@ -1,5 +1,5 @@
 import type { MessageSocket } from '../../../kubectl/terminal.ts';
-import type { PageTransport } from '../../source/page-transport.ts';
+import type { PageTransport } from '../../source/browser-transport.ts';
 
 /** A browser hides why a server refused a WebSocket, and the page has no better words. */
 const refused = 'the server refused the connection: the container may not run, or you may not do this';

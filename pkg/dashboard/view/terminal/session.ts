@@ -201,7 +201,7 @@ export class Session {
           (await import('./message-socket.ts')).openMessageSocket(transport, path, protocol, signal),
         forwardPorts: (...asked: Parameters<Forward>) => this.#forward(transport, ...asked),
       };
-    const { PastTransport } = await import('../../source/past-transport.ts');
+    const { PastTransport } = await import('../../source/history-transport.ts');
     return {
       transport: new PastTransport(model.world, time, revision),
       clock: clockAt(() => time),

@@ -1,7 +1,7 @@
 import { useEffect, useMemo, useRef } from 'preact/hooks';
-import { clockText } from '../clock-text.ts';
-import type { Page } from '../page.ts';
-import { words } from '../words.ts';
+import { clockText } from '../format-time.ts';
+import type { Page } from '../store.ts';
+import { words } from '../labels.ts';
 import { Session } from './session.ts';
 
 function Prompt({ time, isNow }: { readonly time: number; readonly isNow: boolean }) {

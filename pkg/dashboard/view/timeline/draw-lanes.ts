@@ -1,6 +1,6 @@
-import type { Change, Role } from '../../history/change.ts';
-import { isBookkeeping } from '../../model/tell.ts';
-import { styleOfRole } from '../glyph.tsx';
+import type { Change, Role } from '../../../recording/history/change.ts';
+import { isBookkeeping } from '../../model/describe.ts';
+import { styleOfRole } from '../role-icon.tsx';
 
 /** Changes that fall on the same pixels become one mark. */
 const binPixels = 4;

@@ -1,6 +1,6 @@
-import type { Change } from '../../history/change.ts';
-import { isBookkeeping, tell } from '../../model/tell.ts';
-import type { Page } from '../page.ts';
+import type { Change } from '../../../recording/history/change.ts';
+import { isBookkeeping, tell } from '../../model/describe.ts';
+import type { Page } from '../store.ts';
 
 /** Percent of the timeline's width between two flags that can be told apart. */
 const roomMin = 2;

@@ -1,6 +1,6 @@
 import { useEffect, useRef } from 'preact/hooks';
-import { roles } from '../../history/change.ts';
-import type { Page } from '../page.ts';
+import { roles } from '../../../recording/history/change.ts';
+import type { Page } from '../store.ts';
 import { drawLanes } from './draw-lanes.ts';
 import { useSurface } from './use-surface.ts';
 

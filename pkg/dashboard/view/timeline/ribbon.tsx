@@ -1,6 +1,6 @@
-import { partsOf } from '../../history/change.ts';
-import type { TroubleTime } from '../../model/trouble-times.ts';
-import type { Page } from '../page.ts';
+import { partsOf } from '../../../recording/history/change.ts';
+import type { TroubleTime } from '../../model/problem-intervals.ts';
+import type { Page } from '../store.ts';
 
 interface RibbonProps {
   readonly page: Page;

@@ -1,17 +1,17 @@
 import { useMemo, useRef } from 'preact/hooks';
-import { clockText } from '../clock-text.ts';
-import { Glyph, nameOfRole } from '../glyph.tsx';
+import { clockText } from '../format-time.ts';
+import { Glyph, nameOfRole } from '../role-icon.tsx';
 import { Icon } from '../icon.tsx';
-import { Kept } from '../kept.tsx';
-import type { Page } from '../page.ts';
-import { words } from '../words.ts';
-import { Clock } from './clock.tsx';
+import { Kept } from '../memo.tsx';
+import type { Page } from '../store.ts';
+import { words } from '../labels.ts';
+import { Clock } from './time-axis.tsx';
 import { Flags, wishesOf } from './flags.tsx';
 import { laneHeight, lanes, Lanes } from './lanes.tsx';
 import { Ribbon } from './ribbon.tsx';
-import { Unknown } from './unknown.tsx';
-import { useTroubleTimes } from './use-trouble-times.ts';
-import { seek, shownRange, stepBy, togglePlay, zoom } from './travel.ts';
+import { Unknown } from './gaps.tsx';
+import { useTroubleTimes } from './use-problem-intervals.ts';
+import { seek, shownRange, stepBy, togglePlay, zoom } from './navigation.ts';
 
 function Buttons({ page }: { readonly page: Page }) {
   const { playing } = page.choice;

@@ -1,0 +1,39 @@
+import { recordedHistory } from '../../../test/integration/dashboard/recorded-history.ts';
+import { History } from '../../recording/history/history.ts';
+import { modelOf } from './model.ts';
+import { TroubleTimes } from './problem-intervals.ts';
+import { troublesOf } from './problems.ts';
+
+const history = recordedHistory();
+
+function timesOf(of: History) {
+  const times = new TroubleTimes(of, troublesOf);
+  while (times.step(Infinity));
+  return times;
+}
+
+test('what Why says at a moment, the ribbon shows there, for everything that can be in trouble', () => {
+  const { times } = timesOf(history);
+  const { changes } = history;
+  const kinds = new Set(times.map(({ key }) => key.split('/')[0]));
+  expect([...kinds]).toEqual(expect.arrayContaining(['no-image', 'no-machine', 'selector', 'quota']));
+  for (const { key, from, to = Infinity } of times) {
+    const keysAt = (time: number) =>
+      troublesOf(modelOf(history.worldAfter(history.countAt(time)))).map((one) => one.key);
+    expect(keysAt(from)).toContain(key);
+    if (to !== Infinity) expect(keysAt(to)).not.toContain(key);
+  }
+  const open = times.filter(({ to }) => to === undefined).map(({ key }) => key);
+  const last = troublesOf(modelOf(history.worldAfter(changes.length))).map(({ key }) => key);
+  expect(open.sort()).toEqual(last.sort());
+});
+
+test('a change that comes late is seen, too', () => {
+  const [late, ...others] = history.changes.slice(0, 200);
+  const again = new History();
+  for (const change of others) again.add(change);
+  const times = timesOf(again);
+  if (late !== undefined) again.add(late);
+  while (times.step(Infinity));
+  expect(times.times).toEqual(timesOf(again).times);
+});

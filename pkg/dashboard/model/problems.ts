@@ -1,0 +1,117 @@
+import type { Objects, World } from '../../recording/history/cluster-state.ts';
+import { sameItems } from './reuse.ts';
+import { servicesFor, type Model, type ServiceSeen } from './model.ts';
+import { cannotStart } from './problems/cannot-start.ts';
+import { crash } from './problems/crash.ts';
+import { joined } from './problems/earlier-version.ts';
+import { failedJob, failedPod } from './problems/failed-for-good.ts';
+import { probeFails } from './problems/failed-probe.ts';
+import { inOwnWords } from './problems/in-own-words.ts';
+import { lostServices } from './problems/lost-services.ts';
+import { missingSettings } from './problems/missing-settings.ts';
+import { noImage } from './problems/no-image.ts';
+import { noMachine } from './problems/no-machine.ts';
+import { outOfMemory } from './problems/out-of-memory.ts';
+import { refusedPods } from './problems/refused-pods.ts';
+import { stuckRollout } from './problems/stuck-rollout.ts';
+import type { Cause, Trouble } from './problems/problem.ts';
+import { troubledMachines } from './problems/troubled-machines.ts';
+import { unboundVolume } from './problems/unbound-volume.ts';
+import type { Workload } from './workloads.ts';
+
+export type { Trouble } from './problems/problem.ts';
+
+/** What keeps pods from running. One workload may have several, and none hides another. */
+const causes: readonly Cause[] = [
+  noImage,
+  unboundVolume,
+  noMachine,
+  missingSettings,
+  outOfMemory,
+  probeFails,
+  crash,
+  refusedPods,
+  failedJob,
+  failedPod,
+];
+
+/** What is seen of a cause that none of them knows. */
+const consequences: readonly Cause[] = [cannotStart, inOwnWords, stuckRollout];
+
+/** Resources that make workloads, or lead to them. They change all the time, and no cause looks at those of others. */
+const ofWorkloads: ReadonlySet<string> = new Set([
+  'pods',
+  'deployments.apps',
+  'replicasets.apps',
+  'statefulsets.apps',
+  'daemonsets.apps',
+  'services',
+  'endpoints',
+  'endpointslices.discovery.k8s.io',
+]);
+
+/** All that causes look at besides their workload: events, claims, quotas, Jobs, machines. */
+const surroundingsOf = (world: World): readonly Objects[] =>
+  [...world.resources].filter((resource) => !ofWorkloads.has(resource)).map((resource) => world.of(resource));
+
+interface Answer {
+  readonly surroundings: readonly Objects[];
+  readonly troubles: readonly Trouble[];
+}
+
+/** From one moment to the next, most workloads stay the same, and so does what is to be said of them. */
+const known = new WeakMap<Workload, Answer>();
+
+function troublesOfWorkload(workload: Workload, model: Model, surroundings: readonly Objects[]): readonly Trouble[] {
+  const before = known.get(workload);
+  if (before !== undefined && sameItems(before.surroundings, surroundings)) return before.troubles;
+  const troubles = findTroubles(workload, model);
+  // Whether there is room for a pod depends on all others.
+  if (workload.pods.every(({ machine }) => machine !== '')) known.set(workload, { surroundings, troubles });
+  return troubles;
+}
+
+function findTroubles(workload: Workload, model: Model): readonly Trouble[] {
+  const found = causes.flatMap((cause) => cause(workload, model) ?? []);
+  if (found.length > 0) return found;
+  for (const cause of consequences) {
+    const trouble = cause(workload, model);
+    if (trouble !== undefined) return [trouble];
+  }
+  return [];
+}
+
+/** Whoever calls a workload of which nothing runs gets no answer: that belongs to its first trouble. */
+function withCallers(
+  troubles: readonly Trouble[],
+  workload: Workload,
+  services: readonly ServiceSeen[],
+): readonly Trouble[] {
+  const [first, ...others] = troubles;
+  if (first === undefined || workload.ready > 0) return troubles;
+  const [service] = servicesFor(workload, services);
+  if (service === undefined) return troubles;
+  const name = service.service.metadata.name ?? '';
+  const unanswered = {
+    en: `Requests to the Service \`${name}\` are refused meanwhile.`,
+    ko: `그동안 \`${name}\` 서비스로 보낸 요청은 거부됩니다.`,
+  };
+  return [{ ...first, reasoning: joined(first.reasoning, unanswered) }, ...others];
+}
+
+/** What a person should look at: one entry for each cause, not for each pod. */
+export function troublesOf(model: Model): readonly Trouble[] {
+  const lost = new Map<string, ServiceSeen[]>();
+  for (const seen of model.services.filter(({ addresses }) => addresses.length === 0)) {
+    const { namespace = '' } = seen.service.metadata;
+    lost.set(namespace, [...(lost.get(namespace) ?? []), seen]);
+  }
+  const surroundings = surroundingsOf(model.world);
+  return [
+    ...model.workloads.flatMap((workload) =>
+      withCallers(troublesOfWorkload(workload, model, surroundings), workload, lost.get(workload.namespace) ?? []),
+    ),
+    ...lostServices(model),
+    ...troubledMachines(model),
+  ];
+}

@@ -1,0 +1,139 @@
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import type { StepNews } from '../../base/step.ts';
+import { History, type NewChange } from '../../recording/history/history.ts';
+import { Steps } from '../../recording/history/steps.ts';
+import { changedFields } from './changed-fields.ts';
+import { beginningsOf, follow, type Journey } from './trace.ts';
+import { stopsOf } from './trace-spans.ts';
+
+/** A Deployment that was made, exposed, scaled, given a new image and deleted, as a page heard it from an API server. */
+const recorded = JSON.parse(readFileSync(path.join(import.meta.dirname, 'testdata/rollout.json'), 'utf8')) as {
+  readonly changes: readonly NewChange[];
+  readonly news: readonly StepNews[];
+};
+
+interface Heard {
+  readonly history: History;
+  readonly steps: Steps;
+}
+
+function hear({ isTold }: { readonly isTold: boolean }): Heard {
+  const history = new History();
+  const steps = new Steps();
+  for (const change of recorded.changes) history.add(change);
+  if (isTold)
+    for (const one of recorded.news) {
+      if ('write' in one) history.tell(one.write);
+      else steps.add(one.step);
+    }
+  return { history, steps };
+}
+
+const legsOf = ({ legs }: Journey): readonly string[] =>
+  legs.map(
+    ({ change }) => `${change.author.name || change.author.role} ${change.verb} ${change.id.split('/')[0] ?? ''}`,
+  );
+
+const changeAt = ({ history }: Heard, revision: number) => {
+  const change = history.changes.find((one) => one.revision === revision);
+  if (change === undefined) throw new Error(`no change ${revision}`);
+  return change;
+};
+
+const made = [
+  'Deployment controller update replicasets.apps',
+  'ReplicaSet controller create pods',
+  'Scheduler update pods',
+  'node-3 update pods',
+  'EndpointSlice controller update endpointslices.discovery.k8s.io',
+];
+
+describe.each([{ isTold: true }, { isTold: false }])('a recorded cluster, steps told: $isTold', ({ isTold }) => {
+  const heard = hear({ isTold });
+  const journeyOf = (revision: number, pod?: string): Journey =>
+    follow(heard.history.changes, changeAt(heard, revision), heard.steps, pod);
+
+  test('scaling leads to a pod that gets traffic', () => {
+    const { pods, pod, legs } = journeyOf(247);
+    expect(
+      legsOf({ pods, legs })
+        .slice(1)
+        .map((leg) => leg.replace(/node-\d/, 'node-3')),
+    ).toEqual(made);
+    expect(pods).toHaveLength(2);
+    expect(pod).toBe(pods[0]);
+    expect(journeyOf(247, pods[1]).pod).toBe(pods[1]);
+  });
+
+  test('each write has the one that set it off before it', () => {
+    const { legs } = journeyOf(274);
+    expect(legs.slice(1).every(({ change, cause }) => cause !== undefined && cause.revision < change.revision)).toBe(
+      true,
+    );
+  });
+
+  test('a Service leads to its EndpointSlice', () => {
+    expect(legsOf(journeyOf(243)).slice(1)).toEqual([
+      'EndpointSlice controller create endpointslices.discovery.k8s.io',
+    ]);
+  });
+
+  test('a deletion goes down to the end of a pod', () => {
+    const { legs } = journeyOf(361);
+    expect(legs.map(({ change }) => change.id.split('/')[0])).toEqual([
+      'deployments.apps',
+      'replicasets.apps',
+      'pods',
+      'endpointslices.discovery.k8s.io',
+      'pods',
+    ]);
+    expect(legs.at(-1)?.change.verb).toBe('delete');
+  });
+});
+
+test('what people asked for begins the journeys, a deletion by whom the server names', () => {
+  const { history } = hear({ isTold: true });
+  expect(beginningsOf(history.changes).map(({ revision, author }) => `${revision} ${author.name}`)).toEqual(
+    [224, 243, 247, 274, 361].map((revision) => `${revision} kubernetes-admin`),
+  );
+});
+
+test('a stop is measured where its process tells, and claims nothing where it does not', () => {
+  const told = hear({ isTold: true });
+  const stops = (heard: Heard, isExact = () => true) =>
+    stopsOf(follow(heard.history.changes, changeAt(heard, 247), heard.steps), heard.steps, isExact).map(
+      ({ kind, isMeasured, ms }) => `${kind} ${isMeasured ? 'measured' : ms === undefined ? 'unknown' : 'between'}`,
+    );
+  expect(stops(told).slice(0, 6)).toEqual([
+    'actor unknown',
+    'server measured',
+    'store measured',
+    'actor measured',
+    'server measured',
+    'store measured',
+  ]);
+  expect(new Set(stops(hear({ isTold: false })))).toEqual(
+    new Set(['actor unknown', 'server unknown', 'store unknown', 'actor between']),
+  );
+  expect(new Set(stops(hear({ isTold: false }), () => false))).toEqual(
+    new Set(['actor unknown', 'server unknown', 'store unknown']),
+  );
+});
+
+test('fields are named as people write them, and a Secret shows none', () => {
+  const heard = hear({ isTold: true });
+  const { before, after } = changeAt(heard, 274);
+  expect(changedFields(before, after).filter(({ path }) => path.startsWith('spec'))).toEqual([
+    { path: 'spec.template.spec.containers[nginx].image', before: 'nginx:1.27', after: 'nginx:1.28' },
+  ]);
+  const secret = (text: string) => ({
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata: { name: 'a' },
+    data: { password: Buffer.from(text).toString('base64') },
+  });
+  expect(changedFields(secret('abc'), secret('abcdef'))).toEqual([
+    { path: 'data', before: '3 bytes', after: '6 bytes' },
+  ]);
+});

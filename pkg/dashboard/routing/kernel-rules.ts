@@ -1,0 +1,68 @@
+import type { Node, Service } from '../../generated/types/core-v1.ts';
+import type { EndpointSlice } from '../../generated/types/discovery-v1.ts';
+import { rulesIn, type RuleTable } from '../../proxy/iptables/chains.ts';
+import { renderRules } from '../../proxy/iptables/render.ts';
+import { servicePorts, type ServicePortModel } from '../../proxy/service-model.ts';
+import type { World } from '../../recording/history/cluster-state.ts';
+import { objectsOf } from '../model/model.ts';
+
+/** One line of iptables-save. */
+export interface Rule {
+  readonly table: RuleTable;
+  readonly chain: string;
+  /** Without `-A CHAIN`. */
+  readonly text: string;
+}
+
+/** What kube-proxy writes on one machine for one port of a Service, by its own renderer. */
+export interface KernelRules {
+  readonly port: ServicePortModel;
+  readonly of: (table: RuleTable, chain: string) => readonly Rule[];
+}
+
+const zoneLabel = 'topology.kubernetes.io/zone';
+
+/** How kube-proxy runs where nobody has set anything. None of it changes which pod gets a request. */
+const usualOptions = {
+  podTraffic: undefined,
+  masqueradeAll: false,
+  masqueradeBit: 14,
+  nodePortIps: { allBut: undefined },
+  nodeIps: [],
+} as const;
+
+export function slicesOf(world: World, { metadata }: Service): readonly EndpointSlice[] {
+  return objectsOf<EndpointSlice>(world, 'endpointslices.discovery.k8s.io')
+    .map(([, slice]) => slice)
+    .filter(
+      (slice) =>
+        slice.metadata.namespace === metadata.namespace &&
+        slice.metadata.labels?.['kubernetes.io/service-name'] === metadata.name,
+    );
+}
+
+/** Undefined if kube-proxy has nothing to do with this Service. */
+export function kernelRules(world: World, service: Service, port: number, node: Node): KernelRules | undefined {
+  const slices = slicesOf(world, service);
+  const family = service.spec.clusterIP?.includes(':') === true ? 'IPv6' : 'IPv4';
+  const view = { node: node.metadata.name ?? '', zone: node.metadata.labels?.[zoneLabel] ?? '', family } as const;
+  const model = servicePorts(service, slices, view)[port];
+  if (model === undefined) return undefined;
+  const rules = renderRules([model], usualOptions);
+  return {
+    port: model,
+    of: (table, chain) => rulesIn(rules[table].get(chain)).map((text) => ({ table, chain, text })),
+  };
+}
+
+/** Where a rule sends what it matches: a chain, or `DNAT`, `REJECT`, `DROP`. */
+export function targetOf({ text }: Rule): string {
+  return / -j (\S+)/.exec(` ${text}`)?.[1] ?? '';
+}
+
+/** A rule as one reads it: without its comment, and its conditions on lines of their own. */
+export function ruleText({ table, chain, text }: Rule): string {
+  const plain = text.replace(/-m comment --comment "[^"]*" ?/, '').replace(/-m (tcp|udp|sctp) /, '');
+  const lines = plain.replace(/ (?=(?:-d|--dport|-j|--to-destination) )/g, '\n  ');
+  return `${table === 'filter' ? '-t filter ' : ''}-A ${chain} ${lines}`;
+}

@@ -1,0 +1,119 @@
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer, request, type IncomingHttpHeaders, type Server } from 'node:http';
+import { createServer as createSocket, type AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { WebSocket, WebSocketServer } from 'ws';
+import { SystemClock } from '../../base/clock.ts';
+import { PageFiles } from './static-files.ts';
+import { ClusterWay } from './api-proxy.ts';
+import { PageServer } from './dashboard-server.ts';
+
+const token = 'a-token';
+const asked: { readonly url: string | undefined; readonly headers: IncomingHttpHeaders }[] = [];
+const stop = new AbortController();
+let folder = '';
+let cluster: Server;
+let running: Promise<void>;
+let port = 0;
+
+/** Stands for an API server: tells what it was asked, and repeats what a WebSocket sends. */
+async function startCluster(): Promise<number> {
+  cluster = createServer((incoming, answer) => {
+    asked.push({ url: incoming.url, headers: incoming.headers });
+    answer.setHeader('content-type', 'application/json');
+    incoming.pipe(answer);
+  });
+  const sockets = new WebSocketServer({ server: cluster, handleProtocols: (names) => [...names].join() });
+  sockets.on('connection', (socket, incoming) => {
+    asked.push({ url: incoming.url, headers: incoming.headers });
+    socket.on('message', (text) => socket.send(String(text)));
+  });
+  await once(cluster.listen(0, '127.0.0.1'), 'listening');
+  return (cluster.address() as AddressInfo).port;
+}
+
+beforeAll(async () => {
+  folder = mkdtempSync(path.join(tmpdir(), 'page-server-'));
+  writeFileSync(path.join(folder, 'page.json'), JSON.stringify({ 'index.html': gzipSync('page').toString('base64') }));
+  const server = `http://127.0.0.1:${await startCluster()}/below`;
+  const socket = createSocket();
+  await once(socket.listen(0, '127.0.0.1'), 'listening');
+  port = (socket.address() as AddressInfo).port;
+  const subject = new ClusterWay({ server, token: { kind: 'inline', text: 'of-the-kubeconfig' } }, new SystemClock());
+  const files = new PageFiles(path.join(folder, 'page.json'));
+  running = new PageServer({ files, token, subject, socket }).run(stop.signal);
+});
+afterAll(async () => {
+  stop.abort();
+  await running;
+  cluster.close();
+  rmSync(folder, { recursive: true });
+});
+
+function ask(url: string, headers: Readonly<Record<string, string>> = {}, body = ''): Promise<[number, string]> {
+  return new Promise((resolve, reject) => {
+    const method = body === '' ? 'GET' : 'POST';
+    request({ host: '127.0.0.1', port, path: url, headers, method }, (answer) => {
+      let text = '';
+      answer.setEncoding('utf8').on('data', (part: string) => (text += part));
+      answer.on('end', () => resolve([answer.statusCode ?? 0, text]));
+    })
+      .on('error', reject)
+      .end(body);
+  });
+}
+
+const signedIn = { authorization: `Bearer ${token}` };
+
+test('the page needs no token, and the cluster does', async () => {
+  expect(await ask('/glass/')).toEqual([200, 'page']);
+  expect((await ask('/'))[0]).toBe(307);
+  const [status, text] = await ask('/api/v1/pods');
+  expect([status, JSON.parse(text)]).toMatchObject([401, { kind: 'Status', code: 401 }]);
+  expect((await ask('/api/v1/pods', { authorization: 'Bearer another' }))[0]).toBe(401);
+  expect(asked).toEqual([]);
+});
+
+test('the cluster is asked as the user of the kubeconfig, and hears nothing of the visitor', async () => {
+  const visitor = { ...signedIn, cookie: 'a=b', 'impersonate-user': 'root', 'x-remote-user': 'root' };
+  expect(await ask('/api/v1/pods?limit=1', visitor, '{"a":1}')).toEqual([200, '{"a":1}']);
+  const { url, headers } = asked.pop() ?? { headers: {} };
+  expect(url).toBe('/below/api/v1/pods?limit=1');
+  expect(headers.authorization).toBe('Bearer of-the-kubeconfig');
+  expect(Object.keys(headers).filter((name) => /cookie|impersonate|remote|origin/.test(name))).toEqual([]);
+});
+
+test('another name for this address, and pages of other servers, are refused even with the token', async () => {
+  for (const headers of [
+    { host: 'rebound.example' },
+    { host: `rebound.example:${port}`, origin: `http://rebound.example:${port}` },
+    { origin: 'http://elsewhere.example' },
+    { origin: 'null' },
+    { 'sec-fetch-site': 'cross-site' },
+  ])
+    expect([headers, (await ask('/api/v1/pods', { ...signedIn, ...headers }))[0]]).toEqual([headers, 403]);
+  expect((await ask('/glass/', { host: 'rebound.example' }))[0]).toBe(403);
+  const host = 'localhost:9000';
+  expect((await ask('/api', { ...signedIn, host, origin: `http://${host}` }))[0]).toBe(200);
+  expect(asked.splice(0)).toHaveLength(1);
+});
+
+test('a WebSocket brings its token as a protocol, which the cluster does not see', async () => {
+  const protocol = `base64url.bearer.authorization.k8s.io.${Buffer.from(token).toString('base64url')}`;
+  const socket = new WebSocket(`ws://127.0.0.1:${port}/api/v1/pods?watch=1`, [protocol, 'watch.k8s.io']);
+  await once(socket, 'open');
+  socket.send('hello');
+  const [answer] = (await once(socket, 'message')) as [Buffer];
+  expect([socket.protocol, answer.toString()]).toEqual(['watch.k8s.io', 'hello']);
+  expect(asked.pop()?.headers).toMatchObject({
+    'sec-websocket-protocol': 'watch.k8s.io',
+    authorization: 'Bearer of-the-kubeconfig',
+  });
+  const refused = new WebSocket(`ws://127.0.0.1:${port}/api/v1/pods?watch=1`, ['watch.k8s.io']);
+  expect(String(await once(refused, 'error'))).toContain('401');
+  // The one that is open ends with the server.
+  expect(socket.readyState).toBe(WebSocket.OPEN);
+});

@@ -1,0 +1,65 @@
+import { once } from 'node:events';
+import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer, type RequestListener, type Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { SystemClock } from '../../base/clock.ts';
+import { KubeconfigCluster } from './kubeconfig-backend.ts';
+import { RecordedCluster } from './recording-backend.ts';
+
+const directory = mkdtempSync(path.join(tmpdir(), 'kubeconfig-cluster-'));
+const file = path.join(directory, 'config');
+const servers: Server[] = [];
+afterAll(() => {
+  for (const server of servers) server.close().closeAllConnections();
+  rmSync(directory, { recursive: true });
+});
+
+async function serve(listener: RequestListener) {
+  const server = createServer(listener).listen(0, '127.0.0.1');
+  servers.push(server);
+  await once(server, 'listening');
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+function writeKubeconfig(current: string, urls: Record<string, string>, user: object) {
+  const names = Object.keys(urls);
+  const config = {
+    'current-context': current,
+    contexts: names.map((name) => ({ name, context: { cluster: name, user: 'me' } })),
+    clusters: names.map((name) => ({ name, cluster: { server: urls[name] } })),
+    users: [{ name: 'me', user }],
+  };
+  writeFileSync(`${file}.new`, JSON.stringify(config));
+  renameSync(`${file}.new`, file);
+}
+
+test('the cluster is chosen once; only its credentials are read again', async () => {
+  const apiServer = (name: string) =>
+    serve(({ headers }, response) => response.end(`${name} ${headers.authorization}`));
+  const [dev, prod] = [await apiServer('dev'), await apiServer('prod')];
+  writeKubeconfig('dev', { dev, prod }, { token: 'first' });
+  const cluster = new KubeconfigCluster(file, undefined, new SystemClock());
+  const dashboard = await serve((request, response) => cluster.pass(request, response));
+  const ask = async () => (await fetch(dashboard)).text();
+  expect(await ask()).toBe('dev Bearer first');
+  writeKubeconfig('prod', { dev, prod }, { token: 'second' });
+  expect(await ask()).toBe('dev Bearer second');
+  writeKubeconfig('dev', { dev: prod }, { token: 'for-prod' });
+  expect(await ask()).toBe('dev Bearer second');
+});
+
+test('a missing token file is reported when the cluster is opened', () => {
+  writeKubeconfig('dev', { dev: 'http://127.0.0.1:1' }, { tokenFile: 'absent' });
+  expect(() => new KubeconfigCluster(file, undefined, new SystemClock()).open()).toThrow(
+    expect.objectContaining({ name: 'KubeconfigError', message: expect.stringMatching(/^cannot read .*absent/) }),
+  );
+});
+
+test('a recording that fails while it is read ends only that response', async () => {
+  const recorded = new RecordedCluster(directory);
+  const dashboard = await serve((request, response) => recorded.pass(request, response));
+  await expect(fetch(dashboard + recorded.path).then((response) => response.text())).rejects.toThrow();
+  expect((await fetch(dashboard)).status).toBe(404);
+});

@@ -1,0 +1,80 @@
+import { readFileSync, statSync } from 'node:fs';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { Duplex } from 'node:stream';
+import { readYaml } from '../../api/yaml/read-yaml.ts';
+import type { Clock } from '../../base/clock.ts';
+import { KubeconfigError, loadKubeconfig } from '../../client/kubeconfig.ts';
+import { ClusterWay } from './api-proxy.ts';
+import type { Subject } from './dashboard-server.ts';
+
+function currentContext(file: string): string {
+  return (readYaml(readFileSync(file)) as { readonly 'current-context'?: string })['current-context'] ?? '';
+}
+
+/**
+ * One cluster of a kubeconfig. The context and its server are chosen once: later changes of the file renew only the
+ * credentials, so that the dashboard never shows one cluster and writes to another. The file need not exist yet.
+ */
+export class KubeconfigCluster implements Subject {
+  readonly #file: string;
+  readonly #clock: Clock;
+  #context: string | undefined;
+  #server: string | undefined;
+  #way: ClusterWay | undefined;
+  #stamp = '';
+
+  constructor(file: string, context: string | undefined, clock: Clock) {
+    this.#file = file;
+    this.#context = context;
+    this.#clock = clock;
+  }
+
+  /** Throws KubeconfigError if the file has not named a usable cluster yet. */
+  open(): ClusterWay {
+    const { mtimeMs = 0, size = 0, ino = 0 } = statSync(this.#file, { throwIfNoEntry: false }) ?? {};
+    const stamp = `${mtimeMs} ${size} ${ino}`;
+    if (this.#way !== undefined && stamp === this.#stamp) return this.#way;
+    try {
+      // Requests with the former credentials may be under way; their idle connections end by themselves.
+      this.#way = this.#load();
+    } catch (err) {
+      if (this.#way === undefined) throw err;
+    }
+    this.#stamp = stamp;
+    return this.#way;
+  }
+
+  #load(): ClusterWay {
+    const config = loadKubeconfig(this.#file, this.#context === undefined ? {} : { context: this.#context });
+    if (config.server !== (this.#server ?? config.server))
+      throw new KubeconfigError('malformed', `kubeconfig ${this.#file}: the context names another server now`);
+    const way = new ClusterWay(config, this.#clock);
+    this.#context ??= currentContext(this.#file);
+    this.#server = config.server;
+    return way;
+  }
+
+  pass(request: IncomingMessage, response: ServerResponse): void {
+    const way = this.#openIfThere();
+    if (way === undefined) response.destroy();
+    else way.pass(request, response);
+  }
+
+  upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
+    const way = this.#openIfThere();
+    if (way === undefined) socket.destroy();
+    else way.upgrade(request, socket, head);
+  }
+
+  close(): void {
+    this.#way?.close();
+  }
+
+  #openIfThere(): ClusterWay | undefined {
+    try {
+      return this.open();
+    } catch {
+      return undefined;
+    }
+  }
+}

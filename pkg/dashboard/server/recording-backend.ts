@@ -1,0 +1,42 @@
+import { createReadStream } from 'node:fs';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import path from 'node:path';
+import type { Duplex } from 'node:stream';
+import { pipeline } from 'node:stream';
+import type { Subject } from './dashboard-server.ts';
+
+/** Gives the page one file, and nothing else: there is no cluster behind it. */
+export class RecordedCluster implements Subject {
+  readonly #file: string;
+  /** Where the page finds it. */
+  readonly path: string;
+
+  constructor(file: string) {
+    this.#file = file;
+    this.path = `/recordings/${encodeURIComponent(path.basename(file))}`;
+  }
+
+  pass(request: IncomingMessage, response: ServerResponse): void {
+    if (request.url !== this.path || request.method !== 'GET') {
+      response.writeHead(404, { 'content-type': 'text/plain' }).end('there is a recording here, and no cluster\n');
+      return;
+    }
+    // Read at each request: somebody may have recorded again.
+    const content = createReadStream(this.#file);
+    content.once('error', (err) => {
+      if (!response.headersSent) response.writeHead(404, { 'content-type': 'text/plain' }).end(err.message);
+    });
+    content.once('open', () => {
+      response.writeHead(200, { 'content-type': 'application/octet-stream', 'cache-control': 'no-store' });
+      pipeline(content, response, () => undefined);
+    });
+  }
+
+  upgrade(_request: IncomingMessage, socket: Duplex): void {
+    socket.end('HTTP/1.1 404 Not Found\r\nconnection: close\r\n\r\n');
+  }
+
+  close(): void {
+    // Nothing is held open.
+  }
+}

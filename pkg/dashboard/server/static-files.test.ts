@@ -1,0 +1,60 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { findPageFiles, PageFiles, type PageAnswer } from './static-files.ts';
+
+let folder = '';
+beforeAll(() => {
+  folder = mkdtempSync(path.join(tmpdir(), 'page-files-'));
+  const zip = (text: string): string => gzipSync(text).toString('base64');
+  const files = { 'index.html': zip('<p>'), 'page.js': zip('run()'), 'why-ABCD1234.js': zip('more()') };
+  writeFileSync(path.join(folder, 'page.json'), JSON.stringify(files));
+});
+afterAll(() => rmSync(folder, { recursive: true }));
+
+async function ask(asked: string, headers = {}, method = 'GET'): Promise<PageAnswer | undefined> {
+  return new PageFiles(findPageFiles(folder) ?? '').answer({ method, path: asked, headers });
+}
+
+test('a folder answers with its index, compressed for whoever takes that', async () => {
+  const answer = await ask('/glass/', { 'accept-encoding': 'br, gzip' });
+  expect(answer?.headers).toMatchObject({ 'content-type': 'text/html; charset=utf-8', 'content-encoding': 'gzip' });
+  expect(gunzipSync(answer?.body ?? '').toString()).toBe('<p>');
+  for (const refused of ['', 'br', 'gzip;q=0']) {
+    const plain = await ask('/glass/', { 'accept-encoding': refused });
+    expect(plain?.headers['content-encoding']).toBeUndefined();
+    expect(plain?.body.toString()).toBe('<p>');
+  }
+});
+
+test('a browser asks again for what keeps its name, and gets it only when it is another', async () => {
+  const first = await ask('/glass/page.js');
+  expect(first?.headers['cache-control']).toBe('no-cache');
+  const again = await ask('/glass/page.js', { 'if-none-match': `"other", W/${first?.headers['etag'] ?? ''}` });
+  expect([again?.status, again?.body.length]).toEqual([304, 0]);
+  expect((await ask('/glass/page.js', { 'if-none-match': '"other"' }))?.status).toBe(200);
+  expect((await ask('/glass/why-ABCD1234.js'))?.headers['cache-control']).toContain('immutable');
+});
+
+test('nothing but its own files, to be read and not to be written', async () => {
+  const statuses = async (...paths: readonly string[]): Promise<readonly unknown[]> =>
+    Promise.all(paths.map(async (each) => (await ask(each))?.status));
+  expect(await statuses('/glass/page.json', '/glass/../page.json', '/glass/constructor', '/glass//')).toEqual([
+    404, 404, 404, 404,
+  ]);
+  expect(await statuses('/', '/api', '/glassy', '/version')).toEqual(Array.from({ length: 4 }, () => undefined));
+  expect((await ask('/glass'))?.headers['location']).toBe('/glass/');
+  expect((await ask('/glass/', {}, 'POST'))?.status).toBe(405);
+});
+
+test('no other server may be asked, no frame may hold it, and no text becomes HTML', async () => {
+  for (const asked of ['/glass/', '/glass/none', '/glass']) {
+    const headers = (await ask(asked))?.headers;
+    expect(headers?.['x-content-type-options']).toBe('nosniff');
+    const policy = headers?.['content-security-policy'] ?? '';
+    for (const rule of ["default-src 'none'", "frame-ancestors 'none'", 'require-trusted-types-for'])
+      expect(policy).toContain(rule);
+    expect(policy).not.toMatch(/unsafe|https?:|\*/);
+  }
+});

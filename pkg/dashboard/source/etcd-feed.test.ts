@@ -1,0 +1,47 @@
+import type { Transport } from '../../client/transport.ts';
+import { followStore } from './etcd-feed.ts';
+
+/** Answers with these statuses in turn, each as soon as it is asked. */
+function server(...statuses: readonly number[]): Transport {
+  let place = 0;
+  const body = async function* () {
+    yield await Promise.resolve('{"at":1,"members":[]}');
+  };
+  return {
+    send: () =>
+      Promise.resolve({
+        status: statuses[place++] ?? 200,
+        header: () => 'application/json',
+        headers: () => [],
+        body: body(),
+      }),
+    close: () => undefined,
+  };
+}
+
+test.each([
+  [200, { at: 1, members: [] }],
+  [403, 'forbidden'],
+  [404, 'untold'],
+  [502, 'unreachable'],
+])('an answer of %i is heard as %j', async (status, expected) => {
+  const stop = new AbortController();
+  const heard: unknown[] = [];
+  const hear = (answer: unknown): void => {
+    heard.push(answer);
+    stop.abort();
+  };
+  await followStore(server(status), hear, stop.signal);
+  expect(heard).toEqual([expected]);
+});
+
+test('a store that is lost for a moment is asked again', async () => {
+  const stop = new AbortController();
+  const heard: unknown[] = [];
+  const hear = (answer: unknown): void => {
+    heard.push(typeof answer);
+    if (heard.length === 2) stop.abort();
+  };
+  await followStore(server(503, 200), hear, stop.signal);
+  expect(heard).toEqual(['string', 'object']);
+});

@@ -1,0 +1,145 @@
+import { defaultColumns, defaultRow } from '../../api/columns.ts';
+import { matchesFields, parseFieldSelector } from '../../api/selectors/field-selector.ts';
+import { matchesLabels } from '../../api/selectors/label-selector.ts';
+import { parseLabelSelector } from '../../api/selectors/parse-label-selector.ts';
+import type { JsonObject } from '../../base/json.ts';
+import { apiVersionOf, type ApiObject } from '../../client/resource.ts';
+import type { Transport, TransportRequest, TransportResponse } from '../../client/transport.ts';
+import { resourceName } from '../../recording/history/change.ts';
+import type { World } from '../../recording/history/cluster-state.ts';
+import { recordedKinds, type RecordedKind } from './recorded-kinds.ts';
+
+interface Answer {
+  readonly status: number;
+  readonly body: object;
+}
+
+const status = (code: number, reason: string, message: string): Answer => ({
+  status: code,
+  body: { kind: 'Status', apiVersion: 'v1', status: 'Failure', code, reason, message, metadata: {} },
+});
+
+/** The aggregated discovery document of the kinds of the core group, or of all others. */
+function discovery(core: boolean): Answer {
+  const rows = recordedKinds.map(({ row }) => row).filter(({ group }) => (group === '') === core);
+  const items = [...new Set(rows.map(({ group }) => group))].map((group) => {
+    const own = rows.filter((row) => row.group === group);
+    const resources = own.map(({ plural, singular, kind, version, namespaced, shortNames, categories }) => ({
+      resource: plural,
+      singularResource: singular,
+      responseKind: { group, version, kind },
+      scope: namespaced === true ? 'Namespaced' : 'Cluster',
+      verbs: ['get', 'list'],
+      shortNames,
+      categories,
+    }));
+    return { metadata: { name: group }, versions: [{ version: own[0]?.version, resources, freshness: 'Current' }] };
+  });
+  return { status: 200, body: { kind: 'APIGroupDiscoveryList', apiVersion: 'apidiscovery.k8s.io/v2', items } };
+}
+
+interface Place {
+  readonly kind: RecordedKind;
+  readonly namespace: string | undefined;
+  readonly name: string | undefined;
+}
+
+/** `/apis/apps/v1/namespaces/default/deployments/web`. Undefined for what the page does not keep. */
+function placeOf(path: string): Place | undefined {
+  const parts = path.split('/').slice(1).map(decodeURIComponent);
+  const group = parts[0] === 'api' ? '' : parts[1];
+  const rest = parts.slice(group === '' ? 2 : 3);
+  const [namespace, plural, name] = rest[0] === 'namespaces' && rest.length > 2 ? rest.slice(1) : [undefined, ...rest];
+  const kind = recordedKinds.find(({ row }) => row.group === group && row.plural === plural);
+  return kind && { kind, namespace, name };
+}
+
+/**
+ * Answers kubectl's reads from the cluster as it was at one moment, as its API server would have: lists, objects,
+ * selectors, and the tables that `kubectl get` prints, with ages of that moment.
+ */
+export class PastTransport implements Transport {
+  readonly #world: World;
+  readonly #nowMs: number;
+  readonly #revision: number;
+
+  constructor(world: World, nowMs: number, revision: number) {
+    this.#world = world;
+    this.#nowMs = nowMs;
+    this.#revision = revision;
+  }
+
+  send({ method, path, headers: asked }: TransportRequest): Promise<TransportResponse> {
+    const { status: code, body } = this.#answer(method, new URL(path, 'http://past'), asked['accept'] ?? '');
+    const text = JSON.stringify(body);
+    const headers = (name: string): readonly string[] =>
+      name.toLowerCase() === 'content-type' ? ['application/json'] : [];
+    return Promise.resolve({
+      status: code,
+      headers,
+      header: (name) => headers(name)[0],
+      body: (async function* () {
+        yield text;
+      })(),
+    });
+  }
+
+  close(): void {
+    // Holds nothing.
+  }
+
+  #answer(method: string, { pathname, searchParams }: URL, accept: string): Answer {
+    if (method !== 'GET') return status(405, 'MethodNotAllowed', 'this is the past: nothing can be changed here');
+    if (searchParams.has('watch')) return status(405, 'MethodNotAllowed', 'this is the past: it does not go on');
+    if (pathname === '/api' || pathname === '/apis') return discovery(pathname === '/api');
+    const place = placeOf(pathname);
+    if (place === undefined) return status(404, 'NotFound', `the page keeps no past of ${pathname}`);
+    const found = this.#objectsOf(place, searchParams);
+    const { row } = place.kind;
+    if (place.name !== undefined && found.length === 0) {
+      return status(404, 'NotFound', `${resourceName(row)} "${place.name}" not found`);
+    }
+    if (accept.includes('as=Table')) {
+      const whole = searchParams.get('includeObject') === 'Object';
+      return { status: 200, body: this.#table(place.kind, found, whole) };
+    }
+    if (place.name !== undefined) return { status: 200, body: found[0] as ApiObject };
+    const apiVersion = apiVersionOf(row);
+    return { status: 200, body: { kind: `${row.kind}List`, apiVersion, metadata: this.#metadata(), items: found } };
+  }
+
+  #objectsOf({ kind: { row, behavior }, namespace, name }: Place, query: URLSearchParams): readonly ApiObject[] {
+    const labels = parseLabelSelector(query.get('labelSelector') ?? '');
+    const fields = parseFieldSelector(query.get('fieldSelector') ?? '');
+    const matches = ({ metadata }: ApiObject, object: JsonObject): boolean =>
+      (namespace === undefined || metadata.namespace === namespace) &&
+      (name === undefined || metadata.name === name) &&
+      matchesLabels(labels, metadata.labels) &&
+      matchesFields(fields, {
+        'metadata.name': metadata.name ?? '',
+        'metadata.namespace': metadata.namespace ?? '',
+        ...behavior.selectableFields?.(object),
+      });
+    return [...this.#world.of(resourceName(row))]
+      .filter(([, object]) => matches(object, object as unknown as JsonObject))
+      .sort(([a], [b]) => (a < b ? -1 : 1))
+      .map(([, object]) => object);
+  }
+
+  #table({ behavior }: RecordedKind, objects: readonly ApiObject[], whole: boolean): object {
+    const { columns = defaultColumns, row = defaultRow, compareRows } = behavior;
+    const all = objects as unknown as readonly JsonObject[];
+    const rows = (compareRows === undefined ? all : [...all].sort(compareRows)).map((object) => ({
+      ...row(object, this.#nowMs),
+      object: whole
+        ? object
+        : { kind: 'PartialObjectMetadata', apiVersion: 'meta.k8s.io/v1', metadata: object['metadata'] },
+    }));
+    const metadata = this.#metadata();
+    return { kind: 'Table', apiVersion: 'meta.k8s.io/v1', metadata, columnDefinitions: columns, rows };
+  }
+
+  #metadata(): object {
+    return { resourceVersion: String(this.#revision) };
+  }
+}

@@ -1,0 +1,29 @@
+import type { Author, Role } from '../../recording/history/change.ts';
+import type { Text } from '../model/language.ts';
+
+/** The class of each author's colour and shape, the same everywhere. */
+export const styleOfRole: Readonly<Record<Role, string>> = {
+  person: 'you',
+  controller: 'ctl',
+  scheduler: 'sch',
+  node: 'kub',
+  server: 'srv',
+};
+
+export const nameOfRole: Readonly<Record<Role, Text>> = {
+  person: { en: 'People', ko: '사람' },
+  controller: { en: 'Controllers', ko: '컨트롤러' },
+  scheduler: { en: 'Scheduler', ko: '스케줄러' },
+  node: { en: 'Kubelets', ko: 'kubelet' },
+  server: { en: 'API server', ko: 'API 서버' },
+};
+
+export function Glyph({ role }: { readonly role: Role }) {
+  return <i class={`g ${styleOfRole[role]}`} aria-hidden="true" />;
+}
+
+/** An author as people call it. */
+export function authorText({ role, name }: Author): Text {
+  if (role === 'scheduler' || name === '') return nameOfRole[role];
+  return { en: name, ko: name.replace(/ controller$/, ' 컨트롤러') };
+}

@@ -1,0 +1,56 @@
+import type { Stop } from '../../model/trace-spans.ts';
+
+export interface Placed {
+  readonly stop: Stop;
+  readonly x: number;
+  readonly width: number;
+  readonly y: number;
+}
+
+export interface Layout {
+  readonly placed: readonly Placed[];
+  /** Names of the lines above the API server's, from top to bottom, with their heights. */
+  readonly lines: readonly { readonly name: string; readonly y: number }[];
+  readonly serverY: number;
+  readonly storeY: number;
+  readonly height: number;
+}
+
+export const left = 168;
+export const right = 24;
+const [top, lineHeight, gap] = [24, 33, 7];
+/** Room behind the last stop for what it did. */
+const wordsWidth = 150;
+
+/** A short step is as wide as its logarithm, so that each can be seen and hit. */
+const enlarged = (ms: number): number => 5 + 9 * Math.log10(1 + ms * 6);
+
+/** Time runs to the right, and each process has its line; `nameOf` says which. */
+export function layoutOf(
+  stops: readonly Stop[],
+  nameOf: (stop: Stop) => string,
+  width: number,
+  toScale: boolean,
+): Layout {
+  const names = [...new Set(stops.filter(({ kind }) => kind === 'actor' || kind === 'rules').map(nameOf))];
+  const lines = names.map((name, i) => ({ name, y: top + i * lineHeight }));
+  const serverY = top + names.length * lineHeight + 12;
+  const storeY = serverY + 42;
+  const sizes = stops.map(({ ms = 0 }) => (toScale ? ms : enlarged(ms)));
+  const sum = sizes.reduce((total, size) => total + size, 0) || 1;
+  const room = width - left - right - wordsWidth - gap * stops.length;
+  let x = left + 6;
+  const placed = stops.map((stop, i) => {
+    const own = Math.max(toScale ? 3 : 5, ((sizes[i] ?? 0) / sum) * room);
+    const y =
+      stop.kind === 'server'
+        ? serverY
+        : stop.kind === 'store'
+          ? storeY
+          : (lines.find(({ name }) => name === nameOf(stop))?.y ?? top);
+    const place = { stop, x, width: own, y };
+    x += own + gap;
+    return place;
+  });
+  return { placed, lines, serverY, storeY, height: storeY + 22 };
+}

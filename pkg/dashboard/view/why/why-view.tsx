@@ -1,3 +1,0 @@
-import { lazyView } from '../lazy-view.tsx';
-
-export const WhyView = lazyView(async () => (await import('./why-board.tsx')).WhyBoard);

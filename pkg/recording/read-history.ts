@@ -1,0 +1,113 @@
+import { SystemClock, type Timer } from '../base/clock.ts';
+import { linkSignal } from '../base/signals.ts';
+import { collectionPath, type ApiObject, type Resource } from '../client/resource.ts';
+import type { Transport } from '../client/transport.ts';
+import { decodeWatch } from '../client/watch-stream.ts';
+import { idOf, type ObjectId } from './history/change.ts';
+import type { History } from './history/history.ts';
+import { askJson } from './get-json.ts';
+import { oldestRevision } from './oldest-revision.ts';
+import { watchedResources } from './watched-resources.ts';
+
+/**
+ * A watch that has told all that a list knows may still have objects to tell that came and went. It is over after this time
+ * without any, twice: on a busy machine the first is over before what has arrived meanwhile is read.
+ */
+const quietMs = 50;
+
+/** For a server whose watches are held back: then the file ends earlier. */
+const deadlineMs = 10_000;
+
+interface List {
+  readonly metadata: { readonly resourceVersion: string };
+  readonly items?: readonly ApiObject[];
+}
+
+const clock = new SystemClock();
+
+export async function latestRevision(transport: Transport, signal: AbortSignal): Promise<number> {
+  const { body } = await askJson<List>(transport, '/api/v1/namespaces?limit=1', signal);
+  return Number(body.metadata.resourceVersion);
+}
+
+async function list(transport: Transport, resource: Resource, query: string, signal: AbortSignal): Promise<List> {
+  const { status, body } = await askJson<List & { readonly message?: string }>(
+    transport,
+    collectionPath(resource) + query,
+    signal,
+  );
+  if (status !== 200) throw new Error(`${collectionPath(resource)}: ${status} ${body.message ?? ''}`);
+  return body;
+}
+
+/** What a watch from one revision on still has to tell, until it has reached the present. */
+function untold(resource: Resource, first: List, now: List): Map<ObjectId, number> {
+  const id = (item: ApiObject): ObjectId => idOf(resource.plural, resource.group, item);
+  const revisionOf = ({ metadata }: ApiObject): number => Number(metadata.resourceVersion);
+  const gone = new Map((first.items ?? []).map((item) => [id(item), 0]));
+  const changed = (now.items ?? []).filter((item) => {
+    gone.delete(id(item));
+    return revisionOf(item) > Number(first.metadata.resourceVersion);
+  });
+  return new Map([...gone, ...changed.map((item) => [id(item), revisionOf(item)] as const)]);
+}
+
+async function follow(
+  transport: Transport,
+  history: History,
+  resource: Resource,
+  since: number,
+  signal: AbortSignal,
+): Promise<void> {
+  const { group, version, kind, plural } = resource;
+  const first = await list(transport, resource, `?resourceVersion=${since}&resourceVersionMatch=Exact`, signal);
+  const typed = { apiVersion: group === '' ? version : `${group}/${version}`, kind };
+  history.begin((first.items ?? []).map((item) => [idOf(plural, group, item), { ...item, ...typed }]));
+  const missing = untold(resource, first, await list(transport, resource, '', signal));
+  const end = linkSignal(signal);
+  let quiet: Timer | undefined;
+  const wait = (times = 2): void => {
+    quiet?.cancel();
+    if (missing.size === 0) quiet = clock.after(quietMs, () => (times > 1 ? wait(times - 1) : end.abort()));
+  };
+  const path = `${collectionPath(resource)}?watch=1&resourceVersion=${since}`;
+  try {
+    const answer = await transport.send({
+      method: 'GET',
+      path,
+      headers: { accept: 'application/json' },
+      signal: end.signal,
+    });
+    wait();
+    for await (const { type, object } of decodeWatch<ApiObject>(answer.body)) {
+      const [id, revision] = [idOf(plural, group, object), Number(object.metadata.resourceVersion)];
+      history.add({ revision, id, ...(type !== 'DELETED' && { after: object }) });
+      if ((missing.get(id) ?? Infinity) <= revision) missing.delete(id);
+      wait();
+    }
+  } catch (err) {
+    if (!end.signal.aborted) throw err;
+  } finally {
+    quiet?.cancel();
+    end.unlink();
+  }
+}
+
+/**
+ * Fills an empty history with what a cluster did since a revision, or since the oldest one that it still knows: servers keep
+ * every change for some minutes, so that nobody need have listened.
+ */
+export async function readPast(transport: Transport, history: History, since: number | undefined): Promise<void> {
+  const stop = linkSignal();
+  const timer = clock.after(deadlineMs, () => stop.abort(new Error('the cluster told nothing for too long')));
+  try {
+    const { signal } = stop;
+    const probe = `/api/v1/namespaces?limit=1&resourceVersion=${since}&resourceVersionMatch=Exact`;
+    const isKnown = since !== undefined && (await askJson(transport, probe, signal)).status === 200;
+    const from = isKnown ? since : await oldestRevision(transport, await latestRevision(transport, signal), signal);
+    await Promise.all(watchedResources.map((resource) => follow(transport, history, resource, from, signal)));
+  } finally {
+    timer.cancel();
+  }
+  history.settle();
+}

@@ -1,0 +1,27 @@
+import type { Resource } from '../client/resource.ts';
+
+const resource = (group: string, version: string, plural: string, kind: string, namespaced = true): Resource => ({
+  group,
+  version,
+  plural,
+  kind,
+  namespaced,
+});
+
+/** What the page follows. Secrets and ConfigMaps are not among them: they may hold what is not for every eye. */
+export const watchedResources: readonly Resource[] = [
+  resource('', 'v1', 'nodes', 'Node', false),
+  resource('', 'v1', 'pods', 'Pod'),
+  resource('apps', 'v1', 'deployments', 'Deployment'),
+  resource('apps', 'v1', 'replicasets', 'ReplicaSet'),
+  resource('', 'v1', 'services', 'Service'),
+  resource('discovery.k8s.io', 'v1', 'endpointslices', 'EndpointSlice'),
+  resource('apps', 'v1', 'statefulsets', 'StatefulSet'),
+  resource('apps', 'v1', 'daemonsets', 'DaemonSet'),
+  resource('batch', 'v1', 'jobs', 'Job'),
+  resource('batch', 'v1', 'cronjobs', 'CronJob'),
+  resource('', 'v1', 'persistentvolumeclaims', 'PersistentVolumeClaim'),
+  resource('', 'v1', 'resourcequotas', 'ResourceQuota'),
+  resource('policy', 'v1', 'poddisruptionbudgets', 'PodDisruptionBudget'),
+  resource('', 'v1', 'events', 'Event'),
+];

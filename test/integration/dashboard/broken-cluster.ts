@@ -1,0 +1,50 @@
+import { execFile } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { promisify } from 'node:util';
+import { SystemClock } from '../../../pkg/base/clock.ts';
+import { silentLogger } from '../../../pkg/base/log.ts';
+import { SystemRandom } from '../../../pkg/base/random.ts';
+import type { ApiClient } from '../../../pkg/client/api-client.ts';
+import { connectClient } from '../../../pkg/client/connect-client.ts';
+import { parseKubeconfig } from '../../../pkg/client/kubeconfig.ts';
+import { startControlPlane } from '../../../pkg/embedded/control-plane.ts';
+import { PaperKubelets } from './fake-kubelets.ts';
+
+/** A control plane with paper kubelets, and kubectl for it. */
+export interface TroubledCluster {
+  readonly client: ApiClient;
+  readonly kubeconfig: string;
+  /** Runs kubectl and returns what it printed; rejects if it fails. */
+  readonly kubectl: (...args: readonly string[]) => Promise<string>;
+  readonly stop: () => Promise<void>;
+}
+
+/** Starts a cluster in which the workloads of `troubles/` fail as they do on real machines. Needs kubectl. */
+export async function startTroubledCluster(): Promise<TroubledCluster> {
+  const plane = await startControlPlane();
+  const deps = { clock: new SystemClock(), random: new SystemRandom(), logger: silentLogger };
+  const config = parseKubeconfig(plane.kubeconfig, { file: 'embedded' });
+  const client = connectClient(config, deps);
+  // By this name the page tells them from people.
+  const ofKubelets = connectClient({ ...config, userAgent: 'kubelet' }, deps);
+  const folder = mkdtempSync(path.join(tmpdir(), 'troubled-'));
+  const kubeconfig = path.join(folder, 'kubeconfig');
+  writeFileSync(kubeconfig, plane.kubeconfig, { mode: 0o600 });
+  const stop = new AbortController();
+  const kubelets = new PaperKubelets(ofKubelets, deps).run(stop.signal);
+  return {
+    client,
+    kubeconfig,
+    kubectl: async (...args) => (await promisify(execFile)('kubectl', ['--kubeconfig', kubeconfig, ...args])).stdout,
+    stop: async () => {
+      stop.abort();
+      await kubelets;
+      ofKubelets.close();
+      client.close();
+      await plane.stop();
+      rmSync(folder, { recursive: true });
+    },
+  };
+}
