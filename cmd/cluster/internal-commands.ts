@@ -24,9 +24,9 @@ import {
 } from '../../pkg/cluster/drivers/namespaces/registry-config.ts';
 import { LayoutRegistry } from '../../pkg/cluster/drivers/namespaces/registry.ts';
 import { Uplink } from '../../pkg/cluster/drivers/namespaces/uplink.ts';
-import { findPageFiles, PageFiles } from '../../pkg/dashboard/server/static-files.ts';
-import { KubeconfigCluster } from '../../pkg/dashboard/server/kubeconfig-backend.ts';
-import { PageServer } from '../../pkg/dashboard/server/dashboard-server.ts';
+import { findDashboardBundle, StaticFiles } from '../../pkg/dashboard/server/static-files.ts';
+import { KubeconfigBackend } from '../../pkg/dashboard/server/kubeconfig-backend.ts';
+import { DashboardServer } from '../../pkg/dashboard/server/dashboard-server.ts';
 
 /** The hidden subcommands of `coxswain cluster`: the processes that a cluster starts itself. */
 export const internalCommands: Readonly<Record<string, (options: Options) => Promise<void>>> = {
@@ -60,7 +60,7 @@ function serviceForwarders(options: Options, logger: Logger): readonly ServiceFo
 
 /** A file descriptor is a socket that listens on this machine's network; the cluster is on the lab's. */
 function pageServers(options: Options, fd: number): readonly Runnable[] {
-  const [page, files] = [options.optional('page-file'), findPageFiles(__dirname)];
+  const [page, files] = [options.optional('page-file'), findDashboardBundle(__dirname)];
   if (page === undefined || files === undefined) return [];
   const subject = new KubeconfigCluster(options.required('kubeconfig'), undefined, new SystemClock());
   const { token } = JSON.parse(readFileSync(page, 'utf8')) as DashboardState;

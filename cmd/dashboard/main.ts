@@ -11,11 +11,11 @@ import { runServices } from '../../pkg/base/lifecycle.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { OptionError, parseOptions, type OptionRow, type Options } from '../../pkg/base/options.ts';
 import { KubeconfigError } from '../../pkg/client/kubeconfig.ts';
-import { findPageFiles, PageFiles } from '../../pkg/dashboard/server/static-files.ts';
-import { KubeconfigCluster } from '../../pkg/dashboard/server/kubeconfig-backend.ts';
-import { pageAddress } from '../../pkg/dashboard/server/dashboard-url.ts';
-import { PageServer } from '../../pkg/dashboard/server/dashboard-server.ts';
-import { RecordedCluster } from '../../pkg/dashboard/server/recording-backend.ts';
+import { findDashboardBundle, StaticFiles } from '../../pkg/dashboard/server/static-files.ts';
+import { KubeconfigBackend } from '../../pkg/dashboard/server/kubeconfig-backend.ts';
+import { dashboardUrl } from '../../pkg/dashboard/server/dashboard-url.ts';
+import { DashboardServer } from '../../pkg/dashboard/server/dashboard-server.ts';
+import { RecordingBackend } from '../../pkg/dashboard/server/recording-backend.ts';
 
 const rows: readonly OptionRow[] = [
   {
@@ -38,8 +38,8 @@ function kubeconfigFile(options: Options): string {
   );
 }
 
-function clusterOf(options: Options): KubeconfigCluster {
-  const cluster = new KubeconfigCluster(kubeconfigFile(options), options.optional('context'), new SystemClock());
+function clusterOf(options: Options): KubeconfigBackend {
+  const cluster = new KubeconfigBackend(kubeconfigFile(options), options.optional('context'), new SystemClock());
   try {
     cluster.open();
     return cluster;
@@ -75,13 +75,13 @@ export async function main(argv: readonly string[]): Promise<void> {
   const [file] = options.args;
   if (file !== undefined && statSync(file, { throwIfNoEntry: false })?.isFile() !== true)
     throw new OptionError(`there is no file ${file}`);
-  const page = findPageFiles(__dirname);
+  const page = findDashboardBundle(__dirname);
   if (page === undefined) throw new Error(`this installation has no dashboard in ${__dirname}; install Coxswain again`);
-  const recorded = file === undefined ? undefined : new RecordedCluster(path.resolve(file));
-  const subject = recorded ?? clusterOf(options);
+  const recorded = file === undefined ? undefined : new RecordingBackend(path.resolve(file));
+  const backend = recorded ?? clusterOf(options);
   const socket = await listenAt(options.int('port'));
   const token = randomBytes(24).toString('base64url');
-  const server = new PageServer({ files: new PageFiles(page), token, subject, socket });
-  process.stdout.write(`${pageAddress((socket.address() as AddressInfo).port, token, recorded?.path)}\n`);
+  const server = new DashboardServer({ files: new StaticFiles(page), token, backend, socket });
+  process.stdout.write(`${dashboardUrl((socket.address() as AddressInfo).port, token, recorded?.path)}\n`);
   await runMain(createLogger('page', 'warn'), (signal) => runServices([server], signal));
 }

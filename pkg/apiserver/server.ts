@@ -61,7 +61,7 @@ import type { Storage } from './storage/storage.ts';
 import { storageMetrics } from './storage/storage-metrics.ts';
 import { hostCheck } from './streams/host-check.ts';
 import { streamHandlers } from './streams/stream-handlers.ts';
-import type { PageFiles } from '../dashboard/server/static-files.ts';
+import type { StaticFiles } from '../dashboard/server/static-files.ts';
 
 export interface ApiServerDeps {
   readonly storage: Storage;
@@ -86,7 +86,7 @@ export interface ApiServerDeps {
   /** Paths that only the program that runs this server can answer. */
   readonly pages?: readonly SitePage[];
   /** The page that shows a cluster; absent where the build has none. */
-  readonly page?: PageFiles;
+  readonly page?: StaticFiles;
 }
 
 /**

@@ -6,7 +6,7 @@ import { CoreV1Api, KubeConfig } from '@kubernetes/client-node';
 import { History } from '../recording/history/history.ts';
 import { readRecording } from '../recording/history/recording.ts';
 import { Steps } from '../recording/history/steps.ts';
-import { unpackRecording } from '../recording/compression.ts';
+import { decompressRecording } from '../recording/compression.ts';
 import { recordOnFailure, startControlPlane, type ControlPlane } from './library.ts';
 
 let plane: ControlPlane;
@@ -32,7 +32,7 @@ async function runPod(name: string): Promise<void> {
 
 async function open(file: string) {
   const history = new History();
-  const text = await unpackRecording(new Uint8Array(readFileSync(path.join(folder, file))));
+  const text = await decompressRecording(new Uint8Array(readFileSync(path.join(folder, file))));
   return { history, text, ...readRecording(text, history, new Steps()) };
 }
 
@@ -57,7 +57,7 @@ test('a test that fails leaves what the cluster did since it began, and says how
   const pods = history.changes.filter(({ id }) => id.startsWith('pods/'));
   expect(new Set(pods.map(({ id }) => id))).toEqual(new Set(['pods/default/web']));
   expect([pods[0]?.verb, pods.at(-1)?.verb]).toEqual(['create', 'delete']);
-  expect(history.worldAfter(0).has('pods/default/earlier')).toBe(true);
+  expect(history.stateAfter(0).has('pods/default/earlier')).toBe(true);
 });
 
 test('one that passes leaves nothing, and one that hangs is recorded before its state is gone', async () => {

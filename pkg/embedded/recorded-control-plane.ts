@@ -1,4 +1,4 @@
-import { noteCluster, recordCluster, type RecordOptions } from '../dashboard/record/record-on-failure.ts';
+import { noteCluster, recordCluster, type RecordOptions } from '../recording/record-on-failure.ts';
 import {
   startControlPlane as start,
   type ControlPlane as CoreControlPlane,

@@ -4,13 +4,13 @@ const textBytesMax = 400 * 1024 * 1024;
 const gzipMark = [0x1f, 0x8b];
 
 /** The bytes of a file, compressed. Browsers and Node have the same streams for it. */
-export async function packRecording(text: string): Promise<Uint8Array> {
+export async function compressRecording(text: string): Promise<Uint8Array> {
   const stream = new Blob([text]).stream().pipeThrough(new CompressionStream('gzip'));
   return new Uint8Array(await new Response(stream).arrayBuffer());
 }
 
 /** The text of a file; also of one that a server or a person has unpacked. Rejects for one that is too large. */
-export async function unpackRecording(bytes: Uint8Array<ArrayBuffer>): Promise<string> {
+export async function decompressRecording(bytes: Uint8Array<ArrayBuffer>): Promise<string> {
   if (!gzipMark.every((byte, at) => bytes[at] === byte)) return new TextDecoder().decode(bytes);
   const reader = new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip')).getReader();
   const decoder = new TextDecoder();

@@ -1,6 +1,6 @@
 import type { Transport } from '../client/transport.ts';
 
-export interface JsonAnswer<T> {
+export interface JsonResponse<T> {
   readonly status: number;
   /** A Status if `status` is not 200. */
   readonly body: T;
@@ -9,7 +9,7 @@ export interface JsonAnswer<T> {
 }
 
 /** One GET. Rejects only if there was no answer. */
-export async function askJson<T>(transport: Transport, path: string, signal: AbortSignal): Promise<JsonAnswer<T>> {
+export async function getJson<T>(transport: Transport, path: string, signal: AbortSignal): Promise<JsonResponse<T>> {
   const answer = await transport.send({ method: 'GET', path, headers: { accept: 'application/json' }, signal });
   let text = '';
   for await (const part of answer.body) text += part;

@@ -1,4 +1,4 @@
-import { askJson } from './get-json.ts';
+import { getJson } from './get-json.ts';
 import type { Transport } from '../client/transport.ts';
 
 /** Enough to halve the distance between any two revisions down to some hundred. */
@@ -14,7 +14,7 @@ const closeEnough = 200;
 export async function oldestRevision(transport: Transport, latest: number, signal: AbortSignal): Promise<number> {
   const isThere = async (revision: number): Promise<boolean> => {
     const path = `/api/v1/namespaces?limit=1&resourceVersion=${revision}&resourceVersionMatch=Exact`;
-    return (await askJson(transport, path, signal)).status === 200;
+    return (await getJson(transport, path, signal)).status === 200;
   };
   // Nothing is forgotten in the first minutes of a cluster.
   if (await isThere(1)) return 1;

@@ -5,7 +5,7 @@ import type { Transport } from '../client/transport.ts';
 import { decodeWatch } from '../client/watch-stream.ts';
 import { idOf, type ObjectId } from './history/change.ts';
 import type { History } from './history/history.ts';
-import { askJson } from './get-json.ts';
+import { getJson } from './get-json.ts';
 import { oldestRevision } from './oldest-revision.ts';
 import { watchedResources } from './watched-resources.ts';
 
@@ -26,12 +26,12 @@ interface List {
 const clock = new SystemClock();
 
 export async function latestRevision(transport: Transport, signal: AbortSignal): Promise<number> {
-  const { body } = await askJson<List>(transport, '/api/v1/namespaces?limit=1', signal);
+  const { body } = await getJson<List>(transport, '/api/v1/namespaces?limit=1', signal);
   return Number(body.metadata.resourceVersion);
 }
 
 async function list(transport: Transport, resource: Resource, query: string, signal: AbortSignal): Promise<List> {
-  const { status, body } = await askJson<List & { readonly message?: string }>(
+  const { status, body } = await getJson<List & { readonly message?: string }>(
     transport,
     collectionPath(resource) + query,
     signal,
@@ -62,7 +62,7 @@ async function follow(
   const { group, version, kind, plural } = resource;
   const first = await list(transport, resource, `?resourceVersion=${since}&resourceVersionMatch=Exact`, signal);
   const typed = { apiVersion: group === '' ? version : `${group}/${version}`, kind };
-  history.begin((first.items ?? []).map((item) => [idOf(plural, group, item), { ...item, ...typed }]));
+  history.addInitial((first.items ?? []).map((item) => [idOf(plural, group, item), { ...item, ...typed }]));
   const missing = untold(resource, first, await list(transport, resource, '', signal));
   const end = linkSignal(signal);
   let quiet: Timer | undefined;
@@ -97,17 +97,17 @@ async function follow(
  * Fills an empty history with what a cluster did since a revision, or since the oldest one that it still knows: servers keep
  * every change for some minutes, so that nobody need have listened.
  */
-export async function readPast(transport: Transport, history: History, since: number | undefined): Promise<void> {
+export async function readHistory(transport: Transport, history: History, since: number | undefined): Promise<void> {
   const stop = linkSignal();
   const timer = clock.after(deadlineMs, () => stop.abort(new Error('the cluster told nothing for too long')));
   try {
     const { signal } = stop;
     const probe = `/api/v1/namespaces?limit=1&resourceVersion=${since}&resourceVersionMatch=Exact`;
-    const isKnown = since !== undefined && (await askJson(transport, probe, signal)).status === 200;
+    const isKnown = since !== undefined && (await getJson(transport, probe, signal)).status === 200;
     const from = isKnown ? since : await oldestRevision(transport, await latestRevision(transport, signal), signal);
     await Promise.all(watchedResources.map((resource) => follow(transport, history, resource, from, signal)));
   } finally {
     timer.cancel();
   }
-  history.settle();
+  history.estimateTimes();
 }

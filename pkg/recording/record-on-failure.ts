@@ -8,8 +8,8 @@ import type { Transport } from '../client/transport.ts';
 import { History } from './history/history.ts';
 import { recordingText } from './history/recording.ts';
 import { Steps } from './history/steps.ts';
-import { packRecording } from './compression.ts';
-import { latestRevision, readPast } from './read-history.ts';
+import { compressRecording } from './compression.ts';
+import { latestRevision, readHistory } from './read-history.ts';
 
 /** A cluster that tests use. */
 export interface Recordable {
@@ -37,12 +37,12 @@ async function withTransport<T>({ kubeconfig }: Recordable, use: (transport: Tra
 /** Writes what a cluster did to a file, which `coxswain page FILE` opens. */
 export async function recordCluster(cluster: Recordable, file: string, options: RecordOptions = {}): Promise<void> {
   const history = new History();
-  await withTransport(cluster, (transport) => readPast(transport, history, options.since));
+  await withTransport(cluster, (transport) => readHistory(transport, history, options.since));
   // By the cluster's own clock, which may be a virtual one.
   const savedAt = (history.changes.at(-1)?.at ?? Date.now()) + 1000;
   const text = recordingText(history, new Steps(), { title: options.title ?? '', savedAt });
   await mkdir(path.dirname(path.resolve(file)), { recursive: true });
-  await writeFile(file, await packRecording(text));
+  await writeFile(file, await compressRecording(text));
 }
 
 /** Clusters that run. */

@@ -5,15 +5,15 @@ import type { Pod } from '../generated/types/core-v1.ts';
 import { History } from './history/history.ts';
 import { readRecording } from './history/recording.ts';
 import { Steps } from './history/steps.ts';
-import { unpackRecording } from './compression.ts';
+import { decompressRecording } from './compression.ts';
 
 test('the recording of release 29933703 opens whole', async () => {
   const file = path.resolve(__dirname, '../../test/recorded/stores/29933703/recording.json.gz');
   const history = new History();
-  readRecording(await unpackRecording(new Uint8Array(readFileSync(file))), history, new Steps());
+  readRecording(await decompressRecording(new Uint8Array(readFileSync(file))), history, new Steps());
   const readyAfter = (changes: number): number =>
-    [...history.worldAfter(changes).of('pods').values()].filter((pod) => isPodReady(pod as Pod)).length;
+    [...history.stateAfter(changes).of('pods').values()].filter((pod) => isPodReady(pod as Pod)).length;
   const counts = history.changes.map((_change, index) => readyAfter(index + 1));
   expect([...new Set(counts)]).toEqual([0, 1, 2, 3]);
-  expect(history.worldAfter(history.changes.length).of('nodes').size).toBe(2);
+  expect(history.stateAfter(history.changes.length).of('nodes').size).toBe(2);
 });

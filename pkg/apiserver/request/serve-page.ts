@@ -8,7 +8,7 @@ import type { ServerContext } from './server-context.ts';
  */
 export async function servePage({ info, headers, response }: Exchange, server: ServerContext): Promise<boolean> {
   if (response === undefined) return false;
-  const answer = await server.page?.answer({ method: info.method, path: info.path, headers });
+  const answer = await server.page?.serve({ method: info.method, path: info.path, headers });
   if (answer === undefined) return false;
   await writeBody(response, { ...answer, headOnly: info.method === 'HEAD' });
   return true;

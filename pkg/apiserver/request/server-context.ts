@@ -11,7 +11,7 @@ import type { InFlight } from './in-flight.ts';
 import type { OriginCheck } from './cors.ts';
 import type { Journal } from '../steps/journal.ts';
 import type { Site } from '../site/site.ts';
-import type { PageFiles } from '../../dashboard/server/static-files.ts';
+import type { StaticFiles } from '../../dashboard/server/static-files.ts';
 
 /** The parts of the server that the stages of a request use; tests replace them one by one. */
 export interface ServerContext extends ObjectContext {
@@ -30,7 +30,7 @@ export interface ServerContext extends ObjectContext {
   /** Serves everything that is not a resource: discovery, OpenAPI, health, metrics, version. */
   readonly site: Site;
   /** The page that shows a cluster; absent where the build has none. */
-  readonly page?: PageFiles;
+  readonly page?: StaticFiles;
   readonly logger: Logger;
   /** The author of each write, and the steps of all processes while a page follows the cluster. */
   readonly journal: Journal;

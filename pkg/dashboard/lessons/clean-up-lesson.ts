@@ -1,7 +1,7 @@
 import type { ApiObject } from '../../client/resource.ts';
 import type { PersistentVolume } from '../../generated/types/core-v1.ts';
 import { authorOf } from '../../recording/history/author.ts';
-import { asIs } from '../model/language.ts';
+import { untranslated } from '../model/language.ts';
 import { LessonError } from './lesson-error.ts';
 import { ask, type Kubectl } from './lesson-kubectl.ts';
 import { withNode, type Lesson, type NodeChange } from './lesson.ts';
@@ -19,7 +19,7 @@ export async function findOwnWork(lesson: Lesson, kubectl: Kubectl): Promise<rea
   if (place === undefined) return [];
   // It fails when one of several servers is away, and lists what the others have.
   const { out: listed, err } = await kubectl(['api-resources', '--namespaced', '--verbs=list,delete', '-o', 'name']);
-  if (listed === '') throw new LessonError('refused', asIs(err.trim()));
+  if (listed === '') throw new LessonError('refused', untranslated(err.trim()));
   const resources = listed.split('\n').filter((name) => name !== '' && !records.has(name));
   const items = await listAllowed<ApiObject>(kubectl, [resources.join(), '--show-managed-fields']);
   const volumes = (await volumesOf(place, kubectl)).map((name) => `persistentvolume/${name}`);
@@ -31,7 +31,7 @@ export async function findOwnWork(lesson: Lesson, kubectl: Kubectl): Promise<rea
 async function listAllowed<T>(kubectl: Kubectl, args: readonly string[]): Promise<readonly T[]> {
   const { code, out, err } = await kubectl(['get', ...args, '-o', 'json']);
   const failures = err.split('\n').filter((line) => !/^$|^Warning:|^Error from server \(Forbidden\)/.test(line));
-  if (code !== 0 && failures.length > 0) throw new LessonError('refused', asIs(failures.join('\n')));
+  if (code !== 0 && failures.length > 0) throw new LessonError('refused', untranslated(failures.join('\n')));
   return out === '' ? [] : (JSON.parse(out) as { readonly items: readonly T[] }).items;
 }
 

@@ -1,4 +1,4 @@
-import { asIs } from '../model/language.ts';
+import { untranslated } from '../model/language.ts';
 import { LessonError } from './lesson-error.ts';
 
 export interface Answer {
@@ -13,6 +13,6 @@ export type Kubectl = (words: readonly string[], input?: string) => Promise<Answ
 /** The output of a command that has to work. Throws LessonError with the server's own words. */
 export async function ask(kubectl: Kubectl, words: readonly string[], input?: string): Promise<string> {
   const { code, out, err } = await kubectl(words, input);
-  if (code !== 0) throw new LessonError('refused', asIs(err.trim()));
+  if (code !== 0) throw new LessonError('refused', untranslated(err.trim()));
   return out;
 }

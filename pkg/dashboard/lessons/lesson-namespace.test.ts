@@ -3,7 +3,7 @@ import { beginLesson, hasArrived } from './start-lesson.ts';
 import { findOwnWork, leaveLesson } from './clean-up-lesson.ts';
 import type { Kubectl } from './lesson-kubectl.ts';
 import type { Lesson } from './lesson.ts';
-import { World } from '../../recording/history/cluster-state.ts';
+import { ClusterState } from '../../recording/history/cluster-state.ts';
 import { modelOf } from '../model/model.ts';
 import { lessons, lessonsOn } from './lessons.ts';
 import { Classroom } from './testing/lesson-cluster.ts';
@@ -78,9 +78,9 @@ test('whoever may not make namespaces reads why', async () => {
 
 test('lessons on machines are offered where there are some', () => {
   const named = (name: string) => ({ apiVersion: 'v1', kind: 'Any', metadata: { name }, spec: { containers: [] } });
-  const worldOf = (...machines: readonly string[]) =>
-    new World([
-      ...machines.map((name) => [`nodes//${name}`, named(name)] as const),
+  const worldOf = (...nodes: readonly string[]) =>
+    new ClusterState([
+      ...nodes.map((name) => [`nodes//${name}`, named(name)] as const),
       ['pods/kube-system/kube-scheduler-m-k8s', named('kube-scheduler-m-k8s')],
     ]);
   expect(lessonsOn(modelOf(worldOf('m-k8s', 'w1-k8s')))).toEqual(lessons);

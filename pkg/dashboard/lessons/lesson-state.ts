@@ -1,6 +1,6 @@
 import type { ApiObject } from '../../client/resource.ts';
 import { objectsOf, type Model } from '../model/model.ts';
-import type { PodSeen } from '../model/pod-view.ts';
+import type { PodView } from '../model/pod-view.ts';
 import type { Workload } from '../model/workloads.ts';
 
 /** What a check looks at: the cluster as the page shows it, and where the lesson takes place. */
@@ -15,7 +15,7 @@ export interface Seen {
 
 /** The objects of the lesson's namespace, by the resource's name: `deployments.apps`. */
 export const ownObjects = <T>({ model, namespace }: Seen, resource: string): readonly (T & ApiObject)[] =>
-  objectsOf<T>(model.world, resource)
+  objectsOf<T>(model.cluster, resource)
     .map(([, object]) => object)
     .filter(({ metadata }) => metadata.namespace === namespace);
 
@@ -23,12 +23,12 @@ export const ownWorkloads = ({ model, namespace }: Seen): readonly Workload[] =>
   model.workloads.filter((workload) => workload.namespace === namespace);
 
 /** The pods of the lesson's namespace, but for those that are on their way out. */
-export const ownPods = (seen: Seen): readonly PodSeen[] =>
+export const ownPods = (seen: Seen): readonly PodView[] =>
   ownWorkloads(seen)
     .flatMap(({ pods }) => pods)
     .filter(({ state }) => state !== 'stopping');
 
-export const podImages = ({ pod }: PodSeen): readonly string[] =>
+export const podImages = ({ pod }: PodView): readonly string[] =>
   (pod.spec?.containers ?? []).map(({ image }) => image ?? '');
 
 /** Whether a workload has at least so many pods, all of them ready. */

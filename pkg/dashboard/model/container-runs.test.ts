@@ -1,6 +1,6 @@
 import type { ApiObject } from '../../client/resource.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
-import { containerRuns, isMadeUp } from './container-runs.ts';
+import { containerRuns, isFakeContainer } from './container-runs.ts';
 
 const runs = (status: object) =>
   containerRuns('pods/default/web', { metadata: { name: 'web' }, status } as unknown as Pod & ApiObject).map(
@@ -30,6 +30,6 @@ test('a container that crashed has the log of its last run, and of the present o
 });
 
 test('containers of nodes without machines are known by their ids', () => {
-  expect(isMadeUp({ id: 'none://8f/web' })).toBe(true);
-  expect(isMadeUp({ id: 'containerd://8f' })).toBe(false);
+  expect(isFakeContainer({ id: 'none://8f/web' })).toBe(true);
+  expect(isFakeContainer({ id: 'containerd://8f' })).toBe(false);
 });

@@ -31,4 +31,4 @@ export function containerRuns(id: ObjectId, { status }: Pod & ApiObject): readon
 }
 
 /** Nodes of a control plane without machines (`pkg/embedded`) say that containers run, and name them so. */
-export const isMadeUp = ({ id }: Pick<LogSource, 'id'>): boolean => id.startsWith('none://');
+export const isFakeContainer = ({ id }: Pick<LogSource, 'id'>): boolean => id.startsWith('none://');

@@ -3,15 +3,15 @@ import { matchesGolden } from '../../../test/integration/dashboard/golden.ts';
 import type { ApiObject } from '../../client/resource.ts';
 import { watchedResources } from '../../recording/watched-resources.ts';
 import type { Change } from '../../recording/history/change.ts';
-import { isBookkeeping, tell } from './describe.ts';
+import { isRoutine, describeChange } from './describe.ts';
 
 const { changes } = recordedHistory();
 
 test('every change of a recorded cluster has a sentence in both languages', () => {
   const lines = changes.map((change) => {
-    const { en, ko } = tell(change);
+    const { en, ko } = describeChange(change);
     const { role, name } = change.author;
-    return `${change.revision} ${isBookkeeping(change) ? '·' : '*'} ${name || role} ${en}\n    ${ko}`;
+    return `${change.revision} ${isRoutine(change) ? '·' : '*'} ${name || role} ${en}\n    ${ko}`;
   });
   matchesGolden('pkg/dashboard/model/testdata/descriptions.txt', `${lines.join('\n')}\n`);
 });
@@ -46,7 +46,7 @@ test.each([
     change(id, object(), object({}, { deletionTimestamp: '2026-12-24T01:00:00Z' })),
     change(id, object(), undefined),
   ];
-  for (const { en, ko } of all.map(tell)) {
+  for (const { en, ko } of all.map(describeChange)) {
     expect(en).not.toMatch(/undefined|\[object/);
     expect(ko).not.toMatch(/undefined|\[object/);
     expect(ko).toMatch(/[가-힣]/);
@@ -55,9 +55,9 @@ test.each([
 
 test('a kind that nobody knows is called by its name', () => {
   const id = 'things.example.com/default/x';
-  expect(tell(change(id, undefined, object())).en).toBe('created Thing `x`');
-  expect(isBookkeeping(change(id, object(), object({ status: { seen: 1 } })))).toBe(true);
-  expect(isBookkeeping(change(id, object(), object({ spec: { size: 1 } })))).toBe(false);
+  expect(describeChange(change(id, undefined, object())).en).toBe('created Thing `x`');
+  expect(isRoutine(change(id, object(), object({ status: { seen: 1 } })))).toBe(true);
+  expect(isRoutine(change(id, object(), object({ spec: { size: 1 } })))).toBe(false);
 });
 
 const podWith = (status: object, metadata: object = {}): object =>
@@ -83,5 +83,5 @@ test.each([
     'chose `x` to make room for a more important pod',
   ],
 ])('a pod whose state becomes %j', (status, told) => {
-  expect(tell(change('pods/default/x', podWith({}), podWith(status), 'node')).en).toBe(told);
+  expect(describeChange(change('pods/default/x', podWith({}), podWith(status), 'node')).en).toBe(told);
 });

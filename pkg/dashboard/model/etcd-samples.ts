@@ -1,24 +1,24 @@
 import type { StoreMember, StoreView } from '../../base/raft-state.ts';
 
 /** A member as it was when it last answered. */
-export interface SeenMember extends StoreMember {
+export interface SampledMember extends StoreMember {
   /** Undefined if it never did. */
   readonly answeredAt: number | undefined;
   readonly isSilent: boolean;
 }
 
 /** The members of the store at one moment. */
-export interface StoreFrame {
+export interface EtcdSample {
   readonly at: number;
-  readonly members: readonly SeenMember[];
+  readonly members: readonly SampledMember[];
 }
 
 /** Two a second: a quarter of an hour. The oldest go first. */
 const framesMax = 2000;
 
 /** What was heard of the store's members while somebody looked. */
-export class StoreFrames {
-  readonly #frames: StoreFrame[] = [];
+export class EtcdSamples {
+  readonly #frames: EtcdSample[] = [];
 
   add({ at, members }: StoreView): void {
     const before = new Map(this.#frames.at(-1)?.members.map((member) => [member.id, member]));
@@ -34,7 +34,7 @@ export class StoreFrames {
   }
 
   /** The last one before a time; undefined if nobody looked then. */
-  at(time: number): StoreFrame | undefined {
+  at(time: number): EtcdSample | undefined {
     return this.#frames.findLast((frame) => frame.at <= time);
   }
 }

@@ -1,6 +1,6 @@
 import type { StoreMember } from '../../base/raft-state.ts';
-import { StoreFrames } from './etcd-samples.ts';
-import { raftStory } from './etcd-status.ts';
+import { EtcdSamples } from './etcd-samples.ts';
+import { etcdStatus } from './etcd-status.ts';
 
 type Role = NonNullable<StoreMember['raft']>['role'];
 
@@ -25,19 +25,19 @@ const silent = (id: string): StoreMember => ({ id, name: `m${id}`, isLearner: fa
 
 /** Each member on a line: name, state, vote, and its log: terms, in brackets while they do not count. */
 function drawn(...views: readonly (readonly StoreMember[])[]): readonly string[] {
-  const frames = new StoreFrames();
+  const frames = new EtcdSamples();
   views.forEach((members, at) => frames.add({ at, members }));
   const frame = frames.at(views.length);
   if (frame === undefined) throw new Error('no frame');
-  const { headline, members } = raftStory(frame);
+  const { headline, members } = etcdStatus(frame);
   return [
     headline.en,
     headline.ko,
-    ...members.map(({ member: { name }, leads, state, vote, cells }) => {
+    ...members.map(({ member: { name }, isLeader, state, vote, cells }) => {
       const log = cells
-        ?.map((cell) => (cell === undefined ? '-' : cell.isSure ? cell.term : `(${cell.term})`))
+        ?.map((cell) => (cell === undefined ? '-' : cell.isCommitted ? cell.term : `(${cell.term})`))
         .join('');
-      return `${leads ? '*' : ' '}${name} ${state.en}, ${vote}: ${log}`;
+      return `${isLeader ? '*' : ' '}${name} ${state.en}, ${vote}: ${log}`;
     }),
   ];
 }

@@ -1,4 +1,4 @@
-import type { SeenMember, StoreFrame } from './etcd-samples.ts';
+import type { SampledMember, EtcdSample } from './etcd-samples.ts';
 import type { Text } from './language.ts';
 
 /** One slot of a member's log. */
@@ -8,12 +8,12 @@ export interface LogCell {
   /** 0: it only begins a term. */
   readonly bytes: number;
   /** A majority has it: nothing can take it away any more. */
-  readonly isSure: boolean;
+  readonly isCommitted: boolean;
 }
 
-export interface MemberStory {
-  readonly member: SeenMember;
-  readonly leads: boolean;
+export interface MemberStatus {
+  readonly member: SampledMember;
+  readonly isLeader: boolean;
   readonly state: Text;
   /** For whom it voted last; undefined if that is not told. */
   readonly vote: string | undefined;
@@ -21,20 +21,20 @@ export interface MemberStory {
   readonly cells: readonly (LogCell | undefined)[] | undefined;
 }
 
-export interface RaftStory {
+export interface EtcdStatus {
   readonly headline: Text;
-  readonly members: readonly MemberStory[];
-  readonly leader: SeenMember | undefined;
+  readonly members: readonly MemberStatus[];
+  readonly leader: SampledMember | undefined;
 }
 
 /** As many slots as fit side by side. */
 const cellsMax = 11;
 
-export const nameOfMember = ({ name, id }: Pick<SeenMember, 'name' | 'id'>): string => (name === '' ? id : name);
+export const nameOfMember = ({ name, id }: Pick<SampledMember, 'name' | 'id'>): string => (name === '' ? id : name);
 
 /** Whom most of those who answer follow. A leader that is cut off does not know yet that it has lost: the later term wins. */
-function leaderOf(answering: readonly SeenMember[]): SeenMember | undefined {
-  const latest = answering.reduce<SeenMember | undefined>(
+function leaderOf(answering: readonly SampledMember[]): SampledMember | undefined {
+  const latest = answering.reduce<SampledMember | undefined>(
     (best, member) =>
       (member.status?.leader ?? '') !== '' && (member.status?.term ?? 0) > (best?.status?.term ?? 0) ? member : best,
     undefined,
@@ -51,13 +51,17 @@ const roles = {
   silent: { en: 'does not answer', ko: '응답 없음' },
 } as const satisfies Readonly<Record<string, Text>>;
 
-function roleOf(member: SeenMember, leader: SeenMember | undefined): keyof typeof roles {
+function roleOf(member: SampledMember, leader: SampledMember | undefined): keyof typeof roles {
   if (member.isSilent) return 'silent';
   if (member.isLearner) return 'learner';
   return member.raft?.role ?? (member === leader ? 'leader' : 'follower');
 }
 
-function cellsOf({ raft, status }: SeenMember, first: number, leader: SeenMember | undefined): MemberStory['cells'] {
+function cellsOf(
+  { raft, status }: SampledMember,
+  first: number,
+  leader: SampledMember | undefined,
+): MemberStatus['cells'] {
   if (raft === undefined) return undefined;
   const agreed = new Map(leader?.raft?.entries.map(([index, term]) => [index, term]));
   const counted = leader?.status?.commit ?? 0;
@@ -66,12 +70,12 @@ function cellsOf({ raft, status }: SeenMember, first: number, leader: SeenMember
     const entry = slots.get(first + place);
     if (entry === undefined) return undefined;
     const [index, term, bytes] = entry;
-    const isSure = index <= (status?.commit ?? 0) || (index <= counted && agreed.get(index) === term);
-    return { index, term, bytes, isSure };
+    const isCommitted = index <= (status?.commit ?? 0) || (index <= counted && agreed.get(index) === term);
+    return { index, term, bytes, isCommitted };
   });
 }
 
-function headlineOf(members: readonly SeenMember[], leader: SeenMember | undefined): Text {
+function headlineOf(members: readonly SampledMember[], leader: SampledMember | undefined): Text {
   const voters = members.filter(({ isLearner }) => !isLearner);
   const majority = Math.floor(voters.length / 2) + 1;
   const silent = voters.filter(({ isSilent }) => isSilent);
@@ -106,7 +110,7 @@ function headlineOf(members: readonly SeenMember[], leader: SeenMember | undefin
 }
 
 /** Who keeps the data, and what each member has of it. */
-export function raftStory({ members }: StoreFrame): RaftStory {
+export function etcdStatus({ members }: EtcdSample): EtcdStatus {
   const leader = leaderOf(members.filter(({ isSilent }) => !isSilent));
   const last = Math.max(0, ...members.map(({ raft }) => raft?.lastIndex ?? 0));
   const first = Math.max(1, last - cellsMax + 1);
@@ -116,7 +120,7 @@ export function raftStory({ members }: StoreFrame): RaftStory {
     leader,
     members: members.map((member) => ({
       member,
-      leads: member === leader,
+      isLeader: member === leader,
       state: roles[roleOf(member, leader)],
       vote: names.get(member.raft?.vote ?? ''),
       cells: cellsOf(member, first, leader),

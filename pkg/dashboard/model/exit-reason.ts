@@ -18,7 +18,7 @@ const codes: Readonly<Record<number, Text>> = {
 };
 
 /** Why a container ended. The runtime's own reason comes before the exit code, which many programs choose freely. */
-export function exitWords({ exitCode, reason }: ContainerStateTerminated): Text {
+export function exitReason({ exitCode, reason }: ContainerStateTerminated): Text {
   if (reason === 'OOMKilled') return { en: 'it wanted more memory than it may have', ko: '허용된 메모리를 초과' };
   if (reason === 'StartError' || reason === 'ContainerCannotRun') return codes[128] as Text;
   return codes[exitCode] ?? { en: 'the program chose this number itself', ko: '프로그램이 정한 코드' };

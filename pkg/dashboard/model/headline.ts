@@ -1,16 +1,16 @@
 import type { Text } from './language.ts';
 import type { Model } from './model.ts';
-import type { Trouble } from './problems.ts';
+import type { Problem } from './problems.ts';
 
 /** Kinds whose pods are to run for ever: one that is missing has yet to come. */
 const lasting: ReadonlySet<string> = new Set(['Deployment', 'StatefulSet', 'DaemonSet', 'ReplicaSet']);
 
 /** How a cluster is, in a few words. */
-export function headlineOf({ workloads }: Model, troubles: readonly Trouble[]): Text {
-  if (troubles.length > 0)
+export function headlineOf({ workloads }: Model, problems: readonly Problem[]): Text {
+  if (problems.length > 0)
     return {
-      en: troubles.length === 1 ? '1 thing needs you' : `${troubles.length} things need you`,
-      ko: `살펴볼 문제가 ${troubles.length}건 있습니다`,
+      en: problems.length === 1 ? '1 thing needs you' : `${problems.length} things need you`,
+      ko: `살펴볼 문제가 ${problems.length}건 있습니다`,
     };
   if (workloads.length === 0) return { en: 'Nothing runs yet', ko: '아직 실행 중인 것이 없습니다' };
   const missing = workloads

@@ -6,4 +6,4 @@ export type Language = (typeof languages)[number];
 export type Text = Readonly<Record<Language, string>>;
 
 /** The same in each language: a name, a number, a message of the server. */
-export const asIs = (text: string): Text => ({ en: text, ko: text });
+export const untranslated = (text: string): Text => ({ en: text, ko: text });

@@ -20,7 +20,7 @@ export const linesMax = 50_000;
 const charactersMax = 20_000_000;
 
 /** The lines of several containers in the order of their times. */
-export class LogBook {
+export class LogBuffer {
   #lines: LogLine[] = [];
   #characters = 0;
   readonly #sources = new Map<string, { readonly source: LogSource; readonly firstAt: number }>();

@@ -1,7 +1,7 @@
 import type { ApiObject } from '../../client/resource.ts';
 import type { Change } from '../../recording/history/change.ts';
 import type { LogLine } from './log-buffer.ts';
-import { cutAtMatches, fittingLines, linesUntil, plainLine, podsThatWent } from './log-view.ts';
+import { splitAtMatches, filterLines, linesUntil, stripAnsi, deletedPods } from './log-view.ts';
 import type { Workload } from './workloads.ts';
 
 const line = (at: number, pod: string, text: string): LogLine => ({
@@ -14,7 +14,7 @@ test('the last lines that fit, up to the cursor', () => {
   const lines = [line(1, 'a', 'GET /'), line(2, 'b', 'get /x'), line(3, 'a', 'POST /'), line(4, 'a', 'GET /y')];
   const all = { text: '', pod: undefined, container: undefined };
   const texts = (filter: object, linesMax = 9, until = 9) => {
-    const { lines: shown, count } = linesUntil(fittingLines(lines, { ...all, ...filter }), until, linesMax);
+    const { lines: shown, count } = linesUntil(filterLines(lines, { ...all, ...filter }), until, linesMax);
     return [count, ...shown.map(({ text }) => text)];
   };
   expect(texts({ text: 'get' })).toEqual([3, 'GET /', 'get /x', 'GET /y']);
@@ -25,13 +25,13 @@ test('the last lines that fit, up to the cursor', () => {
 });
 
 test('what was looked for stands apart', () => {
-  expect(cutAtMatches('an Error, error', 'error')).toEqual(['an ', 'Error', ', ', 'error', '']);
-  expect(cutAtMatches('text', '')).toEqual(['text']);
-  expect(cutAtMatches('İstanbul', 'stan')).toEqual(['İstanbul']);
+  expect(splitAtMatches('an Error, error', 'error')).toEqual(['an ', 'Error', ', ', 'error', '']);
+  expect(splitAtMatches('text', '')).toEqual(['text']);
+  expect(splitAtMatches('İstanbul', 'stan')).toEqual(['İstanbul']);
 });
 
 test('codes for terminals are no text', () => {
-  expect(plainLine('\u001b[1;32mINFO\u001b[0m ready \u001b]0;title\u0007[x]')).toBe('INFO ready [x]');
+  expect(stripAnsi('\u001b[1;32mINFO\u001b[0m ready \u001b]0;title\u0007[x]')).toBe('INFO ready [x]');
 });
 
 test('pods that went are known by their labels', () => {
@@ -43,6 +43,6 @@ test('pods that went are known by their labels', () => {
     }) as unknown as Change;
   const changes = [gone('a', 'default', 'web'), gone('b', 'shop', 'web'), gone('c', 'default', 'api')];
   const workload = { namespace: 'default', labels: { app: 'web', 'pod-template-hash': '2' } } as unknown as Workload;
-  expect(podsThatWent(workload, changes)).toEqual([changes[0]]);
-  expect(podsThatWent({ ...workload, labels: {} }, changes)).toEqual([]);
+  expect(deletedPods(workload, changes)).toEqual([changes[0]]);
+  expect(deletedPods({ ...workload, labels: {} }, changes)).toEqual([]);
 });

@@ -11,7 +11,7 @@ export interface LogFilter {
   readonly container: string | undefined;
 }
 
-export function fittingLines(lines: readonly LogLine[], { text, pod, container }: LogFilter): readonly LogLine[] {
+export function filterLines(lines: readonly LogLine[], { text, pod, container }: LogFilter): readonly LogLine[] {
   const wanted = text.toLowerCase();
   return lines.filter(
     ({ source, text: own }) =>
@@ -40,7 +40,7 @@ export function linesUntil(lines: readonly LogLine[], until: number, linesMax: n
 }
 
 /** A text in pieces, every second one of them what was looked for. */
-export function cutAtMatches(text: string, wanted: string): readonly string[] {
+export function splitAtMatches(text: string, wanted: string): readonly string[] {
   if (wanted === '') return [text];
   const pieces: string[] = [];
   const [lower, part] = [text.toLowerCase(), wanted.toLowerCase()];
@@ -58,10 +58,10 @@ export function cutAtMatches(text: string, wanted: string): readonly string[] {
 // eslint-disable-next-line no-control-regex -- they begin with the control character ESC
 const terminalCodes = /\u001b(?:\[[0-9;?]*[ -/]*[@-~]|\][^\u0007\u001b]*(?:\u0007|\u001b\\))/g;
 
-export const plainLine = (text: string): string => text.replace(terminalCodes, '');
+export const stripAnsi = (text: string): string => text.replace(terminalCodes, '');
 
 /** Changes by which pods of a workload were deleted, as far as the history goes back. */
-export function podsThatWent({ labels, namespace }: Workload, changes: readonly Change[]): readonly Change[] {
+export function deletedPods({ labels, namespace }: Workload, changes: readonly Change[]): readonly Change[] {
   const { 'pod-template-hash': _, ...own } = labels;
   if (Object.keys(own).length === 0) return [];
   const wanted = requirementsOfMap(own);

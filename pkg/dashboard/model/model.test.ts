@@ -1,7 +1,7 @@
 import { recordedHistory } from '../../../test/integration/dashboard/recorded-history.ts';
-import { World } from '../../recording/history/cluster-state.ts';
+import { ClusterState } from '../../recording/history/cluster-state.ts';
 import { modelOf, type Model } from './model.ts';
-import { troublesOf } from './problems.ts';
+import { problemsOf } from './problems.ts';
 
 const history = recordedHistory();
 const { length } = history.changes;
@@ -17,25 +17,25 @@ const counts = [
 test('what is kept of the moment before is what one would find anew', () => {
   let before: Model | undefined;
   for (const count of counts) {
-    const world = history.worldAfter(count);
-    const [model, fresh] = [modelOf(world, before), modelOf(world)];
+    const cluster = history.stateAfter(count);
+    const [model, fresh] = [modelOf(cluster, before), modelOf(cluster)];
     expect({ count, ...model }).toEqual({ count, ...fresh });
-    expect(troublesOf(model)).toEqual(troublesOf(fresh));
+    expect(problemsOf(model)).toEqual(problemsOf(fresh));
     before = model;
   }
 });
 
 test('a change touches its own workload, and no other', () => {
   const place = history.changes.findLastIndex(({ id, verb }) => id.startsWith('pods/default/') && verb === 'update');
-  const first = modelOf(history.worldAfter(place));
-  const second = modelOf(history.worldAfter(place + 1), first);
+  const first = modelOf(history.stateAfter(place));
+  const second = modelOf(history.stateAfter(place + 1), first);
   const id = history.changes[place]?.id;
   const touched = second.workloads.filter((workload) => !first.workloads.includes(workload));
   expect(touched.map(({ pods }) => pods.some((pod) => pod.id === id))).toEqual([true]);
   expect(first.workloads.length).toBeGreaterThan(5);
   expect(second.services).toBe(first.services);
-  const again = troublesOf(second).filter((trouble) => trouble.workload !== touched[0]?.id);
-  expect(troublesOf(first)).toEqual(expect.arrayContaining(again));
+  const again = problemsOf(second).filter((problem) => problem.workload !== touched[0]?.id);
+  expect(problemsOf(first)).toEqual(expect.arrayContaining(again));
 });
 
 test('ReplicaSets that own each other are shown as two workloads', () => {
@@ -44,7 +44,7 @@ test('ReplicaSets that own each other are shown as two workloads', () => {
     const metadata = { name, namespace: 'shop', uid: name, ownerReferences };
     return [`replicasets.apps/shop/${name}`, { apiVersion: 'apps/v1', kind: 'ReplicaSet', metadata }] as const;
   };
-  const { workloads } = modelOf(new World([replicaSet('a', 'b'), replicaSet('b', 'a')]));
+  const { workloads } = modelOf(new ClusterState([replicaSet('a', 'b'), replicaSet('b', 'a')]));
   expect(workloads.map(({ name }) => name)).toEqual(['a', 'b']);
 });
 
@@ -60,6 +60,9 @@ test('pods that have terminated request nothing of their node', () => {
     };
     return [`pods/shop/${phase}`, pod] as const;
   });
-  const world = new World([['nodes//n', { apiVersion: 'v1', kind: 'Node', metadata: { name: 'n' } }], ...pods]);
-  expect(modelOf(world).machines.map(({ asked }) => asked)).toEqual([1]);
+  const cluster = new ClusterState([
+    ['nodes//n', { apiVersion: 'v1', kind: 'Node', metadata: { name: 'n' } }],
+    ...pods,
+  ]);
+  expect(modelOf(cluster).nodes.map(({ requestedCpu: asked }) => asked)).toEqual([1]);
 });

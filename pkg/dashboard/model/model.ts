@@ -4,22 +4,22 @@ import type { ApiObject } from '../../client/resource.ts';
 import type { Node, Pod, Service } from '../../generated/types/core-v1.ts';
 import type { EndpointSlice } from '../../generated/types/discovery-v1.ts';
 import type { ObjectId } from '../../recording/history/change.ts';
-import { differingIds, type Objects, type World } from '../../recording/history/cluster-state.ts';
+import { differingIds, type Objects, type ClusterState } from '../../recording/history/cluster-state.ts';
 import { byName } from './by-name.ts';
-import { kept, sameItems } from './reuse.ts';
-import { seenPod } from './pod-view.ts';
+import { reuse, sameItems } from './reuse.ts';
+import { podView } from './pod-view.ts';
 import { workloadsOf, type Workload } from './workloads.ts';
 
-export interface Machine {
+export interface NodeView {
   readonly name: string;
-  readonly node: Node;
+  readonly object: Node;
   readonly ready: boolean;
-  readonly cores: number;
+  readonly allocatableCpu: number;
   /** What its pods ask for, in cores. */
-  readonly asked: number;
+  readonly requestedCpu: number;
 }
 
-export interface ServiceSeen {
+export interface ServiceView {
   readonly id: ObjectId;
   readonly service: Service & ApiObject;
   /** Addresses of the pods that it leads to now. */
@@ -28,10 +28,10 @@ export interface ServiceSeen {
 
 /** What the page shows of a cluster at one moment. */
 export interface Model {
-  readonly machines: readonly Machine[];
+  readonly nodes: readonly NodeView[];
   readonly workloads: readonly Workload[];
-  readonly services: readonly ServiceSeen[];
-  readonly world: World;
+  readonly services: readonly ServiceView[];
+  readonly cluster: ClusterState;
 }
 
 type Entry = readonly [ObjectId, ApiObject];
@@ -40,8 +40,8 @@ type Entry = readonly [ObjectId, ApiObject];
 const known = new WeakMap<Objects, readonly Entry[]>();
 
 /** All objects of one resource: `pods`, `deployments.apps`. */
-export function objectsOf<T>(world: World, resource: string): readonly (readonly [ObjectId, T & ApiObject])[] {
-  const objects = world.of(resource);
+export function objectsOf<T>(cluster: ClusterState, resource: string): readonly (readonly [ObjectId, T & ApiObject])[] {
+  const objects = cluster.of(resource);
   const entries = known.get(objects) ?? [...objects];
   known.set(objects, entries);
   return entries as readonly (readonly [ObjectId, T & ApiObject])[];
@@ -50,64 +50,63 @@ export function objectsOf<T>(world: World, resource: string): readonly (readonly
 const coresOf = (text: string | undefined): number => (text === undefined ? 0 : quantityToNumber(text));
 
 /** Without what is asked of them: that depends on the pods. */
-const sortedMachines = new WeakMap<Objects, readonly Machine[]>();
+const sortedNodes = new WeakMap<Objects, readonly NodeView[]>();
 
-function emptyMachines(world: World): readonly Machine[] {
-  const nodes = world.of('nodes');
-  const machines =
-    sortedMachines.get(nodes) ??
-    objectsOf<Node>(world, 'nodes')
+function emptyNodes(cluster: ClusterState): readonly NodeView[] {
+  const objects = cluster.of('nodes');
+  const nodes =
+    sortedNodes.get(objects) ??
+    objectsOf<Node>(cluster, 'nodes')
       .map(([, node]) => ({
         name: node.metadata.name ?? '',
-        node,
+        object: node,
         ready: node.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true,
-        cores: coresOf(node.status?.allocatable?.['cpu']),
-        asked: 0,
+        allocatableCpu: coresOf(node.status?.allocatable?.['cpu']),
+        requestedCpu: 0,
       }))
       .sort((a, b) => byName(a.name, b.name));
-  sortedMachines.set(nodes, machines);
-  return machines;
+  sortedNodes.set(objects, nodes);
+  return nodes;
 }
 
-/** What is asked of a machine is counted in thousandths of a core: whole numbers have the same sum in any order. */
+/** Requests are summed in millicores, because integer sums do not depend on the order of addition. */
 const milli = 1000;
 
-/** By machine, what these pods ask for. */
-function askedBy(world: World, pods: Iterable<ObjectId>): ReadonlyMap<string, number> {
-  const asked = new Map<string, number>();
+/** Returns the CPU requests of the given pods by node name, in millicores. */
+function cpuRequestsByNode(cluster: ClusterState, pods: Iterable<ObjectId>): ReadonlyMap<string, number> {
+  const requests = new Map<string, number>();
   for (const id of pods) {
-    const pod = world.get(id);
-    if (pod === undefined) continue;
-    const { machine, cores, pod: typed } = seenPod(id, pod as Pod & ApiObject);
-    if (machine !== '' && !isPodTerminal(typed))
-      asked.set(machine, (asked.get(machine) ?? 0) + Math.round(cores * milli));
+    const object = cluster.get(id);
+    if (object === undefined) continue;
+    const { nodeName, requestedCpu, pod } = podView(id, object as Pod & ApiObject);
+    if (nodeName !== '' && !isPodTerminal(pod))
+      requests.set(nodeName, (requests.get(nodeName) ?? 0) + Math.round(requestedCpu * milli));
   }
-  return asked;
+  return requests;
 }
 
-function nodeSpecsOf(world: World, before: Model | undefined): readonly Machine[] {
-  const sameNodes = before?.world.of('nodes') === world.of('nodes');
-  const changed = before && sameNodes ? differingIds(before.world.of('pods'), world.of('pods')) : undefined;
-  const pods = changed ?? world.of('pods').keys();
-  const more = askedBy(world, pods);
-  const less = before && changed ? askedBy(before.world, changed) : undefined;
-  const earlier = new Map(before?.machines.map((machine) => [machine.node, machine]));
-  const machines = emptyMachines(world).map((machine) => {
-    const own = earlier.get(machine.node);
-    const rest = less === undefined ? 0 : Math.round((own?.asked ?? 0) * milli) - (less.get(machine.name) ?? 0);
-    const asked = (rest + (more.get(machine.name) ?? 0)) / milli;
-    return own?.asked === asked ? own : { ...machine, asked };
+function nodesOf(cluster: ClusterState, before: Model | undefined): readonly NodeView[] {
+  const sameNodes = before?.cluster.of('nodes') === cluster.of('nodes');
+  const changed = before && sameNodes ? differingIds(before.cluster.of('pods'), cluster.of('pods')) : undefined;
+  const added = cpuRequestsByNode(cluster, changed ?? cluster.of('pods').keys());
+  const removed = before && changed ? cpuRequestsByNode(before.cluster, changed) : undefined;
+  const earlier = new Map(before?.nodes.map((node) => [node.object, node]));
+  const nodes = emptyNodes(cluster).map((node) => {
+    const old = earlier.get(node.object);
+    const rest = removed ? Math.round((old?.requestedCpu ?? 0) * milli) - (removed.get(node.name) ?? 0) : 0;
+    const requestedCpu = (rest + (added.get(node.name) ?? 0)) / milli;
+    return old?.requestedCpu === requestedCpu ? old : { ...node, requestedCpu };
   });
-  return kept(before?.machines, machines);
+  return reuse(before?.nodes, nodes);
 }
 
 const slices = 'endpointslices.discovery.k8s.io';
 
-function servicesOf(world: World, before: Model | undefined): readonly ServiceSeen[] {
-  const isSame = (resource: string): boolean => before?.world.of(resource) === world.of(resource);
+function servicesOf(cluster: ClusterState, before: Model | undefined): readonly ServiceView[] {
+  const isSame = (resource: string): boolean => before?.cluster.of(resource) === cluster.of(resource);
   if (before !== undefined && isSame('services') && isSame(slices)) return before.services;
   const addresses = new Map<string, string[]>();
-  for (const [, slice] of objectsOf<EndpointSlice>(world, slices)) {
+  for (const [, slice] of objectsOf<EndpointSlice>(cluster, slices)) {
     const key = `${slice.metadata.namespace}/${slice.metadata.labels?.['kubernetes.io/service-name'] ?? ''}`;
     const ready = (slice.endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false);
     const own = addresses.get(key) ?? [];
@@ -115,7 +114,7 @@ function servicesOf(world: World, before: Model | undefined): readonly ServiceSe
     own.push(...ready.flatMap((endpoint) => endpoint.addresses));
   }
   const earlier = new Map(before?.services.map((seen) => [seen.service, seen]));
-  return objectsOf<Service>(world, 'services').map(([id, service]) => {
+  return objectsOf<Service>(cluster, 'services').map(([id, service]) => {
     const own = [...new Set(addresses.get(`${service.metadata.namespace}/${service.metadata.name}`))];
     const seen = earlier.get(service);
     return seen !== undefined && sameItems(seen.addresses, own) ? seen : { id, service, addresses: own };
@@ -123,7 +122,7 @@ function servicesOf(world: World, before: Model | undefined): readonly ServiceSe
 }
 
 /** The Services whose selector takes the pods of a workload. */
-export function servicesFor({ namespace, labels }: Workload, services: readonly ServiceSeen[]): readonly ServiceSeen[] {
+export function servicesFor({ namespace, labels }: Workload, services: readonly ServiceView[]): readonly ServiceView[] {
   return services.filter(({ service: { metadata, spec } }) => {
     const selector = spec?.selector ?? {};
     const asks = Object.keys(selector).length > 0 && metadata.namespace === namespace;
@@ -135,11 +134,11 @@ export function servicesFor({ namespace, labels }: Workload, services: readonly 
  * `before` is the model of another moment, by best the one that was shown last: of it everything stays the very same object
  * that is the same in both.
  */
-export function modelOf(world: World, before?: Model): Model {
+export function modelOf(cluster: ClusterState, before?: Model): Model {
   return {
-    machines: nodeSpecsOf(world, before),
-    workloads: kept(before?.workloads, workloadsOf(world, before)),
-    services: servicesOf(world, before),
-    world,
+    nodes: nodesOf(cluster, before),
+    workloads: reuse(before?.workloads, workloadsOf(cluster, before)),
+    services: servicesOf(cluster, before),
+    cluster,
   };
 }

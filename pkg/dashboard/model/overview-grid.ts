@@ -1,9 +1,9 @@
-import type { Machine, Model } from './model.ts';
-import type { Trouble } from './problems.ts';
+import type { NodeView, Model } from './model.ts';
+import type { Problem } from './problems.ts';
 import type { Workload } from './workloads.ts';
 
 /** More machines than this stand together in pools. */
-const machinesMax = 8;
+const nodesMax = 8;
 
 /** More workloads than this stand together by namespace. */
 const workloadsMax = 30;
@@ -18,7 +18,7 @@ export interface Column {
   readonly key: string;
   readonly title: string;
   /** One machine, or those of a pool. Empty for pods without a machine. */
-  readonly machines: readonly Machine[];
+  readonly nodes: readonly NodeView[];
   readonly isPool: boolean;
 }
 
@@ -27,16 +27,16 @@ export interface Row {
   /** One workload, or those of a namespace. */
   readonly workloads: readonly Workload[];
   readonly isNamespace: boolean;
-  readonly trouble: Trouble | undefined;
+  readonly problem: Problem | undefined;
 }
 
-export interface StageGrid {
+export interface OverviewGrid {
   readonly columns: readonly Column[];
   readonly rows: readonly Row[];
 }
 
 /** The key of the column for pods without a machine. */
-export const noMachine = '';
+export const unscheduled = '';
 
 /** `machine-10`, `machine-19`: `machine-10 … 19`. */
 function rangeName(first: string, last: string): string {
@@ -46,47 +46,47 @@ function rangeName(first: string, last: string): string {
   return `${first} … ${last.slice(word)}`;
 }
 
-function poolsOf(machines: readonly Machine[]): ReadonlyMap<string, readonly Machine[]> {
-  const valueOf = ({ node }: Machine, label: string): string | undefined => node.metadata?.labels?.[label];
+function poolsOf(nodes: readonly NodeView[]): ReadonlyMap<string, readonly NodeView[]> {
+  const valueOf = ({ object: node }: NodeView, label: string): string | undefined => node.metadata?.labels?.[label];
   const label = poolLabels.find((name) => {
-    const values = machines.map((machine) => valueOf(machine, name));
+    const values = nodes.map((node) => valueOf(node, name));
     const known = values.filter((value) => value !== undefined).length;
-    return known > machines.length / 2 && new Set(values).size > 1;
+    return known > nodes.length / 2 && new Set(values).size > 1;
   });
-  const pools = new Map<string, Machine[]>();
-  machines.forEach((machine, place) => {
-    const part = Math.floor(place / Math.ceil(machines.length / partsMax));
-    const name = label === undefined ? `${part + 1}` : (valueOf(machine, label) ?? '');
-    pools.set(name, [...(pools.get(name) ?? []), machine]);
+  const pools = new Map<string, NodeView[]>();
+  nodes.forEach((node, place) => {
+    const part = Math.floor(place / Math.ceil(nodes.length / partsMax));
+    const name = label === undefined ? `${part + 1}` : (valueOf(node, label) ?? '');
+    pools.set(name, [...(pools.get(name) ?? []), node]);
   });
   if (label !== undefined) return pools;
   return new Map([...pools.values()].map((part) => [rangeName(part[0]?.name ?? '', part.at(-1)?.name ?? ''), part]));
 }
 
-function columnsOf({ machines, workloads }: Model, opened: ReadonlySet<string>): readonly Column[] {
-  const alone = (machine: Machine): Column => ({
-    key: machine.name,
-    title: machine.name,
-    machines: [machine],
+function columnsOf({ nodes, workloads }: Model, opened: ReadonlySet<string>): readonly Column[] {
+  const alone = (node: NodeView): Column => ({
+    key: node.name,
+    title: node.name,
+    nodes: [node],
     isPool: false,
   });
   const columns =
-    machines.length <= machinesMax
-      ? machines.map(alone)
-      : [...poolsOf(machines)].flatMap(([title, pool]) =>
-          opened.has(`pool ${title}`) ? pool.map(alone) : { key: `pool ${title}`, title, machines: pool, isPool: true },
+    nodes.length <= nodesMax
+      ? nodes.map(alone)
+      : [...poolsOf(nodes)].flatMap(([title, pool]) =>
+          opened.has(`pool ${title}`) ? pool.map(alone) : { key: `pool ${title}`, title, nodes: pool, isPool: true },
         );
-  const waits = workloads.some(({ pods }) => pods.some(({ machine, state }) => machine === '' && state !== 'done'));
-  return waits ? [...columns, { key: noMachine, title: '', machines: [], isPool: false }] : columns;
+  const waits = workloads.some(({ pods }) => pods.some(({ nodeName, state }) => nodeName === '' && state !== 'done'));
+  return waits ? [...columns, { key: unscheduled, title: '', nodes: [], isPool: false }] : columns;
 }
 
-function rowsOf(workloads: readonly Workload[], troubles: readonly Trouble[], opened: ReadonlySet<string>): Row[] {
-  const byWorkload = new Map([...troubles].reverse().map((trouble) => [trouble.workload, trouble]));
+function rowsOf(workloads: readonly Workload[], problems: readonly Problem[], opened: ReadonlySet<string>): Row[] {
+  const byWorkload = new Map([...problems].reverse().map((problem) => [problem.workload, problem]));
   const alone = (workload: Workload): Row => ({
     key: workload.id,
     workloads: [workload],
     isNamespace: false,
-    trouble: byWorkload.get(workload.id),
+    problem: byWorkload.get(workload.id),
   });
   if (workloads.length <= workloadsMax) return workloads.map(alone);
   const namespaces = new Map<string, Workload[]>();
@@ -94,13 +94,13 @@ function rowsOf(workloads: readonly Workload[], troubles: readonly Trouble[], op
     namespaces.set(workload.namespace, [...(namespaces.get(workload.namespace) ?? []), workload]);
   const rows = [...namespaces].flatMap(([namespace, own]): Row[] => {
     const key = `namespace ${namespace}`;
-    const trouble = own.map(({ id }) => byWorkload.get(id)).find((it) => it !== undefined);
-    return opened.has(key) ? own.map(alone) : [{ key, workloads: own, isNamespace: true, trouble }];
+    const problem = own.map(({ id }) => byWorkload.get(id)).find((it) => it !== undefined);
+    return opened.has(key) ? own.map(alone) : [{ key, workloads: own, isNamespace: true, problem }];
   });
-  return rows.sort((a, b) => Number(b.trouble !== undefined) - Number(a.trouble !== undefined));
+  return rows.sort((a, b) => Number(b.problem !== undefined) - Number(a.problem !== undefined));
 }
 
 /** Columns are machines and rows are workloads, or groups of them in a large cluster. `opened` has the keys of groups that stand apart. */
-export function stageGrid(model: Model, troubles: readonly Trouble[], opened: ReadonlySet<string>): StageGrid {
-  return { columns: columnsOf(model, opened), rows: rowsOf(model.workloads, troubles, opened) };
+export function overviewGrid(model: Model, problems: readonly Problem[], opened: ReadonlySet<string>): OverviewGrid {
+  return { columns: columnsOf(model, opened), rows: rowsOf(model.workloads, problems, opened) };
 }

@@ -2,11 +2,11 @@ import { topController } from '../../api/meta/top-controller.ts';
 import type { ApiObject } from '../../client/resource.ts';
 import type { PodTemplateSpec } from '../../generated/types/core-v1.ts';
 import type { ObjectId } from '../../recording/history/change.ts';
-import type { Objects, World } from '../../recording/history/cluster-state.ts';
+import type { Objects, ClusterState } from '../../recording/history/cluster-state.ts';
 import { sameItems } from './reuse.ts';
 
 /** An object that asks for pods. */
-export interface Sized extends ApiObject {
+export interface PodOwner extends ApiObject {
   readonly spec?: {
     readonly replicas?: number;
     readonly completions?: number;
@@ -17,15 +17,15 @@ export interface Sized extends ApiObject {
 }
 
 /** One template of a workload: for a Deployment, a ReplicaSet. */
-export interface Version {
+export interface Revision {
   readonly number: number;
   readonly images: readonly string[];
 }
 
 /** What stands above all others that lead to the same pods. */
 export interface Top {
-  readonly object: Sized;
-  readonly versions: readonly Version[];
+  readonly object: PodOwner;
+  readonly versions: readonly Revision[];
 }
 
 export interface Owners {
@@ -57,9 +57,9 @@ interface Answer {
 const known = new WeakMap<Objects, Answer>();
 
 /** Everything that has pods, without these. */
-export function ownersOf(world: World): Owners {
-  const from = Object.keys(kinds).map((resource) => world.of(resource));
-  const key = world.of('replicasets.apps');
+export function ownersOf(cluster: ClusterState): Owners {
+  const from = Object.keys(kinds).map((resource) => cluster.of(resource));
+  const key = cluster.of('replicasets.apps');
   const before = known.get(key);
   if (before !== undefined && sameItems(before.from, from)) return before.owners;
   const owners = findOwners(from);
@@ -68,13 +68,13 @@ export function ownersOf(world: World): Owners {
 }
 
 function findOwners(from: readonly Objects[]): Owners {
-  const byUid = new Map<string, readonly [ObjectId, Sized]>();
+  const byUid = new Map<string, readonly [ObjectId, PodOwner]>();
   for (const objects of from) for (const owner of objects) byUid.set(owner[1].metadata.uid ?? owner[0], owner);
-  const topOf = (owner: readonly [ObjectId, Sized]): readonly [ObjectId, Sized] =>
+  const topOf = (owner: readonly [ObjectId, PodOwner]): readonly [ObjectId, PodOwner] =>
     topController(owner, ([, { metadata }]) =>
       byUid.get(metadata.ownerReferences?.find(({ controller }) => controller === true)?.uid ?? ''),
     );
-  const tops = new Map<ObjectId, { readonly object: Sized; readonly versions: Version[] }>();
+  const tops = new Map<ObjectId, { readonly object: PodOwner; readonly versions: Revision[] }>();
   const places = new Map<string, { readonly top: ObjectId; readonly version: number }>();
   for (const [uid, owner] of byUid) {
     const [id, { metadata, spec }] = owner;

@@ -4,17 +4,17 @@ import type { ApiObject } from '../../client/resource.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { ObjectId } from '../../recording/history/change.ts';
 
-export type PodState = 'ready' | 'starting' | 'stopping' | 'done' | 'trouble';
+export type PodState = 'ready' | 'starting' | 'stopping' | 'done' | 'failing';
 
-export interface PodSeen {
+export interface PodView {
   readonly id: ObjectId;
   readonly name: string;
   readonly pod: Pod & ApiObject;
   readonly state: PodState;
   /** Empty until it has a machine. */
-  readonly machine: string;
+  readonly nodeName: string;
   /** What it asks for. */
-  readonly cores: number;
+  readonly requestedCpu: number;
   /** The uid of the object that made it. Empty if nobody did. */
   readonly owner: string;
 }
@@ -30,29 +30,29 @@ export function podState(pod: Pod): PodState {
   const { status } = pod;
   if (pod.metadata?.deletionTimestamp !== undefined) return 'stopping';
   if (status?.phase === 'Succeeded') return 'done';
-  if (status?.phase === 'Failed') return 'trouble';
+  if (status?.phase === 'Failed') return 'failing';
   const containers = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
   const waits = containers.flatMap(({ state }) => state?.waiting?.reason ?? []);
-  if (waits.some((reason) => !onTheWay.has(reason))) return 'trouble';
+  if (waits.some((reason) => !onTheWay.has(reason))) return 'failing';
   const scheduled = status?.conditions?.find(({ type }) => type === 'PodScheduled');
-  if (scheduled?.status === 'False' && scheduled.reason === 'Unschedulable') return 'trouble';
+  if (scheduled?.status === 'False' && scheduled.reason === 'Unschedulable') return 'failing';
   return isTrue(pod, 'Ready') ? 'ready' : 'starting';
 }
 
 /** Objects are never changed, and most pods stay as they are from one moment to the next. */
-const known = new WeakMap<Pod, PodSeen>();
+const known = new WeakMap<Pod, PodView>();
 
-export function seenPod(id: ObjectId, pod: Pod & ApiObject): PodSeen {
+export function podView(id: ObjectId, pod: Pod & ApiObject): PodView {
   const before = known.get(pod);
   if (before !== undefined) return before;
   const cpu = podRequests(pod)['cpu'];
-  const seen: PodSeen = {
+  const seen: PodView = {
     id,
     name: pod.metadata.name ?? '',
     pod,
     state: podState(pod),
-    machine: pod.spec?.nodeName ?? '',
-    cores: cpu === undefined ? 0 : quantityToNumber(cpu),
+    nodeName: pod.spec?.nodeName ?? '',
+    requestedCpu: cpu === undefined ? 0 : quantityToNumber(cpu),
     owner: pod.metadata.ownerReferences?.find(({ controller }) => controller === true)?.uid ?? '',
   };
   known.set(pod, seen);

@@ -1,13 +1,13 @@
 import { recordedHistory } from '../../../test/integration/dashboard/recorded-history.ts';
 import { History } from '../../recording/history/history.ts';
 import { modelOf } from './model.ts';
-import { TroubleTimes } from './problem-intervals.ts';
-import { troublesOf } from './problems.ts';
+import { ProblemIntervals } from './problem-intervals.ts';
+import { problemsOf } from './problems.ts';
 
 const history = recordedHistory();
 
 function timesOf(of: History) {
-  const times = new TroubleTimes(of, troublesOf);
+  const times = new ProblemIntervals(of, problemsOf);
   while (times.step(Infinity));
   return times;
 }
@@ -19,12 +19,12 @@ test('what Why says at a moment, the ribbon shows there, for everything that can
   expect([...kinds]).toEqual(expect.arrayContaining(['no-image', 'no-machine', 'selector', 'quota']));
   for (const { key, from, to = Infinity } of times) {
     const keysAt = (time: number) =>
-      troublesOf(modelOf(history.worldAfter(history.countAt(time)))).map((one) => one.key);
+      problemsOf(modelOf(history.stateAfter(history.countAt(time)))).map((one) => one.key);
     expect(keysAt(from)).toContain(key);
     if (to !== Infinity) expect(keysAt(to)).not.toContain(key);
   }
   const open = times.filter(({ to }) => to === undefined).map(({ key }) => key);
-  const last = troublesOf(modelOf(history.worldAfter(changes.length))).map(({ key }) => key);
+  const last = problemsOf(modelOf(history.stateAfter(changes.length))).map(({ key }) => key);
   expect(open.sort()).toEqual(last.sort());
 });
 

@@ -1,11 +1,11 @@
 import type { ObjectId } from '../../recording/history/change.ts';
 import type { History } from '../../recording/history/history.ts';
-import type { World } from '../../recording/history/cluster-state.ts';
+import type { ClusterState } from '../../recording/history/cluster-state.ts';
 import type { Text } from './language.ts';
 import { modelOf, type Model } from './model.ts';
-import type { Trouble } from './problems.ts';
+import type { Problem } from './problems.ts';
 
-export interface TroubleTime {
+export interface ProblemInterval {
   /** The trouble's key. */
   readonly key: string;
   /** What did not run. */
@@ -23,24 +23,24 @@ const stepMs = 250;
  * When anything that "Why" knows was in trouble. Finds it by walking through a history, a few changes with each step, so
  * that whoever has something better to do can stop at any time.
  */
-export class TroubleTimes {
+export class ProblemIntervals {
   readonly #history: History;
-  readonly #troublesOf: (model: Model) => readonly Trouble[];
+  readonly #problemsOf: (model: Model) => readonly Problem[];
   #begun = -1;
   /** The last change that was looked at, and how many there were with it. */
   #revision = 0;
   #count = 0;
   #model: Model | undefined;
-  #open = new Map<string, TroubleTime>();
-  #over: TroubleTime[] = [];
+  #open = new Map<string, ProblemInterval>();
+  #over: ProblemInterval[] = [];
 
-  constructor(history: History, troublesOf: (model: Model) => readonly Trouble[]) {
+  constructor(history: History, problemsOf: (model: Model) => readonly Problem[]) {
     this.#history = history;
-    this.#troublesOf = troublesOf;
+    this.#problemsOf = problemsOf;
   }
 
   /** The earliest first. */
-  get times(): readonly TroubleTime[] {
+  get times(): readonly ProblemInterval[] {
     return [...this.#over, ...this.#open.values()].sort((a, b) => a.from - b.from);
   }
 
@@ -56,7 +56,7 @@ export class TroubleTimes {
     if (first === undefined || first.at + stepMs > until) return false;
     const next = changes.slice(this.#count, this.#history.countAt(first.at + stepMs));
     const last = next.at(-1) ?? first;
-    this.#look(this.#model.world.with(next.map(({ id, after }) => [id, after] as const)), last.at);
+    this.#look(this.#model.cluster.with(next.map(({ id, after }) => [id, after] as const)), last.at);
     this.#count += next.length;
     this.#revision = last.revision;
     return true;
@@ -65,11 +65,11 @@ export class TroubleTimes {
   /** The oldest changes are forgotten at times. If others came among those that were looked at, all begins anew. */
   #findPlace(): void {
     const count = this.#history.countOfRevision(this.#revision);
-    if (this.#begun === this.#history.begun && count <= this.#count) {
+    if (this.#begun === this.#history.generation && count <= this.#count) {
       this.#count = count;
       return;
     }
-    this.#begun = this.#history.begun;
+    this.#begun = this.#history.generation;
     this.#model = undefined;
     this.#count = 0;
     this.#revision = 0;
@@ -77,11 +77,11 @@ export class TroubleTimes {
     this.#over = [];
   }
 
-  #look(world: World, at: number): void {
+  #look(cluster: ClusterState, at: number): void {
     const isFirst = this.#model === undefined;
-    this.#model = modelOf(world, this.#model);
-    const open = new Map<string, TroubleTime>();
-    for (const { key, workload, sentence, since } of this.#troublesOf(this.#model)) {
+    this.#model = modelOf(cluster, this.#model);
+    const open = new Map<string, ProblemInterval>();
+    for (const { key, workload, sentence, since } of this.#problemsOf(this.#model)) {
       const from = isFirst ? Math.min(at, since ?? at) : at;
       open.set(key, this.#open.get(key) ?? { key, workload, sentence, from, to: undefined });
     }

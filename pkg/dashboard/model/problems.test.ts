@@ -1,10 +1,10 @@
 import { matchesGolden } from '../../../test/integration/dashboard/golden.ts';
 import { preparedTroubles } from '../../../test/integration/dashboard/prepared-problems.ts';
 import { recordedHistory } from '../../../test/integration/dashboard/recorded-history.ts';
-import { evidenceOf, troubledName } from './evidence.ts';
+import { evidenceOf, subjectName } from './evidence.ts';
 import { modelOf } from './model.ts';
-import { tell } from './describe.ts';
-import { troublesOf } from './problems.ts';
+import { describeChange } from './describe.ts';
+import { problemsOf } from './problems.ts';
 
 const history = recordedHistory();
 const { changes } = history;
@@ -14,18 +14,18 @@ function chronicle(): string {
   let known = new Set<string>();
   const lines: string[] = [];
   for (let count = 1; count <= changes.length; count++) {
-    const troubles = troublesOf(modelOf(history.worldAfter(count)));
-    for (const trouble of troubles) {
-      if (known.has(trouble.key)) continue;
-      const { sentence, reasoning, command = '-', message } = trouble;
-      const shown = evidenceOf(trouble, changes, count).map((change) => `  . ${tell(change).en}`);
+    const problems = problemsOf(modelOf(history.stateAfter(count)));
+    for (const problem of problems) {
+      if (known.has(problem.key)) continue;
+      const { sentence, reasoning, command = '-', message } = problem;
+      const shown = evidenceOf(problem, changes, count).map((change) => `  . ${describeChange(change).en}`);
       lines.push(
-        `${changes[count - 1]?.revision} + ${trouble.key} (${troubledName(trouble)})`,
+        `${changes[count - 1]?.revision} + ${problem.key} (${subjectName(problem)})`,
         ...[sentence.en, reasoning.en, sentence.ko, reasoning.ko, command, message].map((text) => `  ${text}`),
         ...shown,
       );
     }
-    const keys = new Set(troubles.map(({ key }) => key));
+    const keys = new Set(problems.map(({ key }) => key));
     for (const key of known) if (!keys.has(key)) lines.push(`${changes[count - 1]?.revision} - ${key}`);
     known = keys;
   }
@@ -37,14 +37,14 @@ test('the troubles of a recorded cluster, as they come and go', () => {
 });
 
 test.each(preparedTroubles)('$file: $sentence.en', ({ sentence }) => {
-  const troubles = troublesOf(modelOf(history.worldAfter(changes.length)));
-  expect(troubles.map((trouble) => trouble.sentence)).toContainEqual(sentence);
+  const problems = problemsOf(modelOf(history.stateAfter(changes.length)));
+  expect(problems.map((problem) => problem.sentence)).toContainEqual(sentence);
 });
 
 test('a trouble has a sentence without backticks in both languages, and a key of its own', () => {
-  const troubles = troublesOf(modelOf(history.worldAfter(changes.length)));
-  expect(new Set(troubles.map(({ key }) => key)).size).toBe(troubles.length);
-  for (const { sentence, reasoning } of troubles) {
+  const problems = problemsOf(modelOf(history.stateAfter(changes.length)));
+  expect(new Set(problems.map(({ key }) => key)).size).toBe(problems.length);
+  for (const { sentence, reasoning } of problems) {
     expect(`${sentence.en}${sentence.ko}`).not.toContain('`');
     expect(sentence.ko).toMatch(/[가-힣]/);
     expect(reasoning.en).not.toBe('');

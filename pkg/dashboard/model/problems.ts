@@ -1,6 +1,6 @@
-import type { Objects, World } from '../../recording/history/cluster-state.ts';
+import type { Objects, ClusterState } from '../../recording/history/cluster-state.ts';
 import { sameItems } from './reuse.ts';
-import { servicesFor, type Model, type ServiceSeen } from './model.ts';
+import { servicesFor, type Model, type ServiceView } from './model.ts';
 import { cannotStart } from './problems/cannot-start.ts';
 import { crash } from './problems/crash.ts';
 import { joined } from './problems/earlier-version.ts';
@@ -14,12 +14,12 @@ import { noMachine } from './problems/no-machine.ts';
 import { outOfMemory } from './problems/out-of-memory.ts';
 import { refusedPods } from './problems/refused-pods.ts';
 import { stuckRollout } from './problems/stuck-rollout.ts';
-import type { Cause, Trouble } from './problems/problem.ts';
+import type { Cause, Problem } from './problems/problem.ts';
 import { troubledMachines } from './problems/troubled-machines.ts';
 import { unboundVolume } from './problems/unbound-volume.ts';
 import type { Workload } from './workloads.ts';
 
-export type { Trouble } from './problems/problem.ts';
+export type { Problem } from './problems/problem.ts';
 
 /** What keeps pods from running. One workload may have several, and none hides another. */
 const causes: readonly Cause[] = [
@@ -51,46 +51,46 @@ const ofWorkloads: ReadonlySet<string> = new Set([
 ]);
 
 /** All that causes look at besides their workload: events, claims, quotas, Jobs, machines. */
-const surroundingsOf = (world: World): readonly Objects[] =>
-  [...world.resources].filter((resource) => !ofWorkloads.has(resource)).map((resource) => world.of(resource));
+const surroundingsOf = (cluster: ClusterState): readonly Objects[] =>
+  [...cluster.resources].filter((resource) => !ofWorkloads.has(resource)).map((resource) => cluster.of(resource));
 
 interface Answer {
   readonly surroundings: readonly Objects[];
-  readonly troubles: readonly Trouble[];
+  readonly problems: readonly Problem[];
 }
 
 /** From one moment to the next, most workloads stay the same, and so does what is to be said of them. */
 const known = new WeakMap<Workload, Answer>();
 
-function troublesOfWorkload(workload: Workload, model: Model, surroundings: readonly Objects[]): readonly Trouble[] {
+function problemsOfWorkload(workload: Workload, model: Model, surroundings: readonly Objects[]): readonly Problem[] {
   const before = known.get(workload);
-  if (before !== undefined && sameItems(before.surroundings, surroundings)) return before.troubles;
-  const troubles = findTroubles(workload, model);
+  if (before !== undefined && sameItems(before.surroundings, surroundings)) return before.problems;
+  const problems = findProblems(workload, model);
   // Whether there is room for a pod depends on all others.
-  if (workload.pods.every(({ machine }) => machine !== '')) known.set(workload, { surroundings, troubles });
-  return troubles;
+  if (workload.pods.every(({ nodeName }) => nodeName !== '')) known.set(workload, { surroundings, problems });
+  return problems;
 }
 
-function findTroubles(workload: Workload, model: Model): readonly Trouble[] {
+function findProblems(workload: Workload, model: Model): readonly Problem[] {
   const found = causes.flatMap((cause) => cause(workload, model) ?? []);
   if (found.length > 0) return found;
   for (const cause of consequences) {
-    const trouble = cause(workload, model);
-    if (trouble !== undefined) return [trouble];
+    const problem = cause(workload, model);
+    if (problem !== undefined) return [problem];
   }
   return [];
 }
 
 /** Whoever calls a workload of which nothing runs gets no answer: that belongs to its first trouble. */
 function withCallers(
-  troubles: readonly Trouble[],
+  problems: readonly Problem[],
   workload: Workload,
-  services: readonly ServiceSeen[],
-): readonly Trouble[] {
-  const [first, ...others] = troubles;
-  if (first === undefined || workload.ready > 0) return troubles;
+  services: readonly ServiceView[],
+): readonly Problem[] {
+  const [first, ...others] = problems;
+  if (first === undefined || workload.ready > 0) return problems;
   const [service] = servicesFor(workload, services);
-  if (service === undefined) return troubles;
+  if (service === undefined) return problems;
   const name = service.service.metadata.name ?? '';
   const unanswered = {
     en: `Requests to the Service \`${name}\` are refused meanwhile.`,
@@ -100,16 +100,16 @@ function withCallers(
 }
 
 /** What a person should look at: one entry for each cause, not for each pod. */
-export function troublesOf(model: Model): readonly Trouble[] {
-  const lost = new Map<string, ServiceSeen[]>();
+export function problemsOf(model: Model): readonly Problem[] {
+  const lost = new Map<string, ServiceView[]>();
   for (const seen of model.services.filter(({ addresses }) => addresses.length === 0)) {
     const { namespace = '' } = seen.service.metadata;
     lost.set(namespace, [...(lost.get(namespace) ?? []), seen]);
   }
-  const surroundings = surroundingsOf(model.world);
+  const surroundings = surroundingsOf(model.cluster);
   return [
     ...model.workloads.flatMap((workload) =>
-      withCallers(troublesOfWorkload(workload, model, surroundings), workload, lost.get(workload.namespace) ?? []),
+      withCallers(problemsOfWorkload(workload, model, surroundings), workload, lost.get(workload.namespace) ?? []),
     ),
     ...lostServices(model),
     ...troubledMachines(model),

@@ -1,13 +1,13 @@
 import type { Step } from '../../base/step.ts';
 import type { Author, Change } from '../../recording/history/change.ts';
 import type { Steps } from '../../recording/history/steps.ts';
-import type { Journey, Leg } from './trace.ts';
+import type { Trace, TraceWrite } from './trace.ts';
 
 /** `actor`: who wrote; `server` and `store`: where each write goes; `rules`: the kernel of a machine. */
-export type StopKind = 'actor' | 'server' | 'store' | 'rules';
+export type SpanKind = 'actor' | 'server' | 'store' | 'rules';
 
-export interface Stop {
-  readonly kind: StopKind;
+export interface Span {
+  readonly kind: SpanKind;
   /** Who made the write that passes here. */
   readonly author: Author;
   readonly change: Change;
@@ -39,7 +39,7 @@ const storeStage = 'etcd';
  * What the writer told of its work. Controllers know which revisions they wrote. The scheduler and a kubelet write elsewhere
  * than they decide: theirs is what they did about the same pod between the news and the write.
  */
-function ownSteps({ change, cause }: Leg, all: Steps): readonly Step[] {
+function ownSteps({ change, cause: cause }: TraceWrite, all: Steps): readonly Step[] {
   const wrote = all.ofRevision(change.revision).filter((step) => !isServer(step) && !isStore(step) && !isRules(step));
   if (wrote.length > 0 || cause === undefined || !change.id.startsWith('pods/')) return wrote;
   const program = change.author.role === 'scheduler' ? 'kube-scheduler' : `kubelet ${change.author.name}`;
@@ -53,12 +53,12 @@ function ownSteps({ change, cause }: Leg, all: Steps): readonly Step[] {
 /** Whether the time of a change is known better than to a second. Between two that are not, no time can be told. */
 type IsExact = (change: Change) => boolean;
 
-function stopsOfLeg(leg: Leg, all: Steps, isExact: IsExact): readonly Stop[] {
-  const { change, cause } = leg;
+function spansOfWrite(write: TraceWrite, all: Steps, isExact: IsExact): readonly Span[] {
+  const { change, cause: cause } = write;
   const steps = all.ofRevision(change.revision);
   const request = steps.find(isServer);
   const stored = steps.filter(isStore);
-  const own = ownSteps(leg, all);
+  const own = ownSteps(write, all);
   const waitedMs = sumOf((request?.parts ?? []).filter(({ name }) => name === storeStage));
   const storeMs = sumOf(stored) ?? waitedMs;
   const [began] = own;
@@ -81,18 +81,18 @@ function stopsOfLeg(leg: Leg, all: Steps, isExact: IsExact): readonly Stop[] {
 }
 
 /** The stations of a journey in their order: who writes, the API server, the store, and again. */
-export function stopsOf({ legs }: Journey, all: Steps, isExact: IsExact): readonly Stop[] {
-  const stops = legs.flatMap((leg) => stopsOfLeg(leg, all, isExact));
-  const last = legs.at(-1)?.change;
-  if (last === undefined || !last.id.startsWith('endpointslices.')) return stops;
+export function spansOf({ writes }: Trace, all: Steps, isExact: IsExact): readonly Span[] {
+  const spans = writes.flatMap((write) => spansOfWrite(write, all, isExact));
+  const last = writes.at(-1)?.change;
+  if (last === undefined || !last.id.startsWith('endpointslices.')) return spans;
   const rules = all.heardOf(last.revision).filter(isRules);
   const [first] = rules;
-  if (first === undefined) return stops;
+  if (first === undefined) return spans;
   const { process: name } = first;
-  const machine = name.split(' ')[1] ?? '';
-  const author: Author = { role: 'node', name: machine };
+  const node = name.split(' ')[1] ?? '';
+  const author: Author = { role: 'node', name: node };
   return [
-    ...stops,
+    ...spans,
     { kind: 'rules', author, change: last, cause: last, steps: [first], isMeasured: true, ms: first.tookMs },
   ];
 }

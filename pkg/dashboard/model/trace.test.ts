@@ -4,8 +4,8 @@ import type { StepNews } from '../../base/step.ts';
 import { History, type NewChange } from '../../recording/history/history.ts';
 import { Steps } from '../../recording/history/steps.ts';
 import { changedFields } from './changed-fields.ts';
-import { beginningsOf, follow, type Journey } from './trace.ts';
-import { stopsOf } from './trace-spans.ts';
+import { traceRoots, traceChange, type Trace } from './trace.ts';
+import { spansOf } from './trace-spans.ts';
 
 /** A Deployment that was made, exposed, scaled, given a new image and deleted, as a page heard it from an API server. */
 const recorded = JSON.parse(readFileSync(path.join(import.meta.dirname, 'testdata/rollout.json'), 'utf8')) as {
@@ -24,14 +24,14 @@ function hear({ isTold }: { readonly isTold: boolean }): Heard {
   for (const change of recorded.changes) history.add(change);
   if (isTold)
     for (const one of recorded.news) {
-      if ('write' in one) history.tell(one.write);
+      if ('write' in one) history.addWriter(one.write);
       else steps.add(one.step);
     }
   return { history, steps };
 }
 
-const legsOf = ({ legs }: Journey): readonly string[] =>
-  legs.map(
+const legsOf = ({ writes }: Trace): readonly string[] =>
+  writes.map(
     ({ change }) => `${change.author.name || change.author.role} ${change.verb} ${change.id.split('/')[0] ?? ''}`,
   );
 
@@ -51,15 +51,15 @@ const made = [
 
 describe.each([{ isTold: true }, { isTold: false }])('a recorded cluster, steps told: $isTold', ({ isTold }) => {
   const heard = hear({ isTold });
-  const journeyOf = (revision: number, pod?: string): Journey =>
-    follow(heard.history.changes, changeAt(heard, revision), heard.steps, pod);
+  const journeyOf = (revision: number, pod?: string): Trace =>
+    traceChange(heard.history.changes, changeAt(heard, revision), heard.steps, pod);
 
   test('scaling leads to a pod that gets traffic', () => {
-    const { pods, pod, legs } = journeyOf(247);
+    const { pods, pod, writes } = journeyOf(247);
     expect(
-      legsOf({ pods, legs })
+      legsOf({ pods, writes })
         .slice(1)
-        .map((leg) => leg.replace(/node-\d/, 'node-3')),
+        .map((write) => write.replace(/node-\d/, 'node-3')),
     ).toEqual(made);
     expect(pods).toHaveLength(2);
     expect(pod).toBe(pods[0]);
@@ -67,10 +67,10 @@ describe.each([{ isTold: true }, { isTold: false }])('a recorded cluster, steps 
   });
 
   test('each write has the one that set it off before it', () => {
-    const { legs } = journeyOf(274);
-    expect(legs.slice(1).every(({ change, cause }) => cause !== undefined && cause.revision < change.revision)).toBe(
-      true,
-    );
+    const { writes } = journeyOf(274);
+    expect(
+      writes.slice(1).every(({ change, cause: cause }) => cause !== undefined && cause.revision < change.revision),
+    ).toBe(true);
   });
 
   test('a Service leads to its EndpointSlice', () => {
@@ -80,32 +80,32 @@ describe.each([{ isTold: true }, { isTold: false }])('a recorded cluster, steps 
   });
 
   test('a deletion goes down to the end of a pod', () => {
-    const { legs } = journeyOf(361);
-    expect(legs.map(({ change }) => change.id.split('/')[0])).toEqual([
+    const { writes } = journeyOf(361);
+    expect(writes.map(({ change }) => change.id.split('/')[0])).toEqual([
       'deployments.apps',
       'replicasets.apps',
       'pods',
       'endpointslices.discovery.k8s.io',
       'pods',
     ]);
-    expect(legs.at(-1)?.change.verb).toBe('delete');
+    expect(writes.at(-1)?.change.verb).toBe('delete');
   });
 });
 
 test('what people asked for begins the journeys, a deletion by whom the server names', () => {
   const { history } = hear({ isTold: true });
-  expect(beginningsOf(history.changes).map(({ revision, author }) => `${revision} ${author.name}`)).toEqual(
+  expect(traceRoots(history.changes).map(({ revision, author }) => `${revision} ${author.name}`)).toEqual(
     [224, 243, 247, 274, 361].map((revision) => `${revision} kubernetes-admin`),
   );
 });
 
 test('a stop is measured where its process tells, and claims nothing where it does not', () => {
   const told = hear({ isTold: true });
-  const stops = (heard: Heard, isExact = () => true) =>
-    stopsOf(follow(heard.history.changes, changeAt(heard, 247), heard.steps), heard.steps, isExact).map(
+  const spans = (heard: Heard, isExact = () => true) =>
+    spansOf(traceChange(heard.history.changes, changeAt(heard, 247), heard.steps), heard.steps, isExact).map(
       ({ kind, isMeasured, ms }) => `${kind} ${isMeasured ? 'measured' : ms === undefined ? 'unknown' : 'between'}`,
     );
-  expect(stops(told).slice(0, 6)).toEqual([
+  expect(spans(told).slice(0, 6)).toEqual([
     'actor unknown',
     'server measured',
     'store measured',
@@ -113,10 +113,10 @@ test('a stop is measured where its process tells, and claims nothing where it do
     'server measured',
     'store measured',
   ]);
-  expect(new Set(stops(hear({ isTold: false })))).toEqual(
+  expect(new Set(spans(hear({ isTold: false })))).toEqual(
     new Set(['actor unknown', 'server unknown', 'store unknown', 'actor between']),
   );
-  expect(new Set(stops(hear({ isTold: false }), () => false))).toEqual(
+  expect(new Set(spans(hear({ isTold: false }), () => false))).toEqual(
     new Set(['actor unknown', 'server unknown', 'store unknown']),
   );
 });

@@ -3,17 +3,17 @@ import type { Pod } from '../../generated/types/core-v1.ts';
 import { partsOf, type Change, type ObjectId } from '../../recording/history/change.ts';
 import type { Steps } from '../../recording/history/steps.ts';
 import { podState } from './pod-view.ts';
-import { isBookkeeping } from './describe.ts';
+import { isRoutine } from './describe.ts';
 
 /** One write that followed from another. */
-export interface Leg {
+export interface TraceWrite {
   readonly change: Change;
   /** The write whose news set it off. Absent for the first. */
   readonly cause?: Change;
 }
 
-export interface Journey {
-  readonly legs: readonly Leg[];
+export interface Trace {
+  readonly writes: readonly TraceWrite[];
   /** The pod that is followed, if the way leads to one. */
   readonly pod?: ObjectId;
   /** All pods that go the same way, the followed one included. */
@@ -48,10 +48,10 @@ const isOwnedBy = (change: Change, uid: string | undefined): boolean =>
  *
  *     kubectl scales `web` -> its ReplicaSet grows -> a pod -> a machine for it -> it runs -> the Service leads to it
  */
-export function follow(changes: readonly Change[], start: Change, steps: Steps, wanted?: ObjectId): Journey {
+export function traceChange(changes: readonly Change[], start: Change, steps: Steps, wanted?: ObjectId): Trace {
   const from = changes.indexOf(start) + 1;
   const later = changes.slice(from, from + changesMax);
-  const legs: Leg[] = [{ change: start }];
+  const writes: TraceWrite[] = [{ change: start }];
   let last = start;
   let pods: readonly ObjectId[] = [];
   for (let depth = 0; depth < ownersMax && !isPod(last); depth++) {
@@ -64,12 +64,12 @@ export function follow(changes: readonly Change[], start: Change, steps: Steps, 
       effects[0];
     if (next === undefined) break;
     pods = [...new Set(ofPods.filter((change) => endsIn(change) === endsIn(next)).map(({ id }) => id))];
-    legs.push({ change: next, cause: last });
+    writes.push({ change: next, cause: last });
     last = next;
   }
-  if (!isPod(last)) return { legs, pods: [] };
+  if (!isPod(last)) return { writes, pods: [] };
   const life = endsIn(last) ? endOf(later, last) : lifeOf(later, last);
-  return { legs: [...legs, ...life], pod: last.id, pods: pods.length === 0 ? [last.id] : pods };
+  return { writes: [...writes, ...life], pod: last.id, pods: pods.length === 0 ? [last.id] : pods };
 }
 
 /** What the owner's controller asked for because of this change, until the next wish for the same object. */
@@ -91,27 +91,27 @@ function effectsOf(later: readonly Change[], cause: Change, steps: Steps): reado
 }
 
 /** From a new pod to the traffic that it gets. */
-function lifeOf(later: readonly Change[], born: Change): readonly Leg[] {
-  const legs: Leg[] = [];
+function lifeOf(later: readonly Change[], born: Change): readonly TraceWrite[] {
+  const writes: TraceWrite[] = [];
   const add = (find: (change: Change) => boolean): boolean => {
-    const cause = legs.at(-1)?.change ?? born;
+    const cause = writes.at(-1)?.change ?? born;
     const change = later.find((one) => one.revision > cause.revision && find(one));
-    if (change !== undefined) legs.push({ change, cause });
+    if (change !== undefined) writes.push({ change, cause: cause });
     return change !== undefined;
   };
   const own = ({ id }: Change): boolean => id === born.id;
   const stateAfter = ({ after }: Change): string => (after === undefined ? 'gone' : podState(podOf(after) as Pod));
   if (nodeOf(born.after) === '' && !add((one) => own(one) && nodeOf(one.before) === '' && nodeOf(one.after) !== ''))
-    return legs;
-  if (!add((one) => own(one) && one.author.role === 'node')) return legs;
-  const first = legs.at(-1)?.change as Change;
-  if (stateAfter(first) === 'starting' && !add((one) => own(one) && stateAfter(one) !== 'starting')) return legs;
-  if (stateAfter(legs.at(-1)?.change as Change) === 'ready') add((one) => leadsTo(one.after, born.id));
-  return legs;
+    return writes;
+  if (!add((one) => own(one) && one.author.role === 'node')) return writes;
+  const first = writes.at(-1)?.change as Change;
+  if (stateAfter(first) === 'starting' && !add((one) => own(one) && stateAfter(one) !== 'starting')) return writes;
+  if (stateAfter(writes.at(-1)?.change as Change) === 'ready') add((one) => leadsTo(one.after, born.id));
+  return writes;
 }
 
 /** From the wish that a pod should end until it is gone. */
-function endOf(later: readonly Change[], asked: Change): readonly Leg[] {
+function endOf(later: readonly Change[], asked: Change): readonly TraceWrite[] {
   if (asked.after === undefined) return [];
   const { revision, id } = asked;
   const left = later.find((one) => one.revision > revision && leadsTo(one.before, id) && !leadsTo(one.after, id));
@@ -140,13 +140,13 @@ function leadsTo(object: ApiObject | undefined, pod: ObjectId): boolean {
 }
 
 /** Writes that begin a journey: what people asked for. Where nobody did, the beginnings of workloads and pods. */
-export function beginningsOf(changes: readonly Change[]): readonly Change[] {
+export function traceRoots(changes: readonly Change[]): readonly Change[] {
   const latest = changes.slice(-changesMax);
-  const wishes = latest.filter((change) => change.author.role === 'person' && asks(change) && !isBookkeeping(change));
-  return wishes.length > 0
-    ? wishes
+  const userChanges = latest.filter((change) => change.author.role === 'person' && asks(change) && !isRoutine(change));
+  return userChanges.length > 0
+    ? userChanges
     : latest.filter(
         (change) =>
-          change.verb !== 'update' && objectOf(change).metadata.ownerReferences === undefined && !isBookkeeping(change),
+          change.verb !== 'update' && objectOf(change).metadata.ownerReferences === undefined && !isRoutine(change),
       );
 }

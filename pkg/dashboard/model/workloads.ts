@@ -1,11 +1,11 @@
 import type { ApiObject } from '../../client/resource.ts';
 import type { Pod, PodTemplateSpec } from '../../generated/types/core-v1.ts';
 import { partsOf, type ObjectId } from '../../recording/history/change.ts';
-import { differingIds, type World } from '../../recording/history/cluster-state.ts';
+import { differingIds, type ClusterState } from '../../recording/history/cluster-state.ts';
 import { byName } from './by-name.ts';
 import { sameItems } from './reuse.ts';
-import { imagesOf, kinds, ownersOf, type Owners, type Sized, type Top, type Version } from './owners.ts';
-import { seenPod, type PodSeen } from './pod-view.ts';
+import { imagesOf, kinds, ownersOf, type Owners, type PodOwner, type Top, type Revision } from './owners.ts';
+import { podView, type PodView } from './pod-view.ts';
 
 /** What somebody runs: a Deployment with its ReplicaSets and pods, or whatever else stands at the top of some pods. */
 export interface Workload {
@@ -18,17 +18,17 @@ export interface Workload {
   readonly object: ApiObject | undefined;
   /** Labels that its pods have. */
   readonly labels: Readonly<Record<string, string>>;
-  readonly versions: readonly Version[];
+  readonly versions: readonly Revision[];
   readonly pods: readonly PodOfWorkload[];
   readonly wanted: number;
   readonly ready: number;
 }
 
-interface PodOfWorkload extends PodSeen {
+interface PodOfWorkload extends PodView {
   readonly version: number;
 }
 
-function wantedBy(kind: string, object: Sized, pods: number): number {
+function wantedBy(kind: string, object: PodOwner, pods: number): number {
   if (kind === 'DaemonSet') return object.status?.desiredNumberScheduled ?? 0;
   if (kind === 'Job') return Math.min(object.spec?.parallelism ?? 1, object.spec?.completions ?? Infinity);
   return kind === 'CronJob' || kind === 'Pod' ? pods : (object.spec?.replicas ?? 1);
@@ -44,17 +44,17 @@ function groupOf(groups: Groups, id: ObjectId): PodOfWorkload[] {
 }
 
 /** Pods of machines' own files are one workload for all machines: `kube-proxy-worker-1` belongs to `kube-proxy`. */
-function idWithoutOwner({ id, name, machine, pod }: PodSeen): ObjectId {
+function idWithoutOwner({ id, name, nodeName, pod }: PodView): ObjectId {
   const fromFile = pod.metadata.annotations?.['kubernetes.io/config.source'] === 'file';
-  return fromFile && name.endsWith(`-${machine}`) ? id.slice(0, -machine.length - 1) : id;
+  return fromFile && name.endsWith(`-${nodeName}`) ? id.slice(0, -nodeName.length - 1) : id;
 }
 
-function placeOf(pod: PodSeen, { places }: Owners): { readonly top: ObjectId; readonly version: number } {
+function placeOf(pod: PodView, { places }: Owners): { readonly top: ObjectId; readonly version: number } {
   return places.get(pod.owner) ?? { top: idWithoutOwner(pod), version: 1 };
 }
 
 interface Earlier {
-  readonly world: World;
+  readonly cluster: ClusterState;
   readonly workloads: readonly Workload[];
 }
 
@@ -62,14 +62,14 @@ interface Earlier {
  * The workloads of a cluster, those of users first, each with its pods. `before` has those of another moment: what is the
  * same in both stays the same object.
  */
-export function workloadsOf(world: World, before?: Earlier): readonly Workload[] {
-  const owners = ownersOf(world);
-  const ids = before && differingIds(before.world.of('pods'), world.of('pods'));
-  if (before !== undefined && ids !== undefined && ownersOf(before.world) === owners)
-    return afterPodChanges(world, before, owners, ids);
+export function workloadsOf(cluster: ClusterState, before?: Earlier): readonly Workload[] {
+  const owners = ownersOf(cluster);
+  const ids = before && differingIds(before.cluster.of('pods'), cluster.of('pods'));
+  if (before !== undefined && ids !== undefined && ownersOf(before.cluster) === owners)
+    return afterPodChanges(cluster, before, owners, ids);
   const groups: Groups = new Map([...owners.tops.keys()].map((id) => [id, []]));
-  for (const [id, object] of world.of('pods')) {
-    const pod = seenPod(id, object as Pod & ApiObject);
+  for (const [id, object] of cluster.of('pods')) {
+    const pod = podView(id, object as Pod & ApiObject);
     const { top, version } = placeOf(pod, owners);
     groupOf(groups, top).push({ ...pod, version });
   }
@@ -79,17 +79,17 @@ export function workloadsOf(world: World, before?: Earlier): readonly Workload[]
 
 /** Looks only at the workloads of pods that changed: one of hundreds for a step of the cursor. */
 function afterPodChanges(
-  world: World,
+  cluster: ClusterState,
   before: Earlier,
   owners: Owners,
   ids: ReadonlySet<ObjectId>,
 ): readonly Workload[] {
   const groups: Groups = new Map();
   for (const id of ids) {
-    const [was, is] = [before.world.get(id), world.get(id)] as readonly ((Pod & ApiObject) | undefined)[];
-    if (was !== undefined) groupOf(groups, placeOf(seenPod(id, was), owners).top);
+    const [was, is] = [before.cluster.get(id), cluster.get(id)] as readonly ((Pod & ApiObject) | undefined)[];
+    if (was !== undefined) groupOf(groups, placeOf(podView(id, was), owners).top);
     if (is === undefined) continue;
-    const pod = seenPod(id, is);
+    const pod = podView(id, is);
     const { top, version } = placeOf(pod, owners);
     groupOf(groups, top).push({ ...pod, version });
   }
@@ -110,7 +110,7 @@ function afterPodChanges(
 const samePod = (a: PodOfWorkload, b: PodOfWorkload | undefined): boolean =>
   a.pod === b?.pod && a.version === b.version;
 
-const sameVersion = (a: Version, b: Version | undefined): boolean =>
+const sameVersion = (a: Revision, b: Revision | undefined): boolean =>
   a.number === b?.number && sameItems(a.images, b.images);
 
 function seen(id: ObjectId, top: Top | undefined, pods: PodOfWorkload[], before: Workload | undefined): Workload {

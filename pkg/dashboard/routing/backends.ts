@@ -41,6 +41,6 @@ export function backendsOf(rules: KernelRules, chain: string): readonly Backend[
 }
 
 /** Throws the dice of each rule in turn, as the kernel does, and returns the place of the one that wins. -1: nobody. */
-export function throwDice(backends: readonly Backend[], random: () => number): number {
+export function pickBackend(backends: readonly Backend[], random: () => number): number {
   return backends.findIndex(({ probability }) => probability === undefined || random() < probability);
 }

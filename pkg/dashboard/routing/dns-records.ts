@@ -5,13 +5,13 @@ import type { ClusterNames, EndpointRow, ServiceRow } from '../../addons/dns/clu
 import { endpointRows, serviceRow } from '../../addons/dns/cluster/cluster-view.ts';
 import { ClusterZone } from '../../addons/dns/cluster/cluster-zone.ts';
 import type { DnsRecord } from '../../addons/dns/message.ts';
-import type { World } from '../../recording/history/cluster-state.ts';
+import type { ClusterState } from '../../recording/history/cluster-state.ts';
 import { objectsOf } from '../model/model.ts';
 
 /** The objects of one moment as the cluster's DNS sees them. Nothing changes, so nothing becomes invalid. */
-function namesOf(world: World): ClusterNames {
-  const services = objectsOf<Service>(world, 'services').map(([, service]) => serviceRow(service));
-  const endpoints = objectsOf<EndpointSlice>(world, 'endpointslices.discovery.k8s.io').flatMap(([, slice]) =>
+function namesOf(cluster: ClusterState): ClusterNames {
+  const services = objectsOf<Service>(cluster, 'services').map(([, service]) => serviceRow(service));
+  const endpoints = objectsOf<EndpointSlice>(cluster, 'endpointslices.discovery.k8s.io').flatMap(([, slice]) =>
     endpointRows(slice),
   );
   const endpointsOf = (namespace: string, service: string): readonly EndpointRow[] =>
@@ -45,16 +45,16 @@ export interface Zone {
   readonly ttl: number;
 }
 
-export const usualZone: Zone = { name: 'cluster.local', ttl: 30 };
+export const defaultZone: Zone = { name: 'cluster.local', ttl: 30 };
 
 /** What the cluster's DNS answers to a pod that asks for a Service; empty if there is no such name. Made by `pkg/addons/dns`. */
-export function recordsOf(world: World, { namespace, name }: ServiceName, zone: Zone): readonly DnsRecord[] {
-  const cluster = new ClusterZone({ ...zoneOptions, zones: [zone.name], ttl: zone.ttl }, namesOf(world), []);
+export function recordsOf(cluster: ClusterState, { namespace, name }: ServiceName, zone: Zone): readonly DnsRecord[] {
+  const server = new ClusterZone({ ...zoneOptions, zones: [zone.name], ttl: zone.ttl }, namesOf(cluster), []);
   const full = `${name}.${namespace}.svc.${zone.name}`;
   const ask = (type: string): readonly DnsRecord[] => {
     const question = { name: full, type, class: 'IN' };
     const query = { question, name: full, transport: 'udp', client: '', recursionDesired: true } as const;
-    const reply = cluster.answer({ ...query, checkingDisabled: false, dnssecOk: false }, () => nowhere);
+    const reply = server.answer({ ...query, checkingDisabled: false, dnssecOk: false }, () => nowhere);
     return reply === undefined || reply instanceof Promise ? [] : reply.answers;
   };
   const found = ask('A');

@@ -3,7 +3,7 @@ import type { Service } from '../../generated/types/core-v1.ts';
 import type { Text } from '../model/language.ts';
 
 /** A way into a Service. */
-export type Door =
+export type EntryPoint =
   /** From a pod, by the Service's name. */
   | { readonly kind: 'name' }
   /** From outside, to a port of any machine. */
@@ -12,7 +12,7 @@ export type Door =
   | { readonly kind: 'outside'; readonly address: string };
 
 /** The ways into one port of a Service, the one for pods first. */
-export function doorsOf({ spec, status }: Service, port: number): readonly Door[] {
+export function entryPointsOf({ spec, status }: Service, port: number): readonly EntryPoint[] {
   const nodePort = spec.ports?.[port]?.nodePort ?? 0;
   const balanced = (status?.loadBalancer?.ingress ?? []).flatMap(({ ip, ipMode }) =>
     ip === undefined || ip === '' || ipMode === 'Proxy' ? [] : [ip],
@@ -27,10 +27,11 @@ export function doorsOf({ spec, status }: Service, port: number): readonly Door[
   ];
 }
 
-export const doorKey = (door: Door): string => (door.kind === 'outside' ? door.address : door.kind);
+export const entryPointKey = (entryPoint: EntryPoint): string =>
+  entryPoint.kind === 'outside' ? entryPoint.address : entryPoint.kind;
 
-export function doorText(door: Door): Text {
-  if (door.kind === 'name') return { en: 'from a pod', ko: '파드에서' };
-  const target = door.kind === 'node-port' ? `:${door.port}` : door.address;
+export function entryPointText(entryPoint: EntryPoint): Text {
+  if (entryPoint.kind === 'name') return { en: 'from a pod', ko: '파드에서' };
+  const target = entryPoint.kind === 'node-port' ? `:${entryPoint.port}` : entryPoint.address;
   return { en: `from outside, ${target}`, ko: `밖에서, ${target}` };
 }

@@ -3,7 +3,7 @@ import type { EndpointSlice } from '../../generated/types/discovery-v1.ts';
 import { rulesIn, type RuleTable } from '../../proxy/iptables/chains.ts';
 import { renderRules } from '../../proxy/iptables/render.ts';
 import { servicePorts, type ServicePortModel } from '../../proxy/service-model.ts';
-import type { World } from '../../recording/history/cluster-state.ts';
+import type { ClusterState } from '../../recording/history/cluster-state.ts';
 import { objectsOf } from '../model/model.ts';
 
 /** One line of iptables-save. */
@@ -31,8 +31,8 @@ const usualOptions = {
   nodeIps: [],
 } as const;
 
-export function slicesOf(world: World, { metadata }: Service): readonly EndpointSlice[] {
-  return objectsOf<EndpointSlice>(world, 'endpointslices.discovery.k8s.io')
+export function slicesOf(cluster: ClusterState, { metadata }: Service): readonly EndpointSlice[] {
+  return objectsOf<EndpointSlice>(cluster, 'endpointslices.discovery.k8s.io')
     .map(([, slice]) => slice)
     .filter(
       (slice) =>
@@ -42,8 +42,13 @@ export function slicesOf(world: World, { metadata }: Service): readonly Endpoint
 }
 
 /** Undefined if kube-proxy has nothing to do with this Service. */
-export function kernelRules(world: World, service: Service, port: number, node: Node): KernelRules | undefined {
-  const slices = slicesOf(world, service);
+export function kernelRules(
+  cluster: ClusterState,
+  service: Service,
+  port: number,
+  node: Node,
+): KernelRules | undefined {
+  const slices = slicesOf(cluster, service);
   const family = service.spec.clusterIP?.includes(':') === true ? 'IPv6' : 'IPv4';
   const view = { node: node.metadata.name ?? '', zone: node.metadata.labels?.[zoneLabel] ?? '', family } as const;
   const model = servicePorts(service, slices, view)[port];

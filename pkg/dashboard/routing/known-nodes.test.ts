@@ -1,10 +1,10 @@
 import type { Model } from '../model/model.ts';
-import { machinesSeen } from './known-nodes.ts';
+import { knownNodes } from './known-nodes.ts';
 
-const names = (machines: readonly string[], ofPods: readonly string[]): readonly string[] =>
-  machinesSeen({
-    machines: machines.map((name) => ({ name })),
-    workloads: [{ pods: ofPods.map((machine) => ({ machine })) }],
+const names = (nodes: readonly string[], ofPods: readonly string[]): readonly string[] =>
+  knownNodes({
+    nodes: nodes.map((name) => ({ name })),
+    workloads: [{ pods: ofPods.map((node) => ({ node })) }],
   } as unknown as Model).map(({ name }) => name);
 
 test('machines that may not be listed are those of the pods', () => {

@@ -1,6 +1,6 @@
 import type { ServicePortModel } from '../../proxy/service-model.ts';
 import type { Text } from '../model/language.ts';
-import type { Door } from './entry-points.ts';
+import type { EntryPoint } from './entry-points.ts';
 import type { ProxyMode } from './proxy-mode.ts';
 
 export const knownName = (name: string): Text => ({
@@ -57,8 +57,8 @@ export const otherProxy = (address: string): Text => ({
 
 export const notTold: Text = { en: 'That program does not tell how.', ko: '그 프로그램은 방법을 알려 주지 않습니다.' };
 
-export function outsideName(door: Door): Text {
-  return door.kind === 'node-port'
+export function outsideName(entryPoint: EntryPoint): Text {
+  return entryPoint.kind === 'node-port'
     ? {
         en: 'From outside one takes the address of any machine. The DNS of the cluster is not asked.',
         ko: '밖에서는 아무 노드의 주소나 씁니다. 클러스터 DNS에는 묻지 않습니다.',
@@ -69,23 +69,23 @@ export function outsideName(door: Door): Text {
       };
 }
 
-export function caught(door: Door, { clusterIp, sourceRanges }: ServicePortModel): Text {
-  if (door.kind === 'name')
+export function caught(entryPoint: EntryPoint, { clusterIp, sourceRanges }: ServicePortModel): Text {
+  if (entryPoint.kind === 'name')
     return {
       en: `No machine has \`${clusterIp}\`. A rule in the kernel of every machine catches it.`,
       ko: `\`${clusterIp}\` 주소를 가진 노드는 없습니다. 모든 노드의 커널에 있는 규칙이 붙잡습니다.`,
     };
-  if (door.kind === 'node-port')
+  if (entryPoint.kind === 'node-port')
     return {
-      en: `No program listens at port \`${door.port}\`. A rule in the kernel of every machine catches it.`,
-      ko: `\`${door.port}\` 포트에서 듣는 프로그램은 없습니다. 모든 노드의 커널에 있는 규칙이 붙잡습니다.`,
+      en: `No program listens at port \`${entryPoint.port}\`. A rule in the kernel of every machine catches it.`,
+      ko: `\`${entryPoint.port}\` 포트에서 듣는 프로그램은 없습니다. 모든 노드의 커널에 있는 규칙이 붙잡습니다.`,
     };
   const ranges = sourceRanges.join(', ');
   const only: Text =
     ranges === '' ? { en: '', ko: '' } : { en: ` Only \`${ranges}\` may come in.`, ko: ` \`${ranges}\`만 들어옵니다.` };
   return {
-    en: `\`${door.address}\` leads to the machines, and a rule in the kernel of each catches it.${only.en}`,
-    ko: `\`${door.address}\` 주소는 노드들로 이어지고, 각 노드의 커널에 있는 규칙이 붙잡습니다.${only.ko}`,
+    en: `\`${entryPoint.address}\` leads to the machines, and a rule in the kernel of each catches it.${only.en}`,
+    ko: `\`${entryPoint.address}\` 주소는 노드들로 이어지고, 각 노드의 커널에 있는 규칙이 붙잡습니다.${only.ko}`,
   };
 }
 
@@ -94,9 +94,9 @@ export const refused: Text = {
   ko: '준비된 파드가 없어 이 규칙이 요청을 바로 거부합니다.',
 };
 
-export const dropped = (machine: string): Text => ({
-  en: `This Service leads only to pods of the same machine, and \`${machine}\` has no ready one: the request is dropped.`,
-  ko: `이 서비스는 같은 노드의 파드로만 연결하는데 \`${machine}\`에는 준비된 파드가 없어 요청이 버려집니다.`,
+export const dropped = (node: string): Text => ({
+  en: `This Service leads only to pods of the same machine, and \`${node}\` has no ready one: the request is dropped.`,
+  ko: `이 서비스는 같은 노드의 파드로만 연결하는데 \`${node}\`에는 준비된 파드가 없어 요청이 버려집니다.`,
 });
 
 function spanOf(seconds: number): Text {
@@ -111,7 +111,13 @@ const join = (...texts: readonly Text[]): Text => ({
 });
 
 /** `count` pods may get the request, of `ready` ones in the cluster. */
-export function chosen(count: number, ready: number, port: ServicePortModel, door: Door, machine: string): Text {
+export function chosen(
+  count: number,
+  ready: number,
+  port: ServicePortModel,
+  entryPoint: EntryPoint,
+  node: string,
+): Text {
   const chance: Text =
     count === 1
       ? {
@@ -122,19 +128,18 @@ export function chosen(count: number, ready: number, port: ServicePortModel, doo
           en: `Each rule is tried in turn. In the end every pod has \`1 in ${count}\`.`,
           ko: `규칙을 차례로 시도합니다. 결국 파드마다 \`${count}분의 1\`입니다.`,
         };
-  const isLocal = door.kind === 'name' ? port.internalLocal : port.externalLocal;
+  const isLocal = entryPoint.kind === 'name' ? port.internalLocal : port.externalLocal;
   const extra: Text[] = [];
   if (ready === 0)
     extra.push({
       en: 'None is ready, but those that stop still answer.',
       ko: '준비된 파드는 없지만 종료 중인 파드가 아직 답합니다.',
     });
-  else if (isLocal)
-    extra.push({ en: `Only pods on \`${machine}\` are asked.`, ko: `\`${machine}\`의 파드에만 묻습니다.` });
+  else if (isLocal) extra.push({ en: `Only pods on \`${node}\` are asked.`, ko: `\`${node}\`의 파드에만 묻습니다.` });
   else if (count < ready)
     extra.push({
-      en: `Of ${ready} ready pods, those near \`${machine}\` are asked.`,
-      ko: `준비된 파드 ${ready}개 중 \`${machine}\`에 가까운 것에만 묻습니다.`,
+      en: `Of ${ready} ready pods, those near \`${node}\` are asked.`,
+      ko: `준비된 파드 ${ready}개 중 \`${node}\`에 가까운 것에만 묻습니다.`,
     });
   if (port.affinitySeconds > 0) {
     const span = spanOf(port.affinitySeconds);

@@ -3,12 +3,12 @@ import { replay } from '../../addons/dns/testing/transcript.ts';
 import { must } from '../../base/assert.ts';
 import type { ApiObject } from '../../client/resource.ts';
 import type { Node, Service } from '../../generated/types/core-v1.ts';
-import { World } from '../../recording/history/cluster-state.ts';
-import { backendsOf, throwDice, type Backend } from './backends.ts';
-import { doorKey, doorsOf } from './entry-points.ts';
+import { ClusterState } from '../../recording/history/cluster-state.ts';
+import { backendsOf, pickBackend, type Backend } from './backends.ts';
+import { entryPointKey, entryPointsOf } from './entry-points.ts';
 import { kernelRules } from './kernel-rules.ts';
-import { requestWay } from './route.ts';
-import { usualZone } from './dns-records.ts';
+import { routeRequest } from './route.ts';
+import { defaultZone } from './dns-records.ts';
 
 const object = (kind: string, name: string, rest: object): ApiObject =>
   ({ apiVersion: 'v1', kind, metadata: { name, namespace: 'default' }, ...rest }) as unknown as ApiObject;
@@ -69,45 +69,48 @@ const objects: readonly (readonly [string, ApiObject])[] = [
   ['endpointslices.discovery.k8s.io', slice('stopping', '198.19.1.8@worker-1~')],
 ];
 
-const world = new World(
+const cluster = new ClusterState(
   objects.map(([resource, made]) => [`${resource}/${made.metadata.namespace}/${made.metadata.name}`, made]),
 );
 const find = <T>(resource: string, name: string): T & ApiObject =>
-  must(world.get(`${resource}/default/${name}`), name) as T & ApiObject;
+  must(cluster.get(`${resource}/default/${name}`), name) as T & ApiObject;
 
 /** `web`, `open node-port worker-2`: a Service, its door, and the machine. */
-function tell(input: string): string {
-  const [name = '', key = 'name', machine = 'worker-1'] = input.split(' ');
+function describeChange(input: string): string {
+  const [name = '', key = 'name', node = 'worker-1'] = input.split(' ');
   const asked = find<Service>('services', name);
-  const door = must(
-    doorsOf(asked, 0).find((one) => doorKey(one) === key),
+  const entryPoint = must(
+    entryPointsOf(asked, 0).find((one) => entryPointKey(one) === key),
     `door ${key}`,
   );
-  const way = requestWay(world, {
+  const route = routeRequest(cluster, {
     service: asked,
-    door,
+    entryPoint,
     port: 0,
-    machine: find<Node>('nodes', machine),
-    zone: usualZone,
+    node: find<Node>('nodes', node),
+    zone: defaultZone,
   });
-  const stops = [way.name, way.address, way.dice].flatMap(({ text, raw }) => [
+  const stops = [route.name, route.address, route.balancing].flatMap(({ text, raw }) => [
     text.en,
     text.ko,
     ...(raw === '' ? [] : raw.split('\n').map((line) => `    ${line}`)),
   ]);
-  const dice = way.backends.map(
+  const balancing = route.backends.map(
     ({ address, port, probability }) => `${(probability ?? 1).toFixed(2)} ${address}:${port}`,
   );
-  return [way.command, ...stops, ...dice].join('\n');
+  return [route.command, ...stops, ...balancing].join('\n');
 }
 
 test('the ways of requests, in both languages', () => {
-  const { expected, actual } = replay(path.join(__dirname, 'testdata/routes.txt'), tell);
+  const { expected, actual } = replay(path.join(__dirname, 'testdata/routes.txt'), describeChange);
   expect(actual).toBe(expected);
 });
 
 test('the dice of the rules give every pod the same share', () => {
-  const rules = must(kernelRules(world, find<Service>('services', 'web'), 0, find<Node>('nodes', 'worker-1')), 'rules');
+  const rules = must(
+    kernelRules(cluster, find<Service>('services', 'web'), 0, find<Node>('nodes', 'worker-1')),
+    'rules',
+  );
   const entry = must(rules.of('nat', 'KUBE-SERVICES')[0], 'an entry');
   const backends: readonly Backend[] = backendsOf(rules, / -j (\S+)/.exec(entry.text)?.[1] ?? '');
   // Evenly spread numbers in place of random ones: each rule gets a share of its own.
@@ -115,9 +118,9 @@ test('the dice of the rules give every pod the same share', () => {
   for (let i = 0; i < 60; i++)
     for (let j = 0; j < 60; j++) {
       const numbers = [(i + 0.5) / 60, (j + 0.5) / 60];
-      const place = throwDice(backends, () => numbers.shift() ?? 0);
+      const place = pickBackend(backends, () => numbers.shift() ?? 0);
       wins[place] = (wins[place] ?? 0) + 1;
     }
   expect(wins).toEqual([1200, 1200, 1200]);
-  expect(throwDice([], () => 0)).toBe(-1);
+  expect(pickBackend([], () => 0)).toBe(-1);
 });

@@ -26,7 +26,7 @@ const ofConnection: ReadonlySet<string> = new Set(['connection', 'keep-alive', '
 const handshake = ['sec-websocket-key', 'sec-websocket-version', 'sec-websocket-extensions'] as const;
 
 /** Passes requests on to the API server of a kubeconfig, as its user. */
-export class ClusterWay {
+export class ApiProxy {
   readonly #config: ClientConfig;
   readonly #credentials: CredentialFiles;
   #agent: HttpsAgent | undefined;
@@ -45,7 +45,7 @@ export class ClusterWay {
   }
 
   /** While the server does not answer, connections end without a word, as its own would. */
-  pass(request: IncomingMessage, response: ServerResponse): void {
+  handle(request: IncomingMessage, response: ServerResponse): void {
     const outgoing = this.#open(request, {});
     outgoing.on('response', (answer) => {
       const headers = Object.entries(answer.headers).filter(([name]) => !ofConnection.has(name));
@@ -99,7 +99,7 @@ export class ClusterWay {
   #open(request: IncomingMessage, more: Readonly<Record<string, string>>): ClientRequest {
     const server = new URL(this.#config.server);
     const token = this.#credentials.token();
-    const kept = passedOn.flatMap((name) => {
+    const reuse = passedOn.flatMap((name) => {
       const value = request.headers[name];
       return value === undefined ? [] : [[name, value] as const];
     });
@@ -110,7 +110,7 @@ export class ClusterWay {
       // A kubeconfig's server may lie below a path, as behind Rancher.
       path: server.pathname.replace(/\/$/, '') + (request.url ?? '/'),
       headers: {
-        ...Object.fromEntries(kept),
+        ...Object.fromEntries(reuse),
         ...more,
         ...(token !== undefined && { authorization: `Bearer ${token}` }),
       },

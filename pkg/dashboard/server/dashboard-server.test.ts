@@ -7,9 +7,9 @@ import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { WebSocket, WebSocketServer } from 'ws';
 import { SystemClock } from '../../base/clock.ts';
-import { PageFiles } from './static-files.ts';
-import { ClusterWay } from './api-proxy.ts';
-import { PageServer } from './dashboard-server.ts';
+import { StaticFiles } from './static-files.ts';
+import { ApiProxy } from './api-proxy.ts';
+import { DashboardServer } from './dashboard-server.ts';
 
 const token = 'a-token';
 const asked: { readonly url: string | undefined; readonly headers: IncomingHttpHeaders }[] = [];
@@ -42,9 +42,9 @@ beforeAll(async () => {
   const socket = createSocket();
   await once(socket.listen(0, '127.0.0.1'), 'listening');
   port = (socket.address() as AddressInfo).port;
-  const subject = new ClusterWay({ server, token: { kind: 'inline', text: 'of-the-kubeconfig' } }, new SystemClock());
-  const files = new PageFiles(path.join(folder, 'page.json'));
-  running = new PageServer({ files, token, subject, socket }).run(stop.signal);
+  const backend = new ApiProxy({ server, token: { kind: 'inline', text: 'of-the-kubeconfig' } }, new SystemClock());
+  const files = new StaticFiles(path.join(folder, 'page.json'));
+  running = new DashboardServer({ files, token, backend, socket }).run(stop.signal);
 });
 afterAll(async () => {
   stop.abort();

@@ -5,28 +5,28 @@ import { errorMessage } from '../../base/errors.ts';
 import { endStalledClients, httpLimits } from '../../base/http-limits.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import { aborted } from '../../base/signals.ts';
-import type { PageFiles } from './static-files.ts';
-import { asksThisMachine, refusalOf, type Refusal } from './request-guard.ts';
+import type { StaticFiles } from './static-files.ts';
+import { isLoopbackHost, checkRequest, type Rejection } from './request-guard.ts';
 
 /** What the page is about. Its requests have come with the token. */
-export interface Subject {
-  pass(request: IncomingMessage, response: ServerResponse): void;
+export interface Backend {
+  handle(request: IncomingMessage, response: ServerResponse): void;
   upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void;
   close(): void;
 }
 
-export interface PageServerOptions {
-  readonly files: PageFiles;
+export interface DashboardServerOptions {
+  readonly files: StaticFiles;
   /** Whoever has it may do what the subject lets its user do. */
   readonly token: string;
-  readonly subject: Subject;
+  readonly backend: Backend;
   /** Listens at 127.0.0.1 already, or is the number of an open file that does. */
   readonly socket: SocketServer | { readonly fd: number };
 }
 
 const json = { 'content-type': 'application/json', 'x-content-type-options': 'nosniff' };
 
-function statusText({ status, reason, message }: Refusal): string {
+function statusText({ status, reason, message }: Rejection): string {
   return `${JSON.stringify({ kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure', message, reason, code: status })}\n`;
 }
 
@@ -35,11 +35,11 @@ function statusText({ status, reason, message }: Refusal): string {
  * users of the machine, and pages elsewhere that the same browser has open, reach the port, too: everything but the page's own
  * files needs the token.
  */
-export class PageServer implements Runnable {
+export class DashboardServer implements Runnable {
   readonly name = 'page';
-  readonly #options: PageServerOptions;
+  readonly #options: DashboardServerOptions;
 
-  constructor(options: PageServerOptions) {
+  constructor(options: DashboardServerOptions) {
     this.#options = options;
   }
 
@@ -64,21 +64,21 @@ export class PageServer implements Runnable {
     });
     server.closeAllConnections();
     for (const socket of upgraded) socket.destroy();
-    this.#options.subject.close();
+    this.#options.backend.close();
     await closed;
   }
 
   /** Returns the connections that the server no longer counts as its own. */
   #takeUpgrades(server: Server): ReadonlySet<Duplex> {
-    const { token, subject } = this.#options;
+    const { token, backend } = this.#options;
     const open = new Set<Duplex>();
     server.on('upgrade', (request, socket, head) => {
       open.add(socket);
       socket.on('close', () => open.delete(socket)).on('error', () => socket.destroy());
-      const refusal = refusalOf(request.headers, token);
+      const rejection = checkRequest(request.headers, token);
       try {
-        if (refusal === undefined) subject.upgrade(request, socket, head);
-        else socket.end(`HTTP/1.1 ${refusal.status} ${refusal.reason}\r\nconnection: close\r\n\r\n`);
+        if (rejection === undefined) backend.upgrade(request, socket, head);
+        else socket.end(`HTTP/1.1 ${rejection.status} ${rejection.reason}\r\nconnection: close\r\n\r\n`);
       } catch {
         socket.end('HTTP/1.1 502 Bad Gateway\r\nconnection: close\r\n\r\n');
       }
@@ -87,21 +87,21 @@ export class PageServer implements Runnable {
   }
 
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const { files, token, subject } = this.#options;
+    const { files, token, backend } = this.#options;
     const { method = 'GET', headers } = request;
     const [path = '/'] = (request.url ?? '/').split('?');
     if (path === '/') {
       response.writeHead(307, { location: '/glass/' }).end();
       return;
     }
-    const page = asksThisMachine(headers) ? await files.answer({ method, path, headers }) : undefined;
-    if (page !== undefined) {
-      response.writeHead(page.status, { ...page.headers, 'content-length': String(page.body.length) });
-      response.end(method === 'HEAD' ? undefined : page.body);
+    const store = isLoopbackHost(headers) ? await files.serve({ method, path, headers }) : undefined;
+    if (store !== undefined) {
+      response.writeHead(store.status, { ...store.headers, 'content-length': String(store.body.length) });
+      response.end(method === 'HEAD' ? undefined : store.body);
       return;
     }
-    const refusal = refusalOf(headers, token);
-    if (refusal === undefined) subject.pass(request, response);
-    else response.writeHead(refusal.status, json).end(statusText(refusal));
+    const rejection = checkRequest(headers, token);
+    if (rejection === undefined) backend.handle(request, response);
+    else response.writeHead(rejection.status, json).end(statusText(rejection));
   }
 }

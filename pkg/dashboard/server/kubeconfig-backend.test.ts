@@ -5,8 +5,8 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { SystemClock } from '../../base/clock.ts';
-import { KubeconfigCluster } from './kubeconfig-backend.ts';
-import { RecordedCluster } from './recording-backend.ts';
+import { KubeconfigBackend } from './kubeconfig-backend.ts';
+import { RecordingBackend } from './recording-backend.ts';
 
 const directory = mkdtempSync(path.join(tmpdir(), 'kubeconfig-cluster-'));
 const file = path.join(directory, 'config');
@@ -40,8 +40,8 @@ test('the cluster is chosen once; only its credentials are read again', async ()
     serve(({ headers }, response) => response.end(`${name} ${headers.authorization}`));
   const [dev, prod] = [await apiServer('dev'), await apiServer('prod')];
   writeKubeconfig('dev', { dev, prod }, { token: 'first' });
-  const cluster = new KubeconfigCluster(file, undefined, new SystemClock());
-  const dashboard = await serve((request, response) => cluster.pass(request, response));
+  const cluster = new KubeconfigBackend(file, undefined, new SystemClock());
+  const dashboard = await serve((request, response) => cluster.handle(request, response));
   const ask = async () => (await fetch(dashboard)).text();
   expect(await ask()).toBe('dev Bearer first');
   writeKubeconfig('prod', { dev, prod }, { token: 'second' });
@@ -52,14 +52,14 @@ test('the cluster is chosen once; only its credentials are read again', async ()
 
 test('a missing token file is reported when the cluster is opened', () => {
   writeKubeconfig('dev', { dev: 'http://127.0.0.1:1' }, { tokenFile: 'absent' });
-  expect(() => new KubeconfigCluster(file, undefined, new SystemClock()).open()).toThrow(
+  expect(() => new KubeconfigBackend(file, undefined, new SystemClock()).open()).toThrow(
     expect.objectContaining({ name: 'KubeconfigError', message: expect.stringMatching(/^cannot read .*absent/) }),
   );
 });
 
 test('a recording that fails while it is read ends only that response', async () => {
-  const recorded = new RecordedCluster(directory);
-  const dashboard = await serve((request, response) => recorded.pass(request, response));
+  const recorded = new RecordingBackend(directory);
+  const dashboard = await serve((request, response) => recorded.handle(request, response));
   await expect(fetch(dashboard + recorded.path).then((response) => response.text())).rejects.toThrow();
   expect((await fetch(dashboard)).status).toBe(404);
 });

@@ -4,8 +4,8 @@ import type { Duplex } from 'node:stream';
 import { readYaml } from '../../api/yaml/read-yaml.ts';
 import type { Clock } from '../../base/clock.ts';
 import { KubeconfigError, loadKubeconfig } from '../../client/kubeconfig.ts';
-import { ClusterWay } from './api-proxy.ts';
-import type { Subject } from './dashboard-server.ts';
+import { ApiProxy } from './api-proxy.ts';
+import type { Backend } from './dashboard-server.ts';
 
 function currentContext(file: string): string {
   return (readYaml(readFileSync(file)) as { readonly 'current-context'?: string })['current-context'] ?? '';
@@ -15,12 +15,12 @@ function currentContext(file: string): string {
  * One cluster of a kubeconfig. The context and its server are chosen once: later changes of the file renew only the
  * credentials, so that the dashboard never shows one cluster and writes to another. The file need not exist yet.
  */
-export class KubeconfigCluster implements Subject {
+export class KubeconfigBackend implements Backend {
   readonly #file: string;
   readonly #clock: Clock;
   #context: string | undefined;
   #server: string | undefined;
-  #way: ClusterWay | undefined;
+  #way: ApiProxy | undefined;
   #stamp = '';
 
   constructor(file: string, context: string | undefined, clock: Clock) {
@@ -30,7 +30,7 @@ export class KubeconfigCluster implements Subject {
   }
 
   /** Throws KubeconfigError if the file has not named a usable cluster yet. */
-  open(): ClusterWay {
+  open(): ApiProxy {
     const { mtimeMs = 0, size = 0, ino = 0 } = statSync(this.#file, { throwIfNoEntry: false }) ?? {};
     const stamp = `${mtimeMs} ${size} ${ino}`;
     if (this.#way !== undefined && stamp === this.#stamp) return this.#way;
@@ -44,20 +44,20 @@ export class KubeconfigCluster implements Subject {
     return this.#way;
   }
 
-  #load(): ClusterWay {
+  #load(): ApiProxy {
     const config = loadKubeconfig(this.#file, this.#context === undefined ? {} : { context: this.#context });
     if (config.server !== (this.#server ?? config.server))
       throw new KubeconfigError('malformed', `kubeconfig ${this.#file}: the context names another server now`);
-    const way = new ClusterWay(config, this.#clock);
+    const way = new ApiProxy(config, this.#clock);
     this.#context ??= currentContext(this.#file);
     this.#server = config.server;
     return way;
   }
 
-  pass(request: IncomingMessage, response: ServerResponse): void {
+  handle(request: IncomingMessage, response: ServerResponse): void {
     const way = this.#openIfThere();
     if (way === undefined) response.destroy();
-    else way.pass(request, response);
+    else way.handle(request, response);
   }
 
   upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
@@ -70,7 +70,7 @@ export class KubeconfigCluster implements Subject {
     this.#way?.close();
   }
 
-  #openIfThere(): ClusterWay | undefined {
+  #openIfThere(): ApiProxy | undefined {
     try {
       return this.open();
     } catch {

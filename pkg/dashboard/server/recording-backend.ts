@@ -3,10 +3,10 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import path from 'node:path';
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream';
-import type { Subject } from './dashboard-server.ts';
+import type { Backend } from './dashboard-server.ts';
 
 /** Gives the page one file, and nothing else: there is no cluster behind it. */
-export class RecordedCluster implements Subject {
+export class RecordingBackend implements Backend {
   readonly #file: string;
   /** Where the page finds it. */
   readonly path: string;
@@ -16,7 +16,7 @@ export class RecordedCluster implements Subject {
     this.path = `/recordings/${encodeURIComponent(path.basename(file))}`;
   }
 
-  pass(request: IncomingMessage, response: ServerResponse): void {
+  handle(request: IncomingMessage, response: ServerResponse): void {
     if (request.url !== this.path || request.method !== 'GET') {
       response.writeHead(404, { 'content-type': 'text/plain' }).end('there is a recording here, and no cluster\n');
       return;

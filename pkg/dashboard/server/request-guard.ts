@@ -12,12 +12,12 @@ const digest = (text: string): Buffer => createHash('sha256').update(text).diges
  * Whether a request names this machine as its server. A page elsewhere may give its own name the address 127.0.0.1, so that a
  * browser takes what answers there for a part of it; the name stays in Host. The port may be another one: that of a tunnel.
  */
-export function asksThisMachine({ host = '' }: IncomingHttpHeaders): boolean {
+export function isLoopbackHost({ host = '' }: IncomingHttpHeaders): boolean {
   return loopbackNames.has(host.replace(/:\d+$/, ''));
 }
 
 /** Whether a request comes from a page of this server, or from no page at all. */
-export function isFromOwnPage({ host = '', origin, 'sec-fetch-site': site }: IncomingHttpHeaders): boolean {
+export function isSameOrigin({ host = '', origin, 'sec-fetch-site': site }: IncomingHttpHeaders): boolean {
   return (
     (origin === undefined || origin === `http://${host}`) && (site === undefined || /^(same-origin|none)$/.test(site))
   );
@@ -40,17 +40,17 @@ export function hasToken(headers: IncomingHttpHeaders, token: string): boolean {
   );
 }
 
-export interface Refusal {
+export interface Rejection {
   readonly status: number;
   readonly reason: string;
   readonly message: string;
 }
 
 /** Why a request may not reach the cluster; undefined if it may. */
-export function refusalOf(headers: IncomingHttpHeaders, token: string): Refusal | undefined {
-  if (!asksThisMachine(headers))
+export function checkRequest(headers: IncomingHttpHeaders, token: string): Rejection | undefined {
+  if (!isLoopbackHost(headers))
     return { status: 403, reason: 'Forbidden', message: 'this server answers at 127.0.0.1 and localhost only' };
-  if (!isFromOwnPage(headers))
+  if (!isSameOrigin(headers))
     return { status: 403, reason: 'Forbidden', message: 'pages of other servers may not ask this one' };
   if (!hasToken(headers, token))
     return {

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { findPageFiles, PageFiles, type PageAnswer } from './static-files.ts';
+import { findDashboardBundle, StaticFiles, type StaticResponse } from './static-files.ts';
 
 let folder = '';
 beforeAll(() => {
@@ -13,8 +13,8 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-async function ask(asked: string, headers = {}, method = 'GET'): Promise<PageAnswer | undefined> {
-  return new PageFiles(findPageFiles(folder) ?? '').answer({ method, path: asked, headers });
+async function ask(asked: string, headers = {}, method = 'GET'): Promise<StaticResponse | undefined> {
+  return new StaticFiles(findDashboardBundle(folder) ?? '').serve({ method, path: asked, headers });
 }
 
 test('a folder answers with its index, compressed for whoever takes that', async () => {

@@ -4,20 +4,20 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
 
-export interface PageRequest {
+export interface StaticRequest {
   readonly method: string;
   /** Without the query. */
   readonly path: string;
   readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>;
 }
 
-export interface PageAnswer {
+export interface StaticResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Buffer;
 }
 
-interface PageFile {
+interface StaticFile {
   readonly type: string;
   readonly gzip: Buffer;
   readonly tag: string;
@@ -58,23 +58,23 @@ const alwaysHeaders = {
 };
 
 const gunzipAsync = promisify(gunzip);
-const plain = (status: number, text: string, more: Readonly<Record<string, string>> = {}): PageAnswer => ({
+const plain = (status: number, text: string, more: Readonly<Record<string, string>> = {}): StaticResponse => ({
   status,
   headers: { ...alwaysHeaders, 'content-type': 'text/plain; charset=utf-8', ...more },
   body: Buffer.from(`${text}\n`),
 });
 
 /** The build puts the page into one file beside the programs, each part compressed: `{"page.js": "H4sI..."}`. */
-export function findPageFiles(programFolder: string): string | undefined {
+export function findDashboardBundle(programFolder: string): string | undefined {
   return ['page.json', 'coxswain/page.json', '../coxswain/page.json']
     .map((name) => path.join(programFolder, name))
     .find((file) => existsSync(file));
 }
 
 /** The page's files, for any server. They hold nothing of a cluster, so that nobody need log in to read them. */
-export class PageFiles {
+export class StaticFiles {
   readonly #source: string;
-  #files: ReadonlyMap<string, PageFile> | undefined;
+  #files: ReadonlyMap<string, StaticFile> | undefined;
 
   /** Nothing is read before the first request. */
   constructor(source: string) {
@@ -82,7 +82,7 @@ export class PageFiles {
   }
 
   /** Undefined for paths that are not the page's. */
-  async answer({ method, path: asked, headers }: PageRequest): Promise<PageAnswer | undefined> {
+  async serve({ method, path: asked, headers }: StaticRequest): Promise<StaticResponse | undefined> {
     if (asked === pageRoot.slice(0, -1)) return plain(308, 'see /glass/', { location: pageRoot });
     if (!asked.startsWith(pageRoot)) return undefined;
     if (method !== 'GET' && method !== 'HEAD') return plain(405, 'only GET and HEAD', { allow: 'GET, HEAD' });
@@ -109,7 +109,7 @@ export class PageFiles {
   }
 }
 
-function readFiles(source: string): ReadonlyMap<string, PageFile> {
+function readFiles(source: string): ReadonlyMap<string, StaticFile> {
   const packed = JSON.parse(readFileSync(source, 'utf8')) as Readonly<Record<string, string>>;
   return new Map(
     Object.entries(packed).map(([name, text]) => {

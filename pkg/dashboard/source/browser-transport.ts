@@ -1,7 +1,7 @@
 import type { Transport } from '../../client/transport.ts';
 
 /** As much of a WebSocket as the page uses: a cluster without a network has some, too. */
-export interface PageSocket {
+export interface BrowserSocket {
   binaryType: 'arraybuffer' | 'blob';
   onopen: ((event: Event) => void) | null;
   onmessage: ((event: MessageEvent) => void) | null;
@@ -15,9 +15,9 @@ export interface PageSocket {
 }
 
 /** The way to the cluster that the page is about. */
-export interface PageTransport extends Transport {
+export interface BrowserTransport extends Transport {
   /** How far the cluster's time is ahead of this computer's, where that is known without asking. */
   readonly aheadMs?: number;
   /** For what goes on: browsers open only six ordinary connections to a server. */
-  openSocket(path: string, protocol: string): PageSocket;
+  openSocket(path: string, protocol: string): BrowserSocket;
 }

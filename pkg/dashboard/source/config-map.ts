@@ -1,5 +1,5 @@
 import type { Transport } from '../../client/transport.ts';
-import { askJson } from '../../recording/get-json.ts';
+import { getJson } from '../../recording/get-json.ts';
 
 interface ConfigMaps {
   readonly items?: readonly { readonly data?: Readonly<Record<string, string>> }[];
@@ -14,6 +14,6 @@ export async function readSetting(
 ): Promise<string | undefined> {
   // A list of one: browsers write an error into their console for each 404.
   const path = `/api/v1/namespaces/kube-system/configmaps?fieldSelector=metadata.name%3D${name}`;
-  const { status, body } = await askJson<ConfigMaps>(transport, path, signal);
+  const { status, body } = await getJson<ConfigMaps>(transport, path, signal);
   return status === 200 ? body.items?.[0]?.data?.[key] : undefined;
 }

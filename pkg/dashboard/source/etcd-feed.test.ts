@@ -1,5 +1,5 @@
 import type { Transport } from '../../client/transport.ts';
-import { followStore } from './etcd-feed.ts';
+import { pollEtcdStatus } from './etcd-feed.ts';
 
 /** Answers with these statuses in turn, each as soon as it is asked. */
 function server(...statuses: readonly number[]): Transport {
@@ -31,7 +31,7 @@ test.each([
     heard.push(answer);
     stop.abort();
   };
-  await followStore(server(status), hear, stop.signal);
+  await pollEtcdStatus(server(status), hear, stop.signal);
   expect(heard).toEqual([expected]);
 });
 
@@ -42,6 +42,6 @@ test('a store that is lost for a moment is asked again', async () => {
     heard.push(typeof answer);
     if (heard.length === 2) stop.abort();
   };
-  await followStore(server(503, 200), hear, stop.signal);
+  await pollEtcdStatus(server(503, 200), hear, stop.signal);
   expect(heard).toEqual(['string', 'object']);
 });

@@ -1,6 +1,6 @@
 import type { Transport } from '../../client/transport.ts';
-import type { StoreFrames } from '../model/etcd-samples.ts';
-import { askJson } from '../../recording/get-json.ts';
+import type { EtcdSamples } from '../model/etcd-samples.ts';
+import { getJson } from '../../recording/get-json.ts';
 
 /** An election takes about a second: often enough to see it. */
 const periodMs = 500;
@@ -10,27 +10,27 @@ const lostMs = 1000;
 const refusedMs = 10_000;
 
 /** Why nothing is heard. `untold`: this API server has no such path. */
-export type StoreProblem = 'forbidden' | 'untold' | 'unreachable';
+export type EtcdFeedError = 'forbidden' | 'untold' | 'unreachable';
 
-type Answer = Parameters<StoreFrames['add']>[0];
+type Answer = Parameters<EtcdSamples['add']>[0];
 
 /** A call, so that the compiler does not take the answer of an earlier one for true. */
 const stopped = ({ aborted }: AbortSignal): boolean => aborted;
 
-function problemOf(status: number | undefined): StoreProblem | undefined {
+function problemOf(status: number | undefined): EtcdFeedError | undefined {
   if (status === 200) return undefined;
   if (status === 401 || status === 403) return 'forbidden';
   return status === 404 ? 'untold' : 'unreachable';
 }
 
 /** Asks the API server for the members of its store again and again, until the signal ends it. */
-export async function followStore(
+export async function pollEtcdStatus(
   transport: Transport,
-  heard: (answer: Answer | StoreProblem) => void,
+  heard: (answer: Answer | EtcdFeedError) => void,
   signal: AbortSignal,
 ): Promise<void> {
   while (!signal.aborted) {
-    const answer = await askJson<Answer>(transport, '/debug/raft', signal).catch(() => undefined);
+    const answer = await getJson<Answer>(transport, '/debug/raft', signal).catch(() => undefined);
     if (signal.aborted) return;
     const problem = problemOf(answer?.status);
     if (problem !== undefined) heard(problem);

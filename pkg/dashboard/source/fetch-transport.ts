@@ -1,6 +1,6 @@
 import { ClientError } from '../../client/client-error.ts';
 import type { TransportRequest, TransportResponse } from '../../client/transport.ts';
-import type { PageTransport } from './browser-transport.ts';
+import type { BrowserTransport } from './browser-transport.ts';
 
 async function* textOf(body: ReadableStream<Uint8Array> | null): AsyncGenerator<string> {
   if (body === null) return;
@@ -18,7 +18,7 @@ const unreachable = (cause: unknown): ClientError =>
   new ClientError('unavailable', 'the server does not answer', { status: 0, reason: '' }, { cause });
 
 /** Requests as a browser sends them, to the server that the page is about. */
-export class FetchTransport implements PageTransport {
+export class FetchTransport implements BrowserTransport {
   readonly #base: string;
   readonly #token: string | undefined;
 

@@ -6,7 +6,7 @@ import type { JsonObject } from '../../base/json.ts';
 import { apiVersionOf, type ApiObject } from '../../client/resource.ts';
 import type { Transport, TransportRequest, TransportResponse } from '../../client/transport.ts';
 import { resourceName } from '../../recording/history/change.ts';
-import type { World } from '../../recording/history/cluster-state.ts';
+import type { ClusterState } from '../../recording/history/cluster-state.ts';
 import { recordedKinds, type RecordedKind } from './recorded-kinds.ts';
 
 interface Answer {
@@ -58,13 +58,13 @@ function placeOf(path: string): Place | undefined {
  * Answers kubectl's reads from the cluster as it was at one moment, as its API server would have: lists, objects,
  * selectors, and the tables that `kubectl get` prints, with ages of that moment.
  */
-export class PastTransport implements Transport {
-  readonly #world: World;
+export class HistoryTransport implements Transport {
+  readonly #current: ClusterState;
   readonly #nowMs: number;
   readonly #revision: number;
 
-  constructor(world: World, nowMs: number, revision: number) {
-    this.#world = world;
+  constructor(cluster: ClusterState, nowMs: number, revision: number) {
+    this.#current = cluster;
     this.#nowMs = nowMs;
     this.#revision = revision;
   }
@@ -120,7 +120,7 @@ export class PastTransport implements Transport {
         'metadata.namespace': metadata.namespace ?? '',
         ...behavior.selectableFields?.(object),
       });
-    return [...this.#world.of(resourceName(row))]
+    return [...this.#current.of(resourceName(row))]
       .filter(([, object]) => matches(object, object as unknown as JsonObject))
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(([, object]) => object);

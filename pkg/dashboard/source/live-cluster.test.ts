@@ -1,9 +1,9 @@
 import { History } from '../../recording/history/history.ts';
 import { LiveCluster } from './live-cluster.ts';
-import type { PageTransport } from './browser-transport.ts';
+import type { BrowserTransport } from './browser-transport.ts';
 
 test('a compaction between the search for the oldest revision and the first list does not stop the dashboard', async () => {
-  const transport: PageTransport = {
+  const transport: BrowserTransport = {
     send: ({ path }) => {
       const isFirstList = path.includes('resourceVersionMatch=Exact') && !path.includes('limit=');
       return Promise.resolve({

@@ -3,8 +3,8 @@ import { apiVersionOf, collectionPath, type ApiObject, type Resource } from '../
 import type { WatchEvent } from '../../client/watch-stream.ts';
 import { idOf, resourceName, type ObjectId } from '../../recording/history/change.ts';
 import type { History } from '../../recording/history/history.ts';
-import { askJson } from '../../recording/get-json.ts';
-import type { PageTransport } from './browser-transport.ts';
+import { getJson } from '../../recording/get-json.ts';
+import type { BrowserTransport } from './browser-transport.ts';
 import { oldestRevision } from '../../recording/oldest-revision.ts';
 import { watchBySocket } from './watch-socket.ts';
 import { watchedResources } from '../../recording/watched-resources.ts';
@@ -20,7 +20,7 @@ const retryMs = 4000;
 
 export interface Connection {
   /** Resources that this user may not list. */
-  readonly hidden: ReadonlySet<string>;
+  readonly forbidden: ReadonlySet<string>;
   /** Resources whose objects are there. */
   readonly loaded: ReadonlySet<string>;
   /** Since when nothing was heard, by the server's clock. */
@@ -30,16 +30,16 @@ export interface Connection {
   /** Whether there were changes before the first that the server still knows. */
   readonly isCompacted: boolean;
   /** What the server said when it refused everything. */
-  readonly refusal: string | undefined;
+  readonly authError: string | undefined;
 }
 
 export const notConnected: Connection = {
-  hidden: new Set(),
+  forbidden: new Set(),
   loaded: new Set(),
   lostSince: undefined,
   gaps: [],
   isCompacted: false,
-  refusal: undefined,
+  authError: undefined,
 };
 
 interface List {
@@ -53,7 +53,7 @@ interface List {
  * Kubernetes can. `changed` is called after each news, perhaps thousands of times in a second.
  */
 export class LiveCluster {
-  readonly #transport: PageTransport;
+  readonly #transport: BrowserTransport;
   readonly #history: History;
   readonly #changed: () => void;
   /** What to add to this computer's clock for the server's. */
@@ -63,7 +63,7 @@ export class LiveCluster {
   #line = new AbortController();
   connection: Connection = notConnected;
 
-  constructor(transport: PageTransport, history: History, changed: () => void) {
+  constructor(transport: BrowserTransport, history: History, changed: () => void) {
     this.#transport = transport;
     this.#history = history;
     this.#changed = changed;
@@ -76,7 +76,7 @@ export class LiveCluster {
 
   async run(signal: AbortSignal): Promise<void> {
     const latest = await this.#persistently(signal, async () => {
-      const { status, body, date } = await askJson<List>(this.#transport, '/api/v1/namespaces?limit=1', signal);
+      const { status, body, date } = await getJson<List>(this.#transport, '/api/v1/namespaces?limit=1', signal);
       if (status === 401) throw new ClientError('unauthorized', body.message ?? '', { status, reason: 'Unauthorized' });
       // Whole seconds: a smaller difference may be rounding.
       if (date !== undefined && Math.abs(date - Date.now()) > 2000) this.#offsetMs = date - Date.now();
@@ -116,13 +116,13 @@ export class LiveCluster {
       }),
     );
     if (first === undefined) {
-      this.#note({ hidden: new Set([...this.connection.hidden, name]) });
+      this.#note({ forbidden: new Set([...this.connection.forbidden, name]) });
       return;
     }
     const entries = (first.items ?? []).map(
       (item) => [idOf(resource.plural, resource.group, item), complete(resource, item)] as const,
     );
-    this.#history.begin(entries);
+    this.#history.addInitial(entries);
     this.#note({ loaded: new Set([...this.connection.loaded, name]) });
     let revision = Number(first.metadata.resourceVersion);
     while (!signal.aborted) {
@@ -153,14 +153,14 @@ export class LiveCluster {
       there.add(idOf(resource.plural, resource.group, item));
       this.#add(resource, complete(resource, item), item, 0);
     }
-    const known = this.#history.worldAfter(this.#history.changes.length).of(resourceName(resource));
+    const known = this.#history.stateAfter(this.#history.changes.length).of(resourceName(resource));
     for (const id of known.keys()) if (!there.has(id)) this.#history.add({ revision, at: this.now(), id });
     this.#note({ gaps: [...this.connection.gaps, [since, this.now()]] });
     return revision;
   }
 
   async #reach(): Promise<void> {
-    await askJson(this.#transport, '/version', AbortSignal.timeout(retryMs));
+    await getJson(this.#transport, '/version', AbortSignal.timeout(retryMs));
   }
 
   #add(resource: Resource, after: ApiObject | undefined, object: ApiObject, latest: number): void {
@@ -179,14 +179,14 @@ export class LiveCluster {
   #settleSoon(): void {
     clearTimeout(this.#settling);
     this.#settling = setTimeout(() => {
-      this.#history.settle();
+      this.#history.estimateTimes();
       this.#changed();
     }, pastQuietMs);
   }
 
   /** Undefined if this user may not see them, or if the server has no such resource. */
   async #list(resource: Resource, query: string): Promise<List | undefined> {
-    const { status, body } = await askJson<List>(
+    const { status, body } = await getJson<List>(
       this.#transport,
       collectionPath(resource) + query,
       AbortSignal.timeout(60_000),
@@ -202,13 +202,13 @@ export class LiveCluster {
     for (;;) {
       try {
         const result = await attempt();
-        if (this.connection.lostSince !== undefined || this.connection.refusal !== undefined)
-          this.#note({ lostSince: undefined, refusal: undefined });
+        if (this.connection.lostSince !== undefined || this.connection.authError !== undefined)
+          this.#note({ lostSince: undefined, authError: undefined });
         return result;
       } catch (cause) {
         signal.throwIfAborted();
-        const refusal = cause instanceof ClientError && cause.code === 'unauthorized' ? cause.message : undefined;
-        this.#note({ lostSince: this.connection.lostSince ?? this.now(), refusal });
+        const authError = cause instanceof ClientError && cause.code === 'unauthorized' ? cause.message : undefined;
+        this.#note({ lostSince: this.connection.lostSince ?? this.now(), authError });
         await new Promise((resolve) => setTimeout(resolve, retryMs));
       }
     }

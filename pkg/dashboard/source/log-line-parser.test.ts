@@ -1,4 +1,4 @@
-import { StampedLines } from './log-line-parser.ts';
+import { LogLineParser } from './log-line-parser.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
@@ -7,7 +7,7 @@ test('a log is cut into lines wherever its pieces end, even within a letter', ()
     '2026-12-24T01:00:00.5Z 안녕\r\n2026-12-24T10:00:01.000250+09:00 b c\nno time\n2026-12-24T01:00:02Z',
   );
   for (let cut = 0; cut <= whole.length; cut++) {
-    const lines = new StampedLines();
+    const lines = new LogLineParser();
     const found = [...lines.take(whole.slice(0, cut)), ...lines.take(whole.slice(cut)), ...lines.end()];
     const start = Date.parse('2026-12-24T01:00:00Z');
     expect(found).toEqual([

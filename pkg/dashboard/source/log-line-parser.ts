@@ -1,11 +1,11 @@
-export interface StampedLine {
+export interface TimestampedLine {
   /** Milliseconds since 1970, with fractions. */
   readonly at: number;
   readonly text: string;
 }
 
 /** `2026-12-24T01:33:05.123456789Z text`, as the API writes lines with `timestamps=true`. */
-function parseLine(line: string): StampedLine | undefined {
+function parseLine(line: string): TimestampedLine | undefined {
   const [, second = '', fraction = '', zone = '', text = ''] =
     /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(\.\d+)?(Z|[+-]\d\d:\d\d) ?(.*)$/su.exec(line) ?? [];
   const at = Date.parse(second + zone);
@@ -13,26 +13,26 @@ function parseLine(line: string): StampedLine | undefined {
 }
 
 /** Cuts a log that comes in pieces into its lines. */
-export class StampedLines {
+export class LogLineParser {
   readonly #decoder = new TextDecoder();
   #rest = '';
   #lastAt = 0;
 
   /** Lines that are complete now. One without a time, such as a message of the runtime, has that of the line before it. */
-  take(part: Uint8Array): readonly StampedLine[] {
+  take(part: Uint8Array): readonly TimestampedLine[] {
     const pieces = (this.#rest + this.#decoder.decode(part, { stream: true })).split('\n');
     this.#rest = pieces.pop() ?? '';
     return pieces.map((piece) => this.#read(piece));
   }
 
   /** What came after the last line break. */
-  end(): readonly StampedLine[] {
+  end(): readonly TimestampedLine[] {
     const rest = this.#rest;
     this.#rest = '';
     return rest === '' ? [] : [this.#read(rest)];
   }
 
-  #read(piece: string): StampedLine {
+  #read(piece: string): TimestampedLine {
     const line = parseLine(piece.replace(/\r$/, '')) ?? { at: this.#lastAt, text: piece };
     this.#lastAt = line.at;
     return line;

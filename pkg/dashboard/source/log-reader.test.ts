@@ -44,13 +44,13 @@ describe('the logs of a workload', () => {
   test('come together in order, follow live, and stay when the pod is gone', async () => {
     const a = { lines: [line(1, 'a one'), line(3, 'a two')], ended: false };
     server.logs.set('a/app', a).set('b/app', { lines: [line(2, 'b one')] });
-    const book = reader.open(workload);
-    const texts = (): readonly string[] => book.lines.map(({ text }) => text);
+    const buffer = reader.open(workload);
+    const texts = (): readonly string[] => buffer.lines.map(({ text }) => text);
     reader.follow(workload, [wanted('a'), wanted('b')]);
-    await until(() => book.lines.length === 3);
+    await until(() => buffer.lines.length === 3);
     expect(texts()).toEqual(['a one', 'b one', 'a two']);
     a.lines.push(line(4, 'a three'));
-    await until(() => book.lines.length === 4);
+    await until(() => buffer.lines.length === 4);
     a.ended = true;
     reader.follow(workload, [wanted('b')]);
     expect(texts()).toEqual(['a one', 'b one', 'a two', 'a three']);
@@ -60,26 +60,26 @@ describe('the logs of a workload', () => {
   test('go on after a broken connection without a line twice', async () => {
     const log = { lines: [line(1, 'one'), line(1, 'two')], ended: true };
     server.logs.set('a/app', log);
-    const book = reader.open(workload);
+    const buffer = reader.open(workload);
     reader.follow(workload, [wanted('a')]);
-    await until(() => book.lines.length === 2);
+    await until(() => buffer.lines.length === 2);
     log.lines.push(line(2, 'three'));
-    while (book.lines.length < 3) {
+    while (buffer.lines.length < 3) {
       now += 5000;
       reader.follow(workload, [wanted('a')]);
       await new Promise((resolve) => setImmediate(resolve));
     }
-    expect(book.lines.map(({ text }) => text)).toEqual(['one', 'two', 'three']);
+    expect(buffer.lines.map(({ text }) => text)).toEqual(['one', 'two', 'three']);
     expect(server.requests.at(-1)).toBe('a/app follow 2026-12-24T01:00:01Z');
   });
 
   test('of a run that crashed are read once, and a refusal is told in the words of the server', async () => {
     server.logs.set('a/app previous', { lines: [line(1, 'panic')] });
     server.logs.set('b/app', { lines: [], refusal: 'pods "b" is forbidden' });
-    const book = reader.open(workload);
+    const buffer = reader.open(workload);
     const logs = [wanted('a', { previous: true, live: false }), wanted('b')];
     reader.follow(workload, logs);
-    await until(() => book.lines.length === 1 && reader.problems(workload).length === 1);
+    await until(() => buffer.lines.length === 1 && reader.problems(workload).length === 1);
     expect(reader.problems(workload)).toEqual([
       { source: { id: 'c://b', pod: 'pods/default/b', container: 'app' }, message: 'pods "b" is forbidden' },
     ]);

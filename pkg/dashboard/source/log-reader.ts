@@ -1,7 +1,7 @@
 import { partsOf, type ObjectId } from '../../recording/history/change.ts';
-import { LogBook, type LogSource } from '../model/log-buffer.ts';
+import { LogBuffer, type LogSource } from '../model/log-buffer.ts';
 import { readPodLog, type LogTransport } from './pod-log.ts';
-import type { StampedLine } from './log-line-parser.ts';
+import type { TimestampedLine } from './log-line-parser.ts';
 
 /** What is read of the lines that a container wrote before somebody looked. */
 export const tailMax = 2000;
@@ -28,7 +28,7 @@ interface Reading {
 }
 
 interface Watched {
-  readonly book: LogBook;
+  readonly buffer: LogBuffer;
   readonly readings: Map<string, Reading>;
   readonly stop: AbortController;
 }
@@ -58,9 +58,9 @@ export class LogReader {
   }
 
   /** The lines of a workload, read from now on. */
-  open(workload: ObjectId): LogBook {
+  open(workload: ObjectId): LogBuffer {
     const watched = this.#watched.get(workload) ?? {
-      book: new LogBook(),
+      buffer: new LogBuffer(),
       readings: new Map(),
       stop: new AbortController(),
     };
@@ -71,12 +71,12 @@ export class LogReader {
       stop.abort();
       this.#watched.delete(oldest);
     }
-    return watched.book;
+    return watched.buffer;
   }
 
   /** Undefined unless it was opened, and not forgotten since. */
-  bookOf(workload: ObjectId): LogBook | undefined {
-    return this.#watched.get(workload)?.book;
+  bufferOf(workload: ObjectId): LogBuffer | undefined {
+    return this.#watched.get(workload)?.buffer;
   }
 
   /** Starts what should be read and is not. Called again and again with the containers that there are. */
@@ -103,19 +103,19 @@ export class LogReader {
     this.#watched.clear();
   }
 
-  async #read({ book, readings, stop }: Watched, log: WantedLog, known: Reading | undefined): Promise<void> {
+  async #read({ buffer, readings, stop }: Watched, log: WantedLog, known: Reading | undefined): Promise<void> {
     const { id, pod, container } = log;
     const source = known?.source ?? { id, pod, container };
     const reading: Reading = { source, state: 'reading', at: 0, last: known?.last ?? 0, problem: known?.problem ?? '' };
     readings.set(id, reading);
     const { namespace, name } = partsOf(pod);
     const seenBefore = reading.last;
-    const heard = (lines: readonly StampedLine[]): void => {
+    const heard = (lines: readonly TimestampedLine[]): void => {
       const fresh = lines.filter(({ at }) => at > seenBefore);
       if (fresh.length === 0) return;
       reading.last = fresh.at(-1)?.at ?? reading.last;
       reading.problem = '';
-      book.add(fresh.map((line) => ({ ...line, source })));
+      buffer.add(fresh.map((line) => ({ ...line, source })));
       this.#changed();
     };
     const from = seenBefore === 0 ? { tail: tailMax } : { since: seenBefore };

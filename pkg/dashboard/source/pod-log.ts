@@ -1,8 +1,8 @@
 import { ClientError } from '../../client/client-error.ts';
 import type { Transport } from '../../client/transport.ts';
-import { askJson } from '../../recording/get-json.ts';
-import type { PageSocket } from './browser-transport.ts';
-import { StampedLines, type StampedLine } from './log-line-parser.ts';
+import { getJson } from '../../recording/get-json.ts';
+import type { BrowserSocket } from './browser-transport.ts';
+import { LogLineParser, type TimestampedLine } from './log-line-parser.ts';
 
 export interface LogRequest {
   readonly namespace: string;
@@ -15,7 +15,7 @@ export interface LogRequest {
 }
 
 export interface LogTransport extends Transport {
-  openSocket(path: string, protocol: string): PageSocket;
+  openSocket(path: string, protocol: string): BrowserSocket;
 }
 
 function pathOf({ namespace, pod, container, previous, follow, from }: LogRequest): string {
@@ -35,12 +35,12 @@ function pathOf({ namespace, pod, container, previous, follow, from }: LogReques
 export async function readPodLog(
   transport: LogTransport,
   request: LogRequest,
-  heard: (lines: readonly StampedLine[]) => void,
+  heard: (lines: readonly TimestampedLine[]) => void,
   signal: AbortSignal,
 ): Promise<void> {
   const path = pathOf(request);
   const opened = await new Promise<boolean>((resolve) => {
-    const lines = new StampedLines();
+    const lines = new LogLineParser();
     const socket = transport.openSocket(path, 'binary.k8s.io');
     socket.binaryType = 'arraybuffer';
     const stop = (): void => socket.close();
@@ -58,7 +58,7 @@ export async function readPodLog(
   });
   // A browser does not tell why a socket was refused: the same question over HTTP does.
   if (opened || signal.aborted) return;
-  const { status, body } = await askJson<{ readonly message?: string }>(
+  const { status, body } = await getJson<{ readonly message?: string }>(
     transport,
     pathOf({ ...request, follow: false, from: { tail: 1 } }),
     signal,

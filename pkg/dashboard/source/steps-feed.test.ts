@@ -1,27 +1,27 @@
 import type { StepNews } from '../../base/step.ts';
-import type { PageSocket, PageTransport } from './browser-transport.ts';
-import { hearSteps } from './steps-feed.ts';
+import type { BrowserSocket, BrowserTransport } from './browser-transport.ts';
+import { watchSteps } from './steps-feed.ts';
 
 const writeOf = (revision: number): StepNews => ({
   write: { revision, at: revision, user: 'a', agent: 'kubectl', verb: 'update', object: 'pods/default/web' },
 });
 
 /** Two API servers whose writes come in the order of each; every connection breaks after its messages. */
-class ServerThatHangsUp implements PageTransport {
+class ServerThatHangsUp implements BrowserTransport {
   readonly asked: string[] = [];
   readonly #messages: StepNews[][];
   constructor(...messages: StepNews[][]) {
     this.#messages = messages;
   }
-  send(): ReturnType<PageTransport['send']> {
+  send(): ReturnType<BrowserTransport['send']> {
     const body = async function* (): AsyncGenerator<string> {
       yield await Promise.resolve('\n');
     };
     return Promise.resolve({ status: 200, header: () => undefined, headers: () => [], body: body() });
   }
-  openSocket(path: string): PageSocket {
+  openSocket(path: string): BrowserSocket {
     this.asked.push(path);
-    const socket: PageSocket = {
+    const socket: BrowserSocket = {
       binaryType: 'blob',
       onopen: null,
       onmessage: null,
@@ -45,7 +45,7 @@ test('a write that was on its way when the connection broke is heard after it, a
   const stop = new AbortController();
   const server = new ServerThatHangsUp([5001, 5003].map(writeOf), [5001, 5002, 5003, 5004].map(writeOf));
   const heard: number[] = [];
-  void hearSteps(
+  void watchSteps(
     server,
     (news) => heard.push(...news.flatMap((one) => ('write' in one ? one.write.revision : []))),
     stop.signal,

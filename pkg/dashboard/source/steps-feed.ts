@@ -1,5 +1,5 @@
 import type { StepNews } from '../../base/step.ts';
-import type { PageTransport } from './browser-transport.ts';
+import type { BrowserTransport } from './browser-transport.ts';
 
 const path = '/debug/steps';
 const retryMs = 4000;
@@ -16,7 +16,7 @@ const parse = (lines: string): readonly StepNews[] =>
     .map((line) => JSON.parse(line) as StepNews);
 
 /** Whether this server tells its steps, and this user may hear them. */
-async function isThere(transport: PageTransport, signal: AbortSignal): Promise<boolean> {
+async function isThere(transport: BrowserTransport, signal: AbortSignal): Promise<boolean> {
   const answer = await transport.send({
     method: 'GET',
     path: `${path}?since=${Number.MAX_SAFE_INTEGER}`,
@@ -31,8 +31,8 @@ async function isThere(transport: PageTransport, signal: AbortSignal): Promise<b
  * Hears who made each write and what the processes did, where the server tells it: Coxswain's do. Resolves at once for
  * any other, and where this user may not hear it.
  */
-export async function hearSteps(
-  transport: PageTransport,
+export async function watchSteps(
+  transport: BrowserTransport,
   hear: (news: readonly StepNews[]) => void,
   signal: AbortSignal,
 ): Promise<void> {

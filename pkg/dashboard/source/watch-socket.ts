@@ -2,11 +2,11 @@ import { errorFromStatus } from '../../client/client-error.ts';
 import type { ApiObject } from '../../client/resource.ts';
 import type { WatchEvent } from '../../client/watch-stream.ts';
 import type { Status } from '../../generated/types/meta-v1.ts';
-import type { PageTransport } from './browser-transport.ts';
+import type { BrowserTransport } from './browser-transport.ts';
 
 /** Calls `heard` with each event of a watch, and resolves when the server ends it. Rejects with the Status of an ERROR event. */
 export function watchBySocket(
-  transport: PageTransport,
+  transport: BrowserTransport,
   path: string,
   heard: (event: WatchEvent<ApiObject>) => void,
   signal: AbortSignal,

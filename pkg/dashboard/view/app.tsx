@@ -1,30 +1,30 @@
 import type { FunctionComponent } from 'preact';
-import { Finder } from './search-dialog.tsx';
-import { JourneyView } from './trace/lazy.tsx';
-import { LogsView } from './logs/lazy.tsx';
-import type { Page, ViewName } from './store.ts';
-import { PacketView } from './routing/lazy.tsx';
-import { RaftView } from './etcd/lazy.tsx';
-import { Side, sideOf } from './sidebar/sidebar.tsx';
-import { StageView } from './overview/overview-view.tsx';
+import { SearchDialog } from './search-dialog.tsx';
+import { LazyTraceView } from './trace/lazy.tsx';
+import { LazyLogsView } from './logs/lazy.tsx';
+import type { Store, ViewName } from './store.ts';
+import { LazyRoutingView } from './routing/lazy.tsx';
+import { LazyEtcdView } from './etcd/lazy.tsx';
+import { Sidebar, sidebarOf } from './sidebar/sidebar.tsx';
+import { OverviewView } from './overview/overview-view.tsx';
 import { Terminal } from './terminal/terminal.tsx';
 import { Timeline } from './timeline/timeline.tsx';
-import { Top } from './header.tsx';
-import { WhyView } from './problems/lazy.tsx';
+import { Header } from './header.tsx';
+import { LazyProblemsView } from './problems/lazy.tsx';
 
-const views: Readonly<Record<ViewName, FunctionComponent<{ readonly page: Page }>>> = {
-  stage: StageView,
-  journey: JourneyView,
-  why: WhyView,
-  packet: PacketView,
-  logs: LogsView,
-  raft: RaftView,
+const views: Readonly<Record<ViewName, FunctionComponent<{ readonly store: Store }>>> = {
+  overview: OverviewView,
+  trace: LazyTraceView,
+  problems: LazyProblemsView,
+  routing: LazyRoutingView,
+  logs: LazyLogsView,
+  etcd: LazyEtcdView,
 };
 
-export function App({ page }: { readonly page: Page }) {
-  const { view, time } = page.choice;
+export function App({ store }: { readonly store: Store }) {
+  const { view, time } = store.state;
   const View = views[view];
-  const side = sideOf(page);
+  const side = sidebarOf(store);
   return (
     <div
       class={`frame${time === undefined ? '' : ' then'}${side ? ' with-side' : ''}`}
@@ -32,16 +32,16 @@ export function App({ page }: { readonly page: Page }) {
       data-side={side}
     >
       <a class="skip" href="#view">
-        {page.say({ en: 'Skip to the cluster', ko: '클러스터로 건너뛰기' })}
+        {store.t({ en: 'Skip to the cluster', ko: '클러스터로 건너뛰기' })}
       </a>
-      <Top page={page} />
+      <Header store={store} />
       <main id="view" tabIndex={-1}>
-        <View page={page} />
+        <View store={store} />
       </main>
-      <Terminal page={page} />
-      {side && <Side page={page} />}
-      <Timeline page={page} />
-      <Finder page={page} />
+      <Terminal store={store} />
+      {side && <Sidebar store={store} />}
+      <Timeline store={store} />
+      <SearchDialog store={store} />
     </div>
   );
 }

@@ -1,19 +1,19 @@
 import type { Change } from '../../recording/history/change.ts';
-import { isBookkeeping, tell } from '../model/describe.ts';
-import { clockText } from './format-time.ts';
-import { authorText, Glyph } from './role-icon.tsx';
-import type { Page } from './store.ts';
-import { rich } from './rich-text.tsx';
+import { isRoutine, describeChange } from '../model/describe.ts';
+import { formatTime } from './format-time.ts';
+import { authorText, RoleIcon } from './role-icon.tsx';
+import type { Store } from './store.ts';
+import { richText } from './rich-text.tsx';
 
 /** One change: when, who, what. Leads to its moment. */
-export function ChangeLine({ page, change }: { readonly page: Page; readonly change: Change }) {
+export function ChangeLine({ store, change }: { readonly store: Store; readonly change: Change }) {
   return (
-    <li class={isBookkeeping(change) ? 'quiet' : undefined}>
-      <button onClick={() => page.showChange(change)}>
-        <time>{clockText(change.at, 2).slice(3)}</time>
-        <Glyph role={change.author.role} />
+    <li class={isRoutine(change) ? 'quiet' : undefined}>
+      <button onClick={() => store.showChange(change)}>
+        <time>{formatTime(change.at, 2).slice(3)}</time>
+        <RoleIcon role={change.author.role} />
         <span>
-          <em>{page.say(authorText(change.author))}</em> {rich(page.say(tell(change)))}
+          <em>{store.t(authorText(change.author))}</em> {richText(store.t(describeChange(change)))}
         </span>
       </button>
     </li>

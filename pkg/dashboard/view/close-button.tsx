@@ -1,10 +1,10 @@
 import { Icon } from './icon.tsx';
-import type { Page } from './store.ts';
-import { words } from './labels.ts';
+import type { Store } from './store.ts';
+import { labels } from './labels.ts';
 
-export function CloseButton({ page, close }: { readonly page: Page; readonly close: () => void }) {
+export function CloseButton({ store, close }: { readonly store: Store; readonly close: () => void }) {
   return (
-    <button class="icon close" title={page.say(words.close)} aria-label={page.say(words.close)} onClick={close}>
+    <button class="icon close" title={store.t(labels.close)} aria-label={store.t(labels.close)} onClick={close}>
       <Icon name="close" />
     </button>
   );

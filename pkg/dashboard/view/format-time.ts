@@ -1,7 +1,7 @@
 import type { Text } from '../model/language.ts';
 
 /** `13:52:06.51`, in the time zone of the reader. */
-export function clockText(time: number, digits = 0): string {
+export function formatTime(time: number, digits = 0): string {
   const date = new Date(time);
   const two = (value: number): string => String(value).padStart(2, '0');
   const part = digits === 0 ? '' : `.${String(date.getMilliseconds()).padStart(3, '0').slice(0, digits)}`;
@@ -9,7 +9,7 @@ export function clockText(time: number, digits = 0): string {
 }
 
 /** `0.24 ms`, `35 ms`, `1.8 s`, `5 min`. */
-export function spanText(ms: number): Text {
+export function formatDuration(ms: number): Text {
   if (ms >= 120_000) return { en: `${Math.round(ms / 60_000)} min`, ko: `${Math.round(ms / 60_000)}분` };
   if (ms >= 1000) {
     const seconds = (ms / 1000).toFixed(ms >= 10_000 ? 0 : 1);

@@ -1,7 +1,7 @@
 import { Icon } from './icon.tsx';
 import { RecordedTitle, RecordingButtons } from './recording/recording-buttons.tsx';
-import { viewNames, type Page, type ViewName } from './store.ts';
-import { viewWords, words } from './labels.ts';
+import { viewNames, type Store, type ViewName } from './store.ts';
+import { viewLabels, labels } from './labels.ts';
 
 /** The other one of light and dark, whatever the system's choice is. */
 function turnTheme(): void {
@@ -10,67 +10,67 @@ function turnTheme(): void {
   dataset['theme'] = dark === 'dark' ? 'light' : 'dark';
 }
 
-function Tab({ page, view }: { readonly page: Page; readonly view: ViewName }) {
-  const troubles = view === 'why' ? page.moment().troubles.length : 0;
+function Tab({ store, view }: { readonly store: Store; readonly view: ViewName }) {
+  const problems = view === 'problems' ? store.snapshot().problems.length : 0;
   return (
-    <button aria-current={page.choice.view === view ? 'page' : undefined} onClick={() => page.choose({ view })}>
-      {page.say(viewWords[view])}
-      {troubles > 0 && <span class="badge">{troubles}</span>}
+    <button aria-current={store.state.view === view ? 'page' : undefined} onClick={() => store.update({ view })}>
+      {store.t(viewLabels[view])}
+      {problems > 0 && <span class="badge">{problems}</span>}
     </button>
   );
 }
 
 /** The bar at the top: which view, and what serves all views. */
-export function Top({ page }: { readonly page: Page }) {
-  const { language, view, lesson } = page.choice;
-  const Tools = page.source.tools;
-  const terminal = page.choice.terminal && view === 'stage';
-  const find = page.say({ en: 'Find', ko: '찾기' });
-  const theme = page.say({ en: 'Light or dark', ko: '밝게 또는 어둡게' });
+export function Header({ store }: { readonly store: Store }) {
+  const { language, view, lesson } = store.state;
+  const Tools = store.source.tools;
+  const terminal = store.state.terminal && view === 'overview';
+  const find = store.t({ en: 'Find', ko: '찾기' });
+  const theme = store.t({ en: 'Light or dark', ko: '밝게 또는 어둡게' });
   return (
     <header id="top">
-      <a class="brand" href="#stage">
+      <a class="brand" href="#overview">
         <svg viewBox="0 0 24 24" width="22" height="22" aria-hidden="true">
           <path d="M4.3 13.5c2.6-2.2 5.1-2.2 7.7 0s5.1 2.2 7.7 0" />
           <circle cx="12" cy="12" r="9.5" />
         </svg>
         Coxswain
       </a>
-      <nav aria-label={page.say({ en: 'Views', ko: '화면' })}>
+      <nav aria-label={store.t({ en: 'Views', ko: '화면' })}>
         {viewNames.map((view) => (
-          <Tab key={view} page={page} view={view} />
+          <Tab key={view} store={store} view={view} />
         ))}
       </nav>
-      <RecordedTitle page={page} />
+      <RecordedTitle store={store} />
       <div class="tools">
-        {Tools && <Tools page={page} />}
-        <RecordingButtons page={page} />
-        <button class="find" aria-label={find} title={find} onClick={() => page.choose({ finding: true })}>
+        {Tools && <Tools store={store} />}
+        <RecordingButtons store={store} />
+        <button class="find" aria-label={find} title={find} onClick={() => store.update({ searching: true })}>
           <Icon name="find" />
           <kbd>/</kbd>
         </button>
-        {page.source.transport && (
+        {store.source.transport && (
           <button
             class="tool lessons"
             aria-expanded={lesson !== undefined}
-            onClick={() => page.choose({ lesson: lesson === undefined ? '' : undefined })}
+            onClick={() => store.update({ lesson: lesson === undefined ? '' : undefined })}
           >
             <Icon name="book" />
-            <span>{page.say(words.lessons)}</span>
+            <span>{store.t(labels.lessons)}</span>
           </button>
         )}
         <button
           class="tool"
           aria-pressed={terminal}
-          onClick={() => page.choose({ terminal: !terminal, view: 'stage' })}
+          onClick={() => store.update({ terminal: !terminal, view: 'overview' })}
         >
           <Icon name="prompt" />
-          <span>{page.say(words.terminal)}</span>
+          <span>{store.t(labels.terminal)}</span>
         </button>
         <button
           class="tool lang"
           lang={language === 'en' ? 'ko' : 'en'}
-          onClick={() => page.choose({ language: language === 'en' ? 'ko' : 'en' })}
+          onClick={() => store.update({ language: language === 'en' ? 'ko' : 'en' })}
         >
           {language === 'en' ? '한국어' : 'English'}
         </button>

@@ -1,20 +1,20 @@
-import { viewNames, type Page } from './store.ts';
+import { viewNames, type Store } from './store.ts';
 import { stepBy, togglePlay, zoom } from './timeline/navigation.ts';
 
 /** What a key does, unless somebody types or holds a modifier. */
-export function listenToKeys(page: Page): void {
+export function listenToKeys(store: Store): void {
   const keys: Readonly<Record<string, () => void>> = {
-    ArrowLeft: () => stepBy(page, -1),
-    ArrowRight: () => stepBy(page, 1),
-    ' ': () => togglePlay(page),
-    l: () => page.choose({ time: undefined, playing: false }),
-    End: () => page.choose({ time: undefined, playing: false }),
-    Home: () => page.choose({ time: page.history.changes[0]?.at, playing: false }),
-    '+': () => zoom(page, 0.6),
-    '-': () => zoom(page, 1.7),
-    '`': () => page.choose({ terminal: !page.choice.terminal }),
-    '/': () => page.choose({ finding: true }),
-    Escape: () => page.choose({ span: undefined, pod: undefined, lesson: undefined }),
+    ArrowLeft: () => stepBy(store, -1),
+    ArrowRight: () => stepBy(store, 1),
+    ' ': () => togglePlay(store),
+    l: () => store.update({ time: undefined, playing: false }),
+    End: () => store.update({ time: undefined, playing: false }),
+    Home: () => store.update({ time: store.history.changes[0]?.at, playing: false }),
+    '+': () => zoom(store, 0.6),
+    '-': () => zoom(store, 1.7),
+    '`': () => store.update({ terminal: !store.state.terminal }),
+    '/': () => store.update({ searching: true }),
+    Escape: () => store.update({ range: undefined, pod: undefined, lesson: undefined }),
   };
   addEventListener('keydown', (event) => {
     const target = event.target as HTMLElement;
@@ -22,7 +22,7 @@ export function listenToKeys(page: Page): void {
     // A focused button takes the space bar itself.
     if (event.key === ' ' && target.matches('button, a')) return;
     const view = viewNames[Number(event.key) - 1];
-    const act = view === undefined ? keys[event.key] : () => page.choose({ view });
+    const act = view === undefined ? keys[event.key] : () => store.update({ view });
     if (act === undefined) return;
     event.preventDefault();
     act();

@@ -1,22 +1,22 @@
 import type { Text } from '../model/language.ts';
 import type { ViewName } from './store.ts';
 
-export const viewWords: Readonly<Record<ViewName, Text>> = {
-  stage: { en: 'Stage', ko: '무대' },
-  journey: { en: 'Journey', ko: '여정' },
-  why: { en: 'Why', ko: '이유' },
-  packet: { en: 'Packet', ko: '패킷' },
+export const viewLabels: Readonly<Record<ViewName, Text>> = {
+  overview: { en: 'Stage', ko: '무대' },
+  trace: { en: 'Journey', ko: '여정' },
+  problems: { en: 'Why', ko: '이유' },
+  routing: { en: 'Packet', ko: '패킷' },
   logs: { en: 'Logs', ko: '로그' },
-  raft: { en: 'Raft', ko: 'Raft' },
+  etcd: { en: 'Raft', ko: 'Raft' },
 };
 
 /** Words that several views use. */
-export const words = {
+export const labels = {
   lessons: { en: 'Lessons', ko: '실습' },
   terminal: { en: 'Terminal', ko: '터미널' },
   close: { en: 'Close', ko: '닫기' },
   revision: { en: 'revision', ko: '리비전' },
-  trouble: { en: 'Trouble', ko: '문제' },
+  problem: { en: 'Trouble', ko: '문제' },
   ends: { en: 'The end', ko: '끝' },
   live: { en: 'Live', ko: '실시간' },
   backToNow: { en: 'Back to now', ko: '지금으로' },

@@ -1,11 +1,11 @@
 import type { Model } from '../model/model.ts';
-import type { Trouble } from '../model/problems.ts';
+import type { Problem } from '../model/problems.ts';
 
-let find: (model: Model) => readonly Trouble[] = () => [];
+let find: (model: Model) => readonly Problem[] = () => [];
 
 /** Resolves once troubles can be found: their sentences are a third of the page, and its first picture comes without them. */
-export const troublesLoaded: Promise<void> = import('../model/problems.ts').then(({ troublesOf }) => {
-  find = troublesOf;
+export const problemsLoaded: Promise<void> = import('../model/problems.ts').then(({ problemsOf }) => {
+  find = problemsOf;
 });
 
-export const lateTroubles = (model: Model): readonly Trouble[] => find(model);
+export const findProblemsIfLoaded = (model: Model): readonly Problem[] => find(model);

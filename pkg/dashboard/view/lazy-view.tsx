@@ -1,15 +1,15 @@
 import type { FunctionComponent } from 'preact';
-import type { Page } from './store.ts';
-import { rich } from './rich-text.tsx';
+import type { Store } from './store.ts';
+import { richText } from './rich-text.tsx';
 
-type View = FunctionComponent<{ readonly page: Page }>;
+type View = FunctionComponent<{ readonly store: Store }>;
 
 /** A view whose script is fetched when somebody first opens it. */
 export function lazyView(fetchView: () => Promise<View>): View {
   let state: 'absent' | 'coming' | 'failed' = 'absent';
   let Loaded: View | undefined;
-  return function LazyView({ page }) {
-    if (Loaded !== undefined) return <Loaded page={page} />;
+  return function LazyView({ store }) {
+    if (Loaded !== undefined) return <Loaded store={store} />;
     if (state === 'absent') {
       state = 'coming';
       fetchView()
@@ -21,18 +21,18 @@ export function lazyView(fetchView: () => Promise<View>): View {
             state = 'failed';
           },
         )
-        .finally(() => page.changed());
+        .finally(() => store.redraw());
     }
     const failed = { en: 'This view could not be loaded.', ko: '이 화면을 불러오지 못했습니다.' };
     const retry = (): void => {
       state = 'absent';
-      page.changed();
+      store.redraw();
     };
     return state === 'failed' ? (
       <div class="calm">
-        <p>{rich(page.say(failed))}</p>
+        <p>{richText(store.t(failed))}</p>
         <button class="primary" onClick={retry}>
-          {page.say({ en: 'Try again', ko: '다시 시도' })}
+          {store.t({ en: 'Try again', ko: '다시 시도' })}
         </button>
       </div>
     ) : (

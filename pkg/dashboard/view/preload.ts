@@ -4,7 +4,7 @@ import { loadKubectl } from './terminal/load-kubectl.ts';
  * Loads what the first picture does without, while the browser has nothing else to do: a page that loses its server goes
  * on with all its views.
  */
-export function loadViews(): Promise<unknown> {
+export function preloadViews(): Promise<unknown> {
   return Promise.all([
     import('./trace/trace-view.tsx'),
     import('./problems/problems-view.tsx'),
@@ -15,9 +15,9 @@ export function loadViews(): Promise<unknown> {
 }
 
 /** And the terminal, which is larger than all views: a recording may be looked at without any server. */
-export function loadEverything(): Promise<unknown> {
+export function preloadEverything(): Promise<unknown> {
   return Promise.all([
-    loadViews(),
+    preloadViews(),
     loadKubectl(),
     import('./lessons/lesson-drawer.tsx'),
     import('../source/history-transport.ts'),

@@ -18,7 +18,7 @@ export const nameOfRole: Readonly<Record<Role, Text>> = {
   server: { en: 'API server', ko: 'API 서버' },
 };
 
-export function Glyph({ role }: { readonly role: Role }) {
+export function RoleIcon({ role }: { readonly role: Role }) {
   return <i class={`g ${styleOfRole[role]}`} aria-hidden="true" />;
 }
 

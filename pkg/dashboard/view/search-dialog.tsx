@@ -1,73 +1,73 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { partsOf } from '../../recording/history/change.ts';
-import { isBookkeeping, tell } from '../model/describe.ts';
-import { clockText } from './format-time.ts';
-import type { Choice, Page } from './store.ts';
+import { isRoutine, describeChange } from '../model/describe.ts';
+import { formatTime } from './format-time.ts';
+import type { ViewState, Store } from './store.ts';
 import { viewNames } from './store.ts';
-import { viewWords } from './labels.ts';
+import { viewLabels } from './labels.ts';
 
 interface Found {
   readonly key: string;
   readonly text: string;
   readonly hint: string;
-  readonly choice: Partial<Choice>;
+  readonly choice: Partial<ViewState>;
 }
 
 /** As many as stand below the field without scrolling. */
 const shownMax = 9;
 
 /** All that has a name on the page: views, workloads, pods, Services, and what people did. */
-function everything(page: Page): readonly Found[] {
-  const { workloads, services } = page.moment().model;
-  const asked = page.history.changes.filter((change) => change.author.role === 'person' && !isBookkeeping(change));
+function everything(store: Store): readonly Found[] {
+  const { workloads, services } = store.snapshot().model;
+  const asked = store.history.changes.filter((change) => change.author.role === 'person' && !isRoutine(change));
   return [
-    ...viewNames.map((view) => ({ key: view, text: page.say(viewWords[view]), hint: '', choice: { view } })),
+    ...viewNames.map((view) => ({ key: view, text: store.t(viewLabels[view]), hint: '', choice: { view } })),
     ...workloads.flatMap(({ id, kind, name, namespace, pods }) => [
       { key: id, text: name, hint: `${kind}, ${namespace}`, choice: { view: 'logs', logs: id } as const },
       ...pods.map((pod) => ({
         key: pod.id,
         text: pod.name,
-        hint: pod.machine,
-        choice: { view: 'stage', pod: pod.id } as const,
+        hint: pod.nodeName,
+        choice: { view: 'overview', pod: pod.id } as const,
       })),
     ]),
     ...services.map(({ id }) => ({
       key: id,
       text: partsOf(id).name,
       hint: `Service, ${partsOf(id).namespace}`,
-      choice: { view: 'packet', service: id } as const,
+      choice: { view: 'routing', service: id } as const,
     })),
     ...asked.map((change) => ({
       key: `${change.revision}`,
-      text: page.say(tell(change)).replaceAll('`', ''),
-      hint: clockText(change.at),
+      text: store.t(describeChange(change)).replaceAll('`', ''),
+      hint: formatTime(change.at),
       choice: { time: change.at },
     })),
   ];
 }
 
 /** A field that leads to anything on the page by a part of its name. */
-export function Finder({ page }: { readonly page: Page }) {
+export function SearchDialog({ store }: { readonly store: Store }) {
   const dialog = useRef<HTMLDialogElement>(null);
   const [text, setText] = useState('');
   const [place, setPlace] = useState(0);
-  const { finding } = page.choice;
+  const { searching: finding } = store.state;
   useEffect(() => {
     if (finding) dialog.current?.showModal();
   }, [finding]);
   if (!finding) return null;
   const wanted = text.toLowerCase();
-  const found = everything(page)
+  const found = everything(store)
     .filter((each) => `${each.text} ${each.hint}`.toLowerCase().includes(wanted))
     .slice(0, shownMax);
   const close = (): void => {
     setText('');
     setPlace(0);
-    page.choose({ finding: false });
+    store.update({ searching: false });
   };
   const go = (each: Found | undefined): void => {
     close();
-    if (each !== undefined) page.choose(each.choice);
+    if (each !== undefined) store.update(each.choice);
   };
   const onKeyDown = (event: KeyboardEvent): void => {
     event.stopPropagation();
@@ -77,7 +77,7 @@ export function Finder({ page }: { readonly page: Page }) {
     else return;
     event.preventDefault();
   };
-  const label = page.say({ en: 'Find a pod, a Service, a change, a view', ko: '파드, 서비스, 변경, 화면 찾기' });
+  const label = store.t({ en: 'Find a pod, a Service, a change, a view', ko: '파드, 서비스, 변경, 화면 찾기' });
   return (
     <dialog class="finder" ref={dialog} onClose={close} onClick={({ target }) => target === dialog.current && close()}>
       <input

@@ -1,8 +1,8 @@
 import type { Text } from '../model/language.ts';
-import type { Page } from './store.ts';
+import type { Store } from './store.ts';
 
 interface SelectProps {
-  readonly page: Page;
+  readonly store: Store;
   readonly label: Text;
   readonly value: string;
   /** Keys and what is read. */
@@ -11,9 +11,9 @@ interface SelectProps {
 }
 
 /** A choice among more than fits side by side. */
-export function Select({ page, label, value, options, choose }: SelectProps) {
+export function Select({ store, label, value, options, choose }: SelectProps) {
   return (
-    <select aria-label={page.say(label)} value={value} onChange={({ currentTarget }) => choose(currentTarget.value)}>
+    <select aria-label={store.t(label)} value={value} onChange={({ currentTarget }) => choose(currentTarget.value)}>
       {options.map(([key, text]) => (
         <option key={key} value={key}>
           {text}

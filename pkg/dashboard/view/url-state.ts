@@ -1,19 +1,26 @@
 import { languages, type Language } from '../model/language.ts';
-import { viewNames, type Choice, type Page, type ViewName } from './store.ts';
+import { lookup } from '../model/lookup.ts';
+import { viewNames, type ViewState, type Store, type ViewName } from './store.ts';
 
 /** Choices that are a text, and stand in a link as they are. */
-const texts = ['pod', 'trouble', 'service', 'logs', 'lesson'] as const;
+const texts = ['pod', 'problem', 'service', 'logs', 'lesson'] as const;
+
+/** Names in links from earlier releases. */
+const legacyViews = { stage: 'overview', journey: 'trace', why: 'problems', packet: 'routing', raft: 'etcd' };
+const legacyKeys = { journey: 'trace', trouble: 'problem' };
 
 /** That of the browser, where the page speaks it. */
-const usualLanguage = (): Language => (navigator.language.startsWith('ko') ? 'ko' : 'en');
+const defaultLanguage = (): Language => (navigator.language.startsWith('ko') ? 'ko' : 'en');
 
 /** `#why?trouble=...&time=1766583600000&language=ko`: every moment and view has an address. */
-export function readAddress(hash: string): Partial<Choice> {
+export function readUrlState(hash: string): Partial<ViewState> {
   const parts = hash.slice(1).split('?');
-  const name = parts[0] ?? '';
+  const name = lookup(legacyViews, parts[0]) ?? parts[0] ?? '';
   // The first link of a recording names no view: `#recording=...`.
   const given = new URLSearchParams(parts.at(-1));
-  const view = viewNames.includes(name as ViewName) ? (name as ViewName) : 'stage';
+  for (const [legacy, key] of Object.entries(legacyKeys))
+    if (given.has(legacy)) given.set(key, given.get(legacy) ?? '');
+  const view = viewNames.includes(name as ViewName) ? (name as ViewName) : 'overview';
   const numberOf = (key: string): number | undefined => {
     const value = Number(given.get(key) ?? Number.NaN);
     return Number.isNaN(value) ? undefined : value;
@@ -21,20 +28,20 @@ export function readAddress(hash: string): Partial<Choice> {
   return {
     view,
     time: numberOf('time'),
-    journey: numberOf('journey'),
+    trace: numberOf('trace'),
     ...Object.fromEntries(texts.map((key) => [key, given.get(key) ?? undefined])),
-    language: languages.find((language) => language === given.get('language')) ?? usualLanguage(),
+    language: languages.find((language) => language === given.get('language')) ?? defaultLanguage(),
   };
 }
 
-function addressOf(choice: Choice): string {
+function addressOf(choice: ViewState): string {
   const given = new URLSearchParams();
-  for (const key of ['time', 'journey', ...texts] as const)
+  for (const key of ['time', 'trace', ...texts] as const)
     if (choice[key] !== undefined) given.set(key, String(choice[key]));
   // A page that shows a file stays with it, and one that shows the cluster of a link, too.
   const present = new URLSearchParams(location.hash.slice(1).split('?').at(-1));
   for (const key of ['recording', 'cluster']) if (present.has(key)) given.set(key, present.get(key) ?? '');
-  if (choice.language !== usualLanguage()) given.set('language', choice.language);
+  if (choice.language !== defaultLanguage()) given.set('language', choice.language);
   const query = given.toString();
   return `#${choice.view}${query === '' ? '' : `?${query}`}`;
 }
@@ -44,21 +51,21 @@ const betweenMs = 300;
 let isAwaited = false;
 
 /** Keeps the choices in the address, so that what one sees can be copied as a link. */
-export function writeAddress(page: Page): void {
+export function writeUrlState(store: Store): void {
   if (isAwaited) return;
   isAwaited = true;
   setTimeout(() => {
     isAwaited = false;
-    const address = addressOf(page.choice);
+    const address = addressOf(store.state);
     // The plain address shows the stage, too.
-    if (address !== (location.hash || '#stage')) history.replaceState(null, '', address);
+    if (address !== (location.hash || '#overview')) history.replaceState(null, '', address);
   }, betweenMs);
 }
 
 /** A link that is clicked or typed changes the view. */
-export function followAddress(page: Page): void {
+export function watchUrlState(store: Store): void {
   addEventListener('hashchange', () => {
-    const { language, ...choice } = readAddress(location.hash);
-    page.choose(choice);
+    const { language, ...choice } = readUrlState(location.hash);
+    store.update(choice);
   });
 }

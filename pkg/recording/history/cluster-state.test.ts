@@ -1,11 +1,11 @@
 import type { ApiObject } from '../../client/resource.ts';
-import { World } from './cluster-state.ts';
+import { ClusterState } from './cluster-state.ts';
 
 const object = (kind: string): ApiObject => ({ apiVersion: 'v1', kind, metadata: { name: 'a' } });
 
 test('the next moment shares with this one what no change has touched', () => {
   const [pod, node, later] = [object('Pod'), object('Node'), object('Pod')];
-  const first = new World([
+  const first = new ClusterState([
     ['pods/default/a', pod],
     ['nodes//a', node],
   ]);

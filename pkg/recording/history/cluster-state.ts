@@ -26,7 +26,7 @@ export function differingIds(from: Objects, to: Objects): ReadonlySet<ObjectId> 
  *
  *     a = {pods: P, nodes: N}     a.with([['pods/default/web', object]]) = {pods: P', nodes: N}
  */
-export class World {
+export class ClusterState {
   readonly #resources = new Map<string, Objects>();
 
   constructor(objects: Iterable<readonly [ObjectId, ApiObject]> = []) {
@@ -56,8 +56,8 @@ export class World {
   }
 
   /** This world after changes, the last of an object counting. Undefined: it is gone. */
-  with(changes: Iterable<readonly [ObjectId, ApiObject | undefined]>): World {
-    const next = new World();
+  with(changes: Iterable<readonly [ObjectId, ApiObject | undefined]>): ClusterState {
+    const next = new ClusterState();
     for (const [resource, objects] of this.#resources) next.#resources.set(resource, objects);
     next.#put(changes);
     return next;

@@ -2,7 +2,7 @@ import type { ApiObject } from '../../client/resource.ts';
 import type { Change } from './change.ts';
 
 /** The newest time in `managedFields`: whole seconds. 0 for a deletion, and for writers that leave no entry. */
-export function toldTime(after: ApiObject | undefined): number {
+export function managedFieldsTime(after: ApiObject | undefined): number {
   const times = (after?.metadata.managedFields ?? []).map(({ time }) => Date.parse(time ?? ''));
   return Math.max(0, ...times.filter((time) => !Number.isNaN(time)));
 }
@@ -14,8 +14,8 @@ export function toldTime(after: ApiObject | undefined): number {
  *     told     12:01:03  12:01:03  -       12:01:04.1 (exactly)
  *     settled  .25       .50       .75     12:01:04.1
  */
-export function settledTimes(changes: readonly Change[], isRough: (change: Change) => boolean): Change[] {
-  const told = changes.map((change) => (isRough(change) ? toldTime(change.after) : change.at));
+export function estimateTimes(changes: readonly Change[], isRough: (change: Change) => boolean): Change[] {
+  const told = changes.map((change) => (isRough(change) ? managedFieldsTime(change.after) : change.at));
   const first = told.find((time) => time > 0) ?? 0;
   let floor = first;
   const ordered = told.map((time) => (floor = Math.max(floor, time)));

@@ -17,11 +17,11 @@ const written = (name: string, revision: number, at?: number): NewChange => ({
 });
 
 const namesAfter = (history: History, count: number): readonly string[] =>
-  [...history.worldAfter(count)].map(([id, { metadata }]) => `${id.split('/')[2]}@${metadata.resourceVersion}`).sort();
+  [...history.stateAfter(count)].map(([id, { metadata }]) => `${id.split('/')[2]}@${metadata.resourceVersion}`).sort();
 
 function threeChanges(): History {
   const history = new History();
-  history.begin([['pods/default/a', pod('a', 5)]]);
+  history.addInitial([['pods/default/a', pod('a', 5)]]);
   history.add(written('b', 12, second + 20));
   history.add({ revision: 14, at: second + 30, id: 'pods/default/a' });
   // Another resource's watch brings what was written before.
@@ -45,8 +45,8 @@ describe('History', () => {
 
   test('a world that was given away stays as it is', () => {
     const history = threeChanges();
-    const first = history.worldAfter(1);
-    history.worldAfter(3);
+    const first = history.stateAfter(1);
+    history.stateAfter(3);
     expect([...first].map(([id]) => id)).toEqual(['pods/default/a', 'pods/default/c']);
   });
 
@@ -60,8 +60,8 @@ describe('History', () => {
   test('who made a change may be told before it or after it', () => {
     const history = threeChanges();
     const writer = { user: 'anna', agent: 'kubectl' };
-    history.tell({ ...writer, revision: 14, at: second + 25 });
-    history.tell({ ...writer, revision: 20, at: second + 700 });
+    history.addWriter({ ...writer, revision: 14, at: second + 25 });
+    history.addWriter({ ...writer, revision: 20, at: second + 700 });
     history.add({ revision: 20, id: 'pods/default/b' });
     const [, , deleted, last] = history.changes;
     expect(deleted).toMatchObject({ author: { role: 'person', name: 'anna' }, at: second + 25 });
@@ -78,14 +78,14 @@ describe('History', () => {
         after: pod(`p${revision}`, revision, { managedFields: [{ manager: 'kubectl', time }] }),
       });
     history.add({ revision: 4, id: 'pods/default/p1' });
-    history.settle();
+    history.estimateTimes();
     expect(history.changes.map(({ at }) => at - second)).toEqual([200, 400, 600, 800]);
     expect(history.countAt(second + 500)).toBe(2);
   });
 
   test('times never run backwards, and nothing is older than the first that is known', () => {
     const history = new History();
-    history.begin([['pods/default/a', pod('a', 1)]]);
+    history.addInitial([['pods/default/a', pod('a', 1)]]);
     const time = (seconds: number): string => new Date(second + seconds * 1000).toISOString();
     const told = (revision: number, seconds: number): NewChange => ({
       revision,
@@ -95,7 +95,7 @@ describe('History', () => {
     for (const change of [told(9, 4), { revision: 4, id: 'pods/default/a' }, told(7, 2), told(8, 1), told(6, 2)])
       history.add(change);
     history.add({ ...told(10, 4), at: second + 4900 });
-    history.settle();
+    history.estimateTimes();
     const times = history.changes.map(({ at }) => at - second);
     expect(times).toEqual([...times].sort((a, b) => a - b));
     expect(times[0]).toBeGreaterThanOrEqual(2000);

@@ -1,8 +1,8 @@
 import type { ApiObject } from '../../client/resource.ts';
 import type { Change, ObjectId, Writer } from './change.ts';
 import { authorOf } from './author.ts';
-import { settledTimes, toldTime } from './estimate-times.ts';
-import { World } from './cluster-state.ts';
+import { estimateTimes, managedFieldsTime } from './estimate-times.ts';
+import { ClusterState } from './cluster-state.ts';
 
 export interface NewChange {
   readonly revision: number;
@@ -27,32 +27,32 @@ const writersMax = 50_000;
  */
 export class History {
   #changes: Change[] = [];
-  #start = new World();
+  #start = new ClusterState();
   readonly #latest = new Map<ObjectId, ApiObject>();
   readonly #writers = new Map<number, Writer>();
   /** Revisions whose time was told by objects, in whole seconds, or by nobody. */
   readonly #roughlyTimed = new Set<number>();
   /** The world that was asked for last, and how many changes are in it. */
-  #world = new World();
-  #worldCount = 0;
+  #current = new ClusterState();
+  #currentCount = 0;
   /** Grows with everything that may change an answer. */
   version = 0;
   /** How often `begin` gave it objects. */
-  begun = 0;
+  generation = 0;
 
   get changes(): readonly Change[] {
     return this.#changes;
   }
 
   /** The cluster before the first change. */
-  get start(): World {
+  get start(): ClusterState {
     return this.#start;
   }
 
   /** The objects of one resource as the history begins. All come before the first change. */
-  begin(objects: Iterable<readonly [ObjectId, ApiObject]>): void {
+  addInitial(objects: Iterable<readonly [ObjectId, ApiObject]>): void {
     const first = [...objects];
-    this.begun += 1;
+    this.generation += 1;
     this.#start = this.#start.with(first);
     for (const [id, object] of first) this.#latest.set(id, object);
     this.#restart();
@@ -69,14 +69,14 @@ export class History {
 
     const place = this.#placeOf(revision);
     // Watches of several resources do not wait for one another: a few steps back, and the change has its place.
-    if (place < this.#worldCount) this.worldAfter(place);
+    if (place < this.#currentCount) this.stateAfter(place);
     const writer = this.#writers.get(revision);
     const earliest = this.#changes[place - 1]?.at ?? 0;
     if (writer === undefined && change.at === undefined) this.#roughlyTimed.add(revision);
     const verb = after === undefined ? 'delete' : before === undefined ? 'create' : 'update';
     this.#changes.splice(place, 0, {
       revision,
-      at: Math.max(earliest, writer?.at ?? change.at ?? toldTime(after)),
+      at: Math.max(earliest, writer?.at ?? change.at ?? managedFieldsTime(after)),
       id,
       verb,
       ...(before !== undefined && { before }),
@@ -88,7 +88,7 @@ export class History {
   }
 
   /** Who made a change, from a server that tells it. May come before or after the change itself. */
-  tell(writer: Writer): void {
+  addWriter(writer: Writer): void {
     this.#writers.set(writer.revision, writer);
     // Most are of writes that the page does not follow, such as heartbeats.
     const [oldest] = this.#writers.size > writersMax ? this.#writers.keys() : [];
@@ -105,8 +105,8 @@ export class History {
   }
 
   /** Gives the changes of the past their places in time. To be called when the past was read. */
-  settle(): void {
-    this.#changes = settledTimes(this.#changes, ({ revision }) => this.#roughlyTimed.has(revision));
+  estimateTimes(): void {
+    this.#changes = estimateTimes(this.#changes, ({ revision }) => this.#roughlyTimed.has(revision));
     this.version += 1;
   }
 
@@ -130,23 +130,23 @@ export class History {
     return this.#placeOf(revision);
   }
 
-  worldAfter(count: number): World {
-    if (count === this.#worldCount) return this.#world;
-    const forth = this.#changes.slice(this.#worldCount, count).map(({ id, after }) => [id, after] as const);
-    const back = this.#changes.slice(count, this.#worldCount).map(({ id, before }) => [id, before] as const);
-    this.#world = this.#world.with([...forth, ...back.reverse()]);
-    this.#worldCount = count;
-    return this.#world;
+  stateAfter(count: number): ClusterState {
+    if (count === this.#currentCount) return this.#current;
+    const forth = this.#changes.slice(this.#currentCount, count).map(({ id, after }) => [id, after] as const);
+    const back = this.#changes.slice(count, this.#currentCount).map(({ id, before }) => [id, before] as const);
+    this.#current = this.#current.with([...forth, ...back.reverse()]);
+    this.#currentCount = count;
+    return this.#current;
   }
 
   #restart(): void {
-    this.#world = this.#start;
-    this.#worldCount = 0;
+    this.#current = this.#start;
+    this.#currentCount = 0;
     this.version += 1;
   }
 
   #forget(count: number): void {
-    this.#start = this.worldAfter(count);
+    this.#start = this.stateAfter(count);
     for (const { revision } of this.#changes.splice(0, count)) {
       this.#writers.delete(revision);
       this.#roughlyTimed.delete(revision);

@@ -1,26 +1,26 @@
 import fc from 'fast-check';
-import { differenceOf, withDifference } from './json-diff.ts';
+import { diffJson, applyJsonDiff } from './json-diff.ts';
 
 test('only what differs is kept', () => {
-  expect(differenceOf({ a: 1, b: [1, 2], c: 3 }, { a: 1, b: [1, 5, 6] })).toEqual({ b: { 1: [5], 2: [6] }, c: 0 });
-  expect(differenceOf({ a: { b: [{ c: 1 }] } }, { a: { b: [{ c: 1 }] } })).toBeUndefined();
-  expect(differenceOf({ a: [1, 2] }, { a: [1] })).toEqual({ a: [[1]] });
+  expect(diffJson({ a: 1, b: [1, 2], c: 3 }, { a: 1, b: [1, 5, 6] })).toEqual({ b: { 1: [5], 2: [6] }, c: 0 });
+  expect(diffJson({ a: { b: [{ c: 1 }] } }, { a: { b: [{ c: 1 }] } })).toBeUndefined();
+  expect(diffJson({ a: [1, 2] }, { a: [1] })).toEqual({ a: [[1]] });
 });
 
 test('any value comes back from the one before it', () => {
   const json = fc.jsonValue({ maxDepth: 4 }).map((value): unknown => JSON.parse(JSON.stringify(value)));
   fc.assert(
     fc.property(json, json, (before, after) => {
-      const kept: unknown = JSON.parse(JSON.stringify({ difference: differenceOf(before, after) }));
-      const { difference } = kept as { readonly difference?: ReturnType<typeof differenceOf> };
-      expect(withDifference(before, difference)).toEqual(after);
+      const reuse: unknown = JSON.parse(JSON.stringify({ difference: diffJson(before, after) }));
+      const { difference } = reuse as { readonly difference?: ReturnType<typeof diffJson> };
+      expect(applyJsonDiff(before, difference)).toEqual(after);
     }),
   );
 });
 
 test('a member called __proto__ is one as any other', () => {
   const after: unknown = JSON.parse('{"__proto__": {"polluted": true}}');
-  const made = withDifference({}, differenceOf({}, after));
+  const made = applyJsonDiff({}, diffJson({}, after));
   expect(JSON.stringify(made)).toBe(JSON.stringify(after));
   expect(({} as { readonly polluted?: boolean }).polluted).toBeUndefined();
 });

@@ -5,7 +5,7 @@
  *     {"a": 1, "b": [1, 2], "c": 3}  ->  {"a": 1, "b": [1, 5, 6]}
  *     {"b": {"1": [5], "2": [6]}, "c": 0}
  */
-export type Difference = readonly [unknown] | { readonly [member: string]: Difference | 0 };
+export type JsonDiff = readonly [unknown] | { readonly [member: string]: JsonDiff | 0 };
 
 type Members = Readonly<Record<string, unknown>>;
 
@@ -18,13 +18,13 @@ const areAlike = (before: unknown, after: unknown): boolean =>
   (Array.isArray(before) && Array.isArray(after) && after.length >= before.length);
 
 /** Undefined if both are the same. */
-export function differenceOf(before: unknown, after: unknown): Difference | undefined {
+export function diffJson(before: unknown, after: unknown): JsonDiff | undefined {
   if (Object.is(before, after)) return undefined;
   if (!areAlike(before, after)) return [after];
   const [old, now] = [before as Members, after as Members];
-  const members: [string, Difference | 0][] = [];
+  const members: [string, JsonDiff | 0][] = [];
   for (const [name, value] of Object.entries(now)) {
-    const difference = Object.hasOwn(old, name) ? differenceOf(old[name], value) : ([value] as const);
+    const difference = Object.hasOwn(old, name) ? diffJson(old[name], value) : ([value] as const);
     if (difference !== undefined) members.push([name, difference]);
   }
   for (const name of Object.keys(old)) if (!Object.hasOwn(now, name)) members.push([name, 0]);
@@ -33,14 +33,14 @@ export function differenceOf(before: unknown, after: unknown): Difference | unde
 }
 
 /** Shares with `before` what did not change. Throws for a difference that is not one of this value. */
-export function withDifference(before: unknown, difference: Difference | undefined): unknown {
+export function applyJsonDiff(before: unknown, difference: JsonDiff | undefined): unknown {
   if (difference === undefined) return before;
   if (Array.isArray(difference)) return difference[0];
   if (typeof before !== 'object' || before === null) throw new TypeError('a difference does not fit its value');
-  const changed = Object.entries(difference as Readonly<Record<string, Difference | 0>>);
+  const changed = Object.entries(difference as Readonly<Record<string, JsonDiff | 0>>);
   const members = new Map(Object.entries(before));
   for (const [name, value] of changed)
     if (value === 0) members.delete(name);
-    else members.set(name, withDifference(members.get(name), value));
+    else members.set(name, applyJsonDiff(members.get(name), value));
   return Array.isArray(before) ? [...members.values()] : Object.fromEntries(members);
 }

@@ -14,7 +14,7 @@ function pod(name: string, revision: number, more: object = {}): ApiObject {
 
 function played(): { readonly history: History; readonly steps: Steps } {
   const [history, steps] = [new History(), new Steps()];
-  history.begin([
+  history.addInitial([
     ['pods/default/a', pod('a', 1)],
     ['secrets/default/key', pod('key', 1, { data: { password: 'aHVudGVyMg==' } })],
   ]);
@@ -24,7 +24,7 @@ function played(): { readonly history: History; readonly steps: Steps } {
   write(5, 'pods/default/b', pod('b', 5, { spec: { nodeName: 'worker-1', containers: [] } }));
   write(6, 'pods/default/a');
   write(7, 'secrets/default/key', pod('key', 7, { data: { password: 'bmV3' } }));
-  history.tell({ revision: 6, at: second + 650, user: 'alice', agent: 'kubectl' });
+  history.addWriter({ revision: 6, at: second + 650, user: 'alice', agent: 'kubectl' });
   steps.add({ at: second, tookMs: 2, process: 'kube-scheduler', source: 'a#b', name: 'Scheduling', revision: 5 });
   return { history, steps };
 }
@@ -36,9 +36,9 @@ test('a page that opens the file knows what the first one knew', () => {
   expect(again.changes).toEqual(history.changes.slice(0, 3));
   expect(again.changes.at(-1)?.author).toEqual({ role: 'person', name: 'alice' });
   for (const count of [0, 1, 2, 3]) {
-    const world = new Map(history.worldAfter(count));
-    world.delete('secrets/default/key');
-    expect(new Map(again.worldAfter(count))).toEqual(world);
+    const cluster = new Map(history.stateAfter(count));
+    cluster.delete('secrets/default/key');
+    expect(new Map(again.stateAfter(count))).toEqual(cluster);
   }
   expect(stepsAgain.ofRevision(5)).toEqual(steps.ofRevision(5));
 });

@@ -2,7 +2,7 @@ import type { Step } from '../../base/step.ts';
 import type { ApiObject } from '../../client/resource.ts';
 import { partsOf, type ObjectId } from './change.ts';
 import type { History } from './history.ts';
-import { differenceOf, withDifference, type Difference } from './json-diff.ts';
+import { diffJson, applyJsonDiff, type JsonDiff } from './json-diff.ts';
 import type { Steps } from './steps.ts';
 
 const format = 'coxswain recording';
@@ -22,7 +22,7 @@ type ChangeRow = readonly [
   revision: number,
   at: number,
   id: ObjectId,
-  difference: Difference | null,
+  difference: JsonDiff | null,
   user?: string,
   agent?: string,
 ];
@@ -41,18 +41,18 @@ const isSecret = (id: ObjectId): boolean => partsOf(id).resource === 'secrets';
 
 /** What the page knows, as the text of one file. */
 export function recordingText(history: History, steps: Steps, { title, savedAt }: RecordingTitle): string {
-  const start = [...history.worldAfter(0)].filter(([id]) => !isSecret(id));
+  const start = [...history.stateAfter(0)].filter(([id]) => !isSecret(id));
   const changes = history.changes
     .filter(({ id }) => !isSecret(id))
     .map(({ revision, at, id, before, after }): ChangeRow => {
       const writer = history.writerOf(revision);
       // The difference of two versions of an object has at least their revisions.
-      const difference = after === undefined ? null : (differenceOf(before, after) ?? {});
+      const difference = after === undefined ? null : (diffJson(before, after) ?? {});
       const row = [revision, Math.round(at * 1000) / 1000, id, difference] as const;
       return writer === undefined ? row : [...row, writer.user, writer.agent];
     });
-  const kept = steps.all.filter(({ object = '' }) => !isSecret(object));
-  const file: RecordingFile = { format, version: formatVersion, title, savedAt, start, changes, steps: kept };
+  const reuse = steps.all.filter(({ object = '' }) => !isSecret(object));
+  const file: RecordingFile = { format, version: formatVersion, title, savedAt, start, changes, steps: reuse };
   return JSON.stringify(file);
 }
 
@@ -82,13 +82,13 @@ function parsed(text: string): RecordingFile {
 export function readRecording(text: string, history: History, steps: Steps): RecordingTitle {
   const { title, savedAt, start, changes, steps: told } = parsed(text);
   try {
-    history.begin(start);
+    history.addInitial(start);
     const latest = new Map<ObjectId, unknown>(start);
     for (const [revision, at, id, difference, user, agent] of changes) {
-      const after = difference === null ? undefined : (withDifference(latest.get(id), difference) as ApiObject);
+      const after = difference === null ? undefined : (applyJsonDiff(latest.get(id), difference) as ApiObject);
       if (after === undefined) latest.delete(id);
       else latest.set(id, after);
-      if (user !== undefined) history.tell({ revision, at, user, agent: agent ?? '' });
+      if (user !== undefined) history.addWriter({ revision, at, user, agent: agent ?? '' });
       history.add({ revision, at, id, ...(after !== undefined && { after }) });
     }
     for (const step of told) steps.add(step);

@@ -42,7 +42,7 @@ export class Steps {
   }
 
   /** What the scheduler last said about a pod before this time, or first after it. */
-  verdictOn(pod: ObjectId, time: number): Verdict | undefined {
+  schedulingOutcomeOf(pod: ObjectId, time: number): Verdict | undefined {
     const own = this.#all.filter(({ object, verdict }) => object === pod && verdict !== undefined);
     return (own.findLast(({ at }) => at <= time) ?? own[0])?.verdict;
   }

@@ -4,8 +4,8 @@ import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { recordingText } from '../../../pkg/recording/history/recording.ts';
 import { Steps } from '../../../pkg/recording/history/steps.ts';
-import { RecordedCluster } from '../../../pkg/dashboard/server/recording-backend.ts';
-import { packRecording } from '../../../pkg/recording/compression.ts';
+import { RecordingBackend } from '../../../pkg/dashboard/server/recording-backend.ts';
+import { compressRecording } from '../../../pkg/recording/compression.ts';
 import { openBrowser } from './browser.ts';
 import { busyHistory, largeCluster } from './large-cluster.ts';
 import { PaperServer } from './fake-server.ts';
@@ -116,13 +116,13 @@ async function cursor(browser: Browser): Promise<void> {
   const file = path.join(folder, 'busy.json.gz');
   const history = busyHistory();
   const savedAt = (history.changes.at(-1)?.at ?? 0) + 1000;
-  const packed = await packRecording(recordingText(history, new Steps(), { title: 'busy', savedAt }));
+  const packed = await compressRecording(recordingText(history, new Steps(), { title: 'busy', savedAt }));
   writeFileSync(file, packed);
   print('recording of 2,000 pods and 5,000 changes', `${(packed.length / 1000).toFixed(0)} kB`);
   const pages: Measured[] = [];
   const served: Served[] = [];
   for (const { name, dist } of builds) {
-    const subject = new RecordedCluster(file);
+    const subject = new RecordingBackend(file);
     const one = await serveClient(subject, subject.path, dist);
     served.push(one);
     const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });

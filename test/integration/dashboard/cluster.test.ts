@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { SystemClock } from '../../../pkg/base/clock.ts';
-import { KubeconfigCluster } from '../../../pkg/dashboard/server/kubeconfig-backend.ts';
+import { KubeconfigBackend } from '../../../pkg/dashboard/server/kubeconfig-backend.ts';
 import { complaintsOf, drawn, openBrowser, viewButtons } from './browser.ts';
 import { preparedTroubles } from './prepared-problems.ts';
 import { serveClient, type Served } from './serve.ts';
@@ -27,7 +27,7 @@ beforeAll(async () => {
   await kubectl('delete', 'deployment', 'old-shop');
   deleted = [before, Date.now()];
   // The page is opened afterwards: what it shows of all this is the past.
-  served = await serveClient(new KubeconfigCluster(cluster.kubeconfig, undefined, new SystemClock()));
+  served = await serveClient(new KubeconfigBackend(cluster.kubeconfig, undefined, new SystemClock()));
   page = await browser.newPage({ viewport: { width: 1440, height: 900 }, locale: 'en' });
   complaints = complaintsOf(page);
   await page.goto(served.address);

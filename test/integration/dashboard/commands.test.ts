@@ -1,10 +1,10 @@
 import path from 'node:path';
 import type { ApiObject } from '../../../pkg/client/resource.ts';
 import { idOf } from '../../../pkg/recording/history/change.ts';
-import { World } from '../../../pkg/recording/history/cluster-state.ts';
+import { ClusterState } from '../../../pkg/recording/history/cluster-state.ts';
 import { watchedResources } from '../../../pkg/recording/watched-resources.ts';
 import { modelOf } from '../../../pkg/dashboard/model/model.ts';
-import { troublesOf, type Trouble } from '../../../pkg/dashboard/model/problems.ts';
+import { problemsOf, type Problem } from '../../../pkg/dashboard/model/problems.ts';
 import { preparedTroubles } from './prepared-problems.ts';
 import { startTroubledCluster, type TroubledCluster } from './broken-cluster.ts';
 
@@ -14,19 +14,19 @@ let cluster: TroubledCluster;
 beforeAll(async () => (cluster = await startTroubledCluster()));
 afterAll(() => cluster.stop());
 
-async function troubles(): Promise<readonly Trouble[]> {
+async function problems(): Promise<readonly Problem[]> {
   const objects: [string, ApiObject][] = [];
   for (const resource of watchedResources)
     for (const object of (await cluster.client.list(resource)).items)
       objects.push([idOf(resource.plural, resource.group, object), object]);
-  return troublesOf(modelOf(new World(objects)));
+  return problemsOf(modelOf(new ClusterState(objects)));
 }
 
 /** Asks again until the troubles are as they should be; what they are at the deadline goes into the failure's message. */
-async function until(holds: (found: readonly Trouble[]) => boolean): Promise<readonly Trouble[]> {
+async function until(holds: (found: readonly Problem[]) => boolean): Promise<readonly Problem[]> {
   const end = Date.now() + deadlineMs;
   for (;;) {
-    const found = await troubles();
+    const found = await problems();
     if (holds(found) || Date.now() > end) return found;
     await new Promise((resolve) => setTimeout(resolve, 500));
   }
@@ -43,7 +43,7 @@ test('the page finds each prepared trouble, and each command that it gives mends
   await cluster.kubectl('cordon', 'worker-2');
   await cluster.kubectl('apply', '-f', path.resolve(__dirname, 'problems'));
   const wanted = [...preparedTroubles.map(({ sentence }) => sentence.en), 'It takes no new pods'];
-  const sentencesOf = (found: readonly Trouble[]): readonly string[] => found.map(({ sentence }) => sentence.en);
+  const sentencesOf = (found: readonly Problem[]): readonly string[] => found.map(({ sentence }) => sentence.en);
   const found = await until((all) => wanted.every((sentence) => sentencesOf(all).includes(sentence)));
   expect(sentencesOf(found)).toEqual(expect.arrayContaining(wanted));
 

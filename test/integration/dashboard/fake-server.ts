@@ -3,10 +3,10 @@ import type { Duplex } from 'node:stream';
 import { acceptWebSocket } from '../../../pkg/base/web-socket.ts';
 import type { ApiObject } from '../../../pkg/client/resource.ts';
 import type { ObjectId } from '../../../pkg/recording/history/change.ts';
-import type { Subject } from '../../../pkg/dashboard/server/dashboard-server.ts';
+import type { Backend } from '../../../pkg/dashboard/server/dashboard-server.ts';
 
 /** Answers lists as an API server does, and watches without news: what is measured is the page. */
-export class PaperServer implements Subject {
+export class PaperServer implements Backend {
   readonly #lists = new Map<string, string>();
 
   constructor(objects: readonly (readonly [ObjectId, ApiObject])[]) {
@@ -18,7 +18,7 @@ export class PaperServer implements Subject {
     for (const [plural, items] of byPlural) this.#lists.set(plural, this.#list(items));
   }
 
-  pass({ url = '/' }: IncomingMessage, response: ServerResponse): void {
+  handle({ url = '/' }: IncomingMessage, response: ServerResponse): void {
     const [path = ''] = url.split('?');
     response.writeHead(200, { 'content-type': 'application/json', date: new Date().toUTCString() });
     response.end(this.#lists.get(path.split('/').at(-1) ?? '') ?? this.#list([]));

@@ -120,7 +120,7 @@ const wishEach = 250;
 export function busyHistory(): History {
   const history = new History();
   const start = largeCluster();
-  history.begin(start);
+  history.addInitial(start);
   const pods = start.filter(([id]) => id.startsWith('pods/'));
   const deployments = start.filter(([id]) => id.startsWith('deployments.apps/'));
   const isReady = new Map(pods.map(([id]) => [id, true]));

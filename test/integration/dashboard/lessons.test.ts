@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { SystemClock } from '../../../pkg/base/clock.ts';
 import { type ControlPlane, startControlPlane } from '../../../pkg/embedded/control-plane.ts';
-import { KubeconfigCluster } from '../../../pkg/dashboard/server/kubeconfig-backend.ts';
+import { KubeconfigBackend } from '../../../pkg/dashboard/server/kubeconfig-backend.ts';
 import { complaintsOf, openBrowser } from './browser.ts';
 import { serveClient, type Served } from './serve.ts';
 
@@ -20,7 +20,7 @@ beforeAll(async () => {
   folder = mkdtempSync(path.join(tmpdir(), 'lessons-'));
   const kubeconfig = path.join(folder, 'kubeconfig');
   writeFileSync(kubeconfig, plane.kubeconfig, { mode: 0o600 });
-  served = await serveClient(new KubeconfigCluster(kubeconfig, undefined, new SystemClock()));
+  served = await serveClient(new KubeconfigBackend(kubeconfig, undefined, new SystemClock()));
   page = await browser.newPage({ viewport: { width: 1440, height: 900 }, locale: 'en' });
   complaints = complaintsOf(page);
   await page.goto(served.address);

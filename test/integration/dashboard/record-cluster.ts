@@ -13,7 +13,7 @@ import { startTroubledCluster } from './broken-cluster.ts';
  * `npx tsx test/integration/dashboard/record-cluster.ts`; afterwards `UPDATE=1 npx jest pkg/dashboard/model`.
  */
 const file = path.resolve(__dirname, '../../../pkg/dashboard/model/testdata/cluster.jsonl.gz');
-const troubles = path.resolve(__dirname, 'problems');
+const problems = path.resolve(__dirname, 'problems');
 
 /** All loops of an embedded control plane write under one name. In a real one, these do. */
 function managerOf(manager: string, id: string, before: ApiObject | undefined, after: ApiObject): string {
@@ -70,7 +70,7 @@ const commands: readonly (readonly string[])[] = [
   'set image deployment/web nginx=nginx:1.3O',
   'create job once --image=busybox',
   'create cronjob nightly --image=busybox --schedule=30_3_*_*_*',
-  `apply -f ${troubles}`,
+  `apply -f ${problems}`,
   'cordon worker-2',
   'set selector service web app=shop',
   'delete job once',

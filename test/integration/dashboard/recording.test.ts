@@ -6,8 +6,8 @@ import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { History } from '../../../pkg/recording/history/history.ts';
 import { recordingText } from '../../../pkg/recording/history/recording.ts';
 import { Steps } from '../../../pkg/recording/history/steps.ts';
-import { RecordedCluster } from '../../../pkg/dashboard/server/recording-backend.ts';
-import { packRecording } from '../../../pkg/recording/compression.ts';
+import { RecordingBackend } from '../../../pkg/dashboard/server/recording-backend.ts';
+import { compressRecording } from '../../../pkg/recording/compression.ts';
 import { complaintsOf, drawn, openBrowser, viewButtons } from './browser.ts';
 import { largeCluster } from './large-cluster.ts';
 import { recordedHistory } from './recorded-history.ts';
@@ -27,8 +27,8 @@ beforeAll(async () => {
   const history = recordedHistory();
   const savedAt = (history.changes.at(-1)?.at ?? 0) + 1000;
   const text = recordingText(history, new Steps(), { title: 'what happened to the shop', savedAt });
-  writeFileSync(file, await packRecording(text));
-  const subject = new RecordedCluster(file);
+  writeFileSync(file, await compressRecording(text));
+  const subject = new RecordingBackend(file);
   [served, browser] = await Promise.all([serveClient(subject, subject.path), openBrowser()]);
   context = await browser.newContext({ locale: 'en', viewport: { width: 1440, height: 900 }, acceptDownloads: true });
   page = await context.newPage();
@@ -151,9 +151,9 @@ describe('recordings', () => {
 
   test('one of a cluster in which nothing runs says so in each view', async () => {
     const empty = new History();
-    empty.begin(largeCluster().filter(([id]) => id === 'nodes//machine-1'));
+    empty.addInitial(largeCluster().filter(([id]) => id === 'nodes//machine-1'));
     const nothing = path.join(folder, 'nothing.json.gz');
-    writeFileSync(nothing, await packRecording(recordingText(empty, new Steps(), { title: '', savedAt: 1000 })));
+    writeFileSync(nothing, await compressRecording(recordingText(empty, new Steps(), { title: '', savedAt: 1000 })));
     await page.locator('input[type=file]').setInputFiles(nothing);
     await page.getByText('Recording: machine-1').waitFor();
     await page.keyboard.press('1');

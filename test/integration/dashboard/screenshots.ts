@@ -2,7 +2,7 @@ import { mkdirSync } from 'node:fs';
 import path from 'node:path';
 import type { Page } from 'playwright-core';
 import { SystemClock } from '../../../pkg/base/clock.ts';
-import { KubeconfigCluster } from '../../../pkg/dashboard/server/kubeconfig-backend.ts';
+import { KubeconfigBackend } from '../../../pkg/dashboard/server/kubeconfig-backend.ts';
 import { drawn, openBrowser, viewButtons } from './browser.ts';
 import { serveClient } from './serve.ts';
 import { startTroubledCluster } from './broken-cluster.ts';
@@ -48,7 +48,7 @@ async function main(): Promise<void> {
     await cluster.kubectl(...command.split(' '));
     await pause(3000);
   }
-  const served = await serveClient(new KubeconfigCluster(cluster.kubeconfig, undefined, new SystemClock()));
+  const served = await serveClient(new KubeconfigBackend(cluster.kubeconfig, undefined, new SystemClock()));
   const page = await browser.newPage({ viewport: { width: 1280, height: 760 }, locale: 'en' });
   await page.goto(served.address);
   await pause(3000);

@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import path from 'node:path';
-import { findPageFiles, PageFiles } from '../../../pkg/dashboard/server/static-files.ts';
-import { pageAddress } from '../../../pkg/dashboard/server/dashboard-url.ts';
-import { PageServer, type Subject } from '../../../pkg/dashboard/server/dashboard-server.ts';
+import { findDashboardBundle, StaticFiles } from '../../../pkg/dashboard/server/static-files.ts';
+import { dashboardUrl } from '../../../pkg/dashboard/server/dashboard-url.ts';
+import { DashboardServer, type Backend } from '../../../pkg/dashboard/server/dashboard-server.ts';
 
 const token = 'of-the-test';
 
@@ -15,16 +15,16 @@ export interface Served {
 const present = path.resolve(__dirname, '../../../dist');
 
 /** The page of a build, by default the present one, about a cluster or a file, as `coxswain page` serves it. */
-export async function serveClient(subject: Subject, recording?: string, dist = present): Promise<Served> {
-  const built = findPageFiles(dist);
+export async function serveClient(backend: Backend, recording?: string, dist = present): Promise<Served> {
+  const built = findDashboardBundle(dist);
   if (built === undefined) throw new Error(`there is no page in ${dist}: run "make build"`);
   const socket = createServer();
   await once(socket.listen(0, '127.0.0.1'), 'listening');
   const { port } = socket.address() as AddressInfo;
   const end = new AbortController();
-  const running = new PageServer({ files: new PageFiles(built), token, subject, socket }).run(end.signal);
+  const running = new DashboardServer({ files: new StaticFiles(built), token, backend, socket }).run(end.signal);
   return {
-    address: pageAddress(port, token, recording),
+    address: dashboardUrl(port, token, recording),
     stop: () => {
       end.abort();
       return running;

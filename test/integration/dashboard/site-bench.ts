@@ -8,14 +8,14 @@ import { serveSite } from './site-server.ts';
  * to a command that was typed at once, and for three running pods. Medians of BENCH_ROUNDS (5), each in a new browser;
  * everything on this machine. Processor time is that of all the browser's processes, and says more on a busy machine.
  */
-interface Moment {
+interface Snapshot {
   readonly name: string;
   readonly ms: number;
   readonly processorMs: number;
 }
 
 interface Visit {
-  readonly moments: readonly Moment[];
+  readonly moments: readonly Snapshot[];
   readonly loadedKilobytes: number;
   readonly memoryMegabytes: number;
 }
@@ -48,7 +48,7 @@ async function visit(): Promise<Visit> {
     const page = await browser.newPage({ locale: 'en' });
     const [idleMs, emptyMegabytes] = [await processorMs(browser), await memoryMegabytes(browser)];
     await page.goto(served.address, { waitUntil: 'commit' });
-    const moment = async (name: string, ms?: number): Promise<Moment> => ({
+    const moment = async (name: string, ms?: number): Promise<Snapshot> => ({
       name,
       ms: ms ?? (await page.evaluate('performance.now()')),
       processorMs: (await processorMs(browser)) - idleMs,

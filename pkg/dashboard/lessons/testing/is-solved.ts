@@ -1,6 +1,6 @@
 import type { ApiObject } from '../../../client/resource.ts';
 import { idOf } from '../../../recording/history/change.ts';
-import { World } from '../../../recording/history/cluster-state.ts';
+import { ClusterState } from '../../../recording/history/cluster-state.ts';
 import { watchedResources } from '../../../recording/watched-resources.ts';
 import { modelOf } from '../../model/model.ts';
 import { ask, type Kubectl } from '../lesson-kubectl.ts';
@@ -18,9 +18,9 @@ export async function isSolved(lesson: Lesson, place: Place, kubectl: Kubectl): 
   return lesson.check({ ...place, model: modelOf(worldOf(items)), said });
 }
 
-function worldOf(items: readonly ApiObject[]): World {
+function worldOf(items: readonly ApiObject[]): ClusterState {
   const resources = new Map(watchedResources.map((resource) => [resource.kind, resource]));
-  return new World(
+  return new ClusterState(
     items.map((item) => {
       const { plural = '', group = '' } = resources.get(item.kind ?? '') ?? {};
       return [idOf(plural, group, item), item];

@@ -17,7 +17,9 @@ export class Classroom {
 
   static async open(nodes = 3): Promise<Classroom> {
     // Long ago: clients check certificates by the time of day.
-    return new Classroom(await startTestCluster({ clock: new VirtualClock(Date.parse('2001-01-01T00:30:00Z')), nodes }));
+    return new Classroom(
+      await startTestCluster({ clock: new VirtualClock(Date.parse('2001-01-01T00:30:00Z')), nodes }),
+    );
   }
 
   /** kubectl in the lesson's namespace. Time passes until it has answered. */

@@ -305,8 +305,8 @@ ${webServers('notes', {
     ],
     check: (seen) =>
       runs(seen, 'web', 4) &&
-      ownPods(seen).every(({ machine }) => machine !== seen.node) &&
-      seen.model.machines.find(({ name }) => name === seen.node)?.node.spec?.unschedulable === true,
+      ownPods(seen).every(({ nodeName }) => nodeName !== seen.node) &&
+      seen.model.nodes.find(({ name }) => name === seen.node)?.object.spec?.unschedulable === true,
     after: {
       en: 'Cordon closes a node for new pods, drain also moves the old ones; it stays closed until `kubectl uncordon`.',
       ko: 'cordon은 새 파드를 막고 drain은 있던 파드까지 옮기며, `kubectl uncordon`을 할 때까지 노드는 닫혀 있습니다.',

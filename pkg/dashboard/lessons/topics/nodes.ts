@@ -19,9 +19,9 @@ const etcdctl =
  * Whether a cluster is one of `make up` with a single control plane, by the names of its machines: the commands of these
  * lessons are for those.
  */
-export function hasMachines({ machines, world }: Model): boolean {
-  const names = new Set(machines.map(({ name }) => name));
-  return names.has('m-k8s') && !names.has('m2-k8s') && world.has('pods/kube-system/kube-scheduler-m-k8s');
+export function hasMachines({ nodes, cluster }: Model): boolean {
+  const names = new Set(nodes.map(({ name }) => name));
+  return names.has('m-k8s') && !names.has('m2-k8s') && cluster.has('pods/kube-system/kube-scheduler-m-k8s');
 }
 
 /** What the API tells nothing of is broken and mended in a shell; the checks look at what can be seen of it. */

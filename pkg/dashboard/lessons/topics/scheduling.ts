@@ -59,7 +59,7 @@ export const placement: readonly Lesson[] = [
       },
       { en: '`kubectl taint node {node} lesson-`', ko: '`kubectl taint node {node} lesson-`' },
     ],
-    check: (seen) => runs(seen, 'video') && ownPods(seen).every(({ machine }) => machine === seen.node),
+    check: (seen) => runs(seen, 'video') && ownPods(seen).every(({ nodeName }) => nodeName === seen.node),
     after: {
       en: 'A taint keeps pods off a node unless they tolerate it; a toleration lets a pod in, and does not lead it there.',
       ko: '테인트는 톨러레이션이 없는 파드를 막습니다. 톨러레이션은 들어갈 수 있게 할 뿐, 그 노드로 이끌지는 않습니다.',
@@ -202,8 +202,8 @@ ${webServers('vote', {
     ],
     check: (seen) =>
       runs(seen, 'vote', 2) &&
-      ownPods(seen).every(({ machine }) => machine !== seen.node) &&
-      seen.model.machines.find(({ name }) => name === seen.node)?.node.spec?.unschedulable === true,
+      ownPods(seen).every(({ nodeName }) => nodeName !== seen.node) &&
+      seen.model.nodes.find(({ name }) => name === seen.node)?.object.spec?.unschedulable === true,
     after: {
       en: 'A budget protects from people who empty nodes, not from nodes that fail; it needs one pod more than it demands.',
       ko: '예산은 노드를 비우는 작업에서 파드를 지킬 뿐 노드 고장은 막지 못하며, 요구하는 수보다 파드가 하나 더 있어야 합니다.',

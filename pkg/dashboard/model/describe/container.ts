@@ -1,9 +1,9 @@
 import type { ContainerState, ContainerStatus } from '../../../generated/types/core-v1.ts';
-import { exitWords } from '../exit-reason.ts';
-import { quietly, type Telling } from './description.ts';
-import { lookUp } from '../lookup.ts';
+import { exitReason } from '../exit-reason.ts';
+import { routine, type Description } from './description.ts';
+import { lookup } from '../lookup.ts';
 
-const waits: Readonly<Record<string, (name: string) => Telling>> = {
+const waits: Readonly<Record<string, (name: string) => Description>> = {
   ContainerCreating: (name) => ({ en: `is starting \`${name}\``, ko: `\`${name}\` 시작 중` }),
   PodInitializing: (name) => ({ en: `is preparing \`${name}\``, ko: `\`${name}\` 준비 작업 중` }),
   ErrImagePull: (name) => ({ en: `cannot get the image of \`${name}\``, ko: `\`${name}\`의 이미지를 가져오지 못함` }),
@@ -26,17 +26,17 @@ const waits: Readonly<Record<string, (name: string) => Telling>> = {
   }),
 };
 
-function toldState(name: string, state: ContainerState, ready: boolean): Telling {
+function toldState(name: string, state: ContainerState, ready: boolean): Description {
   const { waiting, terminated } = state;
   if (waiting !== undefined) {
-    const told = lookUp(waits, waiting.reason)?.(name);
+    const told = lookup(waits, waiting.reason)?.(name);
     const reason = waiting.reason ?? '';
     return told ?? { en: `cannot start \`${name}\`: ${reason}`, ko: `\`${name}\` 시작할 수 없음: ${reason}` };
   }
   if (terminated !== undefined) {
     const { exitCode } = terminated;
     if (exitCode === 0) return { en: `saw \`${name}\` end by itself`, ko: `\`${name}\` 스스로 종료됨` };
-    const why = exitWords(terminated);
+    const why = exitReason(terminated);
     return {
       en: `saw \`${name}\` end with exit code ${exitCode}: ${why.en}`,
       ko: `\`${name}\` 종료 코드 ${exitCode}: ${why.ko}`,
@@ -57,11 +57,11 @@ function stateKey({ state, restartCount }: ContainerStatus): string {
 const again = new Set(['waiting ErrImagePull', 'waiting ImagePullBackOff']);
 
 /** The news of a pod's containers: the worst of those that changed, since a pod is as good as its worst container. */
-export function tellContainers(
+export function describeContainers(
   pod: string,
   before: readonly ContainerStatus[],
   after: readonly ContainerStatus[],
-): Telling | undefined {
+): Description | undefined {
   const was = new Map(before.map((status) => [status.name, status]));
   const changed = after.filter((status) => {
     const old = was.get(status.name);
@@ -81,5 +81,5 @@ export function tellContainers(
   const told = toldState(name, worst.state, worst.ready);
   const old = was.get(worst.name);
   const repeats = old !== undefined && again.has(stateKey(old)) && again.has(stateKey(worst));
-  return repeats && worst.state.waiting?.reason === 'ErrImagePull' ? quietly(told) : told;
+  return repeats && worst.state.waiting?.reason === 'ErrImagePull' ? routine(told) : told;
 }

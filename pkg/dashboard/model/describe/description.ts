@@ -3,16 +3,16 @@ import type { Change } from '../../../recording/history/change.ts';
 import type { Text } from '../language.ts';
 
 /** One change as a sentence without its subject. */
-export interface Telling extends Text {
+export interface Description extends Text {
   /** Counts, heartbeats and copies of what another object says: true, but nothing that happened. */
-  readonly isBookkeeping?: boolean;
+  readonly isRoutine?: boolean;
 }
 
 /** Undefined if it knows no better words for a change than "updated". */
-export type Teller = (change: Change) => Telling | undefined;
+export type Describer = (change: Change) => Description | undefined;
 
 /** The objects of a change as one type. The one that is told of is `now`: for a deletion, the last that was. */
-export function sidesOf<T>({ before, after }: Change): {
+export function objectsIn<T>({ before, after }: Change): {
   readonly before: (T & ApiObject) | undefined;
   readonly after: (T & ApiObject) | undefined;
   readonly now: T & ApiObject;
@@ -24,7 +24,7 @@ export function sidesOf<T>({ before, after }: Change): {
   };
 }
 
-export const quietly = (text: Text): Telling => ({ ...text, isBookkeeping: true });
+export const routine = (text: Text): Description => ({ ...text, isRoutine: true });
 
 export const sameJson = (a: unknown, b: unknown): boolean => a === b || JSON.stringify(a) === JSON.stringify(b);
 

@@ -1,7 +1,7 @@
 import { partsOf, type Change } from '../../../recording/history/change.ts';
 import { shortName } from '../short-name.ts';
 import { kindName } from './kind-names.ts';
-import { changedKeys, listed, quietly, type Telling } from './description.ts';
+import { changedKeys, listed, routine, type Description } from './description.ts';
 
 const verbs = {
   create: { en: 'created', ko: '생성' },
@@ -10,7 +10,7 @@ const verbs = {
 } as const;
 
 /** Labels and annotations that somebody changed, and nothing else. */
-function notesChanged({ before, after }: Change): Telling | undefined {
+function notesChanged({ before, after }: Change): Description | undefined {
   const rest = changedKeys({ ...before, metadata: undefined }, { ...after, metadata: undefined });
   if (before === undefined || after === undefined || rest.length > 0) return undefined;
   const labels = changedKeys(before.metadata.labels, after.metadata.labels);
@@ -27,11 +27,11 @@ function notesChanged({ before, after }: Change): Telling | undefined {
 const named = (keys: readonly string[]): string => keys.map((key) => `\`${key}\``).join(', ');
 
 /** What can be said of a change of anything. */
-export function plainWords(change: Change): Telling {
+export function describeGeneric(change: Change): Description {
   const { id, verb, before, after, author } = change;
   const { resource, name } = partsOf(id);
   const kind = kindName(resource, (after ?? before)?.kind);
-  const say = (word: { readonly en: string; readonly ko: string }): Telling => ({
+  const say = (word: { readonly en: string; readonly ko: string }): Description => ({
     en: `${word.en} ${kind.en} \`${shortName(name)}\``,
     ko: `${kind.ko} \`${shortName(name)}\` ${word.ko}`,
   });
@@ -39,8 +39,8 @@ export function plainWords(change: Change): Telling {
   if (before?.metadata.deletionTimestamp === undefined && after?.metadata.deletionTimestamp !== undefined)
     return say({ en: 'marked for deletion', ko: '삭제 표시' });
   const notes = notesChanged(change);
-  if (notes !== undefined) return author.role === 'person' ? notes : quietly(notes);
+  if (notes !== undefined) return author.role === 'person' ? notes : routine(notes);
   if (author.role === 'person') return say(verbs.update);
   const sameSpec = changedKeys(before, after).every((key) => key === 'status' || key === 'metadata');
-  return sameSpec ? quietly(say({ en: 'noted the state of', ko: '상태 기록' })) : say(verbs.update);
+  return sameSpec ? routine(say({ en: 'noted the state of', ko: '상태 기록' })) : say(verbs.update);
 }

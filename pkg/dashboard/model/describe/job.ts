@@ -1,11 +1,11 @@
 import type { CronJob, Job } from '../../../generated/types/batch-v1.ts';
-import { counted, quietly, sameJson, sidesOf, type Teller } from './description.ts';
+import { counted, routine, sameJson, objectsIn, type Describer } from './description.ts';
 
 const ends = (job: Job, type: string): boolean =>
   job.status?.conditions?.some((condition) => condition.type === type && condition.status === 'True') === true;
 
-export const tellJob: Teller = (change) => {
-  const { before, after, now } = sidesOf<Job>(change);
+export const describeJob: Describer = (change) => {
+  const { before, after, now } = objectsIn<Job>(change);
   const name = now.metadata.name ?? '';
   if (before === undefined) {
     const of = now.metadata.ownerReferences?.find(({ kind }) => kind === 'CronJob')?.name;
@@ -24,14 +24,14 @@ export const tellJob: Teller = (change) => {
       : { en: `let job \`${name}\` go on`, ko: `잡 \`${name}\` 재개` };
   if (sameJson(before.status, after.status)) return undefined;
   const done = after.status?.succeeded ?? 0;
-  return quietly({
+  return routine({
     en: `counted ${counted(done, 'pod')} done in job \`${name}\``,
     ko: `잡 \`${name}\`: 완료된 파드 ${done}개 집계`,
   });
 };
 
-export const tellCronJob: Teller = (change) => {
-  const { before, after, now } = sidesOf<CronJob>(change);
+export const describeCronJob: Describer = (change) => {
+  const { before, after, now } = objectsIn<CronJob>(change);
   const name = now.metadata.name ?? '';
   const { schedule } = now.spec ?? {};
   if (before === undefined)
@@ -50,5 +50,5 @@ export const tellCronJob: Teller = (change) => {
       ? { en: `held \`${name}\``, ko: `\`${name}\` 일시 중지` }
       : { en: `let \`${name}\` go on`, ko: `\`${name}\` 재개` };
   if (sameJson(before.status, after.status)) return undefined;
-  return quietly({ en: `noted when \`${name}\` ran last`, ko: `\`${name}\`의 마지막 실행 시각 기록` });
+  return routine({ en: `noted when \`${name}\` ran last`, ko: `\`${name}\`의 마지막 실행 시각 기록` });
 };

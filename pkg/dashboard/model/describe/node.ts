@@ -1,6 +1,6 @@
 import type { Node, NodeCondition, Taint } from '../../../generated/types/core-v1.ts';
 import type { Text } from '../language.ts';
-import { quietly, sameJson, sidesOf, type Teller, type Telling } from './description.ts';
+import { routine, sameJson, objectsIn, type Describer, type Description } from './description.ts';
 
 /** Taints that controllers write because of a condition, which is told already. */
 const ofConditions = /^node\.kubernetes\.io\//;
@@ -13,7 +13,7 @@ const shortages: Readonly<Record<string, Text>> = {
   PIDPressure: { en: 'process numbers', ko: '프로세스 번호' },
 };
 
-function taintsTold(name: string, before: Node, after: Node): Telling | undefined {
+function taintsTold(name: string, before: Node, after: Node): Description | undefined {
   const [was, is] = [before, after].map(({ spec }) =>
     (spec?.taints ?? []).filter(({ key }) => !ofConditions.test(key)),
   );
@@ -33,7 +33,7 @@ function taintsTold(name: string, before: Node, after: Node): Telling | undefine
   return undefined;
 }
 
-function conditionsTold(name: string, before: Node, after: Node): Telling | undefined {
+function conditionsTold(name: string, before: Node, after: Node): Description | undefined {
   const conditionOf = (node: Node, type: string): NodeCondition | undefined =>
     node.status?.conditions?.find((condition) => condition.type === type);
   const [was, is] = [before, after].map((node) => conditionOf(node, 'Ready')?.status);
@@ -52,8 +52,8 @@ function conditionsTold(name: string, before: Node, after: Node): Telling | unde
   return undefined;
 }
 
-export const tellMachine: Teller = (change) => {
-  const { before, after, now } = sidesOf<Node>(change);
+export const describeNode: Describer = (change) => {
+  const { before, after, now } = objectsIn<Node>(change);
   const name = now.metadata.name ?? '';
   if (before === undefined) return { en: `brought machine \`${name}\` into the cluster`, ko: `\`${name}\` 노드 참여` };
   if (after === undefined) return { en: `took machine \`${name}\` out of the cluster`, ko: `\`${name}\` 노드 제외` };
@@ -64,8 +64,8 @@ export const tellMachine: Teller = (change) => {
   const told = taintsTold(name, before, after) ?? conditionsTold(name, before, after);
   if (told !== undefined) return told;
   if (!sameJson(before.spec?.taints, after.spec?.taints))
-    return quietly({ en: `wrote the taints of \`${name}\``, ko: `\`${name}\` 노드의 테인트 기록` });
+    return routine({ en: `wrote the taints of \`${name}\``, ko: `\`${name}\` 노드의 테인트 기록` });
   return sameJson(before.status, after.status)
     ? undefined
-    : quietly({ en: `noted how \`${name}\` is`, ko: `\`${name}\` 노드 상태 기록` });
+    : routine({ en: `noted how \`${name}\` is`, ko: `\`${name}\` 노드 상태 기록` });
 };

@@ -1,7 +1,7 @@
 import type { Container, PodSpec, PodTemplateSpec } from '../../../generated/types/core-v1.ts';
 import type { Text } from '../language.ts';
 import { changedKeys, sameJson } from './description.ts';
-import { lookUp } from '../lookup.ts';
+import { lookup } from '../lookup.ts';
 
 const same = (text: string): Text => ({ en: text, ko: text });
 
@@ -24,7 +24,7 @@ function resourceAsks(before: Container, after: Container): readonly Text[] {
         return part === 'requests'
           ? { en: `no fixed amount of ${key}`, ko: `${key} 예약 해제` }
           : { en: `no limit of ${key}`, ko: `${key} 제한 해제` };
-      const text = lookUp(amountWords, key)?.(amount) ?? { en: `${amount} of ${key}`, ko: `${key} ${amount}` };
+      const text = lookup(amountWords, key)?.(amount) ?? { en: `${amount} of ${key}`, ko: `${key} ${amount}` };
       return part === 'requests' ? text : { en: `at most ${text.en}`, ko: `최대 ${text.ko}` };
     });
   return [...amounts('requests'), ...amounts('limits')];
@@ -77,7 +77,10 @@ const podParts: Readonly<Partial<Record<keyof PodSpec, Text>>> = {
 };
 
 /** What a new template of pods asks for that the one before did not, the image first. */
-export function templateAsks(before: PodTemplateSpec | undefined, after: PodTemplateSpec | undefined): readonly Text[] {
+export function templateChanges(
+  before: PodTemplateSpec | undefined,
+  after: PodTemplateSpec | undefined,
+): readonly Text[] {
   const containersOf = (template: PodTemplateSpec | undefined): readonly Container[] => [
     ...(template?.spec?.containers ?? []),
     ...(template?.spec?.initContainers ?? []),

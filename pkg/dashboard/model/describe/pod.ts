@@ -1,9 +1,9 @@
 import type { ContainerStatus, Pod, PodCondition } from '../../../generated/types/core-v1.ts';
 import type { Author } from '../../../recording/history/change.ts';
 import { shortName } from '../short-name.ts';
-import { tellContainers } from './container.ts';
-import { quietly, sameJson, sidesOf, type Teller, type Telling } from './description.ts';
-import { lookUp } from '../lookup.ts';
+import { describeContainers } from './container.ts';
+import { routine, sameJson, objectsIn, type Describer, type Description } from './description.ts';
+import { lookup } from '../lookup.ts';
 
 const conditionOf = (pod: Pod | undefined, type: string): PodCondition | undefined =>
   pod?.status?.conditions?.find((condition) => condition.type === type);
@@ -14,7 +14,7 @@ const containersOf = (pod: Pod): readonly ContainerStatus[] => [
 ];
 
 /** The condition DisruptionTarget says why somebody chose this pod, before it is deleted. */
-const disruptions: Readonly<Record<string, (name: string) => Telling>> = {
+const disruptions: Readonly<Record<string, (name: string) => Description>> = {
   PreemptionByScheduler: (name) => ({
     en: `chose \`${name}\` to make room for a more important pod`,
     ko: `더 중요한 파드를 위해 \`${name}\` 축출 결정`,
@@ -30,7 +30,7 @@ const disruptions: Readonly<Record<string, (name: string) => Telling>> = {
   }),
 };
 
-function made(name: string, pod: Pod, { role }: Author): Telling {
+function made(name: string, pod: Pod, { role }: Author): Description {
   if (pod.metadata?.annotations?.['kubernetes.io/config.mirror'] !== undefined)
     return { en: `runs \`${name}\` from a file of its own`, ko: `노드 자체 파일로 \`${name}\` 실행` };
   return role === 'person'
@@ -38,7 +38,7 @@ function made(name: string, pod: Pod, { role }: Author): Telling {
     : { en: `made pod \`${name}\``, ko: `파드 \`${name}\` 만듦` };
 }
 
-function ended(name: string, { spec, metadata }: Pod, { role }: Author): Telling {
+function ended(name: string, { spec, metadata }: Pod, { role }: Author): Description {
   if (role === 'person' && metadata?.deletionTimestamp === undefined)
     return { en: `deleted pod \`${name}\``, ko: `파드 \`${name}\` 삭제` };
   return (spec?.nodeName ?? '') === ''
@@ -46,7 +46,7 @@ function ended(name: string, { spec, metadata }: Pod, { role }: Author): Telling
     : { en: `has ended \`${name}\``, ko: `\`${name}\` 종료함` };
 }
 
-function placed(name: string, before: Pod, after: Pod): Telling | undefined {
+function placed(name: string, before: Pod, after: Pod): Description | undefined {
   const [was, is] = [before, after].map((pod) => conditionOf(pod, 'PodScheduled'));
   if ((before.spec?.nodeName ?? '') === '' && (after.spec?.nodeName ?? '') !== '')
     return {
@@ -57,10 +57,10 @@ function placed(name: string, before: Pod, after: Pod): Telling | undefined {
   if (is.reason === 'SchedulingGated')
     return { en: `holds \`${name}\` back until its gates open`, ko: `게이트가 열릴 때까지 \`${name}\` 보류` };
   const text = { en: `found no machine for \`${name}\``, ko: `\`${name}\` 파드를 둘 노드를 찾지 못함` };
-  return was?.status === 'False' ? quietly({ en: text.en.replace('found', 'still found'), ko: text.ko }) : text;
+  return was?.status === 'False' ? routine({ en: text.en.replace('found', 'still found'), ko: text.ko }) : text;
 }
 
-function failed(name: string, { status }: Pod): Telling {
+function failed(name: string, { status }: Pod): Description {
   if (status?.reason === 'Evicted')
     return { en: `evicted \`${name}\`, being short of something`, ko: `자원이 모자라 \`${name}\` 축출` };
   if (status?.reason === 'DeadlineExceeded')
@@ -70,7 +70,7 @@ function failed(name: string, { status }: Pod): Telling {
   return { en: `gave up on \`${name}\``, ko: `\`${name}\` 실패로 끝남` };
 }
 
-function readiness(name: string, before: Pod, after: Pod): Telling | undefined {
+function readiness(name: string, before: Pod, after: Pod): Description | undefined {
   const [was, is] = [before, after].map((pod) => conditionOf(pod, 'Ready')?.status);
   if (was === is || after.metadata?.deletionTimestamp !== undefined) return undefined;
   if (is === 'True') return { en: `found \`${name}\` ready`, ko: `\`${name}\` 준비 확인` };
@@ -79,12 +79,12 @@ function readiness(name: string, before: Pod, after: Pod): Telling | undefined {
     : undefined;
 }
 
-function followed(name: string, before: Pod, after: Pod): Telling | undefined {
+function followed(name: string, before: Pod, after: Pod): Description | undefined {
   const disruption = conditionOf(after, 'DisruptionTarget');
-  const disrupted = conditionOf(before, 'DisruptionTarget') === undefined && lookUp(disruptions, disruption?.reason);
+  const disrupted = conditionOf(before, 'DisruptionTarget') === undefined && lookup(disruptions, disruption?.reason);
   if (disrupted) return disrupted(name);
   const [was, is] = [before.status?.phase, after.status?.phase];
-  const byContainer = tellContainers(name, containersOf(before), containersOf(after));
+  const byContainer = describeContainers(name, containersOf(before), containersOf(after));
   if (was !== is && is === 'Failed' && (byContainer === undefined || after.status?.reason !== undefined))
     return failed(name, after);
   if (was !== is && is === 'Succeeded') return { en: `finished \`${name}\``, ko: `\`${name}\` 완료` };
@@ -92,8 +92,8 @@ function followed(name: string, before: Pod, after: Pod): Telling | undefined {
 }
 
 /** A pod's life: made, placed, started, ready, in trouble, ended. */
-export const tellPod: Teller = (change) => {
-  const { before, after, now } = sidesOf<Pod>(change);
+export const describePod: Describer = (change) => {
+  const { before, after, now } = objectsIn<Pod>(change);
   const name = shortName(now.metadata.name ?? '');
   if (before === undefined) return made(name, now, change.author);
   if (after === undefined) return ended(name, now, change.author);
@@ -102,6 +102,6 @@ export const tellPod: Teller = (change) => {
   const told = placed(name, before, after) ?? followed(name, before, after);
   if (told !== undefined) return told;
   if (sameJson(before.spec, after.spec) && !sameJson(before.status, after.status))
-    return quietly({ en: `noted the state of \`${name}\``, ko: `\`${name}\` 상태 기록` });
+    return routine({ en: `noted the state of \`${name}\``, ko: `\`${name}\` 상태 기록` });
   return undefined;
 };

@@ -1,11 +1,11 @@
 import type { ReplicaSet } from '../../../generated/types/apps-v1.ts';
-import { quietly, sidesOf, type Teller } from './description.ts';
+import { routine, objectsIn, type Describer } from './description.ts';
 
 const revision = 'deployment.kubernetes.io/revision';
 
 /** ReplicaSets. One that a Deployment owns is a version of it; others are workloads of their own. */
-export const tellVersion: Teller = (change) => {
-  const { before, after, now } = sidesOf<ReplicaSet>(change);
+export const describeReplicaSet: Describer = (change) => {
+  const { before, after, now } = objectsIn<ReplicaSet>(change);
   const owner = now.metadata.ownerReferences?.find(({ controller }) => controller === true);
   const versionOf = (set: typeof before): string => set?.metadata.annotations?.[revision] ?? '1';
   const [en, ko] =
@@ -24,5 +24,5 @@ export const tellVersion: Teller = (change) => {
     };
   if (was !== is) return { en: `took ${en} from ${was} to ${is}`, ko: `${ko}: ${was}개에서 ${is}개로` };
   const ready = after.status?.readyReplicas ?? 0;
-  return quietly({ en: `counted ${ready} ready in ${en}`, ko: `${ko}: 준비된 파드 ${ready}개 집계` });
+  return routine({ en: `counted ${ready} ready in ${en}`, ko: `${ko}: 준비된 파드 ${ready}개 집계` });
 };

@@ -1,9 +1,9 @@
 import type { Service } from '../../../generated/types/core-v1.ts';
 import type { EndpointSlice } from '../../../generated/types/discovery-v1.ts';
-import { counted, quietly, sameJson, sidesOf, type Teller } from './description.ts';
+import { counted, routine, sameJson, objectsIn, type Describer } from './description.ts';
 
-export const tellService: Teller = (change) => {
-  const { before, after, now } = sidesOf<Service>(change);
+export const describeService: Describer = (change) => {
+  const { before, after, now } = objectsIn<Service>(change);
   const name = now.metadata.name ?? '';
   if (before === undefined)
     return now.spec?.type === 'ExternalName'
@@ -32,21 +32,21 @@ const readyOf = (slice: EndpointSlice | undefined): number =>
   (slice?.endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false).length;
 
 /** Where requests to a Service go from now on. */
-export const tellEndpointSlice: Teller = (change) => {
-  const { before, after, now } = sidesOf<EndpointSlice>(change);
+export const describeEndpointSlice: Describer = (change) => {
+  const { before, after, now } = objectsIn<EndpointSlice>(change);
   const service = now.metadata.labels?.['kubernetes.io/service-name'] ?? now.metadata.name ?? '';
   const [was, is] = [readyOf(before), readyOf(after)];
   const text = {
     en: is === 0 ? `leads \`${service}\` to no pod` : `leads \`${service}\` to ${counted(is, 'pod')}`,
     ko: is === 0 ? `\`${service}\`: 연결할 파드 없음` : `\`${service}\`: 이제 파드 ${is}개로 연결`,
   };
-  return was === is ? quietly(text) : text;
+  return was === is ? routine(text) : text;
 };
 
 /** The older form of EndpointSlices, written with every change of them. */
-export const tellEndpoints: Teller = (change) => {
-  const name = sidesOf(change).now.metadata.name ?? '';
-  return quietly({
+export const describeEndpoints: Describer = (change) => {
+  const name = objectsIn(change).now.metadata.name ?? '';
+  return routine({
     en: `wrote the same addresses of \`${name}\` in the older form`,
     ko: `\`${name}\`의 주소를 옛 형식으로도 기록`,
   });

@@ -1,9 +1,9 @@
 import type { PersistentVolumeClaim, ResourceQuota } from '../../../generated/types/core-v1.ts';
 import type { PodDisruptionBudget } from '../../../generated/types/policy-v1.ts';
-import { quietly, sameJson, sidesOf, type Teller } from './description.ts';
+import { routine, sameJson, objectsIn, type Describer } from './description.ts';
 
-export const tellVolumeClaim: Teller = (change) => {
-  const { before, after, now } = sidesOf<PersistentVolumeClaim>(change);
+export const describeVolumeClaim: Describer = (change) => {
+  const { before, after, now } = objectsIn<PersistentVolumeClaim>(change);
   const name = now.metadata.name ?? '';
   const sizeOf = (claim: PersistentVolumeClaim): string => claim.spec?.resources?.requests?.['storage'] ?? '';
   if (before === undefined)
@@ -19,11 +19,11 @@ export const tellVolumeClaim: Teller = (change) => {
     return { en: `gave \`${name}\` its disk`, ko: `\`${name}\`에 디스크 연결` };
   if (before.status?.phase !== after.status?.phase && after.status?.phase === 'Lost')
     return { en: `lost the disk of \`${name}\``, ko: `\`${name}\`의 디스크를 잃음` };
-  return quietly({ en: `noted how far \`${name}\` is`, ko: `\`${name}\` 진행 상태 기록` });
+  return routine({ en: `noted how far \`${name}\` is`, ko: `\`${name}\` 진행 상태 기록` });
 };
 
-export const tellQuota: Teller = (change) => {
-  const { before, after, now } = sidesOf<ResourceQuota>(change);
+export const describeQuota: Describer = (change) => {
+  const { before, after, now } = objectsIn<ResourceQuota>(change);
   const space = now.metadata.namespace ?? '';
   const hard = Object.entries(now.spec?.hard ?? {}).map(([thing, amount]) => `${thing} ${amount}`);
   if (after === undefined) return { en: `no longer limits \`${space}\``, ko: `\`${space}\` 네임스페이스 제한 해제` };
@@ -32,15 +32,15 @@ export const tellQuota: Teller = (change) => {
       en: `limits \`${space}\` to ${hard.join(', ')}`,
       ko: `\`${space}\` 네임스페이스 제한: ${hard.join(', ')}`,
     };
-  return quietly({ en: `counted what \`${space}\` uses`, ko: `\`${space}\` 네임스페이스 사용량 집계` });
+  return routine({ en: `counted what \`${space}\` uses`, ko: `\`${space}\` 네임스페이스 사용량 집계` });
 };
 
-export const tellBudget: Teller = (change) => {
-  const { before, after, now } = sidesOf<PodDisruptionBudget>(change);
+export const describeDisruptionBudget: Describer = (change) => {
+  const { before, after, now } = objectsIn<PodDisruptionBudget>(change);
   const name = now.metadata.name ?? '';
   if (before === undefined || after === undefined || !sameJson(before.spec, after.spec)) return undefined;
   const allowed = after.status?.disruptionsAllowed ?? 0;
-  return quietly({
+  return routine({
     en: `noted that ${allowed} pods of \`${name}\` may be moved`,
     ko: `\`${name}\`: 옮길 수 있는 파드 ${allowed}개 기록`,
   });

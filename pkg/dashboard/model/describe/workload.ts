@@ -1,8 +1,8 @@
 import type { PodTemplateSpec } from '../../../generated/types/core-v1.ts';
 import type { Condition, LabelSelector } from '../../../generated/types/meta-v1.ts';
 import type { Text } from '../language.ts';
-import { listed, quietly, sameJson, sidesOf, type Teller, type Telling } from './description.ts';
-import { templateAsks } from './pod-template.ts';
+import { listed, routine, sameJson, objectsIn, type Describer, type Description } from './description.ts';
+import { templateChanges } from './pod-template.ts';
 
 /** The fields that Deployments, StatefulSets and DaemonSets have in common. */
 interface Workload {
@@ -28,13 +28,13 @@ const copies = (count: number): string => (count === 1 ? '1 copy' : `${count} co
 function otherAsks({ spec: was }: Workload, { spec: is }: Workload): readonly Text[] {
   const way = sameJson([was?.strategy, was?.updateStrategy], [is?.strategy, is?.updateStrategy]);
   return [
-    ...templateAsks(was?.template, is?.template),
+    ...templateChanges(was?.template, is?.template),
     ...(way ? [] : [{ en: 'another way to roll out', ko: '새 롤아웃 방식' }]),
     ...(sameJson(was?.selector, is?.selector) ? [] : [{ en: 'pods with other labels', ko: '다른 레이블의 파드' }]),
   ];
 }
 
-function asked(name: string, before: Workload, after: Workload): Telling | undefined {
+function asked(name: string, before: Workload, after: Workload): Description | undefined {
   const [was, is] = [before.spec?.replicas, after.spec?.replicas];
   const rest = otherAsks(before, after);
   if (was !== is && is !== undefined && rest.length === 0)
@@ -52,7 +52,7 @@ function asked(name: string, before: Workload, after: Workload): Telling | undef
   return { en: `asked for ${en} in \`${name}\``, ko: `\`${name}\`에 ${ko} 요청` };
 }
 
-function noted(name: string, before: Workload, after: Workload): Telling | undefined {
+function noted(name: string, before: Workload, after: Workload): Description | undefined {
   if (sameJson(before.status, after.status)) return undefined;
   const gaveUp = ({ status }: Workload): boolean =>
     status?.conditions?.some(({ reason }) => reason === 'ProgressDeadlineExceeded') === true;
@@ -60,15 +60,15 @@ function noted(name: string, before: Workload, after: Workload): Telling | undef
     return { en: `noted that \`${name}\` gets no further`, ko: `\`${name}\` 롤아웃이 멈췄음을 기록` };
   const ready = after.status?.readyReplicas ?? after.status?.numberReady ?? 0;
   const all = after.status?.desiredNumberScheduled ?? after.spec?.replicas ?? after.status?.replicas ?? 0;
-  return quietly({
+  return routine({
     en: `noted that ${ready} of ${copies(all)} of \`${name}\` ${ready === 1 ? 'is' : 'are'} ready`,
     ko: `\`${name}\` 복제본 ${all}개 중 ${ready}개 준비됨을 기록`,
   });
 }
 
 /** Deployments, StatefulSets and DaemonSets: what was asked of them, and what their controllers counted. */
-export const tellWorkload: Teller = (change) => {
-  const { before, after, now } = sidesOf<Workload>(change);
+export const describeWorkload: Describer = (change) => {
+  const { before, after, now } = objectsIn<Workload>(change);
   const name = now.metadata.name ?? '';
   if (after === undefined || before === undefined) return { ...made(change.verb, name) };
   if (after.metadata.deletionTimestamp !== before.metadata.deletionTimestamp) return undefined;

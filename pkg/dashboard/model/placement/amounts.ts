@@ -1,7 +1,7 @@
 import { quantityToNumber } from '../../../api/quantity.ts';
 import { podRequests } from '../../../api/resources.ts';
 import type { Text } from '../language.ts';
-import type { Machine, Model } from '../model.ts';
+import type { NodeView, Model } from '../model.ts';
 
 /** By resource: cores, bytes, numbers of pods. */
 export type Amounts = Readonly<Record<string, number>>;
@@ -14,10 +14,10 @@ function askedOn(model: Model): ReadonlyMap<string, Amounts> {
   if (before !== undefined) return before;
   const asked = new Map<string, Record<string, number>>();
   for (const { pods } of model.workloads)
-    for (const { machine, state, pod } of pods) {
-      if (machine === '' || state === 'done' || pod.status?.phase === 'Failed') continue;
-      const sum = asked.get(machine) ?? {};
-      asked.set(machine, sum);
+    for (const { nodeName, state, pod } of pods) {
+      if (nodeName === '' || state === 'done' || pod.status?.phase === 'Failed') continue;
+      const sum = asked.get(nodeName) ?? {};
+      asked.set(nodeName, sum);
       for (const [resource, amount] of Object.entries({ ...podRequests(pod), pods: '1' }))
         sum[resource] = (sum[resource] ?? 0) + quantityToNumber(amount);
     }
@@ -26,9 +26,9 @@ function askedOn(model: Model): ReadonlyMap<string, Amounts> {
 }
 
 /** What a machine has left of one resource. */
-export function freeOn(machine: Machine, resource: string, model: Model): number {
-  const all = quantityToNumber(machine.node.status?.allocatable?.[resource] ?? '0');
-  return Math.max(0, all - (askedOn(model).get(machine.name)?.[resource] ?? 0));
+export function freeOn(node: NodeView, resource: string, model: Model): number {
+  const all = quantityToNumber(node.object.status?.allocatable?.[resource] ?? '0');
+  return Math.max(0, all - (askedOn(model).get(node.name)?.[resource] ?? 0));
 }
 
 const units = ['bytes', 'KiB', 'MiB', 'GiB', 'TiB'];

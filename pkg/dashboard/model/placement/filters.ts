@@ -4,9 +4,9 @@ import { fitsNode } from '../../../api/selectors/node-affinity.ts';
 import { findToleration, findUntoleratedTaint } from '../../../api/tolerations.ts';
 import type { Pod, Taint } from '../../../generated/types/core-v1.ts';
 import type { Text } from '../language.ts';
-import type { Machine, Model } from '../model.ts';
+import type { NodeView, Model } from '../model.ts';
 import { amountText, freeOn } from './amounts.ts';
-import { lookUp } from '../lookup.ts';
+import { lookup } from '../lookup.ts';
 
 /** Filters of the scheduler that the objects alone decide, in its order. */
 export const filters = ['NodeUnschedulable', 'TaintToleration', 'NodeAffinity', 'NodeResourcesFit'] as const;
@@ -27,18 +27,18 @@ const conditions: Readonly<Record<string, Text>> = {
 
 const cordonTaint: Taint = { key: 'node.kubernetes.io/unschedulable', effect: 'NoSchedule' };
 
-const isCordonedFor = ({ node }: Machine, { spec }: Pod): boolean =>
+const isCordonedFor = ({ object: node }: NodeView, { spec }: Pod): boolean =>
   node.spec?.unschedulable === true && findToleration(spec?.tolerations, cordonTaint) === undefined;
 
 /** The taint that keeps a pod away from a machine; the one of a cordon counts as NodeUnschedulable. */
-export const closedBy = ({ node }: Machine, { spec }: Pod): Taint | undefined =>
+export const untoleratedTaint = ({ object: node }: NodeView, { spec }: Pod): Taint | undefined =>
   findUntoleratedTaint(
     (node.spec?.taints ?? []).filter(({ key }) => key !== cordonTaint.key),
     spec?.tolerations,
   );
 
 /** `disk=ssd`: the labels that a pod wants of its machine and that this one does not have. */
-export function missingLabels({ node }: Machine, { spec }: Pod): readonly string[] {
+export function missingLabels({ object: node }: NodeView, { spec }: Pod): readonly string[] {
   const labels = node.metadata?.labels ?? {};
   const selected = Object.entries(spec?.nodeSelector ?? {})
     .filter(([key, value]) => labels[key] !== value)
@@ -68,41 +68,41 @@ function requestsOf(pod: Pod): readonly (readonly [string, number])[] {
 }
 
 /** Resources of which a machine has less left than the pod asks for. */
-export const shortOf = (machine: Machine, pod: Pod, model: Model): readonly string[] =>
+export const insufficientResources = (node: NodeView, pod: Pod, model: Model): readonly string[] =>
   requestsOf(pod)
-    .filter(([resource, wanted]) => wanted > freeOn(machine, resource, model) + 1e-9)
+    .filter(([resource, wanted]) => wanted > freeOn(node, resource, model) + 1e-9)
     .map(([resource]) => resource);
 
 /** In a few words why a filter refuses a machine; undefined where it does not. */
-export function refusalOf(filter: Filter, machine: Machine, pod: Pod, model: Model): Text | undefined {
+export function refusalOf(filter: Filter, node: NodeView, pod: Pod, model: Model): Text | undefined {
   switch (filter) {
     case 'NodeUnschedulable':
-      return isCordonedFor(machine, pod) ? { en: 'cordoned', ko: '배치 중지됨' } : undefined;
+      return isCordonedFor(node, pod) ? { en: 'cordoned', ko: '배치 중지됨' } : undefined;
     case 'TaintToleration': {
-      const taint = closedBy(machine, pod);
+      const taint = untoleratedTaint(node, pod);
       const text = taint && taintText(taint);
-      return taint && (lookUp(conditions, taint.key) ?? { en: `only for ${text}`, ko: `${text} 전용` });
+      return taint && (lookup(conditions, taint.key) ?? { en: `only for ${text}`, ko: `${text} 전용` });
     }
     case 'NodeAffinity': {
-      const [label] = missingLabels(machine, pod);
+      const [label] = missingLabels(node, pod);
       return label === undefined ? undefined : { en: `no ${labelText(label)}`, ko: `${labelText(label)} 없음` };
     }
     case 'NodeResourcesFit': {
-      const [resource] = shortOf(machine, pod, model);
+      const [resource] = insufficientResources(node, pod, model);
       if (resource === undefined) return undefined;
-      const { en, ko } = amountText(resource, freeOn(machine, resource, model));
+      const { en, ko } = amountText(resource, freeOn(node, resource, model));
       return { en: `only ${en} free`, ko: `${ko}만 남음` };
     }
   }
 }
 
-const refuses: Readonly<Record<Filter, (machine: Machine, pod: Pod, model: Model) => boolean>> = {
+const refuses: Readonly<Record<Filter, (node: NodeView, pod: Pod, model: Model) => boolean>> = {
   NodeUnschedulable: isCordonedFor,
-  TaintToleration: (machine, pod) => closedBy(machine, pod) !== undefined,
-  NodeAffinity: (machine, pod) => missingLabels(machine, pod).length > 0,
-  NodeResourcesFit: (machine, pod, model) => shortOf(machine, pod, model).length > 0,
+  TaintToleration: (node, pod) => untoleratedTaint(node, pod) !== undefined,
+  NodeAffinity: (node, pod) => missingLabels(node, pod).length > 0,
+  NodeResourcesFit: (node, pod, model) => insufficientResources(node, pod, model).length > 0,
 };
 
 /** The filters that refuse a machine. */
-export const refusedBy = (machine: Machine, pod: Pod, model: Model): readonly Filter[] =>
-  filters.filter((filter) => refuses[filter](machine, pod, model));
+export const failedFilters = (node: NodeView, pod: Pod, model: Model): readonly Filter[] =>
+  filters.filter((filter) => refuses[filter](node, pod, model));

@@ -1,6 +1,6 @@
 import type { ApiObject } from '../../../client/resource.ts';
 import type { Pod } from '../../../generated/types/core-v1.ts';
-import { World } from '../../../recording/history/cluster-state.ts';
+import { ClusterState } from '../../../recording/history/cluster-state.ts';
 import { modelOf, type Model } from '../model.ts';
 import { placementMatrix } from './placement-matrix.ts';
 
@@ -13,7 +13,7 @@ const node = (name: string, spec: object = {}, labels: object = {}): ApiObject =
   }) as unknown as ApiObject;
 
 const clusterOf = (nodes: readonly ApiObject[]): Model =>
-  modelOf(new World(nodes.map((own) => [`nodes//${own.metadata.name}`, own])));
+  modelOf(new ClusterState(nodes.map((own) => [`nodes//${own.metadata.name}`, own])));
 
 const pod = {
   metadata: { name: 'x' },
@@ -30,15 +30,15 @@ const model = clusterOf([
 ]);
 
 test('what the objects say of each machine', () => {
-  const { columns, rows, isTold } = placementMatrix(pod, model, undefined);
-  expect(isTold).toBe(false);
+  const { columns, rows, isReported } = placementMatrix(pod, model, undefined);
+  expect(isReported).toBe(false);
   expect(columns.map(({ title }) => title.en)).toEqual([
     'takes new pods',
     'open to this pod',
     'has disk=ssd',
     'has 3 cores free',
   ]);
-  expect(rows.map(({ machines, cells }) => [machines[0], ...cells.map((cell) => cell?.en)])).toEqual([
+  expect(rows.map(({ nodes, cells }) => [nodes[0], ...cells.map((cell) => cell?.en)])).toEqual([
     ['cp-1', undefined, 'control plane only', 'no disk=ssd', 'only 2 cores free'],
     ['worker-1', 'cordoned', undefined, undefined, 'only 2 cores free'],
     ['worker-2', undefined, 'only for team=red', undefined, 'only 2 cores free'],
@@ -66,5 +66,5 @@ test('many machines that are refused for the same reasons stand together', () =>
     Array.from({ length: 500 }, (_, place) => node(`n-${place}`, {}, place < 3 ? { disk: 'ssd' } : {})),
   );
   const { rows } = placementMatrix(pod, large, undefined);
-  expect(rows.map(({ machines }) => machines.length)).toEqual([3, 497]);
+  expect(rows.map(({ nodes }) => nodes.length)).toEqual([3, 497]);
 });

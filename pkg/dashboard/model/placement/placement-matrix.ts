@@ -2,21 +2,21 @@ import { quantityToNumber } from '../../../api/quantity.ts';
 import { podRequests } from '../../../api/resources.ts';
 import type { SchedulingOutcome as Verdict } from '../../../base/step.ts';
 import type { Pod } from '../../../generated/types/core-v1.ts';
-import { asIs, type Text } from '../language.ts';
-import type { Machine, Model } from '../model.ts';
+import { untranslated, type Text } from '../language.ts';
+import type { NodeView, Model } from '../model.ts';
 import { amountText } from './amounts.ts';
-import { filters, labelText, missingLabels, refusalOf, shortOf, type Filter } from './filters.ts';
+import { filters, labelText, missingLabels, refusalOf, insufficientResources, type Filter } from './filters.ts';
 
 export interface PlacementMatrix {
   readonly columns: readonly { readonly filter: string; readonly title: Text }[];
   readonly rows: readonly {
     /** Several if they are refused for the same reasons in a large cluster. */
-    readonly machines: readonly string[];
+    readonly nodes: readonly string[];
     /** Why the column's filter refuses; undefined where it does not. */
     readonly cells: readonly (Text | undefined)[];
   }[];
   /** Whether the scheduler told its verdict, or the page worked out what the objects alone decide. */
-  readonly isTold: boolean;
+  readonly isReported: boolean;
 }
 
 /** More machines than this stand together where the reasons are the same. */
@@ -39,13 +39,13 @@ const titles: Readonly<Record<string, Text>> = {
 };
 
 function titleOf(filter: string, pod: Pod, model: Model): Text {
-  const { machines } = model;
+  const { nodes } = model;
   if (filter === 'NodeAffinity') {
-    const [label] = machines.flatMap((machine) => missingLabels(machine, pod));
+    const [label] = nodes.flatMap((node) => missingLabels(node, pod));
     if (label !== undefined) return { en: `has ${labelText(label)}`, ko: `${labelText(label)} 있음` };
   }
   if (filter === 'NodeResourcesFit') {
-    const short = machines.flatMap((machine) => shortOf(machine, pod, model));
+    const short = nodes.flatMap((node) => insufficientResources(node, pod, model));
     const requests = podRequests(pod);
     const resource = short[0] ?? (requests['cpu'] === undefined ? undefined : 'cpu');
     const amount = resource === undefined ? undefined : requests[resource];
@@ -54,7 +54,7 @@ function titleOf(filter: string, pod: Pod, model: Model): Text {
       return { en: `has ${en} free`, ko: `${ko} 남음` };
     }
   }
-  return titles[filter] ?? asIs(filter);
+  return titles[filter] ?? untranslated(filter);
 }
 
 /** By the scheduler's words. */
@@ -68,7 +68,7 @@ const reasonTexts: readonly (readonly [RegExp, Text])[] = [
 ];
 
 const reasonText = (reason: string): Text =>
-  reasonTexts.find(([pattern]) => pattern.test(reason))?.[1] ?? asIs(reason.replace(/^node\(s\) /, ''));
+  reasonTexts.find(([pattern]) => pattern.test(reason))?.[1] ?? untranslated(reason.replace(/^node\(s\) /, ''));
 
 const isKnown = (filter: string): filter is Filter => (filters as readonly string[]).includes(filter);
 
@@ -76,30 +76,30 @@ const isKnown = (filter: string): filter is Filter => (filters as readonly strin
 export function placementMatrix(pod: Pod, model: Model, verdict: Verdict | undefined): PlacementMatrix {
   const told = Object.values(verdict?.refusals ?? {}).flatMap((refusals) => Object.keys(refusals));
   const columns = [...new Set([...filters, ...told])];
-  const cellOf = (machine: Machine, filter: string): Text | undefined => {
-    const worked = isKnown(filter) ? refusalOf(filter, machine, pod, model) : undefined;
+  const cellOf = (node: NodeView, filter: string): Text | undefined => {
+    const worked = isKnown(filter) ? refusalOf(filter, node, pod, model) : undefined;
     if (verdict === undefined) return worked;
-    const reasons = verdict.refusals[machine.name]?.[filter];
+    const reasons = verdict.refusals[node.name]?.[filter];
     return reasons && (worked ?? reasonText(reasons.join('; ')));
   };
-  const rows = model.machines.map((machine) => ({
-    machines: [machine.name],
-    cells: columns.map((filter) => cellOf(machine, filter)),
+  const rows = model.nodes.map((node) => ({
+    nodes: [node.name],
+    cells: columns.map((filter) => cellOf(node, filter)),
   }));
   return {
     columns: columns.map((filter) => ({ filter, title: titleOf(filter, pod, model) })),
     rows: rows.length <= rowsMax ? rows : together(rows),
-    isTold: verdict !== undefined,
+    isReported: verdict !== undefined,
   };
 }
 
 function together(rows: PlacementMatrix['rows']): PlacementMatrix['rows'] {
   const groups = new Map<string, PlacementMatrix['rows'][number]>();
-  for (const { machines, cells } of rows) {
+  for (const { nodes, cells } of rows) {
     // How much is free differs from machine to machine; that it is too little does not.
     const key = cells.map((cell) => (cell === undefined ? '' : cell.en.replace(/[\d.]+/g, '0'))).join('|');
     const known = groups.get(key);
-    groups.set(key, known ? { ...known, machines: [...known.machines, ...machines] } : { machines, cells });
+    groups.set(key, known ? { ...known, nodes: [...known.nodes, ...nodes] } : { nodes, cells });
   }
   return [...groups.values()].sort((a, b) => a.cells.filter(Boolean).length - b.cells.filter(Boolean).length);
 }

@@ -1,6 +1,6 @@
 import { quantityToNumber } from '../../../api/quantity.ts';
 import { podRequests } from '../../../api/resources.ts';
-import type { Machine, Model } from '../model.ts';
+import type { NodeView, Model } from '../model.ts';
 import type { Workload } from '../workloads.ts';
 import { freeOn } from './amounts.ts';
 
@@ -32,23 +32,23 @@ const usual: Readonly<Record<string, readonly string[]>> = {
 export function smallerRequest(
   resource: string,
   workload: Workload,
-  machines: readonly Machine[],
+  nodes: readonly NodeView[],
   model: Model,
 ): string | undefined {
   const [first] = workload.pods;
   if (first === undefined) return undefined;
   const wanted = quantityToNumber(podRequests(first.pod)[resource] ?? '0');
-  const ownOn = ({ name }: Machine): number =>
+  const ownOn = ({ name }: NodeView): number =>
     workload.pods
-      .filter(({ machine, state }) => machine === name && state !== 'done')
+      .filter(({ nodeName, state }) => nodeName === name && state !== 'done')
       .reduce((sum, { pod }) => sum + quantityToNumber(podRequests(pod)[resource] ?? '0'), 0);
   const fits = (text: string, share: number): boolean => {
     const amount = quantityToNumber(text);
-    const places = machines.reduce(
-      (sum, machine) => sum + Math.floor((freeOn(machine, resource, model) + ownOn(machine)) / amount),
+    const places = nodes.reduce(
+      (sum, node) => sum + Math.floor((freeOn(node, resource, model) + ownOn(node)) / amount),
       0,
     );
-    const room = machines.some((machine) => freeOn(machine, resource, model) >= amount * share);
+    const room = nodes.some((node) => freeOn(node, resource, model) >= amount * share);
     return amount < wanted && room && places >= workload.wanted;
   };
   // Half a machine leaves room for what comes next.

@@ -1,7 +1,7 @@
 import type { ApiObject } from '../../../client/resource.ts';
-import { World } from '../../../recording/history/cluster-state.ts';
+import { ClusterState } from '../../../recording/history/cluster-state.ts';
 import { modelOf } from '../model.ts';
-import { troublesOf, type Trouble } from '../problems.ts';
+import { problemsOf, type Problem } from '../problems.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -41,12 +41,12 @@ const node = (name: string, spec: Fields = {}, ready = 'True'): ApiObject =>
   });
 
 /** A Deployment `web` with one pod in a cluster of one machine. */
-function worldOf({ container, pod, spec, replicas = 1, deployment, events = [], others = {} }: Given): World {
+function worldOf({ container, pod, spec, replicas = 1, deployment, events = [], others = {} }: Given): ClusterState {
   const template = {
     metadata: { labels },
     spec: { containers: [{ name: 'nginx', image: 'nginx:1', ...container }], ...spec },
   };
-  return new World(
+  return new ClusterState(
     Object.entries({
       'nodes//worker-1': node('worker-1'),
       'deployments.apps/default/web': stored('Deployment', 'web', { spec: { replicas, template }, ...deployment }),
@@ -81,10 +81,10 @@ function worldOf({ container, pod, spec, replicas = 1, deployment, events = [], 
   );
 }
 
-function only(given: Given): Trouble {
-  const troubles = troublesOf(modelOf(worldOf(given)));
-  expect(troubles.map(({ key }) => key)).toHaveLength(1);
-  return troubles[0] as Trouble;
+function only(given: Given): Problem {
+  const problems = problemsOf(modelOf(worldOf(given)));
+  expect(problems.map(({ key }) => key)).toHaveLength(1);
+  return problems[0] as Problem;
 }
 
 const status = (state: Fields, more: Fields = {}): Fields => ({
@@ -109,8 +109,8 @@ test('a cluster in which all is well has no trouble', () => {
       ],
     },
   };
-  expect(troublesOf(modelOf(worldOf({ pod: running })))).toEqual([]);
-  expect(troublesOf(modelOf(new World()))).toEqual([]);
+  expect(problemsOf(modelOf(worldOf({ pod: running })))).toEqual([]);
+  expect(problemsOf(modelOf(new ClusterState()))).toEqual([]);
 });
 
 describe('an image', () => {
@@ -137,9 +137,9 @@ describe('an image', () => {
   test('an older kubelet says the reason in an event only', () => {
     const pod = waits('ImagePullBackOff', 'Back-off pulling image "nginx:1"');
     const said = 'Failed to pull image "nginx:1": rpc error: docker.io/library/nginx:1: not found';
-    const trouble = only({ pod, events: [['Failed', said, 1]] });
-    expect(trouble.sentence.en).toBe('There is no image nginx:1');
-    expect(trouble.message).toBe(said);
+    const problem = only({ pod, events: [['Failed', said, 1]] });
+    expect(problem.sentence.en).toBe('There is no image nginx:1');
+    expect(problem.message).toBe(said);
   });
 });
 
@@ -165,8 +165,8 @@ describe('a pod without a machine', () => {
       volumes: [{ name: 'd', persistentVolumeClaim: { claimName: 'data' } }],
       containers: [{ name: 'nginx' }],
     };
-    const trouble = only({ pod: { ...pod, spec } });
-    expect(trouble.key).toBe('volume/data/deployments.apps/default/web');
+    const problem = only({ pod: { ...pod, spec } });
+    expect(problem.key).toBe('volume/data/deployments.apps/default/web');
   });
 
   test('for which the scheduler has reasons of its own shows them', () => {
@@ -202,13 +202,13 @@ describe('a container', () => {
 
   test('that its kubelet ends because of the liveness probe', () => {
     const livenessProbe = { httpGet: { path: '/well', port: 80 } };
-    const trouble = only({
+    const problem = only({
       pod: ended(137, 'Error'),
       container: { livenessProbe, ports: [{ containerPort: 80 }] },
       events: [['Unhealthy', 'Liveness probe failed: HTTP probe failed with statuscode: 500', 9]],
     });
-    expect(trouble.sentence.en).toBe('It runs, but fails its liveness check');
-    expect(trouble.reasoning.en).toContain(
+    expect(problem.sentence.en).toBe('It runs, but fails its liveness check');
+    expect(problem.reasoning.en).toContain(
       'Its machine asks `/well` on port `80` whether it is well, and it answers with `500`.',
     );
   });
@@ -221,13 +221,13 @@ test('a program that may take its time to start is given it', () => {
     container: { startupProbe, ports: [{ containerPort: 80 }] },
     events: [['Unhealthy', 'Startup probe failed: dial tcp 10.0.0.1:80: connect: connection refused', count]],
   });
-  expect(troublesOf(modelOf(worldOf(starting(29))))).toEqual([]);
+  expect(problemsOf(modelOf(worldOf(starting(29))))).toEqual([]);
   expect(only(starting(30)).sentence.en).toBe('It runs, but fails its startup check');
 });
 
 test('a probe may name a port that the container does not have', () => {
   const running = status({ running: {} });
-  const trouble = only({
+  const problem = only({
     pod: running,
     container: { readinessProbe: { tcpSocket: { port: 'http' } }, ports: [{ name: 'web', containerPort: 80 }] },
     events: [
@@ -238,8 +238,8 @@ test('a probe may name a port that the container does not have', () => {
       ],
     ],
   });
-  expect(trouble.reasoning.en).toContain('the container has no port of that name');
-  expect(trouble.command).toContain('"readinessProbe":{"tcpSocket":{"port":80}}');
+  expect(problem.reasoning.en).toContain('the container has no port of that name');
+  expect(problem.command).toContain('"readinessProbe":{"tcpSocket":{"port":80}}');
 });
 
 describe('settings', () => {
@@ -251,17 +251,17 @@ describe('settings', () => {
       `kubectl patch configmap web --patch='{"data":{"mode":""}}'`,
     ],
   ])('%s', (message, sentence, command) => {
-    const trouble = only({ pod: waits('CreateContainerConfigError', message) });
-    expect([trouble.sentence.en, trouble.command]).toEqual([sentence, command]);
+    const problem = only({ pod: waits('CreateContainerConfigError', message) });
+    expect([problem.sentence.en, problem.command]).toEqual([sentence, command]);
   });
 
   test('in a volume are named by events alone', () => {
-    const trouble = only({
+    const problem = only({
       pod: waits('ContainerCreating', ''),
       spec: { volumes: [{ name: 'conf', configMap: { name: 'web-conf' } }] },
       events: [['FailedMount', 'MountVolume.SetUp failed for volume "conf" : configmap "web-conf" not found', 2]],
     });
-    expect(trouble.command).toBe('kubectl create configmap web-conf');
+    expect(problem.command).toBe('kubectl create configmap web-conf');
   });
 });
 
@@ -289,7 +289,7 @@ describe('pods that may not be made', () => {
       'resourcequotas/default/small': stored('ResourceQuota', 'small', { spec: { hard: { pods } } }),
     });
     expect(only({ ...refused(message), others: quotaOf('1') }).key).toBe('quota/deployments.apps/default/web');
-    expect(troublesOf(modelOf(worldOf({ ...refused(message), others: quotaOf('3') })))).toEqual([]);
+    expect(problemsOf(modelOf(worldOf({ ...refused(message), others: quotaOf('3') })))).toEqual([]);
   });
 
   test('for want of a service account', () => {
@@ -322,14 +322,14 @@ describe('a machine', () => {
       status: { disruptionsAllowed: 0, desiredHealthy: 1, currentHealthy: 1 },
     });
     const running = { status: { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] } };
-    const trouble = only({
+    const problem = only({
       pod: running,
       others: {
         'nodes//worker-1': node('worker-1', { unschedulable: true }),
         'poddisruptionbudgets.policy/default/careful': budget,
       },
     });
-    expect(trouble.sentence.en).toBe('It cannot be emptied: careful lets no pod go');
+    expect(problem.sentence.en).toBe('It cannot be emptied: careful lets no pod go');
   });
 
   test('that was left closed', () => {
@@ -361,10 +361,10 @@ test('a Job that is not tried again', () => {
 test('a Service for one pod by name is no trouble while that pod starts', () => {
   const service = stored('Service', 'one', { spec: { selector: { name: 'web-1-a' }, ports: [{ port: 80 }] } });
   const pod = { ...status({ waiting: { reason: 'ContainerCreating' } }) };
-  const world = worldOf({ pod, others: { 'services/default/one': service } });
-  const own = world.get('pods/default/web-1-a') as ApiObject;
+  const cluster = worldOf({ pod, others: { 'services/default/one': service } });
+  const own = cluster.get('pods/default/web-1-a') as ApiObject;
   const named = { ...own, metadata: { ...own.metadata, labels: { ...labels, name: 'web-1-a' } } };
-  expect(troublesOf(modelOf(world.with([['pods/default/web-1-a', named]])))).toEqual([]);
+  expect(problemsOf(modelOf(cluster.with([['pods/default/web-1-a', named]])))).toEqual([]);
 });
 
 test('a port that no container mentions may be open all the same', () => {
@@ -405,11 +405,11 @@ test('a StatefulSet whose pods may not be made has events only, and a newer pod 
     'pods/default/db-0': podOf(time),
   });
   expect(only({ replicas: 0, others: others('2026-12-24T01:04:00Z') }).key).toBe('quota/statefulsets.apps/default/db');
-  expect(troublesOf(modelOf(worldOf({ replicas: 0, others: others('2026-12-24T01:06:00Z') })))).toEqual([]);
+  expect(problemsOf(modelOf(worldOf({ replicas: 0, others: others('2026-12-24T01:06:00Z') })))).toEqual([]);
 });
 
 test('a Service that leads to pods which do not run is no trouble of its own, and its callers are told of', () => {
   const service = stored('Service', 'web', { spec: { selector: labels, ports: [{ port: 80 }] } });
-  const trouble = only({ pod: waits('ErrImagePull', 'not found'), others: { 'services/default/web': service } });
-  expect(trouble.reasoning.en).toContain('Requests to the Service `web` are refused meanwhile.');
+  const problem = only({ pod: waits('ErrImagePull', 'not found'), others: { 'services/default/web': service } });
+  expect(problem.reasoning.en).toContain('Requests to the Service `web` are refused meanwhile.');
 });

@@ -1,8 +1,8 @@
 import type { ContainerStateTerminated } from '../../../generated/types/core-v1.ts';
-import { exitWords } from '../exit-reason.ts';
-import { joined, wayBack, whoStillAnswers } from './earlier-version.ts';
+import { exitReason } from '../exit-reason.ts';
+import { joined, rollbackCommand, availabilityNote } from './earlier-version.ts';
 import { failedProbe } from './failed-probe.ts';
-import { shownBy, timeOf, type Cause, type PodOfWorkload, type Trouble } from './problem.ts';
+import { shownBy, timeOf, type Cause, type PodOfWorkload, type Problem } from './problem.ts';
 import type { Workload } from '../workloads.ts';
 
 export interface Crash {
@@ -35,7 +35,7 @@ export function crashesOf({ pods }: Workload): readonly Crash[] {
 export function crashTrouble(
   workload: Workload,
   { pod, container, ended, message }: Crash,
-): Omit<Trouble, 'key' | 'sentence' | 'reasoning'> {
+): Omit<Problem, 'key' | 'sentence' | 'reasoning'> {
   return {
     ...shownBy(pod, workload),
     container,
@@ -47,15 +47,15 @@ export function crashTrouble(
 }
 
 /** A program ends again and again, with an exit code that says why as well as it can. */
-export const crash: Cause = (workload, { world }) => {
+export const crash: Cause = (workload, { cluster }) => {
   // A kubelet that ends a container because of its probe is another cause.
   const found = crashesOf(workload).find(
-    ({ ended, pod }) => ended.reason !== 'OOMKilled' && failedProbe(pod, world) === undefined,
+    ({ ended, pod }) => ended.reason !== 'OOMKilled' && failedProbe(pod, cluster) === undefined,
   );
   if (found === undefined) return undefined;
   const { pod, restarts, ended } = found;
-  const why = exitWords(ended);
-  const command = wayBack(workload, pod);
+  const why = exitReason(ended);
+  const command = rollbackCommand(workload, pod);
   const times = restarts + (pod.pod.status?.containerStatuses?.some(({ state }) => state?.terminated) ? 1 : 0);
   const sentence =
     ended.exitCode === 0
@@ -79,7 +79,7 @@ export const crash: Cause = (workload, { world }) => {
     ...crashTrouble(workload, found),
     key: `crash/${workload.id}`,
     sentence,
-    reasoning: joined(again, ended.exitCode === 0 ? service : undefined, whoStillAnswers(workload, pod)),
+    reasoning: joined(again, ended.exitCode === 0 ? service : undefined, availabilityNote(workload, pod)),
     ...(command !== undefined && { command }),
   };
 };

@@ -11,7 +11,7 @@ function workedBefore({ kind, pods }: Workload, { version }: PodOfWorkload): num
 }
 
 /** Goes back to the version that still answers. Undefined if there is none: nobody knows then what was meant. */
-export function wayBack(workload: Workload, pod: PodOfWorkload): string | undefined {
+export function rollbackCommand(workload: Workload, pod: PodOfWorkload): string | undefined {
   const version = workedBefore(workload, pod);
   if (version === undefined) return undefined;
   const revision = version === pod.version - 1 ? undefined : String(version);
@@ -24,7 +24,7 @@ export function wayBack(workload: Workload, pod: PodOfWorkload): string | undefi
 }
 
 /** Whether anybody notices: how many pods still answer, and of which version they are. */
-export function whoStillAnswers(workload: Workload, pod: PodOfWorkload): Text {
+export function availabilityNote(workload: Workload, pod: PodOfWorkload): Text {
   const { name, ready } = workload;
   const old = workedBefore(workload, pod);
   if (old !== undefined)

@@ -2,20 +2,23 @@ import type { ApiObject } from '../../../client/resource.ts';
 import type { Job } from '../../../generated/types/batch-v1.ts';
 import type { ContainerStateTerminated, Pod } from '../../../generated/types/core-v1.ts';
 import type { ObjectId } from '../../../recording/history/change.ts';
-import type { World } from '../../../recording/history/cluster-state.ts';
-import { exitWords } from '../exit-reason.ts';
+import type { ClusterState } from '../../../recording/history/cluster-state.ts';
+import { exitReason } from '../exit-reason.ts';
 import type { Text } from '../language.ts';
 import { objectsOf } from '../model.ts';
 import type { Workload } from '../workloads.ts';
 import { joined } from './earlier-version.ts';
 import { shownBy, timeOf, type Cause, type PodOfWorkload } from './problem.ts';
-import { lookUp } from '../lookup.ts';
+import { lookup } from '../lookup.ts';
 
 /** The Job itself, or the latest of a CronJob: one that failed yesterday and ran today is of no interest. */
-function latestJob({ id, kind, object }: Workload, world: World): readonly [ObjectId, Job & ApiObject] | undefined {
+function latestJob(
+  { id, kind, object }: Workload,
+  cluster: ClusterState,
+): readonly [ObjectId, Job & ApiObject] | undefined {
   if (kind === 'Job' && object !== undefined) return [id, object as Job & ApiObject];
   if (kind !== 'CronJob') return undefined;
-  return objectsOf<Job>(world, 'jobs.batch')
+  return objectsOf<Job>(cluster, 'jobs.batch')
     .filter(([, { metadata }]) => metadata.ownerReferences?.some(({ uid }) => uid === object?.metadata.uid) === true)
     .sort(([, a], [, b]) => (b.metadata.creationTimestamp ?? '').localeCompare(a.metadata.creationTimestamp ?? ''))[0];
 }
@@ -26,7 +29,7 @@ const endOf = ({ status }: Pod): ContainerStateTerminated | undefined =>
 function endText(pod: Pod | undefined): Text | undefined {
   const end = pod && endOf(pod);
   if (end === undefined) return undefined;
-  const why = exitWords(end);
+  const why = exitReason(end);
   return {
     en: `Its last pod ended with exit code \`${end.exitCode}\`: ${why.en}.`,
     ko: `마지막 파드의 종료 코드 \`${end.exitCode}\`: ${why.ko}.`,
@@ -42,8 +45,8 @@ const limits: Readonly<Record<string, Text>> = {
 };
 
 /** A Job that is not tried again. */
-export const failedJob: Cause = (workload, { world }) => {
-  const found = latestJob(workload, world);
+export const failedJob: Cause = (workload, { cluster }) => {
+  const found = latestJob(workload, cluster);
   const condition = found?.[1].status?.conditions?.find(({ type, status }) => type === 'Failed' && status === 'True');
   if (found === undefined || condition === undefined) return undefined;
   const [id, job] = found;
@@ -58,7 +61,7 @@ export const failedJob: Cause = (workload, { world }) => {
     ...(pod !== undefined && { pod: pod.id, ...(container !== undefined && { container }) }),
     evidence: [id, ...(pod === undefined ? [] : [pod.id])],
     sentence: { en: 'It failed for good', ko: '작업이 최종 실패했습니다' },
-    reasoning: joined(lookUp(limits, condition.reason), endText(pod?.pod)),
+    reasoning: joined(lookup(limits, condition.reason), endText(pod?.pod)),
     message: condition.message ?? '',
     since: timeOf(condition.lastTransitionTime),
   };
@@ -77,8 +80,8 @@ export const failedPod: Cause = (workload) => {
     ...(container !== undefined && !evicted && { container }),
     sentence: evicted
       ? {
-          en: `${pod.machine} ended it to keep running itself`,
-          ko: `${pod.machine} 노드가 자원 부족으로 축출했습니다`,
+          en: `${pod.nodeName} ended it to keep running itself`,
+          ko: `${pod.nodeName} 노드가 자원 부족으로 축출했습니다`,
         }
       : {
           en: 'It failed, and is not started again',

@@ -1,9 +1,9 @@
 import type { Container, Probe } from '../../../generated/types/core-v1.ts';
-import type { World } from '../../../recording/history/cluster-state.ts';
+import type { ClusterState } from '../../../recording/history/cluster-state.ts';
 import { eventsAbout } from '../events-about.ts';
 import type { Text } from '../language.ts';
 import type { Workload } from '../workloads.ts';
-import { joined, wayBack, whoStillAnswers } from './earlier-version.ts';
+import { joined, rollbackCommand, availabilityNote } from './earlier-version.ts';
 import { kubectlCommand } from './kubectl-command.ts';
 import { shownBy, target, timeOf, type Cause, type PodOfWorkload } from './problem.ts';
 
@@ -21,9 +21,9 @@ interface FailedProbe {
 }
 
 /** The probe of a pod that fails for good. Only events say so. */
-export function failedProbe({ pod, state }: PodOfWorkload, world: World): FailedProbe | undefined {
+export function failedProbe({ pod, state }: PodOfWorkload, cluster: ClusterState): FailedProbe | undefined {
   if (state === 'ready' || state === 'stopping' || state === 'done') return undefined;
-  for (const { reason, message = '', count = 1, series, involvedObject } of eventsAbout(world, pod)) {
+  for (const { reason, message = '', count = 1, series, involvedObject } of eventsAbout(cluster, pod)) {
     const [, name = '', output = ''] =
       /^(Readiness|Liveness|Startup) probe (?:failed|errored)[^:]*: ([^]*)$/.exec(message) ?? [];
     if (reason !== 'Unhealthy' || name === '') continue;
@@ -90,15 +90,15 @@ const consequences: Readonly<Record<Kind, Text>> = {
 };
 
 /** A program runs, and the question whether it is well gets no good answer. */
-export const probeFails: Cause = (workload, { world }) => {
+export const probeFails: Cause = (workload, { cluster }) => {
   for (const pod of workload.pods) {
-    const failed = failedProbe(pod, world);
+    const failed = failedProbe(pod, cluster);
     if (failed === undefined) continue;
     const { kind, probe, output } = failed;
     const [got, port] = [gotText(failed), portOf(probe)];
     const path = probe.httpGet === undefined ? '' : ` \`${probe.httpGet.path ?? '/'}\``;
     const on = port === undefined ? '' : ` on port \`${port}\``;
-    const command = rightPort(workload, failed) ?? wayBack(workload, pod);
+    const command = rightPort(workload, failed) ?? rollbackCommand(workload, pod);
     const opened = (failed.container.ports ?? []).map(({ containerPort }) => `\`${containerPort}\``).join(', ');
     const opens = { en: `The container opens ${opened}.`, ko: `컨테이너가 여는 포트: ${opened}.` };
     return {
@@ -116,7 +116,7 @@ export const probeFails: Cause = (workload, { world }) => {
         },
         /refused/.test(output) && opened !== '' ? opens : undefined,
         consequences[kind],
-        workload.ready > 0 ? whoStillAnswers(workload, pod) : undefined,
+        workload.ready > 0 ? availabilityNote(workload, pod) : undefined,
       ),
       ...(command !== undefined && { command }),
       message: `${kind[0]?.toUpperCase()}${kind.slice(1)} probe failed: ${output}`,

@@ -1,10 +1,10 @@
-import { asIs } from '../language.ts';
-import { whoStillAnswers } from './earlier-version.ts';
+import { untranslated } from '../language.ts';
+import { availabilityNote } from './earlier-version.ts';
 import { shownBy, timeOf, type Cause } from './problem.ts';
 
 /** No rule knows this trouble: what the server says of a pod that does not run, as it is. */
 export const inOwnWords: Cause = (workload) => {
-  const pod = workload.pods.find(({ state, pod: { status } }) => state === 'trouble' && status?.phase !== 'Failed');
+  const pod = workload.pods.find(({ state, pod: { status } }) => state === 'failing' && status?.phase !== 'Failed');
   if (pod === undefined) return undefined;
   const { status } = pod.pod;
   const waiting = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])].find(
@@ -16,8 +16,8 @@ export const inOwnWords: Cause = (workload) => {
   return {
     key: `${reason}/${workload.id}`,
     ...shownBy(pod, workload),
-    sentence: asIs(message === '' ? reason : `${reason}: ${message}`),
-    reasoning: whoStillAnswers(workload, pod),
+    sentence: untranslated(message === '' ? reason : `${reason}: ${message}`),
+    reasoning: availabilityNote(workload, pod),
     message,
     since: timeOf(refused?.lastTransitionTime ?? pod.pod.metadata.creationTimestamp),
   };

@@ -1,16 +1,16 @@
 import { matchesLabels, requirementsOfMap } from '../../../api/selectors/label-selector.ts';
 import type { ServicePort } from '../../../generated/types/core-v1.ts';
 import { sameItems } from '../reuse.ts';
-import { servicesFor, type Model, type ServiceSeen } from '../model.ts';
+import { servicesFor, type Model, type ServiceView } from '../model.ts';
 import type { Workload } from '../workloads.ts';
 import { kubectlCommand } from './kubectl-command.ts';
-import { timeOf, type Trouble } from './problem.ts';
+import { timeOf, type Problem } from './problem.ts';
 
 const sameLabels = (selector: Readonly<Record<string, string>>, { labels }: Workload): number =>
   Object.entries(selector).filter(([key, value]) => labels[key] === value).length;
 
 /** The workload that a Service was probably meant for: one of its name, or with most of the labels. */
-function meant({ service }: ServiceSeen, { workloads, services }: Model): Workload | undefined {
+function meant({ service }: ServiceView, { workloads, services }: Model): Workload | undefined {
   const { name, namespace } = service.metadata;
   const selector = service.spec?.selector ?? {};
   const weight = (workload: Workload): number => (workload.name === name ? 10 : 0) + sameLabels(selector, workload);
@@ -25,7 +25,7 @@ const pairs = (labels: object): string =>
     .map((entry) => entry.join('='))
     .join(',');
 
-function wrongSelector(seen: ServiceSeen, model: Model): Trouble {
+function wrongSelector(seen: ServiceView, model: Model): Problem {
   const { id, service } = seen;
   const { name = '', namespace = '' } = service.metadata;
   const selector = service.spec?.selector ?? {};
@@ -76,7 +76,7 @@ function isClosed({ port, targetPort = port }: ServicePort, open: readonly OpenP
   return open.length > 0 && !open.some(({ port: own }) => own === targetPort);
 }
 
-function wrongPort({ id, service }: ServiceSeen, workload: Workload): Trouble | undefined {
+function wrongPort({ id, service }: ServiceView, workload: Workload): Problem | undefined {
   const open = openPorts(workload);
   const closed = service.spec?.ports?.find((port) => isClosed(port, open));
   if (closed === undefined || workload.pods.length === 0) return undefined;
@@ -117,15 +117,15 @@ function wrongPort({ id, service }: ServiceSeen, workload: Workload): Trouble | 
 /** All that the fate of a Service depends on: what else is in its namespace. */
 interface Neighbours {
   readonly workloads: readonly Workload[];
-  readonly services: readonly ServiceSeen[];
+  readonly services: readonly ServiceView[];
 }
 
-function lossOf(seen: ServiceSeen, { workloads: own }: Neighbours, model: Model): Trouble | undefined {
+function lossOf(seen: ServiceView, { workloads: own }: Neighbours, model: Model): Problem | undefined {
   const selector = seen.service.spec?.selector ?? {};
   if (Object.keys(selector).length === 0 || seen.service.spec?.type === 'ExternalName') return undefined;
   const workloads = own.filter((workload) => servicesFor(workload, [seen]).length > 0);
   if (workloads.length > 0)
-    return workloads.map((workload) => wrongPort(seen, workload)).find((trouble) => trouble !== undefined);
+    return workloads.map((workload) => wrongPort(seen, workload)).find((problem) => problem !== undefined);
   const asked = requirementsOfMap(selector);
   // A pod may have labels that its workload does not give it: its own name, or that it leads.
   const matches = own.some(({ pods }) => pods.some(({ pod }) => matchesLabels(asked, pod.metadata.labels)));
@@ -133,10 +133,10 @@ function lossOf(seen: ServiceSeen, { workloads: own }: Neighbours, model: Model)
 }
 
 interface Answer extends Neighbours {
-  readonly trouble: Trouble | undefined;
+  readonly problem: Problem | undefined;
 }
 
-const known = new WeakMap<ServiceSeen, Answer>();
+const known = new WeakMap<ServiceView, Answer>();
 
 function byNamespace<T>(items: readonly T[], namespaceOf: (item: T) => string | undefined): ReadonlyMap<string, T[]> {
   const namespaces = new Map<string, T[]>();
@@ -150,7 +150,7 @@ function byNamespace<T>(items: readonly T[], namespaceOf: (item: T) => string | 
 }
 
 /** Services whose requests arrive nowhere although pods run. Those whose pods do not run are a consequence. */
-export function lostServices(model: Model): readonly Trouble[] {
+export function lostServices(model: Model): readonly Problem[] {
   // Services are there before workloads while the page loads.
   if (model.workloads.length === 0) return [];
   const workloads = byNamespace(model.workloads, ({ namespace }) => namespace);
@@ -160,9 +160,9 @@ export function lostServices(model: Model): readonly Trouble[] {
     const own = { workloads: workloads.get(namespace) ?? [], services: services.get(namespace) ?? [] };
     const before = known.get(seen);
     if (before !== undefined && sameItems(before.workloads, own.workloads) && sameItems(before.services, own.services))
-      return before.trouble ?? [];
-    const trouble = lossOf(seen, own, model);
-    known.set(seen, { ...own, trouble });
-    return trouble ?? [];
+      return before.problem ?? [];
+    const problem = lossOf(seen, own, model);
+    known.set(seen, { ...own, problem });
+    return problem ?? [];
   });
 }

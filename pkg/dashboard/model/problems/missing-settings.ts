@@ -1,9 +1,9 @@
 import { checkDns1123Subdomain } from '../../../api/names.ts';
 import type { Pod } from '../../../generated/types/core-v1.ts';
-import type { World } from '../../../recording/history/cluster-state.ts';
+import type { ClusterState } from '../../../recording/history/cluster-state.ts';
 import { eventsAbout } from '../events-about.ts';
 import type { Text } from '../language.ts';
-import { joined, whoStillAnswers } from './earlier-version.ts';
+import { joined, availabilityNote } from './earlier-version.ts';
 import { kubectlCommand } from './kubectl-command.ts';
 import { shownBy, timeOf, type Cause, type PodOfWorkload } from './problem.ts';
 
@@ -35,14 +35,14 @@ export function missingIn(message: string, pod: Pod): Missing | undefined {
   return file === null ? undefined : behindVolume(message, pod, file[1] ?? '');
 }
 
-function missingOf({ pod, state }: PodOfWorkload, world: World): Missing | undefined {
-  if (state !== 'trouble' && state !== 'starting') return undefined;
+function missingOf({ pod, state }: PodOfWorkload, cluster: ClusterState): Missing | undefined {
+  if (state !== 'failing' && state !== 'starting') return undefined;
   const statuses = [...(pod.status?.initContainerStatuses ?? []), ...(pod.status?.containerStatuses ?? [])];
   const waiting = statuses.flatMap((status) => status.state?.waiting ?? []);
   if (waiting.length === 0) return undefined;
   const messages = [
     ...waiting.map(({ message }) => message ?? ''),
-    ...eventsAbout(world, pod)
+    ...eventsAbout(cluster, pod)
       .filter(({ reason }) => reason === 'FailedMount')
       .map(({ message }) => message ?? ''),
   ];
@@ -83,9 +83,9 @@ const emptyValues: Text = {
 };
 
 /** A container wants a ConfigMap or a Secret that nobody has made, or that lacks a key. */
-export const missingSettings: Cause = (workload, { world }) => {
+export const missingSettings: Cause = (workload, { cluster }) => {
   for (const pod of workload.pods) {
-    const missing = missingOf(pod, world);
+    const missing = missingOf(pod, cluster);
     if (missing === undefined) continue;
     const { kind, name, key, message } = missing;
     const command = makeIt(missing, pod.pod);
@@ -108,7 +108,7 @@ export const missingSettings: Cause = (workload, { world }) => {
           ko: `\`${workload.name}\` 컨테이너는 여기서 설정을 읽으므로, 없으면 시작할 수 없습니다.`,
         },
         command === undefined ? undefined : emptyValues,
-        workload.ready > 0 ? whoStillAnswers(workload, pod) : undefined,
+        workload.ready > 0 ? availabilityNote(workload, pod) : undefined,
       ),
       command,
       message,

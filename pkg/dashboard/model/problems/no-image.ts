@@ -1,6 +1,6 @@
 import { eventsAbout } from '../events-about.ts';
 import type { Text } from '../language.ts';
-import { joined, wayBack, whoStillAnswers } from './earlier-version.ts';
+import { joined, rollbackCommand, availabilityNote } from './earlier-version.ts';
 import { shownBy, timeOf, type Cause } from './problem.ts';
 import { stuckContainers } from './waiting-container.ts';
 
@@ -106,23 +106,23 @@ function lookAlike(image: string): Text | undefined {
 }
 
 /** The image of a container does not exist, is not for us, or does not come. */
-export const noImage: Cause = (workload, { world }) => {
+export const noImage: Cause = (workload, { cluster }) => {
   const stuck = stuckContainers(workload).find(({ reason }) => reasons.has(reason));
   if (stuck === undefined) return undefined;
   const { pod, container, reason } = stuck;
   // Kubelets before 1.32 say in the container's state only that they wait.
   const told = /^Back-off pulling image "[^"]*"$/.test(stuck.message)
-    ? eventsAbout(world, pod.pod).find(({ message }) => message?.startsWith('Failed to pull image') === true)?.message
+    ? eventsAbout(cluster, pod.pod).find(({ message }) => message?.startsWith('Failed to pull image') === true)?.message
     : undefined;
   const message = told ?? stuck.message;
   const failure = failureOf(reason, message);
   const image = container.image ?? '';
-  const command = wayBack(workload, pod);
+  const command = rollbackCommand(workload, pod);
   return {
     key: `${failure.cause}/${workload.id}`,
     ...shownBy(pod, workload),
     sentence: failure.sentence(image),
-    reasoning: joined(whoStillAnswers(workload, pod), lookAlike(image), failure.advice),
+    reasoning: joined(availabilityNote(workload, pod), lookAlike(image), failure.advice),
     ...(command !== undefined && { command }),
     message,
     since: timeOf(pod.pod.status?.startTime ?? pod.pod.metadata.creationTimestamp),

@@ -1,12 +1,18 @@
 import { quantityToNumber } from '../../../api/quantity.ts';
 import { podRequests } from '../../../api/resources.ts';
 import type { Text } from '../language.ts';
-import type { Machine, Model } from '../model.ts';
+import type { NodeView, Model } from '../model.ts';
 import { amountText, freeOn } from '../placement/amounts.ts';
-import { closedBy, missingLabels, refusedBy, shortOf, type Filter } from '../placement/filters.ts';
+import {
+  untoleratedTaint,
+  missingLabels,
+  failedFilters,
+  insufficientResources,
+  type Filter,
+} from '../placement/filters.ts';
 import { smallerRequest } from '../placement/smaller-request.ts';
 import type { Workload } from '../workloads.ts';
-import { joined, whoStillAnswers } from './earlier-version.ts';
+import { joined, availabilityNote } from './earlier-version.ts';
 import { waitsForVolume } from './unbound-volume.ts';
 import { kubectlCommand } from './kubectl-command.ts';
 import { shownBy, target, timeOf, type Cause, type PodOfWorkload } from './problem.ts';
@@ -16,7 +22,7 @@ interface Closest {
   readonly workload: Workload;
   readonly pod: PodOfWorkload;
   readonly model: Model;
-  readonly machine: Machine;
+  readonly node: NodeView;
   readonly refusals: readonly Filter[];
 }
 
@@ -26,16 +32,16 @@ interface Answer {
   readonly command?: string | undefined;
 }
 
-function noRoom({ workload, pod, model, machine }: Closest): Answer {
+function noRoom({ workload, pod, model, node }: Closest): Answer {
   const { name, namespace } = workload;
-  const open = model.machines.filter(
-    (other) => !refusedBy(other, pod.pod, model).some((filter) => filter !== 'NodeResourcesFit'),
+  const open = model.nodes.filter(
+    (other) => !failedFilters(other, pod.pod, model).some((filter) => filter !== 'NodeResourcesFit'),
   );
-  const short = shortOf(machine, pod.pod, model);
+  const short = insufficientResources(node, pod.pod, model);
   const [resource = 'cpu'] = short;
   const asks = amountText(resource, quantityToNumber({ ...podRequests(pod.pod), pods: '1' }[resource] ?? '0'));
   const free = amountText(resource, Math.max(...open.map((other) => freeOn(other, resource, model))));
-  const all = amountText(resource, quantityToNumber(machine.node.status?.allocatable?.[resource] ?? '0'));
+  const all = amountText(resource, quantityToNumber(node.object.status?.allocatable?.[resource] ?? '0'));
   const labels = Object.entries(pod.pod.spec?.nodeSelector ?? {}).map((entry) => `\`${entry.join('=')}\``);
   const where: Text =
     labels.length === 0
@@ -44,8 +50,8 @@ function noRoom({ workload, pod, model, machine }: Closest): Answer {
   const others: Text =
     open.length === 1
       ? {
-          en: `Only \`${machine.name}\` may take it, and has ${free.en === all.en ? `${all.en} in all` : `${free.en} left of ${all.en}`}.`,
-          ko: `들어갈 수 있는 노드는 \`${machine.name}\`뿐이고, ${free.ko === all.ko ? `모두 ${all.ko}입니다` : `${all.ko} 중 ${free.ko} 남았습니다`}.`,
+          en: `Only \`${node.name}\` may take it, and has ${free.en === all.en ? `${all.en} in all` : `${free.en} left of ${all.en}`}.`,
+          ko: `들어갈 수 있는 노드는 \`${node.name}\`뿐이고, ${free.ko === all.ko ? `모두 ${all.ko}입니다` : `${all.ko} 중 ${free.ko} 남았습니다`}.`,
         }
       : { en: `The most that any machine has left is ${free.en}.`, ko: `가장 여유 있는 노드에 ${free.ko} 남았습니다.` };
   const containers = pod.pod.spec?.containers ?? [];
@@ -72,8 +78,8 @@ function noRoom({ workload, pod, model, machine }: Closest): Answer {
   };
 }
 
-function noLabel({ pod, machine }: Closest): Answer {
-  const labels = missingLabels(machine, pod.pod);
+function noLabel({ pod, node }: Closest): Answer {
+  const labels = missingLabels(node, pod.pod);
   const text = labels.join(', ');
   const plain = labels.length > 0 && labels.every((label) => /^[\w./-]+=[\w.-]+$/.test(label));
   const byName = text.startsWith('metadata.name');
@@ -83,12 +89,12 @@ function noLabel({ pod, machine }: Closest): Answer {
       ko: `요구하는 노드가 없습니다: ${text}`,
     },
     reasoning: {
-      en: `Its pods run only where the machine has the label \`${text}\`, and none has. If \`${machine.name}\` is such a machine, say so:`,
-      ko: `이 파드는 \`${text}\` 레이블이 있는 노드에서만 실행되는데, 그런 노드가 없습니다. \`${machine.name}\` 노드가 맞다면 레이블을 붙이세요:`,
+      en: `Its pods run only where the machine has the label \`${text}\`, and none has. If \`${node.name}\` is such a machine, say so:`,
+      ko: `이 파드는 \`${text}\` 레이블이 있는 노드에서만 실행되는데, 그런 노드가 없습니다. \`${node.name}\` 노드가 맞다면 레이블을 붙이세요:`,
     },
     command:
       plain && !byName
-        ? kubectlCommand({ verb: 'label node', operands: [machine.name, ...labels], flags: { overwrite: true } })
+        ? kubectlCommand({ verb: 'label node', operands: [node.name, ...labels], flags: { overwrite: true } })
         : undefined,
   };
 }
@@ -96,8 +102,8 @@ function noLabel({ pod, machine }: Closest): Answer {
 /** Controllers write these for as long as the machine's condition lasts. */
 const written = /^node\.(kubernetes|cloudprovider\.kubernetes)\.io\//;
 
-function closed({ workload, pod, machine, model }: Closest): Answer {
-  const taint = closedBy(machine, pod.pod);
+function closed({ workload, pod, node, model }: Closest): Answer {
+  const taint = untoleratedTaint(node, pod.pod);
   const text = taint === undefined ? '' : `${taint.key}${taint.value ? `=${taint.value}` : ''}:${taint.effect}`;
   if (taint !== undefined && written.test(taint.key))
     return {
@@ -106,8 +112,8 @@ function closed({ workload, pod, machine, model }: Closest): Answer {
         ko: '받을 준비가 된 노드가 없습니다',
       },
       reasoning: {
-        en: `Not even \`${machine.name}\`, which comes closest: \`${text}\`.`,
-        ko: `가장 가까운 \`${machine.name}\` 노드도 마찬가지입니다: \`${text}\`.`,
+        en: `Not even \`${node.name}\`, which comes closest: \`${text}\`.`,
+        ko: `가장 가까운 \`${node.name}\` 노드도 마찬가지입니다: \`${text}\`.`,
       },
     };
   const tolerations = [
@@ -116,7 +122,7 @@ function closed({ workload, pod, machine, model }: Closest): Answer {
   ];
   const patch = JSON.stringify({ spec: { template: { spec: { tolerations } } } });
   const canChange = ['Deployment', 'StatefulSet', 'DaemonSet'].includes(workload.kind);
-  const open = model.machines.filter((other) => missingLabels(other, pod.pod).length === 0);
+  const open = model.nodes.filter((other) => missingLabels(other, pod.pod).length === 0);
   return {
     sentence:
       open.length === 1
@@ -129,26 +135,26 @@ function closed({ workload, pod, machine, model }: Closest): Answer {
             ko: '쓸 수 있는 노드가 모두 닫혀 있습니다',
           },
     reasoning: {
-      en: `\`${machine.name}\` has the taint \`${text}\`: it takes only pods that tolerate it, and these do not.`,
-      ko: `\`${machine.name}\` 노드에는 \`${text}\` 테인트가 있어 이를 용인하는 파드만 받는데, 이 파드는 그렇지 않습니다.`,
+      en: `\`${node.name}\` has the taint \`${text}\`: it takes only pods that tolerate it, and these do not.`,
+      ko: `\`${node.name}\` 노드에는 \`${text}\` 테인트가 있어 이를 용인하는 파드만 받는데, 이 파드는 그렇지 않습니다.`,
     },
     command: canChange
       ? kubectlCommand({ verb: 'patch', operands: [target(workload)], flags: { patch }, namespace: workload.namespace })
-      : kubectlCommand({ verb: 'taint node', operands: [machine.name, `${text}-`] }),
+      : kubectlCommand({ verb: 'taint node', operands: [node.name, `${text}-`] }),
   };
 }
 
-function cordoned({ machine }: Closest): Answer {
+function cordoned({ node }: Closest): Answer {
   return {
     sentence: {
       en: 'No machine takes new pods, so it waits',
       ko: '새 파드를 받는 노드가 없어 기다립니다',
     },
     reasoning: {
-      en: `Somebody closed \`${machine.name}\` to new pods (cordon), as one does before work on a machine.`,
-      ko: `누군가 \`${machine.name}\` 노드에 새 파드 배치를 중지했습니다(cordon). 노드 작업 전에 하는 일입니다.`,
+      en: `Somebody closed \`${node.name}\` to new pods (cordon), as one does before work on a machine.`,
+      ko: `누군가 \`${node.name}\` 노드에 새 파드 배치를 중지했습니다(cordon). 노드 작업 전에 하는 일입니다.`,
     },
-    command: kubectlCommand({ verb: 'uncordon', operands: [machine.name] }),
+    command: kubectlCommand({ verb: 'uncordon', operands: [node.name] }),
   };
 }
 
@@ -178,7 +184,7 @@ const distance: Readonly<Record<Filter, number>> = {
 };
 
 function answerFor(workload: Workload, pod: PodOfWorkload, model: Model): Answer {
-  const tried = model.machines.map((machine) => ({ machine, refusals: refusedBy(machine, pod.pod, model) }));
+  const tried = model.nodes.map((node) => ({ node, refusals: failedFilters(node, pod.pod, model) }));
   // A machine that the pod did not ask for is farther away than one that is full or closed.
   const weight = ({ refusals }: (typeof tried)[number]): number =>
     refusals.length * 10 + Math.max(0, ...refusals.map((filter) => distance[filter]));
@@ -196,7 +202,7 @@ export const noMachine: Cause = (workload, model) => {
   const scheduled = ({ pod }: PodOfWorkload) => pod.status?.conditions?.find(({ type }) => type === 'PodScheduled');
   const pod = workload.pods.find(
     (own) =>
-      own.machine === '' &&
+      own.nodeName === '' &&
       scheduled(own)?.reason === 'Unschedulable' &&
       !waitsForVolume(scheduled(own)?.message ?? ''),
   );
@@ -207,7 +213,7 @@ export const noMachine: Cause = (workload, model) => {
     key: `no-machine/${workload.id}`,
     ...shownBy(pod, workload),
     sentence,
-    reasoning: joined(reasoning, command === undefined ? whoStillAnswers(workload, pod) : undefined),
+    reasoning: joined(reasoning, command === undefined ? availabilityNote(workload, pod) : undefined),
     ...(command !== undefined && { command }),
     message: condition?.message ?? '',
     since: timeOf(condition?.lastTransitionTime),

@@ -1,6 +1,6 @@
 import { quantityOfInteger, quantityToNumber } from '../../../api/quantity.ts';
 import { crashesOf, crashTrouble } from './crash.ts';
-import { joined, whoStillAnswers } from './earlier-version.ts';
+import { joined, availabilityNote } from './earlier-version.ts';
 import { kubectlCommand } from './kubectl-command.ts';
 import { target, type Cause } from './problem.ts';
 
@@ -31,7 +31,7 @@ export const outOfMemory: Cause = (workload) => {
             en: `It may have \`${limit}\`, wanted more, and was killed.`,
             ko: `허용된 메모리는 \`${limit}\`인데 더 쓰려다 강제 종료되었습니다.`,
           },
-      whoStillAnswers(workload, pod),
+      availabilityNote(workload, pod),
     ),
     ...(twice !== undefined &&
       resizable && {

@@ -4,7 +4,7 @@ import type { Model } from '../model.ts';
 import type { Workload } from '../workloads.ts';
 
 /** One cause for which something does not run, however many pods it stops. */
-export interface Trouble {
+export interface Problem {
   /** Names the cause and what it stops; the same as long as the trouble lasts. */
   readonly key: string;
   /** What it stops: a workload, or a Service or a machine where no workload is to blame. */
@@ -31,7 +31,7 @@ export interface Trouble {
  * Looks for one cause in one workload. The answer is kept until the workload changes, or anything of the cluster that is
  * neither a workload, a pod nor a Service: those of others are not to be looked at, except for a pod without a machine.
  */
-export type Cause = (workload: Workload, model: Model) => Trouble | undefined;
+export type Cause = (workload: Workload, model: Model) => Problem | undefined;
 
 export type PodOfWorkload = Workload['pods'][number];
 
@@ -44,7 +44,7 @@ export const timeOf = (text: string | undefined | null): number | undefined => {
 };
 
 /** What is the same in each trouble that a pod shows. */
-export function shownBy(pod: PodOfWorkload, { id }: Workload): Pick<Trouble, 'workload' | 'pod' | 'evidence'> {
+export function shownBy(pod: PodOfWorkload, { id }: Workload): Pick<Problem, 'workload' | 'pod' | 'evidence'> {
   const owners = pod.pod.metadata.ownerReferences ?? [];
   const sets = owners
     .filter(({ kind }) => kind === 'ReplicaSet')

@@ -3,10 +3,10 @@ import { addQuantities, compareQuantities, formatQuantity, isQuantity, parseQuan
 import type { ApiObject } from '../../../client/resource.ts';
 import type { ResourceQuota } from '../../../generated/types/core-v1.ts';
 import type { Condition } from '../../../generated/types/meta-v1.ts';
-import type { World } from '../../../recording/history/cluster-state.ts';
+import type { ClusterState } from '../../../recording/history/cluster-state.ts';
 import { eventsAbout } from '../events-about.ts';
 import type { Text } from '../language.ts';
-import { lookUp } from '../lookup.ts';
+import { lookup } from '../lookup.ts';
 import type { Workload } from '../workloads.ts';
 import { joined } from './earlier-version.ts';
 import { kubectlCommand } from './kubectl-command.ts';
@@ -22,14 +22,14 @@ interface WithConditions {
 }
 
 /** ReplicaSets and Deployments have a condition; of the others only events tell. */
-function refusalOf({ object, pods }: Workload, world: World): Refusal | undefined {
+function refusalOf({ object, pods }: Workload, cluster: ClusterState): Refusal | undefined {
   if (object === undefined) return undefined;
   const condition = (object as ApiObject & WithConditions).status?.conditions?.find(
     ({ type, status }) => type === 'ReplicaFailure' && status === 'True',
   );
   if (condition !== undefined)
     return { message: condition.message, since: timeOf(condition.lastTransitionTime as string) };
-  const event = eventsAbout(world, object).find(({ reason }) => reason === 'FailedCreate');
+  const event = eventsAbout(cluster, object).find(({ reason }) => reason === 'FailedCreate');
   const latest = Math.max(0, ...pods.map(({ pod }) => timeOf(pod.metadata.creationTimestamp) ?? 0));
   // A pod that was made since then says that it works again.
   if ((timeOf(event?.lastTimestamp ?? event?.eventTime) ?? 0) < latest) return undefined;
@@ -163,23 +163,23 @@ const byRules = (message: string, { namespace }: Workload): Answer => ({
 });
 
 /** Somebody has raised the quota since, and the next try, which may be a minute away, will work. */
-function hasRoomAgain(message: string, namespace: string, world: World): boolean {
+function hasRoomAgain(message: string, namespace: string, cluster: ClusterState): boolean {
   const exceeded = parseExceededQuota(message);
   if (exceeded === undefined) return false;
   const { requested, used } = exceeded;
-  const quota = world.get(`resourcequotas/${namespace}/${exceeded.quota}`) as (ResourceQuota & ApiObject) | undefined;
+  const quota = cluster.get(`resourcequotas/${namespace}/${exceeded.quota}`) as (ResourceQuota & ApiObject) | undefined;
   return [...requested].every(([resource, amount]) => {
-    const hard = lookUp(quota?.spec?.hard ?? {}, resource);
+    const hard = lookup(quota?.spec?.hard ?? {}, resource);
     return hard !== undefined && compareQuantities(hard, addQuantities(used.get(resource) ?? '0', amount)) >= 0;
   });
 }
 
 /** Pods that should be there are not even made: a quota, a missing account or another rule forbids them. */
-export const refusedPods: Cause = (workload, { world }) => {
+export const refusedPods: Cause = (workload, { cluster }) => {
   const there = workload.pods.filter(({ state }) => state !== 'stopping').length;
   if (there >= workload.wanted || workload.kind === 'Pod') return undefined;
-  const refusal = refusalOf(workload, world);
-  if (refusal === undefined || hasRoomAgain(refusal.message, workload.namespace, world)) return undefined;
+  const refusal = refusalOf(workload, cluster);
+  if (refusal === undefined || hasRoomAgain(refusal.message, workload.namespace, cluster)) return undefined;
   const { message, since } = refusal;
   const found = byQuota(message, workload) ?? byMissingAmounts(message, workload) ?? byAccount(message, workload);
   const { cause, sentence, reasoning, command } = found ?? byRules(message, workload);

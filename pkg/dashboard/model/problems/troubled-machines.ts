@@ -1,21 +1,21 @@
 import { selectorMatches } from '../../../api/selectors/label-selector.ts';
 import type { PodDisruptionBudget } from '../../../generated/types/policy-v1.ts';
 import type { Text } from '../language.ts';
-import { objectsOf, type Machine, type Model } from '../model.ts';
+import { objectsOf, type NodeView, type Model } from '../model.ts';
 import { joined } from './earlier-version.ts';
 import type { Workload } from '../workloads.ts';
 import { kubectlCommand } from './kubectl-command.ts';
-import { timeOf, type PodOfWorkload, type Trouble } from './problem.ts';
-import { lookUp } from '../lookup.ts';
+import { timeOf, type PodOfWorkload, type Problem } from './problem.ts';
+import { lookup } from '../lookup.ts';
 
-const idOf = ({ name }: Machine): string => `nodes//${name}`;
+const idOf = ({ name }: NodeView): string => `nodes//${name}`;
 
 interface Placed {
   readonly workload: Workload;
   readonly pod: PodOfWorkload;
 }
 
-type PodsOn = (machine: Machine) => readonly Placed[];
+type PodsOn = (node: NodeView) => readonly Placed[];
 
 /** Most of the time no machine is in trouble, and nobody asks. */
 function placedPods(model: Model): PodsOn {
@@ -28,22 +28,22 @@ function byMachine({ workloads }: Model): ReadonlyMap<string, readonly Placed[]>
   for (const workload of workloads)
     for (const pod of workload.pods) {
       if (pod.state === 'done') continue;
-      const own = placed.get(pod.machine);
-      if (own === undefined) placed.set(pod.machine, [{ workload, pod }]);
+      const own = placed.get(pod.nodeName);
+      if (own === undefined) placed.set(pod.nodeName, [{ workload, pod }]);
       else own.push({ workload, pod });
     }
   return placed;
 }
 
-function silent(machine: Machine, podsOn: PodsOn): Trouble | undefined {
-  const ready = machine.node.status?.conditions?.find(({ type }) => type === 'Ready');
-  if (machine.ready || ready === undefined) return undefined;
-  const { name } = machine;
-  const count = podsOn(machine).length;
+function silent(node: NodeView, podsOn: PodsOn): Problem | undefined {
+  const ready = node.object.status?.conditions?.find(({ type }) => type === 'Ready');
+  if (node.ready || ready === undefined) return undefined;
+  const { name } = node;
+  const count = podsOn(node).length;
   return {
     key: `machine/${name}`,
-    workload: idOf(machine),
-    evidence: [idOf(machine)],
+    workload: idOf(node),
+    evidence: [idOf(node)],
     sentence:
       ready.status === 'Unknown'
         ? { en: 'It is no longer heard from', ko: '노드로부터 소식이 없습니다' }
@@ -71,16 +71,16 @@ const shortages: Readonly<Record<string, Text>> = {
   PIDPressure: { en: 'process numbers', ko: '프로세스 번호' },
 };
 
-function short(machine: Machine): Trouble | undefined {
-  const condition = machine.node.status?.conditions?.find(
-    ({ type, status }) => lookUp(shortages, type) !== undefined && status === 'True',
+function short(node: NodeView): Problem | undefined {
+  const condition = node.object.status?.conditions?.find(
+    ({ type, status }) => lookup(shortages, type) !== undefined && status === 'True',
   );
-  const thing = lookUp(shortages, condition?.type);
+  const thing = lookup(shortages, condition?.type);
   if (condition === undefined || thing === undefined) return undefined;
   return {
-    key: `pressure/${machine.name}`,
-    workload: idOf(machine),
-    evidence: [idOf(machine)],
+    key: `pressure/${node.name}`,
+    workload: idOf(node),
+    evidence: [idOf(node)],
     sentence: { en: `It runs out of ${thing.en}`, ko: `${thing.ko} 부족` },
     reasoning: {
       en: 'It takes no new pods, and ends some of those that it has.',
@@ -94,7 +94,7 @@ function short(machine: Machine): Trouble | undefined {
 /** A budget that lets no pod of a closed machine go: whoever empties the machine waits for ever. */
 function blockedBy(placed: readonly Placed[], model: Model): PodDisruptionBudget | undefined {
   const pods = placed.filter(({ workload }) => workload.kind !== 'DaemonSet');
-  return objectsOf<PodDisruptionBudget>(model.world, 'poddisruptionbudgets.policy').find(
+  return objectsOf<PodDisruptionBudget>(model.cluster, 'poddisruptionbudgets.policy').find(
     ([, { metadata, spec, status }]) =>
       status?.disruptionsAllowed === 0 &&
       pods.some(
@@ -104,17 +104,17 @@ function blockedBy(placed: readonly Placed[], model: Model): PodDisruptionBudget
   )?.[1];
 }
 
-function cordoned(machine: Machine, podsOn: PodsOn, model: Model): Trouble | undefined {
-  if (machine.node.spec?.unschedulable !== true) return undefined;
-  const { name } = machine;
-  const budget = blockedBy(podsOn(machine), model);
+function cordoned(node: NodeView, podsOn: PodsOn, model: Model): Problem | undefined {
+  if (node.object.spec?.unschedulable !== true) return undefined;
+  const { name } = node;
+  const budget = blockedBy(podsOn(node), model);
   const { name: budgetName = '', namespace = '' } = budget?.metadata ?? {};
-  const since = machine.node.spec.taints?.find(({ key }) => key === 'node.kubernetes.io/unschedulable')?.timeAdded;
+  const since = node.object.spec.taints?.find(({ key }) => key === 'node.kubernetes.io/unschedulable')?.timeAdded;
   if (budget !== undefined)
     return {
       key: `drain/${name}`,
-      workload: idOf(machine),
-      evidence: [idOf(machine), `poddisruptionbudgets.policy/${namespace}/${budgetName}`],
+      workload: idOf(node),
+      evidence: [idOf(node), `poddisruptionbudgets.policy/${namespace}/${budgetName}`],
       sentence: {
         en: `It cannot be emptied: ${budgetName} lets no pod go`,
         ko: `${budgetName} 때문에 노드를 비울 수 없습니다`,
@@ -129,8 +129,8 @@ function cordoned(machine: Machine, podsOn: PodsOn, model: Model): Trouble | und
     };
   return {
     key: `cordon/${name}`,
-    workload: idOf(machine),
-    evidence: [idOf(machine)],
+    workload: idOf(node),
+    evidence: [idOf(node)],
     sentence: { en: 'It takes no new pods', ko: '새 파드를 받지 않습니다' },
     reasoning: {
       en: 'Somebody closed it (cordon), as one does before work on a machine. If that is done, open it again:',
@@ -143,9 +143,7 @@ function cordoned(machine: Machine, podsOn: PodsOn, model: Model): Trouble | und
 }
 
 /** What is wrong with machines, whether or not a workload feels it. */
-export function troubledMachines(model: Model): readonly Trouble[] {
+export function troubledMachines(model: Model): readonly Problem[] {
   const podsOn = placedPods(model);
-  return model.machines.flatMap(
-    (machine) => silent(machine, podsOn) ?? short(machine) ?? cordoned(machine, podsOn, model) ?? [],
-  );
+  return model.nodes.flatMap((node) => silent(node, podsOn) ?? short(node) ?? cordoned(node, podsOn, model) ?? []);
 }

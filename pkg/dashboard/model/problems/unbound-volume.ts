@@ -3,7 +3,7 @@ import type { ApiObject } from '../../../client/resource.ts';
 import { claimNames } from '../../../api/volumes.ts';
 import { eventsAbout } from '../events-about.ts';
 import type { Text } from '../language.ts';
-import { joined, whoStillAnswers } from './earlier-version.ts';
+import { joined, availabilityNote } from './earlier-version.ts';
 import { shownBy, timeOf, type Cause } from './problem.ts';
 
 /** The scheduler's words about a pod that waits for a volume and not for a machine. */
@@ -29,15 +29,15 @@ function whyUnbound(said: string, { spec }: PersistentVolumeClaim): Text {
 }
 
 /** A pod waits for a disk that is not there. */
-export const unboundVolume: Cause = (workload, { world }) => {
+export const unboundVolume: Cause = (workload, { cluster }) => {
   for (const pod of workload.pods) {
     const condition = pod.pod.status?.conditions?.find(({ type }) => type === 'PodScheduled');
-    if (pod.machine !== '' || condition?.status !== 'False' || !waitsForVolume(condition.message ?? '')) continue;
+    if (pod.nodeName !== '' || condition?.status !== 'False' || !waitsForVolume(condition.message ?? '')) continue;
     const { namespace } = workload;
     const claims = claimNames(pod.pod as Parameters<typeof claimNames>[0]).map((name) => ({
       id: `persistentvolumeclaims/${namespace}/${name}`,
       name,
-      claim: world.get(`persistentvolumeclaims/${namespace}/${name}`) as
+      claim: cluster.get(`persistentvolumeclaims/${namespace}/${name}`) as
         | (PersistentVolumeClaim & ApiObject)
         | undefined,
     }));
@@ -46,7 +46,7 @@ export const unboundVolume: Cause = (workload, { world }) => {
     if (open === undefined) continue;
     const { claim, name, id } = open;
     const said =
-      claim && eventsAbout(world, claim).find(({ type }) => type === 'Warning' || type === 'Normal')?.message;
+      claim && eventsAbout(cluster, claim).find(({ type }) => type === 'Warning' || type === 'Normal')?.message;
     const size = claim?.spec?.resources?.requests?.['storage'] ?? '';
     const shown = shownBy(pod, workload);
     return {
@@ -70,7 +70,7 @@ export const unboundVolume: Cause = (workload, { world }) => {
               },
               whyUnbound(said ?? '', claim),
             ),
-        whoStillAnswers(workload, pod),
+        availabilityNote(workload, pod),
       ),
       message: said ?? condition.message ?? '',
       since: timeOf(condition.lastTransitionTime),

@@ -1,13 +1,13 @@
 import { errorMessage } from '../../../base/errors.ts';
-import type { PageSocket } from '../browser-transport.ts';
+import type { BrowserSocket } from '../browser-transport.ts';
 import type { WorkerClient } from './worker-client.ts';
 
 /** What a WebSocket for `exec` and `attach` does, for a container that plays in the worker. */
-export class ContainerSocket implements PageSocket {
-  binaryType: PageSocket['binaryType'] = 'blob';
-  onopen: PageSocket['onopen'] = null;
-  onmessage: PageSocket['onmessage'] = null;
-  onclose: PageSocket['onclose'] = null;
+export class ContainerSocket implements BrowserSocket {
+  binaryType: BrowserSocket['binaryType'] = 'blob';
+  onopen: BrowserSocket['onopen'] = null;
+  onmessage: BrowserSocket['onmessage'] = null;
+  onclose: BrowserSocket['onclose'] = null;
   refusal: string | undefined;
   readonly #line: WorkerClient;
   readonly #request: number;

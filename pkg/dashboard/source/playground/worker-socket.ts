@@ -1,14 +1,14 @@
 import type { Transport } from '../../../client/transport.ts';
-import type { PageSocket } from '../browser-transport.ts';
+import type { BrowserSocket } from '../browser-transport.ts';
 
 const encoder = new TextEncoder();
 
 /** What a WebSocket to an API server says, from an ordinary answer: each line of a watch, or the bytes of a log. */
-export class WorkerSocket implements PageSocket {
-  binaryType: PageSocket['binaryType'] = 'blob';
-  onopen: PageSocket['onopen'] = null;
-  onmessage: PageSocket['onmessage'] = null;
-  onclose: PageSocket['onclose'] = null;
+export class WorkerSocket implements BrowserSocket {
+  binaryType: BrowserSocket['binaryType'] = 'blob';
+  onopen: BrowserSocket['onopen'] = null;
+  onmessage: BrowserSocket['onmessage'] = null;
+  onclose: BrowserSocket['onclose'] = null;
   readonly #stop = new AbortController();
 
   constructor(transport: Transport, path: string, protocol: string) {

@@ -1,11 +1,11 @@
 import type { TransportRequest, TransportResponse } from '../../../client/transport.ts';
-import type { PageSocket, PageTransport } from '../browser-transport.ts';
+import type { BrowserSocket, BrowserTransport } from '../browser-transport.ts';
 import { ContainerSocket } from './container-socket.ts';
 import type { WorkerClient } from './worker-client.ts';
 import { WorkerSocket } from './worker-socket.ts';
 
 /** Requests to the API server in a worker of this page's browser. */
-export class WorkerTransport implements PageTransport {
+export class WorkerTransport implements BrowserTransport {
   readonly #line: WorkerClient;
   #last = 0;
 
@@ -42,7 +42,7 @@ export class WorkerTransport implements PageTransport {
     return { status, header: (name) => headers[name]?.[0], headers: (name) => headers[name] ?? [], body: read() };
   }
 
-  openSocket(path: string, protocol: string): PageSocket {
+  openSocket(path: string, protocol: string): BrowserSocket {
     return /\/(?:exec|attach)\?/.test(path)
       ? new ContainerSocket(this.#line, ++this.#last, path)
       : new WorkerSocket(this, path, protocol);

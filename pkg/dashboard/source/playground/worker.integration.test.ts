@@ -180,21 +180,21 @@ test('a link that holds no cluster says so to each question', async () => {
 const shop = '/api/v1/namespaces/shop';
 
 test('the next worker has what the browser kept', async () => {
-  const kept = new Map<string, unknown>();
-  const start = (): ApiClient => clientOf(startWorker('', { indexedDB: memoryDatabases(kept) }));
+  const reuse = new Map<string, unknown>();
+  const start = (): ApiClient => clientOf(startWorker('', { indexedDB: memoryDatabases(reuse) }));
   await start().raw('POST', '/api/v1/namespaces', { metadata: { name: 'shop' } });
   const deadline = Date.now() + 20_000;
-  while (!JSON.stringify(kept.get('cluster') ?? '').includes('"shop"') && Date.now() < deadline)
+  while (!JSON.stringify(reuse.get('cluster') ?? '').includes('"shop"') && Date.now() < deadline)
     await new Promise((resolve) => setTimeout(resolve, 50));
   expect(await start().raw('GET', shop)).toMatchObject({ status: { phase: 'Active' } });
 }, 120_000);
 
 test('what a worker cannot read is set aside for a later version', async () => {
   const broken = { nowMs: 0, resources: [{ resource: { prefix: '/registry/pods', namespaced: true }, objects: [{}] }] };
-  const kept = new Map<string, unknown>([['cluster', broken]]);
-  const client = clientOf(startWorker('', { indexedDB: memoryDatabases(kept) }));
+  const reuse = new Map<string, unknown>([['cluster', broken]]);
+  const client = clientOf(startWorker('', { indexedDB: memoryDatabases(reuse) }));
   await expect(client.raw('GET', shop)).rejects.toMatchObject({ code: 'notFound' });
-  expect(kept.get('unread')).toEqual(broken);
+  expect(reuse.get('unread')).toEqual(broken);
 }, 120_000);
 
 test('what is seldom needed comes with the first request for it', async () => {

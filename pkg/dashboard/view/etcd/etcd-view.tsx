@@ -1,18 +1,18 @@
 import { useEffect, useState } from 'preact/hooks';
-import { StoreFrames } from '../../model/etcd-samples.ts';
-import { followStore, type StoreProblem } from '../../source/etcd-feed.ts';
+import { EtcdSamples } from '../../model/etcd-samples.ts';
+import { pollEtcdStatus, type EtcdFeedError } from '../../source/etcd-feed.ts';
 import type { Text } from '../../model/language.ts';
-import { raftStory } from '../../model/etcd-status.ts';
-import type { Page } from '../store.ts';
-import { rich } from '../rich-text.tsx';
-import { LabCommands } from './suggested-commands.tsx';
+import { etcdStatus } from '../../model/etcd-status.ts';
+import type { Store } from '../store.ts';
+import { richText } from '../rich-text.tsx';
+import { SuggestedCommands } from './suggested-commands.tsx';
 import { MemberLog } from './member-log.tsx';
 import { MemberRing } from './member-ring.tsx';
 
 /** Stays when the view is left: one may come back to a moment. */
-const frames = new StoreFrames();
+const frames = new EtcdSamples();
 
-const problemTexts: Readonly<Record<StoreProblem | 'early' | 'recorded', readonly [Text, Text]>> = {
+const problemTexts: Readonly<Record<EtcdFeedError | 'early' | 'recorded', readonly [Text, Text]>> = {
   untold: [
     {
       en: 'This API server does not tell who keeps its data',
@@ -52,57 +52,57 @@ const waitingText: Text = {
   ko: '지금 API 서버가 응답하지 않습니다. 마지막으로 알려 준 내용입니다.',
 };
 
-function Nothing({ page, why }: { readonly page: Page; readonly why: keyof typeof problemTexts }) {
+function Nothing({ store, why }: { readonly store: Store; readonly why: keyof typeof problemTexts }) {
   const [title, text] = problemTexts[why];
   return (
     <div class="calm">
-      <h1>{page.say(title)}</h1>
-      <p>{page.say(text)}</p>
+      <h1>{store.t(title)}</h1>
+      <p>{store.t(text)}</p>
       {why === 'forbidden' && <code>kubectl create clusterrole raft --verb=get --non-resource-url=/debug/raft</code>}
     </div>
   );
 }
 
 /** Who keeps the data: the members of the store, their logs, terms and votes. */
-export function RaftBoard({ page }: { readonly page: Page }) {
-  const { transport } = page.source;
-  const [problem, setProblem] = useState<StoreProblem | undefined>(undefined);
+export function EtcdView({ store }: { readonly store: Store }) {
+  const { transport } = store.source;
+  const [problem, setProblem] = useState<EtcdFeedError | undefined>(undefined);
   useEffect(() => {
     if (transport === undefined) return undefined;
     const stop = new AbortController();
-    const heard: Parameters<typeof followStore>[1] = (answer) => {
+    const heard: Parameters<typeof pollEtcdStatus>[1] = (answer) => {
       setProblem(typeof answer === 'string' ? answer : undefined);
       // In the page's time, which the cursor has.
-      if (typeof answer !== 'string') frames.add({ ...answer, at: page.source.now() });
-      page.changed();
+      if (typeof answer !== 'string') frames.add({ ...answer, at: store.source.now() });
+      store.redraw();
     };
-    void followStore(transport, heard, stop.signal);
+    void pollEtcdStatus(transport, heard, stop.signal);
     return () => stop.abort();
   }, [transport]);
-  const { time, isNow } = page.moment();
+  const { time, isNow } = store.snapshot();
   const frame = frames.at(isNow ? Infinity : time);
-  if (transport === undefined) return <Nothing page={page} why="recorded" />;
+  if (transport === undefined) return <Nothing store={store} why="recorded" />;
   // A store that changes its leader keeps its API server waiting: what was seen last stays.
   const isWaiting = problem === 'unreachable' && frame !== undefined;
-  if (problem !== undefined && isNow && !isWaiting) return <Nothing page={page} why={problem} />;
-  if (frame === undefined) return isNow ? <div aria-busy="true" /> : <Nothing page={page} why="early" />;
-  const story = raftStory(frame);
-  const hasLogs = story.members.some(({ cells }) => cells !== undefined);
+  if (problem !== undefined && isNow && !isWaiting) return <Nothing store={store} why={problem} />;
+  if (frame === undefined) return isNow ? <div aria-busy="true" /> : <Nothing store={store} why="early" />;
+  const etcd = etcdStatus(frame);
+  const hasLogs = etcd.members.some(({ cells }) => cells !== undefined);
   return (
     <div class="raft">
       <div class="r-head">
-        <h1>{rich(page.say(isWaiting && isNow ? waitingText : story.headline))}</h1>
-        {isNow && <LabCommands page={page} story={story} />}
+        <h1>{richText(store.t(isWaiting && isNow ? waitingText : etcd.headline))}</h1>
+        {isNow && <SuggestedCommands store={store} etcd={etcd} />}
       </div>
       <div class="r-body">
-        <MemberRing members={story.members} />
+        <MemberRing members={etcd.members} />
         <div class="r-logs">
-          {story.members.map((one, i) => (
-            <MemberLog key={one.member.id} page={page} story={one} place={i + 1} />
+          {etcd.members.map((one, i) => (
+            <MemberLog key={one.member.id} store={store} etcd={one} place={i + 1} />
           ))}
           {hasLogs && (
             <p class="note">
-              {page.say({
+              {store.t({
                 en: 'Each cell is a write; its number is the term in which it was written. Filled: it counts. Dashed: not yet, and it may still be thrown away.',
                 ko: '한 칸이 쓰기 하나이며, 숫자는 기록된 임기입니다. 채워진 칸은 확정이고, 점선 칸은 아직이라 버려질 수 있습니다.',
               })}

@@ -1,3 +1,3 @@
 import { lazyView } from '../lazy-view.tsx';
 
-export const RaftView = lazyView(async () => (await import('./etcd-view.tsx')).RaftBoard);
+export const LazyEtcdView = lazyView(async () => (await import('./etcd-view.tsx')).EtcdView);

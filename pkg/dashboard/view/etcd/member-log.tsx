@@ -1,28 +1,31 @@
-import { nameOfMember, type LogCell, type MemberStory } from '../../model/etcd-status.ts';
-import { asIs, type Text } from '../../model/language.ts';
-import { clockText } from '../format-time.ts';
-import type { Page } from '../store.ts';
+import { nameOfMember, type LogCell, type MemberStatus } from '../../model/etcd-status.ts';
+import { untranslated, type Text } from '../../model/language.ts';
+import { formatTime } from '../format-time.ts';
+import type { Store } from '../store.ts';
 
 function sizeText({ bytes }: LogCell): Text {
   if (bytes === 0) return { en: 'new term', ko: '새 임기' };
-  return asIs(bytes < 1000 ? `${bytes} B` : `${(bytes / 1000).toFixed(1)} kB`);
+  return untranslated(bytes < 1000 ? `${bytes} B` : `${(bytes / 1000).toFixed(1)} kB`);
 }
 
-function Cell({ page, cell }: { readonly page: Page; readonly cell: LogCell | undefined }) {
+function Cell({ store, cell }: { readonly store: Store; readonly cell: LogCell | undefined }) {
   if (cell === undefined) return <li class="empty" aria-hidden="true" />;
-  const counts: Text = cell.isSure
+  const counts: Text = cell.isCommitted
     ? { en: 'it counts', ko: '확정됨' }
     : { en: 'not yet: it may still be thrown away', ko: '아직 확정되지 않아 버려질 수 있음' };
   return (
-    <li class={`${cell.isSure ? 'sure' : 'open'} term${cell.term % 4}`} title={`${cell.index}: ${page.say(counts)}`}>
+    <li
+      class={`${cell.isCommitted ? 'sure' : 'open'} term${cell.term % 4}`}
+      title={`${cell.index}: ${store.t(counts)}`}
+    >
       <b>{cell.term}</b>
-      <span>{page.say(sizeText(cell))}</span>
+      <span>{store.t(sizeText(cell))}</span>
       <small>{cell.index}</small>
     </li>
   );
 }
 
-function whyNoCells({ member: { raft, status, isSilent } }: MemberStory): Text {
+function whyNoCells({ member: { raft, status, isSilent } }: MemberStatus): Text {
   if (raft !== undefined)
     return {
       en: `Its log ends at ${raft.lastIndex}, before the part that is shown.`,
@@ -38,15 +41,15 @@ function whyNoCells({ member: { raft, status, isSilent } }: MemberStory): Text {
 
 /** One member: what it does, and the end of its log. */
 export function MemberLog({
-  page,
-  story,
+  store,
+  etcd,
   place,
 }: {
-  readonly page: Page;
-  readonly story: MemberStory;
+  readonly store: Store;
+  readonly etcd: MemberStatus;
   readonly place: number;
 }) {
-  const { member, state, vote, cells } = story;
+  const { member, state, vote, cells } = etcd;
   const { status, answeredAt, isSilent } = member;
   const numbers: Text = {
     en: `term ${status?.term}, counts up to ${status?.commit}, applied up to ${status?.applied}`,
@@ -57,21 +60,21 @@ export function MemberLog({
       <h2>
         <i>{place}</i>
         {nameOfMember(member)}
-        <span>{page.say(state)}</span>
+        <span>{store.t(state)}</span>
         <small>
-          {status && page.say(numbers)}
-          {vote !== undefined && page.say({ en: `, voted for ${vote}`, ko: `, ${vote}에 투표` })}
+          {status && store.t(numbers)}
+          {vote !== undefined && store.t({ en: `, voted for ${vote}`, ko: `, ${vote}에 투표` })}
           {isSilent &&
             answeredAt !== undefined &&
-            page.say({ en: `, as of ${clockText(answeredAt)}`, ko: `, ${clockText(answeredAt)} 기준` })}
+            store.t({ en: `, as of ${formatTime(answeredAt)}`, ko: `, ${formatTime(answeredAt)} 기준` })}
         </small>
       </h2>
       {cells === undefined || cells.every((cell) => cell === undefined) ? (
-        <p class="untold">{page.say(whyNoCells(story))}</p>
+        <p class="untold">{store.t(whyNoCells(etcd))}</p>
       ) : (
         <ol>
           {cells.map((cell, i) => (
-            <Cell key={cell?.index ?? `at ${i}`} page={page} cell={cell} />
+            <Cell key={cell?.index ?? `at ${i}`} store={store} cell={cell} />
           ))}
         </ol>
       )}

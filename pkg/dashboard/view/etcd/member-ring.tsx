@@ -1,4 +1,4 @@
-import type { MemberStory } from '../../model/etcd-status.ts';
+import type { MemberStatus } from '../../model/etcd-status.ts';
 
 const [width, height, radius] = [300, 236, 27];
 
@@ -11,7 +11,7 @@ function placeOf(index: number, count: number): readonly [number, number] {
 }
 
 /** The members and who hears whom. The list beside it says the same in words. */
-export function MemberRing({ members }: { readonly members: readonly MemberStory[] }) {
+export function MemberRing({ members }: { readonly members: readonly MemberStatus[] }) {
   const places = members.map((_, i) => placeOf(i, members.length));
   const pairs = members.flatMap((one, i) =>
     members.slice(i + 1).map((other, j) => [one, other, i, i + 1 + j] as const),
@@ -21,15 +21,15 @@ export function MemberRing({ members }: { readonly members: readonly MemberStory
       {pairs.map(([one, other, i, j]) => {
         const [[x1 = 0, y1 = 0] = [], [x2 = 0, y2 = 0] = []] = [places[i], places[j]];
         const isCut = one.member.isSilent || other.member.isSilent;
-        const carries = !isCut && (one.leads || other.leads);
+        const carries = !isCut && (one.isLeader || other.isLeader);
         return (
           <line key={`${i}-${j}`} x1={x1} y1={y1} x2={x2} y2={y2} class={isCut ? 'cut' : carries ? 'carries' : ''} />
         );
       })}
-      {members.map(({ member, leads }, i) => {
+      {members.map(({ member, isLeader }, i) => {
         const [x = 0, y = 0] = places[i] ?? [];
         return (
-          <g key={member.id} class={`member${leads ? ' leader' : ''}${member.isSilent ? ' off' : ''}`}>
+          <g key={member.id} class={`member${isLeader ? ' leader' : ''}${member.isSilent ? ' off' : ''}`}>
             <circle cx={x} cy={y} r={radius} />
             <text x={x} y={y + 6} text-anchor="middle">
               {i + 1}

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
-import { nameOfMember, type RaftStory } from '../../model/etcd-status.ts';
+import { nameOfMember, type EtcdStatus } from '../../model/etcd-status.ts';
 import type { Text } from '../../model/language.ts';
-import type { Page } from '../store.ts';
+import type { Store } from '../store.ts';
 
 interface Command {
   readonly text: Text;
@@ -10,7 +10,7 @@ interface Command {
 }
 
 /** What one may try next: more members, a leader less, or the lost one again. */
-function commandsFor({ members, leader }: RaftStory): readonly Command[] {
+function commandsFor({ members, leader }: EtcdStatus): readonly Command[] {
   if (members.length === 1)
     return [
       {
@@ -34,30 +34,30 @@ function commandsFor({ members, leader }: RaftStory): readonly Command[] {
 }
 
 /** The page has no power over machines: it shows the command for whoever has. */
-export function LabCommands({ page, story }: { readonly page: Page; readonly story: RaftStory }) {
+export function SuggestedCommands({ store, etcd }: { readonly store: Store; readonly etcd: EtcdStatus }) {
   const [copied, setCopied] = useState('');
   const copy = (line: string): void => {
     void navigator.clipboard?.writeText(line).then(() => setCopied(line));
   };
   // Member names come from the cluster, and may be any text.
-  const commands = commandsFor(story).filter(({ line }) => /^[\w .=-]+$/.test(line));
+  const commands = commandsFor(etcd).filter(({ line }) => /^[\w .=-]+$/.test(line));
   if (commands.length === 0) return null;
   return (
     <div class="lab">
       <small>
-        {page.say({
+        {store.t({
           en: 'Only for a Coxswain cluster with the driver lab, in a shell on its host:',
           ko: 'lab 드라이버를 쓰는 Coxswain 클러스터에서만, 호스트의 셸에서:',
         })}
       </small>
       {commands.map(({ text, line, note }) => (
         <div key={line}>
-          <b>{page.say(text)}</b>
+          <b>{store.t(text)}</b>
           <code>{line}</code>
           <button onClick={() => copy(line)}>
-            {copied === line ? page.say({ en: 'Copied', ko: '복사됨' }) : page.say({ en: 'Copy', ko: '복사' })}
+            {copied === line ? store.t({ en: 'Copied', ko: '복사됨' }) : store.t({ en: 'Copy', ko: '복사' })}
           </button>
-          {note && <small>{page.say(note)}</small>}
+          {note && <small>{store.t(note)}</small>}
         </div>
       ))}
     </div>

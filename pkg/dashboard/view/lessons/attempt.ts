@@ -5,8 +5,8 @@ import type { Kubectl } from '../../lessons/lesson-kubectl.ts';
 import type { Lesson } from '../../lessons/lesson.ts';
 import { lookAt } from '../../lessons/lesson-state.ts';
 import { watchedResources } from '../../../recording/watched-resources.ts';
-import { asIs, type Text } from '../../model/language.ts';
-import type { Page } from '../store.ts';
+import { untranslated, type Text } from '../../model/language.ts';
+import type { Store } from '../store.ts';
 
 type State =
   | { readonly kind: 'unknown' | 'absent' | 'beginning' | 'leaving' }
@@ -32,16 +32,16 @@ export class Attempt {
   hints = 0;
   problem: Text | undefined;
   readonly lesson: Lesson;
-  readonly #page: Page;
+  readonly #page: Store;
   readonly #kubectl: Kubectl;
   readonly #onSolved: () => void;
   #hasArrived = false;
   #said = '';
   #lookedAt = 0;
 
-  constructor(lesson: Lesson, page: Page, kubectl: Kubectl, onSolved: () => void) {
+  constructor(lesson: Lesson, store: Store, kubectl: Kubectl, onSolved: () => void) {
     this.lesson = lesson;
-    this.#page = page;
+    this.#page = store;
     this.#kubectl = kubectl;
     this.#onSolved = onSolved;
     void this.#work(() => this.#find());
@@ -82,14 +82,14 @@ export class Attempt {
   check(): void {
     const { state, lesson } = this;
     if (this.isSolved || state.kind !== 'begun') return;
-    const { isNow, model } = this.#page.moment();
+    const { isNow, model } = this.#page.snapshot();
     this.#hasArrived ||= hasArrived(state.begun, this.#page.history.changes, watchedKinds);
     if (!isNow || !this.#hasArrived) return;
     void this.#look(state.begun);
     if (!lesson.check({ ...state.begun, model, said: this.#said })) return;
     this.isSolved = true;
     this.#onSolved();
-    this.#page.changed();
+    this.#page.redraw();
   }
 
   async #look(begun: Begun): Promise<void> {
@@ -121,13 +121,13 @@ export class Attempt {
     try {
       this.#change(await act());
     } catch (err) {
-      this.problem = err instanceof LessonError ? err.text : asIs((err as Error).message);
+      this.problem = err instanceof LessonError ? err.text : untranslated((err as Error).message);
       this.#change(await this.#find().catch(() => ({ kind: 'absent' }) as const));
     }
   }
 
   #change(state: State): void {
     this.state = state;
-    this.#page.changed();
+    this.#page.redraw();
   }
 }

@@ -1,13 +1,13 @@
 import { SystemClock } from '../../../base/clock.ts';
 import type { Kubectl } from '../../lessons/lesson-kubectl.ts';
-import type { PageTransport } from '../../source/browser-transport.ts';
+import type { BrowserTransport } from '../../source/browser-transport.ts';
 import { loadKubectl } from '../terminal/load-kubectl.ts';
 
 const clock = new SystemClock();
 
 /** The terminal's kubectl, for what a lesson itself does: with the same rights, and in the lesson's namespace. */
 export const pageKubectl =
-  (transport: PageTransport, namespace: string): Kubectl =>
+  (transport: BrowserTransport, namespace: string): Kubectl =>
   async (words, input = '') => {
     const { runKubectl } = await loadKubectl();
     const [out, err]: [string[], string[]] = [[], []];

@@ -3,41 +3,41 @@ import { withNode } from '../../lessons/lesson.ts';
 import { lessonsOn } from '../../lessons/lessons.ts';
 import type { Text } from '../../model/language.ts';
 import { CloseButton } from '../close-button.tsx';
-import type { Page } from '../store.ts';
+import type { Store } from '../store.ts';
 import type { Attempt } from './attempt.ts';
 import { lessonText } from './lesson-text.tsx';
 import { lessonWords } from './lesson-labels.ts';
 
 interface Part {
-  readonly page: Page;
+  readonly store: Store;
   readonly attempt: Attempt;
 }
 
-function OnMachine({ page, name, script }: { readonly page: Page; readonly name: string; readonly script: string }) {
+function OnMachine({ store, name, script }: { readonly store: Store; readonly name: string; readonly script: string }) {
   return (
     <div class="on-machine">
-      <small>{lessonText(page.say(lessonWords.onMachine).replace('{name}', name))}</small>
+      <small>{lessonText(store.t(lessonWords.onMachine).replace('{name}', name))}</small>
       <pre tabIndex={0}>{script}</pre>
     </div>
   );
 }
 
-function Hints({ page, attempt }: Part) {
+function Hints({ store, attempt }: Part) {
   const { lesson, hints, begun } = attempt;
   const more = (): void => {
     attempt.hints += 1;
-    page.changed();
+    store.redraw();
   };
   return (
     <>
       <ol class="hints" aria-live="polite">
         {lesson.hints.slice(0, hints).map((hint) => (
-          <li key={hint.en}>{lessonText(withNode(page.say(hint), begun?.node ?? '…'))}</li>
+          <li key={hint.en}>{lessonText(withNode(store.t(hint), begun?.node ?? '…'))}</li>
         ))}
       </ol>
       {hints < lesson.hints.length && !attempt.isSolved && (
         <button class="plain" onClick={more}>
-          {page.say(hints === 0 ? lessonWords.hint : lessonWords.nextHint)}
+          {store.t(hints === 0 ? lessonWords.hint : lessonWords.nextHint)}
         </button>
       )}
     </>
@@ -45,16 +45,16 @@ function Hints({ page, attempt }: Part) {
 }
 
 /** The sentence worth keeping, and the way on. */
-function Solved({ page, attempt }: Part) {
-  const lessons = lessonsOn(page.moment().model);
+function Solved({ store, attempt }: Part) {
+  const lessons = lessonsOn(store.snapshot().model);
   const next = lessons[lessons.indexOf(attempt.lesson) + 1];
   return (
     <div class="won">
-      <b>{page.say(lessonWords.solved)}</b>
-      <p>{lessonText(page.say(attempt.lesson.after))}</p>
+      <b>{store.t(lessonWords.solved)}</b>
+      <p>{lessonText(store.t(attempt.lesson.after))}</p>
       {next && (
-        <button class="primary" onClick={() => page.choose({ lesson: next.id })}>
-          {page.say(lessonWords.next)} {page.say(next.title)}
+        <button class="primary" onClick={() => store.update({ lesson: next.id })}>
+          {store.t(lessonWords.next)} {store.t(next.title)}
         </button>
       )}
     </div>
@@ -62,7 +62,7 @@ function Solved({ page, attempt }: Part) {
 }
 
 /** Somebody's own work stands in the lesson's namespace. */
-function Question({ page, attempt, work }: Part & { readonly work: readonly string[] }) {
+function Question({ store, attempt, work }: Part & { readonly work: readonly string[] }) {
   const list = work.map((name) => `\`${name}\``).join(', ');
   const question: Text = {
     en: `This also removes what you made or changed: ${list}.`,
@@ -75,53 +75,53 @@ function Question({ page, attempt, work }: Part & { readonly work: readonly stri
   };
   return (
     <div class="asks" role="alert">
-      <p>{lessonText(page.say(question))}</p>
+      <p>{lessonText(store.t(question))}</p>
       <button class="primary" onClick={again}>
-        {page.say(lessonWords.remove)}
+        {store.t(lessonWords.remove)}
       </button>
       <button ref={keep} class="plain" onClick={() => attempt.keep()}>
-        {page.say(lessonWords.keep)}
+        {store.t(lessonWords.keep)}
       </button>
     </div>
   );
 }
 
-function Doors({ page, attempt }: Part) {
+function Doors({ store, attempt }: Part) {
   const { kind } = attempt.state;
-  if (attempt.state.kind === 'asked') return <Question page={page} attempt={attempt} work={attempt.state.work} />;
-  if (kind === 'beginning' || kind === 'leaving') return <p role="status">{page.say(lessonWords[kind])}</p>;
+  if (attempt.state.kind === 'asked') return <Question store={store} attempt={attempt} work={attempt.state.work} />;
+  if (kind === 'beginning' || kind === 'leaving') return <p role="status">{store.t(lessonWords[kind])}</p>;
   // What one types next belongs into the terminal.
   const begin = (): void =>
     void attempt.begin().then(() => {
-      if (attempt.state.kind === 'begun') page.choose({ view: 'stage', terminal: true, typed: '' });
+      if (attempt.state.kind === 'begun') store.update({ view: 'overview', terminal: true, typed: '' });
     });
   if (kind !== 'begun')
     return (
       <button class="primary" disabled={kind === 'unknown'} onClick={begin}>
-        {page.say(lessonWords.begin)}
+        {store.t(lessonWords.begin)}
       </button>
     );
   return (
     <div class="try">
       <button class="plain" onClick={begin}>
-        {page.say(lessonWords.beginAnew)}
+        {store.t(lessonWords.beginAnew)}
       </button>
       <button class="plain" onClick={() => void attempt.leave()}>
-        {page.say(lessonWords.leave)}
+        {store.t(lessonWords.leave)}
       </button>
     </div>
   );
 }
 
 /** One lesson: its task, its hints, and what is worth keeping once the task is done. */
-export function LessonTask({ page, attempt }: Part) {
+export function LessonTask({ store, attempt }: Part) {
   const { lesson, begun, isSolved, problem } = attempt;
-  const lessons = lessonsOn(page.moment().model);
+  const lessons = lessonsOn(store.snapshot().model);
   const namespace = begun?.namespace ?? 'default';
   // The terminal works where the lesson takes place.
   useEffect(() => {
-    page.choose({ namespace });
-    return () => page.choose({ namespace: 'default' });
+    store.update({ namespace });
+    return () => store.update({ namespace: 'default' });
   }, [namespace]);
   useEffect(() => attempt.check());
   const heading = useRef<HTMLHeadingElement>(null);
@@ -132,26 +132,26 @@ export function LessonTask({ page, attempt }: Part) {
   return (
     <section class="lesson">
       <div class="no">
-        <button class="plain" onClick={() => page.choose({ lesson: '' })}>
-          {page.say(lessonWords.all)}
+        <button class="plain" onClick={() => store.update({ lesson: '' })}>
+          {store.t(lessonWords.all)}
         </button>
         {lessons.indexOf(lesson) + 1} / {lessons.length}
-        <CloseButton page={page} close={() => page.choose({ lesson: undefined })} />
+        <CloseButton store={store} close={() => store.update({ lesson: undefined })} />
       </div>
       <h2 ref={heading} tabIndex={-1}>
-        {page.say(lesson.title)}
+        {store.t(lesson.title)}
       </h2>
-      <p class="task">{lessonText(withNode(page.say(lesson.task), begun?.node ?? '…'))}</p>
-      {begun && lesson.onMachine && <OnMachine page={page} {...lesson.onMachine} />}
-      {!begun && lesson.node && <small>{page.say(lessonWords.changesNode)}</small>}
-      {begun && <Hints page={page} attempt={attempt} />}
-      <div aria-live="polite">{isSolved && <Solved page={page} attempt={attempt} />}</div>
-      {begun && !isSolved && <small>{page.say(page.moment().isNow ? lessonWords.watching : lessonWords.past)}</small>}
-      {begun && !isSolved && page.source.tools === undefined && (
-        <small>{lessonText(page.say(lessonWords.ownTerminal).replace('{namespace}', namespace))}</small>
+      <p class="task">{lessonText(withNode(store.t(lesson.task), begun?.node ?? '…'))}</p>
+      {begun && lesson.onMachine && <OnMachine store={store} {...lesson.onMachine} />}
+      {!begun && lesson.node && <small>{store.t(lessonWords.changesNode)}</small>}
+      {begun && <Hints store={store} attempt={attempt} />}
+      <div aria-live="polite">{isSolved && <Solved store={store} attempt={attempt} />}</div>
+      {begun && !isSolved && <small>{store.t(store.snapshot().isNow ? lessonWords.watching : lessonWords.past)}</small>}
+      {begun && !isSolved && store.source.tools === undefined && (
+        <small>{lessonText(store.t(lessonWords.ownTerminal).replace('{namespace}', namespace))}</small>
       )}
-      {problem && <p role="alert">{lessonText(page.say(problem))}</p>}
-      <Doors page={page} attempt={attempt} />
+      {problem && <p role="alert">{lessonText(store.t(problem))}</p>}
+      <Doors store={store} attempt={attempt} />
     </section>
   );
 }

@@ -1,3 +1,3 @@
 import { lazyView } from '../lazy-view.tsx';
 
-export const LogsView = lazyView(async () => (await import('./logs-view.tsx')).LogsBoard);
+export const LazyLogsView = lazyView(async () => (await import('./logs-view.tsx')).LogsView);

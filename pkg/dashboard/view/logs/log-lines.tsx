@@ -1,10 +1,10 @@
 import { useEffect, useRef } from 'preact/hooks';
 import { partsOf, type ObjectId } from '../../../recording/history/change.ts';
 import type { LogLine } from '../../model/log-buffer.ts';
-import { cutAtMatches, plainLine } from '../../model/log-view.ts';
-import { clockText } from '../format-time.ts';
-import { Kept } from '../memo.tsx';
-import type { Page } from '../store.ts';
+import { splitAtMatches, stripAnsi } from '../../model/log-view.ts';
+import { formatTime } from '../format-time.ts';
+import { Memo } from '../memo.tsx';
+import type { Store } from '../store.ts';
 
 /** As near to its end as this, a log follows what comes. */
 const nearEndPixels = 40;
@@ -13,7 +13,7 @@ const nearEndPixels = 40;
 export const podEnd = (id: ObjectId): string => partsOf(id).name.split('-').at(-1) ?? '';
 
 interface LogLinesProps {
-  readonly page: Page;
+  readonly store: Store;
   readonly lines: readonly LogLine[];
   readonly wanted: string;
   readonly hueOf: (pod: ObjectId) => string;
@@ -24,21 +24,21 @@ interface LineProps extends Omit<LogLinesProps, 'lines'> {
   readonly line: LogLine;
 }
 
-function Line({ page, line: { at, source, text }, wanted, hueOf, severalContainers }: LineProps) {
+function Line({ store, line: { at, source, text }, wanted, hueOf, severalContainers }: LineProps) {
   return (
     <li style={{ '--hue': hueOf(source.pod) }}>
       <button
-        title={page.say({ en: 'Show the cluster at this moment', ko: '이 시점의 클러스터 보기' })}
-        onClick={() => page.choose({ time: at, playing: false })}
+        title={store.t({ en: 'Show the cluster at this moment', ko: '이 시점의 클러스터 보기' })}
+        onClick={() => store.update({ time: at, playing: false })}
       >
-        <time>{clockText(at, 3)}</time>
+        <time>{formatTime(at, 3)}</time>
       </button>
       <b title={partsOf(source.pod).name}>
         {podEnd(source.pod)}
         {severalContainers && <small> {source.container}</small>}
       </b>
       <span>
-        {cutAtMatches(plainLine(text), wanted).map((piece, place) =>
+        {splitAtMatches(stripAnsi(text), wanted).map((piece, place) =>
           place % 2 === 1 ? <mark key={place}>{piece}</mark> : piece,
         )}
       </span>
@@ -57,7 +57,7 @@ function keyOf(line: LogLine): number {
 }
 
 /** Each line with its time, which leads there, and its pod. Follows new lines unless somebody reads older ones. */
-export function LogLines({ page, lines, wanted, hueOf, severalContainers }: LogLinesProps) {
+export function LogLines({ store, lines, wanted, hueOf, severalContainers }: LogLinesProps) {
   const list = useRef<HTMLOListElement>(null);
   const follows = useRef(true);
   const top = useRef(0);
@@ -77,12 +77,12 @@ export function LogLines({ page, lines, wanted, hueOf, severalContainers }: LogL
       ref={list}
       onScroll={watchScroll}
       tabIndex={0}
-      aria-label={page.say({ en: 'Lines', ko: '로그 줄' })}
+      aria-label={store.t({ en: 'Lines', ko: '로그 줄' })}
     >
       {lines.map((line) => (
-        <Kept key={keyOf(line)} by={[line, hueOf(line.source.pod), wanted, severalContainers, page.choice.language]}>
-          {() => <Line {...{ page, line, wanted, hueOf, severalContainers }} />}
-        </Kept>
+        <Memo key={keyOf(line)} by={[line, hueOf(line.source.pod), wanted, severalContainers, store.state.language]}>
+          {() => <Line {...{ store, line, wanted, hueOf, severalContainers }} />}
+        </Memo>
       ))}
     </ol>
   );

@@ -1,9 +1,9 @@
 import { partsOf, type ObjectId } from '../../../recording/history/change.ts';
-import type { LogBook } from '../../model/log-buffer.ts';
+import type { LogBuffer } from '../../model/log-buffer.ts';
 import type { LogProblem } from '../../source/log-reader.ts';
 import type { Text } from '../../model/language.ts';
-import type { Page } from '../store.ts';
-import { rich } from '../rich-text.tsx';
+import type { Store } from '../store.ts';
+import { richText } from '../rich-text.tsx';
 
 /** More names than these say no more. */
 const namesMax = 3;
@@ -30,18 +30,18 @@ function problemTexts(problems: readonly LogProblem[]): readonly Text[] {
 }
 
 interface LogNotesProps {
-  readonly page: Page;
-  readonly book: LogBook | undefined;
+  readonly store: Store;
+  readonly buffer: LogBuffer | undefined;
   readonly problems: readonly LogProblem[];
   /** Pods that were gone before their logs were read. */
   readonly missed: readonly ObjectId[];
-  readonly madeUp: boolean;
+  readonly isFake: boolean;
 }
 
 /** What is not among the lines, and why. */
-export function LogNotes({ page, book, problems, missed, madeUp }: LogNotesProps) {
+export function LogNotes({ store, buffer, problems, missed, isFake }: LogNotesProps) {
   const notes: Text[] = [...problemTexts(problems)];
-  if (madeUp)
+  if (isFake)
     notes.push({
       en: 'These machines are made up: no program runs on them, so there are no logs.',
       ko: '이 노드들은 가상입니다. 실행되는 프로그램이 없어 로그도 없습니다.',
@@ -53,15 +53,15 @@ export function LogNotes({ page, book, problems, missed, madeUp }: LogNotesProps
       ko: `이 페이지가 로그를 읽기 전에 사라진 파드: ${names.ko}. 노드는 파드와 함께 로그를 지웁니다.`,
     });
   }
-  if ((book?.dropped ?? 0) > 0)
+  if ((buffer?.dropped ?? 0) > 0)
     notes.push({
-      en: `${book?.dropped} older lines were dropped to make room.`,
-      ko: `오래된 ${book?.dropped}줄은 자리를 비우려고 버렸습니다.`,
+      en: `${buffer?.dropped} older lines were dropped to make room.`,
+      ko: `오래된 ${buffer?.dropped}줄은 자리를 비우려고 버렸습니다.`,
     });
   return notes.length === 0 ? null : (
     <div class="log-notes" role="status">
       {notes.map((note) => (
-        <p key={note.en}>{rich(page.say(note))}</p>
+        <p key={note.en}>{richText(store.t(note))}</p>
       ))}
     </div>
   );

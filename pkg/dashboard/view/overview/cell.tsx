@@ -1,9 +1,9 @@
 import type { PodState } from '../../model/pod-view.ts';
-import { noMachine, type Column } from '../../model/overview-grid.ts';
+import { unscheduled, type Column } from '../../model/overview-grid.ts';
 import type { Workload } from '../../model/workloads.ts';
-import type { Page } from '../store.ts';
-import { stateWords } from './state-labels.ts';
-import type { Touch, Touches } from './highlights.ts';
+import type { Store } from '../store.ts';
+import { stateLabels } from './state-labels.ts';
+import type { Highlight, Highlights } from './highlights.ts';
 
 /** More pods than this in one place are a number and a bar. */
 const tilesMax = 12;
@@ -11,38 +11,38 @@ const tilesMax = 12;
 type PodOfWorkload = Workload['pods'][number];
 
 interface TileProps {
-  readonly page: Page;
+  readonly store: Store;
   readonly pod: PodOfWorkload;
-  readonly touch: Touch | undefined;
+  readonly touch: Highlight | undefined;
 }
 
-function Tile({ page, pod, touch }: TileProps) {
+function Tile({ store, pod, touch }: TileProps) {
   const { id, name, state, version } = pod;
-  const chosen = page.choice.pod === id;
-  const text = `${name}, ${page.say(stateWords[state])}`;
+  const chosen = store.state.pod === id;
+  const text = `${name}, ${store.t(stateLabels[state])}`;
   return (
     <button
       class={`pod ${state}${chosen ? ' sel' : ''}`}
       data-by={touch?.by}
       {...(touch && { style: { '--by': `var(--${touch.by})`, '--fresh': touch.share.toFixed(2) } })}
       title={text}
-      aria-label={`${text}, ${page.say({ en: 'version', ko: '버전' })} ${version}`}
+      aria-label={`${text}, ${store.t({ en: 'version', ko: '버전' })} ${version}`}
       aria-pressed={chosen}
-      onClick={() => page.choose({ pod: chosen ? undefined : id, span: undefined })}
+      onClick={() => store.update({ pod: chosen ? undefined : id, range: undefined })}
     >
-      {state === 'trouble' ? '!' : version}
+      {state === 'failing' ? '!' : version}
     </button>
   );
 }
 
-const order: readonly PodState[] = ['ready', 'starting', 'stopping', 'done', 'trouble'];
+const order: readonly PodState[] = ['ready', 'starting', 'stopping', 'done', 'failing'];
 
-function Packed({ page, pods }: { readonly page: Page; readonly pods: readonly PodOfWorkload[] }) {
+function Packed({ store, pods }: { readonly store: Store; readonly pods: readonly PodOfWorkload[] }) {
   const counts = order
     .map((state) => ({ state, count: pods.filter((pod) => pod.state === state).length }))
     .filter(({ count }) => count > 0);
-  const label = counts.map(({ state, count }) => `${count} ${page.say(stateWords[state])}`).join(', ');
-  const bad = counts.find(({ state }) => state === 'trouble')?.count;
+  const label = counts.map(({ state, count }) => `${count} ${store.t(stateLabels[state])}`).join(', ');
+  const bad = counts.find(({ state }) => state === 'failing')?.count;
   return (
     <>
       <b>{pods.length}</b>
@@ -57,22 +57,22 @@ function Packed({ page, pods }: { readonly page: Page; readonly pods: readonly P
 }
 
 interface CellProps {
-  readonly page: Page;
+  readonly store: Store;
   readonly column: Column;
   /** Those of the row on the column's machines. */
   readonly pods: readonly PodOfWorkload[];
   readonly isNamespace: boolean;
-  readonly touches: Touches;
+  readonly highlights: Highlights;
 }
 
-export function Cell({ page, column, pods, isNamespace, touches }: CellProps) {
+export function Cell({ store, column, pods, isNamespace, highlights }: CellProps) {
   const packed = pods.length > tilesMax || (isNamespace && pods.length > 0);
   return (
-    <div class={`cell${column.key === noMachine ? ' none' : ''}${packed ? ' packed' : ''}`} role="cell">
+    <div class={`cell${column.key === unscheduled ? ' none' : ''}${packed ? ' packed' : ''}`} role="cell">
       {packed ? (
-        <Packed page={page} pods={pods} />
+        <Packed store={store} pods={pods} />
       ) : (
-        pods.map((pod) => <Tile key={pod.id} page={page} pod={pod} touch={touches.get(pod.id)} />)
+        pods.map((pod) => <Tile key={pod.id} store={store} pod={pod} touch={highlights.get(pod.id)} />)
       )}
     </div>
   );

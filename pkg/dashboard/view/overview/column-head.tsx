@@ -1,44 +1,44 @@
 import type { Text } from '../../model/language.ts';
-import { noMachine, type Column } from '../../model/overview-grid.ts';
-import type { Page } from '../store.ts';
+import { unscheduled, type Column } from '../../model/overview-grid.ts';
+import type { Store } from '../store.ts';
 
 const round = (value: number): string => String(Math.round(value * 10) / 10);
 
-const sumOf = ({ machines }: Column, part: 'asked' | 'cores'): number =>
-  machines.reduce((total, machine) => total + machine[part], 0);
+const sumOf = ({ nodes }: Column, part: 'requestedCpu' | 'allocatableCpu'): number =>
+  nodes.reduce((total, node) => total + node[part], 0);
 
-const machinesText = (count: number): Text => ({
+const nodesText = (count: number): Text => ({
   en: count === 1 ? '1 machine' : `${count} machines`,
   ko: `노드 ${count}개`,
 });
 
 /** What one should know of a machine at a glance, or of a pool. */
 function noteOf(column: Column): Text {
-  const { machines, isPool } = column;
-  const broken = machines.filter(({ ready }) => !ready).length;
-  const all = machinesText(machines.length);
+  const { nodes, isPool } = column;
+  const broken = nodes.filter(({ ready }) => !ready).length;
+  const all = nodesText(nodes.length);
   if (isPool && broken === 0) return all;
   if (isPool) return { en: `${broken} of ${all.en} not ready`, ko: `${all.ko} 중 ${broken}개 준비되지 않음` };
   if (broken > 0) return { en: 'not ready', ko: '준비되지 않음' };
-  const [asked, cores] = [round(sumOf(column, 'asked')), round(sumOf(column, 'cores'))];
+  const [asked, cores] = [round(sumOf(column, 'requestedCpu')), round(sumOf(column, 'allocatableCpu'))];
   return { en: `${asked} of ${cores} cores`, ko: `${asked} / ${cores}코어` };
 }
 
 /** A machine, a pool of machines, or the place of pods that have none yet. */
-export function ColumnHead({ page, column }: { readonly page: Page; readonly column: Column }) {
-  const { key, title, machines, isPool } = column;
-  if (key === noMachine)
+export function ColumnHead({ store, column }: { readonly store: Store; readonly column: Column }) {
+  const { key, title, nodes, isPool } = column;
+  if (key === unscheduled)
     return (
       <div class="node none" role="columnheader">
-        <b title="spec.nodeName">{page.say({ en: 'No machine yet', ko: '노드 배정 전' })}</b>
+        <b title="spec.nodeName">{store.t({ en: 'No machine yet', ko: '노드 배정 전' })}</b>
       </div>
     );
-  const open = (): void => page.choose({ opened: [...page.choice.opened, key] });
-  const [asked, cores] = [sumOf(column, 'asked'), sumOf(column, 'cores')];
+  const open = (): void => store.update({ expanded: [...store.state.expanded, key] });
+  const [asked, cores] = [sumOf(column, 'requestedCpu'), sumOf(column, 'allocatableCpu')];
   return (
-    <div class={`node${machines.every(({ ready }) => ready) ? '' : ' broken'}`} role="columnheader">
+    <div class={`node${nodes.every(({ ready }) => ready) ? '' : ' broken'}`} role="columnheader">
       {isPool ? (
-        <button onClick={open} title={`${title}: ${page.say({ en: 'show each machine', ko: '노드를 따로 보기' })}`}>
+        <button onClick={open} title={`${title}: ${store.t({ en: 'show each machine', ko: '노드를 따로 보기' })}`}>
           <b>{title}</b>
         </button>
       ) : (
@@ -47,7 +47,7 @@ export function ColumnHead({ page, column }: { readonly page: Page; readonly col
       <span class="load" title={`requests / allocatable: ${round(asked)} / ${round(cores)}`}>
         <i style={{ width: `${Math.min(100, (asked / (cores || 1)) * 100)}%` }} />
       </span>
-      <small>{page.say(noteOf(column))}</small>
+      <small>{store.t(noteOf(column))}</small>
     </div>
   );
 }

@@ -1,25 +1,25 @@
 import { servicesFor, type Model } from '../../model/model.ts';
-import { noMachine, stageGrid, type Column, type Row, type StageGrid } from '../../model/overview-grid.ts';
+import { unscheduled, overviewGrid, type Column, type Row, type OverviewGrid } from '../../model/overview-grid.ts';
 import type { PodState } from '../../model/pod-view.ts';
 import type { Workload } from '../../model/workloads.ts';
-import { Kept } from '../memo.tsx';
-import type { Page } from '../store.ts';
+import { Memo } from '../memo.tsx';
+import type { Store } from '../store.ts';
 import { Cell } from './cell.tsx';
 import { ColumnHead } from './column-head.tsx';
 import { NamespaceHead, WorkloadHead } from './row-head.tsx';
-import { stateWords } from './state-labels.ts';
-import { touchesAt, type Touches } from './highlights.ts';
+import { stateLabels } from './state-labels.ts';
+import { highlightsAt, type Highlights } from './highlights.ts';
 
-const legend: readonly PodState[] = ['ready', 'starting', 'stopping', 'trouble'];
-const signOf = (state: PodState): string => (state === 'trouble' ? '!' : state === 'starting' ? '' : '1');
+const legend: readonly PodState[] = ['ready', 'starting', 'stopping', 'failing'];
+const signOf = (state: PodState): string => (state === 'failing' ? '!' : state === 'starting' ? '' : '1');
 
-function Legend({ page }: { readonly page: Page }) {
+function Legend({ store }: { readonly store: Store }) {
   return (
     <div class="legend">
       {legend.map((state) => (
         <span key={state}>
           <i class={`pod ${state} mini`}>{signOf(state)}</i>
-          {page.say(state === 'ready' ? { en: 'ready, in version 1', ko: '준비됨, 버전 1' } : stateWords[state])}
+          {store.t(state === 'ready' ? { en: 'ready, in version 1', ko: '준비됨, 버전 1' } : stateLabels[state])}
         </span>
       ))}
     </div>
@@ -27,22 +27,22 @@ function Legend({ page }: { readonly page: Page }) {
 }
 
 /** Where rows and columns stand for many, they hold numbers instead of pods, and this says of how many. */
-function Totals({ page, model }: { readonly page: Page; readonly model: Model }) {
+function Totals({ store, model }: { readonly store: Store; readonly model: Model }) {
   const pods = model.workloads.reduce((sum, workload) => sum + workload.pods.length, 0);
-  const [podsText, machines] = [pods.toLocaleString('en'), model.machines.length.toLocaleString('en')];
+  const [podsText, nodes] = [pods.toLocaleString('en'), model.nodes.length.toLocaleString('en')];
   return (
     <p class="totals">
-      <b>{page.say({ en: `${podsText} pods`, ko: `파드 ${podsText}개` })}</b>
-      <small>{page.say({ en: `on ${machines} machines`, ko: `노드 ${machines}개` })}</small>
+      <b>{store.t({ en: `${podsText} pods`, ko: `파드 ${podsText}개` })}</b>
+      <small>{store.t({ en: `on ${nodes} machines`, ko: `노드 ${nodes}개` })}</small>
     </p>
   );
 }
 
 interface RowProps {
-  readonly page: Page;
+  readonly store: Store;
   readonly row: Row;
   readonly columns: readonly Column[];
-  readonly touches: Touches;
+  readonly highlights: Highlights;
 }
 
 type Pods = readonly Workload['pods'][number][];
@@ -51,34 +51,34 @@ type Pods = readonly Workload['pods'][number][];
 function podsByColumn({ workloads }: Row, columns: readonly Column[]): readonly Pods[] {
   const cells = columns.map((): Pods[number][] => []);
   const places = new Map<string, number>();
-  columns.forEach(({ machines, key }, place) => {
-    if (key === noMachine) places.set('', place);
-    for (const { name } of machines) places.set(name, place);
+  columns.forEach(({ nodes, key }, place) => {
+    if (key === unscheduled) places.set('', place);
+    for (const { name } of nodes) places.set(name, place);
   });
-  for (const { pods } of workloads) for (const pod of pods) cells[places.get(pod.machine) ?? -1]?.push(pod);
+  for (const { pods } of workloads) for (const pod of pods) cells[places.get(pod.nodeName) ?? -1]?.push(pod);
   return cells;
 }
 
-function RowOf({ page, row, columns, touches }: RowProps) {
-  const { services } = page.moment().model;
-  const { isNamespace, trouble } = row;
+function RowOf({ store, row, columns, highlights }: RowProps) {
+  const { services } = store.snapshot().model;
+  const { isNamespace, problem } = row;
   const [workload] = row.workloads;
   const cells = podsByColumn(row, columns);
   return (
-    <div class={`row${trouble ? ' bad' : ''}`} role="row">
+    <div class={`row${problem ? ' bad' : ''}`} role="row">
       {isNamespace || workload === undefined ? (
-        <NamespaceHead page={page} row={row} />
+        <NamespaceHead store={store} row={row} />
       ) : (
-        <WorkloadHead page={page} workload={workload} trouble={trouble} services={servicesFor(workload, services)} />
+        <WorkloadHead store={store} workload={workload} problem={problem} services={servicesFor(workload, services)} />
       )}
       {columns.map((column, place) => (
         <Cell
           key={column.key}
-          page={page}
+          store={store}
           column={column}
           pods={cells[place] ?? []}
           isNamespace={isNamespace}
-          touches={touches}
+          highlights={highlights}
         />
       ))}
     </div>
@@ -87,42 +87,42 @@ function RowOf({ page, row, columns, touches }: RowProps) {
 
 /** What a row looks like depends on the names of the machines, but not on how busy they are. */
 const placesText = (columns: readonly Column[]): string =>
-  columns.map(({ key, machines }) => [key, ...machines.map(({ name }) => name)].join(' ')).join();
+  columns.map(({ key, nodes }) => [key, ...nodes.map(({ name }) => name)].join(' ')).join();
 
-function Rows({ page, grid: { rows, columns } }: { readonly page: Page; readonly grid: StageGrid }) {
-  const { language, pod, opened } = page.choice;
-  const { time, model } = page.moment();
-  const touches = touchesAt(page);
+function Rows({ store, grid: { rows, columns } }: { readonly store: Store; readonly grid: OverviewGrid }) {
+  const { language, pod, expanded } = store.state;
+  const { time, model } = store.snapshot();
+  const highlights = highlightsAt(store);
   const places = placesText(columns);
   const isTouched = ({ workloads, isNamespace }: Row): boolean =>
-    !isNamespace && touches.size > 0 && workloads.some(({ pods }) => pods.some(({ id }) => touches.has(id)));
+    !isNamespace && highlights.size > 0 && workloads.some(({ pods }) => pods.some(({ id }) => highlights.has(id)));
   return (
     <>
       {rows.map((row) => {
-        const { key, workloads, trouble, isNamespace } = row;
+        const { key, workloads, problem, isNamespace } = row;
         // A namespace's row has neither Services nor single pods.
         const more = isNamespace ? [] : [model.services, pod, isTouched(row) ? time : undefined];
         return (
-          <Kept key={key} by={[language, places, opened, trouble, ...more, ...workloads]}>
-            {() => <RowOf page={page} row={row} columns={columns} touches={touches} />}
-          </Kept>
+          <Memo key={key} by={[language, places, expanded, problem, ...more, ...workloads]}>
+            {() => <RowOf store={store} row={row} columns={columns} highlights={highlights} />}
+          </Memo>
         );
       })}
     </>
   );
 }
 
-function Empty({ page, grid }: { readonly page: Page; readonly grid: StageGrid }) {
+function Empty({ store, grid }: { readonly store: Store; readonly grid: OverviewGrid }) {
   return (
     <div class="row empty" role="row">
       <div class="head" role="rowheader">
         <div class="title">
-          <b>{page.say({ en: 'Nothing runs yet', ko: '아직 실행 중인 것이 없습니다' })}</b>
+          <b>{store.t({ en: 'Nothing runs yet', ko: '아직 실행 중인 것이 없습니다' })}</b>
         </div>
-        {page.moment().isNow && page.source.transport !== undefined && (
+        {store.snapshot().isNow && store.source.transport !== undefined && (
           <>
             <p class="sub">
-              {page.say({ en: 'Type this into the terminal, and watch:', ko: '터미널에 입력하고 지켜보세요:' })}
+              {store.t({ en: 'Type this into the terminal, and watch:', ko: '터미널에 입력하고 지켜보세요:' })}
             </p>
             <code>kubectl create deployment web --image=nginx</code>
           </>
@@ -145,7 +145,15 @@ const neededRights: ReadonlySet<string> = new Set([
 ]);
 
 /** What this user may not list keeps its place, and the command that tells more. */
-function NotAllowed({ page, name, grid }: { readonly page: Page; readonly name: string; readonly grid: StageGrid }) {
+function NotAllowed({
+  store,
+  name,
+  grid,
+}: {
+  readonly store: Store;
+  readonly name: string;
+  readonly grid: OverviewGrid;
+}) {
   return (
     <div class="row hidden" role="row">
       <div class="head" role="rowheader">
@@ -153,7 +161,7 @@ function NotAllowed({ page, name, grid }: { readonly page: Page; readonly name: 
           <b>{name.split('.')[0]}</b>
         </div>
         <p class="sub">
-          {page.say({ en: 'You may not see what runs here.', ko: '여기서 실행되는 것을 볼 권한이 없습니다.' })}
+          {store.t({ en: 'You may not see what runs here.', ko: '여기서 실행되는 것을 볼 권한이 없습니다.' })}
         </p>
         <code>kubectl auth can-i list {name} -A</code>
       </div>
@@ -165,43 +173,43 @@ function NotAllowed({ page, name, grid }: { readonly page: Page; readonly name: 
 }
 
 /** What runs where: machines are columns, workloads are rows, and pods stand where both meet. */
-export function StageView({ page }: { readonly page: Page }) {
-  const { model, troubles } = page.moment();
-  const grid = stageGrid(model, troubles, new Set(page.choice.opened));
+export function OverviewView({ store }: { readonly store: Store }) {
+  const { model, problems } = store.snapshot();
+  const grid = overviewGrid(model, problems, new Set(store.state.expanded));
   const isCrowd = grid.rows.some(({ isNamespace }) => isNamespace);
-  const { loaded, hidden } = page.source.connection();
+  const { loaded, forbidden } = store.source.connection();
   return (
     <div
       class={`stage${isCrowd ? ' crowd' : ''}`}
       role="table"
-      aria-label={page.say({ en: 'What runs where', ko: '무엇이 어디서 실행되나' })}
+      aria-label={store.t({ en: 'What runs where', ko: '무엇이 어디서 실행되나' })}
       style={{ '--cols': String(Math.max(1, grid.columns.length)) }}
     >
       <div class="row nodes" role="row">
         <div class="head" role="columnheader">
           {isCrowd ? (
-            <Totals page={page} model={model} />
+            <Totals store={store} model={model} />
           ) : (
-            <Kept by={[page.choice.language]}>{() => <Legend page={page} />}</Kept>
+            <Memo by={[store.state.language]}>{() => <Legend store={store} />}</Memo>
           )}
         </div>
         {grid.columns.map((column) => (
-          <Kept key={column.key} by={[page.choice.language, page.choice.opened, ...column.machines]}>
-            {() => <ColumnHead page={page} column={column} />}
-          </Kept>
+          <Memo key={column.key} by={[store.state.language, store.state.expanded, ...column.nodes]}>
+            {() => <ColumnHead store={store} column={column} />}
+          </Memo>
         ))}
       </div>
-      <Rows page={page} grid={grid} />
-      {[...hidden]
+      <Rows store={store} grid={grid} />
+      {[...forbidden]
         .filter((name) => neededRights.has(name))
         .map((name) => (
-          <NotAllowed key={name} page={page} name={name} grid={grid} />
+          <NotAllowed key={name} store={store} name={name} grid={grid} />
         ))}
-      {grid.rows.length === 0 && loaded.has('pods') && <Empty page={page} grid={grid} />}
+      {grid.rows.length === 0 && loaded.has('pods') && <Empty store={store} grid={grid} />}
       <div class="fill" aria-hidden="true">
         <div class="head" />
         {grid.columns.map(({ key }) => (
-          <div key={key} class={`cell${key === noMachine ? ' none' : ''}`} />
+          <div key={key} class={`cell${key === unscheduled ? ' none' : ''}`} />
         ))}
       </div>
     </div>

@@ -2,7 +2,7 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import type { WorkerClient } from '../../source/playground/worker-client.ts';
 import type { Language, Text } from '../../model/language.ts';
 import { Icon } from '../icon.tsx';
-import type { Page } from '../store.ts';
+import type { Store } from '../store.ts';
 import { linkTo } from './linked-cluster.ts';
 
 const hourMs = 3_600_000;
@@ -30,7 +30,7 @@ const dateTextOf = (language: Language): Intl.DateTimeFormat =>
   new Intl.DateTimeFormat(language, { dateStyle: 'full', timeStyle: 'short' });
 const dateTexts: Readonly<Record<Language, Intl.DateTimeFormat>> = { en: dateTextOf('en'), ko: dateTextOf('ko') };
 
-function Link({ page, address }: { readonly page: Page; readonly address: string }) {
+function Link({ store, address }: { readonly store: Store; readonly address: string }) {
   const [copied, setCopied] = useState(false);
   const field = useRef<HTMLInputElement>(null);
   useEffect(() => field.current?.select(), [address]);
@@ -41,19 +41,19 @@ function Link({ page, address }: { readonly page: Page; readonly address: string
   };
   return (
     <div class="link">
-      <input ref={field} readOnly value={address} aria-label={page.say(words.link)} />
+      <input ref={field} readOnly value={address} aria-label={store.t(words.link)} />
       <button class="primary" onClick={copy}>
-        {page.say(copied ? words.copied : words.copy)}
+        {store.t(copied ? words.copied : words.copy)}
       </button>
       <p>
-        {page.say(words.whole)} {address.length > lettersMax && page.say(words.long)}
+        {store.t(words.whole)} {address.length > lettersMax && store.t(words.long)}
       </p>
     </div>
   );
 }
 
 /** What only a cluster in a tab can do: jump in time, become a link, and begin anew. */
-export function ClusterMenu({ page, line }: { readonly page: Page; readonly line: WorkerClient }) {
+export function ClusterMenu({ store, line }: { readonly store: Store; readonly line: WorkerClient }) {
   const [busy, setBusy] = useState(false);
   const [asked, setAsked] = useState(false);
   const [address, setAddress] = useState<string>();
@@ -72,7 +72,7 @@ export function ClusterMenu({ page, line }: { readonly page: Page; readonly line
   };
   const advance = (ms: number) =>
     work(async () => {
-      page.choose({ time: undefined });
+      store.update({ time: undefined });
       await line.ask('advance', { ms });
     });
   const close = (): void => {
@@ -97,22 +97,22 @@ export function ClusterMenu({ page, line }: { readonly page: Page; readonly line
     <details class="tab-menu" ref={menu} onKeyDown={({ key }) => key === 'Escape' && close()}>
       <summary class="tool">
         <Icon name="clock" />
-        <span>{page.say(words.title)}</span>
+        <span>{store.t(words.title)}</span>
       </summary>
       <div>
-        <p>{dateTexts[page.choice.language].format(page.source.now())}</p>
+        <p>{dateTexts[store.state.language].format(store.source.now())}</p>
         <button disabled={busy} onClick={advance(hourMs)}>
-          {page.say(words.hour)}
+          {store.t(words.hour)}
         </button>
         <button disabled={busy} onClick={advance(24 * hourMs)}>
-          {page.say(words.day)}
+          {store.t(words.day)}
         </button>
         <button disabled={busy} onClick={work(async () => setAddress(linkTo(await line.ask('link', undefined))))}>
-          {page.say(words.link)}
+          {store.t(words.link)}
         </button>
-        {address !== undefined && <Link page={page} address={address} />}
+        {address !== undefined && <Link store={store} address={address} />}
         <button disabled={busy} class={asked ? 'bad' : ''} onClick={asked ? startOver : () => setAsked(true)}>
-          {page.say(asked ? words.sure : words.over)}
+          {store.t(asked ? words.sure : words.over)}
         </button>
         {problem !== undefined && <p role="alert">{problem}</p>}
       </div>

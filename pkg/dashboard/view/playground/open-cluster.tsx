@@ -1,8 +1,8 @@
 import { openWorker } from '../../source/playground/open-worker.ts';
 import { trustedScript } from '../../source/playground/trusted-script.ts';
 import { WorkerTransport } from '../../source/playground/worker-transport.ts';
-import { loadEverything } from '../preload.ts';
-import type { Page } from '../store.ts';
+import { preloadEverything } from '../preload.ts';
+import type { Store } from '../store.ts';
 import { linkedCluster } from './linked-cluster.ts';
 import { ClusterMenu } from './cluster-menu.tsx';
 
@@ -22,7 +22,7 @@ export function openCluster(worker: string) {
   line.ask('ready', undefined).then(
     () => {
       // The terminal is open: its kubectl should be there before somebody has typed a line.
-      loadEverything().catch(() => undefined);
+      preloadEverything().catch(() => undefined);
       setTimeout(keepPage, firstCommandMs);
     },
     // The menu says why there is no cluster.
@@ -30,6 +30,6 @@ export function openCluster(worker: string) {
   );
   return {
     transport: new WorkerTransport(line),
-    tools: ({ page }: { readonly page: Page }) => <ClusterMenu page={page} line={line} />,
+    tools: ({ store }: { readonly store: Store }) => <ClusterMenu store={store} line={line} />,
   };
 }

@@ -1,6 +1,6 @@
 import { partsOf } from '../../../recording/history/change.ts';
-import type { Trouble } from '../../model/problems.ts';
-import type { Page } from '../store.ts';
+import type { Problem } from '../../model/problems.ts';
+import type { Store } from '../store.ts';
 
 /** As many as one reads; the rest is in the view of logs. */
 const linesMax = 8;
@@ -22,12 +22,12 @@ function lineOf(line: string): LogLine {
   return { at: Date.parse(line.slice(0, space)), text: line.slice(space + 1) };
 }
 
-async function ask(page: Page, pod: string, container: string, previous: boolean): Promise<readonly LogLine[]> {
+async function ask(store: Store, pod: string, container: string, previous: boolean): Promise<readonly LogLine[]> {
   const { namespace, name } = partsOf(pod);
   const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods/${encodeURIComponent(name)}/log`;
   const query = new URLSearchParams({ container, tailLines: '40', timestamps: 'true', previous: String(previous) });
   const signal = AbortSignal.timeout(10_000);
-  const answer = await page.source.transport?.send({ method: 'GET', path: `${path}?${query}`, headers: {}, signal });
+  const answer = await store.source.transport?.send({ method: 'GET', path: `${path}?${query}`, headers: {}, signal });
   if (answer?.status !== 200) return [];
   let text = '';
   for await (const part of answer.body) text += part;
@@ -38,8 +38,8 @@ async function ask(page: Page, pod: string, container: string, previous: boolean
 }
 
 /** The log of the container's last end, up to the cursor. Asked for once, and drawn when it arrives. */
-function wordsOf(page: Page, { pod, container }: Trouble): readonly LogLine[] {
-  const { model, time } = page.moment();
+function wordsOf(store: Store, { pod, container }: Problem): readonly LogLine[] {
+  const { model, time } = store.snapshot();
   const found = model.workloads.flatMap(({ pods }) => pods).find(({ id }) => id === pod);
   const status = found?.pod.status?.containerStatuses?.find(({ name }) => name === container);
   if (pod === undefined || container === undefined || status === undefined) return [];
@@ -52,24 +52,24 @@ function wordsOf(page: Page, { pod, container }: Trouble): readonly LogLine[] {
     if (heard.size > heardMax && oldest !== undefined) heard.delete(oldest);
     const answered = (lines: readonly LogLine[]): void => {
       heard.set(key, lines);
-      page.changed();
+      store.redraw();
     };
-    ask(page, pod, container, previous).then(answered, () => answered([]));
+    ask(store, pod, container, previous).then(answered, () => answered([]));
   }
   return known === undefined || known === 'asked' ? [] : known.filter(({ at }) => Number.isNaN(at) || at <= time);
 }
 
 /** What the container said last. Absent if it said nothing, or if this user may not read logs. */
-export function LastWords({ page, trouble }: { readonly page: Page; readonly trouble: Trouble }) {
-  if (trouble.container === undefined || page.source.transport === undefined) return null;
-  const lines = wordsOf(page, trouble).slice(-linesMax);
+export function ContainerLog({ store, problem }: { readonly store: Store; readonly problem: Problem }) {
+  if (problem.container === undefined || store.source.transport === undefined) return null;
+  const lines = wordsOf(store, problem).slice(-linesMax);
   if (lines.length === 0) return null;
   return (
     <section>
       <h2>
-        {page.say({ en: 'Its last words', ko: '마지막 로그' })}
-        <button class="plain" onClick={() => page.choose({ view: 'logs', logs: trouble.workload })}>
-          {page.say({ en: 'All its logs', ko: '전체 로그' })}
+        {store.t({ en: 'Its last words', ko: '마지막 로그' })}
+        <button class="plain" onClick={() => store.update({ view: 'logs', logs: problem.workload })}>
+          {store.t({ en: 'All its logs', ko: '전체 로그' })}
         </button>
       </h2>
       <pre class="words">{lines.map(({ text }) => text).join('\n')}</pre>

@@ -1,21 +1,21 @@
 import { evidenceOf } from '../../model/evidence.ts';
-import { tell } from '../../model/describe.ts';
-import type { Trouble } from '../../model/problems.ts';
-import { clockText } from '../format-time.ts';
-import { authorText, Glyph } from '../role-icon.tsx';
-import type { Page } from '../store.ts';
-import { rich } from '../rich-text.tsx';
+import { describeChange } from '../../model/describe.ts';
+import type { Problem } from '../../model/problems.ts';
+import { formatTime } from '../format-time.ts';
+import { authorText, RoleIcon } from '../role-icon.tsx';
+import type { Store } from '../store.ts';
+import { richText } from '../rich-text.tsx';
 
 /** The changes that show it, each a link to its moment. */
-export function Evidence({ page, trouble }: { readonly page: Page; readonly trouble: Trouble }) {
-  const { count } = page.moment();
-  const changes = evidenceOf(trouble, page.history.changes, count);
+export function Evidence({ store, problem }: { readonly store: Store; readonly problem: Problem }) {
+  const { count } = store.snapshot();
+  const changes = evidenceOf(problem, store.history.changes, count);
   return (
     <section>
-      <h2>{page.say({ en: 'Evidence', ko: '증거' })}</h2>
+      <h2>{store.t({ en: 'Evidence', ko: '증거' })}</h2>
       {changes.length === 0 && (
         <p class="note">
-          {page.say({
+          {store.t({
             en: 'It began before the oldest change that this server still knows.',
             ko: '서버에 남아 있는 가장 오래된 변경보다 먼저 시작된 문제입니다.',
           })}
@@ -25,14 +25,14 @@ export function Evidence({ page, trouble }: { readonly page: Page; readonly trou
         {changes.map((change) => (
           <li key={change.revision}>
             <button
-              title={page.say({ en: 'Go to this moment', ko: '이 시점으로 가기' })}
-              onClick={() => page.showChange(change)}
+              title={store.t({ en: 'Go to this moment', ko: '이 시점으로 가기' })}
+              onClick={() => store.showChange(change)}
             >
-              {clockText(change.at, 2)}
+              {formatTime(change.at, 2)}
             </button>
-            <Glyph role={change.author.role} />
+            <RoleIcon role={change.author.role} />
             <span>
-              <em>{page.say(authorText(change.author))}</em> {rich(page.say(tell(change)))}
+              <em>{store.t(authorText(change.author))}</em> {richText(store.t(describeChange(change)))}
             </span>
           </li>
         ))}

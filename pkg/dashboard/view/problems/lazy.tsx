@@ -1,3 +1,3 @@
 import { lazyView } from '../lazy-view.tsx';
 
-export const WhyView = lazyView(async () => (await import('./problems-view.tsx')).WhyBoard);
+export const LazyProblemsView = lazyView(async () => (await import('./problems-view.tsx')).ProblemsView);

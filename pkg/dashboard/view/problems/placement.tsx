@@ -1,8 +1,8 @@
 import type { Text } from '../../model/language.ts';
 import { placementMatrix, type PlacementMatrix } from '../../model/placement/placement-matrix.ts';
-import type { Trouble } from '../../model/problems.ts';
-import { Kept } from '../memo.tsx';
-import type { Page } from '../store.ts';
+import type { Problem } from '../../model/problems.ts';
+import { Memo } from '../memo.tsx';
+import type { Store } from '../store.ts';
 
 const note = (isTold: boolean): Text =>
   isTold
@@ -12,27 +12,27 @@ const note = (isTold: boolean): Text =>
         ko: '스케줄러가 알려 주지 않아 오브젝트로 계산한 결과입니다. 스케줄러는 이웃 파드, 포트, 볼륨도 살펴봅니다.',
       };
 
-function Cell({ page, reason }: { readonly page: Page; readonly reason: Text | undefined }) {
-  if (reason !== undefined) return <td class="no">{page.say(reason)}</td>;
+function Cell({ store, reason }: { readonly store: Store; readonly reason: Text | undefined }) {
+  if (reason !== undefined) return <td class="no">{store.t(reason)}</td>;
   return (
     <td class="yes">
-      <span class="unseen">{page.say({ en: 'yes', ko: '예' })}</span>
+      <span class="unseen">{store.t({ en: 'yes', ko: '예' })}</span>
       <i aria-hidden="true" />
     </td>
   );
 }
 
-function Machines({ page, machines }: { readonly page: Page; readonly machines: readonly string[] }) {
-  const more = machines.length - 1;
+function NodeNames({ store, nodes }: { readonly store: Store; readonly nodes: readonly string[] }) {
+  const more = nodes.length - 1;
   return (
-    <th scope="row" title={machines.join(', ')}>
-      {machines[0]}
-      {more > 0 && <small> {page.say({ en: `and ${more} more`, ko: `외 ${more}개` })}</small>}
+    <th scope="row" title={nodes.join(', ')}>
+      {nodes[0]}
+      {more > 0 && <small> {store.t({ en: `and ${more} more`, ko: `외 ${more}개` })}</small>}
     </th>
   );
 }
 
-function Matrix({ page, matrix }: { readonly page: Page; readonly matrix: PlacementMatrix }) {
+function Matrix({ store, matrix }: { readonly store: Store; readonly matrix: PlacementMatrix }) {
   return (
     <div class="scroll">
       <table class="matrix">
@@ -41,18 +41,18 @@ function Matrix({ page, matrix }: { readonly page: Page; readonly matrix: Placem
             <td />
             {matrix.columns.map(({ filter, title }) => (
               <th key={filter} scope="col">
-                {page.say(title)}
+                {store.t(title)}
                 <small>{filter}</small>
               </th>
             ))}
           </tr>
         </thead>
         <tbody>
-          {matrix.rows.map(({ machines, cells }) => (
-            <tr key={machines[0]}>
-              <Machines page={page} machines={machines} />
+          {matrix.rows.map(({ nodes, cells }) => (
+            <tr key={nodes[0]}>
+              <NodeNames store={store} nodes={nodes} />
               {cells.map((reason, place) => (
-                <Cell key={matrix.columns[place]?.filter} page={page} reason={reason} />
+                <Cell key={matrix.columns[place]?.filter} store={store} reason={reason} />
               ))}
             </tr>
           ))}
@@ -63,30 +63,30 @@ function Matrix({ page, matrix }: { readonly page: Page; readonly matrix: Placem
 }
 
 /** For a pod that waits for a machine: each machine against each filter. Only refusals have words. */
-export function Placement({ page, trouble }: { readonly page: Page; readonly trouble: Trouble }) {
-  const { model, time } = page.moment();
-  const pod = model.workloads.flatMap(({ pods }) => pods).find(({ id }) => id === trouble.pod);
-  if (pod?.machine !== '' || !trouble.key.startsWith('no-machine/') || model.machines.length === 0) return null;
-  const verdict = page.steps.verdictOn(pod.id, time);
+export function Placement({ store, problem }: { readonly store: Store; readonly problem: Problem }) {
+  const { model, time } = store.snapshot();
+  const pod = model.workloads.flatMap(({ pods }) => pods).find(({ id }) => id === problem.pod);
+  if (pod?.nodeName !== '' || !problem.key.startsWith('no-machine/') || model.nodes.length === 0) return null;
+  const verdict = store.steps.schedulingOutcomeOf(pod.id, time);
   return (
-    <Kept by={[pod.pod, model.machines, verdict, page.choice.language]}>
-      {() => <Refusals page={page} matrix={placementMatrix(pod.pod, model, verdict)} />}
-    </Kept>
+    <Memo by={[pod.pod, model.nodes, verdict, store.state.language]}>
+      {() => <Refusals store={store} matrix={placementMatrix(pod.pod, model, verdict)} />}
+    </Memo>
   );
 }
 
-function Refusals({ page, matrix }: { readonly page: Page; readonly matrix: PlacementMatrix }) {
+function Refusals({ store, matrix }: { readonly store: Store; readonly matrix: PlacementMatrix }) {
   return (
     <section>
       <h2>
-        {page.say(
-          matrix.isTold
+        {store.t(
+          matrix.isReported
             ? { en: 'What the scheduler saw', ko: '스케줄러가 본 것' }
             : { en: 'Why no machine takes it', ko: '노드마다 안 되는 이유' },
         )}
       </h2>
-      <Matrix page={page} matrix={matrix} />
-      <p class="note">{page.say(note(matrix.isTold))}</p>
+      <Matrix store={store} matrix={matrix} />
+      <p class="note">{store.t(note(matrix.isReported))}</p>
     </section>
   );
 }

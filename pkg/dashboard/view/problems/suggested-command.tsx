@@ -1,26 +1,26 @@
-import type { Page } from '../store.ts';
-import { words } from '../labels.ts';
+import type { Store } from '../store.ts';
+import { labels } from '../labels.ts';
 
 /** The command that mends it. It never runs by itself: the terminal types it and waits for Enter. */
-export function Mend({ page, command }: { readonly page: Page; readonly command: string }) {
-  const { isNow } = page.moment();
+export function SuggestedCommand({ store, command }: { readonly store: Store; readonly command: string }) {
+  const { isNow } = store.snapshot();
   const copy = (): void => void navigator.clipboard.writeText(command);
-  const run = (): void => page.choose({ view: 'stage', terminal: true, typed: command });
+  const run = (): void => store.update({ view: 'overview', terminal: true, typed: command });
   return (
     <div class="fix">
       <code>{command}</code>
       <span>
         <button class="plain" onClick={copy}>
-          {page.say({ en: 'Copy', ko: '복사' })}
+          {store.t({ en: 'Copy', ko: '복사' })}
         </button>
-        {isNow && page.source.transport !== undefined && (
+        {isNow && store.source.transport !== undefined && (
           <button class="primary run" onClick={run}>
-            {page.say({ en: 'Run it', ko: '실행' })}
+            {store.t({ en: 'Run it', ko: '실행' })}
           </button>
         )}
         {!isNow && (
-          <button class="primary" onClick={() => page.choose({ time: undefined, playing: false })}>
-            {page.say(words.backToNow)}
+          <button class="primary" onClick={() => store.update({ time: undefined, playing: false })}>
+            {store.t(labels.backToNow)}
           </button>
         )}
       </span>

@@ -5,10 +5,10 @@ import { Steps } from '../../../recording/history/steps.ts';
 import { byName } from '../../model/by-name.ts';
 import type { Text } from '../../model/language.ts';
 import { notConnected } from '../../source/live-cluster.ts';
-import { unpackRecording } from '../../../recording/compression.ts';
+import { decompressRecording } from '../../../recording/compression.ts';
 import { watchedResources } from '../../../recording/watched-resources.ts';
-import { loadEverything } from '../preload.ts';
-import type { Page } from '../store.ts';
+import { preloadEverything } from '../preload.ts';
+import type { Store } from '../store.ts';
 
 /** What is wrong with the file that was given last. */
 export const failure: { text: Text | undefined } = { text: undefined };
@@ -17,33 +17,33 @@ export const failure: { text: Text | undefined } = { text: undefined };
 const namesMax = 3;
 
 /** What a recording is of if nobody said: a cluster with these machines. */
-function machinesText(history: History): string {
-  const nodes = history.worldAfter(history.changes.length).of('nodes');
+function nodesText(history: History): string {
+  const nodes = history.stateAfter(history.changes.length).of('nodes');
   const names = Array.from(nodes.values(), ({ metadata }) => metadata.name ?? '').sort(byName);
   const more = names.length - namesMax;
   return `${names.slice(0, namesMax).join(', ')}${more > 0 ? ` +${more}` : ''}`;
 }
 
-async function openBytes(page: Page, bytes: Uint8Array<ArrayBuffer>): Promise<void> {
+async function openBytes(store: Store, bytes: Uint8Array<ArrayBuffer>): Promise<void> {
   const [history, steps] = [new History(), new Steps()];
-  const { savedAt, title } = readRecording(await unpackRecording(bytes), history, steps);
-  const recording = { savedAt, title: title || machinesText(history) };
+  const { savedAt, title } = readRecording(await decompressRecording(bytes), history, steps);
+  const recording = { savedAt, title: title || nodesText(history) };
   // All that it has is there, also what it has none of.
   const connection = { ...notConnected, loaded: new Set(watchedResources.map(resourceName)) };
-  page.open({ recording, connection: () => connection, now: () => savedAt }, history, steps);
+  store.open({ recording, connection: () => connection, now: () => savedAt }, history, steps);
 }
 
 /** Shows a file instead of the cluster. One that cannot be read changes nothing, and the page says why. */
-export async function openRecording(page: Page, read: () => Promise<ArrayBuffer>): Promise<void> {
+export async function openRecording(store: Store, read: () => Promise<ArrayBuffer>): Promise<void> {
   try {
-    await openBytes(page, new Uint8Array(await read()));
+    await openBytes(store, new Uint8Array(await read()));
     failure.text = undefined;
     // Whoever looks at a file may have no server.
-    loadEverything().catch(() => undefined);
+    preloadEverything().catch(() => undefined);
   } catch (err) {
     const { message } = err as Error;
     failure.text = { en: `Cannot open it: ${message}`, ko: `열 수 없습니다: ${message}` };
-    page.changed();
+    store.redraw();
   }
 }
 
@@ -63,11 +63,11 @@ export async function fetchRecording(url: URL, token: string | undefined): Promi
 }
 
 /** A file may be dropped anywhere on the page. */
-export function takeDroppedFiles(page: Page): void {
+export function acceptDroppedFiles(store: Store): void {
   addEventListener('dragover', (event) => event.preventDefault());
   addEventListener('drop', (event) => {
     event.preventDefault();
     const file = event.dataTransfer?.files[0];
-    if (file !== undefined) void openRecording(page, () => file.arrayBuffer());
+    if (file !== undefined) void openRecording(store, () => file.arrayBuffer());
   });
 }

@@ -1,18 +1,18 @@
 import { useRef } from 'preact/hooks';
 import { Icon } from '../icon.tsx';
 import type { Language } from '../../model/language.ts';
-import type { Page } from '../store.ts';
+import type { Store } from '../store.ts';
 import { failure, openRecording } from './open-recording.ts';
 import { saveRecording } from './save-recording.ts';
 
 /** Saves what the page knows as a file, and opens one. */
-export function RecordingButtons({ page }: { readonly page: Page }) {
+export function RecordingButtons({ store }: { readonly store: Store }) {
   const input = useRef<HTMLInputElement>(null);
-  const save = page.say({ en: 'Save a recording', ko: '기록 저장' });
-  const open = page.say({ en: 'Open a recording', ko: '기록 열기' });
+  const save = store.t({ en: 'Save a recording', ko: '기록 저장' });
+  const open = store.t({ en: 'Open a recording', ko: '기록 열기' });
   return (
     <>
-      <button class="icon" title={save} aria-label={save} onClick={() => void saveRecording(page)}>
+      <button class="icon" title={save} aria-label={save} onClick={() => void saveRecording(store)}>
         <Icon name="save" />
       </button>
       <button class="icon" title={open} aria-label={open} onClick={() => input.current?.click()}>
@@ -24,7 +24,7 @@ export function RecordingButtons({ page }: { readonly page: Page }) {
         hidden
         onChange={() => {
           const file = input.current?.files?.[0];
-          if (file !== undefined) void openRecording(page, () => file.arrayBuffer());
+          if (file !== undefined) void openRecording(store, () => file.arrayBuffer());
         }}
       />
     </>
@@ -38,18 +38,18 @@ const formatOf = (language: Language): Intl.DateTimeFormat =>
 const formats: Readonly<Record<Language, Intl.DateTimeFormat>> = { en: formatOf('en'), ko: formatOf('ko') };
 
 /** Whose recording this is, and of when; or why a file could not be opened. */
-export function RecordedTitle({ page }: { readonly page: Page }) {
+export function RecordedTitle({ store }: { readonly store: Store }) {
   if (failure.text !== undefined)
     return (
       <p class="recorded bad" role="alert">
-        {page.say(failure.text)}
+        {store.t(failure.text)}
       </p>
     );
-  const { recording } = page.source;
+  const { recording } = store.source;
   if (recording === undefined) return null;
-  const when = formats[page.choice.language].format(recording.savedAt);
+  const when = formats[store.state.language].format(recording.savedAt);
   const what = recording.title === '' ? when : `${recording.title}, ${when}`;
-  const text = page.say({ en: `Recording: ${what}`, ko: `기록: ${what}` });
+  const text = store.t({ en: `Recording: ${what}`, ko: `기록: ${what}` });
   return (
     <p class="recorded" title={text}>
       {text}

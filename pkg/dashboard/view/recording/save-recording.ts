@@ -1,6 +1,6 @@
 import { recordingText } from '../../../recording/history/recording.ts';
-import { packRecording } from '../../../recording/compression.ts';
-import type { Page } from '../store.ts';
+import { compressRecording } from '../../../recording/compression.ts';
+import type { Store } from '../store.ts';
 
 /** `cluster-2026-12-24-120103.json.gz` */
 function fileName(time: number): string {
@@ -9,10 +9,10 @@ function fileName(time: number): string {
 }
 
 /** Gives the reader a file with all that the page knows. */
-export async function saveRecording(page: Page): Promise<void> {
-  const savedAt = page.source.now();
-  const title = page.source.recording?.title ?? '';
-  const bytes = await packRecording(recordingText(page.history, page.steps, { title, savedAt }));
+export async function saveRecording(store: Store): Promise<void> {
+  const savedAt = store.source.now();
+  const title = store.source.recording?.title ?? '';
+  const bytes = await compressRecording(recordingText(store.history, store.steps, { title, savedAt }));
   const link = document.createElement('a');
   link.href = URL.createObjectURL(new Blob([bytes as Uint8Array<ArrayBuffer>], { type: 'application/gzip' }));
   link.download = fileName(savedAt);

@@ -1,20 +1,20 @@
 import type { ComponentChildren } from 'preact';
 import type { Backend } from '../../routing/backends.ts';
 import { ruleText } from '../../routing/kernel-rules.ts';
-import type { RequestWay } from '../../routing/route.ts';
+import type { Route } from '../../routing/route.ts';
 import { leaves, reachesNobody } from '../../routing/messages.ts';
 import type { Text } from '../../model/language.ts';
 import type { Workload } from '../../model/workloads.ts';
-import type { Page } from '../store.ts';
-import { rich } from '../rich-text.tsx';
+import type { Store } from '../store.ts';
+import { richText } from '../rich-text.tsx';
 
 /** More rules than this are a number: a Service may have thousands of pods. */
-const diceMax = 12;
+const backendsMax = 12;
 
 export type PodOfService = Workload['pods'][number];
 
-interface StationProps {
-  readonly page: Page;
+interface HopCardProps {
+  readonly store: Store;
   readonly place: number;
   readonly title: Text;
   readonly text: Text | undefined;
@@ -22,28 +22,28 @@ interface StationProps {
   readonly children?: ComponentChildren;
 }
 
-function Station({ page, place, title, text, raw, children }: StationProps) {
+function HopCard({ store, place, title, text, raw, children }: HopCardProps) {
   return (
     <section class="station" style={{ '--n': String(place) }}>
-      <h2>{page.say(title)}</h2>
-      <p>{text && rich(page.say(text))}</p>
+      <h2>{store.t(title)}</h2>
+      <p>{text && richText(store.t(text))}</p>
       {children}
       {raw !== '' && <code class="raw">{raw}</code>}
     </section>
   );
 }
 
-interface DiceProps {
-  readonly page: Page;
+interface BackendsProps {
+  readonly store: Store;
   readonly backends: readonly Backend[];
   readonly picked: number;
   readonly pick: (backend: Backend) => void;
 }
 
-function Dice({ page, backends, picked, pick }: DiceProps) {
+function Backends({ store, backends, picked, pick }: BackendsProps) {
   // The one that won is always seen, whatever its place.
-  const first = Math.max(0, Math.min(picked - diceMax + 2, backends.length - diceMax));
-  const shown = backends.slice(first, first + diceMax);
+  const first = Math.max(0, Math.min(picked - backendsMax + 2, backends.length - backendsMax));
+  const shown = backends.slice(first, first + backendsMax);
   const hidden = backends.length - shown.length;
   const rest: Text = backends.length === 1 ? { en: 'all', ko: '모두' } : { en: 'the rest', ko: '나머지' };
   return (
@@ -55,7 +55,7 @@ function Dice({ page, backends, picked, pick }: DiceProps) {
         return (
           <li key={`${address}:${port}`} class={style}>
             <button title={choice && ruleText(choice)} aria-pressed={place === picked} onClick={() => pick(backend)}>
-              <span>{probability === undefined ? page.say(rest) : `${Math.round(probability * 100)} %`}</span>
+              <span>{probability === undefined ? store.t(rest) : `${Math.round(probability * 100)} %`}</span>
               <i>
                 <u style={{ width: `${(probability ?? 1) * 100}%` }} />
               </i>
@@ -64,33 +64,33 @@ function Dice({ page, backends, picked, pick }: DiceProps) {
           </li>
         );
       })}
-      {hidden > 0 && <li class="more">{page.say({ en: `and ${hidden} more rules`, ko: `외 규칙 ${hidden}개` })}</li>}
+      {hidden > 0 && <li class="more">{store.t({ en: `and ${hidden} more rules`, ko: `외 규칙 ${hidden}개` })}</li>}
     </ol>
   );
 }
 
-interface StopsProps extends DiceProps {
-  readonly way: RequestWay;
+interface HopsProps extends BackendsProps {
+  readonly route: Route;
   readonly pod: PodOfService | undefined;
   /** The machine where the request is. */
   readonly from: string;
 }
 
 /** Name, address, dice, pod. */
-export function Stops({ page, way, pod, from, ...dice }: StopsProps) {
-  const to = way.backends[dice.picked];
+export function Hops({ store, route, pod, from, ...balancing }: HopsProps) {
+  const to = route.backends[balancing.picked];
   return (
     <>
-      <Station page={page} place={1} title={{ en: 'Name', ko: '이름' }} {...way.name} />
-      <Station page={page} place={2} title={{ en: 'Address', ko: '주소' }} {...way.address} />
-      <Station page={page} place={3} title={{ en: 'Dice', ko: '주사위' }} {...way.dice}>
-        <Dice page={page} {...dice} />
-      </Station>
-      <Station
-        page={page}
+      <HopCard store={store} place={1} title={{ en: 'Name', ko: '이름' }} {...route.name} />
+      <HopCard store={store} place={2} title={{ en: 'Address', ko: '주소' }} {...route.address} />
+      <HopCard store={store} place={3} title={{ en: 'Dice', ko: '주사위' }} {...route.balancing}>
+        <Backends store={store} {...balancing} />
+      </HopCard>
+      <HopCard
+        store={store}
         place={4}
         title={{ en: 'Pod', ko: '파드' }}
-        text={to === undefined ? reachesNobody : leaves(to.rewrite !== undefined, from, pod?.machine ?? '')}
+        text={to === undefined ? reachesNobody : leaves(to.rewrite !== undefined, from, pod?.nodeName ?? '')}
         raw={to?.rewrite ? ruleText(to.rewrite) : ''}
       >
         {to && (
@@ -104,7 +104,7 @@ export function Stops({ page, way, pod, from, ...dice }: StopsProps) {
             </div>
           </div>
         )}
-      </Station>
+      </HopCard>
     </>
   );
 }

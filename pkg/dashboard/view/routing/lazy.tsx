@@ -1,3 +1,3 @@
 import { lazyView } from '../lazy-view.tsx';
 
-export const PacketView = lazyView(async () => (await import('./routing-view.tsx')).PacketBoard);
+export const LazyRoutingView = lazyView(async () => (await import('./routing-view.tsx')).RoutingView);

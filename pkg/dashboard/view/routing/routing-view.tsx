@@ -1,53 +1,55 @@
 import { useState } from 'preact/hooks';
-import { throwDice, type Backend } from '../../routing/backends.ts';
-import { doorKey, doorsOf } from '../../routing/entry-points.ts';
-import { machinesSeen } from '../../routing/known-nodes.ts';
-import { requestWay, type RequestWay } from '../../routing/route.ts';
+import { pickBackend, type Backend } from '../../routing/backends.ts';
+import { entryPointKey, entryPointsOf } from '../../routing/entry-points.ts';
+import { knownNodes } from '../../routing/known-nodes.ts';
+import { routeRequest, type Route } from '../../routing/route.ts';
 import { modeText } from '../../routing/messages.ts';
-import { servicesFor, type Machine, type Model, type ServiceSeen } from '../../model/model.ts';
-import type { Page } from '../store.ts';
-import { rich } from '../rich-text.tsx';
-import { EntranceChoice, ServiceChoice, type Entrance } from './selectors.tsx';
-import { ServiceMachines } from './service-nodes.tsx';
-import { Stops, type PodOfService } from './hops.tsx';
+import { servicesFor, type NodeView, type Model, type ServiceView } from '../../model/model.ts';
+import type { Store } from '../store.ts';
+import { richText } from '../rich-text.tsx';
+import { OriginSelect, ServiceSelect, type Origin } from './selectors.tsx';
+import { ServiceNodes } from './service-nodes.tsx';
+import { Hops, type PodOfService } from './hops.tsx';
 import { useSettings } from './use-settings.ts';
 
-const isSystem = ({ service: { metadata } }: ServiceSeen): boolean =>
+const isSystem = ({ service: { metadata } }: ServiceView): boolean =>
   metadata.namespace?.startsWith('kube-') === true || metadata.labels?.['provider'] === 'kubernetes';
 
 /** Those of users first, in the order in which they were made: a button keeps its place. */
-const inOrder = (services: readonly ServiceSeen[]): readonly ServiceSeen[] => {
-  const rank = (seen: ServiceSeen): string => {
+const inOrder = (services: readonly ServiceView[]): readonly ServiceView[] => {
+  const rank = (seen: ServiceView): string => {
     const { creationTimestamp, namespace, name } = seen.service.metadata;
     return `${Number(isSystem(seen))} ${creationTimestamp} ${namespace} ${name}`;
   };
   return [...services].sort((a, b) => rank(a).localeCompare(rank(b)));
 };
 
-const podsOf = ({ workloads }: Model, service: ServiceSeen): readonly PodOfService[] =>
+const podsOf = ({ workloads }: Model, service: ServiceView): readonly PodOfService[] =>
   workloads.filter((workload) => servicesFor(workload, [service]).length > 0).flatMap(({ pods }) => pods);
 
-interface Wish {
+interface Selection {
   readonly service: string;
   readonly port: number;
-  readonly door: string;
-  readonly machine: string;
+  readonly entryPoint: string;
+  readonly node: string;
 }
 
 /** What was chosen, as far as it exists at this moment. */
-function entranceOf(
-  { service }: ServiceSeen,
+function originOf(
+  { service }: ServiceView,
   pods: readonly PodOfService[],
-  machines: readonly Machine[],
-  wish: Wish,
-): Entrance {
-  const port = service.spec.ports?.[wish.port] === undefined ? 0 : wish.port;
-  const doors = doorsOf(service, port);
-  const near = machines.find(({ name }) => pods.some(({ machine, state }) => machine === name && state === 'ready'));
+  nodes: readonly NodeView[],
+  selection: Selection,
+): Origin {
+  const port = service.spec.ports?.[selection.port] === undefined ? 0 : selection.port;
+  const entryPoints = entryPointsOf(service, port);
+  const near = nodes.find(({ name }) => pods.some(({ nodeName, state }) => nodeName === name && state === 'ready'));
   return {
     port,
-    door: doors.find((door) => doorKey(door) === wish.door) ?? { kind: 'name' },
-    machine: machines.find(({ name }) => name === wish.machine) ?? near ?? (machines[0] as Machine),
+    entryPoint: entryPoints.find((entryPoint) => entryPointKey(entryPoint) === selection.entryPoint) ?? {
+      kind: 'name',
+    },
+    node: nodes.find(({ name }) => name === selection.node) ?? near ?? (nodes[0] as NodeView),
   };
 }
 
@@ -61,58 +63,59 @@ interface Sent {
 const nothingSent: Sent = { count: 0, address: '', at: 0 };
 
 /** A client that is remembered keeps its pod; everybody else throws the dice of the rules. */
-function send(page: Page, { backends, affinitySeconds }: RequestWay, last: Sent): Sent {
-  const { now } = page.source;
+function send(store: Store, { backends, affinitySeconds }: Route, last: Sent): Sent {
+  const { now } = store.source;
   const known = backends.some(({ address }) => address === last.address);
   const remembered = last.count > 0 && known && now() - last.at < affinitySeconds * 1000;
-  const address = remembered ? last.address : (backends[throwDice(backends, Math.random)]?.address ?? '');
+  const address = remembered ? last.address : (backends[pickBackend(backends, Math.random)]?.address ?? '');
   return { count: last.count + 1, address, at: now() };
 }
 
-function NoService({ page }: { readonly page: Page }) {
-  const { hidden, loaded } = page.source.connection();
-  if (hidden.has('services'))
+function NoService({ store }: { readonly store: Store }) {
+  const { forbidden, loaded } = store.source.connection();
+  if (forbidden.has('services'))
     return (
       <div class="calm">
-        <h1>{page.say({ en: 'You may not see the Services', ko: '서비스를 볼 권한이 없습니다' })}</h1>
-        <p>{page.say({ en: 'This command gives the right to read:', ko: '이 명령으로 읽기 권한을 줍니다:' })}</p>
+        <h1>{store.t({ en: 'You may not see the Services', ko: '서비스를 볼 권한이 없습니다' })}</h1>
+        <p>{store.t({ en: 'This command gives the right to read:', ko: '이 명령으로 읽기 권한을 줍니다:' })}</p>
         <code>kubectl create clusterrolebinding readers --clusterrole=view --user=NAME</code>
       </div>
     );
   if (!loaded.has('services')) return <div aria-busy="true" />;
   return (
     <div class="calm">
-      <h1>{page.say({ en: 'There is no Service yet', ko: '아직 서비스가 없습니다' })}</h1>
-      <p>{page.say({ en: 'One gives pods a lasting address:', ko: '서비스는 파드에 고정된 주소를 줍니다:' })}</p>
+      <h1>{store.t({ en: 'There is no Service yet', ko: '아직 서비스가 없습니다' })}</h1>
+      <p>{store.t({ en: 'One gives pods a lasting address:', ko: '서비스는 파드에 고정된 주소를 줍니다:' })}</p>
       <code>kubectl expose deployment web --port=80</code>
     </div>
   );
 }
 
 /** Where a request to a Service goes: name, address, dice, pod. */
-export function PacketBoard({ page }: { readonly page: Page }) {
-  const { model } = page.moment();
-  const settings = useSettings(page);
-  const [wish, setWish] = useState<Wish>({ service: '', port: 0, door: 'name', machine: '' });
+export function RoutingView({ store }: { readonly store: Store }) {
+  const { model } = store.snapshot();
+  const settings = useSettings(store);
+  const [selection, setSelection] = useState<Selection>({ service: '', port: 0, entryPoint: 'name', node: '' });
   const [sent, setSent] = useState<Sent>(nothingSent);
   const services = inOrder(model.services);
-  const chosen = services.find(({ id }) => id === page.choice.service) ?? services[0];
-  if (chosen === undefined) return <NoService page={page} />;
-  const machines = machinesSeen(model);
+  const chosen = services.find(({ id }) => id === store.state.service) ?? services[0];
+  if (chosen === undefined) return <NoService store={store} />;
+  const nodes = knownNodes(model);
 
   const pods = podsOf(model, chosen);
-  const own = wish.service === chosen.id ? wish : { service: chosen.id, port: 0, door: 'name', machine: '' };
-  const entrance = entranceOf(chosen, pods, machines, own);
+  const own =
+    selection.service === chosen.id ? selection : { service: chosen.id, port: 0, entryPoint: 'name', node: '' };
+  const origin = originOf(chosen, pods, nodes, own);
   const { service } = chosen;
-  const way = requestWay(model.world, {
-    ...entrance,
+  const route = routeRequest(model.cluster, {
+    ...origin,
     service,
-    machine: entrance.machine.node,
+    node: origin.node.object,
     zone: settings.zone,
   });
   const picked = Math.max(
     0,
-    way.backends.findIndex(({ address }) => address === sent.address),
+    route.backends.findIndex(({ address }) => address === sent.address),
   );
   const podAt = (address: string | undefined): PodOfService | undefined =>
     pods.find(({ pod }) => address !== undefined && pod.status?.podIP === address);
@@ -121,42 +124,48 @@ export function PacketBoard({ page }: { readonly page: Page }) {
   return (
     <div class="packet">
       <div class="p-head">
-        <ServiceChoice page={page} services={services} chosen={chosen} />
-        <code class="url">{way.command}</code>
-        <EntranceChoice
-          page={page}
+        <ServiceSelect store={store} services={services} chosen={chosen} />
+        <code class="url">{route.command}</code>
+        <OriginSelect
+          store={store}
           service={chosen}
-          entrance={entrance}
-          machines={machines}
-          choose={(part) => setWish({ ...own, ...part })}
+          origin={origin}
+          nodes={nodes}
+          choose={(part) => setSelection({ ...own, ...part })}
         />
-        <button class="primary" disabled={way.backends.length === 0} onClick={() => setSent(send(page, way, sent))}>
-          {page.say({ en: 'Send a request', ko: '요청 보내기' })}
+        <button
+          class="primary"
+          disabled={route.backends.length === 0}
+          onClick={() => setSent(send(store, route, sent))}
+        >
+          {store.t({ en: 'Send a request', ko: '요청 보내기' })}
         </button>
       </div>
       <div key={sent.count} class={`way${sent.count > 0 ? ' go' : ''}`}>
-        <Stops
-          page={page}
-          way={way}
-          backends={way.backends}
+        <Hops
+          store={store}
+          route={route}
+          backends={route.backends}
           picked={picked}
           pick={pick}
-          pod={podAt(way.backends[picked]?.address)}
-          from={entrance.machine.name}
+          pod={podAt(route.backends[picked]?.address)}
+          from={origin.node.name}
         />
       </div>
       {pods.length > 0 && (
-        <ServiceMachines page={page} machines={machines} pods={pods} way={way} picked={picked} pick={pick} />
+        <ServiceNodes store={store} nodes={nodes} pods={pods} route={route} picked={picked} pick={pick} />
       )}
       {service.spec.type === 'LoadBalancer' && (service.status.loadBalancer?.ingress ?? []).length === 0 && (
         <p class="note">
-          {page.say({
+          {store.t({
             en: 'Its load balancer has no address yet: nobody outside of this cluster has given it one.',
             ko: '로드 밸런서에 아직 주소가 없습니다. 클러스터 밖에서 아무도 주소를 주지 않았습니다.',
           })}
         </p>
       )}
-      {note && way.backends.some(({ rewrite }) => rewrite !== undefined) && <p class="note">{rich(page.say(note))}</p>}
+      {note && route.backends.some(({ rewrite }) => rewrite !== undefined) && (
+        <p class="note">{richText(store.t(note))}</p>
+      )}
     </div>
   );
 }

@@ -1,33 +1,32 @@
 import type { Backend } from '../../routing/backends.ts';
-import type { RequestWay } from '../../routing/route.ts';
-import type { Machine } from '../../model/model.ts';
-import type { Page } from '../store.ts';
-import { stateWords } from '../overview/state-labels.ts';
+import type { Route } from '../../routing/route.ts';
+import type { NodeView } from '../../model/model.ts';
+import type { Store } from '../store.ts';
+import { stateLabels } from '../overview/state-labels.ts';
 import type { PodOfService } from './hops.tsx';
 
 /** More machines than this do not fit side by side: those with pods of the Service come first. */
-const machinesMax = 8;
+const nodesMax = 8;
 
 /** More pods than this on one machine are a number. */
 const podsMax = 12;
 
-interface ServiceMachinesProps {
-  readonly page: Page;
-  readonly machines: readonly Machine[];
+interface ServiceNodesProps {
+  readonly store: Store;
+  readonly nodes: readonly NodeView[];
   readonly pods: readonly PodOfService[];
-  readonly way: RequestWay;
+  readonly route: Route;
   readonly picked: number;
   readonly pick: (backend: Backend) => void;
 }
 
 /** The pods behind a Service, each on its machine. */
-export function ServiceMachines({ page, machines, pods, way, picked, pick }: ServiceMachinesProps) {
-  const to = way.backends[picked]?.address;
+export function ServiceNodes({ store, nodes, pods, route, picked, pick }: ServiceNodesProps) {
+  const to = route.backends[picked]?.address;
   const isTarget = ({ pod }: PodOfService): boolean => to !== undefined && pod.status?.podIP === to;
-  const on = (name: string): readonly PodOfService[] => pods.filter(({ machine }) => machine === name);
-  const rank = ({ name }: Machine): number => (on(name).some(isTarget) ? 2 : on(name).length > 0 ? 1 : 0);
-  const shown =
-    machines.length <= machinesMax ? machines : [...machines].sort((a, b) => rank(b) - rank(a)).slice(0, machinesMax);
+  const on = (name: string): readonly PodOfService[] => pods.filter(({ nodeName }) => nodeName === name);
+  const rank = ({ name }: NodeView): number => (on(name).some(isTarget) ? 2 : on(name).length > 0 ? 1 : 0);
+  const shown = nodes.length <= nodesMax ? nodes : [...nodes].sort((a, b) => rank(b) - rank(a)).slice(0, nodesMax);
   return (
     <div class="machines" style={{ '--cols': String(shown.length) }}>
       {shown.map(({ name }) => (
@@ -39,8 +38,8 @@ export function ServiceMachines({ page, machines, pods, way, picked, pick }: Ser
               .slice(0, podsMax)
               .sort((a, b) => a.name.localeCompare(b.name))
               .map((pod) => {
-                const backend = way.backends.find(({ address }) => address === pod.pod.status?.podIP);
-                const text = `${pod.name}, ${page.say(stateWords[pod.state])}`;
+                const backend = route.backends.find(({ address }) => address === pod.pod.status?.podIP);
+                const text = `${pod.name}, ${store.t(stateLabels[pod.state])}`;
                 return (
                   <button
                     key={pod.id}
@@ -50,7 +49,7 @@ export function ServiceMachines({ page, machines, pods, way, picked, pick }: Ser
                     disabled={backend === undefined}
                     onClick={() => backend && pick(backend)}
                   >
-                    {pod.state === 'trouble' ? '!' : pod.version}
+                    {pod.state === 'failing' ? '!' : pod.version}
                   </button>
                 );
               })}

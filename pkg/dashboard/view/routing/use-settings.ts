@@ -1,8 +1,8 @@
 import { useEffect, useState } from 'preact/hooks';
 import { proxyModeOf, zoneOf, type ProxyMode } from '../../routing/proxy-mode.ts';
-import { usualZone, type Zone } from '../../routing/dns-records.ts';
+import { defaultZone, type Zone } from '../../routing/dns-records.ts';
 import { readSetting } from '../../source/config-map.ts';
-import type { Page } from '../store.ts';
+import type { Store } from '../store.ts';
 
 export interface NetworkSettings {
   readonly mode: ProxyMode;
@@ -10,15 +10,15 @@ export interface NetworkSettings {
 }
 
 /** How this cluster's kube-proxy and DNS are set up, as far as this user may read it. */
-export function useSettings({ source: { transport } }: Page): NetworkSettings {
-  const [settings, set] = useState<NetworkSettings>({ mode: 'unknown', zone: usualZone });
+export function useSettings({ source: { transport } }: Store): NetworkSettings {
+  const [settings, set] = useState<NetworkSettings>({ mode: 'unknown', zone: defaultZone });
   useEffect(() => {
     if (transport === undefined) return undefined;
     const stop = new AbortController();
     const read = (name: string, key: string): Promise<string | undefined> =>
       readSetting(transport, name, key, stop.signal).catch(() => undefined);
     void Promise.all([read('kube-proxy', 'config.conf'), read('coredns', 'Corefile')]).then(([proxy, corefile]) => {
-      if (!stop.signal.aborted) set({ mode: proxyModeOf(proxy), zone: zoneOf(corefile) ?? usualZone });
+      if (!stop.signal.aborted) set({ mode: proxyModeOf(proxy), zone: zoneOf(corefile) ?? defaultZone });
     });
     return () => stop.abort();
   }, [transport]);

@@ -1,24 +1,24 @@
-import type { Page } from '../store.ts';
+import type { Store } from '../store.ts';
 import { LessonsPart } from '../lessons/lessons-part.tsx';
 import { PodLife } from './pod-life.tsx';
-import { SpanChanges } from './range-changes.tsx';
-import { Story } from './activity.tsx';
+import { RangeChanges } from './range-changes.tsx';
+import { Activity } from './activity.tsx';
 
-const parts = { span: SpanChanges, lesson: LessonsPart, pod: PodLife, story: Story } as const;
+const parts = { span: RangeChanges, lesson: LessonsPart, pod: PodLife, story: Activity } as const;
 
 /** What stands beside the view: the changes of a span, a lesson, a pod's life, or the story of the moment. */
-export function sideOf({ choice }: Page): keyof typeof parts | undefined {
-  if (choice.span !== undefined) return 'span';
+export function sidebarOf({ state: choice }: Store): keyof typeof parts | undefined {
+  if (choice.range !== undefined) return 'span';
   if (choice.lesson !== undefined) return 'lesson';
-  if (choice.view !== 'stage') return undefined;
+  if (choice.view !== 'overview') return undefined;
   return choice.pod === undefined ? 'story' : 'pod';
 }
 
-export function Side({ page }: { readonly page: Page }) {
-  const Part = parts[sideOf(page) ?? 'story'];
+export function Sidebar({ store }: { readonly store: Store }) {
+  const Part = parts[sidebarOf(store) ?? 'story'];
   return (
     <aside id="side">
-      <Part page={page} />
+      <Part store={store} />
     </aside>
   );
 }

@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { Page } from '../store.ts';
+import type { Store } from '../store.ts';
 import type { ForwardedPorts, WebAnswer } from './forwarded-ports.ts';
 
 /** Browsers that know this take no plain text as a document. */
@@ -43,7 +43,7 @@ function Frame({ text, follow }: { readonly text: string; readonly follow: (link
 }
 
 /** A browser for the ports that `kubectl port-forward` has opened: no other one reaches them. */
-export function Browser({ page, ports }: { readonly page: Page; readonly ports: ForwardedPorts }) {
+export function Browser({ store, ports }: { readonly store: Store; readonly ports: ForwardedPorts }) {
   const [address, setAddress] = useState(`http://localhost:${ports.ports[0]?.local ?? 80}/`);
   const [answer, setAnswer] = useState<WebAnswer | 'none'>();
   const field = useRef<HTMLInputElement>(null);
@@ -67,19 +67,19 @@ export function Browser({ page, ports }: { readonly page: Page; readonly ports: 
     if (typed !== '') open(/^https?:/.test(typed) ? typed : `http://${typed}`);
   };
   return (
-    <section class="browser" aria-label={page.say({ en: 'Browser', ko: '브라우저' })}>
+    <section class="browser" aria-label={store.t({ en: 'Browser', ko: '브라우저' })}>
       <form onSubmit={submit}>
         <input
           ref={field}
-          aria-label={page.say({ en: 'Address', ko: '주소' })}
+          aria-label={store.t({ en: 'Address', ko: '주소' })}
           autocomplete="off"
           autocapitalize="off"
           spellcheck={false}
         />
-        <button class="plain">{page.say({ en: 'Open', ko: '열기' })}</button>
+        <button class="plain">{store.t({ en: 'Open', ko: '열기' })}</button>
       </form>
       {answer === 'none' && (
-        <p>{page.say({ en: 'Nothing answers at this address.', ko: '이 주소에서 응답하는 것이 없습니다.' })}</p>
+        <p>{store.t({ en: 'Nothing answers at this address.', ko: '이 주소에서 응답하는 것이 없습니다.' })}</p>
       )}
       {answer !== undefined && answer !== 'none' && answer.type === 'text/html' && (
         <Frame text={answer.text} follow={open} />

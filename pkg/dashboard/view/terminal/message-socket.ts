@@ -1,12 +1,12 @@
 import type { MessageSocket } from '../../../kubectl/terminal.ts';
-import type { PageTransport } from '../../source/browser-transport.ts';
+import type { BrowserTransport } from '../../source/browser-transport.ts';
 
 /** A browser hides why a server refused a WebSocket, and the page has no better words. */
 const refused = 'the server refused the connection: the container may not run, or you may not do this';
 
 /** Opens a stream of messages both ways, as `exec` and `attach` need it. */
 export function openMessageSocket(
-  transport: PageTransport,
+  transport: BrowserTransport,
   path: string,
   protocol: string,
   signal: AbortSignal,

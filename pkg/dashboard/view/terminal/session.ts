@@ -1,8 +1,8 @@
 import { SystemClock, type Clock } from '../../../base/clock.ts';
 import type { Transport } from '../../../client/transport.ts';
 import type { ExtendedTerminal } from '../../../kubectl/terminal.ts';
-import { clockText } from '../clock-text.ts';
-import type { Page } from '../page.ts';
+import { formatTime } from '../format-time.ts';
+import type { Store } from '../store.ts';
 import type { Browser } from './browser.tsx';
 import type { ForwardedPorts } from './forwarded-ports.ts';
 import { loadKubectl } from './load-kubectl.ts';
@@ -45,13 +45,13 @@ export class Session {
   hints: readonly string[] = [];
   /** For the ports that the running command has opened. */
   browser: { readonly View: typeof Browser; readonly ports: ForwardedPorts } | undefined;
-  readonly #page: Page;
+  readonly #store: Store;
   #running: AbortController | undefined;
   #input = new TypedInput();
   #write: (text: string) => void = () => undefined;
 
-  constructor(page: Page) {
-    this.#page = page;
+  constructor(store: Store) {
+    this.#store = store;
   }
 
   get busy(): boolean {
@@ -95,10 +95,10 @@ export class Session {
   async #run(line: string): Promise<void> {
     if (line === 'clear') {
       this.entries.length = 0;
-      this.#page.changed();
+      this.#store.redraw();
       return;
     }
-    const { time, isNow } = this.#page.moment();
+    const { time, isNow } = this.#store.snapshot();
     const entry: Entry = { command: line, time, isNow, output: '', running: true };
     this.entries.push(entry);
     if (this.entries.length > entriesMax) this.entries.shift();
@@ -108,7 +108,7 @@ export class Session {
     const write = (text: string): void => {
       screen.write(text);
       entry.output = screen.text;
-      this.#page.changed();
+      this.#store.redraw();
     };
     this.#write = write;
     this.#input = new TypedInput();
@@ -120,12 +120,12 @@ export class Session {
       entry.running = false;
       this.#input.close();
       this.#running = undefined;
-      this.#page.changed();
+      this.#store.redraw();
     }
   }
 
   async #answer(line: string, write: (text: string) => void, signal: AbortSignal): Promise<void> {
-    const say = (en: string, ko: string): string => this.#page.say({ en, ko });
+    const say = (en: string, ko: string): string => this.#store.t({ en, ko });
     const { splitWords } = await import('./split-words.ts');
     const { words, problem } = splitWords(line);
     if (problem === 'open-quote') return write(say('a quote is not closed\n', '따옴표가 닫히지 않았습니다\n'));
@@ -155,7 +155,7 @@ export class Session {
   }
 
   async #workplace(write: (text: string) => void): Promise<ExtendedTerminal> {
-    const say = (en: string, ko: string): string => this.#page.say({ en, ko });
+    const say = (en: string, ko: string): string => this.#store.t({ en, ko });
     const text = async (name: string, content = ''): Promise<string> => {
       const { askText } = await import('./ask-text.ts');
       const given = await askText(name === '-' ? say('Standard input', '표준 입력') : name, content, say);
@@ -164,7 +164,7 @@ export class Session {
     };
     return {
       ...(await this.#place()),
-      namespace: this.#page.choice.namespace,
+      namespace: this.#store.state.namespace,
       readFile: (path) => text(path),
       edit: (content) => text(say('Edit, then close with the button', '수정한 뒤 버튼으로 닫으세요'), content),
       out: write,
@@ -185,14 +185,14 @@ export class Session {
     ]);
     const ports = new Ports(transport, ...asked);
     this.browser = { View, ports };
-    this.#page.changed();
+    this.#store.redraw();
     await ports.serve(asked[3]).finally(() => (this.browser = undefined));
   }
 
   /** The server for now; for the past, and for a recording, the cluster as the page knows it. */
   async #place() {
-    const { time, isNow, revision, model } = this.#page.moment();
-    const { transport, now } = this.#page.source;
+    const { time, isNow, revision, model } = this.#store.snapshot();
+    const { transport, now } = this.#store.source;
     if (isNow && transport !== undefined)
       return {
         transport,
@@ -201,13 +201,13 @@ export class Session {
           (await import('./message-socket.ts')).openMessageSocket(transport, path, protocol, signal),
         forwardPorts: (...asked: Parameters<Forward>) => this.#forward(transport, ...asked),
       };
-    const { PastTransport } = await import('../../source/history-transport.ts');
+    const { HistoryTransport } = await import('../../source/history-transport.ts');
     return {
-      transport: new PastTransport(model.world, time, revision),
+      transport: new HistoryTransport(model.cluster, time, revision),
       clock: clockAt(() => time),
-      readOnly: this.#page.say({
-        en: `This is ${clockText(time)}: the past cannot be changed. Press L for now.`,
-        ko: `${clockText(time)}입니다. 과거는 바꿀 수 없습니다. L을 누르면 지금으로 돌아갑니다.`,
+      readOnly: this.#store.t({
+        en: `This is ${formatTime(time)}: the past cannot be changed. Press L for now.`,
+        ko: `${formatTime(time)}입니다. 과거는 바꿀 수 없습니다. L을 누르면 지금으로 돌아갑니다.`,
       }),
     };
   }

@@ -1,5 +1,5 @@
 import type { Change, Role } from '../../../recording/history/change.ts';
-import { isBookkeeping } from '../../model/describe.ts';
+import { isRoutine } from '../../model/describe.ts';
 import { styleOfRole } from '../role-icon.tsx';
 
 /** Changes that fall on the same pixels become one mark. */
@@ -43,7 +43,7 @@ function binsOf({ changes, lanes, from, to, width }: LanesPicture): ReadonlyMap<
     const x = Math.round((((change.at - from) / (to - from)) * width) / binPixels) * binPixels;
     const bin = own.get(x) ?? { changes: 0, bookkeeping: 0 };
     own.set(x, bin);
-    if (isBookkeeping(change)) bin.bookkeeping += 1;
+    if (isRoutine(change)) bin.bookkeeping += 1;
     else bin.changes += 1;
   }
   return bins;

@@ -1,6 +1,6 @@
 import { useEffect, useRef } from 'preact/hooks';
 import { roles } from '../../../recording/history/change.ts';
-import type { Page } from '../store.ts';
+import type { Store } from '../store.ts';
 import { drawLanes } from './draw-lanes.ts';
 import { useSurface } from './use-surface.ts';
 
@@ -10,13 +10,13 @@ export const lanes = roles.filter((role) => role !== 'server');
 export const laneHeight = (): number => (innerWidth < 760 ? 11 : 17);
 
 interface LanesProps {
-  readonly page: Page;
+  readonly store: Store;
   readonly from: number;
   readonly to: number;
 }
 
 /** A tick for each change, in the lane of its author. The cursor is not among it: a step moves only what lies above. */
-export function Lanes({ page: { history }, from, to }: LanesProps) {
+export function Lanes({ store: { history }, from, to }: LanesProps) {
   const canvas = useRef<HTMLCanvasElement>(null);
   const { width, theme } = useSurface(canvas);
   const height = laneHeight();

@@ -1,4 +1,4 @@
-import { clockText } from '../format-time.ts';
+import { formatTime } from '../format-time.ts';
 
 const stepsMs = [
   100, 200, 500, 1000, 2000, 5000, 10_000, 30_000, 60_000, 300_000, 900_000, 3_600_000, 21_600_000, 86_400_000,
@@ -10,7 +10,7 @@ const labelsMax = (): number => (innerWidth < 760 ? 4 : 12);
 /** What stands further right would leave the line. */
 const lastLeft = (): number => (innerWidth < 760 ? 80 : 95);
 
-export function Clock({ from, to }: { readonly from: number; readonly to: number }) {
+export function TimeAxis({ from, to }: { readonly from: number; readonly to: number }) {
   const step = stepsMs.find((each) => (to - from) / each <= labelsMax()) ?? (to - from) / labelsMax();
   const first = Math.ceil(from / step) * step;
   const times = Array.from({ length: Math.max(0, Math.floor((to - first) / step)) + 1 }, (_, i) => first + i * step);
@@ -21,7 +21,7 @@ export function Clock({ from, to }: { readonly from: number; readonly to: number
         .filter(({ left }) => left < lastLeft())
         .map(({ time, left }) => (
           <span key={time} style={{ left: `${left}%` }}>
-            {clockText(time, step < 1000 ? 1 : 0)}
+            {formatTime(time, step < 1000 ? 1 : 0)}
           </span>
         ))}
     </div>

@@ -1,7 +1,7 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { TroubleTimes, type TroubleTime } from '../../model/problem-intervals.ts';
-import { lateTroubles, troublesLoaded } from '../lazy-problems.ts';
-import type { Page } from '../store.ts';
+import { ProblemIntervals, type ProblemInterval } from '../../model/problem-intervals.ts';
+import { findProblemsIfLoaded, problemsLoaded } from '../lazy-problems.ts';
+import type { Store } from '../store.ts';
 
 /** The walk stops for whatever else the browser has to do after so long: half of a frame. */
 const sliceMs = 8;
@@ -17,10 +17,10 @@ const whenIdle = (work: () => void): unknown =>
   'requestIdleCallback' in globalThis ? requestIdleCallback(work, { timeout: 500 }) : setTimeout(work, 50);
 
 /** When anything was in trouble, as far as the browser has had time to look. */
-export function useTroubleTimes({ history, source }: Page): readonly TroubleTime[] {
-  const walk = useMemo(() => new TroubleTimes(history, lateTroubles), [history]);
-  const [times, show] = useState<readonly TroubleTime[]>([]);
-  const walking = useRef<TroubleTimes | undefined>(undefined);
+export function useProblemIntervals({ history, source }: Store): readonly ProblemInterval[] {
+  const walk = useMemo(() => new ProblemIntervals(history, findProblemsIfLoaded), [history]);
+  const [times, show] = useState<readonly ProblemInterval[]>([]);
+  const walking = useRef<ProblemIntervals | undefined>(undefined);
   useEffect(() => {
     if (walking.current === walk) return;
     walking.current = walk;
@@ -43,7 +43,7 @@ export function useTroubleTimes({ history, source }: Page): readonly TroubleTime
       else walking.current = undefined;
     };
     // The first picture comes first, and late news finds its place.
-    void troublesLoaded.then(() => setTimeout(() => whenIdle(go), lateMs));
+    void problemsLoaded.then(() => setTimeout(() => whenIdle(go), lateMs));
   }, [walk, history.version]);
   return times;
 }

@@ -1,16 +1,16 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import type { Stop } from '../../model/trace-spans.ts';
+import type { Span } from '../../model/trace-spans.ts';
 import { nameOfRole, styleOfRole } from '../role-icon.tsx';
-import type { Page } from '../store.ts';
-import type { StopsProps } from './spans-props.ts';
-import { deedOf, lineOf, timeOf } from './span-labels.ts';
+import type { Store } from '../store.ts';
+import type { SpansProps } from './spans-props.ts';
+import { actionOf, lineOf, timeOf } from './span-labels.ts';
 import { layoutOf, left, right, type Layout, type Placed } from './layout.ts';
 
 const lettersMax = 46;
 /** Of the words beside a stop, on average: enough to know whether they fit. */
 const letterWidth = 6.8;
 
-const colour = ({ author }: Stop): Record<string, string> => ({ '--a': `var(--${styleOfRole[author.role]})` });
+const colour = ({ author }: Span): Record<string, string> => ({ '--a': `var(--${styleOfRole[author.role]})` });
 
 function Rail({ name, y, width, isMain }: { name: string; y: number; width: number; isMain?: boolean }) {
   const style = isMain === true ? ' main' : '';
@@ -28,18 +28,18 @@ function Rail({ name, y, width, isMain }: { name: string; y: number; width: numb
 function Hop({ from, to, isLater }: { readonly from: Placed; readonly to: Placed; readonly isLater: boolean }) {
   const [x1, x2] = [from.x + from.width, to.x];
   const middle = (x1 + x2) / 2;
-  const isNews = to.stop.kind === 'actor' || to.stop.kind === 'rules';
+  const isNews = to.span.kind === 'actor' || to.span.kind === 'rules';
   return (
     <path
       d={`M${x1},${from.y} C${middle},${from.y} ${middle},${to.y} ${x2},${to.y}`}
       class={`hop${isNews ? ' news' : ''}${isLater ? ' later' : ''}`}
-      style={colour(to.stop)}
+      style={colour(to.span)}
     />
   );
 }
 
-interface StationProps {
-  readonly page: Page;
+interface SpanMarkerProps {
+  readonly store: Store;
   readonly place: Placed;
   readonly number: number;
   readonly isSelected: boolean;
@@ -52,29 +52,29 @@ interface StationProps {
   readonly select: () => void;
 }
 
-function Station({
-  page,
-  place: { stop, x, width, y },
+function SpanMarker({
+  store,
+  place: { span, x, width, y },
   number,
   isSelected,
   hasWords,
   edge,
   isLater,
   select,
-}: StationProps) {
-  const time = timeOf(stop);
-  const timeText = time === undefined ? page.say({ en: 'not told', ko: '알려 주지 않음' }) : page.say(time);
-  const deed = page.say(deedOf(stop)).replaceAll('`', '');
-  const words = deed.length > lettersMax ? `${deed.slice(0, lettersMax - 2)}…` : deed;
-  const fits = x + width + 20 + (words.length + timeText.length) * letterWidth < edge;
+}: SpanMarkerProps) {
+  const time = timeOf(span);
+  const timeText = time === undefined ? store.t({ en: 'not told', ko: '알려 주지 않음' }) : store.t(time);
+  const deed = store.t(actionOf(span)).replaceAll('`', '');
+  const labels = deed.length > lettersMax ? `${deed.slice(0, lettersMax - 2)}…` : deed;
+  const fits = x + width + 20 + (labels.length + timeText.length) * letterWidth < edge;
   return (
     <g
-      class={`stop ${stop.kind}${isSelected ? ' sel' : ''}${stop.isMeasured ? '' : ' inv'}${isLater ? ' later' : ''}`}
-      style={colour(stop)}
+      class={`stop ${span.kind}${isSelected ? ' sel' : ''}${span.isMeasured ? '' : ' inv'}${isLater ? ' later' : ''}`}
+      style={colour(span)}
       role="button"
       tabIndex={isSelected ? 0 : -1}
       aria-pressed={isSelected}
-      aria-label={`${number}. ${page.say(lineOf(stop))}: ${deed}, ${timeText}`}
+      aria-label={`${number}. ${store.t(lineOf(span))}: ${deed}, ${timeText}`}
       onClick={select}
       onKeyDown={(event) => {
         if (event.key !== 'Enter' && event.key !== ' ') return;
@@ -93,9 +93,9 @@ function Station({
           text-anchor={fits ? 'start' : 'end'}
         >
           {/* The space is for those who hear it. */}
-          <tspan>{words}</tspan>{' '}
+          <tspan>{labels}</tspan>{' '}
           <tspan class="dur" dx={4}>
-            {time && page.say(time)}
+            {time && store.t(time)}
           </tspan>
         </text>
       )}
@@ -103,17 +103,17 @@ function Station({
   );
 }
 
-function Key({ page }: { readonly page: Page }) {
+function Key({ store }: { readonly store: Store }) {
   return (
     <p class="key">
-      <span>{page.say({ en: 'request', ko: '요청' })}</span>
-      <span class="dots">{page.say({ en: 'news of a change', ko: '변경 소식' })}</span>
-      <span class="k-inv">{page.say({ en: 'not told by this process', ko: '이 프로세스가 알려 주지 않음' })}</span>
+      <span>{store.t({ en: 'request', ko: '요청' })}</span>
+      <span class="dots">{store.t({ en: 'news of a change', ko: '변경 소식' })}</span>
+      <span class="k-inv">{store.t({ en: 'not told by this process', ko: '이 프로세스가 알려 주지 않음' })}</span>
     </p>
   );
 }
 
-function Lines({ page, layout, width }: { page: Page; layout: Layout; width: number }) {
+function Lines({ store, layout, width }: { store: Store; layout: Layout; width: number }) {
   const { lines, serverY, storeY } = layout;
   return (
     <>
@@ -121,14 +121,14 @@ function Lines({ page, layout, width }: { page: Page; layout: Layout; width: num
       {lines.map(({ name, y }) => (
         <Rail key={name} name={name} y={y} width={width} />
       ))}
-      <Rail name={page.say(nameOfRole.server)} y={serverY} width={width} isMain />
+      <Rail name={store.t(nameOfRole.server)} y={serverY} width={width} isMain />
       <Rail name="etcd" y={storeY} width={width} isMain />
     </>
   );
 }
 
 /** The journey as railways draw their trains: time to the right, a line for each process. */
-export function TrainDiagram({ page, stops, place, go, toScale }: StopsProps & { readonly toScale: boolean }) {
+export function TraceDiagram({ store, spans, place, go, toScale }: SpansProps & { readonly toScale: boolean }) {
   const frame = useRef<HTMLDivElement>(null);
   const [width, setWidth] = useState(0);
   useLayoutEffect(() => {
@@ -138,27 +138,27 @@ export function TrainDiagram({ page, stops, place, go, toScale }: StopsProps & {
     setWidth(measured.clientWidth);
     return () => observer.disconnect();
   }, []);
-  const nameOf = (stop: Stop): string => page.say(lineOf(stop));
-  const layout = layoutOf(stops, nameOf, width, toScale);
+  const nameOf = (span: Span): string => store.t(lineOf(span));
+  const layout = layoutOf(spans, nameOf, width, toScale);
   const { placed, height } = layout;
-  const { time } = page.moment();
-  const isLater = ({ stop }: Placed): boolean => stop.change.at > time;
+  const { time } = store.snapshot();
+  const isLater = ({ span }: Placed): boolean => span.change.at > time;
   return (
     <div class="j-map reveal" ref={frame}>
-      <svg width={width} height={height} role="group" aria-label={page.say({ en: 'Journey', ko: '여정' })}>
-        <Lines page={page} layout={layout} width={width} />
+      <svg width={width} height={height} role="group" aria-label={store.t({ en: 'Journey', ko: '여정' })}>
+        <Lines store={store} layout={layout} width={width} />
         {placed.slice(1).map((to, i) => (
           <Hop key={i} from={placed[i] as Placed} to={to} isLater={isLater(to)} />
         ))}
         {placed.map((one, i) => {
           const hasWords =
-            placed.findLast(({ y }) => y === one.y) === one && !['server', 'store'].includes(one.stop.kind);
+            placed.findLast(({ y }) => y === one.y) === one && !['server', 'store'].includes(one.span.kind);
           const seen = { hasWords, edge: width - right, isLater: isLater(one) };
-          const props = { page, place: one, number: i + 1, isSelected: i === place, ...seen, select: () => go(i) };
-          return <Station key={i} {...props} />;
+          const props = { store, place: one, number: i + 1, isSelected: i === place, ...seen, select: () => go(i) };
+          return <SpanMarker key={i} {...props} />;
         })}
       </svg>
-      <Key page={page} />
+      <Key store={store} />
     </div>
   );
 }

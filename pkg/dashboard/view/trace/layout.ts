@@ -1,7 +1,7 @@
-import type { Stop } from '../../model/trace-spans.ts';
+import type { Span } from '../../model/trace-spans.ts';
 
 export interface Placed {
-  readonly stop: Stop;
+  readonly span: Span;
   readonly x: number;
   readonly width: number;
   readonly y: number;
@@ -27,28 +27,28 @@ const enlarged = (ms: number): number => 5 + 9 * Math.log10(1 + ms * 6);
 
 /** Time runs to the right, and each process has its line; `nameOf` says which. */
 export function layoutOf(
-  stops: readonly Stop[],
-  nameOf: (stop: Stop) => string,
+  spans: readonly Span[],
+  nameOf: (span: Span) => string,
   width: number,
   toScale: boolean,
 ): Layout {
-  const names = [...new Set(stops.filter(({ kind }) => kind === 'actor' || kind === 'rules').map(nameOf))];
+  const names = [...new Set(spans.filter(({ kind }) => kind === 'actor' || kind === 'rules').map(nameOf))];
   const lines = names.map((name, i) => ({ name, y: top + i * lineHeight }));
   const serverY = top + names.length * lineHeight + 12;
   const storeY = serverY + 42;
-  const sizes = stops.map(({ ms = 0 }) => (toScale ? ms : enlarged(ms)));
+  const sizes = spans.map(({ ms = 0 }) => (toScale ? ms : enlarged(ms)));
   const sum = sizes.reduce((total, size) => total + size, 0) || 1;
-  const room = width - left - right - wordsWidth - gap * stops.length;
+  const room = width - left - right - wordsWidth - gap * spans.length;
   let x = left + 6;
-  const placed = stops.map((stop, i) => {
+  const placed = spans.map((span, i) => {
     const own = Math.max(toScale ? 3 : 5, ((sizes[i] ?? 0) / sum) * room);
     const y =
-      stop.kind === 'server'
+      span.kind === 'server'
         ? serverY
-        : stop.kind === 'store'
+        : span.kind === 'store'
           ? storeY
-          : (lines.find(({ name }) => name === nameOf(stop))?.y ?? top);
-    const place = { stop, x, width: own, y };
+          : (lines.find(({ name }) => name === nameOf(span))?.y ?? top);
+    const place = { span, x, width: own, y };
     x += own + gap;
     return place;
   });

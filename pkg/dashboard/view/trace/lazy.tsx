@@ -1,3 +1,3 @@
 import { lazyView } from '../lazy-view.tsx';
 
-export const JourneyView = lazyView(async () => (await import('./trace-view.tsx')).JourneyBoard);
+export const LazyTraceView = lazyView(async () => (await import('./trace-view.tsx')).TraceView);

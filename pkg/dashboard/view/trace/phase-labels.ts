@@ -1,4 +1,4 @@
-import { asIs, type Text } from '../../model/language.ts';
+import { untranslated, type Text } from '../../model/language.ts';
 
 /** Parts of steps in plain words; what has none here is shown by its name. */
 const words: Readonly<Record<string, Text>> = {
@@ -19,4 +19,4 @@ const words: Readonly<Record<string, Text>> = {
   'runtime.v1.RuntimeService/StopPodSandbox': { en: 'Take the address back', ko: '주소 회수' },
 };
 
-export const stageWords = (name: string): Text => words[name] ?? asIs(name);
+export const phaseLabel = (name: string): Text => words[name] ?? untranslated(name);

@@ -1,34 +1,34 @@
 import { partsOf, type Change, type ObjectId } from '../../../recording/history/change.ts';
-import type { Journey } from '../../model/trace.ts';
+import type { Trace } from '../../model/trace.ts';
 import { shortName } from '../../model/short-name.ts';
-import { tell } from '../../model/describe.ts';
-import { clockText } from '../format-time.ts';
-import type { Page } from '../store.ts';
+import { describeChange } from '../../model/describe.ts';
+import { formatTime } from '../format-time.ts';
+import type { Store } from '../store.ts';
 
 /** The newest journeys that can be chosen; older ones by their tick in the timeline. */
 const shownMax = 60;
 
-interface BeginningsProps {
-  readonly page: Page;
-  readonly beginnings: readonly Change[];
+interface RootSelectProps {
+  readonly store: Store;
+  readonly roots: readonly Change[];
   readonly start: Change;
 }
 
 /** A choice among the changes that began something. */
-export function Beginnings({ page, beginnings, start }: BeginningsProps) {
-  const newest = beginnings.slice(-shownMax);
+export function RootSelect({ store, roots, start }: RootSelectProps) {
+  const newest = roots.slice(-shownMax);
   const shown = newest.includes(start) ? newest : [start, ...newest];
-  const nameOf = (change: Change): string => page.say(tell(change)).replaceAll('`', '');
+  const nameOf = (change: Change): string => store.t(describeChange(change)).replaceAll('`', '');
   return (
     <label>
-      <span class="unseen">{page.say({ en: 'Follow this change', ko: '따라갈 변경' })}</span>
+      <span class="unseen">{store.t({ en: 'Follow this change', ko: '따라갈 변경' })}</span>
       <select
         value={start.revision}
-        onChange={({ currentTarget }) => page.choose({ journey: Number(currentTarget.value) })}
+        onChange={({ currentTarget }) => store.update({ trace: Number(currentTarget.value) })}
       >
         {shown.map((change) => (
           <option key={change.revision} value={change.revision}>
-            {`${clockText(change.at)}  ${nameOf(change)}`}
+            {`${formatTime(change.at)}  ${nameOf(change)}`}
           </option>
         ))}
       </select>
@@ -36,19 +36,19 @@ export function Beginnings({ page, beginnings, start }: BeginningsProps) {
   );
 }
 
-interface PodChoiceProps {
-  readonly page: Page;
-  readonly journey: Journey;
+interface PodSelectProps {
+  readonly store: Store;
+  readonly trace: Trace;
   readonly choose: (pod: ObjectId) => void;
 }
 
 /** A choice among the pods that go the same way. */
-export function PodChoice({ page, journey: { pod, pods }, choose }: PodChoiceProps) {
+export function PodSelect({ store, trace: { pod, pods }, choose }: PodSelectProps) {
   if (pod === undefined || pods.length < 2) return null;
   const others = pods.length - 1;
   return (
     <label class="j-pods">
-      {page.say({
+      {store.t({
         en: `${others} more ${others === 1 ? 'pod goes' : 'pods go'} the same way:`,
         ko: `다른 파드 ${others}개도 같은 길을 갑니다:`,
       })}{' '}

@@ -1,5 +1,5 @@
 import type { Step } from '../../../base/step.ts';
-import type { Page } from '../store.ts';
+import type { Store } from '../store.ts';
 
 /** The address of this release's sources, `https://host/owner/name/blob/COMMIT`, or empty: set when the page is built. */
 declare const sourceAddress: string;
@@ -9,12 +9,12 @@ const breakable = (path: string) =>
   path.split('/').flatMap((part, i) => (i === 0 ? [part] : ['/', <wbr key={i} />, part]));
 
 /** `pkg/scheduler/cycle.ts#scheduleOne`: file and function, and a link to them where the release knows its repository. */
-export function SourceLink({ page, steps }: { readonly page: Page; readonly steps: readonly Step[] }) {
+export function SourceLink({ store, steps }: { readonly store: Store; readonly steps: readonly Step[] }) {
   const places = [...new Set(steps.map(({ source }) => source))];
   if (places.length === 0)
     return (
       <p class="note">
-        {page.say({
+        {store.t({
           en: 'This process does not name its function.',
           ko: '이 프로세스는 함수 이름을 알려 주지 않습니다.',
         })}

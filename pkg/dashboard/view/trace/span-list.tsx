@@ -1,22 +1,22 @@
 import { styleOfRole } from '../role-icon.tsx';
-import { rich } from '../rich-text.tsx';
-import type { StopsProps } from './spans-props.ts';
-import { deedOf, lineOf, timeOf } from './span-labels.ts';
+import { richText } from '../rich-text.tsx';
+import type { SpansProps } from './spans-props.ts';
+import { actionOf, lineOf, timeOf } from './span-labels.ts';
 
 /** On a narrow page the train's stops are a list, a line for each write. */
-export function StopList({ page, stops, place, go }: StopsProps) {
-  const isActor = (i: number): boolean => stops[i]?.kind === 'actor' || stops[i]?.kind === 'rules';
-  const current = stops.findLastIndex((_, i) => i <= place && isActor(i));
+export function SpanList({ store, spans, place, go }: SpansProps) {
+  const isActor = (i: number): boolean => spans[i]?.kind === 'actor' || spans[i]?.kind === 'rules';
+  const current = spans.findLastIndex((_, i) => i <= place && isActor(i));
   return (
     <ol class="stops">
-      {stops.map((stop, i) => {
-        const time = timeOf(stop);
+      {spans.map((span, i) => {
+        const time = timeOf(span);
         return isActor(i) ? (
-          <li key={i} class={i === current ? 'sel' : ''} style={{ '--a': `var(--${styleOfRole[stop.author.role]})` }}>
+          <li key={i} class={i === current ? 'sel' : ''} style={{ '--a': `var(--${styleOfRole[span.author.role]})` }}>
             <button aria-current={i === current} onClick={() => go(i)}>
-              <b>{page.say(lineOf(stop))}</b>
-              <small>{time && page.say(time)}</small>
-              <span>{rich(page.say(deedOf(stop)))}</span>
+              <b>{store.t(lineOf(span))}</b>
+              <small>{time && store.t(time)}</small>
+              <span>{richText(store.t(actionOf(span)))}</span>
             </button>
           </li>
         ) : null;

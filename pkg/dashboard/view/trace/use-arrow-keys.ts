@@ -1,7 +1,7 @@
 import { useEffect, useRef } from 'preact/hooks';
 
 /** Up and down go from stop to stop, unless somebody chooses from a list or types. The diagram's focus goes along. */
-export function useWalk(count: number, place: number, go: (place: number) => void): void {
+export function useArrowKeys(count: number, place: number, go: (place: number) => void): void {
   // Keys may come faster than pictures.
   const current = useRef(place);
   current.current = place;
