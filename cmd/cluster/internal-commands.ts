@@ -62,9 +62,9 @@ function serviceForwarders(options: Options, logger: Logger): readonly ServiceFo
 function pageServers(options: Options, fd: number): readonly Runnable[] {
   const [page, files] = [options.optional('page-file'), findDashboardBundle(__dirname)];
   if (page === undefined || files === undefined) return [];
-  const subject = new KubeconfigCluster(options.required('kubeconfig'), undefined, new SystemClock());
+  const backend = new KubeconfigBackend(options.required('kubeconfig'), undefined, new SystemClock());
   const { token } = JSON.parse(readFileSync(page, 'utf8')) as DashboardState;
-  return [new PageServer({ files: new PageFiles(files), token, subject, socket: { fd } })];
+  return [new DashboardServer({ files: new StaticFiles(files), token, backend, socket: { fd } })];
 }
 
 /** The forwarder's share of the registries. An offline cluster needs no other process for its images. */

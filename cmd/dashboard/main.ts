@@ -11,7 +11,7 @@ import { runServices } from '../../pkg/base/lifecycle.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { OptionError, parseOptions, type OptionRow, type Options } from '../../pkg/base/options.ts';
 import { KubeconfigError } from '../../pkg/client/kubeconfig.ts';
-import { findDashboardBundle, StaticFiles } from '../../pkg/dashboard/server/static-files.ts';
+import { loadDashboardFiles } from '../../pkg/dashboard/server/static-files.ts';
 import { KubeconfigBackend } from '../../pkg/dashboard/server/kubeconfig-backend.ts';
 import { dashboardUrl } from '../../pkg/dashboard/server/dashboard-url.ts';
 import { DashboardServer } from '../../pkg/dashboard/server/dashboard-server.ts';
@@ -21,13 +21,13 @@ const rows: readonly OptionRow[] = [
   {
     name: 'kubeconfig',
     type: 'string',
-    prose: 'The cluster, and the user whose rights the page has; default: $KUBECONFIG, or ~/.kube/config.',
+    prose: 'Path to the kubeconfig file. Defaults to $KUBECONFIG or ~/.kube/config.',
   },
-  { name: 'context', type: 'string', prose: 'A context of the kubeconfig; default: its current one.' },
-  { name: 'port', type: 'int', default: '0', prose: 'Port of 127.0.0.1; 0: any free one.' },
+  { name: 'context', type: 'string', prose: 'Kubeconfig context to use. Defaults to the current context.' },
+  { name: 'port', type: 'int', default: '0', prose: 'Port to listen on at 127.0.0.1. Use 0 for any free port.' },
 ];
 
-/** kubectl merges several files. The page takes the first that is there. */
+/** Unlike kubectl, which merges the files in $KUBECONFIG, the dashboard uses the first one that exists. */
 function kubeconfigFile(options: Options): string {
   const listed = (process.env['KUBECONFIG'] ?? '').split(path.delimiter).filter((file) => file !== '');
   return (
@@ -45,7 +45,7 @@ function clusterOf(options: Options): KubeconfigBackend {
     return cluster;
   } catch (err) {
     if (!(err instanceof KubeconfigError)) throw err;
-    const other = err.code === 'unsupported' ? '; "kubectl proxy --www" shows the page with it, too' : '';
+    const other = err.code === 'unsupported' ? '; serve the dashboard with "kubectl proxy --www" instead' : '';
     throw new OptionError(`${err.message}${other}`);
   }
 }
@@ -55,7 +55,7 @@ async function listenAt(port: number): Promise<Server> {
   try {
     await once(socket.listen(port, '127.0.0.1'), 'listening');
   } catch (err) {
-    throw new OptionError(`--port: 127.0.0.1:${port} cannot be listened on: ${errorMessage(err)}`);
+    throw new OptionError(`--port: cannot listen on 127.0.0.1:${port}: ${errorMessage(err)}`);
   }
   return socket;
 }
@@ -63,10 +63,9 @@ async function listenAt(port: number): Promise<Server> {
 export async function main(argv: readonly string[]): Promise<void> {
   const options = parseOptions(
     {
-      name: 'coxswain page',
+      name: 'coxswain dashboard',
       version: '1.36.0',
-      prose:
-        'Shows any Kubernetes cluster in a browser, as the user of a kubeconfig, until it is ended; with FILE, a recording.',
+      prose: 'Serve the web dashboard for any Kubernetes cluster, or for the recording in FILE.',
       usage: '[FILE] [flags]',
       rows,
     },
@@ -74,14 +73,15 @@ export async function main(argv: readonly string[]): Promise<void> {
   );
   const [file] = options.args;
   if (file !== undefined && statSync(file, { throwIfNoEntry: false })?.isFile() !== true)
-    throw new OptionError(`there is no file ${file}`);
-  const page = findDashboardBundle(__dirname);
-  if (page === undefined) throw new Error(`this installation has no dashboard in ${__dirname}; install Coxswain again`);
+    throw new OptionError(`recording ${file} not found`);
+  const files = loadDashboardFiles(__dirname);
+  if (files === undefined)
+    throw new Error(`this installation has no dashboard in ${__dirname}; install Coxswain again`);
   const recorded = file === undefined ? undefined : new RecordingBackend(path.resolve(file));
   const backend = recorded ?? clusterOf(options);
   const socket = await listenAt(options.int('port'));
   const token = randomBytes(24).toString('base64url');
-  const server = new DashboardServer({ files: new StaticFiles(page), token, backend, socket });
+  const server = new DashboardServer({ files, token, backend, socket });
   process.stdout.write(`${dashboardUrl((socket.address() as AddressInfo).port, token, recorded?.path)}\n`);
-  await runMain(createLogger('page', 'warn'), (signal) => runServices([server], signal));
+  await runMain(createLogger('dashboard', 'warn'), (signal) => runServices([server], signal));
 }

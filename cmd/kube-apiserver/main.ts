@@ -19,7 +19,7 @@ import { gitVersion } from '../../pkg/apiserver/site/version.ts';
 import type { ConfiguredEncryption, EncryptionDeps } from '../../pkg/apiserver/storage/encryption/encryption.ts';
 import { raftPage } from '../../pkg/apiserver/site/raft-page.ts';
 import { openStorage } from '../../pkg/apiserver/storage/open-storage.ts';
-import { findDashboardBundle } from '../../pkg/dashboard/server/static-files.ts';
+import { loadDashboardFiles } from '../../pkg/dashboard/server/static-files.ts';
 import { StoreMembers } from '../../pkg/etcd/client/store-members.ts';
 import { readFeatureGates } from './feature-gates.ts';
 import { acceptedFlags } from './accepted-options.ts';
@@ -106,7 +106,7 @@ async function readConfig(options: Options, nowMs: number): Promise<ApiServerCon
     authentication: authenticationConfig(options),
     ...authorizationConfig(options),
     ...(await proxyClient(options)),
-    ...present({ pageFile: findDashboardBundle(__dirname) }),
+    ...present({ publicHandler: loadDashboardFiles(__dirname) }),
     aggregatorToEndpoints: options.bool('enable-aggregator-routing'),
     ...(audit === undefined ? {} : { audit }),
     serving: { ...servingConfig(options), ...pair },

@@ -3,6 +3,7 @@ import type { AuditConfig } from './audit/audit.ts';
 import type { AuthenticationConfig } from './authentication/authentication.ts';
 import type { AuthorizationConfig } from './authorization/authorization.ts';
 import type { TlsLimits } from '../base/tls-limits.ts';
+import type { PublicHandler } from './request/public-handler.ts';
 import type { StorageMediaType } from './storage/value-codec.ts';
 
 /**
@@ -71,8 +72,8 @@ export interface ApiServerConfig {
   readonly serving?: ServingConfig;
   /** --proxy-client-cert-file and --proxy-client-key-file: the client certificate for aggregated servers. */
   readonly proxyClient?: { readonly certFile: string; readonly keyFile: string };
-  /** The file that holds the page for /glass/. */
-  readonly pageFile?: string;
+  /** Serves static content without authentication. */
+  readonly publicHandler?: PublicHandler;
   /** --enable-aggregator-routing */
   readonly aggregatorToEndpoints?: boolean;
 }

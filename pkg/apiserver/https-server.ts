@@ -3,7 +3,6 @@ import { Listener, type ListenerOptions, type ServingCertificates } from './requ
 import type { NamedCertificate } from './request/tls-options.ts';
 import { buildApiServer, type ApiServer, type ApiServerDeps } from './server.ts';
 import type { Runnable } from '../base/lifecycle.ts';
-import { StaticFiles } from '../dashboard/server/static-files.ts';
 
 /** An API server with a port of its own. */
 export interface HttpsServer extends Pick<ApiServer, 'answer' | 'inFlight'> {
@@ -15,8 +14,7 @@ export interface HttpsServer extends Pick<ApiServer, 'answer' | 'inFlight'> {
 
 /** Builds an API server that listens. Nothing runs until its services do. Throws for an invalid configuration. */
 export async function buildHttpsServer(config: ApiServerConfig, deps: ApiServerDeps): Promise<HttpsServer> {
-  const page = config.pageFile === undefined ? {} : { page: new StaticFiles(config.pageFile) };
-  const server = await buildApiServer(config, { ...deps, ...page });
+  const server = await buildApiServer(config, deps);
   const listener = await buildListener(config, server, deps);
   return {
     services: server.services(listener),

@@ -61,7 +61,6 @@ import type { Storage } from './storage/storage.ts';
 import { storageMetrics } from './storage/storage-metrics.ts';
 import { hostCheck } from './streams/host-check.ts';
 import { streamHandlers } from './streams/stream-handlers.ts';
-import type { StaticFiles } from '../dashboard/server/static-files.ts';
 
 export interface ApiServerDeps {
   readonly storage: Storage;
@@ -85,8 +84,6 @@ export interface ApiServerDeps {
   readonly extraChecks?: readonly ReadyCheck[];
   /** Paths that only the program that runs this server can answer. */
   readonly pages?: readonly SitePage[];
-  /** The page that shows a cluster; absent where the build has none. */
-  readonly page?: StaticFiles;
 }
 
 /**
@@ -233,7 +230,7 @@ export async function buildApiServer(config: ApiServerConfig, deps: ApiServerDep
     inFlight,
     aggregation,
     ...guards.context,
-    ...(deps.page === undefined ? {} : { page: deps.page }),
+    publicHandler: config.publicHandler,
     authenticator: authentication.authenticator,
     authorizer: authorization.authorizer,
     impersonation: new Impersonation(authorization.authorizer),

@@ -15,7 +15,7 @@ import { impersonate } from './impersonate.ts';
 import { acquireSeats } from './acquire-seats.ts';
 import { beginStages, endStages, noteWrites } from './note-writes.ts';
 import { route } from './route.ts';
-import { servePage } from './serve-page.ts';
+import { servePublic } from './public-handler.ts';
 
 /**
  * Serves one request, stage by stage. A verb runs inside `route`; the steps of a write are listed in
@@ -40,7 +40,7 @@ export async function serve(exchange: Exchange, server: ServerContext): Promise<
 }
 
 async function stages(exchange: Exchange, server: ServerContext, seats: Seats): Promise<void> {
-  if (await servePage(exchange, server)) return;
+  if (await servePublic(exchange, server.publicHandler)) return;
   auditId(exchange, server);
   if (server.origins !== undefined && exchange.upgrade === undefined && allowOrigin(exchange, server.origins)) {
     await writeResponse(exchange, 204, 'text/plain', '');

@@ -11,7 +11,7 @@ import type { InFlight } from './in-flight.ts';
 import type { OriginCheck } from './cors.ts';
 import type { Journal } from '../steps/journal.ts';
 import type { Site } from '../site/site.ts';
-import type { StaticFiles } from '../../dashboard/server/static-files.ts';
+import type { PublicHandler } from './public-handler.ts';
 
 /** The parts of the server that the stages of a request use; tests replace them one by one. */
 export interface ServerContext extends ObjectContext {
@@ -29,10 +29,9 @@ export interface ServerContext extends ObjectContext {
   readonly inFlight: InFlight;
   /** Serves everything that is not a resource: discovery, OpenAPI, health, metrics, version. */
   readonly site: Site;
-  /** The page that shows a cluster; absent where the build has none. */
-  readonly page?: StaticFiles;
+  readonly publicHandler?: PublicHandler | undefined;
   readonly logger: Logger;
-  /** The author of each write, and the steps of all processes while a page follows the cluster. */
+  /** The author of each write, and the steps of all processes while a client watches /debug/steps. */
   readonly journal: Journal;
   /** --cors-allowed-origins; absent: pages of other origins may not read responses. */
   readonly origins?: OriginCheck;

@@ -10,7 +10,7 @@ import { KubeconfigError, type ClientConfig } from '../../client/kubeconfig.ts';
 import { isTokenProtocol, protocolsOf } from './request-guard.ts';
 
 /** What the cluster gets of a browser's headers. None of them tells who asks: the kubeconfig does. */
-const passedOn = [
+const forwardedHeaders = [
   'accept',
   'accept-encoding',
   'content-type',
@@ -21,7 +21,7 @@ const passedOn = [
 ] as const;
 
 /** Headers of an answer that belong to its connection. */
-const ofConnection: ReadonlySet<string> = new Set(['connection', 'keep-alive', 'transfer-encoding', 'upgrade']);
+const hopByHopHeaders: ReadonlySet<string> = new Set(['connection', 'keep-alive', 'transfer-encoding', 'upgrade']);
 
 const handshake = ['sec-websocket-key', 'sec-websocket-version', 'sec-websocket-extensions'] as const;
 
@@ -47,12 +47,12 @@ export class ApiProxy {
   /** While the server does not answer, connections end without a word, as its own would. */
   handle(request: IncomingMessage, response: ServerResponse): void {
     const outgoing = this.#open(request, {});
-    outgoing.on('response', (answer) => {
-      const headers = Object.entries(answer.headers).filter(([name]) => !ofConnection.has(name));
-      response.writeHead(answer.statusCode ?? 502, Object.fromEntries(headers));
+    outgoing.on('response', (upstream) => {
+      const headers = Object.entries(upstream.headers).filter(([name]) => !hopByHopHeaders.has(name));
+      response.writeHead(upstream.statusCode ?? 502, Object.fromEntries(headers));
       // A watch that has nothing to tell has begun all the same.
       response.flushHeaders();
-      pipeline(answer, response, () => undefined);
+      pipeline(upstream, response, () => undefined);
     });
     outgoing.on('error', () => response.destroy());
     response.on('close', () => outgoing.destroy());
@@ -76,15 +76,15 @@ export class ApiProxy {
       const lines = rawHeaders.flatMap((name, at) => (at % 2 === 0 ? `${name}: ${rawHeaders[at + 1] ?? ''}` : []));
       socket.write([`HTTP/1.1 ${statusCode} ${statusMessage}`, ...lines, '', ''].join('\r\n'));
     };
-    outgoing.on('upgrade', (answer, cluster, first) => {
-      writeHead(answer);
+    outgoing.on('upgrade', (upstream, cluster, first) => {
+      writeHead(upstream);
       if (head.length > 0) cluster.write(head);
       if (first.length > 0) socket.write(first);
       pipeline(socket, cluster, socket, () => undefined);
     });
-    outgoing.on('response', (answer) => {
-      socket.end(`HTTP/1.1 ${answer.statusCode ?? 502} ${answer.statusMessage ?? ''}\r\nconnection: close\r\n\r\n`);
-      answer.resume();
+    outgoing.on('response', (upstream) => {
+      socket.end(`HTTP/1.1 ${upstream.statusCode ?? 502} ${upstream.statusMessage ?? ''}\r\nconnection: close\r\n\r\n`);
+      upstream.resume();
     });
     outgoing.on('error', () => socket.destroy());
     socket.on('error', () => outgoing.destroy());
@@ -99,7 +99,7 @@ export class ApiProxy {
   #open(request: IncomingMessage, more: Readonly<Record<string, string>>): ClientRequest {
     const server = new URL(this.#config.server);
     const token = this.#credentials.token();
-    const reuse = passedOn.flatMap((name) => {
+    const reuse = forwardedHeaders.flatMap((name) => {
       const value = request.headers[name];
       return value === undefined ? [] : [[name, value] as const];
     });

@@ -74,6 +74,8 @@ test('the page needs no token, and the cluster does', async () => {
   const [status, text] = await ask('/api/v1/pods');
   expect([status, JSON.parse(text)]).toMatchObject([401, { kind: 'Status', code: 401 }]);
   expect((await ask('/api/v1/pods', { authorization: 'Bearer another' }))[0]).toBe(401);
+  expect((await ask('/dashboard/context.json'))[0]).toBe(401);
+  expect(await ask('/dashboard/context.json', signedIn)).toEqual([200, '{}']);
   expect(asked).toEqual([]);
 });
 

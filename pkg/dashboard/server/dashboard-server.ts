@@ -5,6 +5,7 @@ import { errorMessage } from '../../base/errors.ts';
 import { endStalledClients, httpLimits } from '../../base/http-limits.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import { aborted } from '../../base/signals.ts';
+import { contextPath, type KubeContext } from '../model/kube-context.ts';
 import type { StaticFiles } from './static-files.ts';
 import { isLoopbackHost, checkRequest, type Rejection } from './request-guard.ts';
 
@@ -13,6 +14,8 @@ export interface Backend {
   handle(request: IncomingMessage, response: ServerResponse): void;
   upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void;
   close(): void;
+  /** The kubeconfig context, which the API server cannot report. */
+  context?(): KubeContext | undefined;
 }
 
 export interface DashboardServerOptions {
@@ -36,7 +39,7 @@ function statusText({ status, reason, message }: Rejection): string {
  * files needs the token.
  */
 export class DashboardServer implements Runnable {
-  readonly name = 'page';
+  readonly name = 'dashboard';
   readonly #options: DashboardServerOptions;
 
   constructor(options: DashboardServerOptions) {
@@ -45,7 +48,7 @@ export class DashboardServer implements Runnable {
 
   async run(signal: AbortSignal): Promise<void> {
     const server = createServer(httpLimits, (request, response) => {
-      this.#answer(request, response).catch((err: unknown) => {
+      this.#handle(request, response).catch((err: unknown) => {
         if (response.headersSent) response.destroy();
         else
           response
@@ -53,7 +56,7 @@ export class DashboardServer implements Runnable {
             .end(statusText({ status: 502, reason: 'BadGateway', message: errorMessage(err) }));
       });
     });
-    const upgraded = this.#takeUpgrades(server);
+    const upgraded = this.#acceptUpgrades(server);
     endStalledClients(server);
     await new Promise<void>((resolve, reject) => {
       server.once('error', reject).listen(this.#options.socket, resolve);
@@ -69,7 +72,7 @@ export class DashboardServer implements Runnable {
   }
 
   /** Returns the connections that the server no longer counts as its own. */
-  #takeUpgrades(server: Server): ReadonlySet<Duplex> {
+  #acceptUpgrades(server: Server): ReadonlySet<Duplex> {
     const { token, backend } = this.#options;
     const open = new Set<Duplex>();
     server.on('upgrade', (request, socket, head) => {
@@ -86,22 +89,24 @@ export class DashboardServer implements Runnable {
     return open;
   }
 
-  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { files, token, backend } = this.#options;
     const { method = 'GET', headers } = request;
     const [path = '/'] = (request.url ?? '/').split('?');
     if (path === '/') {
-      response.writeHead(307, { location: '/glass/' }).end();
+      response.writeHead(307, { location: '/dashboard/' }).end();
       return;
     }
-    const store = isLoopbackHost(headers) ? await files.serve({ method, path, headers }) : undefined;
-    if (store !== undefined) {
-      response.writeHead(store.status, { ...store.headers, 'content-length': String(store.body.length) });
-      response.end(method === 'HEAD' ? undefined : store.body);
+    const isStatic = isLoopbackHost(headers) && path !== contextPath;
+    const file = isStatic ? await files.serve({ method, path, headers }) : undefined;
+    if (file !== undefined) {
+      response.writeHead(file.status, { ...file.headers, 'content-length': String(file.body.length) });
+      response.end(method === 'HEAD' ? undefined : file.body);
       return;
     }
     const rejection = checkRequest(headers, token);
-    if (rejection === undefined) backend.handle(request, response);
-    else response.writeHead(rejection.status, json).end(statusText(rejection));
+    if (rejection !== undefined) response.writeHead(rejection.status, json).end(statusText(rejection));
+    else if (path === contextPath) response.writeHead(200, json).end(JSON.stringify(backend.context?.() ?? {}));
+    else backend.handle(request, response);
   }
 }

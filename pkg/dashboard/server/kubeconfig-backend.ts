@@ -4,6 +4,7 @@ import type { Duplex } from 'node:stream';
 import { readYaml } from '../../api/yaml/read-yaml.ts';
 import type { Clock } from '../../base/clock.ts';
 import { KubeconfigError, loadKubeconfig } from '../../client/kubeconfig.ts';
+import type { KubeContext } from '../model/kube-context.ts';
 import { ApiProxy } from './api-proxy.ts';
 import type { Backend } from './dashboard-server.ts';
 
@@ -20,7 +21,8 @@ export class KubeconfigBackend implements Backend {
   readonly #clock: Clock;
   #context: string | undefined;
   #server: string | undefined;
-  #way: ApiProxy | undefined;
+  #namespace: string | undefined;
+  #proxy: ApiProxy | undefined;
   #stamp = '';
 
   constructor(file: string, context: string | undefined, clock: Clock) {
@@ -33,44 +35,49 @@ export class KubeconfigBackend implements Backend {
   open(): ApiProxy {
     const { mtimeMs = 0, size = 0, ino = 0 } = statSync(this.#file, { throwIfNoEntry: false }) ?? {};
     const stamp = `${mtimeMs} ${size} ${ino}`;
-    if (this.#way !== undefined && stamp === this.#stamp) return this.#way;
+    if (this.#proxy !== undefined && stamp === this.#stamp) return this.#proxy;
     try {
-      // Requests with the former credentials may be under way; their idle connections end by themselves.
-      this.#way = this.#load();
+      // Requests with the former credentials may be in flight; their idle connections end by themselves.
+      this.#proxy = this.#load();
     } catch (err) {
-      if (this.#way === undefined) throw err;
+      if (this.#proxy === undefined) throw err;
     }
     this.#stamp = stamp;
-    return this.#way;
+    return this.#proxy;
   }
 
   #load(): ApiProxy {
     const config = loadKubeconfig(this.#file, this.#context === undefined ? {} : { context: this.#context });
     if (config.server !== (this.#server ?? config.server))
-      throw new KubeconfigError('malformed', `kubeconfig ${this.#file}: the context names another server now`);
-    const way = new ApiProxy(config, this.#clock);
+      throw new KubeconfigError('malformed', `kubeconfig ${this.#file}: the server of the context has changed`);
+    const proxy = new ApiProxy(config, this.#clock);
     this.#context ??= currentContext(this.#file);
     this.#server = config.server;
-    return way;
+    this.#namespace = config.namespace;
+    return proxy;
   }
 
   handle(request: IncomingMessage, response: ServerResponse): void {
-    const way = this.#openIfThere();
-    if (way === undefined) response.destroy();
-    else way.handle(request, response);
+    const proxy = this.#tryOpen();
+    if (proxy === undefined) response.destroy();
+    else proxy.handle(request, response);
   }
 
   upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
-    const way = this.#openIfThere();
-    if (way === undefined) socket.destroy();
-    else way.upgrade(request, socket, head);
+    const proxy = this.#tryOpen();
+    if (proxy === undefined) socket.destroy();
+    else proxy.upgrade(request, socket, head);
+  }
+
+  context(): KubeContext | undefined {
+    return this.#tryOpen() && { name: this.#context, namespace: this.#namespace };
   }
 
   close(): void {
-    this.#way?.close();
+    this.#proxy?.close();
   }
 
-  #openIfThere(): ApiProxy | undefined {
+  #tryOpen(): ApiProxy | undefined {
     try {
       return this.open();
     } catch {

@@ -18,7 +18,7 @@ export class RecordingBackend implements Backend {
 
   handle(request: IncomingMessage, response: ServerResponse): void {
     if (request.url !== this.path || request.method !== 'GET') {
-      response.writeHead(404, { 'content-type': 'text/plain' }).end('there is a recording here, and no cluster\n');
+      response.writeHead(404, { 'content-type': 'text/plain' }).end('this server only serves a recording\n');
       return;
     }
     // Read at each request: somebody may have recorded again.

@@ -49,14 +49,14 @@ export interface Rejection {
 /** Why a request may not reach the cluster; undefined if it may. */
 export function checkRequest(headers: IncomingHttpHeaders, token: string): Rejection | undefined {
   if (!isLoopbackHost(headers))
-    return { status: 403, reason: 'Forbidden', message: 'this server answers at 127.0.0.1 and localhost only' };
+    return { status: 403, reason: 'Forbidden', message: 'the Host header must be 127.0.0.1 or localhost' };
   if (!isSameOrigin(headers))
-    return { status: 403, reason: 'Forbidden', message: 'pages of other servers may not ask this one' };
+    return { status: 403, reason: 'Forbidden', message: 'cross-origin requests are not allowed' };
   if (!hasToken(headers, token))
     return {
       status: 401,
       reason: 'Unauthorized',
-      message: 'open the page by the whole address that the command printed: it ends with a token',
+      message: 'missing or invalid token; open the full URL that "coxswain dashboard" printed',
     };
   return undefined;
 }

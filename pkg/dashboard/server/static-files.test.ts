@@ -44,6 +44,8 @@ test('nothing but its own files, to be read and not to be written', async () => 
     404, 404, 404, 404,
   ]);
   expect(await statuses('/', '/api', '/glassy', '/version')).toEqual(Array.from({ length: 4 }, () => undefined));
+  expect((await ask('/dashboard'))?.headers['location']).toBe('/dashboard/');
+  expect(await statuses('/dashboard/', '/dashboard/page.js', '/dashboards')).toEqual([200, 200, undefined]);
   expect((await ask('/glass'))?.headers['location']).toBe('/glass/');
   expect((await ask('/glass/', {}, 'POST'))?.status).toBe(405);
 });

@@ -23,8 +23,8 @@ interface StaticFile {
   readonly tag: string;
 }
 
-/** Where servers have the page. It asks for everything else relative to the folder above. */
-export const pageRoot = '/glass/';
+/** The paths at which servers mount the dashboard. `/glass` is the name in earlier releases. */
+const mountPattern = /^(\/dashboard|\/glass)(?:\/(.*))?$/s;
 
 const types: Readonly<Record<string, string>> = {
   '.html': 'text/html; charset=utf-8',
@@ -48,7 +48,7 @@ export const securityPolicy = [
   "require-trusted-types-for 'script'",
 ].join('; ');
 
-const alwaysHeaders = {
+const securityHeaders = {
   'content-security-policy': securityPolicy,
   'x-content-type-options': 'nosniff',
   'x-frame-options': 'DENY',
@@ -60,14 +60,14 @@ const alwaysHeaders = {
 const gunzipAsync = promisify(gunzip);
 const plain = (status: number, text: string, more: Readonly<Record<string, string>> = {}): StaticResponse => ({
   status,
-  headers: { ...alwaysHeaders, 'content-type': 'text/plain; charset=utf-8', ...more },
+  headers: { ...securityHeaders, 'content-type': 'text/plain; charset=utf-8', ...more },
   body: Buffer.from(`${text}\n`),
 });
 
 /** The build puts the page into one file beside the programs, each part compressed: `{"page.js": "H4sI..."}`. */
-export function findDashboardBundle(programFolder: string): string | undefined {
+export function findDashboardBundle(directory: string): string | undefined {
   return ['page.json', 'coxswain/page.json', '../coxswain/page.json']
-    .map((name) => path.join(programFolder, name))
+    .map((name) => path.join(directory, name))
     .find((file) => existsSync(file));
 }
 
@@ -82,16 +82,17 @@ export class StaticFiles {
   }
 
   /** Undefined for paths that are not the page's. */
-  async serve({ method, path: asked, headers }: StaticRequest): Promise<StaticResponse | undefined> {
-    if (asked === pageRoot.slice(0, -1)) return plain(308, 'see /glass/', { location: pageRoot });
-    if (!asked.startsWith(pageRoot)) return undefined;
-    if (method !== 'GET' && method !== 'HEAD') return plain(405, 'only GET and HEAD', { allow: 'GET, HEAD' });
+  async serve({ method, path: requested, headers }: StaticRequest): Promise<StaticResponse | undefined> {
+    const [, mount, rest] = mountPattern.exec(requested) ?? [];
+    if (mount === undefined) return undefined;
+    if (rest === undefined) return plain(308, `moved to ${mount}/`, { location: `${mount}/` });
+    if (method !== 'GET' && method !== 'HEAD') return plain(405, 'method not allowed', { allow: 'GET, HEAD' });
     this.#files ??= readFiles(this.#source);
-    const name = asked.slice(pageRoot.length) || 'index.html';
+    const name = rest || 'index.html';
     const file = this.#files.get(name);
-    if (file === undefined) return plain(404, 'the page has no such file');
+    if (file === undefined) return plain(404, 'file not found');
     const common = {
-      ...alwaysHeaders,
+      ...securityHeaders,
       etag: file.tag,
       vary: 'Accept-Encoding',
       // The build names a part after its contents, except those that index.html names.
@@ -107,6 +108,12 @@ export class StaticFiles {
       body: zipped ? file.gzip : await gunzipAsync(file.gzip),
     };
   }
+}
+
+/** Returns the dashboard that is installed next to the binaries in `directory`, if the build has one. */
+export function loadDashboardFiles(directory: string): StaticFiles | undefined {
+  const bundle = findDashboardBundle(directory);
+  return bundle === undefined ? undefined : new StaticFiles(bundle);
 }
 
 function readFiles(source: string): ReadonlyMap<string, StaticFile> {

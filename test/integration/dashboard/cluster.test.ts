@@ -43,7 +43,7 @@ afterAll(async () => {
 afterAll(() => expect(complaints).toEqual([]));
 
 test('its token is not in the address that people copy', () => {
-  expect(page.url()).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/glass\/$/);
+  expect(page.url()).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/dashboard\/$/);
 });
 
 describe('Why finds the reason of each prepared workload', () => {

@@ -76,7 +76,7 @@ test('the page of a recording', async () => {
   await withAddress(ofRecording.replace('recordings', home), async (address) => {
     const recording = new URLSearchParams(address.hash.slice(1)).get('recording') ?? '';
     expect(await ask(address, recording)).toContain('200 {\n  "name": "coxswain"');
-    expect(await ask(address, '/api/v1/pods')).toContain('404 there is a recording here');
+    expect(await ask(address, '/api/v1/pods')).toContain('404 this server only serves a recording');
     expect((await fetch(new URL(recording, address))).status).toBe(401);
   });
 });

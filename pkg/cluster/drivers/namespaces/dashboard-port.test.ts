@@ -26,7 +26,7 @@ test('a lab that boots again has its page at the same address', async () => {
   expect([page.port, page.address]).toEqual([undefined, undefined]);
   const server = await listen();
   const { address } = page;
-  expect(address).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/glass\/#token=[-\w]{32}$/);
+  expect(address).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/dashboard\/#token=[-\w]{32}$/);
   expect(statSync(page.file).mode & 0o777).toBe(0o600);
   await new Promise((resolve) => server.close(resolve));
   await listen();

@@ -42,7 +42,7 @@ export class DashboardPort {
 
   get address(): string | undefined {
     const state = this.#state;
-    return state && `http://127.0.0.1:${state.port}/glass/#token=${state.token}`;
+    return state && `http://127.0.0.1:${state.port}/dashboard/#token=${state.token}`;
   }
 
   /** Listens at the port that it had, or, if that is taken now, at any free one. */

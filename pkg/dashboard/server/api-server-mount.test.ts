@@ -1,0 +1,40 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { TestServer } from '../../apiserver/testdata/api-server.ts';
+import { StaticFiles } from './static-files.ts';
+
+const server = new TestServer();
+let folder = '';
+beforeAll(async () => {
+  folder = mkdtempSync(path.join(tmpdir(), 'dashboard-mount-'));
+  const bundle = path.join(folder, 'page.json');
+  writeFileSync(bundle, JSON.stringify({ 'index.html': gzipSync('<!doctype html>').toString('base64') }));
+  await server.start({ publicHandler: new StaticFiles(bundle) });
+});
+afterAll(async () => {
+  await server.end();
+  rmSync(folder, { recursive: true });
+});
+
+const anonymous = { admin: false };
+
+test('the API server serves the dashboard without authentication, and nothing else', async () => {
+  expect(await server.ask('GET', '/glass/', anonymous)).toMatchObject({
+    status: 200,
+    text: '<!doctype html>',
+    headers: { 'x-frame-options': 'DENY', 'content-security-policy': expect.stringContaining("default-src 'none'") },
+  });
+  expect(await server.ask('HEAD', '/dashboard/', anonymous)).toMatchObject({ status: 200, text: '' });
+  expect((await server.ask('GET', '/glass/page.json', anonymous)).status).toBe(404);
+  for (const asked of ['/api/v1/pods', '/glassy', '/'])
+    expect([asked, (await server.ask('GET', asked, anonymous)).status]).toEqual([asked, 403]);
+  for (const asked of ['/glass/../api/v1/pods', '/glass%2f../api/v1/pods'])
+    expect((await server.ask('GET', asked, anonymous)).text).not.toContain('PodList');
+});
+
+test('it can only be read', async () => {
+  for (const method of ['POST', 'PUT', 'PATCH', 'DELETE'])
+    expect((await server.ask(method, '/dashboard/', { body: {} })).status).toBe(405);
+});
