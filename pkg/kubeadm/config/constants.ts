@@ -1,5 +1,5 @@
 /** Files and directories of a node, named as upstream's kubeadm names them. */
-export const places = {
+export const kubeadmPaths = {
   kubernetes: '/etc/kubernetes',
   pki: '/etc/kubernetes/pki',
   etcdPki: '/etc/kubernetes/pki/etcd',
