@@ -2,9 +2,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { root } from './source-tree.ts';
 
-const page = readFileSync(path.join(root, 'test/ADVISORIES.md'), 'utf8');
-/** id, what could be done, whether it can happen here, test or reason */
-const rows = page
+const document = readFileSync(path.join(root, 'test/ADVISORIES.md'), 'utf8');
+/** Each row has an ID, the attack, whether it applies to Coxswain, and a test or a reason. */
+const rows = document
   .split('\n')
   .filter((line) => /^\| (CVE|GHSA)-/.test(line))
   .map((line) => line.slice(1, -1).split(' | '));
@@ -26,7 +26,7 @@ test('each advisory has one row, with a test if it applies here, else with a rea
   ).toEqual([]);
 });
 
-/** Whether the name begins, or is in, the first text of a call of `test` or of a row of `test.each`. */
+/** Reports whether `name` occurs in the title of a test or in a row of `test.each`. */
 function hasTest(text: string, name: string): boolean {
   const part = name.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
   return new RegExp(`(\\b(test|it|describe)\\(|\\)\\(|\\[)\\s*(['"\`])((?!\\3).)*${part}`).test(text);

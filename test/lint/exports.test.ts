@@ -2,10 +2,10 @@ import { unusedExports } from './exports.ts';
 import { readSources, type SourceFile } from './source-tree.ts';
 
 test('every export is used', () => {
-  expect(unusedExports(readSources()).map((row) => `${row}: nobody uses it; delete it`)).toEqual([]);
+  expect(unusedExports(readSources()).map((row) => `${row} is unused: delete it`)).toEqual([]);
 });
 
-test('an import, a use as a whole module and a use in the own file count; a comment and a text do not', () => {
+test('counts imports and local uses, but not comments and strings', () => {
   const source = (file: string, text: string): SourceFile => ({ file, text, imports: [], packages: [] });
   const rows = [
     source(

@@ -8,7 +8,7 @@ const whole = /(?:^import \* as \w+ from |\bimport\(\s*)'(\.[^']*)'/gm;
 const targetOf = (file: string, name: string): string =>
   path.posix.normalize(path.posix.join(path.posix.dirname(file), name));
 
-/** What a file takes from others, as "file name"; from a module that it imports as a whole, each word that it has itself. */
+/** Returns a file's imports as "file name". For a namespace import, every identifier in the file counts. */
 function importedNames({ file, text }: SourceFile): readonly string[] {
   const byName = [...text.matchAll(named)].flatMap(([, names = '', from = '']) =>
     names.split(',').map((name) => `${targetOf(file, from)} ${name.trim().replace(/^type | as .*$/g, '')}`),
@@ -19,10 +19,10 @@ function importedNames({ file, text }: SourceFile): readonly string[] {
   return [...byName, ...modules.flatMap((module) => words.map((word) => `${module} ${word}`))];
 }
 
-/** Whether nothing in the file uses its export at this place either. Comments and texts do not count. */
+/** Reports whether the export at offset `at` is unused in its own file. Comments and strings do not count. */
 function isAlone({ file, text }: SourceFile, name: string, at: number): boolean {
   const parsed = ts.createSourceFile(file, text, ts.ScriptTarget.ES2022);
-  // Otherwise the line is in a template: text for a generated file.
+  // If no statement starts here, the line is part of a code generator's template.
   const isStatement = parsed.statements.some((node) => node.getStart(parsed) === at);
   let found = 0;
   const visit = (node: ts.Node): void => {
@@ -34,9 +34,8 @@ function isAlone({ file, text }: SourceFile, name: string, at: number): boolean 
 }
 
 /**
- * "file name" of each export that nobody uses: no file imports it, tests included, and its own file has it once. What
- * the published library passes on (`library.ts`) counts as used, and what stands for Node's modules in a browser tab: the
- * bundler puts it there.
+ * Returns the unused exports as "file name". Re-exports in `library.ts` count as uses. The browser shims for Node.js
+ * modules are skipped, because the bundler substitutes them.
  */
 export function unusedExports(sources: readonly SourceFile[]): readonly string[] {
   const used = new Set(sources.flatMap(importedNames));

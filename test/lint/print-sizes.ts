@@ -1,5 +1,5 @@
-// Prints the table of pkg/README.md: make size
-import { sizeRows, sourceSizes } from './program-sizes.ts';
+// Prints the size of each component for `make size`.
+import { sizeRows, sourceSizes } from './component-sizes.ts';
 import { readSources } from './source-tree.ts';
 
 const rounded = (lines: number | undefined): string =>
@@ -8,4 +8,4 @@ const rounded = (lines: number | undefined): string =>
 const rows = sizeRows(sourceSizes(readSources())).map(
   ([name, { lines, core }]) => `| ${name} | ${rounded(lines)} | ${rounded(core)} |\n`,
 );
-process.stdout.write(`| program | lines | without wings |\n|---|---|---|\n${rows.join('')}`);
+process.stdout.write(`| component | lines | without optional packages |\n|---|---|---|\n${rows.join('')}`);

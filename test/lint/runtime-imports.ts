@@ -1,10 +1,10 @@
 import path from 'node:path';
 import type { SourceFile } from './source-tree.ts';
 
-/** What is there in Node alone: its own modules, and packages that use them. */
+/** Node.js modules, and npm packages that need them. */
 const nodeOnly = /^(node:.*|commander|pino|pino-pretty|prom-client|ws)$/;
 
-/** Files and packages that run with this file. What `import type` names leaves nothing in a program. */
+/** Returns the files and packages that a file loads at run time. Type imports are skipped. */
 export function runtimeImports({ file, text }: Pick<SourceFile, 'file' | 'text'>): readonly string[] {
   const from = /^(?:import|export) (?!type )[^;]*? from '([^']*)'|^import '([^']*)'|\bimport\(\s*'([^']*)'/gm;
   return [...text.matchAll(from)].map(([, named, bare, dynamic]) => {
@@ -13,13 +13,13 @@ export function runtimeImports({ file, text }: Pick<SourceFile, 'file' | 'text'>
   });
 }
 
-/** All files that run when `starts` do, each with the one through which it was found first. */
+/** Returns the files that `starts` load transitively, each with its first importer. */
 export function reachedFrom(
   sources: readonly SourceFile[],
   starts: readonly string[],
 ): ReadonlyMap<string, string | undefined> {
   const byName = new Map(sources.map((source) => [source.file, source]));
-  // A map that grows while it is walked: each file once.
+  // Iterating a Map also visits the entries that are added on the way.
   const reached = new Map<string, string | undefined>(starts.map((file) => [file, undefined]));
   for (const file of reached.keys())
     for (const next of runtimeImports(byName.get(file) ?? { file, text: '' }))
@@ -27,16 +27,16 @@ export function reachedFrom(
   return reached;
 }
 
-/** Those of the reached files that import something of Node, each with the way to it. */
+/** Returns the reachable files that import a Node.js module, each with its import chain. */
 export function filesWithNode(sources: readonly SourceFile[], starts: readonly string[]): ReadonlyMap<string, string> {
   const reached = reachedFrom(sources, starts);
-  const wayTo = (file: string): string => {
+  const chainTo = (file: string): string => {
     const before = reached.get(file);
-    return before === undefined ? file : `${wayTo(before)} -> ${file}`;
+    return before === undefined ? file : `${chainTo(before)} -> ${file}`;
   };
   return new Map(
     sources
       .filter((source) => reached.has(source.file) && runtimeImports(source).some((name) => nodeOnly.test(name)))
-      .map(({ file }) => [file, wayTo(file)]),
+      .map(({ file }) => [file, chainTo(file)]),
   );
 }

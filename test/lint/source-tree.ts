@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import ts from 'typescript';
-import { rooms } from '../../pkg/layers.ts';
+import { packageRules } from '../../pkg/layers.ts';
 
 export const root = path.resolve(__dirname, '../..');
 
@@ -10,13 +10,13 @@ export interface SourceFile {
   /** Relative to the repository, with forward slashes. */
   readonly file: string;
   readonly text: string;
-  /** Files of ours that it imports, relative to the repository. */
+  /** The imported source files, relative to the repository. */
   readonly imports: readonly string[];
   /** Packages and node: modules. */
   readonly packages: readonly string[];
 }
 
-/** Files that git knows or would add. */
+/** Lists the tracked files, and the untracked ones that Git does not ignore. */
 export function listFiles(pattern: RegExp): readonly string[] {
   const listing = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard'], {
     cwd: root,
@@ -33,7 +33,7 @@ export function isTest(file: string): boolean {
   return /\.(test|contract)\.ts$/.test(file) || file.startsWith('test/') || /\/(testing|testdata)\//.test(file);
 }
 
-/** Every import, type imports and dynamic ones included. */
+/** Reads all sources with their imports, including type imports and dynamic imports. */
 export function readSources(): readonly SourceFile[] {
   return listFiles(/^(pkg|cmd|test|deploy|proto)\/.*\.tsx?$/).map((file) => {
     const text = readFileSync(path.join(root, file), 'utf8');
@@ -52,21 +52,29 @@ export interface Export {
   /** `function`, `const`, `interface` ... */
   readonly form: string;
   readonly name: string;
-  /** Where its line begins in the text. */
+  /** The offset of the declaration in the file. */
   readonly index: number;
 }
 
-/** What the lines of a file export; those of templates for generated files are among them. */
+/** Finds exports by their lines, so exports in a code generator's templates are included. */
 export function exportsOf({ text }: Pick<SourceFile, 'text'>): readonly Export[] {
   const lines = text.matchAll(/^export (?:async |abstract )?(function\*?|class|const|let|interface|type) (\w+)/gm);
   return [...lines].map(({ 1: form = '', 2: name = '', index }) => ({ form, name, index }));
 }
 
-/** The row of pkg/layers.ts that a file belongs to: the longest one that is a prefix of its path. */
-export function roomOf(file: string): string | undefined {
-  return Object.keys(rooms)
-    .filter((room) => file === room || file.startsWith(`${room}/`))
+/** Returns the package in pkg/layers.ts whose path is the longest prefix of `file`. */
+export function packageOf(file: string): string | undefined {
+  return Object.keys(packageRules)
+    .filter((rule) => file === rule || file.startsWith(`${rule}/`))
     .sort((a, b) => b.length - a.length)[0];
+}
+
+/** Directories that hold several independent components. */
+const groups = /^pkg\/(addons\/[^/]+|etcd\/(raft|client|ctl)|cri\/[^/]+|embedded\/(simulator|browser))(?=\/|$)/;
+
+/** Returns the component that a path belongs to, such as `pkg/kubelet` for `pkg/kubelet/volumes`. */
+export function componentOf(file: string): string {
+  return groups.exec(file)?.[0] ?? file.split('/').slice(0, 2).join('/');
 }
 
 export interface FunctionSize {
@@ -75,7 +83,7 @@ export interface FunctionSize {
   readonly statements: number;
 }
 
-/** Every function, method and arrow function of a file with its statements, those of the functions inside it included. */
+/** Counts the statements of each function in a file, including those of nested functions. */
 export function functionSizes(source: SourceFile): readonly FunctionSize[] {
   const parsed = ts.createSourceFile(source.file, source.text, ts.ScriptTarget.ES2022, true);
   const found: FunctionSize[] = [];

@@ -1,34 +1,31 @@
-import { allowedDoubleNames } from './allowed-double-names.ts';
-import { doubleNames } from './double-names.ts';
+import { allowedDuplicateNames } from './allowed-duplicate-names.ts';
+import { duplicateNames } from './duplicate-names.ts';
 import { readSources, type SourceFile } from './source-tree.ts';
 
-const found = doubleNames(readSources());
+const found = duplicateNames(readSources());
 const allowed = new Map(
-  allowedDoubleNames
+  allowedDuplicateNames
     .flatMap(({ names }) => names.split(/\s+/).filter((row) => row !== ''))
     .map((row) => row.split(':'))
     .map(([name = '', files = '2']) => [name, Number(files)]),
 );
 
-test('one name stands for one thing', () => {
+test('related packages do not export the same name', () => {
   const added = [...found].filter(([name, files]) => files.length > (allowed.get(name) ?? 1));
   expect(
-    added.map(
-      ([name, files]) =>
-        `${name} is exported by ${files.join(' and ')}: import it if it is the same, find another name if it is not`,
-    ),
+    added.map(([name, files]) => `${name} is exported by ${files.join(' and ')}: share the code, or rename one`),
   ).toEqual([]);
 });
 
-test('the list of allowed names has none that is exported less often', () => {
+test('the list of allowed duplicates has no stale entries', () => {
   const gone = [...allowed].filter(([name, files]) => (found.get(name)?.length ?? 1) < files);
-  expect(gone.map(([name]) => `${name}: now in ${found.get(name)?.length ?? 1}, correct the list`)).toEqual([]);
+  expect(gone.map(([name]) => `${name}: now in ${found.get(name)?.length ?? 1}, update the list`)).toEqual([]);
 });
 
 const source = (file: string, text: string): SourceFile => ({ file, text, imports: [], packages: [] });
 
-test('names of kinds and commands in their tables, what each program has and parts of pages do not count', () => {
-  const names = doubleNames([
+test('ignores tables of kinds and commands, entry points and UI components', () => {
+  const names = duplicateNames([
     source('pkg/api/kinds/core/pod.ts', 'export const pod = 1;\nexport function podErrors() {}\n'),
     source('pkg/api/pod.ts', 'export const pod = 2;\nexport type podErrors = string;\n'),
     source('pkg/api/pod.test.ts', 'export const pod = 3;\n'),
@@ -43,9 +40,9 @@ test('names of kinds and commands in their tables, what each program has and par
   ]);
 });
 
-test('names count where one room may import the other, and not where nobody meets both', () => {
+test('reports a duplicate only if one package may import the other', () => {
   const place = 'export interface Place {}\n';
   const [dns, scheduler, base] = ['pkg/addons/dns/place.ts', 'pkg/scheduler/place.ts', 'pkg/base/place.ts'] as const;
-  expect([...doubleNames([source(dns, place), source(scheduler, place)])]).toEqual([]);
-  expect([...doubleNames([source(dns, place), source(base, place)])]).toEqual([['Place', [dns, base]]]);
+  expect([...duplicateNames([source(dns, place), source(scheduler, place)])]).toEqual([]);
+  expect([...duplicateNames([source(dns, place), source(base, place)])]).toEqual([['Place', [dns, base]]]);
 });

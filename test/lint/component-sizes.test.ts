@@ -1,7 +1,7 @@
-import { sizeRows, sourceSizes } from './program-sizes.ts';
+import { sizeRows, sourceSizes } from './component-sizes.ts';
 import type { SourceFile } from './source-tree.ts';
 
-test('a program is what runs in it: no types alone, nothing generated, each file once; its core has no wings', () => {
+test('counts each imported file once, and skips type imports, generated code and optional packages', () => {
   const source = (file: string, text: string): SourceFile => ({ file, text, imports: [], packages: [] });
   const sizes = sourceSizes([
     source(
@@ -19,7 +19,7 @@ const { late } = await import('../../pkg/late.ts');
     source('pkg/of-wing.ts', 'export const ofWing = 1;\n'),
     source(
       'pkg/shared.ts',
-      "import { made } from './generated/made.ts';\nimport './vpa/owners.ts';\nexport const shared = 1;\n",
+      "import { made } from './generated/made.ts';\nimport './addons/vpa/owners.ts';\nexport const shared = 1;\n",
     ),
     source('pkg/late.ts', "import { shared } from './shared.ts';\n"),
     source('pkg/types.ts', 'export type T = string;\n'),
@@ -28,7 +28,7 @@ const { late } = await import('../../pkg/late.ts');
   expect(sizeRows(sizes)).toEqual([
     ['one', { lines: 12, core: 9 }],
     ['vpa', { lines: 4 }],
-    ['all programs together', { lines: 13, core: 10 }],
+    ['all components together', { lines: 13, core: 10 }],
     ['tests and tools', { lines: 2 }],
   ]);
 });

@@ -1,14 +1,14 @@
-// Type-checks the given folders and what they import: node test/lint/check-room.mjs pkg/etcd/raft [pkg/etcd ...]
+// Type-checks the given directories and what they import: node test/lint/typecheck-directory.mjs pkg/etcd/raft [pkg/etcd ...]
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 
-const rooms = process.argv.slice(2).map((room) => room.replace(/\/+$/, ''));
-if (rooms.length === 0) {
-  console.error('usage: npm run check -- FOLDER...');
+const directories = process.argv.slice(2).map((directory) => directory.replace(/\/+$/, ''));
+if (directories.length === 0) {
+  console.error('usage: npm run check -- DIRECTORY...');
   process.exit(2);
 }
-const name = rooms.join('+').replaceAll('/', '-');
+const name = directories.join('+').replaceAll('/', '-');
 mkdirSync('.cache/tsc', { recursive: true });
 const config = path.join('.cache/tsc', `${name}.json`);
 writeFileSync(
@@ -16,7 +16,7 @@ writeFileSync(
   JSON.stringify({
     extends: '../../tsconfig.json',
     compilerOptions: { tsBuildInfoFile: `./${name}.tsbuildinfo` },
-    include: rooms.map((room) => path.posix.join('../..', room)),
+    include: directories.map((directory) => path.posix.join('../..', directory)),
   }),
 );
 const result = spawnSync(

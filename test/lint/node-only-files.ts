@@ -1,9 +1,8 @@
 /**
- * Files that the control plane within a process (pkg/embedded/core.ts) reaches, and that import something that only Node
- * has. A browser tab needs a stand-in for each. The list may only get shorter: a new file gets what it needs as an
- * argument.
+ * Files of the embedded control plane that import a Node.js module, for which the playground needs a shim. Do not add
+ * to the list: pass the dependency as an argument.
  */
-export const nodeInPlane: readonly string[] = [
+export const nodeOnlyFiles: readonly string[] = [
   'pkg/apiserver/answers/gzip-stream.ts',
   'pkg/apiserver/answers/write-response.ts',
   'pkg/apiserver/audit/node-disk.ts',

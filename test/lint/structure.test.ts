@@ -1,25 +1,22 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { rooms, wiring } from '../../pkg/layers.ts';
+import { packageRules, wiring } from '../../pkg/layers.ts';
 import { filesWithNode } from './runtime-imports.ts';
-import { functionSizes, isGenerated, isTest, listFiles, readSources, roomOf, root } from './source-tree.ts';
+import { functionSizes, isGenerated, isTest, listFiles, readSources, packageOf, root } from './source-tree.ts';
 
 const sources = readSources();
-/** Of a source; a test may be longer, since tables of cases read from top to bottom. */
+/** Tests may be longer than other sources, because they hold tables of cases. */
 const fileLinesMax = 600;
 const testLinesMax = 900;
-/** Statements, not lines: the formatter decides how many lines a statement takes. */
+/** Counts statements, because the formatter decides how many lines a statement takes. */
 const functionStatementsMax = 60;
 
-/** Fails with one line a finding, so that the message is the to-do list. */
+/** Fails with one line per finding. */
 function expectNone(findings: readonly string[]): void {
   expect(findings).toEqual([]);
 }
 
-/** `pkg/kubelet` of `pkg/kubelet/volumes`. */
-const houseOf = (room: string): string => room.split('/').slice(0, 2).join('/');
-
-/** The loops of a graph, each as the names along it. */
+/** Returns the cycles of a graph, each as a path of names. */
 function cyclesIn(graph: ReadonlyMap<string, readonly string[]>): readonly string[] {
   const state = new Map<string, 'open' | 'closed'>();
   const cycles: string[] = [];
@@ -37,56 +34,56 @@ function cyclesIn(graph: ReadonlyMap<string, readonly string[]>): readonly strin
   return cycles;
 }
 
-describe('the house', () => {
-  test('imports go down only, as pkg/layers.ts says', () => {
+function mayImport(file: string, from: string, to: string): boolean {
+  const [importer, imported] = [packageRules[from], packageRules[to]];
+  if (importer === undefined || imported === undefined) return false;
+  if (to === from || importer.uses.includes(to)) return true;
+  if (imported.optional !== undefined && wiring.includes(file)) return true;
+  return importer.uses.includes('*') && imported.layer < importer.layer;
+}
+
+describe('the source tree', () => {
+  test('imports follow pkg/layers.ts', () => {
     expectNone(
       sources
-        .filter(({ file }) => !isTest(file))
+        .filter(({ file }) => !isTest(file) && file !== 'pkg/layers.ts')
         .flatMap(({ file, imports }) => {
-          const from = roomOf(file);
-          if (from === undefined)
-            return file === 'pkg/layers.ts'
-              ? []
-              : [`${file} is in no room of pkg/layers.ts: add a row, or move it into a room`];
-          const uses = rooms[from]?.uses ?? [];
-          return imports.flatMap((target) => {
-            const to = roomOf(target);
-            const isBuiltIn = rooms[to ?? '']?.wing !== undefined && wiring.includes(file);
-            if (to === undefined || to === from || isBuiltIn || uses.includes('*') || uses.includes(to)) return [];
-            return [
-              `${file} imports ${target}: ${from} may use only ${uses.join(', ')}. Pass what it needs as an argument, or move the shared part down into one of those`,
-            ];
-          });
+          const from = packageOf(file);
+          if (from === undefined) return [`${file} belongs to no package of pkg/layers.ts: add a rule`];
+          return imports
+            .filter((target) => !mayImport(file, from, packageOf(target) ?? from))
+            .map((target) => `${file} imports ${target}: pass it as an argument, or move it to a lower layer`);
         }),
     );
   });
 
-  test('a room uses only rooms of lower layers, or of its own house', () => {
+  test('a package uses only lower layers, or its own top-level directory', () => {
+    const directoryOf = (name: string): string => name.split('/').slice(0, 2).join('/');
     expectNone(
-      Object.entries(rooms).flatMap(([name, room]) =>
-        room.uses
+      Object.entries(packageRules).flatMap(([name, rule]) =>
+        rule.uses
           .filter((use) => use !== '*')
           .flatMap((use) => {
-            const used = rooms[use];
-            if (used === undefined) return [`${name} uses ${use}, which has no row`];
-            return used.layer < room.layer ||
-              houseOf(use) === houseOf(name) ||
-              (room.layer === used.layer && room.layer < 3)
+            const used = packageRules[use];
+            if (used === undefined) return [`${name} uses ${use}, which has no rule`];
+            // Libraries may use other libraries of their layer. Components may not use other components.
+            const isSibling = rule.layer < 3 || directoryOf(use) === directoryOf(name);
+            return used.layer < rule.layer || (used.layer === rule.layer && isSibling)
               ? []
-              : [`${name} (layer ${room.layer}) uses ${use} (layer ${used.layer})`];
+              : [`${name} (layer ${rule.layer}) uses ${use} (layer ${used.layer})`];
           }),
       ),
     );
   });
 
-  test('no import cycle between files or between rooms, type imports counted', () => {
+  test('files and packages have no import cycles, including type imports', () => {
     // Generated types of different API groups refer to one another, as the API itself does.
     const files = new Map(sources.map(({ file, imports }) => [file, imports]));
     expectNone(cyclesIn(files).filter((cycle) => !cycle.split(' -> ').every(isGenerated)));
-    expectNone(cyclesIn(new Map(Object.entries(rooms).map(([name, { uses }]) => [name, uses]))));
+    expectNone(cyclesIn(new Map(Object.entries(packageRules).map(([name, { uses }]) => [name, uses]))));
   });
 
-  test('nothing is named after having no name', () => {
+  test('no file is named util, helper, common or misc', () => {
     const bad = /(^|[/.-])(utils?|helpers?|common|misc)([/.-]|$)/;
     expectNone(
       listFiles(/^(pkg|cmd|test|deploy|proto)\//)
@@ -95,10 +92,10 @@ describe('the house', () => {
     );
   });
 
-  test('pure rooms touch nothing outside', () => {
+  test('pure packages use no clock, randomness or process state', () => {
     expectNone(
       sources
-        .filter(({ file }) => rooms[roomOf(file) ?? '']?.pure === true && !isTest(file))
+        .filter(({ file }) => packageRules[packageOf(file) ?? '']?.pure === true && !isTest(file))
         .flatMap(({ file, text }) =>
           [
             ...text.matchAll(
@@ -109,24 +106,25 @@ describe('the house', () => {
     );
   });
 
-  test('pure rooms reach nothing of Node, through other files neither', () => {
-    const pure = sources.map(({ file }) => file).filter((file) => rooms[roomOf(file) ?? '']?.pure && !isTest(file));
+  test('pure packages import no Node.js module, directly or indirectly', () => {
+    const pure = sources
+      .map(({ file }) => file)
+      .filter((file) => packageRules[packageOf(file) ?? '']?.pure && !isTest(file));
     expectNone(
       [...filesWithNode(sources, pure).values()].map(
-        (way) => `${way} imports what only Node has: a pure room gets values, or a function, and returns values`,
+        (chain) => `${chain} imports a Node.js module: pass values or functions instead`,
       ),
     );
   });
 
   test('every package has a README', () => {
-    const folders = ['pkg', 'cmd']
-      .flatMap((top) => readdirSync(path.join(root, top)).map((name) => `${top}/${name}`))
-      .filter((folder) => statSync(path.join(root, folder)).isDirectory());
+    const directories = readdirSync(path.join(root, 'pkg'))
+      .map((name) => `pkg/${name}`)
+      .filter((directory) => statSync(path.join(root, directory)).isDirectory());
     expectNone(
-      folders
-        .filter((folder) => !/^(pkg\/decisions|cmd\/.*)$/.test(folder))
-        .filter((folder) => !existsSync(path.join(root, folder, 'README.md')))
-        .map((folder) => `${folder} has no README.md`),
+      directories
+        .filter((directory) => !existsSync(path.join(root, directory, 'README.md')))
+        .map((directory) => `${directory} has no README.md`),
     );
   });
 
@@ -141,7 +139,7 @@ describe('the house', () => {
             : functionSizes(source).filter((row) => row.statements > functionStatementsMax);
           return [
             ...(lines > (isTest(source.file) ? testLinesMax : fileLinesMax)
-              ? [`${source.file} has ${lines} lines: split it by idea`]
+              ? [`${source.file} has ${lines} lines: split it`]
               : []),
             ...large.map(
               (row) => `${source.file}:${row.line} ${row.name} has ${row.statements} statements: split it by step`,
@@ -154,11 +152,11 @@ describe('the house', () => {
   test('only pkg/api/yaml parses YAML', () => {
     // The first bundles the package for the browser; the second edits a kubeconfig and keeps its comments.
     const exceptions = ['pkg/embedded/browser/lazy/yaml.ts', 'pkg/cluster/named/kubeconfig-text.ts'];
-    const mayImport = (file: string): boolean =>
+    const mayParse = (file: string): boolean =>
       isTest(file) || /^(test|pkg\/api\/yaml)\//.test(file) || exceptions.includes(file);
     expectNone(
       sources
-        .filter(({ file }) => !mayImport(file))
+        .filter(({ file }) => !mayParse(file))
         .filter(({ text }) =>
           /(from |import\(|require\()'(js-)?yaml'/.test(text.replace("import { stringify } from 'yaml'", '')),
         )
@@ -179,7 +177,7 @@ describe('the house', () => {
     );
   });
 
-  test('every stop of docs/development/tour.md is where the page says', () => {
+  test('each function in docs/development/tour.md exists', () => {
     const tour = readFileSync(path.join(root, 'docs/development/tour.md'), 'utf8')
       .split('\n')
       .filter((line) => line.startsWith('- '));
@@ -190,14 +188,14 @@ describe('the house', () => {
         const text =
           existsSync(path.join(root, file)) && file !== '' ? readFileSync(path.join(root, file), 'utf8') : undefined;
         if (text === undefined) return [`no such file: ${line}`];
-        // A definition, not a call: behind "function" or "class", or as a method at the start of its line.
+        // Matches a definition: after "function" or "class", or a method at the start of a line.
         const defined = new RegExp(`(function|class) ${name}\\b|^  (async )?${name}(<[^>]*>)?\\(`, 'm').test(text);
-        return defined ? [] : [`${file} defines no ${name}: say in docs/development/tour.md where this step is now`];
+        return defined ? [] : [`${file} defines no ${name}: update docs/development/tour.md`];
       }),
     );
   });
 
-  test('every function that a step names is where it says', () => {
+  test('each function that the request trace links to exists', () => {
     const named = sources.flatMap(({ file, text }) =>
       file.endsWith('.test.ts') ? [] : [...text.matchAll(/'(pkg\/[^'#\s]+\.ts)#(\w+)'/g)],
     );
@@ -211,7 +209,7 @@ describe('the house', () => {
     );
   });
 
-  test('nothing names a machine of ours', () => {
+  test('no file contains the path of this checkout', () => {
     const ours = [root, path.join(path.dirname(root), 'shared')];
     const texts = listFiles(/\.(ts|mjs|cjs|sh|md|json|yaml|proto)$|Makefile$|\.ci\/run$/);
     expectNone(
