@@ -7,14 +7,14 @@ import { runMain } from '../../pkg/base/main.ts';
 import { OptionError, parseOptions, type OptionRow } from '../../pkg/base/options.ts';
 import { findSite, SiteServer, siteRoot } from '../../pkg/embedded/browser/site-server.ts';
 
-/** Browsers keep a cluster for one address, port included: the same one each time brings it back. */
+/** Browser storage is per origin, port included. A fixed default port restores the cluster of the last visit. */
 const usualPort = 8136;
 
 const rows: readonly OptionRow[] = [
   {
     name: 'port',
     type: 'int',
-    prose: `Port of 127.0.0.1; default: ${usualPort}, or any free one if that is taken. A browser keeps a cluster for each port.`,
+    prose: `Listen on this port of 127.0.0.1. Defaults to ${usualPort}, or a free port if that is in use. The browser stores one cluster per port.`,
   },
 ];
 
@@ -29,7 +29,7 @@ async function listen(wanted: number | undefined): Promise<Server> {
     return await listenAt(wanted ?? usualPort);
   } catch (err) {
     if (wanted === undefined && errorCode(err) === 'EADDRINUSE') return listenAt(0);
-    throw new OptionError(`--port: 127.0.0.1:${wanted ?? usualPort} cannot be listened on: ${errorMessage(err)}`);
+    throw new OptionError(`--port: cannot listen on 127.0.0.1:${wanted ?? usualPort}: ${errorMessage(err)}`);
   }
 }
 
@@ -39,7 +39,7 @@ export async function main(argv: readonly string[]): Promise<void> {
       name: 'coxswain play',
       version: '1.36.0',
       prose:
-        'Serves a page with a cluster in it, until it is ended. The cluster runs in the browser, which keeps it: no container, and nothing on this machine.',
+        'Serve the playground: a Kubernetes cluster with simulated containers that runs and is stored in your browser.',
       rows,
     },
     argv,
@@ -47,7 +47,7 @@ export async function main(argv: readonly string[]): Promise<void> {
   const site = findSite(__dirname);
   if (site === undefined)
     throw new Error(
-      `this installation has no playground in ${__dirname}; in a clone, build it with "npx tsx deploy/build/build-site.ts"`,
+      `playground files not found in ${__dirname}; in a source checkout, build them with "npx tsx deploy/build/build-site.ts"`,
     );
   const given = options.optional('port');
   const socket = await listen(given === undefined ? undefined : options.int('port'));

@@ -1,4 +1,4 @@
-/** Writes a static site into dist/site: the page, with a cluster in a worker of the visitor's browser. */
+/** Builds the playground into dist/site: the dashboard plus a control plane that runs in a web worker. */
 import { readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { writeSite } from './write-site.ts';
@@ -12,7 +12,7 @@ const compressed = (names: Iterable<string>): string => {
   return `${Math.round(bytes / 1000)} KB`;
 };
 
-/** A script with those that it imports at once. */
+/** Returns a script and its transitive static imports. */
 function withImports(name: string, known = new Set<string>()): ReadonlySet<string> {
   if (known.has(name)) return known;
   known.add(name);
@@ -32,7 +32,7 @@ async function buildSite(): Promise<void> {
   const cluster = names.filter((name) => name.startsWith('cluster-'));
   const later = names.filter((name) => !page.includes(name) && !cluster.includes(name));
   process.stdout.write(
-    `${site}, compressed: the page ${compressed(page)}, its cluster ${compressed(cluster)}, and ${compressed(later)} that come when they are needed\n`,
+    `${site} (gzipped): dashboard ${compressed(page)}, cluster ${compressed(cluster)}, loaded on demand ${compressed(later)}\n`,
   );
 }
 

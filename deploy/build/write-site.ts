@@ -6,14 +6,17 @@ import { bundleForBrowser } from '../../pkg/embedded/browser/bundle.ts';
 
 const hashOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 8).toUpperCase();
 
-/** Returns the name of the file, which changes with the text. */
+/** Writes a script under a content-hashed file name, and returns that name. */
 function writeScript(site: string, name: string, text: string): string {
   const file = `${name}-${hashOf(text)}.js`;
   writeFileSync(`${site}/${file}`, text);
   return file;
 }
 
-/** The page names the worker. A server of static files may send no headers, and the one that forbids frames is no other way. */
+/**
+ * Adds the worker's file name and the Content-Security-Policy to index.html, because a static host may not send
+ * headers. `frame-ancestors` is left out: it is not valid in a meta tag.
+ */
 function changeIndex(site: string, worker: string): void {
   const policy = securityPolicy.replace(/; frame-ancestors [^;]*/, '');
   const index = readFileSync(`${site}/index.html`, 'utf8')
@@ -22,15 +25,15 @@ function changeIndex(site: string, worker: string): void {
   writeFileSync(`${site}/index.html`, index);
 }
 
-/** Writes the site into an empty folder: the page of dist/page, and the cluster behind it. */
+/** Writes the playground into an empty directory: the dashboard from dist/page and the control plane's worker. */
 export async function writeSite(site: string): Promise<void> {
   cpSync('dist/page', site, { recursive: true });
-  const apart = {
+  const lazy = {
     schemaDocs: writeScript(site, 'docs', await bundleForBrowser('pkg/embedded/browser/lazy/schema-docs.ts')),
     yaml: writeScript(site, 'yaml', await bundleForBrowser('pkg/embedded/browser/lazy/yaml.ts')),
     re2js: writeScript(site, 'patterns', await bundleForBrowser('pkg/embedded/browser/lazy/re2js.ts')),
   };
-  changeIndex(site, writeScript(site, 'cluster', await bundleForBrowser('pkg/embedded/browser/worker.ts', apart)));
+  changeIndex(site, writeScript(site, 'cluster', await bundleForBrowser('pkg/embedded/browser/worker.ts', lazy)));
   const files = readdirSync(site);
   const version = hashOf(files.map((name) => readFileSync(`${site}/${name}`, 'utf8')).join(''));
   await build({

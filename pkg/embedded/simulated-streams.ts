@@ -79,7 +79,7 @@ function forwardPorts(socket: Duplex, path: string, nodes: SimulatedNodes): void
     if (data === undefined || error === undefined) return;
     pairs.delete(id);
     error.resume();
-    if (nodes.find(namespace, name)?.containers.served(port) === undefined) {
+    if (nodes.find(namespace, name)?.containers.handler(port) === undefined) {
       error.end(`error forwarding port ${port} to pod: dial tcp4 127.0.0.1:${port}: connect: connection refused`);
       data.resume().end();
       return;
@@ -98,7 +98,7 @@ async function serveClient(
   { port, namespace, name }: { readonly port: number; readonly namespace: string; readonly name: string },
   nodes: SimulatedNodes,
 ): Promise<void> {
-  const serve = nodes.find(namespace, name)?.containers.served(port);
+  const serve = nodes.find(namespace, name)?.containers.handler(port);
   if (serve === undefined) {
     response.destroy();
     return;

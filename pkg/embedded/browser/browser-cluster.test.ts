@@ -20,7 +20,7 @@ const clientOf = ({ transport }: BrowserCluster): ApiClient =>
 async function until(holds: () => boolean): Promise<void> {
   const deadline = Date.now() + 20_000;
   while (!holds()) {
-    if (Date.now() > deadline) throw new Error('it did not come');
+    if (Date.now() > deadline) throw new Error('timed out waiting for the condition');
     await new Promise((resolve) => setTimeout(resolve, 20));
   }
 }
@@ -28,7 +28,7 @@ async function until(holds: () => boolean): Promise<void> {
 const services = '/api/v1/namespaces/default/services';
 const widgets = '/apis/example.com/v1/namespaces/default/widgets';
 
-/** A resource whose objects the store translates: its descriptions hold functions. */
+/** Creates a custom resource. Its storage descriptor holds functions, which IndexedDB cannot store. */
 async function createWidget(client: ApiClient): Promise<void> {
   const schema = { openAPIV3Schema: { type: 'object', properties: { size: { type: 'integer' } } } };
   await client.create(customResourceDefinitions, {
@@ -53,9 +53,9 @@ async function createWidget(client: ApiClient): Promise<void> {
     }
 }
 
-test('what was saved last brings everything back, and the time with it', async () => {
+test('restores all objects and the clock from the last saved state', async () => {
   const saved: SavedState[] = [];
-  // As a browser's database does: it refuses functions.
+  // Like IndexedDB, structuredClone rejects functions.
   const save = (state: SavedState): Promise<void> => Promise.resolve(void saved.push(structuredClone(state)));
   cluster = await startBrowserCluster({ save });
   await createWidget(clientOf(cluster));
@@ -69,23 +69,23 @@ test('what was saved last brings everything back, and the time with it', async (
 
   cluster = await startBrowserCluster({ from: saved.at(-1) });
   let aheadMs = 0;
-  cluster.followTime((ms) => (aheadMs = ms));
+  cluster.watchClockOffset((ms) => (aheadMs = ms));
   expect(aheadMs).toBeGreaterThan(hourMs / 2);
   expect(await clientOf(cluster).raw('GET', `${widgets}/w`)).toMatchObject({ size: 3 });
-  // The server still knows which ports of the nodes are taken.
+  // Node port allocations are restored too.
   const taken = { metadata: { name: 'other' }, spec: { type: 'NodePort', ports: spec?.ports } };
   await expect(clientOf(cluster).raw('POST', services, taken)).rejects.toThrow('provided port is already allocated');
 }, 60_000);
 
-test('a browser that keeps nothing is not asked again', async () => {
-  let asked = 0;
+test('stops saving after the first failure', async () => {
+  let requested = 0;
   cluster = await startBrowserCluster({
     save: () => {
-      asked++;
+      requested++;
       return Promise.reject(new Error('the disk is full'));
     },
   });
-  await until(() => asked > 0);
+  await until(() => requested > 0);
   await clientOf(cluster).create(namespaces, {
     apiVersion: 'v1',
     kind: 'Namespace',
@@ -93,5 +93,5 @@ test('a browser that keeps nothing is not asked again', async () => {
     spec: {},
   });
   await new Promise((resolve) => setTimeout(resolve, 700));
-  expect(asked).toBe(1);
+  expect(requested).toBe(1);
 }, 60_000);

@@ -4,84 +4,86 @@ import type { InProcessSocket } from '../simulator/in-process-socket.ts';
 import { packLink } from './cluster-link.ts';
 import { initialSnapshot } from './initial-snapshot.ts';
 import { RunningClock } from './running-clock.ts';
-import { savedStateOf, snapshotOf, type SavedState } from './saved-state.ts';
+import { toSavedState, fromSavedState, type SavedState } from './saved-state.ts';
 import { startBrowserControlPlane, type BrowserControlPlane } from './browser-control-plane.ts';
 
 const nodes = 3;
 
-/** What changes later than this before the tab is closed may be lost. */
+/** Interval between saves. Changes made within this time before the tab closes may be lost. */
 const saveEveryMs = 300;
 
-/** A cluster that people play with. Its time goes on by itself, and can be ahead of the computer's. */
+/** The playground's cluster. Its clock runs in real time and can be moved ahead of the system clock. */
 export interface BrowserCluster {
-  /** Requests of the user who made the cluster, and may do everything. */
+  /** Sends requests as the cluster administrator. */
   readonly transport: Transport;
-  /** Joins that user with a container, for `exec` and `attach`. Rejects if it does not run. */
+  /** Opens an `exec` or `attach` stream as the cluster administrator. Rejects if the container is not running. */
   openSocket(path: string): Promise<InProcessSocket>;
-  /** Tells how far its time is ahead, now and whenever that changes. Returns what ends it. */
-  followTime(listener: (aheadMs: number) => void): () => void;
-  /** What would have happened by then has happened when it resolves. */
+  /**
+   * Reports the cluster clock's offset from the system clock, now and on every change. Returns an unsubscribe function.
+   */
+  watchClockOffset(listener: (aheadMs: number) => void): () => void;
+  /** Moves the clock ahead. Resolves after all timers that became due have run. */
   advance(ms: number): Promise<void>;
-  /** Its state, as a text for an address. */
+  /** Returns the cluster's state, encoded for use in a URL. */
   link(): Promise<string>;
-  /** Makes it a new cluster. Whoever watches sees everything being deleted. */
-  startOver(): Promise<void>;
+  /** Resets the cluster to its initial state. Watchers receive a deletion for every object. */
+  reset(): Promise<void>;
   stop(): Promise<void>;
 }
 
 export interface BrowserClusterOptions {
-  /** What to begin with; a new cluster otherwise. */
+  /** The state to restore. Defaults to a new cluster. */
   readonly from?: SavedState | undefined;
-  /** Called again and again while something changes, one call at a time. When it fails, nothing is saved any more. */
+  /** Called after changes, never concurrently. It is not called again after it fails. */
   readonly save?: (state: SavedState) => Promise<void>;
-  /** The computer's. */
+  /** The system clock. */
   readonly clock?: Clock;
 }
 
-/** Calls `save` after each change, until it fails or the returned function is called. */
+/** Polls for changes and calls `save`, until `save` fails or the returned function is called. */
 function saveChanges(clock: Clock, changes: () => number, save: () => Promise<void>): () => void {
   let saved = -1;
-  const look = async (): Promise<void> => {
+  const poll = async (): Promise<void> => {
     const now = changes();
     if (now !== saved) await save();
     saved = now;
     timer = clock.after(saveEveryMs, next);
   };
-  const next = (): void => void look().catch(() => undefined);
+  const next = (): void => void poll().catch(() => undefined);
   let timer = clock.after(saveEveryMs, next);
   return () => timer.cancel();
 }
 
 export async function startBrowserCluster(options: BrowserClusterOptions = {}): Promise<BrowserCluster> {
-  const { from, save, clock: computer = new SystemClock() } = options;
+  const { from, save, clock: systemClock = new SystemClock() } = options;
   const listeners = new Set<(aheadMs: number) => void>();
-  const aheadMs = (): number => clock.nowMs() - computer.nowMs();
-  /** Changes that no request has made. */
-  let moves = 0;
-  const moved = (): void => {
-    moves++;
+  const aheadMs = (): number => clock.nowMs() - systemClock.nowMs();
+  /** Counts clock jumps and resets, which change the state without an API write. */
+  let clockChanges = 0;
+  const onClockChange = (): void => {
+    clockChanges++;
     for (const listener of listeners) listener(aheadMs());
   };
-  // No object is from the future.
-  const clock = new RunningClock(computer, Math.max(computer.nowMs(), from?.nowMs ?? 0), moved);
+  // Start no earlier than the saved time, so that no object has a timestamp in the future.
+  const clock = new RunningClock(systemClock, Math.max(systemClock.nowMs(), from?.nowMs ?? 0), onClockChange);
   const plane: BrowserControlPlane = await startBrowserControlPlane({
     nodes,
     containers: 'played',
     clock,
-    ...(from !== undefined && { from: snapshotOf(from) }),
+    ...(from !== undefined && { from: fromSavedState(from) }),
   });
   const transport = plane.transport('kubernetes-admin', 'system:masters');
-  const state = (): SavedState => savedStateOf(plane.snapshot(), clock.nowMs());
+  const state = (): SavedState => toSavedState(plane.snapshot(), clock.nowMs());
   const stopSaving =
     save === undefined
       ? () => undefined
       : saveChanges(
-          computer,
-          () => plane.faults.writes + moves,
+          systemClock,
+          () => plane.faults.writes + clockChanges,
           () => save(state()),
         );
   let last: Promise<void> = Promise.resolve();
-  const inTurn = (work: () => Promise<void>): Promise<void> => {
+  const serialize = (work: () => Promise<void>): Promise<void> => {
     const done = last.then(work);
     last = done.catch(() => undefined);
     return done;
@@ -89,20 +91,20 @@ export async function startBrowserCluster(options: BrowserClusterOptions = {}): 
   return {
     transport,
     openSocket: (path) => plane.openSocket(transport, path),
-    followTime: (listener) => {
+    watchClockOffset: (listener) => {
       listeners.add(listener);
       listener(aheadMs());
       return () => listeners.delete(listener);
     },
-    advance: (ms) => inTurn(() => plane.advance(ms)),
+    advance: (ms) => serialize(() => plane.advance(ms)),
     link: async () => {
-      const plain = await initialSnapshot(nodes, clock.nowMs());
-      return packLink(savedStateOf(plane.snapshot(), clock.nowMs(), plain));
+      const baseline = await initialSnapshot(nodes, clock.nowMs());
+      return packLink(toSavedState(plane.snapshot(), clock.nowMs(), baseline));
     },
-    startOver: () =>
-      inTurn(async () => {
+    reset: () =>
+      serialize(async () => {
         await plane.restore(await initialSnapshot(nodes, clock.nowMs()));
-        moved();
+        onClockChange();
       }),
     stop: async () => {
       stopSaving();

@@ -6,29 +6,29 @@ import { bundleForBrowser } from './bundle.ts';
 import { createWorkerContext } from './testing/worker-context.ts';
 import { startBrowserControlPlane } from './browser-control-plane.ts';
 
-// Node counts listeners, browsers do not.
+// Node.js warns about many event listeners; browsers do not.
 beforeAll(() => setMaxListeners(0));
 afterAll(async () => {
   setMaxListeners(10);
   await stop();
 });
 
-/** Runs an exported function of an entry where there is nothing of Node. */
-async function inTab<T>(entry: string, call: string): Promise<T> {
+/** Bundles an entry point and calls one of its exports in a context without Node.js APIs. */
+async function runInWorker<T>(entry: string, call: string): Promise<T> {
   const { context, close } = createWorkerContext();
   try {
     vm.runInContext(await bundleForBrowser(path.join(__dirname, 'testing', entry)), context);
-    return (await vm.runInContext(`tab.${call}`, context)) as T;
+    return (await vm.runInContext(`bundle.${call}`, context)) as T;
   } finally {
     close();
   }
 }
 
-test('a Deployment rolls out where there is nothing of Node', async () => {
-  expect([...(await inTab<readonly string[]>('roll-out.ts', 'rollOut()'))]).toEqual(['Running', 'Running', 'Running']);
+test('rolls out a Deployment without Node.js APIs', async () => {
+  expect([...(await runInWorker<readonly string[]>('roll-out.ts', 'rollOut()'))]).toEqual(['Running', 'Running', 'Running']);
 }, 120_000);
 
-test('containers play there, too: a log, a command, a crash', async () => {
+test('simulates logs, exec and crashes without Node.js APIs', async () => {
   const steps = [
     ['run web --image=nginx', 'created'],
     ['get pod web', '1/1     Running'],
@@ -37,11 +37,11 @@ test('containers play there, too: a log, a command, a crash', async () => {
     ['run b --image=busybox', 'created'],
     ['get pod b', 'CrashLoopBackOff'],
   ];
-  const printed = await inTab<readonly string[]>('learn.ts', `learn(${JSON.stringify(steps)})`);
+  const printed = await runInWorker<readonly string[]>('run-commands.ts', `runCommands(${JSON.stringify(steps)})`);
   expect([...printed]).toEqual(steps.map(([, expected = '']) => expect.stringContaining(expected)));
 }, 120_000);
 
-test('who may not run commands in pods joins none', async () => {
+test('requires the pods/exec permission for exec', async () => {
   const plane = await startBrowserControlPlane({ nodes: 1, containers: 'played' });
   try {
     const path = '/api/v1/namespaces/default/pods/web/exec?command=ls';

@@ -13,11 +13,11 @@ import { SimulatedCluster } from '../simulator/simulated-cluster.ts';
 import type { InProcessSocket } from '../simulator/in-process-socket.ts';
 
 export interface BrowserControlPlane extends CoreControlPlane {
-  /** Joins the user of a transport with a played container, as `exec` and `attach` of a terminal need it. */
+  /** Opens an `exec` or `attach` stream to a simulated container as the transport's user. */
   openSocket(transport: Transport, path: string): Promise<InProcessSocket>;
 }
 
-/** Starts a control plane in a browser tab, or in its worker. It has no certificates, and no way out. */
+/** Starts a control plane in a browser or web worker. It has no certificates and no outbound network access. */
 export async function startBrowserControlPlane(options: CoreOptions = {}): Promise<BrowserControlPlane> {
   const random = new SystemRandom();
   const played = new SimulatedCluster();
@@ -26,13 +26,13 @@ export async function startBrowserControlPlane(options: CoreOptions = {}): Promi
     random,
     registry: new Registry(),
     outgoing: functionOutgoing(({ host }) => {
-      throw new Error(`a tab has no way to ${host}`);
+      throw new Error(`cannot connect to ${host}: the playground has no outbound network access`);
     }),
     simulator: played,
-    // The authorities of clients with certificates: there are none.
+    // Client certificates are not supported, so the client CA bundle is empty.
     readText: (name) =>
-      name === 'ca.crt' ? Promise.resolve('') : Promise.reject(new Error(`a tab has no file ${name}`)),
-    behaviors: behaviorsWith(() => ['tls: a browser tab does not compare the certificate with its key']),
+      name === 'ca.crt' ? Promise.resolve('') : Promise.reject(new Error(`cannot read ${name}: the playground has no file system`)),
+    behaviors: behaviorsWith(() => ['tls: the playground cannot verify that the certificate matches its private key']),
     controllerOptions: {},
   });
   const deps = { clock: options.clock ?? new SystemClock(), random, logger: silentLogger };

@@ -1,4 +1,4 @@
-/** As much of IndexedDB as is used here. */
+/** The subset of the IndexedDB API that is used here. */
 interface StoreRequest<T> {
   readonly result: T;
   readonly error: Error | null;
@@ -19,33 +19,33 @@ export interface DatabaseFactory {
 
 const storeName = 'clusters';
 
-const answerOf = <T>(request: StoreRequest<T>): Promise<T> =>
+const resultOf = <T>(request: StoreRequest<T>): Promise<T> =>
   new Promise((resolve, reject) => {
     request.onsuccess = () => resolve(request.result);
-    request.onerror = () => reject(request.error ?? new Error('the browser keeps nothing'));
+    request.onerror = () => reject(request.error ?? new Error('IndexedDB request failed'));
   });
 
-/** One value that outlives the page. */
+/** Persists one value across page loads. */
 export interface BrowserStore {
   load(): Promise<unknown>;
   save(value: unknown): Promise<void>;
-  /** Keeps a value that this version cannot read beside the next ones: a later version may. */
-  setAside(value: unknown): Promise<void>;
+  /** Backs up a value that this version cannot read, so that a later version can recover it. */
+  backUp(value: unknown): Promise<void>;
 }
 
-/** Rejects where the browser keeps nothing, as in some private windows. */
+/** Opens the store. Rejects if IndexedDB is unavailable, as in some private windows. */
 export async function openBrowserStore(databases: DatabaseFactory, name: string): Promise<BrowserStore> {
   const opening = databases.open(name, 1);
   opening.onupgradeneeded = () => void opening.result.createObjectStore(storeName);
-  const database = await answerOf(opening);
+  const database = await resultOf(opening);
   const store = (mode: 'readonly' | 'readwrite'): ObjectStore =>
     database.transaction(storeName, mode).objectStore(storeName);
   const put = async (value: unknown, key: string): Promise<void> => {
-    await answerOf(store('readwrite').put(value, key));
+    await resultOf(store('readwrite').put(value, key));
   };
   return {
-    load: () => answerOf(store('readonly').get('cluster')),
+    load: () => resultOf(store('readonly').get('cluster')),
     save: (value) => put(value, 'cluster'),
-    setAside: (value) => put(value, 'unread'),
+    backUp: (value) => put(value, 'unread'),
   };
 }

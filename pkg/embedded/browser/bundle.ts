@@ -2,47 +2,47 @@ import { builtinModules } from 'node:module';
 import path from 'node:path';
 import { build, type Plugin } from 'esbuild';
 
-const standInsFolder = path.join(__dirname, 'shims');
-/** Modules of Node, with the file that does in a tab what is needed of them. */
-const standIns: Readonly<Record<string, string>> = {
+const shimsDirectory = path.join(__dirname, 'shims');
+/** Maps Node.js modules to their browser shims. */
+const shims: Readonly<Record<string, string>> = {
   crypto: 'crypto.ts',
   events: 'events.ts',
   https: 'https.ts',
   util: 'promisify.ts',
 };
-/** Packages that need Node and are only imported. */
+/** Packages that require Node.js. The control plane imports them but never calls them in a browser. */
 const unused = new Set(['asn1js', 'commander', 'jose', 'pino', 'ws']);
 
-const withoutNode: Plugin = {
-  name: 'without Node',
+const nodeShims: Plugin = {
+  name: 'node-shims',
   setup: ({ onResolve, onLoad }) => {
     onResolve({ filter: /^[a-z@]/ }, ({ path: imported }) => {
       const name = imported.replace(/^node:/, '');
-      const isAbsent = name in standIns || unused.has(name) || builtinModules.includes(name);
+      const isAbsent = name in shims || unused.has(name) || builtinModules.includes(name);
       return isAbsent ? { path: name, namespace: 'absent' } : undefined;
     });
     onLoad({ filter: /./, namespace: 'absent' }, ({ path: name }) => ({
       contents: `module.exports = Object.assign(
         Object.create(require('./missing.ts').missing(${JSON.stringify(name)})),
-        ${name in standIns ? `require('./${standIns[name]}')` : '{}'},
+        ${name in shims ? `require('./${shims[name]}')` : '{}'},
       );`,
-      resolveDir: standInsFolder,
+      resolveDir: shimsDirectory,
     }));
   },
 };
 
-/** Scripts, by their addresses, that a worker loads when it first needs them. Most visitors never do. */
+/** URLs of scripts that the worker loads on first use. Most sessions need none of them. */
 export interface LazyScripts {
-  /** The texts of `kubectl explain`: `apart/schema-docs.ts`. */
+  /** Field documentation for `kubectl explain`: `lazy/schema-docs.ts`. */
   readonly schemaDocs: string;
-  /** The parser of requests in YAML: `apart/yaml.ts`. The page's own are in JSON. */
+  /** The parser for YAML request bodies: `lazy/yaml.ts`. The dashboard itself sends JSON. */
   readonly yaml: string;
-  /** Regular expressions of schemas and CEL: `apart/re2js.ts`. */
+  /** The regular expression engine for schemas and CEL: `lazy/re2js.ts`. */
   readonly re2js: string;
 }
 
-const loadedLater = ({ schemaDocs, yaml, re2js }: LazyScripts): Plugin => ({
-  name: 'loaded later',
+const lazyModules = ({ schemaDocs, yaml, re2js }: LazyScripts): Plugin => ({
+  name: 'lazy-modules',
   setup: ({ onResolve, onLoad }) => {
     onLoad({ filter: /generated\/schema-docs\.ts$/ }, () => ({
       contents: `export const schemaDocs = () => {
@@ -50,17 +50,17 @@ const loadedLater = ({ schemaDocs, yaml, re2js }: LazyScripts): Plugin => ({
         return globalThis.schemaDocs();
       }`,
     }));
-    onResolve({ filter: /^(?:yaml|re2js)$/ }, ({ path: name }) => ({ path: name, namespace: 'apart' }));
-    // Runs when the first of its users imports it.
-    onLoad({ filter: /^yaml$/, namespace: 'apart' }, () => ({
+    onResolve({ filter: /^(?:yaml|re2js)$/ }, ({ path: name }) => ({ path: name, namespace: 'lazy' }));
+    // Evaluated on the first import.
+    onLoad({ filter: /^yaml$/, namespace: 'lazy' }, () => ({
       contents: `importScripts(${JSON.stringify(yaml)}); module.exports = globalThis.yaml;`,
     }));
-    // Its users import it at once, and first use it much later.
-    onLoad({ filter: /^re2js$/, namespace: 'apart' }, () => ({
+    // re2js is imported at startup but rarely used, so load it on the first call.
+    onLoad({ filter: /^re2js$/, namespace: 'lazy' }, () => ({
       contents: `export const RE2JS = {
-        compile: (...asked) => {
+        compile: (...args) => {
           if (globalThis.re2js === undefined) importScripts(${JSON.stringify(re2js)});
-          return globalThis.re2js.RE2JS.compile(...asked);
+          return globalThis.re2js.RE2JS.compile(...args);
         },
       };`,
     }));
@@ -68,22 +68,22 @@ const loadedLater = ({ schemaDocs, yaml, re2js }: LazyScripts): Plugin => ({
 });
 
 /**
- * Returns a program for a browser's worker as one script that imports nothing. What the entry exports is in the global
- * variable `tab`. Without `apart`, everything is in the script.
+ * Bundles an entry point into one self-contained worker script. Its exports are available in the global `bundle`.
+ * Without `lazy`, the lazily loaded modules are bundled too.
  */
-export async function bundleForBrowser(entry: string, apart?: LazyScripts): Promise<string> {
+export async function bundleForBrowser(entry: string, lazy?: LazyScripts): Promise<string> {
   const { outputFiles } = await build({
     entryPoints: [entry],
     bundle: true,
     write: false,
     platform: 'browser',
     format: 'iife',
-    globalName: 'tab',
+    globalName: 'bundle',
     target: 'es2022',
     minify: true,
     define: { global: 'globalThis' },
-    inject: [path.join(standInsFolder, 'globals.ts')],
-    plugins: apart === undefined ? [withoutNode] : [withoutNode, loadedLater(apart)],
+    inject: [path.join(shimsDirectory, 'globals.ts')],
+    plugins: lazy === undefined ? [nodeShims] : [nodeShims, lazyModules(lazy)],
   });
   return outputFiles[0]?.text ?? '';
 }

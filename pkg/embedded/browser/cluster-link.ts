@@ -1,12 +1,12 @@
 import type { SavedState } from './saved-state.ts';
 
-/** Before the text, so that later versions can write another one and still read this. */
+/** Format version prefix. Later versions must keep reading this format. */
 const format = '1.';
 
-/** A few letters may hold very much text. */
+/** Limits the decompressed size, because a short link can expand to a very large text. */
 const textBytesMax = 32 * 1024 * 1024;
 
-/** The state as a text that may stand in an address. */
+/** Encodes the state for use in a URL. */
 export async function packLink(state: SavedState): Promise<string> {
   const stream = new Blob([JSON.stringify(state)]).stream().pipeThrough(new CompressionStream('deflate-raw'));
   return format + Buffer.from(await new Response(stream).arrayBuffer()).toString('base64url');
@@ -22,14 +22,14 @@ async function unpack(text: string): Promise<string> {
     length += part.value.length;
     if (length <= textBytesMax) continue;
     await reader.cancel();
-    throw new RangeError(`it holds more than ${textBytesMax / 1024 / 1024} MB`);
+    throw new RangeError(`the state is larger than ${textBytesMax / 1024 / 1024} MB`);
   }
   return Buffer.concat(parts).toString();
 }
 
-/** Rejects for a text that holds no cluster, with the reason. */
+/** Decodes a link's state. Rejects if the format is unknown or the data is corrupt. */
 export async function unpackLink(text: string): Promise<SavedState> {
-  if (!text.startsWith(format)) throw new Error('this link holds no cluster, or one for a later version');
+  if (!text.startsWith(format)) throw new Error('this link is not a cluster link, or was created by a later version');
   try {
     return JSON.parse(await unpack(text.slice(format.length))) as SavedState;
   } catch (cause) {

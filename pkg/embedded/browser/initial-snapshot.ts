@@ -2,10 +2,10 @@ import { VirtualClock } from '../../base/clock.ts';
 import type { Snapshot } from '../core-types.ts';
 import { startBrowserControlPlane } from './browser-control-plane.ts';
 
-/** Controllers and nodes have done what they do in a new cluster. */
+/** Virtual time after which the controllers and nodes of a new cluster are idle. */
 const settledMs = 60_000;
 
-/** What a cluster has before anybody has asked for anything. */
+/** Returns a snapshot of a newly started cluster. */
 export async function initialSnapshot(nodes: number, nowMs: number): Promise<Snapshot> {
   const plane = await startBrowserControlPlane({ nodes, containers: 'played', clock: new VirtualClock(nowMs) });
   try {

@@ -23,17 +23,17 @@ interface OpenRequest {
 }
 
 type Answers = {
-  readonly [Word in RpcMethod]: (asked: RpcMethods[Word]['asked']) => Promise<RpcMethods[Word]['answered']>;
+  readonly [Word in RpcMethod]: (requested: RpcMethods[Word]['asked']) => Promise<RpcMethods[Word]['answered']>;
 };
 
 /** Resolves when nobody holds this lock of the browser any more. */
-export type LockFreed = (name: string) => Promise<void>;
+export type LockReleased = (name: string) => Promise<void>;
 
 /**
  * Answers a page, from its first message on: what comes before the cluster is ready waits for it. A page that is gone, as its
  * lock tells, leaves no request open.
  */
-export function serveClient(port: ClientPort, cluster: Promise<BrowserCluster>, lockFreed: LockFreed): void {
+export function serveClient(port: ClientPort, cluster: Promise<BrowserCluster>, lockReleased: LockReleased): void {
   const open = new Map<number, OpenRequest>();
   let forgetTime = (): void => undefined;
   const cancel = (request: number): void => {
@@ -47,11 +47,11 @@ export function serveClient(port: ClientPort, cluster: Promise<BrowserCluster>, 
     for (const request of [...open.keys()]) cancel(request);
   };
   const answers: Answers = {
-    send: async ({ request, ...asked }) => {
+    send: async ({ request, ...requested }) => {
       const own: OpenRequest = { stop: new AbortController() };
       open.set(request, own);
       const { transport } = await cluster;
-      const { status, headers, body } = await transport.send({ ...asked, signal: own.stop.signal });
+      const { status, headers, body } = await transport.send({ ...requested, signal: own.stop.signal });
       own.body = body[Symbol.asyncIterator]();
       return { status, headers: Object.fromEntries(forwardedHeaders.map((name) => [name, headers(name)])) };
     },
@@ -75,19 +75,19 @@ export function serveClient(port: ClientPort, cluster: Promise<BrowserCluster>, 
     ready: async () => void (await cluster),
     advance: async ({ ms }) => (await cluster).advance(ms),
     link: async () => (await cluster).link(),
-    startOver: async () => (await cluster).startOver(),
-    here: async ({ lock }) => void lockFreed(lock).then(leave),
+    reset: async () => (await cluster).reset(),
+    here: async ({ lock }) => void lockReleased(lock).then(leave),
   };
   port.onmessage = ({ data }) => {
-    const { id, word, asked } = data as RpcRequest;
-    answers[word](asked as never).then(
+    const { id, word, requested } = data as RpcRequest;
+    answers[word](requested as never).then(
       (answered) => port.postMessage({ id, answered }),
       (cause: unknown) => port.postMessage({ id, failure: errorMessage(cause) }),
     );
   };
   cluster.then(
     (started) => {
-      forgetTime = started.followTime((aheadMs) => port.postMessage({ aheadMs }));
+      forgetTime = started.watchClockOffset((aheadMs) => port.postMessage({ aheadMs }));
     },
     // Each question is answered with the reason.
     () => undefined,

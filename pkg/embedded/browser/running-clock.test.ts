@@ -14,7 +14,7 @@ beforeEach(() => {
   fired = [];
 });
 
-test('it goes with the other clock, and its timers fire by themselves', () => {
+test('follows the source clock and fires timers on time', () => {
   source.advance(10);
   clock.after(30, note('later'));
   clock.after(20, note('first'));
@@ -23,7 +23,7 @@ test('it goes with the other clock, and its timers fire by themselves', () => {
   expect([clock.nowMs(), fired]).toEqual([5110, ['first at 5030', 'later at 5040']]);
 });
 
-test('a jump brings what is due on the way, and what comes later so much nearer', () => {
+test('a jump fires the timers that are due and moves later ones closer', () => {
   clock.after(2 * hourMs, note('in two hours'));
   clock.after(60_000, note('in a minute'));
   clock.jump(hourMs);
@@ -34,7 +34,7 @@ test('a jump brings what is due on the way, and what comes later so much nearer'
   expect(fired[1]).toBe(`in two hours at ${5000 + 2 * hourMs}`);
 });
 
-test('a timer that is set again each time goes on', () => {
+test('keeps firing a timer that reschedules itself', () => {
   const beat = (): void => {
     note('beat')();
     if (fired.length < 4) clock.after(10, beat);
@@ -44,14 +44,14 @@ test('a timer that is set again each time goes on', () => {
   expect(fired).toEqual(['beat at 5010', 'beat at 5020', 'beat at 5030', 'beat at 5040']);
 });
 
-test('a computer that slept finds its timers due once; one whose clock is set back goes on', () => {
+test('fires timers once after a suspend, and ignores a system clock that is set back', () => {
   let daytimeMs = 0;
-  const computer = {
+  const systemClock = {
     nowMs: () => source.nowMs() + daytimeMs,
     monotonicMs: () => source.monotonicMs(),
     after: (delayMs: number, callback: () => void) => source.after(delayMs, callback),
   };
-  clock = new RunningClock(computer, 0);
+  clock = new RunningClock(systemClock, 0);
   clock.after(10, note('heartbeat'));
   daytimeMs = hourMs;
   source.advance(10);

@@ -1,68 +1,68 @@
 import { VirtualClock, type Clock, type Timer } from '../../base/clock.ts';
 
-/** A computer whose time of day is so much further than its running time has slept meanwhile. */
-const sleptMs = 1000;
+/** If wall time advances this much more than monotonic time, the host was suspended. */
+const suspendThresholdMs = 1000;
 
 /**
- * A VirtualClock that runs by itself, as fast as the clock that it is made with: `jump` moves it ahead of that one. It never
- * goes back. After a time in which nothing ran, as of a computer that slept, timers fire once, late.
+ * A VirtualClock that advances at the rate of a source clock. `jump` moves it ahead of the source, and it never goes
+ * back. After the host was suspended, overdue timers fire once.
  */
 export class RunningClock extends VirtualClock {
   readonly #source: Clock;
   readonly #jumped: () => void;
-  /** The source's times up to which this clock has gone with it. */
-  #taken: { readonly nowMs: number; readonly monotonicMs: number };
+  /** The source's readings at the last synchronization. */
+  #synced: { readonly nowMs: number; readonly monotonicMs: number };
   #alarm: { readonly atMs: number; readonly timer: Timer } | undefined;
 
-  /** `jumped` is called whenever it has got further ahead. */
+  /** `jumped` is called after each jump ahead. */
   constructor(source: Clock, startMs: number, jumped: () => void = () => undefined) {
     super(startMs);
     this.#source = source;
     this.#jumped = jumped;
-    this.#taken = { nowMs: source.nowMs(), monotonicMs: source.monotonicMs() };
+    this.#synced = { nowMs: source.nowMs(), monotonicMs: source.monotonicMs() };
   }
 
   override nowMs(): number {
     return Math.floor(this.monotonicMs());
   }
   override monotonicMs(): number {
-    return super.monotonicMs() + this.#untakenMs();
+    return super.monotonicMs() + this.#elapsedMs();
   }
   override after(delayMs: number, callback: () => void): Timer {
-    const timer = super.after(Math.max(0, delayMs) + this.#untakenMs(), callback);
+    const timer = super.after(Math.max(0, delayMs) + this.#elapsedMs(), callback);
     this.#setAlarm();
     return timer;
   }
   override jump(deltaMs: number): void {
-    super.jump(this.#take() + Math.max(0, deltaMs));
+    super.jump(this.#sync() + Math.max(0, deltaMs));
     this.#setAlarm();
     if (deltaMs > 0) this.#jumped();
   }
   override advance(deltaMs: number): void {
-    super.advance(this.#take() + Math.max(0, deltaMs));
+    super.advance(this.#sync() + Math.max(0, deltaMs));
     this.#setAlarm();
     if (deltaMs > 0) this.#jumped();
   }
-  /** It stands still, and no timer fires any more. */
+  /** Stops firing timers. */
   stop(): void {
     this.#alarm?.timer.cancel();
     this.#alarm = { atMs: -Infinity, timer: { cancel: () => undefined } };
   }
 
-  /** What the source has gone on since. */
-  #untakenMs(): number {
-    const ranMs = this.#source.monotonicMs() - this.#taken.monotonicMs;
-    const passedMs = this.#source.nowMs() - this.#taken.nowMs;
-    return passedMs - ranMs > sleptMs ? passedMs : ranMs;
+  /** Returns the time that has elapsed on the source since the last synchronization. */
+  #elapsedMs(): number {
+    const ranMs = this.#source.monotonicMs() - this.#synced.monotonicMs;
+    const passedMs = this.#source.nowMs() - this.#synced.nowMs;
+    return passedMs - ranMs > suspendThresholdMs ? passedMs : ranMs;
   }
 
-  #take(): number {
-    const untakenMs = this.#untakenMs();
-    this.#taken = { nowMs: this.#source.nowMs(), monotonicMs: this.#source.monotonicMs() };
-    // It was set before this clock moved.
+  #sync(): number {
+    const elapsedMs = this.#elapsedMs();
+    this.#synced = { nowMs: this.#source.nowMs(), monotonicMs: this.#source.monotonicMs() };
+    // The alarm's deadline is stale now.
     this.#alarm?.timer.cancel();
     this.#alarm = undefined;
-    return untakenMs;
+    return elapsedMs;
   }
 
   #setAlarm(): void {

@@ -4,44 +4,47 @@ import { isJsonObject, type JsonObject } from '../../base/json.ts';
 import type { Snapshot } from '../core-types.ts';
 
 /**
- * A cluster as browsers keep it and links hold it, for years: later versions may add members, and read what has none of them.
- * It is plain JSON.
+ * The JSON format of a cluster in browser storage and in shared links. It is stable: later versions may add optional
+ * fields, and must read states without them.
  */
 export interface SavedState {
-  /** The cluster's time, which may be ahead of the computer's. */
+  /** The cluster's time, which may be ahead of the system clock. */
   readonly nowMs: number;
   readonly resources: readonly {
     readonly resource: Omit<StorageResource, 'translator'>;
-    /** Not every object says its name itself: the one with the node ports does not. */
+    /** The key is stored separately because some objects, such as the node port allocation, have no name. */
     readonly objects: readonly { readonly key: ObjectKey; readonly object: JsonObject }[];
   }[];
 }
 
-/** Two clusters have the same objects from the start, but not of the same moment. */
-const ofTheMoment = /^uid$|[tT]ime(stamp)?$/;
-const lasting = (object: JsonObject): string =>
-  JSON.stringify(object, (key, value: unknown) => (ofTheMoment.test(key) ? undefined : value));
+/** Fields that differ between the bootstrap objects of two clusters. */
+const volatileFields = /^uid$|[tT]ime(stamp)?$/;
+const stableJson = (object: JsonObject): string =>
+  JSON.stringify(object, (key, value: unknown) => (volatileFields.test(key) ? undefined : value));
 
-/** With `plain`, what a new cluster has as well is left out: the next one makes it by itself. */
-export function savedStateOf(snapshot: Snapshot, nowMs: number, plain?: Snapshot): SavedState {
+/**
+ * Converts a snapshot for saving. Objects that are unchanged from `baseline` are omitted, because a new cluster
+ * recreates them.
+ */
+export function toSavedState(snapshot: Snapshot, nowMs: number, baseline?: Snapshot): SavedState {
   const resources = [...snapshot].map(([prefix, { resource, items }]) => {
     const { translator: _, ...described } = resource;
-    const others = plain?.get(prefix)?.items;
+    const others = baseline?.get(prefix)?.items;
     const objects = [...items].flatMap(([text, { key, object }]) => {
       const other = others?.get(text)?.object;
-      return other !== undefined && lasting(other) === lasting(object) ? [] : [{ key, object }];
+      return other !== undefined && stableJson(other) === stableJson(object) ? [] : [{ key, object }];
     });
     return { resource: described, objects };
   });
   return { nowMs, resources: resources.filter(({ objects }) => objects.length > 0) };
 }
 
-/** Throws for what is no SavedState. */
-export function snapshotOf({ resources }: SavedState): Snapshot {
+/** Converts a saved state back into a snapshot. Throws if it is malformed. */
+export function fromSavedState({ resources }: SavedState): Snapshot {
   return new Map(
     resources.map(({ resource, objects }) => {
       const items = objects.map(({ key, object }) => {
-        if (!isJsonObject(object)) throw new Error(`one of the ${resource.name} is no object`);
+        if (!isJsonObject(object)) throw new Error(`invalid saved state: an entry of ${resource.name} is not an object`);
         return [storeKey(resource, key), { key, object }] as const;
       });
       return [resource.prefix, { resource, items: new Map(items) }];

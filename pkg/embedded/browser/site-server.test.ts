@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { findSite, SiteServer } from './site-server.ts';
 
-test('it serves the files of the site, and nothing beside them', async () => {
+test("serves the playground's files and nothing outside its directory", async () => {
   const home = mkdtempSync(path.join(tmpdir(), 'play-'));
   const stop = new AbortController();
   let running = Promise.resolve();
@@ -21,9 +21,9 @@ test('it serves the files of the site, and nothing beside them', async () => {
     await once(socket.listen(0, '127.0.0.1'), 'listening');
     const base = `http://127.0.0.1:${(socket.address() as AddressInfo).port}`;
     running = new SiteServer(site, socket).run(stop.signal);
-    const ask = async (asked: string, method = 'GET'): Promise<string> => {
-      const answer = await fetch(base + asked, { method });
-      return `${answer.status} ${answer.headers.get('content-type')} ${await answer.text()}`;
+    const ask = async (requested: string, method = 'GET'): Promise<string> => {
+      const response = await fetch(base + requested, { method });
+      return `${response.status} ${response.headers.get('content-type')} ${await response.text()}`;
     };
     expect(await ask('/')).toBe('200 text/html; charset=utf-8 <!doctype html>');
     expect(await ask('/coxswain/index.html?x')).toBe('200 text/html; charset=utf-8 <!doctype html>');

@@ -8,8 +8,8 @@ import type { Runnable } from '../../base/lifecycle.ts';
 import { aborted } from '../../base/signals.ts';
 
 /**
- * A folder of its own: what a browser keeps to open the site without a network is for this folder alone, and not for what
- * another program may serve at the same port one day.
+ * The playground is served under its own path. This limits the service worker's scope, so it does not intercept another
+ * application that later uses the same port.
  */
 export const siteRoot = '/coxswain/';
 
@@ -19,31 +19,31 @@ const types: Readonly<Record<string, string>> = {
   '.css': 'text/css; charset=utf-8',
 };
 
-/** What `make site` has written. */
-export function findSite(programFolder: string): string | undefined {
+/** Returns the directory of the built playground, if there is one. */
+export function findSite(binaryDirectory: string): string | undefined {
   return ['site', '../site']
-    .map((name) => path.join(programFolder, name))
-    .find((folder) => existsSync(path.join(folder, 'index.html')));
+    .map((name) => path.join(binaryDirectory, name))
+    .find((directory) => existsSync(path.join(directory, 'index.html')));
 }
 
-/** The files of the site, to browsers of this machine. */
+/** Serves the playground's static files. */
 export class SiteServer implements Runnable {
   readonly name = 'site';
   readonly #folder: string;
-  /** Nothing else is served, whatever a path says. */
+  /** The allowlist of file names. It prevents path traversal. */
   readonly #files: ReadonlySet<string>;
   readonly #socket: SocketServer;
 
-  /** `socket` listens already. */
-  constructor(folder: string, socket: SocketServer) {
-    this.#folder = folder;
-    this.#files = new Set(readdirSync(folder));
+  /** `socket` must already be listening. */
+  constructor(directory: string, socket: SocketServer) {
+    this.#folder = directory;
+    this.#files = new Set(readdirSync(directory));
     this.#socket = socket;
   }
 
   async run(signal: AbortSignal): Promise<void> {
     const server = createServer(httpLimits, (request, response) => {
-      this.#answer(request, response).catch(() => response.destroy());
+      this.#serve(request, response).catch(() => response.destroy());
     });
     endStalledClients(server);
     await new Promise<void>((resolve, reject) => {
@@ -57,15 +57,15 @@ export class SiteServer implements Runnable {
     await closed;
   }
 
-  async #answer({ method, url = '/' }: IncomingMessage, response: ServerResponse): Promise<void> {
-    const [asked = ''] = url.split('?');
-    if (asked === '/' || asked === siteRoot.slice(0, -1)) {
+  async #serve({ method, url = '/' }: IncomingMessage, response: ServerResponse): Promise<void> {
+    const [requested = ''] = url.split('?');
+    if (requested === '/' || requested === siteRoot.slice(0, -1)) {
       response.writeHead(307, { location: siteRoot }).end();
       return;
     }
-    const name = asked.slice(siteRoot.length) || 'index.html';
+    const name = requested.slice(siteRoot.length) || 'index.html';
     const common = { 'x-content-type-options': 'nosniff', 'x-frame-options': 'DENY', 'cache-control': 'no-cache' };
-    if (!asked.startsWith(siteRoot) || !this.#files.has(name)) {
+    if (!requested.startsWith(siteRoot) || !this.#files.has(name)) {
       response.writeHead(404, common).end();
     } else if (method !== 'GET' && method !== 'HEAD') {
       response.writeHead(405, { ...common, allow: 'GET, HEAD' }).end();

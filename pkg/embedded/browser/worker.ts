@@ -1,15 +1,15 @@
 import { openBrowserStore, type DatabaseFactory } from './browser-store.ts';
 import { unpackLink } from './cluster-link.ts';
 import type { SavedState } from './saved-state.ts';
-import { serveClient, type LockFreed, type ClientPort } from './rpc-server.ts';
+import { serveClient, type LockReleased, type ClientPort } from './rpc-server.ts';
 import { startBrowserCluster, type BrowserCluster } from './browser-cluster.ts';
 
-/** What a browser gives a worker. One that several pages share hears of each; another is its only page's port. */
+/** The worker's global scope. A SharedWorker gets one port per tab; a dedicated worker is its own port. */
 interface WorkerScope extends ClientPort {
   onconnect?: ((event: { readonly ports: readonly [ClientPort] }) => void) | null;
   readonly location: { readonly href: string; readonly hash: string };
   readonly indexedDB?: DatabaseFactory;
-  /** Only pages that came over HTTPS, or from this computer, have locks. */
+  /** Web Locks are available only in secure contexts. */
   readonly navigator?: {
     readonly locks?: { request(name: string, hold: () => Promise<void>): Promise<void> };
   };
@@ -18,14 +18,14 @@ interface WorkerScope extends ClientPort {
 const scope = globalThis as unknown as WorkerScope;
 const forever = new Promise<void>(() => undefined);
 
-const lockFreed: LockFreed = (name) => scope.navigator?.locks?.request(name, () => Promise.resolve()) ?? forever;
+const lockReleased: LockReleased = (name) => scope.navigator?.locks?.request(name, () => Promise.resolve()) ?? forever;
 
-/** The cluster of this site, as it was when its last page was closed. Of several workers that hold one, the oldest saves. */
-async function startOwnCluster(databases: DatabaseFactory): Promise<BrowserCluster> {
+/** Restores the cluster from IndexedDB. If several workers are running, only the oldest one saves. */
+async function startSavedCluster(databases: DatabaseFactory): Promise<BrowserCluster> {
   const name = `coxswain ${new URL('.', scope.location.href).pathname}`;
   const store = await openBrowserStore(databases, name).catch(() => undefined);
   if (store === undefined) return startBrowserCluster();
-  const maySave = new Promise<void>((resolve) => {
+  const saveLock = new Promise<void>((resolve) => {
     if (scope.navigator?.locks === undefined) resolve();
     void scope.navigator?.locks?.request(name, () => {
       resolve();
@@ -33,7 +33,7 @@ async function startOwnCluster(databases: DatabaseFactory): Promise<BrowserClust
     });
   });
   const save = async (state: SavedState): Promise<void> => {
-    await maySave;
+    await saveLock;
     await store.save(state);
   };
   const from = (await store.load()) as SavedState | undefined;
@@ -41,19 +41,19 @@ async function startOwnCluster(databases: DatabaseFactory): Promise<BrowserClust
     return await startBrowserCluster({ from, save });
   } catch (cause) {
     if (from === undefined) throw cause;
-    await store.setAside(from);
+    await store.backUp(from);
     return startBrowserCluster({ save });
   }
 }
 
-/** Behind `#` in the worker's address stands the cluster of a link, which nobody keeps. */
+/** If the worker's URL has a fragment, starts the shared cluster that it encodes. Shared clusters are not saved. */
 async function startCluster(): Promise<BrowserCluster> {
   const linked = scope.location.hash.slice(1);
   if (linked !== '') return startBrowserCluster({ from: await unpackLink(linked) });
-  return scope.indexedDB === undefined ? startBrowserCluster() : startOwnCluster(scope.indexedDB);
+  return scope.indexedDB === undefined ? startBrowserCluster() : startSavedCluster(scope.indexedDB);
 }
 
 const cluster = startCluster();
-const connect = (port: ClientPort): void => serveClient(port, cluster, lockFreed);
+const connect = (port: ClientPort): void => serveClient(port, cluster, lockReleased);
 if ('onconnect' in scope) scope.onconnect = ({ ports: [port] }) => connect(port);
 else connect(scope);

@@ -1,19 +1,19 @@
 import { parseTime } from '../../api/meta/time.ts';
 import type { Container, ContainerStatus, Pod } from '../../generated/types/core-v1.ts';
 import type { Volume } from './files.ts';
-import type { NodeParts } from './node-context.ts';
+import type { NodeContext } from './node-context.ts';
 import type { PodContainers } from './pod-containers.ts';
-import { prepareProgram } from './prepare-container.ts';
+import { prepareContainer } from './prepare-container.ts';
 
 /**
- * Makes the containers that a pod's status tells of, which an earlier program played: a kubelet finds them running, too.
- * Their programs begin anew, and so do their logs.
+ * Recreates the containers listed in a pod's status after a restore, as a restarted kubelet finds its containers. Their
+ * processes and logs start over.
  */
 export async function adoptContainers(
   pod: Pod,
   containers: PodContainers,
   volumes: ReadonlyMap<string, Volume>,
-  parts: NodeParts,
+  node: NodeContext,
 ): Promise<void> {
   const { initContainerStatuses = [], containerStatuses = [] } = pod.status ?? {};
   const known = [...initContainerStatuses, ...containerStatuses];
@@ -27,9 +27,9 @@ export async function adoptContainers(
   async function adopt(container: Container, status: ContainerStatus): Promise<void> {
     const { restartCount, imageID: imageRef, containerID: reference = '', state, lastState } = status;
     if (state?.running !== undefined) {
-      const what = await prepareProgram(pod, container, volumes, { ip: containers.ip, parts });
-      const startedMs = parseTime(state.running.startedAt) ?? parts.clock.nowMs();
-      containers.start({ container, restartCount, imageRef, what, known: { reference, startedMs } });
+      const config = await prepareContainer(pod, container, volumes, { ip: containers.ip, node });
+      const startedMs = parseTime(state.running.startedAt) ?? node.clock.nowMs();
+      containers.start({ container, restartCount, imageRef, config, known: { reference, startedMs } });
       return;
     }
     const {
@@ -43,7 +43,7 @@ export async function adoptContainers(
       number,
       number,
     ];
-    containers.note(container, {
+    containers.recordTerminated(container, {
       reference,
       restartCount,
       imageRef,

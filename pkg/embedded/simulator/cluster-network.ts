@@ -1,23 +1,28 @@
 import type { EndpointSlice } from '../../generated/types/discovery-v1.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
-import { NetworkFault, type PodNetwork } from './network.ts';
-import type { Serve } from './http.ts';
+import { NetworkError, type PodNetwork } from './network.ts';
+import type { HttpHandler } from './http.ts';
 
-/** What the network knows of the cluster. */
+/** The cluster state that routing depends on. */
 export interface ClusterView {
   readonly services: () => readonly Service[];
   readonly slices: () => readonly EndpointSlice[];
-  /** What answers at a pod's address; undefined if there is no such pod, `none` if nothing listens there. */
-  readonly servedAt: (ip: string, port: number) => Serve | 'none' | undefined;
-  /** Chooses among the pods of a Service: a number from 0 up to 1. */
-  readonly chance: () => number;
+  /**
+   * Returns the handler at a pod IP and port: undefined if no pod has the IP, `none` if nothing listens on the port.
+   */
+  readonly handlerAt: (ip: string, port: number) => HttpHandler | 'none' | undefined;
+  /** Returns a number in [0, 1), used to pick a Service's endpoint. */
+  readonly random: () => number;
 }
 
 const domain = 'cluster.local';
 const isAddress = (host: string): boolean => /^[\d.]+$|:/.test(host);
 
-/** The network as a pod sees it: names by the cluster's search list, Services by their endpoints that are ready. */
-export function networkOf(view: ClusterView, pod: { readonly ip: string; readonly namespace: string }): PodNetwork {
+/**
+ * Returns a pod's view of the network. Names resolve through the DNS search list, and Services route to ready
+ * endpoints.
+ */
+export function podNetwork(view: ClusterView, pod: { readonly ip: string; readonly namespace: string }): PodNetwork {
   const resolve = (name: string): Awaited<ReturnType<PodNetwork['resolve']>> => {
     if (name === 'localhost') return { name, addresses: ['127.0.0.1'] };
     if (isAddress(name)) return { name, addresses: [name] };
@@ -28,26 +33,26 @@ export function networkOf(view: ClusterView, pod: { readonly ip: string; readonl
     }
     return undefined;
   };
-  const serverOf = (host: string, port: number): Serve => {
+  const serverOf = (host: string, port: number): HttpHandler => {
     const found = resolve(host);
-    if (found === undefined) throw new NetworkFault('unknown host');
+    if (found === undefined) throw new NetworkError('unknown host');
     const address = found.addresses[0] === '127.0.0.1' ? pod.ip : (found.addresses[0] as string);
-    const served = view.servedAt(address, port) ?? behindService(view, address, port);
-    if (served === undefined) throw new NetworkFault('timeout');
-    if (served === 'none') throw new NetworkFault('refused');
-    return served;
+    const handler = view.handlerAt(address, port) ?? serviceBackend(view, address, port);
+    if (handler === undefined) throw new NetworkError('timeout');
+    if (handler === 'none') throw new NetworkError('refused');
+    return handler;
   };
   return {
     nameServer: '10.96.0.10',
     resolve: (name) => Promise.resolve(resolve(name)),
-    knock: async (host, port) => {
+    connect: async (host, port) => {
       await Promise.resolve(serverOf(host, port));
     },
-    ask: async (host, port, request) => serverOf(host, port)({ ...request, from: pod.ip }),
+    request: async (host, port, request) => serverOf(host, port)({ ...request, from: pod.ip }),
   };
 }
 
-/** `SERVICE.NAMESPACE.svc.cluster.local`, or a pod behind a Service without an address: `POD.SERVICE...` */
+/** Resolves `SERVICE.NAMESPACE.svc.cluster.local`, or `HOSTNAME.SERVICE...` for a pod of a headless Service. */
 function addressesOf(view: ClusterView, full: string): readonly string[] {
   const [, hostname, name, namespace] = /^(?:([^.]+)\.)?([^.]+)\.([^.]+)\.svc\.cluster\.local$/.exec(full) ?? [];
   const service = view
@@ -82,14 +87,14 @@ function readyEndpoints(view: ClusterView, { metadata }: Service): readonly Read
     );
 }
 
-/** As kube-proxy does: a port of the Service leads to one pod that is ready, and is refused if there is none. */
-export function behindService(view: ClusterView, address: string, port: number): Serve | 'none' | undefined {
+/** Picks a ready endpoint of a Service port. Like kube-proxy, it refuses the connection if there is none. */
+export function serviceBackend(view: ClusterView, address: string, port: number): HttpHandler | 'none' | undefined {
   const service = view.services().find(({ spec }) => spec?.clusterIP === address);
   const wanted = service?.spec?.ports?.find((one) => one.port === port);
   if (service === undefined || wanted === undefined) return undefined;
   const ready = readyEndpoints(view, service);
-  const chosen = ready[Math.floor(view.chance() * ready.length)];
+  const chosen = ready[Math.floor(view.random() * ready.length)];
   if (chosen === undefined) return 'none';
   const target = (chosen.ports ?? []).find(({ name }) => (name ?? '') === (wanted.name ?? ''))?.port;
-  return target === undefined ? 'none' : view.servedAt(chosen.ip, target);
+  return target === undefined ? 'none' : view.handlerAt(chosen.ip, target);
 }

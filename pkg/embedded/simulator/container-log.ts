@@ -1,14 +1,13 @@
 import { logCharsMax, logLinesMax } from './limits.ts';
 
-/** One line that a container wrote. */
 interface LogLine {
   readonly atMs: number;
   readonly text: string;
-  /** Its place in the log, from 0 on. */
+  /** The zero-based line number. */
   readonly order: number;
 }
 
-export interface LogWish {
+export interface LogOptions {
   readonly follow: boolean;
   readonly timestamps: boolean;
   readonly tailLines?: number | undefined;
@@ -16,7 +15,7 @@ export interface LogWish {
   readonly sinceMs?: number | undefined;
 }
 
-/** What a container has written, line by line: one that is not complete is told at the container's end, as by runtimes. */
+/** A container's log. As in container runtimes, an unterminated last line appears when the container exits. */
 export class ContainerLog {
   #lines: LogLine[] = [];
   #count = 0;
@@ -43,7 +42,7 @@ export class ContainerLog {
     const line = { atMs, text: text.slice(-logCharsMax), order: this.#count++ };
     this.#lines.push(line);
     this.#chars += line.text.length;
-    // The margin keeps the array from being copied for every line.
+    // Allow 10% over the limits, so that the array is not copied for every line.
     if (this.#lines.length <= logLinesMax * 1.1 && this.#chars <= logCharsMax * 1.1) return;
     let dropped = 0;
     for (const { text: old } of this.#lines) {
@@ -59,7 +58,7 @@ export class ContainerLog {
     this.#readers.clear();
   }
 
-  /** The last lines, for a container that left no other message. */
+  /** Returns the last lines, for the FallbackToLogsOnError termination message policy. */
   tail(lines: number, lengthMax: number): string {
     return this.#lines
       .slice(-lines)
@@ -68,22 +67,22 @@ export class ContainerLog {
       .slice(-lengthMax);
   }
 
-  /** Yields lines as `kubectl logs` shows them; with `follow` until the container ends. */
-  async *read(wish: LogWish): AsyncGenerator<string> {
-    const first = Math.max(0, this.#count - (wish.tailLines ?? Infinity));
-    let left = wish.limitBytes ?? Infinity;
+  /** Yields log lines. With `follow`, it continues until the container exits. */
+  async *read(options: LogOptions): AsyncGenerator<string> {
+    const first = Math.max(0, this.#count - (options.tailLines ?? Infinity));
+    let left = options.limitBytes ?? Infinity;
     for (let next = first; ; ) {
       for (const { order, atMs, text } of this.#lines.slice()) {
         if (order < next) continue;
         next = order + 1;
-        if (atMs < (wish.sinceMs ?? -Infinity)) continue;
-        const stamp = wish.timestamps ? `${new Date(atMs).toISOString().slice(0, -1)}000000Z ` : '';
+        if (atMs < (options.sinceMs ?? -Infinity)) continue;
+        const stamp = options.timestamps ? `${new Date(atMs).toISOString().slice(0, -1)}000000Z ` : '';
         const line = `${stamp}${text}`.slice(0, left);
         left -= line.length;
         yield line;
         if (left <= 0) return;
       }
-      if (!wish.follow || (this.#isEnded && next === this.#count)) return;
+      if (!options.follow || (this.#isEnded && next === this.#count)) return;
       if (next === this.#count)
         await new Promise<void>((resolve) => {
           this.#readers.add(resolve);

@@ -1,46 +1,48 @@
 import { textCharsMax } from './limits.ts';
 
-/** The files of one volume, or of an image, by their paths without a slash in front. A folder has the name `NAME/`. */
+/** The files of a volume or image, keyed by path without the leading slash. A directory's key is `NAME/`. */
 export type Volume = Map<string, string>;
 
 export interface Mount {
-  /** Where it is in the container. */
+  /** The mount point in the container. */
   readonly path: string;
   readonly volume: Volume;
-  /** Which part of the volume, without a slash in front; '' for all of it. */
+  /** The mounted path within the volume, without a leading slash. Empty for the whole volume. */
   readonly subPath: string;
   readonly isReadOnly: boolean;
 }
 
-/** What a program is told when a file cannot be used, in the words of the C library. */
-export class FileFault extends Error {}
+/** A failed file operation. The message is the C library's text for the errno. */
+export class FileError extends Error {}
 
-/** The files that a container sees: those of its image, and volumes over them. */
+/** A container's file system: the image with volumes mounted over it. */
 export interface Files {
-  /** Undefined if there is none. */
+  /** Returns undefined if the file does not exist. */
   read(path: string): string | undefined;
-  isFolder(path: string): boolean;
-  /** The names in a folder, sorted; those of folders end with a slash. Undefined if it is none. */
+  isDirectory(path: string): boolean;
+  /**
+   * Returns a directory's sorted entries, with a trailing slash on subdirectories. Undefined if it is not a directory.
+   */
   list(path: string): readonly string[] | undefined;
   write(path: string, text: string): void;
-  makeFolder(path: string): void;
-  /** Removes a file, or a folder with all that is in it. */
+  makeDirectory(path: string): void;
+  /** Removes a file, or a directory recursively. */
   remove(path: string): void;
 }
 
-/** `/a/./b/../c` becomes `/a/c`. */
-export function fullPath(folder: string, path: string): string {
+/** Resolves a path against a directory and normalizes it: `/a/./b/../c` becomes `/a/c`. */
+export function resolvePath(directory: string, path: string): string {
   const parts: string[] = [];
-  for (const part of (path.startsWith('/') ? path : `${folder}/${path}`).split('/'))
+  for (const part of (path.startsWith('/') ? path : `${directory}/${path}`).split('/'))
     if (part === '..') parts.pop();
     else if (part !== '' && part !== '.') parts.push(part);
   return `/${parts.join('/')}`;
 }
 
-const under = (folder: string, path: string): boolean =>
-  folder === '/' || path === folder || path.startsWith(`${folder}/`);
+const under = (directory: string, path: string): boolean =>
+  directory === '/' || path === directory || path.startsWith(`${directory}/`);
 
-/** Shows mounts over each other: the one with the longest path that fits has a file. */
+/** Combines mounts into one file system. The longest matching mount point wins. */
 export function mountedFiles(mounts: readonly Mount[]): Files {
   const sorted = [...mounts].sort((a, b) => b.path.length - a.path.length);
   const placeOf = (path: string): { readonly mount: Mount; readonly key: string } => {
@@ -60,7 +62,7 @@ export function mountedFiles(mounts: readonly Mount[]): Files {
     for (const { path: at } of sorted) {
       const [first = ''] = at.slice(path === '/' ? 1 : path.length + 1).split('/');
       if (at === path || !under(path, at) || names.has(first)) continue;
-      names.add(files.read(fullPath(path, first)) === undefined ? `${first}/` : first);
+      names.add(files.read(resolvePath(path, first)) === undefined ? `${first}/` : first);
     }
     return names;
   };
@@ -69,7 +71,7 @@ export function mountedFiles(mounts: readonly Mount[]): Files {
       const { mount, key } = placeOf(path);
       return mount.volume.get(key);
     },
-    isFolder: (path) => {
+    isDirectory: (path) => {
       const { mount, key } = placeOf(path);
       return (
         (key === mount.subPath && files.read(path) === undefined) ||
@@ -77,23 +79,23 @@ export function mountedFiles(mounts: readonly Mount[]): Files {
         namesIn(path).size > 0
       );
     },
-    list: (path) => (files.isFolder(path) ? [...namesIn(path)].sort() : undefined),
+    list: (path) => (files.isDirectory(path) ? [...namesIn(path)].sort() : undefined),
     write: (path, text) => {
       const { mount, key } = placeOf(path);
-      if (mount.isReadOnly) throw new FileFault('Read-only file system');
-      if (files.isFolder(path)) throw new FileFault('Is a directory');
-      if (!files.isFolder(fullPath(path, '..'))) throw new FileFault('No such file or directory');
-      if (text.length > textCharsMax) throw new FileFault('No space left on device');
+      if (mount.isReadOnly) throw new FileError('Read-only file system');
+      if (files.isDirectory(path)) throw new FileError('Is a directory');
+      if (!files.isDirectory(resolvePath(path, '..'))) throw new FileError('No such file or directory');
+      if (text.length > textCharsMax) throw new FileError('No space left on device');
       mount.volume.set(key, text);
     },
-    makeFolder: (path) => {
+    makeDirectory: (path) => {
       const { mount, key } = placeOf(path);
-      if (mount.isReadOnly) throw new FileFault('Read-only file system');
+      if (mount.isReadOnly) throw new FileError('Read-only file system');
       mount.volume.set(`${key}/`, '');
     },
     remove: (path) => {
       const { mount, key } = placeOf(path);
-      if (mount.isReadOnly) throw new FileFault('Read-only file system');
+      if (mount.isReadOnly) throw new FileError('Read-only file system');
       for (const name of mount.volume.keys())
         if (key === '' || name === key || name.startsWith(`${key}/`)) mount.volume.delete(name);
     },

@@ -1,4 +1,4 @@
-export interface PageRequest {
+export interface HttpRequest {
   readonly method: string;
   /** Includes the query. */
   readonly path: string;
@@ -7,11 +7,11 @@ export interface PageRequest {
   readonly body?: string;
 }
 
-export interface PageAnswer {
+export interface HttpResponse {
   readonly status: number;
   readonly type?: string;
   readonly body: string;
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-export type Serve = (request: PageRequest) => PageAnswer | Promise<PageAnswer>;
+export type HttpHandler = (request: HttpRequest) => HttpResponse | Promise<HttpResponse>;

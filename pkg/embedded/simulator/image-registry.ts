@@ -2,13 +2,13 @@ import { type Clock, sleep } from '../../base/clock.ts';
 import { normalizeImage } from '../../cri/client/image-name.ts';
 import type { Image } from '../../cri/client/messages.ts';
 import type { ContainerRuntime } from '../../kubelet/contracts/container-runtime.ts';
-import { findImage, pullFault } from './images/find-image.ts';
+import { findImage, pullError } from './images/find-image.ts';
 import { imageId } from './prepare-container.ts';
 
-/** Long enough to be seen. */
+/** Pulls take long enough for ContainerCreating to be visible. */
 const pullMs = 300;
 
-/** The images of one node, and the registry that they come from: the part of a runtime that a puller needs. */
+/** Simulates a node's image store and the registry, as far as the kubelet's image puller needs them. */
 export function createImageRegistry(
   clock: Clock,
   isKnownOnly: boolean,
@@ -18,7 +18,7 @@ export function createImageRegistry(
     imageStatus: (name) => Promise.resolve(present.get(name)),
     pullImage: async ({ image }, _auth, _sandbox, options) => {
       await sleep(clock, pullMs, options?.signal === undefined ? {} : { signal: options.signal });
-      const fault = pullFault(image, isKnownOnly);
+      const fault = pullError(image, isKnownOnly);
       if (fault !== undefined) throw fault;
       const full = normalizeImage(image) ?? image;
       const id = `sha256:${imageId(full)}`;

@@ -5,55 +5,55 @@ import type { Input } from './process.ts';
 import { runSession, type SessionRequest } from './run-session.ts';
 import { openPipe } from './shell/pipe.ts';
 
-/** A WebSocket without a connection: each message is one piece of bytes. */
+/** An in-process replacement for a WebSocket with binary messages. */
 export interface InProcessSocket {
   readonly messages: AsyncIterable<Uint8Array>;
   send(message: Uint8Array): void;
   close(): void;
 }
 
-/** The first byte of every message says whose it is. */
+/** The first byte of each message is its channel, as in the v5.channel.k8s.io protocol. */
 const channels = { stdin: 0, stdout: 1, stderr: 2, status: 3, closed: 255 } as const;
 
-/** `/api/v1/namespaces/NAMESPACE/pods/POD/exec?command=ls&stdin=true` */
-function wishOf(path: string): SessionRequest & { readonly hasInput: boolean } {
+/** Parses a path such as `/api/v1/namespaces/NAMESPACE/pods/POD/exec?command=ls&stdin=true`. */
+function parseRequest(path: string): SessionRequest & { readonly hasInput: boolean } {
   const { pathname, searchParams } = new URL(path, 'https://server');
   const [, namespace = '', pod = '', kind] =
     /^\/api\/v1\/namespaces\/([^/]+)\/pods\/([^/]+)\/(exec|attach)$/.exec(pathname)?.map(decodeURIComponent) ?? [];
-  if (kind === undefined) throw new Error(`${pathname}: only exec and attach can be joined without a connection`);
+  if (kind === undefined) throw new Error(`${pathname}: in-process streams support only exec and attach`);
   return {
     kind: kind === 'attach' ? 'attach' : 'exec',
     namespace,
     pod,
     container: searchParams.get('container') ?? '',
-    words: searchParams.getAll('command'),
+    argv: searchParams.getAll('command'),
     isTerminal: searchParams.get('tty') === 'true',
     hasInput: searchParams.get('stdin') === 'true',
   };
 }
 
 /**
- * Joins a user with a container where there is no way for an upgraded connection. Whether the user may is asked of the
- * server, as for any client. Rejects if not.
+ * Opens an `exec` or `attach` stream where connections cannot be upgraded. Rejects unless the API server authorizes the
+ * client's user.
  */
 export async function openInProcessSocket(path: string, nodes: SimulatedNodes, client: ApiClient): Promise<InProcessSocket> {
-  const wish = wishOf(path);
-  await assertAllowed(wish, client);
+  const options = parseRequest(path);
+  await assertAllowed(options, client);
   const waiting: Uint8Array[] = [];
   let [wake, isOver] = [(): void => undefined, false];
-  const tell = (channel: number, text: string): void => {
+  const emit = (channel: number, text: string): void => {
     waiting.push(Uint8Array.of(channel, ...new TextEncoder().encode(text)));
     wake();
   };
   const pipe = openPipe();
-  const input: Input | undefined = wish.hasInput ? pipe : undefined;
-  const out = (text: string): void => tell(channels.stdout, text);
-  const err = (text: string): void => tell(channels.stderr, text);
-  void runSession(wish, nodes, { input, out, err })
+  const input: Input | undefined = options.hasInput ? pipe : undefined;
+  const out = (text: string): void => emit(channels.stdout, text);
+  const err = (text: string): void => emit(channels.stderr, text);
+  void runSession(options, nodes, { input, out, err })
     .then(statusOf, (thrown: unknown) => ({ status: 'Failure', message: errorMessage(thrown) }))
     .then((status) => {
       isOver = true;
-      tell(channels.status, JSON.stringify(status));
+      emit(channels.status, JSON.stringify(status));
     });
   const decoder = new TextDecoder();
   return {

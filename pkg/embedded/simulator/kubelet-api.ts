@@ -1,6 +1,6 @@
 import type { OutgoingRequest } from '../../apiserver/contracts/outgoing.ts';
 import type { FunctionAnswer } from '../../apiserver/outgoing/function-outgoing.ts';
-import type { ContainerLog, LogWish } from './container-log.ts';
+import type { ContainerLog, LogOptions } from './container-log.ts';
 import type { SimulatedPod } from './simulated-pod.ts';
 
 export interface KubeletView {
@@ -8,8 +8,8 @@ export interface KubeletView {
   readonly nowMs: () => number;
 }
 
-/** Answers the requests that an API server sends to a kubelet, without those for other protocols. */
-export function answerKubelet({ path }: OutgoingRequest, view: KubeletView): FunctionAnswer {
+/** Serves the kubelet API's health and log endpoints. Streaming endpoints are handled elsewhere. */
+export function handleKubeletRequest({ path }: OutgoingRequest, view: KubeletView): FunctionAnswer {
   const { pathname, searchParams } = new URL(path, 'https://kubelet');
   const [, kind = '', namespace = '', name = '', container = ''] = pathname.split('/').map(decodeURIComponent);
   if (kind === 'healthz') return { body: 'ok' };
@@ -18,14 +18,14 @@ export function answerKubelet({ path }: OutgoingRequest, view: KubeletView): Fun
   if (found === undefined) return { status: 404, body: `pod "${name}" not found` };
   const log = chooseLog(found, container, searchParams.get('previous') === 'true');
   if (typeof log === 'string') return { status: 400, body: log };
-  return { headers: { 'content-type': 'text/plain' }, body: bytesOf(log.read(wishOf(searchParams, view.nowMs()))) };
+  return { headers: { 'content-type': 'text/plain' }, body: bytesOf(log.read(parseLogOptions(searchParams, view.nowMs()))) };
 }
 
 async function* bytesOf(lines: AsyncIterable<string>): AsyncGenerator<Buffer> {
   for await (const line of lines) yield Buffer.from(line);
 }
 
-function wishOf(query: URLSearchParams, nowMs: number): LogWish {
+function parseLogOptions(query: URLSearchParams, nowMs: number): LogOptions {
   const number = (name: string): number | undefined => (query.has(name) ? Number(query.get(name)) : undefined);
   const [seconds, time] = [number('sinceSeconds'), query.get('sinceTime')];
   return {
@@ -37,7 +37,7 @@ function wishOf(query: URLSearchParams, nowMs: number): LogWish {
   };
 }
 
-/** Returns the log, or why there is none in a kubelet's words. */
+/** Returns a container's log, or the kubelet's error message if there is none. */
 function chooseLog({ pod, containers }: SimulatedPod, name: string, isPrevious: boolean): ContainerLog | string {
   const { containerStatuses = [], initContainerStatuses = [], ephemeralContainerStatuses = [] } = pod.status ?? {};
   const status = [...containerStatuses, ...initContainerStatuses, ...ephemeralContainerStatuses].find(

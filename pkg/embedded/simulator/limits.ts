@@ -1,20 +1,20 @@
 /** Simulated containers run in the control plane's process, so a runaway script must not exhaust it. */
 
-/** The longest file, variable, command output or unread content of a pipe. */
+/** Maximum length of a file, variable, command output or pipe buffer. */
 export const textCharsMax = 8 * 1024 * 1024;
 
-/** What is kept of one container's log. The oldest lines go first. */
+/** Limits of a container's log. The oldest lines are dropped first. */
 export const logLinesMax = 10_000;
 export const logCharsMax = 2 * 1024 * 1024;
 
-/** The commands that one container runs at once, nested or in the background. */
+/** Maximum number of concurrent commands in a container, nested or in the background. */
 export const runningCommandsMax = 500;
 
-/** After so many commands a container pauses, so that others run. */
+/** A container yields to the event loop after this many commands. */
 export const commandsPerPause = 5000;
 
-/** Returns the text, or throws if it is too long to keep. */
-export function withinLimit(text: string): string {
+/** Returns the text, or throws if it exceeds `textCharsMax`. */
+export function assertWithinLimit(text: string): string {
   if (text.length > textCharsMax) throw new Error('out of memory');
   return text;
 }

@@ -1,22 +1,22 @@
-import type { PageAnswer, PageRequest } from './http.ts';
+import type { HttpResponse, HttpRequest } from './http.ts';
 
-/** Why a connection was not made. */
-export class NetworkFault extends Error {
+/** A failed connection. */
+export class NetworkError extends Error {
   readonly code: 'refused' | 'timeout' | 'unknown host';
-  constructor(code: NetworkFault['code']) {
+  constructor(code: NetworkError['code']) {
     super(code);
     this.code = code;
   }
 }
 
-/** What a pod reaches: other pods, and Services. Nothing outside of the cluster. */
+/** The network as a pod sees it. Only pods and Services are reachable. */
 export interface PodNetwork {
-  /** Returns the full name and the addresses for a name as a program writes it. Undefined if there are none. */
+  /** Resolves a host name to its fully qualified name and addresses. Returns undefined for NXDOMAIN. */
   resolve(name: string): Promise<{ readonly name: string; readonly addresses: readonly string[] } | undefined>;
-  /** Rejects with NetworkFault. */
-  ask(host: string, port: number, request: Omit<PageRequest, 'from'>): Promise<PageAnswer>;
-  /** Resolves if something listens there. Rejects with NetworkFault. */
-  knock(host: string, port: number): Promise<void>;
-  /** The address of the cluster's name server. */
+  /** Sends an HTTP request. Rejects with NetworkError. */
+  request(host: string, port: number, request: Omit<HttpRequest, 'from'>): Promise<HttpResponse>;
+  /** Opens a TCP connection and closes it again. Rejects with NetworkError. */
+  connect(host: string, port: number): Promise<void>;
+  /** The IP address of the cluster DNS Service. */
   readonly nameServer: string;
 }

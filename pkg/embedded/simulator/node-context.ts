@@ -9,8 +9,8 @@ import type { Prober } from '../../kubelet/probes/prober.ts';
 import type { Volume } from './files.ts';
 import type { PodNetwork } from './network.ts';
 
-/** What the pods of one played node use of it. */
-export interface NodeParts {
+/** The per-node dependencies of simulated pods. */
+export interface NodeContext {
   readonly clock: Clock;
   readonly random: Random;
   readonly events: PodEvents;
@@ -22,6 +22,6 @@ export interface NodeParts {
   readonly hostIp: string;
   readonly facts: (podIps: readonly string[]) => NodeFacts;
   readonly network: (pod: { readonly ip: string; readonly namespace: string }) => PodNetwork;
-  /** Something has changed in a pod: it takes its next step. */
-  readonly stepSoon: (uid: string) => void;
+  /** Queues a sync of the pod. */
+  readonly enqueue: (uid: string) => void;
 }

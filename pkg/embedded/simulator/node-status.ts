@@ -1,16 +1,16 @@
 import { formatTime } from '../../api/meta/time.ts';
 import type { NodeCondition, NodeStatus } from '../../generated/types/core-v1.ts';
 
-/** Enough for what people try, and little enough to be full one day. */
+/** Large enough for typical experiments, and small enough to demonstrate a full node. */
 const amounts = { cpu: '8', memory: '32Gi', pods: '110', 'ephemeral-storage': '100Gi' };
 
 export interface NodeIdentity {
   readonly name: string;
-  /** Where its kubelet answers. */
+  /** The node's InternalIP. */
   readonly ip: string;
 }
 
-/** The same addresses as those of nodes that run everything at once. */
+/** Returns the names and addresses of the nodes. They are the same as those of fake nodes. */
 export function nodeIdentities(count: number): readonly NodeIdentity[] {
   return Array.from({ length: count }, (_, index) => ({
     name: `node-${String(index + 1)}`,
@@ -20,7 +20,7 @@ export function nodeIdentities(count: number): readonly NodeIdentity[] {
 
 export const nodeAllocatable: Readonly<Record<string, string>> = amounts;
 
-/** What a kubelet says of a machine that is well. */
+/** Returns the status of a healthy node. */
 export function readyNodeStatus({ name, ip }: NodeIdentity, nowMs: number): NodeStatus {
   const now = formatTime(nowMs);
   const condition = (type: string, status: 'True' | 'False', reason: string, message: string): NodeCondition => ({
@@ -51,7 +51,7 @@ export function readyNodeStatus({ name, ip }: NodeIdentity, nowMs: number): Node
       bootID: name,
       architecture: 'amd64',
       operatingSystem: 'linux',
-      osImage: 'containers that play a script',
+      osImage: 'Coxswain simulator',
       kernelVersion: '6.12.0',
       containerRuntimeVersion: 'containerd://2.2.0',
       kubeletVersion: 'v1.36.2',

@@ -5,37 +5,37 @@ import type { Container, Pod } from '../../generated/types/core-v1.ts';
 import { containerHash, podName, podNamespace, podUid } from '../../kubelet/contracts/labels.ts';
 import type { PodRuntimeState, RuntimeContainer } from '../../kubelet/pod/runtime-state.ts';
 import { ContainerLog } from './container-log.ts';
-import { type Ending, SimulatedContainer, type ContainerConfig } from './simulated-container.ts';
-import type { Serve } from './http.ts';
+import { type ExitStatus, SimulatedContainer, type ContainerConfig } from './simulated-container.ts';
+import type { HttpHandler } from './http.ts';
 
-interface Kept {
+interface ContainerRecord {
   status: RuntimeContainer;
   readonly log: ContainerLog;
-  /** Undefined once it has ended. */
-  played: SimulatedContainer | undefined;
+  /** Undefined after the container has exited. */
+  simulated: SimulatedContainer | undefined;
 }
 
 export interface NewContainer {
   readonly container: Container;
   readonly restartCount: number;
   readonly imageRef: string;
-  readonly what: ContainerConfig;
-  /** Set if the container ran before this program began. */
+  readonly config: ContainerConfig;
+  /** Set when adopting a container from a restored snapshot. */
   readonly known?: { readonly reference: string; readonly startedMs: number };
 }
 
-/** Ended containers that are kept of each name, for their logs. */
+/** The number of containers kept per name, for `logs --previous`. */
 const endedMax = 2;
 const messageLengthMax = 4096;
 const fallback = { lines: 80, length: 2048 };
 
-/** The containers of one pod, as a runtime has them: what runs, how it ended, and what it wrote. */
+/** The container runtime's state for one pod: running and exited containers, and their logs. */
 export class PodContainers {
   readonly ip: string;
   readonly #pod: Pod;
   readonly #deps: { readonly clock: Clock; readonly random: Random; readonly onChange: () => void };
   #sandboxes: readonly SandboxStatus[] = [];
-  #kept: readonly Kept[] = [];
+  #records: readonly ContainerRecord[] = [];
   constructor(
     pod: Pod,
     ip: string,
@@ -52,7 +52,7 @@ export class PodContainers {
       name: podName(this.#pod),
       namespace: podNamespace(this.#pod),
       sandboxes: this.#sandboxes,
-      containers: this.#kept.map(({ status }) => status),
+      containers: this.#records.map(({ status }) => status),
     };
   }
 
@@ -80,27 +80,27 @@ export class PodContainers {
   #newId = (): string => this.#deps.random.bytes(32).toString('hex');
   #nowNs = (): number => this.#deps.clock.nowMs() * 1e6;
 
-  /** Starts a container, and returns its id. */
-  start({ container, restartCount, imageRef, what, known }: NewContainer): string {
+  /** Starts a container and returns its ID. */
+  start({ container, restartCount, imageRef, config, known }: NewContainer): string {
     const log = new ContainerLog();
     const startedAtNs = known === undefined ? this.#nowNs() : known.startedMs * 1e6;
     const reference = known?.reference ?? `containerd://${this.#newId()}`;
     const status = this.#statusOf(container, { reference, restartCount, imageRef, startedAtNs });
-    const kept: Kept = { status, log, played: undefined };
-    this.#keep(kept);
-    const played = new SimulatedContainer(what, log, this.#deps.clock);
-    kept.played = played;
-    void played.ended.then((ending) => {
+    const record: ContainerRecord = { status, log, simulated: undefined };
+    this.#add(record);
+    const simulated = new SimulatedContainer(config, log, this.#deps.clock);
+    record.simulated = simulated;
+    void simulated.ended.then((ending) => {
       log.end(this.#deps.clock.nowMs());
-      const message = what.files.read(container.terminationMessagePath ?? '/dev/termination-log') ?? '';
+      const message = config.files.read(container.terminationMessagePath ?? '/dev/termination-log') ?? '';
       const isFromLog = container.terminationMessagePolicy === 'FallbackToLogsOnError' && ending.exitCode !== 0;
-      this.#ended(kept, ending, message === '' && isFromLog ? log.tail(fallback.lines, fallback.length) : message);
+      this.#ended(record, ending, message === '' && isFromLog ? log.tail(fallback.lines, fallback.length) : message);
     });
     return status.id;
   }
 
-  /** Notes a container that could not be started, or that had ended before this program began. */
-  note(container: Container, more: Partial<RuntimeContainer> & Pick<RuntimeContainer, 'exitCode' | 'reason'>): void {
+  /** Records a container that failed to start, or that exited before a restore. */
+  recordTerminated(container: Container, more: Partial<RuntimeContainer> & Pick<RuntimeContainer, 'exitCode' | 'reason'>): void {
     const base = {
       reference: `containerd://${this.#newId()}`,
       restartCount: 0,
@@ -112,7 +112,7 @@ export class PodContainers {
     const log = new ContainerLog();
     log.end(0);
     const all = { ...status, ...finished, ...more };
-    this.#keep({ status: { ...all, id: all.reference.replace(/^.*:\/\//, '') }, log, played: undefined });
+    this.#add({ status: { ...all, id: all.reference.replace(/^.*:\/\//, '') }, log, simulated: undefined });
   }
 
   #statusOf(
@@ -141,16 +141,16 @@ export class PodContainers {
     };
   }
 
-  #keep(kept: Kept): void {
-    const same = this.#kept.filter(({ status }) => status.name === kept.status.name);
+  #add(record: ContainerRecord): void {
+    const same = this.#records.filter(({ status }) => status.name === record.status.name);
     const old = new Set(same.slice(endedMax - 1));
-    this.#kept = [kept, ...this.#kept.filter((one) => !old.has(one))];
+    this.#records = [record, ...this.#records.filter((one) => !old.has(one))];
   }
 
-  #ended(kept: Kept, ending: Ending, message: string): void {
-    kept.played = undefined;
-    kept.status = {
-      ...kept.status,
+  #ended(record: ContainerRecord, ending: ExitStatus, message: string): void {
+    record.simulated = undefined;
+    record.status = {
+      ...record.status,
       ...ending,
       state: 'CONTAINER_EXITED',
       finishedAtNs: this.#nowNs(),
@@ -159,52 +159,52 @@ export class PodContainers {
     this.#deps.onChange();
   }
 
-  /** Marks a container that is stopped only to be started again. */
+  /** Marks a container that is being stopped in order to be restarted. */
   replace(id: string): void {
-    for (const kept of this.#kept) if (kept.status.id === id) kept.status = { ...kept.status, isReplaced: true };
+    for (const record of this.#records) if (record.status.id === id) record.status = { ...record.status, isReplaced: true };
   }
 
-  /** Tells a container to end, and kills it after the grace period. Resolves when it has ended. */
+  /** Sends the stop signal, and kills the container after the grace period. Resolves when it has exited. */
   async stop(id: string, graceMs: number, signal = 'TERM'): Promise<void> {
-    const played = this.#kept.find(({ status }) => status.id === id)?.played;
-    if (played === undefined) return;
-    const timer: Timer = this.#deps.clock.after(graceMs, () => played.kill());
-    played.signal(signal);
-    await played.ended;
+    const simulated = this.#records.find(({ status }) => status.id === id)?.simulated;
+    if (simulated === undefined) return;
+    const timer: Timer = this.#deps.clock.after(graceMs, () => simulated.kill());
+    simulated.signal(signal);
+    await simulated.ended;
     timer.cancel();
   }
 
-  /** Removes what has ended, as if it had never run. */
+  /** Removes all exited containers. */
   forgetEnded(): void {
-    this.#kept = this.#kept.filter(({ played }) => played !== undefined);
+    this.#records = this.#records.filter(({ simulated }) => simulated !== undefined);
   }
 
   killAll(): void {
-    for (const { played } of this.#kept) played?.kill();
+    for (const { simulated } of this.#records) simulated?.kill();
   }
 
-  newest(name: string): Readonly<Kept> | undefined {
-    return this.#kept.find(({ status }) => status.name === name);
+  newest(name: string): Readonly<ContainerRecord> | undefined {
+    return this.#records.find(({ status }) => status.name === name);
   }
 
-  /** Finds a container by the id that statuses have. */
-  byReference(reference: string | undefined): Readonly<Kept> | undefined {
-    return this.#kept.find(({ status }) => status.reference === reference);
+  /** Finds a container by the `containerID` in its status. */
+  byReference(reference: string | undefined): Readonly<ContainerRecord> | undefined {
+    return this.#records.find(({ status }) => status.reference === reference);
   }
 
   byId(id: string): SimulatedContainer | undefined {
-    return this.#kept.find(({ status }) => status.id === id)?.played;
+    return this.#records.find(({ status }) => status.id === id)?.simulated;
   }
 
-  /** What answers at a port of the pod, in whichever container. */
-  served(port: number): Serve | undefined {
-    return this.#kept.map(({ played }) => played?.served(port)).find((serve) => serve !== undefined);
+  /** Returns the handler of the container that listens on a port. */
+  handler(port: number): HttpHandler | undefined {
+    return this.#records.map(({ simulated }) => simulated?.handler(port)).find((serve) => serve !== undefined);
   }
 
-  /** What each running container uses. */
+  /** Returns the memory usage of each running container. */
   memory(): readonly { readonly name: string; readonly bytes: number }[] {
-    return this.#kept.flatMap(({ status, played }) =>
-      played === undefined ? [] : [{ name: status.name, bytes: played.memoryBytes }],
+    return this.#records.flatMap(({ status, simulated }) =>
+      simulated === undefined ? [] : [{ name: status.name, bytes: simulated.memoryBytes }],
     );
   }
 }

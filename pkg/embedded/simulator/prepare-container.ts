@@ -5,78 +5,78 @@ import { hostsFile, podHostname } from '../../kubelet/pod/dns.ts';
 import { expand } from '../../kubelet/pod/expand.ts';
 import { containerAmounts } from '../../kubelet/pod/resources.ts';
 import { containerVariables } from '../../kubelet/runtime/container-variables.ts';
-import { fullPath, type Mount, mountedFiles, type Volume } from './files.ts';
+import { resolvePath, type Mount, mountedFiles, type Volume } from './files.ts';
 import { findImage, versionOf } from './images/find-image.ts';
-import { programsOf } from './images/image-commands.ts';
+import { commandsOf } from './images/image-commands.ts';
 import type { KnownImage } from './images/known-images.ts';
 import { normalizeImage } from '../../cri/client/image-name.ts';
-import type { NodeParts } from './node-context.ts';
+import type { NodeContext } from './node-context.ts';
 import type { ContainerConfig } from './simulated-container.ts';
 import { openPipe } from './shell/pipe.ts';
-import { findProgram, type Program, untilTold } from './process.ts';
+import { findExecutable, type Executable, runUntilSignaled } from './process.ts';
 
 const domain = 'cluster.local';
 const mi = 2 ** 20;
-/** What a program takes of which nothing is known. */
+/** The memory usage of an unknown image. */
 const unknownMemoryMi = 8;
 
-/** Stands for the digest of an image: the same for the same name. */
+/** Derives a stable fake digest from an image name. */
 export function imageId(full: string): string {
   return Array.from({ length: 8 }, (_, part) => fnv1a32(`${full}/${part}`).toString(16).padStart(8, '0')).join('');
 }
 
-/** Returns what a status has as `imageID`. */
+/** Returns the `imageID` for a container status. */
 export const imageRef = (full: string): string =>
   `${full.replace(/(?::[^/:@]*)?(?:@.*)?$/, '')}@sha256:${imageId(full)}`;
 
-/** The words of the container's first process: the manifest's, and the image's where that has none. */
+/** Returns the argv of PID 1: the container's `command` and `args`, defaulting to the image's. */
 export function commandOf(
   container: Container,
   known: KnownImage | undefined,
   env: ReadonlyMap<string, string>,
 ): readonly string[] {
   const [command = [], args = []] = [container.command, container.args];
-  const words =
+  const argv =
     command.length > 0
       ? [...command, ...args]
       : [...(known?.entrypoint ?? []), ...(args.length > 0 ? args : (known?.command ?? []))];
-  return words.map((word) => expand(word, env));
+  return argv.map((word) => expand(word, env));
 }
 
-/** A program that nobody here knows: it runs until it is told to end, and answers at the ports that the manifest names. */
-const unknownProgram =
-  (container: Container): Program =>
+/** Runs in place of an unknown image's command. It serves the declared or probed ports until it is signaled. */
+const placeholderServer =
+  (container: Container): Executable =>
   (process) => {
     const probes = [container.readinessProbe, container.livenessProbe, container.startupProbe];
     const asked = probes.flatMap((probe) => probe?.httpGet?.port ?? probe?.tcpSocket?.port ?? probe?.grpc?.port ?? []);
     const named = (container.ports ?? []).map(({ containerPort }) => containerPort);
     const ports = named.length > 0 ? named : asked.map(Number).filter((port) => port > 0);
-    const body = `${container.image ?? ''} at ${process.around.hostname}\n`;
-    for (const port of new Set(ports)) process.around.listen(port, () => ({ status: 200, type: 'text/plain', body }));
-    return untilTold(process);
+    const body = `${container.image ?? ''} at ${process.system.hostname}\n`;
+    for (const port of new Set(ports)) process.system.listen(port, () => ({ status: 200, type: 'text/plain', body }));
+    return runUntilSignaled(process);
   };
 
-export interface PreparedProgram extends ContainerConfig {
-  /** Whether there is such a program. */
+export interface PreparedContainer extends ContainerConfig {
+  /** Whether the image contains the command. */
   readonly isFound: boolean;
 }
 
 /**
- * Makes a container's surroundings: its variables, files and limits. Rejects with KubeletError if something is missing that
- * the manifest refers to.
+ * Builds a container's environment, file system and limits. Rejects with KubeletError if a referenced ConfigMap or
+ * Secret is missing.
  */
-export async function prepareProgram(
+export async function prepareContainer(
   pod: Pod,
   container: Container,
   volumes: ReadonlyMap<string, Volume>,
-  { ip, parts }: { readonly ip: string; readonly parts: NodeParts },
-): Promise<PreparedProgram> {
+  { ip, node }: { readonly ip: string; readonly node: NodeContext },
+): Promise<PreparedContainer> {
   const image = container.image ?? '';
   const known = findImage(image);
   const { hostname, domain: own, kernelName } = podHostname(pod, domain);
   const readFile = (name: string, path: string): Promise<string | undefined> =>
     Promise.resolve(volumes.get(name)?.get(path));
-  const given = await containerVariables(pod, container, parts.objects, parts.facts([ip]), readFile);
+  const given = await containerVariables(pod, container, node.objects, node.facts([ip]), readFile);
   const env = new Map([
     ['PATH', '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'],
     ['HOSTNAME', kernelName],
@@ -88,9 +88,9 @@ export async function prepareProgram(
     rootOf(known, { hosts, hostname: kernelName }, container),
     ...mountsOf(container, volumes, env),
   ]);
-  const words = commandOf(container, known, env);
-  const programs = programsOf(known, normalizeImage(image) ?? image);
-  const program = findProgram(words[0] ?? '', { programs });
+  const argv = commandOf(container, known, env);
+  const commands = commandsOf(known, normalizeImage(image) ?? image);
+  const executable = findExecutable(argv[0] ?? '', { commands });
   const limit = containerAmounts(container.resources, pod.spec.resources).memoryLimitBytes;
   return {
     files,
@@ -98,12 +98,12 @@ export async function prepareProgram(
     ip,
     version: versionOf(image),
     env,
-    network: parts.network({ ip, namespace: podNamespace(pod) }),
-    programs,
-    command: words,
-    folder: fullPath('/', container.workingDir ?? '/'),
-    program: program ?? unknownProgram(container),
-    isFound: program !== undefined || known === undefined,
+    network: node.network({ ip, namespace: podNamespace(pod) }),
+    commands,
+    command: argv,
+    cwd: resolvePath('/', container.workingDir ?? '/'),
+    executable: executable ?? placeholderServer(container),
+    isFound: executable !== undefined || known === undefined,
     input: container.stdin === true ? openPipe() : undefined,
     isTerminal: container.tty === true,
     memoryBytesMax: limit > 0 ? limit : undefined,
@@ -111,7 +111,7 @@ export async function prepareProgram(
   };
 }
 
-/** The files of an image, anew for each container. */
+/** Creates a container's root file system from its image. */
 function rootOf(
   known: KnownImage | undefined,
   { hosts, hostname }: { readonly hosts: string; readonly hostname: string },
@@ -136,13 +136,13 @@ function mountsOf(
 ): readonly Mount[] {
   const own = volumeMounts.map(
     ({ name, mountPath, subPath, subPathExpr, readOnly }): Mount => ({
-      path: fullPath('/', mountPath),
+      path: resolvePath('/', mountPath),
       volume: volumes.get(name) ?? new Map<string, string>(),
-      subPath: fullPath('/', subPath ?? expand(subPathExpr ?? '', env)).slice(1),
+      subPath: resolvePath('/', subPath ?? expand(subPathExpr ?? '', env)).slice(1),
       isReadOnly: readOnly === true,
     }),
   );
-  // It can be written to even if nothing else can.
+  // The termination log is writable even with a read-only root file system.
   const message: Mount = {
     path: terminationMessagePath,
     volume: new Map([['message', '']]),

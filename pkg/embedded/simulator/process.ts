@@ -2,71 +2,72 @@ import type { Clock } from '../../base/clock.ts';
 import { linkSignal } from '../../base/signals.ts';
 import type { Files } from './files.ts';
 import type { PodNetwork } from './network.ts';
-import type { Serve } from './http.ts';
+import type { HttpHandler } from './http.ts';
 
-/** What a process reads, piece by piece; undefined at its end. */
+/** Standard input. `read` returns the next chunk, or undefined at end of file. */
 export interface Input {
   read(): Promise<string | undefined>;
   /**
-   * Says what Ctrl-C does from now on; undefined begins a new line. Returns what takes it back. Absent where no terminal is.
+   * Installs a Ctrl-C handler and returns a function that removes it. With an undefined handler, Ctrl-C discards the
+   * current line. Only terminals have this method.
    */
   onInterrupt?(react: (() => void) | undefined): () => void;
 }
 
 export const noInput: Input = { read: () => Promise.resolve(undefined) };
 
-/** What all processes of a container have together. */
-export interface Surroundings {
+/** The operating system services that all processes of a container share. */
+export interface System {
   readonly clock: Clock;
   readonly files: Files;
   readonly hostname: string;
   readonly ip: string;
-  /** The version of its image, `1.15.12`; empty if nobody knows it. */
+  /** The image's version, such as `1.15.12`. Empty if it is unknown. */
   readonly version: string;
-  /** The variables that the container began with. */
+  /** The container's initial environment. */
   readonly env: ReadonlyMap<string, string>;
-  /** Aborts when the container ends: nothing in it goes on. */
+  /** Aborts when the container exits or is killed. */
   readonly killed: AbortSignal;
   readonly network: PodNetwork;
-  /** Takes memory for as long as the container runs. Ends the container if that is more than its limit. */
-  takeMemory(bytes: number): void;
-  /** Answers requests to a port, until the container ends. Throws if something does already. */
-  listen(port: number, serve: Serve): void;
-  /** Says what a signal to the container's first process does; without it that process ignores the signal. */
+  /** Allocates memory for the container's lifetime. Exceeding the memory limit kills the container. */
+  allocateMemory(bytes: number): void;
+  /** Serves a port until the container exits. Throws if the port is in use. */
+  listen(port: number, serve: HttpHandler): void;
+  /** Installs a signal handler for PID 1. Signals without a handler are ignored. */
   onSignal(name: string, react: () => void): void;
-  /** The words of its first process. */
+  /** The argv of PID 1. */
   readonly command: readonly string[];
-  /** Sends a signal to its first process. */
+  /** Sends a signal to PID 1. */
   signal(name: string): void;
-  /** What its image has, by name. */
-  readonly programs: Readonly<Record<string, Program>>;
-  /** Writes to the container's log, whoever the process is. */
+  /** The image's commands, by name. */
+  readonly commands: Readonly<Record<string, Executable>>;
+  /** Writes to the container's log, from any process. */
   readonly log: (text: string, stream: 'stdout' | 'stderr') => void;
 }
 
 export interface Process {
-  /** Its name first. */
-  readonly words: readonly string[];
+  /** The command name, followed by its arguments. */
+  readonly argv: readonly string[];
   readonly env: ReadonlyMap<string, string>;
-  readonly folder: string;
+  readonly cwd: string;
   readonly input: Input;
   out(text: string): void;
   err(text: string): void;
-  readonly around: Surroundings;
-  /** Whether somebody types and reads: a shell then says when it waits. */
+  readonly system: System;
+  /** Whether standard input is a terminal. A shell prints prompts only if it is. */
   readonly isTerminal?: boolean;
 }
 
-/** Runs to its end, and returns its exit code. Rejects when the container is killed. */
-export type Program = (process: Process) => number | Promise<number>;
+/** A simulated executable. It returns its exit code, and rejects if the container is killed. */
+export type Executable = (process: Process) => number | Promise<number>;
 
-/** Finds a program by its name or path. */
-export function findProgram(name: string, { programs }: Pick<Surroundings, 'programs'>): Program | undefined {
+/** Finds a command by its name, or by its path in a standard bin directory. */
+export function findExecutable(name: string, { commands }: Pick<System, 'programs'>): Executable | undefined {
   const last = name.replace(/^(?:\/usr(?:\/local)?)?\/s?bin\//, '');
-  return Object.hasOwn(programs, last) ? programs[last] : undefined;
+  return Object.hasOwn(commands, last) ? commands[last] : undefined;
 }
 
-/** Ends a program from within, as `exit` does. */
+/** Thrown to exit the current process, like `exit`. */
 export class Exit extends Error {
   readonly code: number;
   constructor(code: number) {
@@ -75,28 +76,28 @@ export class Exit extends Error {
   }
 }
 
-/** The reader of a pipe has left. */
+/** Thrown when writing to a pipe whose reader has exited. */
 export class BrokenPipe extends Error {}
 
-/** As shells count a process that Ctrl-C has ended. */
+/** 128 + SIGINT. */
 const interruptedCode = 130;
 
-/** Runs something that Ctrl-C ends. What it has started stops at its next pause. */
-export async function untilInterrupted(
+/** Runs a command that Ctrl-C can interrupt. Commands that it started stop at their next sleep or loop iteration. */
+export async function runInterruptible(
   input: Input,
-  around: Surroundings,
-  run: (around: Surroundings) => number | Promise<number>,
+  system: System,
+  run: (system: System) => number | Promise<number>,
 ): Promise<number> {
-  if (input.onInterrupt === undefined) return run(around);
-  const link = linkSignal(around.killed);
+  if (input.onInterrupt === undefined) return run(system);
+  const link = linkSignal(system.killed);
   const forget = input.onInterrupt(() => link.abort(new Error('interrupted')));
   const stopped = new Promise<never>((_resolve, reject) =>
     link.signal.addEventListener('abort', () => reject(link.signal.reason as Error), { once: true }),
   );
   try {
-    return await Promise.race([run({ ...around, killed: link.signal }), stopped]);
+    return await Promise.race([run({ ...system, killed: link.signal }), stopped]);
   } catch (err) {
-    if (!link.signal.aborted || around.killed.aborted) throw err;
+    if (!link.signal.aborted || system.killed.aborted) throw err;
     return interruptedCode;
   } finally {
     forget();
@@ -104,13 +105,13 @@ export async function untilInterrupted(
   }
 }
 
-/** Runs until it is told to end, which it then does with this code. */
-export function untilTold({ around }: Process, code = 0): Promise<number> {
+/** Blocks until SIGTERM, SIGINT or SIGQUIT, and then returns `code`. */
+export function runUntilSignaled({ system }: Process, code = 0): Promise<number> {
   return new Promise((resolve, reject) => {
     const end = (): void => resolve(code);
-    for (const name of ['TERM', 'INT', 'QUIT']) around.onSignal(name, end);
-    const fail = (): void => reject(around.killed.reason as Error);
-    if (around.killed.aborted) fail();
-    else around.killed.addEventListener('abort', fail, { once: true });
+    for (const name of ['TERM', 'INT', 'QUIT']) system.onSignal(name, end);
+    const fail = (): void => reject(system.killed.reason as Error);
+    if (system.killed.aborted) fail();
+    else system.killed.addEventListener('abort', fail, { once: true });
   });
 }

@@ -13,15 +13,15 @@ import type { NodeSample, UsagePoint } from '../../addons/metrics-server/resourc
 import { UsageStore } from '../../addons/metrics-server/usage-store.ts';
 import type { SimulatedPod } from './simulated-pod.ts';
 
-/** Where the metrics of played nodes are served: no pod and no node has this address. */
+/** The address of the simulated metrics server. No pod or node uses it. */
 export const metricsIp = '198.18.255.254';
 
 const [name, namespace] = ['metrics-server', 'kube-system'];
 const labels = { 'k8s-app': name };
 
 /**
- * What makes `kubectl top` find the metrics, by the paths where they are made. The Service names the address itself: one of
- * its own would be an address of a real network for as long as nobody knows it here.
+ * The objects that register the metrics API, with their collection paths. The Service is an ExternalName Service,
+ * because requests to a ClusterIP could reach a real network before the simulator has seen the Service.
  */
 export const metricsObjects: readonly (readonly [path: string, object: JsonObject])[] = [
   [
@@ -51,7 +51,7 @@ export const metricsObjects: readonly (readonly [path: string, object: JsonObjec
   ],
 ];
 
-/** What the metrics are made from. */
+/** The input for resource metrics. */
 export interface MeasuredCluster {
   readonly nodes: readonly Node[];
   readonly pods: readonly SimulatedPod[];
@@ -59,12 +59,12 @@ export interface MeasuredCluster {
 }
 
 const windowMs = 15_000;
-/** A program that waits for work, and a machine without pods. */
+/** CPU usage of an idle container and of an empty node. */
 const idleCores = { container: 0.001, node: 0.15 };
 const nodeMemoryBytes = 600 * 2 ** 20;
 
-/** Answers a request for metrics.k8s.io with what the containers use at this moment. */
-export function answerMetricsRequest(
+/** Serves the metrics.k8s.io API from the containers' current usage. */
+export function handleMetricsRequest(
   { path, method, headers }: Pick<OutgoingRequest, 'path' | 'method' | 'headers'>,
   cluster: MeasuredCluster,
 ): FunctionAnswer {
@@ -97,7 +97,7 @@ export function answerMetricsRequest(
   };
 }
 
-/** Two samples of each node, between which everything has used what it uses now. */
+/** Records two samples per node, one window apart, from which the store computes the current usage. */
 function measure({ nodes, pods, nowMs }: MeasuredCluster): UsageStore {
   const store = new UsageStore(windowMs);
   for (const { metadata } of nodes) {

@@ -1,14 +1,14 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { type TestCluster, startTestCluster } from './testing/test-cluster.ts';
 
-let learner: TestCluster;
+let cluster: TestCluster;
 beforeAll(async () => {
-  learner = await startTestCluster({ nodes: 1 });
+  cluster = await startTestCluster({ nodes: 1 });
 });
-afterAll(() => learner.plane.stop());
+afterAll(() => cluster.plane.stop());
 
-test('restored pods run on as they were, and a reset leaves nothing of them', async () => {
-  const { kubectl, until, plane } = learner;
+test('reset removes pods, and restore brings them back with their IPs, container IDs and restart counts', async () => {
+  const { kubectl, until, plane } = cluster;
   await kubectl('run web --image=nginx');
   await kubectl(['run', 'crash', '--image=busybox', '--', 'sh', '-c', 'exit 4']);
   await until('get pod crash', /CrashLoopBackOff +1 /);
@@ -26,7 +26,7 @@ test('restored pods run on as they were, and a reset leaves nothing of them', as
   expect((await kubectl('describe pod crash')).out).toMatch(/Exit Code: +4/);
 });
 
-test('an image that no table has is refused where only known ones are wanted', async () => {
+test('unknown images fail to pull only in strict mode', async () => {
   const other = await startTestCluster({ nodes: 1, containers: 'known' });
   try {
     await other.kubectl('run shop --image=shop-api:1.0');
@@ -34,10 +34,10 @@ test('an image that no table has is refused where only known ones are wanted', a
       'describe pod shop',
       /pull access denied, repository does not exist or may require authorization/,
     );
-    await learner.kubectl('run shop --image=shop-api:1.0 --port=8080');
-    await learner.until('get pod shop', /1\/1 +Running/);
-    await learner.kubectl('run mistyped --image=shop-api:2.O');
-    await learner.until('get pod mistyped', /ErrImagePull|ImagePullBackOff/);
+    await cluster.kubectl('run shop --image=shop-api:1.0 --port=8080');
+    await cluster.until('get pod shop', /1\/1 +Running/);
+    await cluster.kubectl('run mistyped --image=shop-api:2.O');
+    await cluster.until('get pod mistyped', /ErrImagePull|ImagePullBackOff/);
   } finally {
     await other.plane.stop();
   }

@@ -5,71 +5,71 @@ import { expand } from '../../kubelet/pod/expand.ts';
 import type { ProbeResult } from '../../kubelet/probes/http-probe.ts';
 import type { ProbeTarget } from '../../kubelet/probes/run-probe.ts';
 import type { SimulatedContainer } from './simulated-container.ts';
-import type { PageAnswer, Serve } from './http.ts';
+import type { HttpResponse, HttpHandler } from './http.ts';
 import { noInput } from './process.ts';
 
-export interface Probed {
+export interface ProbeContext {
   readonly container: (id: string) => SimulatedContainer | undefined;
-  readonly served: (ip: string, port: number) => Serve | 'none' | undefined;
+  readonly handler: (ip: string, port: number) => HttpHandler | 'none' | undefined;
   readonly clock: Clock;
 }
 
-/** Runs one probe against played containers, with the results and words of a kubelet's. */
-export async function answerProbe(probed: Probed, probe: Probe, target: ProbeTarget): Promise<ProbeResult> {
+/** Runs a probe against a simulated container. Results and messages match the kubelet's. */
+export async function runProbe(context: ProbeContext, probe: Probe, target: ProbeTarget): Promise<ProbeResult> {
   try {
-    if (probe.exec !== undefined) return await execProbe(probed, probe, target);
-    return await portProbe(probed, probe, target);
+    if (probe.exec !== undefined) return await execProbe(context, probe, target);
+    return await portProbe(context, probe, target);
   } catch (err) {
     return { outcome: 'unknown', output: errorMessage(err) };
   }
 }
 
-/** Resolves with `late` after the probe's time. */
-async function inTime<T>(work: Promise<T>, { clock }: Probed, probe: Probe, late: T): Promise<T> {
+/** Resolves with the result of `work`, or with `late` after the probe's timeout. */
+async function inTime<T>(work: Promise<T>, { clock }: ProbeContext, probe: Probe, late: T): Promise<T> {
   const over = new AbortController();
   const timer = sleep(clock, (probe.timeoutSeconds ?? 1) * 1000, { signal: over.signal }).then(() => late);
   timer.catch(() => undefined);
-  return Promise.race([work, timer]).finally(() => over.abort(new Error('the probe has its answer')));
+  return Promise.race([work, timer]).finally(() => over.abort(new Error('probe finished')));
 }
 
-async function execProbe(probed: Probed, probe: Probe, { containerId, container }: ProbeTarget): Promise<ProbeResult> {
-  const played = probed.container(containerId);
-  if (played === undefined) return { outcome: 'unknown', output: 'the container does not run' };
+async function execProbe(context: ProbeContext, probe: Probe, { containerId, container }: ProbeTarget): Promise<ProbeResult> {
+  const simulated = context.container(containerId);
+  if (simulated === undefined) return { outcome: 'unknown', output: 'container is not running' };
   const values = new Map((container.env ?? []).map(({ name, value = '' }) => [name, value]));
-  const words = (probe.exec?.command ?? []).map((word) => expand(word, values));
+  const argv = (probe.exec?.command ?? []).map((word) => expand(word, values));
   let output = '';
   const take = (text: string): void => void (output += text);
-  const run = played
-    .exec(words, { input: noInput, out: take, err: take })
+  const run = simulated
+    .exec(argv, { input: noInput, out: take, err: take })
     .then((code): ProbeResult => ({ outcome: code === 0 ? 'success' : 'failure', output }));
-  const late = `command timed out: ${JSON.stringify(words.join(' '))} timed out after ${probe.timeoutSeconds ?? 1}s`;
-  return inTime(run, probed, probe, { outcome: 'failure', output: late });
+  const late = `command timed out: ${JSON.stringify(argv.join(' '))} timed out after ${probe.timeoutSeconds ?? 1}s`;
+  return inTime(run, context, probe, { outcome: 'failure', output: late });
 }
 
 const portOf = (port: number | string, { ports = [] }: Container): number | undefined =>
   /^\d+$/.test(String(port)) ? Number(port) : ports.find(({ name }) => name === port)?.containerPort;
 
-async function portProbe(probed: Probed, probe: Probe, { container, podIp }: ProbeTarget): Promise<ProbeResult> {
+async function portProbe(context: ProbeContext, probe: Probe, { container, podIp }: ProbeTarget): Promise<ProbeResult> {
   const action = probe.httpGet ?? probe.tcpSocket ?? probe.grpc;
   if (action === undefined) return { outcome: 'unknown', output: `missing probe handler for ${container.name}` };
   const port = portOf(action.port, container);
   if (port === undefined) return { outcome: 'unknown', output: `couldn't find port: ${String(action.port)}` };
   const host = ('host' in action ? action.host : undefined) ?? podIp;
-  const served = probed.served(host, port) ?? 'none';
+  const handler = context.handler(host, port) ?? 'none';
   const refused = `dial tcp ${host}:${port}: connect: connection refused`;
   if (probe.httpGet === undefined)
-    return served === 'none' ? { outcome: 'failure', output: refused } : { outcome: 'success', output: '' };
+    return handler === 'none' ? { outcome: 'failure', output: refused } : { outcome: 'success', output: '' };
   const { scheme = 'HTTP', path = '/', httpHeaders = [] } = probe.httpGet;
   const url = `${scheme.toLowerCase()}://${host}:${port}${path.startsWith('/') ? path : `/${path}`}`;
-  if (served === 'none') return { outcome: 'failure', output: `Get "${url}": ${refused}` };
+  if (handler === 'none') return { outcome: 'failure', output: `Get "${url}": ${refused}` };
   const headers = Object.fromEntries(httpHeaders.map(({ name, value }) => [name.toLowerCase(), value]));
   const request = { method: 'GET', path, from: podIp, headers: { 'user-agent': 'kube-probe/1.36', ...headers } };
-  const asked = Promise.resolve(served(request)).then(resultOf);
+  const asked = Promise.resolve(handler(request)).then(resultOf);
   const late = `Get "${url}": context deadline exceeded (Client.Timeout exceeded while awaiting headers)`;
-  return inTime(asked, probed, probe, { outcome: 'failure', output: late });
+  return inTime(asked, context, probe, { outcome: 'failure', output: late });
 }
 
-const resultOf = ({ status, body }: PageAnswer): ProbeResult =>
+const resultOf = ({ status, body }: HttpResponse): ProbeResult =>
   status >= 200 && status < 400
     ? { outcome: 'success', output: body }
     : { outcome: 'failure', output: `HTTP probe failed with statuscode: ${status}` };

@@ -4,83 +4,83 @@ import { cidrContains, parseCidr } from '../../api/addresses.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
-import { DueClock } from './tracking-clock.ts';
-import { answerKubelet } from './kubelet-api.ts';
-import { answerMetricsRequest, metricsIp } from './resource-metrics.ts';
+import { TrackingClock } from './tracking-clock.ts';
+import { handleKubeletRequest } from './kubelet-api.ts';
+import { handleMetricsRequest, metricsIp } from './resource-metrics.ts';
 import { SimulatedNodes, type SimulatedNodesOptions } from './simulated-nodes.ts';
 import { openInProcessSocket, type InProcessSocket } from './in-process-socket.ts';
 
-/** The addresses of played nodes and pods: no real network uses them. */
-const playedRange = '198.18.0.0/15';
+/** The range of simulated node and pod IPs. RFC 2544 reserves it for benchmarks, so no real network uses it. */
+const simulatedRange = '198.18.0.0/15';
 
-/** Joins a client of `exec`, `attach` or `port-forward` with a played container. Absent: these answer an error. */
+/** Serves an upgraded `exec`, `attach` or `port-forward` connection. Without it, these requests fail. */
 export type JoinStreams = (request: OutgoingRequest, nodes: SimulatedNodes) => Upgraded;
 
-/** Played nodes, and the API server's way to them. The nodes can be ended and started anew. */
+/** Owns the simulated nodes, and routes the API server's outbound requests to them. The nodes can be restarted. */
 export class SimulatedCluster {
   #nodes: SimulatedNodes | undefined;
-  #clock: DueClock | undefined;
+  #clock: TrackingClock | undefined;
   readonly #join: JoinStreams | undefined;
   constructor(join?: JoinStreams) {
     this.#join = join;
   }
 
   nodes(client: ApiClient, options: Omit<SimulatedNodesOptions, 'clock'>, deps: ClientDependencies): Runnable {
-    this.#clock = new DueClock(deps.clock);
+    this.#clock = new TrackingClock(deps.clock);
     this.#nodes = new SimulatedNodes(client, { ...options, clock: this.#clock }, deps);
     return this.#nodes;
   }
 
-  /** When a container or a probe does something next. */
+  /** Returns the time of the next container or probe timer. */
   nextDueMs(): number {
     return this.#clock?.nextDueMs() ?? Infinity;
   }
 
-  /** Joins a user with a container, without a connection. Rejects if the user may not. */
+  /** Opens an in-process `exec` or `attach` stream. Rejects if the user is not authorized. */
   async openSocket(path: string, client: ApiClient): Promise<InProcessSocket> {
-    if (this.#nodes === undefined) throw new Error('this control plane plays no containers');
+    if (this.#nodes === undefined) throw new Error('this control plane has no simulated containers');
     await this.#nodes.adopted();
     return openInProcessSocket(path, this.#nodes, client);
   }
 
   /**
-   * Answers requests for played nodes, pods and Services, and leaves all others to `outside`. Nothing for addresses of
-   * theirs leaves the process, also if nobody has them.
+   * Handles requests to simulated nodes, pods and Services, and passes all others to `outside`. Requests to their IP
+   * ranges never leave the process, even for unassigned addresses.
    */
   outgoing(
     outside: Outgoing,
     { clock, serviceRanges }: { readonly clock: Clock; readonly serviceRanges: readonly string[] },
   ): Outgoing {
-    const ranges = [playedRange, ...serviceRanges].map(parseCidr).filter((range) => range !== undefined);
-    const isPlayed = ({ host }: OutgoingRequest): boolean => ranges.some((range) => cidrContains(range, host));
+    const ranges = [simulatedRange, ...serviceRanges].map(parseCidr).filter((range) => range !== undefined);
+    const isSimulated = ({ host }: OutgoingRequest): boolean => ranges.some((range) => cidrContains(range, host));
     const nowMs = (): number => clock.nowMs();
     const inside = functionOutgoing(async (request) => {
       const nodes = this.#nodes;
-      if (nodes === undefined) throw new Error('the nodes have not started');
+      if (nodes === undefined) throw new Error('the simulated nodes have not started');
       await nodes.adopted();
-      if (request.host === metricsIp) return answerMetricsRequest(request, nodes.measured(nowMs()));
+      if (request.host === metricsIp) return handleMetricsRequest(request, nodes.measured(nowMs()));
       const isStream = /^\/(?:exec|attach|portForward)\//.test(request.path);
-      if (nodes.podsAt(request.host) === undefined) return this.#page(request, nodes);
-      if (!isStream) return answerKubelet(request, { find: (...key) => nodes.find(...key), nowMs });
-      if (this.#join === undefined) return { status: 501, body: 'no streams to containers from here' };
+      if (nodes.podsAt(request.host) === undefined) return this.#proxy(request, nodes);
+      if (!isStream) return handleKubeletRequest(request, { find: (...key) => nodes.find(...key), nowMs });
+      if (this.#join === undefined) return { status: 501, body: 'streaming connections are not supported by this control plane' };
       return this.#join(request, nodes);
     });
     const choose = (sender: Sender): Sender => ({
-      send: (request) => (isPlayed(request) ? inside : sender).send(request),
-      upgrade: (request) => (isPlayed(request) ? inside : sender).upgrade(request),
+      send: (request) => (isSimulated(request) ? inside : sender).send(request),
+      upgrade: (request) => (isSimulated(request) ? inside : sender).upgrade(request),
     });
     return {
       ...choose(outside),
       keepAlive: (perServerMax) => {
-        const kept = outside.keepAlive(perServerMax);
-        return { ...choose(kept), close: () => kept.close() };
+        const record = outside.keepAlive(perServerMax);
+        return { ...choose(record), close: () => record.close() };
       },
       lookup: (host) => outside.lookup(host),
     };
   }
 
-  /** A page that a pod serves, for the proxies of pods and Services. */
-  async #page(
+  /** Serves a request to the proxy subresource of a pod or Service. */
+  async #proxy(
     request: OutgoingRequest,
     nodes: SimulatedNodes,
   ): Promise<{ status: number; headers: Record<string, string>; body: string }> {

@@ -2,74 +2,74 @@ import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { ContainerLog } from './container-log.ts';
 import type { Pipe } from './shell/pipe.ts';
-import { FileFault } from './files.ts';
-import type { Serve } from './http.ts';
+import { FileError } from './files.ts';
+import type { HttpHandler } from './http.ts';
 import {
   Exit,
-  findProgram,
+  findExecutable,
   type Input,
   type Process,
-  type Program,
-  type Surroundings,
+  type Executable,
+  type System,
   noInput,
-  untilInterrupted,
+  runInterruptible,
 } from './process.ts';
 
-/** A client that reads along. */
+/** An attached client. */
 interface Watcher {
   readonly out: (text: string) => void;
   readonly err: (text: string) => void;
 }
 
-export interface Ending {
+export interface ExitStatus {
   readonly exitCode: number;
-  /** As the runtime says it: `Completed`, `Error`, `OOMKilled`, `StartError`. */
+  /** `Completed`, `Error`, `OOMKilled` or `StartError`. */
   readonly reason: string;
 }
 
 export interface ContainerConfig
-  extends Pick<Surroundings, 'files' | 'hostname' | 'ip' | 'version' | 'env' | 'network' | 'programs' | 'command'> {
-  readonly folder: string;
-  readonly program: Program;
-  /** What clients that attach write to; undefined: the program reads nothing. */
+  extends Pick<System, 'files' | 'hostname' | 'ip' | 'version' | 'env' | 'network' | 'programs' | 'command'> {
+  readonly cwd: string;
+  readonly executable: Executable;
+  /** The container's stdin, written by attached clients. Undefined if `stdin` is false. */
   readonly input: Pipe | undefined;
   readonly isTerminal: boolean;
-  /** Undefined: as much as it wants. */
+  /** Undefined if there is no memory limit. */
   readonly memoryBytesMax: number | undefined;
-  /** What the program needs before it does anything. */
+  /** The memory allocated at startup. */
   readonly memoryBytes: number;
 }
 
-/** Ended by the kernel, or by the runtime. */
+/** 128 + SIGKILL. */
 const killedCode = 137;
 
-/** One running container: its first process, and those that `exec` adds. */
+/** A running container: PID 1 and the processes started by `exec`. */
 export class SimulatedContainer {
-  readonly ended: Promise<Ending>;
-  readonly #served = new Map<number, Serve>();
+  readonly ended: Promise<ExitStatus>;
+  readonly #handlers = new Map<number, HttpHandler>();
   readonly #killed = new AbortController();
-  readonly #reactions = new Map<string, () => void>();
+  readonly #signalHandlers = new Map<string, () => void>();
   readonly #watchers = new Set<Watcher>();
-  /** What Ctrl-C in the terminal of the first process does, the last one first. */
+  /** The stack of Ctrl-C handlers of the container's terminal. */
   readonly #interrupts: { readonly react: (() => void) | undefined }[] = [];
-  readonly #around: Surroundings;
-  readonly #what: ContainerConfig;
-  #end: (ending: Ending) => void = () => undefined;
+  readonly #system: System;
+  readonly #config: ContainerConfig;
+  #end: (ending: ExitStatus) => void = () => undefined;
   #memoryBytes = 0;
   #memoryBytesMax: number | undefined;
-  constructor(what: ContainerConfig, log: ContainerLog, clock: Clock) {
-    this.#what = what;
-    this.#memoryBytesMax = what.memoryBytesMax;
-    this.#around = {
-      ...what,
+  constructor(config: ContainerConfig, log: ContainerLog, clock: Clock) {
+    this.#config = config;
+    this.#memoryBytesMax = config.memoryBytesMax;
+    this.#system = {
+      ...config,
       clock,
       killed: this.#killed.signal,
-      takeMemory: (bytes) => this.#takeMemory(bytes),
+      allocateMemory: (bytes) => this.#allocateMemory(bytes),
       listen: (port, serve) => {
-        if (this.#served.has(port)) throw new FileFault('Address in use');
-        this.#served.set(port, serve);
+        if (this.#handlers.has(port)) throw new FileError('Address in use');
+        this.#handlers.set(port, serve);
       },
-      onSignal: (name, react) => void this.#reactions.set(name, react),
+      onSignal: (name, react) => void this.#signalHandlers.set(name, react),
       signal: (name) => this.signal(name),
       log: (text, stream) => {
         log.write(text, stream, clock.nowMs());
@@ -78,34 +78,34 @@ export class SimulatedContainer {
     };
     this.ended = new Promise((resolve) => {
       this.#end = (ending) => {
-        this.#served.clear();
+        this.#handlers.clear();
         resolve(ending);
-        if (!this.#killed.signal.aborted) this.#killed.abort(new Error('the container has ended'));
+        if (!this.#killed.signal.aborted) this.#killed.abort(new Error('container exited'));
       };
     });
     void this.#run();
   }
 
   async #run(): Promise<void> {
-    const { log } = this.#around;
-    const { program, command: words, env, folder, isTerminal } = this.#what;
+    const { log } = this.#system;
+    const { executable, command: argv, env, cwd, isTerminal } = this.#config;
     const input = this.#input();
     try {
-      this.#takeMemory(this.#what.memoryBytes);
+      this.#allocateMemory(this.#config.memoryBytes);
       const out = (text: string): void => log(text, 'stdout');
       const err = (text: string): void => log(text, 'stderr');
-      const exitCode = await program({ words, env, folder, input, out, err, around: this.#around, isTerminal });
+      const exitCode = await executable({ argv, env, cwd, input, out, err, system: this.#system, isTerminal });
       this.#end({ exitCode, reason: exitCode === 0 ? 'Completed' : 'Error' });
     } catch (err) {
       if (this.#killed.signal.aborted) return;
-      if (!(err instanceof Exit)) log(`${words[0] ?? ''}: ${errorMessage(err)}\n`, 'stderr');
+      if (!(err instanceof Exit)) log(`${argv[0] ?? ''}: ${errorMessage(err)}\n`, 'stderr');
       const exitCode = err instanceof Exit ? err.code : 1;
       this.#end({ exitCode, reason: exitCode === 0 ? 'Completed' : 'Error' });
     }
   }
 
   #input(): Input {
-    const { input = noInput, isTerminal } = this.#what;
+    const { input = noInput, isTerminal } = this.#config;
     if (!isTerminal) return input;
     const onInterrupt: Input['onInterrupt'] = (react) => {
       const own = { react };
@@ -115,7 +115,7 @@ export class SimulatedContainer {
     return { read: () => input.read(), onInterrupt };
   }
 
-  #takeMemory(bytes: number): void {
+  #allocateMemory(bytes: number): void {
     this.#memoryBytes += bytes;
     if (this.#memoryBytes <= (this.#memoryBytesMax ?? Infinity)) return;
     this.#stop('OOMKilled');
@@ -123,14 +123,14 @@ export class SimulatedContainer {
   }
 
   #stop(reason: string): void {
-    this.#killed.abort(new Error('the container was killed'));
+    this.#killed.abort(new Error('container was killed'));
     this.#end({ exitCode: killedCode, reason });
   }
 
-  /** What a container's first process does not react to does nothing. */
+  /** Sends a signal to PID 1. As on Linux, it ignores signals for which it has no handler. */
   signal(name: string): void {
     if (name === 'KILL') this.kill();
-    else this.#reactions.get(name)?.();
+    else this.#signalHandlers.get(name)?.();
   }
 
   kill(): void {
@@ -145,26 +145,26 @@ export class SimulatedContainer {
     return this.#memoryBytes;
   }
 
-  /** What answers at a port; undefined: nothing listens. */
-  served(port: number): Serve | undefined {
-    return this.#served.get(port);
+  /** Returns the handler that listens on a port, if any. */
+  handler(port: number): HttpHandler | undefined {
+    return this.#handlers.get(port);
   }
 
   get hasEnded(): boolean {
     return this.#killed.signal.aborted;
   }
 
-  /** Shows what the first process writes from now on, and passes it what the client sends. Resolves with its exit code. */
+  /** Connects a client to the standard streams of PID 1, and resolves with its exit code. */
   async attach({ input, ...watcher }: Watcher & { readonly input: Input | undefined }): Promise<number> {
     this.#watchers.add(watcher);
-    void this.#pass(input);
+    void this.#forwardInput(input);
     const { exitCode } = await this.ended;
     this.#watchers.delete(watcher);
     return exitCode;
   }
 
-  async #pass(input: Input | undefined): Promise<void> {
-    const target = this.#what.input;
+  async #forwardInput(input: Input | undefined): Promise<void> {
+    const target = this.#config.input;
     if (input === undefined || target === undefined) return;
     input.onInterrupt?.(() => {
       const last = this.#interrupts.at(-1);
@@ -176,29 +176,29 @@ export class SimulatedContainer {
     target.end();
   }
 
-  /** Runs another command in the container. Rejects when the container ends, or if it has no such command. */
+  /** Runs a command in the container. Rejects if the container exits or the command does not exist. */
   async exec(
-    words: readonly string[],
+    argv: readonly string[],
     streams: Pick<Process, 'input' | 'out' | 'err' | 'isTerminal'>,
   ): Promise<number> {
-    const program = findProgram(words[0] ?? '', this.#around);
-    if (program === undefined) throw new Error(missingProgram(words[0] ?? ''));
-    const { env, folder } = this.#what;
+    const executable = findExecutable(argv[0] ?? '', this.#system);
+    if (executable === undefined) throw new Error(executableNotFound(argv[0] ?? ''));
+    const { env, cwd } = this.#config;
     try {
-      return await untilInterrupted(streams.input, this.#around, (around) =>
-        program({ words, env, folder, ...streams, around }),
+      return await runInterruptible(streams.input, this.#system, (system) =>
+        executable({ argv, env, cwd, ...streams, system }),
       );
     } catch (err) {
       if (err instanceof Exit) return err.code;
-      if (!(err instanceof FileFault)) throw err;
-      streams.err(`${words[0] ?? ''}: ${err.message}\n`);
+      if (!(err instanceof FileError)) throw err;
+      streams.err(`${argv[0] ?? ''}: ${err.message}\n`);
       return 1;
     }
   }
 }
 
-/** Why runc does not start a command, in its words. */
-export function missingProgram(name: string): string {
+/** Returns runc's error message for a missing executable. */
+export function executableNotFound(name: string): string {
   const why = name.startsWith('/') ? `stat ${name}: no such file or directory` : 'executable file not found in $PATH';
   return `unable to start container process: exec: "${name}": ${why}`;
 }

@@ -14,38 +14,38 @@ import { PodEvents } from '../../kubelet/contracts/events.ts';
 import { podKey, podUid } from '../../kubelet/contracts/labels.ts';
 import { ImagePuller } from '../../kubelet/images/image-puller.ts';
 import { Prober } from '../../kubelet/probes/prober.ts';
-import { behindService, type ClusterView, networkOf } from './cluster-network.ts';
+import { serviceBackend, type ClusterView, podNetwork } from './cluster-network.ts';
 import type { Volume } from './files.ts';
-import type { NodeParts } from './node-context.ts';
+import type { NodeContext } from './node-context.ts';
 import { type MeasuredCluster, metricsObjects } from './resource-metrics.ts';
 import { nodeAllocatable, type NodeIdentity, nodeIdentities, readyNodeStatus } from './node-status.ts';
 import { SimulatedPod } from './simulated-pod.ts';
 import { createImageRegistry } from './image-registry.ts';
-import { answerProbe } from './run-probe.ts';
-import type { Serve } from './http.ts';
+import { runProbe } from './run-probe.ts';
+import type { HttpHandler } from './http.ts';
 
 const heartbeatMs = 10_000;
-/** One that ends waits for its grace period: others must not wait for it. */
+/** A terminating pod blocks its worker for the grace period, so there must be enough workers for all pods. */
 const stepsMax = 1_000;
 const pullsMax = 5;
 
 export interface SimulatedNodesOptions {
   readonly count: number;
-  /** Whether images that are in no table cannot be pulled. */
+  /** Whether unknown images fail to pull. */
   readonly onlyKnownImages: boolean;
-  /** Of containers and probes. Heartbeats and writes follow that of the dependencies. */
+  /** The clock for containers and probes. Heartbeats and API writes use the clock in the dependencies. */
   readonly clock: Clock;
 }
 
-/** Nodes without a machine whose containers play a script, with all that a kubelet writes about them. */
+/** Simulates the kubelets of a set of nodes, including pod statuses, events and Leases. */
 export class SimulatedNodes implements Runnable {
-  readonly name = 'played nodes';
+  readonly name = 'simulated nodes';
   readonly #client: ApiClient;
   readonly #deps: ClientDependencies;
   readonly #options: SimulatedNodesOptions;
   readonly #nodes: readonly NodeIdentity[];
   readonly #pods = new Map<string, SimulatedPod>();
-  readonly #parts = new Map<string, NodeParts>();
+  readonly #contexts = new Map<string, NodeContext>();
   readonly #queue: WorkQueue;
   readonly #statuses: StatusWriter;
   readonly #objects: ClusterObjects;
@@ -54,8 +54,8 @@ export class SimulatedNodes implements Runnable {
   readonly #view: ClusterView = {
     services: () => this.#informers.services.list(),
     slices: () => this.#informers.slices.list(),
-    servedAt: (ip, port) => this.servedAt(ip, port),
-    chance: () => this.#deps.random.next(),
+    handlerAt: (ip, port) => this.handlerAt(ip, port),
+    random: () => this.#deps.random.next(),
   };
   #addresses = 0;
   constructor(client: ApiClient, options: SimulatedNodesOptions, deps: ClientDependencies) {
@@ -65,7 +65,7 @@ export class SimulatedNodes implements Runnable {
     this.#nodes = nodeIdentities(options.count);
     const { logger } = deps;
     const { clock } = options;
-    this.#queue = new WorkQueue({ name: 'played pods', clock, logger, workers: stepsMax });
+    this.#queue = new WorkQueue({ name: 'simulated pods', clock, logger, workers: stepsMax });
     this.#statuses = new StatusWriter(deps);
     this.#objects = new ClusterObjects(clock);
     this.#informers = {
@@ -73,7 +73,7 @@ export class SimulatedNodes implements Runnable {
       services: new Informer(client, services, {}, deps),
       slices: new Informer(client, endpointSlices, {}, deps),
     };
-    for (const node of this.#nodes) this.#parts.set(node.name, this.#partsOf(node));
+    for (const node of this.#nodes) this.#contexts.set(node.name, this.#createContext(node));
   }
 
   async run(signal: AbortSignal): Promise<void> {
@@ -83,29 +83,29 @@ export class SimulatedNodes implements Runnable {
       const copy = known.get(podKey(pod));
       return copy !== undefined && podUid(copy) === podUid(pod) ? copy : undefined;
     });
-    known.onChange(({ kind, object }) => (kind === 'deleted' ? this.#forget(object) : this.#take(object)));
+    known.onChange(({ kind, object }) => (kind === 'deleted' ? this.#forget(object) : this.#addOrUpdate(object)));
     await Promise.all(this.#nodes.map((node) => this.#register(node)));
-    for (const [path, object] of metricsObjects) await this.#make(path, object);
+    for (const [path, object] of metricsObjects) await this.#createIfMissing(path, object);
     signal.addEventListener('abort', () => this.#stop(), { once: true });
     const steps = { name: 'steps', run: (stop: AbortSignal) => this.#queue.run((uid) => this.#step(uid), stop) };
-    const heartbeats = { name: 'heartbeats', run: (stop: AbortSignal) => this.#renew(stop) };
+    const heartbeats = { name: 'heartbeats', run: (stop: AbortSignal) => this.#renewLeases(stop) };
     await runServices([all, slices, known, this.#statuses, steps, heartbeats], signal);
   }
 
-  /** Resolves when what an earlier program has played runs again. Before that, no container is found. */
+  /** Resolves when the containers of a restored snapshot have been adopted. Until then, lookups find none of them. */
   async adopted(): Promise<void> {
     await this.#informers.pods.waitForSync();
     await Promise.all([...this.#pods.values()].map(({ firstStep }) => firstStep));
   }
 
-  /** Finds a pod by its name, for logs and commands. */
+  /** Finds a pod by name. */
   find(namespace: string, name: string): SimulatedPod | undefined {
     return [...this.#pods.values()].findLast(
       ({ pod }) => pod.metadata.namespace === namespace && pod.metadata.name === name,
     );
   }
 
-  /** What the nodes and their containers use. */
+  /** Returns the input for resource metrics. */
   measured(nowMs: number): MeasuredCluster {
     const nodes = this.#nodes.map((node) => ({
       apiVersion: 'v1' as const,
@@ -117,30 +117,30 @@ export class SimulatedNodes implements Runnable {
     return { nodes, nowMs, pods: [...this.#pods.values()] };
   }
 
-  /** The pods of a node; undefined if there is no such node. */
+  /** Returns the pods on the node with this IP, or undefined if there is no such node. */
   podsAt(nodeIp: string): readonly SimulatedPod[] | undefined {
     const node = this.#nodes.find(({ ip }) => ip === nodeIp);
     return node && [...this.#pods.values()].filter(({ pod }) => pod.spec.nodeName === node.name);
   }
 
-  /** What answers at a pod's address; undefined if no pod has it. */
-  servedAt(ip: string, port: number): Serve | 'none' | undefined {
+  /** Returns the handler at a pod IP and port, or undefined if no pod has the IP. */
+  handlerAt(ip: string, port: number): HttpHandler | 'none' | undefined {
     const found = [...this.#pods.values()].find(({ containers, hasEnded }) => containers.ip === ip && !hasEnded);
-    return found === undefined ? undefined : (found.containers.served(port) ?? 'none');
+    return found === undefined ? undefined : (found.containers.handler(port) ?? 'none');
   }
 
-  /** The same for Services, too. */
-  reach(ip: string, port: number): Serve | 'none' | undefined {
-    return this.servedAt(ip, port) ?? behindService(this.#view, ip, port);
+  /** Like `handlerAt`, but also routes ClusterIPs. */
+  reach(ip: string, port: number): HttpHandler | 'none' | undefined {
+    return this.handlerAt(ip, port) ?? serviceBackend(this.#view, ip, port);
   }
 
-  #partsOf({ name, ip }: NodeIdentity): NodeParts {
+  #createContext({ name, ip }: NodeIdentity): NodeContext {
     const { random } = this.#deps;
     const { clock } = this.#options;
     const events = new PodEvents(clock);
     events.connect(new EventRecorder(this.#client, { component: 'kubelet', host: name }, this.#deps));
-    const stepSoon = (uid: string): void => this.#queue.add(uid);
-    const servedAt = (address: string, port: number): Serve | 'none' | undefined => this.servedAt(address, port);
+    const enqueue = (uid: string): void => this.#queue.add(uid);
+    const handlerAt = (address: string, port: number): HttpHandler | 'none' | undefined => this.handlerAt(address, port);
     const container = (id: string) =>
       [...this.#pods.values()].map(({ containers }) => containers.byId(id)).find((one) => one !== undefined);
     const cri = createImageRegistry(clock, this.#options.onlyKnownImages);
@@ -148,7 +148,7 @@ export class SimulatedNodes implements Runnable {
       clock,
       random,
       events,
-      stepSoon,
+      enqueue,
       statuses: this.#statuses,
       objects: this.#objects,
       persistent: this.#persistent,
@@ -159,27 +159,27 @@ export class SimulatedNodes implements Runnable {
         random,
         events,
         hostIp: () => ip,
-        onChange: stepSoon,
-        runProbe: (probe, target) => answerProbe({ container, served: servedAt, clock }, probe, target),
+        onChange: enqueue,
+        runProbe: (probe, target) => runProbe({ container, handler: handlerAt, clock }, probe, target),
       }),
       facts: (podIps) => ({ nodeName: name, hostIps: [ip], podIps, allocatable: nodeAllocatable }),
-      network: (pod) => networkOf(this.#view, pod),
+      network: (pod) => podNetwork(this.#view, pod),
     };
   }
 
-  #take(pod: Pod): void {
+  #addOrUpdate(pod: Pod): void {
     const uid = podUid(pod);
-    const parts = this.#parts.get(pod.spec.nodeName ?? '');
-    if (parts === undefined) return;
+    const context = this.#contexts.get(pod.spec.nodeName ?? '');
+    if (context === undefined) return;
     const known = this.#pods.get(uid);
-    if (known === undefined) this.#pods.set(uid, new SimulatedPod(pod, this.#addressOf(pod, parts), parts));
+    if (known === undefined) this.#pods.set(uid, new SimulatedPod(pod, this.#addressOf(pod, context), context));
     else known.update(pod);
     this.#statuses.recheck(uid);
     this.#queue.add(uid);
   }
 
-  /** Pods keep their address when another program takes them over. */
-  #addressOf({ spec, status }: Pod, { hostIp }: NodeParts): string {
+  /** Allocates a pod IP. Restored pods keep theirs. */
+  #addressOf({ spec, status }: Pod, { hostIp }: NodeContext): string {
     if (spec.hostNetwork === true) return hostIp;
     if (status?.podIP !== undefined) return status.podIP;
     const taken = new Set(this.#informers.pods.list().map((pod) => pod.status?.podIP));
@@ -196,12 +196,12 @@ export class SimulatedNodes implements Runnable {
   }
 
   async #step(uid: string): Promise<{ readonly requeueAfterMs?: number }> {
-    const played = this.#pods.get(uid);
-    if (played === undefined) return {};
-    const nextMs = await played.step();
-    if (played.hasEnded && played.pod.metadata.deletionTimestamp !== undefined) {
+    const simulated = this.#pods.get(uid);
+    if (simulated === undefined) return {};
+    const nextMs = await simulated.step();
+    if (simulated.hasEnded && simulated.pod.metadata.deletionTimestamp !== undefined) {
       await this.#statuses.flushLast(uid);
-      await this.#delete(played.pod);
+      await this.#delete(simulated.pod);
       return {};
     }
     return Number.isFinite(nextMs) ? { requeueAfterMs: nextMs } : {};
@@ -215,7 +215,7 @@ export class SimulatedNodes implements Runnable {
   }
 
   #stop(): void {
-    for (const played of this.#pods.values()) played.forget();
+    for (const simulated of this.#pods.values()) simulated.forget();
     this.#pods.clear();
   }
 
@@ -227,15 +227,15 @@ export class SimulatedNodes implements Runnable {
     };
     const status = readyNodeStatus(node, this.#deps.clock.nowMs());
     const { name } = node;
-    if (await this.#make('/api/v1/nodes', { metadata: { name, labels }, spec: {}, status })) return;
-    // One that had no containers before tells nothing of its machine.
+    if (await this.#createIfMissing('/api/v1/nodes', { metadata: { name, labels }, spec: {}, status })) return;
+    // A node restored from a snapshot of fake nodes has no nodeInfo yet.
     const known = await this.#client.get(nodes, { name });
     if ((known.status?.nodeInfo?.kubeletVersion ?? '') === '')
       await this.#client.patch(nodes, { name }, { type: 'merge', subresource: 'status', body: { status } });
   }
 
-  /** What was there before this start is used as it is. Returns whether it is new. */
-  async #make(path: string, object: object): Promise<boolean> {
+  /** Creates an object unless it exists, and reports whether it was created. */
+  async #createIfMissing(path: string, object: object): Promise<boolean> {
     return this.#client.raw('POST', path, object).then(
       () => true,
       (err: unknown) => {
@@ -245,7 +245,7 @@ export class SimulatedNodes implements Runnable {
     );
   }
 
-  async #renew(signal: AbortSignal): Promise<void> {
+  async #renewLeases(signal: AbortSignal): Promise<void> {
     const { clock, logger } = this.#deps;
     while (!signal.aborted) {
       const renewTime = `${new Date(clock.nowMs()).toISOString().slice(0, -1)}000Z`;
@@ -257,7 +257,7 @@ export class SimulatedNodes implements Runnable {
         return this.#client.patch(leases, metadata, patch, { signal });
       });
       await Promise.all(writes).catch((err: unknown) => {
-        if (!signal.aborted) logger.debug({ cause: errorMessage(err) }, 'a played node could not renew its Lease');
+        if (!signal.aborted) logger.debug({ cause: errorMessage(err) }, "failed to renew a simulated node's Lease");
       });
       await sleep(clock, heartbeatMs, { signal }).catch(() => undefined);
     }

@@ -20,7 +20,7 @@ import type { KnownContainer } from '../../kubelet/probes/prober.ts';
 import { StartError } from '../../kubelet/runtime/start-error.ts';
 import { adoptContainers } from './adopt-containers.ts';
 import type { Volume } from './files.ts';
-import type { NodeParts } from './node-context.ts';
+import type { NodeContext } from './node-context.ts';
 import { PodContainers } from './pod-containers.ts';
 import { runHook } from './run-hook.ts';
 import { startContainer } from './start-container.ts';
@@ -28,67 +28,66 @@ import { fillVolumes } from './volumes.ts';
 
 const mountRetryMs = 2_000;
 const resizeRetryMs = 10_000;
-/** How soon a changed ConfigMap is in the files of a running pod. */
+/** The interval at which ConfigMap and Secret volumes are refreshed. */
 const refreshMs = 60_000;
 const graceSecondsDefault = 30;
 
-/** `syncing` until the pod is to end, `ending` until its containers have, and then `ended`. */
+/** A pod is `syncing` until termination starts, `ending` until its containers have exited, and then `ended`. */
 type Stage = 'syncing' | 'ending' | 'ended';
 
-/** One pod on a played node: does what its kubelet would do, a step at a time. */
+/** The kubelet's sync loop for one simulated pod. */
 export class SimulatedPod {
   readonly containers: PodContainers;
   pod: Pod;
-  readonly #parts: NodeParts;
+  readonly #node: NodeContext;
   readonly #volumes = new Map<string, Volume>();
   readonly #waiting = new Map<string, WaitingReason>();
   readonly #restarts = new Map<string, number>();
   readonly #backoff = new CrashBackoff();
-  /** Aborts when the pod is to end: nothing waits for its images and hooks then. */
+  /** Aborts when termination starts, which cancels image pulls and hooks. */
   readonly #ending = new AbortController();
   #held: PodAmounts = { containers: {} };
   #status: PodStatus | undefined;
   #stage: Stage = 'syncing';
-  #verdict: PodEnding | undefined;
+  #failure: PodEnding | undefined;
   #resizeProblem: PodCondition | undefined;
   #isAdopted = false;
-  #tellFirstStep: () => void = () => undefined;
-  /** Resolves when the containers of an earlier program run again, or cannot. */
-  readonly firstStep = new Promise<void>((resolve) => (this.#tellFirstStep = resolve));
-  constructor(pod: Pod, ip: string, parts: NodeParts) {
+  #resolveFirstStep: () => void = () => undefined;
+  /** Resolves when the first sync has adopted the restored containers, or has failed. */
+  readonly firstStep = new Promise<void>((resolve) => (this.#resolveFirstStep = resolve));
+  constructor(pod: Pod, ip: string, node: NodeContext) {
     this.pod = pod;
-    this.#parts = parts;
-    const { clock, random, stepSoon } = parts;
-    this.containers = new PodContainers(pod, ip, { clock, random, onChange: () => stepSoon(podUid(pod)) });
+    this.#node = node;
+    const { clock, random, enqueue } = node;
+    this.containers = new PodContainers(pod, ip, { clock, random, onChange: () => enqueue(podUid(pod)) });
   }
 
-  /** Takes the newest object. */
   update(pod: Pod): void {
     this.pod = pod;
-    if (pod.metadata.deletionTimestamp !== undefined) this.#ending.abort(new Error('the pod is to end'));
+    if (pod.metadata.deletionTimestamp !== undefined) this.#ending.abort(new Error('pod is terminating'));
   }
 
   get hasEnded(): boolean {
     return this.#stage === 'ended';
   }
 
-  /** Does one step towards the spec. Returns after which time the next one is due, if nothing changes. */
+  /** Runs one sync, and returns the delay until the next one is due. */
   async step(): Promise<number> {
-    return this.#step().finally(() => this.#tellFirstStep());
+    return this.#step().finally(() => this.#resolveFirstStep());
   }
 
   async #step(): Promise<number> {
     if (this.#stage === 'ended') return Infinity;
-    if (this.#isToEnd()) return this.#end();
+    if (this.#shouldTerminate()) return this.#end();
     try {
-      const sources = { ...this.#parts, facts: this.#parts.facts([this.containers.ip]) };
+      const sources = { ...this.#node, facts: this.#node.facts([this.containers.ip]) };
       await fillVolumes(this.pod, this.#volumes, sources);
-      if (!this.#isAdopted) await adoptContainers(this.pod, this.containers, this.#volumes, this.#parts);
+      if (!this.#isAdopted) await adoptContainers(this.pod, this.containers, this.#volumes, this.#node);
       this.#isAdopted = true;
-      this.#tellFirstStep();
+      this.#resolveFirstStep();
     } catch (err) {
       this.#report();
-      this.#parts.events.pod(this.pod, 'Warning', 'FailedMount', errorMessage(err));
+      this.#node.events.pod(this.pod, 'Warning', 'FailedMount', errorMessage(err));
       return mountRetryMs;
     }
     const before = this.containers.state;
@@ -97,15 +96,15 @@ export class SimulatedPod {
       throw err;
     });
     this.#report();
-    if (this.#isToEnd()) return this.#end();
+    if (this.#shouldTerminate()) return this.#end();
     return sameStates(before, this.containers.state) ? Math.min(retryMs, refreshMs, this.#deadlineMs()) : 0;
   }
 
-  #isToEnd(): boolean {
-    if (this.#deadlineMs() <= 0 && this.#verdict === undefined) {
+  #shouldTerminate(): boolean {
+    if (this.#deadlineMs() <= 0 && this.#failure === undefined) {
       const message = 'Pod was active on the node longer than the specified deadline';
-      this.#verdict = { reason: 'DeadlineExceeded', message };
-      this.#parts.events.pod(this.pod, 'Normal', 'DeadlineExceeded', message);
+      this.#failure = { reason: 'DeadlineExceeded', message };
+      this.#node.events.pod(this.pod, 'Normal', 'DeadlineExceeded', message);
     }
     const { phase } = this.#status ?? {};
     const isOver = phase === 'Succeeded' || phase === 'Failed';
@@ -113,19 +112,19 @@ export class SimulatedPod {
       this.pod.metadata.deletionTimestamp !== undefined ||
       isPodTerminal(this.pod) ||
       isOver ||
-      this.#verdict !== undefined
+      this.#failure !== undefined
     );
   }
 
   #deadlineMs(): number {
     const [seconds, start] = [this.pod.spec.activeDeadlineSeconds, this.#status?.startTime];
     if (seconds === undefined || start === undefined) return Infinity;
-    return Date.parse(start) + Number(seconds) * 1000 - this.#parts.clock.nowMs();
+    return Date.parse(start) + Number(seconds) * 1000 - this.#node.clock.nowMs();
   }
 
   async #sync(): Promise<number> {
     const { pod, containers } = this;
-    const actions = computeActions(pod, containers.state, this.#parts.prober, this.#held);
+    const actions = computeActions(pod, containers.state, this.#node.prober, this.#held);
     if (actions.restartAll !== undefined) return this.#restartAll(actions.restartAll);
     const again = new Set([...actions.initToStart, ...actions.containersToStart].map(({ name }) => name));
     await Promise.all(actions.containersToKill.map((kill) => this.#kill(kill, again.has(kill.container.name))));
@@ -140,7 +139,7 @@ export class SimulatedPod {
     return Math.min(...retries);
   }
 
-  /** Applies changed amounts. Returns when to try again: a limit below what is in use has to wait. */
+  /** Applies an in-place resize, and returns the retry delay. A memory limit below the current usage is deferred. */
   #resize({ containersToResize }: PodActions): number {
     const problem = containersToResize
       .map(({ id, container, to }) => ({
@@ -153,7 +152,7 @@ export class SimulatedPod {
       const { to, used, container } = problem;
       const text = `attempting to set container "${container.name}" memory limit (${to}) below current usage (${String(used)})`;
       const condition = { type: 'PodResizeInProgress', status: 'True', reason: 'Error' } as const;
-      const since = this.#resizeProblem?.lastTransitionTime ?? formatTime(this.#parts.clock.nowMs());
+      const since = this.#resizeProblem?.lastTransitionTime ?? formatTime(this.#node.clock.nowMs());
       const message = `cannot decrease memory limits: ${text}`;
       this.#resizeProblem = { ...condition, ...observedGeneration(this.pod), lastTransitionTime: since, message };
       return resizeRetryMs;
@@ -165,15 +164,15 @@ export class SimulatedPod {
     return Infinity;
   }
 
-  /** Returns the delay before the next try; none is needed if the container runs. */
+  /** Starts a container, and returns the retry delay: Infinity on success. */
   async #start(container: Container): Promise<number> {
     const { pod, containers } = this;
-    const [parts, signal] = [this.#parts, this.#ending.signal];
+    const [node, signal] = [this.#node, this.#ending.signal];
     signal.throwIfAborted();
     const last = latestContainer(containers.state, container.name);
     const restartCount = last === undefined ? (this.#restarts.get(container.name) ?? 0) : last.restartCount + 1;
     try {
-      const inputs = { pod, containers, parts, signal, volumes: this.#volumes, backoff: this.#backoff, restartCount };
+      const inputs = { pod, containers, node, signal, volumes: this.#volumes, backoff: this.#backoff, restartCount };
       await startContainer(container, inputs);
       this.#waiting.delete(container.name);
       return Infinity;
@@ -193,7 +192,7 @@ export class SimulatedPod {
     await this.#stop(container, message, probe?.terminationGracePeriodSeconds);
   }
 
-  /** Runs the preStop hook, then sends the stop signal; both within the grace period. */
+  /** Runs the preStop hook and then sends the stop signal, both within the grace period. */
   async #stop(
     container: RuntimeContainer,
     message: string,
@@ -201,7 +200,7 @@ export class SimulatedPod {
     turn?: Promise<unknown>,
   ): Promise<void> {
     const { pod, containers } = this;
-    const { clock, events } = this.#parts;
+    const { clock, events } = this.#node;
     const seconds =
       graceSeconds ??
       pod.metadata.deletionGracePeriodSeconds ??
@@ -214,9 +213,9 @@ export class SimulatedPod {
     const deadlineMs = clock.monotonicMs() + Number(seconds) * 1000;
     const { preStop, stopSignal = 'SIGTERM' } = spec?.lifecycle ?? {};
     const over = new AbortController();
-    const timer = clock.after(Number(seconds) * 1000, () => over.abort(new Error('the grace period is over')));
+    const timer = clock.after(Number(seconds) * 1000, () => over.abort(new Error('grace period expired')));
     if (spec !== undefined && preStop !== undefined && Number(seconds) > 0) {
-      const place = { container: spec, id: container.id, containers, parts: this.#parts, signal: over.signal };
+      const place = { container: spec, id: container.id, containers, node: this.#node, signal: over.signal };
       const late = new Promise<void>((resolve) =>
         over.signal.addEventListener('abort', () => resolve(), { once: true }),
       );
@@ -232,7 +231,7 @@ export class SimulatedPod {
     await containers.stop(container.id, leftMs, stopSignal.replace(/^SIG/, ''));
   }
 
-  /** Main containers first; sidecars after them, in reverse order. */
+  /** Stops the main containers first, and then the sidecars in reverse order. */
   async #stopAll(): Promise<void> {
     const running = runningContainers(this.containers.state);
     const sidecars = (this.pod.spec.initContainers ?? []).filter(isSidecar).map(({ name }) => name);
@@ -246,10 +245,10 @@ export class SimulatedPod {
     await Promise.all(exits);
   }
 
-  /** Starts all containers anew in the same sandbox, init containers first. */
+  /** Restarts all containers in the same sandbox, starting with the init containers. */
   async #restartAll(cause: RuntimeContainer): Promise<number> {
     const message = `Container ${cause.name} exited with code ${cause.exitCode}: all containers will be restarted`;
-    this.#parts.events.pod(this.pod, 'Normal', 'RestartAllContainers', message);
+    this.#node.events.pod(this.pod, 'Normal', 'RestartAllContainers', message);
     await this.#stopAll();
     for (const { name } of [...(this.pod.spec.initContainers ?? []), ...this.pod.spec.containers])
       this.#restarts.set(name, (latestContainer(this.containers.state, name)?.restartCount ?? -1) + 1);
@@ -260,20 +259,20 @@ export class SimulatedPod {
   async #end(): Promise<number> {
     const wasEnded = isPodTerminal(this.pod) && this.#status === undefined;
     this.#stage = 'ending';
-    this.#ending.abort(new Error('the pod is to end'));
+    this.#ending.abort(new Error('pod is terminating'));
     if (!wasEnded) this.#report();
     await this.#stopAll();
     this.containers.closeSandbox();
     this.#stage = 'ended';
-    this.#parts.prober.forgetPod(podUid(this.pod));
+    this.#node.prober.forgetPod(podUid(this.pod));
     if (!wasEnded) this.#report();
     return 0;
   }
 
-  /** Makes the status from what runs, and has it written. */
+  /** Computes the pod's status and queues it for writing. */
   #report(): void {
     const { pod, containers } = this;
-    const { prober, statuses, hostIp, clock } = this.#parts;
+    const { prober, statuses, hostIp, clock } = this.#node;
     const state = containers.state;
     const known =
       this.#status === undefined
@@ -296,23 +295,23 @@ export class SimulatedPod {
       hostIps: [hostIp],
       nowMs: clock.nowMs(),
       terminated: this.#stage === 'ended',
-      ...(this.#verdict !== undefined && { verdict: this.#verdict }),
+      ...(this.#failure !== undefined && { verdict: this.#failure }),
     });
     this.#status = status;
     const isOver = status.phase === 'Succeeded' || status.phase === 'Failed';
-    // For others a pod has ended when its containers have stopped.
+    // Report a terminal phase only after all containers have stopped.
     const phase = isOver && this.#stage !== 'ended' ? (pod.status?.phase ?? 'Running') : status.phase;
     statuses.set(pod, { ...status, phase });
   }
 
-  /** Ends everything at once, without a word: the pod is gone. */
+  /** Kills the containers of a deleted pod without writing a status. */
   forget(): void {
     this.#stage = 'ended';
-    this.#tellFirstStep();
-    this.#ending.abort(new Error('the pod is gone'));
+    this.#resolveFirstStep();
+    this.#ending.abort(new Error('pod was deleted'));
     this.containers.killAll();
-    this.#parts.prober.forgetPod(podUid(this.pod));
-    this.#parts.statuses.forget(podUid(this.pod));
-    this.#parts.images.forgetPod(podUid(this.pod));
+    this.#node.prober.forgetPod(podUid(this.pod));
+    this.#node.statuses.forget(podUid(this.pod));
+    this.#node.images.forgetPod(podUid(this.pod));
   }
 }

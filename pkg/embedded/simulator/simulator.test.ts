@@ -2,19 +2,32 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { forwardPort } from './testing/forward-port.ts';
 import { type TestCluster, startTestCluster } from './testing/test-cluster.ts';
 
-let learner: TestCluster;
+let cluster: TestCluster;
 beforeAll(async () => {
-  learner = await startTestCluster();
+  cluster = await startTestCluster();
 });
-afterAll(() => learner.plane.stop());
+afterAll(() => cluster.plane.stop());
 
-test('a web server starts, says so, and its events tell how', async () => {
-  const { kubectl, until } = learner;
+/** Starts an nginx pod. Each test uses its own names, so that the tests can run in any order. */
+async function startNginx(name: string): Promise<void> {
+  await cluster.kubectl(`run ${name} --image=nginx`);
+  await cluster.until(`get pod ${name}`, /1\/1 +Running/);
+}
+
+/** Starts an nginx Deployment behind a Service of the same name. */
+async function startService(name: string): Promise<void> {
+  await cluster.kubectl(`create deployment ${name} --image=nginx`);
+  await cluster.kubectl(`expose deployment ${name} --port=80`);
+  await cluster.until(`exec deploy/${name} -- curl -s http://${name}`, /Welcome to nginx!/);
+}
+
+test('starts a web server and records the kubelet\'s events', async () => {
+  const { kubectl, until } = cluster;
   await kubectl('run web --image=nginx');
   await until('get pod web', /web +1\/1 +Running +0 /);
   expect((await kubectl('logs web')).out).toMatch(/ready for connections at 80\n$/);
-  const told = await until('describe pod web', /Container started/);
-  const events = told.slice(told.indexOf('Events:')).trim().split('\n').slice(3);
+  const described = await until('describe pod web', /Container started/);
+  const events = described.slice(described.indexOf('Events:')).trim().split('\n').slice(3);
   expect(events.map((line) => line.trim().split(/ {2,}/).toSpliced(2, 1).join(' | '))).toEqual([
     expect.stringMatching(
       /^Normal \| Scheduled \| default-scheduler \| Successfully assigned default\/web to node-\d$/,
@@ -28,32 +41,31 @@ test('a web server starts, says so, and its events tell how', async () => {
   ]);
 });
 
-test('a program that ends is started again, later each time', async () => {
-  const { kubectl, until } = learner;
+test('restarts a failing container with back-off', async () => {
+  const { kubectl, until } = cluster;
   await kubectl(['run', 'crash', '--image=busybox', '--', 'sh', '-c', 'echo cannot open the database; exit 3']);
   await until('get pod crash', /crash +0\/1 +CrashLoopBackOff +1 /);
   expect((await kubectl('logs crash')).out).toBe('cannot open the database\n');
   expect((await kubectl('logs crash --previous')).out).toBe('cannot open the database\n');
-  const told = (await kubectl('describe pod crash')).out;
-  expect(told).toMatch(/Last State: +Terminated\n +Reason: +Error\n +Exit Code: +3/);
-  expect(told).toMatch(/Back-off restarting failed container crash in pod crash_default/);
+  const described = (await kubectl('describe pod crash')).out;
+  expect(described).toMatch(/Last State: +Terminated\n +Reason: +Error\n +Exit Code: +3/);
+  expect(described).toMatch(/Back-off restarting failed container crash in pod crash_default/);
 });
 
-test('an image that does not exist is not pulled', async () => {
-  const { kubectl, until } = learner;
+test('reports ImagePullBackOff for a missing tag', async () => {
+  const { kubectl, until } = cluster;
   await kubectl('run old --image=nginx:1.99');
   await until('get pod old', /old +0\/1 +ImagePullBackOff +0 /);
-  const told = (await kubectl('describe pod old')).out;
-  expect(told).toMatch(
+  const described = (await kubectl('describe pod old')).out;
+  expect(described).toMatch(
     /Failed to pull image "nginx:1.99": rpc error: code = NotFound .*docker.io\/library\/nginx:1.99: not found/,
   );
   expect((await kubectl('logs old')).err).toMatch(/is waiting to start: trying and failing to pull image/);
 });
 
-test('commands run in a container, with its exit code and its input', async () => {
-  const { kubectl, until } = learner;
-  await kubectl('run shell --image=nginx');
-  await until('get pod shell', /1\/1 +Running/);
+test('exec passes stdin and returns the exit code', async () => {
+  const { kubectl } = cluster;
+  await startNginx('shell');
   expect(await kubectl('exec shell -- ls /usr/share/nginx/html')).toEqual({ code: 0, out: 'index.html\n', err: '' });
   expect((await kubectl('exec shell -- hostname')).out).toBe('shell\n');
   expect(await kubectl(['exec', 'shell', '--', 'sh', '-c', 'nope; exit 7'])).toEqual({
@@ -69,7 +81,8 @@ test('commands run in a container, with its exit code and its input', async () =
   expect((await kubectl('exec shell -- ps')).err).toMatch(/exec: "ps": executable file not found in \$PATH/);
 });
 
-test('a terminal shows what is typed, and the shell waits for more', async () => {
+test('exec with a terminal echoes input and prints prompts', async () => {
+  await startNginx('tty');
   let shown = '';
   let answered: () => void = () => undefined;
   const isAnswered = new Promise<void>((resolve) => {
@@ -84,17 +97,17 @@ test('a terminal shows what is typed, and the shell waits for more', async () =>
     shown += text;
     if (shown.endsWith('\r\nhi\r\n/ # ')) answered();
   };
-  const { code } = await learner.kubectl('exec -it shell -- sh', { input, out, takeOver: () => () => undefined });
+  const { code } = await cluster.kubectl('exec -it tty -- sh', { input, out, takeOver: () => () => undefined });
   expect({ code, shown }).toEqual({ code: 3, shown: '/ # echo hi\r\nhi\r\n/ # exit 3\r\n' });
 });
 
-/** Types each piece when the terminal's last words are these. */
-async function converse(words: string | readonly string[], talk: readonly (readonly [seen: RegExp, typed: string])[]) {
+/** Runs an interactive command, and sends each input once the output so far matches its pattern. */
+async function interact(words: string | readonly string[], script: readonly (readonly [seen: RegExp, typed: string])[]) {
   let [shown, place] = ['', 0];
   let wake: () => void = () => undefined;
   const input = (async function* () {
     for (;;) {
-      const [seen, typed] = talk[place] ?? [];
+      const [seen, typed] = script[place] ?? [];
       if (seen?.test(shown) === true) {
         place++;
         yield Buffer.from(typed ?? '');
@@ -109,34 +122,36 @@ async function converse(words: string | readonly string[], talk: readonly (reado
     wake();
   };
   const err = out;
-  // Somebody looks at a program that says nothing, too.
+  // Poll as well, because some commands print nothing.
   const timer = setInterval(() => wake(), 50);
-  const { code } = await learner.kubectl(words, { input, out, err, takeOver: () => () => undefined });
+  const { code } = await cluster.kubectl(words, { input, out, err, takeOver: () => () => undefined });
   clearInterval(timer);
   return { code, shown: shown.replaceAll('\r', '') };
 }
 
-test('Ctrl-C ends what runs in a container', async () => {
-  const talked = await converse('exec -it shell -- sh', [
+test('Ctrl-C interrupts a command in a container', async () => {
+  await startNginx('interrupt');
+  const session = await interact('exec -it interrupt -- sh', [
     [/# $/, 'sleep 500\r'],
     [/sleep 500\r\n$/, '\u0003'],
     [/\^C\r\n\/ # $/, 'echo $?; cat\r'],
     [/cat\r\n130\r\n$/, '\u0003'],
     [/\^C\r\n\/ # $/, 'exit 4\r'],
   ]);
-  expect(talked.code).toBe(4);
-  expect(await converse('exec -it shell -- sleep 500', [[/^$/, '\u0003']])).toEqual({
+  expect(session.code).toBe(4);
+  expect(await interact('exec -it interrupt -- sleep 500', [[/^$/, '\u0003']])).toEqual({
     code: 130,
     shown: '^C\ncommand terminated with exit code 130\n',
   });
-  // As the walkthrough of the autoscaler makes load.
+  // The load generator of the HorizontalPodAutoscaler walkthrough.
   const load = 'run -i --tty load --rm --image=busybox --restart=Never -- /bin/sh -c'.split(' ');
-  const loaded = await converse([...load, 'while sleep 0.01; do echo OK; done'], [[/OK\r\n$/, '\u0003']]);
+  const loaded = await interact([...load, 'while sleep 0.01; do echo OK; done'], [[/OK\r\n$/, '\u0003']]);
   expect(loaded.shown).toMatch(/\^C\n[^]*pod "load" deleted/);
 });
 
-test('a readiness probe that asks at the wrong port keeps the Service without pods', async () => {
-  const { kubectl, until, files } = learner;
+test('a failing readiness probe keeps the pod out of its Service', async () => {
+  await startNginx('shopper');
+  const { kubectl, until, files } = cluster;
   files['shop.yaml'] = `apiVersion: apps/v1
 kind: Deployment
 metadata: {name: shop}
@@ -157,15 +172,15 @@ spec:
     /Readiness probe failed: Get "http:\/\/[\d.]+:8080\/": dial tcp [\d.]+:8080: connect: connection refused/,
   );
   expect((await kubectl('get pods -l app=shop')).out).toMatch(/0\/1 +Running +0 /);
-  expect((await kubectl('exec shell -- curl -s -m 1 http://shop')).code).toBe(7);
+  expect((await kubectl('exec shopper -- curl -s -m 1 http://shop')).code).toBe(7);
   files['shop.yaml'] = (files['shop.yaml'] ?? '').replace('8080', '80');
   await kubectl('apply -f shop.yaml');
   await until('get deploy shop', /1\/1 +1 +1/);
-  await until('exec shell -- curl -s http://shop', /Welcome to nginx!/);
+  await until('exec shopper -- curl -s http://shop', /Welcome to nginx!/);
 });
 
-test('a program that takes too much memory is killed', async () => {
-  const { kubectl, until, files } = learner;
+test('kills a container that exceeds its memory limit', async () => {
+  const { kubectl, until, files } = cluster;
   files['sort.yaml'] = `apiVersion: v1
 kind: Pod
 metadata: {name: sort}
@@ -178,16 +193,16 @@ spec:
   await until('describe pod sort', /Reason: +OOMKilled\n +Exit Code: +137/);
 });
 
-test('a Job ends; one that fails says so', async () => {
-  const { kubectl, until } = learner;
+test('runs a Job to completion', async () => {
+  const { kubectl, until } = cluster;
   await kubectl(['create', 'job', 'sum', '--image=busybox', '--', 'sh', '-c', 'for i in 1 2 3; do echo turn $i; done']);
   await until('get job sum', /sum +Complete +1\/1/);
   expect((await kubectl('logs job/sum')).out).toBe('turn 1\nturn 2\nturn 3\n');
   expect((await kubectl('get pods -l job-name=sum')).out).toMatch(/0\/1 +Completed +0 /);
 });
 
-test('a log is followed until the container ends', async () => {
-  const { kubectl } = learner;
+test('logs -f follows until the container exits', async () => {
+  const { kubectl } = cluster;
   await kubectl([
     'run',
     'count',
@@ -198,28 +213,30 @@ test('a log is followed until the container ends', async () => {
     '-c',
     'for i in 1 2 3; do sleep 0.3; echo $i; done',
   ]);
-  await learner.until('get pod count', /Running/);
+  await cluster.until('get pod count', /Running/);
   expect((await kubectl('logs -f count')).out).toBe('1\n2\n3\n');
 });
 
-test('top tells what nodes and containers use', async () => {
-  const { kubectl, until } = learner;
-  await until('top pod shell', /^NAME +CPU\(cores\) +MEMORY\(bytes\) +\nshell +1m +4Mi +\n$/);
+test('top reports the usage of pods and nodes', async () => {
+  await startNginx('idle');
+  const { kubectl, until } = cluster;
+  await until('top pod idle', /^NAME +CPU\(cores\) +MEMORY\(bytes\) +\nidle +1m +4Mi +\n$/);
   expect((await kubectl('top nodes')).out).toMatch(/^node-1 +15\dm +1% +6\d\dMi +1% +$/m);
 });
 
-test('the page of a pod is reached through a forwarded port, and through the proxy', async () => {
-  const { plane, kubectl } = learner;
-  expect(await forwardPort(plane.kubeconfig, 'shell', 80)).toMatch(/^HTTP\/1.1 200 OK\r\n[^]*Welcome to nginx!/);
-  expect(await forwardPort(plane.kubeconfig, 'shell', 81)).toMatch(
+test('serves a pod through port-forward and the API server proxy', async () => {
+  await Promise.all([startNginx('forwarded'), startService('proxied')]);
+  const { plane, kubectl } = cluster;
+  expect(await forwardPort(plane.kubeconfig, 'forwarded', 80)).toMatch(/^HTTP\/1.1 200 OK\r\n[^]*Welcome to nginx!/);
+  expect(await forwardPort(plane.kubeconfig, 'forwarded', 81)).toMatch(
     /dial tcp4 127.0.0.1:81: connect: connection refused/,
   );
-  for (const path of ['pods/shell', 'services/shop'])
+  for (const path of ['pods/forwarded', 'services/proxied'])
     expect((await kubectl(`get --raw /api/v1/namespaces/default/${path}/proxy/`)).out).toContain('Welcome to nginx!');
 });
 
-test('init containers run first, a missing ConfigMap is told, and a changed one is seen', async () => {
-  const { kubectl, until, files } = learner;
+test('runs init containers first, waits for a missing ConfigMap, and refreshes volumes', async () => {
+  const { kubectl, until, files } = cluster;
   files['site.yaml'] = `apiVersion: v1
 kind: Pod
 metadata: {name: site, labels: {app: site}}
@@ -243,8 +260,8 @@ spec:
   expect((await kubectl('exec site -- cat /info/labels /config/owner')).out).toBe('app="site"Ada');
 });
 
-test('a liveness probe that fails restarts its container, and a preStop hook is heard', async () => {
-  const { kubectl, until, files } = learner;
+test('a failing liveness probe runs the preStop hook and restarts the container', async () => {
+  const { kubectl, until, files } = cluster;
   files['live.yaml'] = `apiVersion: v1
 kind: Pod
 metadata: {name: live}
@@ -259,47 +276,48 @@ spec:
 `;
   await kubectl('apply -f live.yaml');
   await until('get pod live', /1\/1 +Running +1 /);
-  const told = await until('describe pod live', /Container web failed liveness probe, will be restarted/);
-  expect(told).toMatch(/Liveness probe failed: cat: can't open '\/tmp\/healthy': No such file or directory/);
-  expect(told).toMatch(/Reason: +Error\n +Exit Code: +137/);
+  const described = await until('describe pod live', /Container web failed liveness probe, will be restarted/);
+  expect(described).toMatch(/Liveness probe failed: cat: can't open '\/tmp\/healthy': No such file or directory/);
+  expect(described).toMatch(/Reason: +Error\n +Exit Code: +137/);
   expect((await kubectl('logs live --previous')).out).toBe('going\n');
 });
 
-test('a command that an image lacks, and a database without a password', async () => {
-  const { kubectl, until } = learner;
+test('fails containers with a missing executable or a missing database password', async () => {
+  const { kubectl, until } = cluster;
   await kubectl('run typo --image=nginx --restart=Never --command -- ngin');
-  const told = await until(
+  const described = await until(
     'describe pod typo',
     /Error: failed to create containerd task.*exec: "ngin": executable file not found in \$PATH/,
   );
-  expect(told).toMatch(/Reason: +StartError[^]*Exit Code: +128/);
-  await kubectl('run db --image=postgres');
-  await until('get pod db', /CrashLoopBackOff/);
-  expect((await kubectl('logs db')).out).toMatch(/POSTGRES_PASSWORD/);
+  expect(described).toMatch(/Reason: +StartError[^]*Exit Code: +128/);
+  await kubectl('run postgres --image=postgres');
+  await until('get pod postgres', /CrashLoopBackOff/);
+  expect((await kubectl('logs postgres')).out).toMatch(/POSTGRES_PASSWORD/);
 });
 
-test('a throw-away pod asks for a Service by its name', async () => {
-  const { kubectl, until } = learner;
+test('resolves a Service by name from another pod', async () => {
+  await startService('store');
+  const { kubectl, until } = cluster;
   const takeOver = () => () => undefined;
   const input = (async function* (): AsyncGenerator<Buffer> {})();
   const words = 'run ask --rm -it --restart=Never --image=busybox -- sh -c';
-  const asked = await kubectl([...words.split(' '), 'sleep 1; wget -qO- http://shop'], { takeOver, input });
+  const asked = await kubectl([...words.split(' '), 'sleep 1; wget -qO- http://store'], { takeOver, input });
   expect(asked.out).toContain('Welcome to nginx!');
   expect(asked.out).toMatch(/pod "ask" deleted/);
   await kubectl('run tools --image=busybox --restart=Never -- sleep 600');
   await until('get pod tools', /1\/1 +Running/);
-  const ip = (await kubectl('get svc shop -o jsonpath={.spec.clusterIP}')).out;
-  expect((await kubectl('exec tools -- nslookup shop')).out).toContain(
-    `Name:\tshop.default.svc.cluster.local\nAddress: ${ip}\n`,
+  const ip = (await kubectl('get svc store -o jsonpath={.spec.clusterIP}')).out;
+  expect((await kubectl('exec tools -- nslookup store')).out).toContain(
+    `Name:\tstore.default.svc.cluster.local\nAddress: ${ip}\n`,
   );
-  expect((await kubectl('exec tools -- nslookup shopp')).out).toContain("server can't find shopp: NXDOMAIN");
-  expect((await kubectl('exec tools -- wget -T1 -qO- http://shopp')).err).toMatch(/^wget: bad address 'shopp'\n/);
-  await kubectl('scale deploy shop --replicas=0');
-  await until('exec tools -- wget -T1 -qO- http://shop', /can't connect to remote host \([\d.]+\): Connection refused/);
+  expect((await kubectl('exec tools -- nslookup storep')).out).toContain("server can't find storep: NXDOMAIN");
+  expect((await kubectl('exec tools -- wget -T1 -qO- http://storep')).err).toMatch(/^wget: bad address 'storep'\n/);
+  await kubectl('scale deploy store --replicas=0');
+  await until('exec tools -- wget -T1 -qO- http://store', /can't connect to remote host \([\d.]+\): Connection refused/);
 });
 
-test('the pods of a StatefulSet find each other by their names, and keep what they wrote', async () => {
-  const { kubectl, until, files } = learner;
+test('resolves StatefulSet pods through a headless Service', async () => {
+  const { kubectl, until, files } = cluster;
   files['db.yaml'] = `apiVersion: v1
 kind: Service
 metadata: {name: db}
@@ -322,8 +340,8 @@ spec:
   expect((await kubectl('exec db-1 -- redis-cli get owner')).out).toBe('"Ada"\n');
 });
 
-test('a container gets more memory without a restart, and never less than it uses', async () => {
-  const { kubectl, until, files } = learner;
+test('resizes memory in place, but not below the current usage', async () => {
+  const { kubectl, until, files } = cluster;
   files['size.yaml'] = `apiVersion: v1
 kind: Pod
 metadata: {name: size}

@@ -9,10 +9,10 @@ import { latestContainer } from '../../kubelet/pod/runtime-state.ts';
 import { containerSecurity } from '../../kubelet/pod/security.ts';
 import { StartError, startRetryMs } from '../../kubelet/runtime/start-error.ts';
 import type { Volume } from './files.ts';
-import type { NodeParts } from './node-context.ts';
-import { missingProgram } from './simulated-container.ts';
+import type { NodeContext } from './node-context.ts';
+import { executableNotFound } from './simulated-container.ts';
 import type { PodContainers } from './pod-containers.ts';
-import { imageRef, prepareProgram } from './prepare-container.ts';
+import { imageRef, prepareContainer } from './prepare-container.ts';
 import { runHook } from './run-hook.ts';
 
 export interface StartInputs {
@@ -21,12 +21,12 @@ export interface StartInputs {
   readonly containers: PodContainers;
   readonly backoff: CrashBackoff;
   readonly restartCount: number;
-  readonly parts: NodeParts;
-  /** Aborts when the pod is to end. */
+  readonly node: NodeContext;
+  /** Aborts when the pod starts terminating. */
   readonly signal: AbortSignal;
 }
 
-/** Of a sandbox no part matters here: no runtime reads it. */
+/** The image puller requires a sandbox config, but the simulated registry ignores it. */
 const sandbox: SandboxConfig = {
   metadata: { name: '', uid: '', namespace: '' },
   log_directory: '',
@@ -35,16 +35,16 @@ const sandbox: SandboxConfig = {
   linux: { cgroup_parent: '', security_context: {} },
 };
 
-/** Starts a container with all that a kubelet tells about it. Rejects with ImageError or StartError if it does not run. */
+/** Starts a container and records the kubelet's events. Rejects with ImageError or StartError. */
 export async function startContainer(container: Container, inputs: StartInputs): Promise<void> {
-  const { pod, containers, parts, signal, restartCount, volumes } = inputs;
-  const { events, images } = parts;
+  const { pod, containers, node, signal, restartCount, volumes } = inputs;
+  const { events, images } = node;
   assertNoBackoff(container, inputs);
-  const tell = (type: 'Normal' | 'Warning', reason: string, message: string): void =>
+  const recordEvent = (type: 'Normal' | 'Warning', reason: string, message: string): void =>
     events.container(pod, container.name, type, reason, message);
   const fail = (code: string, err: unknown): never => {
     const message = errorMessage(err);
-    tell('Warning', 'Failed', `Error: ${message}`);
+    recordEvent('Warning', 'Failed', `Error: ${message}`);
     throw new StartError(code, message, startRetryMs, { cause: err });
   };
   const image = await images.ensure(pod, container, [], sandbox, { signal }).catch((err: unknown) => {
@@ -52,50 +52,50 @@ export async function startContainer(container: Container, inputs: StartInputs):
       events.containerWaits(pod, container.name, 'Warning', 'Failed', `Error: ${err.code}`);
     throw err;
   });
-  const what = await Promise.resolve()
+  const config = await Promise.resolve()
     .then(() => containerSecurity(pod, container, image, { seccompRoot: '', seccompDefault: false }))
-    .then(() => prepareProgram(pod, container, volumes, { ip: containers.ip, parts }))
+    .then(() => prepareContainer(pod, container, volumes, { ip: containers.ip, node }))
     .catch((err: unknown) => fail('CreateContainerConfigError', err));
   const full = normalizeImage(container.image ?? '') ?? '';
-  tell('Normal', 'Created', 'Container created');
-  if (!what.isFound) {
-    const words = `failed to create containerd task: failed to create shim task: OCI runtime create failed: runc create failed: ${missingProgram(what.command[0] ?? '')}`;
-    containers.note(container, {
+  recordEvent('Normal', 'Created', 'Container created');
+  if (!config.isFound) {
+    const message = `failed to create containerd task: failed to create shim task: OCI runtime create failed: runc create failed: ${executableNotFound(config.command[0] ?? '')}`;
+    containers.recordTerminated(container, {
       exitCode: 128,
       reason: 'StartError',
-      message: words,
+      message: message,
       restartCount,
       imageRef: imageRef(full),
       startedAtNs: 0,
     });
-    fail('RunContainerError', new Error(words));
+    fail('RunContainerError', new Error(message));
   }
-  const id = containers.start({ container, restartCount, imageRef: imageRef(full), what });
-  tell('Normal', 'Started', 'Container started');
+  const id = containers.start({ container, restartCount, imageRef: imageRef(full), config });
+  recordEvent('Normal', 'Started', 'Container started');
   const hook = container.lifecycle?.postStart;
   if (hook === undefined) return;
-  await runHook(hook, { container, id, containers, parts, signal }).catch(async (err: unknown) => {
+  await runHook(hook, { container, id, containers, node, signal }).catch(async (err: unknown) => {
     signal.throwIfAborted();
-    tell('Warning', 'FailedPostStartHook', 'PostStartHook failed');
-    tell('Normal', 'Killing', 'FailedPostStartHook');
+    recordEvent('Warning', 'FailedPostStartHook', 'PostStartHook failed');
+    recordEvent('Normal', 'Killing', 'FailedPostStartHook');
     await containers.stop(id, Number(pod.spec.terminationGracePeriodSeconds ?? 30) * 1000);
     throw new StartError('PostStartHookError', errorMessage(err), startRetryMs, { cause: err });
   });
 }
 
-/** Throws if the container ended a short time ago, and notes its restart otherwise. */
-function assertNoBackoff(container: Container, { pod, containers, backoff, parts }: StartInputs): void {
+/** Throws while the container is in CrashLoopBackOff. Otherwise, records the restart. */
+function assertNoBackoff(container: Container, { pod, containers, backoff, node }: StartInputs): void {
   const last = latestContainer(containers.state, container.name);
   if (last?.state !== 'CONTAINER_EXITED') return;
   const key = `${podUid(pod)}/${container.name}/${containerHash(container)}/${JSON.stringify(container.resources ?? {})}`;
-  const [endedMs, nowMs] = [last.finishedAtNs / 1e6, parts.clock.nowMs()];
+  const [endedMs, nowMs] = [last.finishedAtNs / 1e6, node.clock.nowMs()];
   const waitMs = backoff.remainingMs(key, endedMs, nowMs);
   if (waitMs === 0) {
     backoff.next(key, endedMs, nowMs);
     return;
   }
   const text = `Back-off restarting failed container ${container.name} in pod ${formatPod(pod)}`;
-  parts.events.containerWaits(pod, container.name, 'Warning', 'BackOff', text);
+  node.events.containerWaits(pod, container.name, 'Warning', 'BackOff', text);
   const delay = goDuration(backoff.delayMs(key));
   const message = `back-off ${delay} restarting failed container=${container.name} pod=${formatPod(pod)}`;
   throw new StartError('CrashLoopBackOff', message, waitMs);

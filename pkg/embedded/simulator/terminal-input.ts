@@ -1,12 +1,12 @@
 import type { Input } from './process.ts';
 import { openPipe } from './shell/pipe.ts';
 
-/** Arrow keys and their like, which only an editor understands. */
+/** Escape sequences of cursor and function keys, which are ignored. */
 const otherKeys = new RegExp(`${'\u001b'}\\[[\\d;]*[A-Za-z~]`, 'g');
 
 const ctrlC = '\u0003';
 
-/** Reads ahead, so that Ctrl-C reaches a program that reads nothing. */
+/** Buffers the input, so that Ctrl-C reaches a process that is not reading. */
 function readAhead(keys: Input, show: (text: string) => void): Input & Required<Pick<Input, 'onInterrupt'>> {
   const pipe = openPipe();
   const reactions: { readonly react: (() => void) | undefined }[] = [];
@@ -34,8 +34,8 @@ function readAhead(keys: Input, show: (text: string) => void): Input & Required<
 }
 
 /**
- * Turns keys into lines, and shows them while they are typed, as the terminal of a container does: its client sends every
- * key as it is. Ctrl-C drops the line, Ctrl-D on an empty one ends the input.
+ * Implements a terminal's canonical mode: it echoes keys and delivers whole lines. Ctrl-C discards the line, and Ctrl-D
+ * on an empty line ends the input.
  */
 export function terminalInput(typing: Input, show: (text: string) => void): Input {
   const keys = readAhead(typing, show);

@@ -1,7 +1,7 @@
 import type { Clock, Timer } from '../../base/clock.ts';
 
-/** A clock that can tell when its next timer is due, so that whoever moves virtual time stops there. */
-export class DueClock implements Clock {
+/** A clock that exposes its next timer's deadline, so that virtual time can be advanced exactly to it. */
+export class TrackingClock implements Clock {
   readonly #clock: Clock;
   readonly #waiting = new Set<{ readonly atMs: number }>();
   constructor(clock: Clock) {
@@ -29,7 +29,7 @@ export class DueClock implements Clock {
     };
   }
 
-  /** Infinity: nothing waits. */
+  /** Returns Infinity if no timer is pending. */
   nextDueMs(): number {
     let next = Infinity;
     for (const { atMs } of this.#waiting) next = Math.min(next, atMs);

@@ -2,19 +2,19 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { VirtualClock } from '../../base/clock.ts';
 import { type TestCluster, startTestCluster } from './testing/test-cluster.ts';
 
-// Long ago: clients check certificates by the time of day.
+// Start in the past, because clients validate certificates against the real time.
 const clock = new VirtualClock(Date.parse('2001-01-01T00:30:00Z'));
-let learner: TestCluster;
+let cluster: TestCluster;
 beforeAll(async () => {
-  learner = await startTestCluster({ clock, nodes: 1 });
+  cluster = await startTestCluster({ clock, nodes: 1 });
 });
-afterAll(() => learner.plane.stop());
+afterAll(() => cluster.plane.stop());
 
-test('a crash loop waits twice as long each time, up to five minutes', async () => {
-  const { kubectl, plane } = learner;
+test('CrashLoopBackOff doubles the delay up to five minutes', async () => {
+  const { kubectl, plane } = cluster;
   await kubectl(['run', 'crash', '--image=busybox', '--restart=Always', '--', 'sh', '-c', 'sleep 1; exit 1']);
   const restarts: string[] = [];
-  // It runs for a second each time; the first restart comes at once.
+  // Each run lasts one second. The first restart is immediate.
   for (const seconds of [9, 10, 20, 40, 85, 160, 301, 301]) {
     await plane.advance(seconds * 1000);
     restarts.push((await kubectl('get pod crash -o jsonpath={.status.containerStatuses[0].restartCount}')).out);
@@ -27,8 +27,8 @@ test('a crash loop waits twice as long each time, up to five minutes', async () 
   await kubectl('delete pod crash --force --grace-period=0');
 });
 
-test('a program writes once a second, and its pod ends after its grace period', async () => {
-  const { kubectl, plane } = learner;
+test('a container logs once per second, and is killed after its grace period', async () => {
+  const { kubectl, plane } = cluster;
   await kubectl(['run', 'clock', '--image=busybox', '--', 'sh', '-c', 'while true; do date +%T; sleep 1; done']);
   await plane.advance(60_000);
   const lines = (await kubectl('logs clock')).out.trim().split('\n');
@@ -41,8 +41,8 @@ test('a program writes once a second, and its pod ends after its grace period', 
   expect((await kubectl('get pod clock')).err).toMatch(/not found/);
 });
 
-test('a CronJob leaves a log for each of its hours', async () => {
-  const { kubectl, plane } = learner;
+test('an hourly CronJob runs on the hour', async () => {
+  const { kubectl, plane } = cluster;
   await kubectl(['create', 'cronjob', 'hourly', '--image=busybox', '--schedule=0 * * * *', '--', 'date', '+%H:%M']);
   await plane.advance(2 * 3_600_000);
   const names = (await kubectl('get pods -l batch.kubernetes.io/job-name -o name')).out.trim().split('\n');

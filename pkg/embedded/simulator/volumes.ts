@@ -10,17 +10,17 @@ import type { Volume } from './files.ts';
 export interface VolumeSources {
   readonly objects: Pick<ClusterObjects, 'configMap' | 'secret' | 'claim'>;
   readonly facts: NodeFacts;
-  /** What outlives pods: the content of PersistentVolumes, and of folders of nodes. */
+  /** The contents of PersistentVolumes and hostPath volumes, which outlive pods. */
   readonly persistent: Map<string, Volume>;
 }
 
-/** Volumes that show objects of the API: they are filled again while the pod runs. */
+/** Reports whether a volume projects API objects. Such volumes are refreshed while the pod runs. */
 const isLive = ({ configMap, secret, projected, downwardAPI }: VolumeSpec): boolean =>
   configMap !== undefined || secret !== undefined || projected !== undefined || downwardAPI !== undefined;
 
 /**
- * Fills the pod's volumes in `filled`, which has those of the last call. Rejects with the message of a FailedMount event if
- * something is missing that they show.
+ * Creates or refreshes the pod's volumes in `filled`. Rejects with the FailedMount message if a source object is
+ * missing.
  */
 export async function fillVolumes(pod: Pod, filled: Map<string, Volume>, sources: VolumeSources): Promise<void> {
   for (const volume of pod.spec.volumes ?? []) {
@@ -62,7 +62,7 @@ async function keptVolume(
 type Source = Pick<VolumeProjection, 'configMap' | 'secret' | 'downwardAPI' | 'serviceAccountToken'>;
 
 async function liveFiles(pod: Pod, volume: VolumeSpec, sources: VolumeSources): Promise<ReadonlyMap<string, string>> {
-  // Everything in it is for programs that ask the API server, which containers do not reach here.
+  // Simulated containers cannot reach the API server, so do not wait for the sources of the service account volume.
   const isOfApi = volume.name.startsWith('kube-api-access-');
   const { secret, configMap, downwardAPI } = volume;
   const parts: readonly Source[] =

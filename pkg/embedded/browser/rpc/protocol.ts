@@ -12,7 +12,7 @@ export interface ResponseHead {
 export interface RpcMethods {
   /** Starts an HTTP request. Its number is chosen by the page. */
   readonly send: {
-    readonly asked: {
+    readonly requested: {
       readonly request: number;
       readonly method: string;
       readonly path: string;
@@ -22,27 +22,27 @@ export interface RpcMethods {
     readonly answered: ResponseHead;
   };
   /** The next part of the answer's body; undefined at its end. Nothing is sent that was not asked for. */
-  readonly more: { readonly asked: { readonly request: number }; readonly answered: string | undefined };
+  readonly more: { readonly requested: { readonly request: number }; readonly answered: string | undefined };
   /** Joins the page with a container, as a WebSocket for `exec` and `attach` does. Fails with the reason if it may not. */
-  readonly join: { readonly asked: { readonly request: number; readonly path: string }; readonly answered: void };
+  readonly join: { readonly requested: { readonly request: number; readonly path: string }; readonly answered: void };
   /** The next message of a joined container; undefined at its end. */
-  readonly hear: { readonly asked: { readonly request: number }; readonly answered: Uint8Array | undefined };
+  readonly hear: { readonly requested: { readonly request: number }; readonly answered: Uint8Array | undefined };
   /** A message to a joined container. */
   readonly tell: {
-    readonly asked: { readonly request: number; readonly message: Uint8Array };
+    readonly requested: { readonly request: number; readonly message: Uint8Array };
     readonly answered: void;
   };
   /** The request, or the joined container, is not wanted any more. */
-  readonly cancel: { readonly asked: { readonly request: number }; readonly answered: void };
+  readonly cancel: { readonly requested: { readonly request: number }; readonly answered: void };
   /** Resolves when there is a cluster. */
-  readonly ready: { readonly asked: undefined; readonly answered: void };
+  readonly ready: { readonly requested: undefined; readonly answered: void };
   /** Moves the cluster's time on, and all that happens meanwhile. */
-  readonly advance: { readonly asked: { readonly ms: number }; readonly answered: void };
+  readonly advance: { readonly requested: { readonly ms: number }; readonly answered: void };
   /** The cluster's state, as a text for an address. */
-  readonly link: { readonly asked: undefined; readonly answered: string };
-  readonly startOver: { readonly asked: undefined; readonly answered: void };
+  readonly link: { readonly requested: undefined; readonly answered: string };
+  readonly reset: { readonly requested: undefined; readonly answered: void };
   /** The page holds this lock of the browser as long as it is open. */
-  readonly here: { readonly asked: { readonly lock: string }; readonly answered: void };
+  readonly here: { readonly requested: { readonly lock: string }; readonly answered: void };
 }
 
 export type RpcMethod = keyof RpcMethods;
@@ -51,7 +51,7 @@ export type RpcRequest = {
   readonly [Word in RpcMethod]: {
     readonly id: number;
     readonly word: Word;
-    readonly asked: RpcMethods[Word]['asked'];
+    readonly requested: RpcMethods[Word]['asked'];
   };
 }[RpcMethod];
 

@@ -1,5 +1,5 @@
-/** Node's Buffer in a browser. */
-import { Buffer as BytesOfPackage } from 'buffer/';
+/** A browser implementation of Node's Buffer. */
+import { Buffer as BufferPolyfill } from 'buffer/';
 
 type Encoding = string | undefined;
 type Bytes = Uint8Array & { toString(encoding?: string, start?: number, end?: number): string };
@@ -13,8 +13,8 @@ const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 const encoder = new TextEncoder();
 const isUtf8 = (encoding: unknown): boolean => encoding === undefined || encoding === 'utf8' || encoding === 'utf-8';
 
-// The package reads and writes UTF-8 in JavaScript; the browser does it many times faster.
-const bytes = BytesOfPackage as BytesType;
+// The package encodes UTF-8 in JavaScript. TextEncoder and TextDecoder are many times faster.
+const bytes = BufferPolyfill as BytesType;
 const own = { from: bytes.from, byteLength: bytes.byteLength, toString: bytes.prototype.toString };
 bytes.from = (value, encoding, length) =>
   typeof value === 'string' && isUtf8(encoding)
@@ -30,4 +30,4 @@ bytes.prototype.toString = function toString(this: Bytes, encoding?: string, sta
   const text = own.toString.call(this, 'base64', start, end);
   return text.replace(/\+/g, '-').replace(/\//g, '_').replace(/=+$/, '');
 };
-export { BytesOfPackage as Buffer };
+export { BufferPolyfill as Buffer };

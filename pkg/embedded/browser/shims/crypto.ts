@@ -1,4 +1,4 @@
-/** Hashes at once, which WebCrypto has not, and randomness. Keys and certificates are not there. */
+/** Synchronous hashes, which WebCrypto lacks, and random bytes. Keys and certificates are not supported. */
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha1 } from '@noble/hashes/legacy.js';
 import { sha256, sha512 } from '@noble/hashes/sha2.js';
@@ -38,6 +38,6 @@ export const hash = (kind: Kind, value: Input, encoding: BufferEncoding | 'buffe
 export const randomBytes = (length: number): Buffer =>
   Buffer.from(globalThis.crypto.getRandomValues(new Uint8Array(length)));
 export { randomUUID } from './random-uuid.ts';
-/** Takes the same time for all values of one length. */
+/** Runs in constant time for inputs of the same length. */
 export const timingSafeEqual = (a: Uint8Array, b: Uint8Array): boolean =>
   a.reduce((difference, byte, at) => difference | (byte ^ (b[at] ?? 0)), a.length ^ b.length) === 0;

@@ -1,2 +1,2 @@
-/** A browser does not warn of many listeners. */
+/** Browsers have no listener limit. */
 export const setMaxListeners = (): void => undefined;

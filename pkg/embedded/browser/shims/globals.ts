@@ -1,10 +1,10 @@
-/** What the control plane takes from Node's globals. The bundler puts these in their places. */
+/** Shims for the Node.js globals that the control plane uses. The bundler injects them. */
 import { randomUUID } from './random-uuid.ts';
 
 export { Buffer } from './buffer.ts';
 
 export const process = {
-  version: 'in a browser tab',
+  version: 'browser',
   versions: {},
   env: {},
   pid: 1,
@@ -24,7 +24,7 @@ let waiting: (() => void)[] = [];
   for (const callback of all) callback();
 };
 
-/** Timers of a browser wait for milliseconds; a message comes with the next turn of the event loop. */
+/** Uses a MessageChannel, because browsers clamp timer delays to milliseconds. */
 export function setImmediate(callback: (...values: readonly unknown[]) => void, ...values: readonly unknown[]): void {
   if (waiting.push(() => callback(...values)) === 1) channel.port2.postMessage(undefined);
 }

@@ -1,2 +1,2 @@
-/** Made with the server, and used by its requests to others alone. */
+/** The API server creates an Agent at startup, but uses it only for outbound requests. */
 export class Agent {}

@@ -1,18 +1,18 @@
 /**
- * Stands for a module, or a member of one, that a tab does not have: it can be imported, passed on and extended, and
- * throws when it is called.
+ * Returns a placeholder for a module or export that browsers lack. It can be imported and extended, and throws when it
+ * is called.
  */
 export function missing(name: string): unknown {
-  const refuse = (): never => {
-    throw new Error(`a browser tab has no ${name}`);
+  const fail = (): never => {
+    throw new Error(`${name} is not available in a browser`);
   };
   return new Proxy(function absent() {}, {
-    get: (target, member) => {
-      if (member === 'prototype') return target.prototype as unknown;
-      if (member === '__esModule' || typeof member === 'symbol') return undefined;
-      return missing(`${name}.${member}`);
+    get: (target, property) => {
+      if (property === 'prototype') return target.prototype as unknown;
+      if (property === '__esModule' || typeof property === 'symbol') return undefined;
+      return missing(`${name}.${property}`);
     },
-    apply: refuse,
-    construct: refuse,
+    apply: fail,
+    construct: fail,
   });
 }

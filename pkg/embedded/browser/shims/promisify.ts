@@ -1,6 +1,6 @@
 type Callback = (error: unknown, value: unknown) => void;
 
-/** Makes a function with a callback one that returns a promise. */
+/** Converts a callback-style function into one that returns a promise. */
 export const promisify =
   (work: (...values: readonly unknown[]) => void) =>
   (...values: readonly unknown[]): Promise<unknown> =>

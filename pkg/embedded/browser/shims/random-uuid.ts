@@ -1,4 +1,4 @@
-/** Browsers have one of their own only for pages that came over HTTPS, or from this computer. */
+/** Replaces crypto.randomUUID, which browsers provide only in secure contexts. */
 export function randomUUID(): string {
   const bytes = globalThis.crypto.getRandomValues(new Uint8Array(16));
   bytes[6] = ((bytes[6] ?? 0) & 0x0f) | 0x40;

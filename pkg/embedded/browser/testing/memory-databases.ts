@@ -1,6 +1,6 @@
 import type { DatabaseFactory } from '../browser-store.ts';
 
-/** Stands for a browser's databases, as far as `openBrowserStore` uses them. `values` is what they hold. */
+/** A fake of the IndexedDB API that `openBrowserStore` uses, backed by `values`. */
 export function memoryDatabases(values: Map<string, unknown>): DatabaseFactory {
   const later = <T>(result: T) => {
     const request = {

@@ -6,7 +6,7 @@ import { startBrowserControlPlane } from '../browser-control-plane.ts';
 const namespace = 'default';
 const app = { app: 'web' };
 
-/** Starts a control plane, waits until a Deployment of three pods has rolled out, and returns the phases of its pods. */
+/** Starts a control plane, rolls out a Deployment with three replicas, and returns the phases of its pods. */
 export async function rollOut(): Promise<readonly (string | undefined)[]> {
   const plane = await startBrowserControlPlane({ nodes: 1 });
   const client = new ApiClient(

@@ -3,8 +3,8 @@ import { runKubectl } from '../../../kubectl/run.ts';
 import type { ExtendedTerminal } from '../../../kubectl/terminal.ts';
 import { startBrowserControlPlane } from '../browser-control-plane.ts';
 
-/** Types commands into a terminal of the tab, each until it prints what is expected, and returns what they printed last. */
-export async function learn(
+/** Runs each kubectl command until its output contains the expected text, and returns the last output of each. */
+export async function runCommands(
   steps: readonly (readonly [words: string, expected: string])[],
 ): Promise<readonly string[]> {
   const plane = await startBrowserControlPlane({ nodes: 1, containers: 'played' });
@@ -18,7 +18,7 @@ export async function learn(
         transport,
         clock: new SystemClock(),
         namespace: 'default',
-        readFile: () => Promise.reject(new Error('a tab has no files')),
+        readFile: () => Promise.reject(new Error('files are not supported')),
         out: (more) => void (text += more),
         err: (more) => void (text += more),
         openSocket: (path) => plane.openSocket(transport, path),

@@ -1,8 +1,8 @@
 import vm from 'node:vm';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 
-/** What a browser's worker has beyond the language itself. */
-const ofWorkers = {
+/** The globals of a web worker, apart from the JavaScript built-ins. */
+const workerGlobals = {
   AbortController,
   AbortSignal,
   Blob,
@@ -18,11 +18,11 @@ const ofWorkers = {
   clearInterval,
   clearTimeout,
   console,
-  // All that pages have which came without HTTPS.
+  // Insecure contexts have only getRandomValues.
   crypto: { getRandomValues: (bytes: Uint8Array) => crypto.getRandomValues(bytes) },
   performance,
   queueMicrotask,
-  // A worker ends with its page: its timers keep nothing running.
+  // A worker's timers must not keep the test process alive.
   setInterval: (callback: () => void, ms: number) => setInterval(callback, ms).unref(),
   setTimeout: (callback: () => void, ms: number) => setTimeout(callback, ms).unref(),
   structuredClone,
@@ -30,11 +30,11 @@ const ofWorkers = {
 
 export interface WorkerContext {
   readonly context: vm.Context;
-  /** Open channels keep Node running. */
+  /** Closes the message channels, which would keep Node.js running. */
   readonly close: () => void;
 }
 
-/** A place to run a script that has nothing of Node's, only what browsers give a worker, and what is given here. */
+/** Creates a VM context with the globals of a web worker, plus `more`, and no Node.js APIs. */
 export function createWorkerContext(more: object = {}): WorkerContext {
   const ports: MessagePort[] = [];
   class Channel {
@@ -46,7 +46,7 @@ export function createWorkerContext(more: object = {}): WorkerContext {
     }
   }
   return {
-    context: vm.createContext({ ...ofWorkers, MessageChannel: Channel, ...more }),
+    context: vm.createContext({ ...workerGlobals, MessageChannel: Channel, ...more }),
     close: () => {
       for (const port of ports) port.close();
     },

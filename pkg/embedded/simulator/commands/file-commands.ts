@@ -1,15 +1,15 @@
-import { FileFault, fullPath } from '../files.ts';
-import type { Process, Program } from '../process.ts';
-import { readOptions } from './options.ts';
+import { FileError, resolvePath } from '../files.ts';
+import type { Process, Executable } from '../process.ts';
+import { parseOptions } from './options.ts';
 
 const missing = 'No such file or directory';
 
-const ls: Program = ({ words, folder, out, err, around: { files } }) => {
-  const { has, rest } = readOptions(words.slice(1));
+const ls: Executable = ({ argv, cwd, out, err, system: { files } }) => {
+  const { has, rest } = parseOptions(argv.slice(1));
   let status = 0;
   const named = rest.length === 0 ? ['.'] : rest;
   for (const name of named) {
-    const path = fullPath(folder, name);
+    const path = resolvePath(cwd, name);
     const text = files.read(path);
     const names = text === undefined ? files.list(path) : [name];
     if (names === undefined) {
@@ -19,51 +19,51 @@ const ls: Program = ({ words, folder, out, err, around: { files } }) => {
     }
     if (named.length > 1 && text === undefined) out(`${name}:\n`);
     for (const each of names.filter((one) => has('a', 'A') || !one.startsWith('.'))) {
-      const isFolder = each.endsWith('/');
-      const size = isFolder ? 4096 : (text ?? files.read(fullPath(path, each)) ?? '').length;
-      const line = `${isFolder ? 'drwxr-xr-x' : '-rw-r--r--'}    1 root     root     ${String(size).padStart(9)} `;
+      const isDirectory = each.endsWith('/');
+      const size = isDirectory ? 4096 : (text ?? files.read(resolvePath(path, each)) ?? '').length;
+      const line = `${isDirectory ? 'drwxr-xr-x' : '-rw-r--r--'}    1 root     root     ${String(size).padStart(9)} `;
       out(`${has('l') ? line : ''}${each.replace(/\/$/, '')}\n`);
     }
   }
   return status;
 };
 
-const touch: Program = ({ words, folder, around: { files } }) => {
-  for (const path of words.slice(1).map((name) => fullPath(folder, name)))
-    if (files.read(path) === undefined && !files.isFolder(path)) files.write(path, '');
+const touch: Executable = ({ argv, cwd, system: { files } }) => {
+  for (const path of argv.slice(1).map((name) => resolvePath(cwd, name)))
+    if (files.read(path) === undefined && !files.isDirectory(path)) files.write(path, '');
   return 0;
 };
 
-const mkdir: Program = ({ words, folder, err, around: { files } }) => {
-  const { has, rest } = readOptions(words.slice(1), ['m']);
+const mkdir: Executable = ({ argv, cwd, err, system: { files } }) => {
+  const { has, rest } = parseOptions(argv.slice(1), ['m']);
   for (const name of rest) {
-    const path = fullPath(folder, name);
+    const path = resolvePath(cwd, name);
     const fault = has('p')
       ? undefined
-      : files.isFolder(path) || files.read(path) !== undefined
+      : files.isDirectory(path) || files.read(path) !== undefined
         ? 'File exists'
-        : files.isFolder(fullPath(path, '..'))
+        : files.isDirectory(resolvePath(path, '..'))
           ? undefined
           : missing;
     if (fault !== undefined) {
       err(`mkdir: can't create directory '${name}': ${fault}\n`);
       return 1;
     }
-    if (!files.isFolder(path)) files.makeFolder(path);
+    if (!files.isDirectory(path)) files.makeDirectory(path);
   }
   return 0;
 };
 
-const rm: Program = ({ words, folder, err, around: { files } }) => {
-  const { has, rest } = readOptions(words.slice(1));
+const rm: Executable = ({ argv, cwd, err, system: { files } }) => {
+  const { has, rest } = parseOptions(argv.slice(1));
   let status = 0;
   for (const name of rest) {
-    const path = fullPath(folder, name);
-    const isFolder = files.isFolder(path);
-    const isThere = isFolder || files.read(path) !== undefined;
-    if (isThere && (!isFolder || has('r', 'R'))) files.remove(path);
-    else if (!has('f') || isFolder) {
-      err(`rm: ${isFolder ? `'${name}' is a directory` : `can't remove '${name}': ${missing}`}\n`);
+    const path = resolvePath(cwd, name);
+    const isDirectory = files.isDirectory(path);
+    const isThere = isDirectory || files.read(path) !== undefined;
+    if (isThere && (!isDirectory || has('r', 'R'))) files.remove(path);
+    else if (!has('f') || isDirectory) {
+      err(`rm: ${isDirectory ? `'${name}' is a directory` : `can't remove '${name}': ${missing}`}\n`);
       status = 1;
     }
   }
@@ -71,11 +71,11 @@ const rm: Program = ({ words, folder, err, around: { files } }) => {
 };
 
 /** Copies the files under a path, or the one file that it is. */
-function copy({ folder, around: { files } }: Process, from: string, to: string): void {
-  const [source, wanted] = [fullPath(folder, from), fullPath(folder, to)];
-  const target = files.isFolder(wanted) ? fullPath(wanted, source.split('/').at(-1) ?? '') : wanted;
+function copy({ cwd, system: { files } }: Process, from: string, to: string): void {
+  const [source, wanted] = [resolvePath(cwd, from), resolvePath(cwd, to)];
+  const target = files.isDirectory(wanted) ? resolvePath(wanted, source.split('/').at(-1) ?? '') : wanted;
   if (target === source || target.startsWith(source === '/' ? source : `${source}/`))
-    throw new FileFault(`can't copy or move '${from}' into itself`);
+    throw new FileError(`can't copy or move '${from}' into itself`);
   const all = (path: string, into: string): void => {
     const text = files.read(path);
     if (text !== undefined) {
@@ -83,24 +83,24 @@ function copy({ folder, around: { files } }: Process, from: string, to: string):
       return;
     }
     const names = files.list(path);
-    if (names === undefined) throw new FileFault(`can't stat '${from}': ${missing}`);
-    if (!files.isFolder(into)) files.makeFolder(into);
-    for (const name of names) all(fullPath(path, name), fullPath(into, name));
+    if (names === undefined) throw new FileError(`can't stat '${from}': ${missing}`);
+    if (!files.isDirectory(into)) files.makeDirectory(into);
+    for (const name of names) all(resolvePath(path, name), resolvePath(into, name));
   };
   all(source, target);
 }
 
-const cp: Program = (process) => {
-  const { rest } = readOptions(process.words.slice(1));
+const cp: Executable = (process) => {
+  const { rest } = parseOptions(process.argv.slice(1));
   for (const from of rest.slice(0, -1)) copy(process, from, rest.at(-1) ?? '');
   return 0;
 };
 
-const mv: Program = (process) => {
-  const { rest } = readOptions(process.words.slice(1));
+const mv: Executable = (process) => {
+  const { rest } = parseOptions(process.argv.slice(1));
   for (const from of rest.slice(0, -1)) {
     copy(process, from, rest.at(-1) ?? '');
-    process.around.files.remove(fullPath(process.folder, from));
+    process.system.files.remove(resolvePath(process.cwd, from));
   }
   return 0;
 };
@@ -117,24 +117,24 @@ const comparisons: Readonly<Record<string, (left: string, right: string) => bool
   '-ge': (left, right) => Number(left) >= Number(right),
 };
 
-function holds(words: readonly string[], process: Process): boolean {
+function holds(argv: readonly string[], process: Process): boolean {
   for (const [word, combine] of [
     ['-o', (left: boolean, right: boolean) => left || right],
     ['-a', (left: boolean, right: boolean) => left && right],
   ] as const) {
-    const at = words.indexOf(word, 1);
-    if (at > 0) return combine(holds(words.slice(0, at), process), holds(words.slice(at + 1), process));
+    const at = argv.indexOf(word, 1);
+    if (at > 0) return combine(holds(argv.slice(0, at), process), holds(argv.slice(at + 1), process));
   }
-  const [first = '', second, third] = words;
-  if (first === '!' && words.length > 1) return !holds(words.slice(1), process);
+  const [first = '', second, third] = argv;
+  if (first === '!' && argv.length > 1) return !holds(argv.slice(1), process);
   if (second === undefined) return first !== '';
   if (third !== undefined) {
     const compare = Object.hasOwn(comparisons, second) ? comparisons[second] : undefined;
-    if (compare === undefined) throw new FileFault(`${second}: unknown operand`);
+    if (compare === undefined) throw new FileError(`${second}: unknown operand`);
     return compare(first, third);
   }
-  const { files } = process.around;
-  const path = fullPath(process.folder, second);
+  const { files } = process.system;
+  const path = resolvePath(process.cwd, second);
   const text = files.read(path);
   switch (first) {
     case '-z':
@@ -146,22 +146,22 @@ function holds(words: readonly string[], process: Process): boolean {
     case '-s':
       return (text ?? '') !== '';
     case '-d':
-      return text === undefined && files.isFolder(path);
+      return text === undefined && files.isDirectory(path);
     case '-e':
     case '-r':
     case '-w':
     case '-x':
-      return text !== undefined || files.isFolder(path);
+      return text !== undefined || files.isDirectory(path);
     default:
-      throw new FileFault(`${first}: unknown operand`);
+      throw new FileError(`${first}: unknown operand`);
   }
 }
 
-const test: Program = (process) => {
-  const words = process.words.slice(1);
-  if (process.words[0] === '[' && words.pop() !== ']') throw new FileFault('missing ]');
-  return words.length > 0 && holds(words, process) ? 0 : 1;
+const test: Executable = (process) => {
+  const argv = process.argv.slice(1);
+  if (process.argv[0] === '[' && argv.pop() !== ']') throw new FileError('missing ]');
+  return argv.length > 0 && holds(argv, process) ? 0 : 1;
 };
 
 /** Commands that look at files and change them. */
-export const filePrograms: Readonly<Record<string, Program>> = { ls, touch, mkdir, rm, cp, mv, test, '[': test };
+export const fileCommands: Readonly<Record<string, Executable>> = { ls, touch, mkdir, rm, cp, mv, test, '[': test };

@@ -1,9 +1,9 @@
 import { sleep } from '../../../base/clock.ts';
-import { fullPath } from '../files.ts';
-import { NetworkFault } from '../network.ts';
-import type { PageAnswer } from '../http.ts';
-import type { Process, Program } from '../process.ts';
-import { readOptions } from './options.ts';
+import { resolvePath } from '../files.ts';
+import { NetworkError } from '../network.ts';
+import type { HttpResponse } from '../http.ts';
+import type { Process, Executable } from '../process.ts';
+import { parseOptions } from './options.ts';
 
 interface Address {
   readonly host: string;
@@ -35,13 +35,13 @@ interface Wanted {
 }
 
 /** Asks for a page. An address on which nobody answers takes the whole time that the program waits. */
-async function fetchPage(process: Process, { host, port, path }: Address, wanted: Wanted): Promise<PageAnswer> {
-  const { network, clock, killed } = process.around;
+async function fetchPage(process: Process, { host, port, path }: Address, wanted: Wanted): Promise<HttpResponse> {
+  const { network, clock, killed } = process.system;
   const { timeoutMs, ...request } = wanted;
   try {
-    return await network.ask(host, port, { ...request, path, headers: { host, ...request.headers } });
+    return await network.request(host, port, { ...request, path, headers: { host, ...request.headers } });
   } catch (err) {
-    if (err instanceof NetworkFault && err.code === 'timeout') await sleep(clock, timeoutMs, { signal: killed });
+    if (err instanceof NetworkError && err.code === 'timeout') await sleep(clock, timeoutMs, { signal: killed });
     throw err;
   }
 }
@@ -59,8 +59,8 @@ const reasons: Readonly<Record<number, string>> = {
 
 const lastPart = (path: string): string => path.replace(/\?.*/, '').split('/').at(-1) || 'index.html';
 
-const wget: Program = async (process) => {
-  const { has, value, rest } = readOptions(process.words.slice(1), [
+const wget: Executable = async (process) => {
+  const { has, value, rest } = parseOptions(process.argv.slice(1), [
     'O',
     'T',
     't',
@@ -79,8 +79,8 @@ const wget: Program = async (process) => {
     if (!has('q')) process.err(text);
   };
   try {
-    const found = await process.around.network.resolve(host);
-    if (found === undefined) throw new NetworkFault('unknown host');
+    const found = await process.system.network.resolve(host);
+    if (found === undefined) throw new NetworkError('unknown host');
     say(`Connecting to ${host} (${found.addresses[0] ?? ''}:${port})\n`);
     const seconds = Number(value('T', 'timeout') ?? 900);
     const body = value('post-data');
@@ -100,11 +100,11 @@ const wget: Program = async (process) => {
     }
     const target = value('O') ?? lastPart(path);
     if (target === '-') process.out(answer.body);
-    else if (target !== '/dev/null') process.around.files.write(fullPath(process.folder, target), answer.body);
+    else if (target !== '/dev/null') process.system.files.write(resolvePath(process.cwd, target), answer.body);
     if (target !== '-') say(`saving to '${target}'\n'${target}' saved\n`);
     return 0;
   } catch (err) {
-    if (!(err instanceof NetworkFault)) throw err;
+    if (!(err instanceof NetworkError)) throw err;
     const text = {
       'unknown host': `bad address '${host}'`,
       refused: `can't connect to remote host (${await addressOf(process, host)}): Connection refused`,
@@ -115,8 +115,8 @@ const wget: Program = async (process) => {
   }
 };
 
-const addressOf = async ({ around }: Process, host: string): Promise<string> =>
-  (await around.network.resolve(host))?.addresses[0] ?? host;
+const addressOf = async ({ system }: Process, host: string): Promise<string> =>
+  (await system.network.resolve(host))?.addresses[0] ?? host;
 
 const curlOptions = [
   'o',
@@ -137,8 +137,8 @@ const curlOptions = [
   'write-out',
 ];
 
-const curl: Program = async (process) => {
-  const options = readOptions(process.words.slice(1), curlOptions);
+const curl: Executable = async (process) => {
+  const options = parseOptions(process.argv.slice(1), curlOptions);
   const { has, value, rest } = options;
   let address = parseAddress(rest[0] ?? '');
   if (address === undefined) {
@@ -188,13 +188,13 @@ const curl: Program = async (process) => {
     const text = `${has('i', 'I', 'include', 'head') ? head : ''}${has('I', 'head') ? '' : answer.body}`;
     const target = value('o', 'output');
     if (target === undefined) process.out(text);
-    else if (target !== '/dev/null') process.around.files.write(fullPath(process.folder, target), text);
+    else if (target !== '/dev/null') process.system.files.write(resolvePath(process.cwd, target), text);
     const format = value('w', 'write-out');
     if (format !== undefined)
       process.out(format.replace(/%\{(?:http_code|response_code)\}/g, String(answer.status)).replaceAll('\\n', '\n'));
     return 0;
   } catch (err) {
-    if (!(err instanceof NetworkFault)) throw err;
+    if (!(err instanceof NetworkError)) throw err;
     const { host, port } = address;
     if (err.code === 'unknown host') return fail(6, `Could not resolve host: ${host}`);
     if (err.code === 'refused')
@@ -203,8 +203,8 @@ const curl: Program = async (process) => {
   }
 };
 
-const nslookup: Program = async ({ words, out, around: { network } }) => {
-  const name = words.slice(1).find((word) => !word.startsWith('-')) ?? '';
+const nslookup: Executable = async ({ argv, out, system: { network } }) => {
+  const name = argv.slice(1).find((word) => !word.startsWith('-')) ?? '';
   out(`Server:\t\t${network.nameServer}\nAddress:\t${network.nameServer}:53\n\n`);
   const found = await network.resolve(name);
   if (found === undefined) {
@@ -216,19 +216,19 @@ const nslookup: Program = async ({ words, out, around: { network } }) => {
   return 0;
 };
 
-const nc: Program = async (process) => {
+const nc: Executable = async (process) => {
   const {
     has,
     value,
     rest: [host = '', port = ''],
-  } = readOptions(process.words.slice(1), ['w', 'p']);
-  const { network, clock, killed } = process.around;
+  } = parseOptions(process.argv.slice(1), ['w', 'p']);
+  const { network, clock, killed } = process.system;
   try {
-    await network.knock(host, Number(port));
+    await network.connect(host, Number(port));
     if (has('v')) process.err(`${host} (${await addressOf(process, host)}:${port}) open\n`);
     return 0;
   } catch (err) {
-    if (!(err instanceof NetworkFault)) throw err;
+    if (!(err instanceof NetworkError)) throw err;
     if (err.code === 'timeout') await sleep(clock, Number(value('w') ?? 135) * 1000, { signal: killed });
     const text = { 'unknown host': 'bad address', refused: 'Connection refused', timeout: 'timed out' }[err.code];
     if (!has('z') || has('v')) process.err(`nc: ${host}:${port}: ${text}\n`);
@@ -237,4 +237,4 @@ const nc: Program = async (process) => {
 };
 
 /** Commands that ask other pods, Services and the name server. */
-export const networkPrograms: Readonly<Record<string, Program>> = { wget, curl, nslookup, nc };
+export const networkCommands: Readonly<Record<string, Executable>> = { wget, curl, nslookup, nc };

@@ -7,18 +7,18 @@ export interface Options {
 }
 
 /** Reads options; those in `withValue` take the rest of their word, or the next one. */
-export function readOptions(words: readonly string[], withValue: readonly string[] = []): Options {
+export function parseOptions(argv: readonly string[], withValue: readonly string[] = []): Options {
   const found: (readonly [string, string])[] = [];
   const rest: string[] = [];
-  for (let at = 0; at < words.length; at++) {
-    const word = words[at] as string;
+  for (let at = 0; at < argv.length; at++) {
+    const word = argv[at] as string;
     if (word === '--') {
-      rest.push(...words.slice(at + 1));
+      rest.push(...argv.slice(at + 1));
       break;
     }
     if (word.startsWith('--')) {
       const [name = '', value] = word.slice(2).split(/=(.*)/s);
-      found.push([name, value ?? (withValue.includes(name) ? (words[++at] ?? '') : '')]);
+      found.push([name, value ?? (withValue.includes(name) ? (argv[++at] ?? '') : '')]);
     } else if (word.startsWith('-') && word !== '-') {
       for (let letter = 1; letter < word.length; letter++) {
         const name = word[letter] as string;
@@ -26,7 +26,7 @@ export function readOptions(words: readonly string[], withValue: readonly string
           found.push([name, '']);
           continue;
         }
-        found.push([name, letter + 1 < word.length ? word.slice(letter + 1) : (words[++at] ?? '')]);
+        found.push([name, letter + 1 < word.length ? word.slice(letter + 1) : (argv[++at] ?? '')]);
         break;
       }
     } else rest.push(word);

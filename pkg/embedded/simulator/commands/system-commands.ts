@@ -1,10 +1,10 @@
 import { sleep } from '../../../base/clock.ts';
-import { type Process, type Program, untilTold } from '../process.ts';
-import { readOptions } from './options.ts';
+import { type Process, type Executable, runUntilSignaled } from '../process.ts';
+import { parseOptions } from './options.ts';
 
 const units: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400 };
 
-const pause: Program = async ({ words: [, ...times], err, around: { clock, killed } }) => {
+const pause: Executable = async ({ argv: [, ...times], err, system: { clock, killed } }) => {
   let seconds = 0;
   for (const time of times) {
     const [, amount, unit = 's'] = /^(\d*\.?\d+|infinity)([smhd]?)$/.exec(time) ?? [];
@@ -51,15 +51,15 @@ function formatted(format: string, nowMs: number): string {
     .replace(/%(.)/g, (all, letter: string) => fields[letter] ?? all);
 }
 
-const date: Program = ({ words, out, around: { clock } }) => {
-  const format = words.find((word) => word.startsWith('+'))?.slice(1);
-  const usual = words.some((word) => word.startsWith('-I')) ? '%F' : '%a %b %e %T %Z %Y';
+const date: Executable = ({ argv, out, system: { clock } }) => {
+  const format = argv.find((word) => word.startsWith('+'))?.slice(1);
+  const usual = argv.some((word) => word.startsWith('-I')) ? '%F' : '%a %b %e %T %Z %Y';
   out(`${formatted(format ?? usual, clock.nowMs())}\n`);
   return 0;
 };
 
-const env: Program = (process) => {
-  const [, name] = process.words;
+const env: Executable = (process) => {
+  const [, name] = process.argv;
   if (name === undefined) {
     for (const [key, value] of process.env) process.out(`${key}=${value}\n`);
     return 0;
@@ -69,16 +69,16 @@ const env: Program = (process) => {
   return value === undefined ? 1 : 0;
 };
 
-const ps: Program = ({ words, out, around: { command } }) => {
+const ps: Executable = ({ argv, out, system: { command } }) => {
   out(
-    `PID   USER     TIME  COMMAND\n    1 root      0:00 ${command.join(' ')}\n    7 root      0:00 ${words.join(' ')}\n`,
+    `PID   USER     TIME  COMMAND\n    1 root      0:00 ${command.join(' ')}\n    7 root      0:00 ${argv.join(' ')}\n`,
   );
   return 0;
 };
 
-const kill: Program = ({ words, err, around }) => {
-  const { rest } = readOptions(words.slice(1), ['s']);
-  const name = words
+const kill: Executable = ({ argv, err, system }) => {
+  const { rest } = parseOptions(argv.slice(1), ['s']);
+  const name = argv
     .find((word) => /^-\w/.test(word))
     ?.slice(1)
     .replace(/^SIG/, '');
@@ -87,13 +87,13 @@ const kill: Program = ({ words, err, around }) => {
     return 1;
   }
   // The kernel protects the first process from signals of its own container, SIGKILL included, unless it reacts to them.
-  around.signal(name === undefined || name === '15' ? 'TERM' : name);
+  system.signal(name === undefined || name === '15' ? 'TERM' : name);
   return 0;
 };
 
-const yes: Program = async ({ words, out, around: { clock, killed } }) => {
+const yes: Executable = async ({ argv, out, system: { clock, killed } }) => {
   for (;;) {
-    for (let line = 0; line < 100; line++) out(`${words.slice(1).join(' ') || 'y'}\n`);
+    for (let line = 0; line < 100; line++) out(`${argv.slice(1).join(' ') || 'y'}\n`);
     await sleep(clock, 100, { signal: killed });
   }
 };
@@ -106,23 +106,23 @@ function bytesOf(text: string): number {
 }
 
 /** Takes as much memory as it is told to, and keeps it. */
-const stress: Program = async (process: Process) => {
-  const { value } = readOptions(process.words.slice(1), ['vm', 'vm-bytes', 'vm-hang', 'cpu', 'timeout', 'm', 'c', 't']);
-  const { clock, killed, takeMemory } = process.around;
+const stress: Executable = async (process: Process) => {
+  const { value } = parseOptions(process.argv.slice(1), ['vm', 'vm-bytes', 'vm-hang', 'cpu', 'timeout', 'm', 'c', 't']);
+  const { clock, killed, allocateMemory } = process.system;
   const workers = Number(value('vm', 'm') ?? 0);
   process.out(`stress: info: [1] dispatching hogs: ${value('cpu', 'c') ?? 0} cpu, 0 io, ${workers} vm, 0 hdd\n`);
   for (let worker = 0; worker < workers; worker++) {
     await sleep(clock, 200, { signal: killed });
-    takeMemory(bytesOf(value('vm-bytes') ?? '256M'));
+    allocateMemory(bytesOf(value('vm-bytes') ?? '256M'));
   }
   const seconds = value('timeout', 't');
-  if (seconds === undefined) return untilTold(process);
+  if (seconds === undefined) return runUntilSignaled(process);
   await sleep(clock, Number.parseFloat(seconds) * 1000, { signal: killed });
   return 0;
 };
 
 /** Commands that tell about the container, or let time pass. */
-export const systemPrograms: Readonly<Record<string, Program>> = {
+export const systemCommands: Readonly<Record<string, Executable>> = {
   sleep: pause,
   date,
   env,
@@ -133,20 +133,20 @@ export const systemPrograms: Readonly<Record<string, Program>> = {
   stress,
   true: () => 0,
   false: () => 1,
-  hostname: ({ words, out, around }) => {
-    out(`${words[1] === '-i' ? around.ip : around.hostname}\n`);
+  hostname: ({ argv, out, system }) => {
+    out(`${argv[1] === '-i' ? system.ip : system.hostname}\n`);
     return 0;
   },
   whoami: ({ out }) => {
     out('root\n');
     return 0;
   },
-  id: ({ words, out }) => {
-    out(words[1] === '-u' ? '0\n' : 'uid=0(root) gid=0(root) groups=0(root)\n');
+  id: ({ argv, out }) => {
+    out(argv[1] === '-u' ? '0\n' : 'uid=0(root) gid=0(root) groups=0(root)\n');
     return 0;
   },
-  uname: ({ words, out, around: { hostname } }) => {
-    out(words[1] === '-a' ? `Linux ${hostname} 6.12.0 x86_64 GNU/Linux\n` : words[1] === '-r' ? '6.12.0\n' : 'Linux\n');
+  uname: ({ argv, out, system: { hostname } }) => {
+    out(argv[1] === '-a' ? `Linux ${hostname} 6.12.0 x86_64 GNU/Linux\n` : argv[1] === '-r' ? '6.12.0\n' : 'Linux\n');
     return 0;
   },
 };

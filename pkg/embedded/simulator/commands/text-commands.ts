@@ -1,8 +1,8 @@
 import { sleep } from '../../../base/clock.ts';
-import { fullPath } from '../files.ts';
-import type { Process, Program } from '../process.ts';
+import { resolvePath } from '../files.ts';
+import type { Process, Executable } from '../process.ts';
 import { lineReader, readAll } from '../shell/pipe.ts';
-import { readOptions } from './options.ts';
+import { parseOptions } from './options.ts';
 
 /** Between two looks at a file that is followed. */
 const followMs = 1000;
@@ -18,26 +18,26 @@ async function readEach(
   if (names.length === 0) take(await readAll(process.input), '-');
   let status = 0;
   for (const name of names) {
-    const path = fullPath(process.folder, name);
+    const path = resolvePath(process.cwd, name);
     if (path === '/dev/zero') await takeForEver(process);
-    const { files } = process.around;
+    const { files } = process.system;
     const text = name === '-' ? await readAll(process.input) : path === '/dev/null' ? '' : files.read(path);
     if (text !== undefined) {
       take(text, name);
       continue;
     }
-    const what = files.isFolder(path) ? 'Is a directory' : 'No such file or directory';
-    process.err(`${process.words[0] ?? ''}: can't open '${name}': ${what}\n`);
+    const what = files.isDirectory(path) ? 'Is a directory' : 'No such file or directory';
+    process.err(`${process.argv[0] ?? ''}: can't open '${name}': ${what}\n`);
     status = 1;
   }
   return status;
 }
 
 /** Something endless is read for its end: the container's limit ends that. Without one, it goes on for ever. */
-async function takeForEver({ around }: Process): Promise<void> {
+async function takeForEver({ system }: Process): Promise<void> {
   for (;;) {
-    around.takeMemory(zeroBytes);
-    await sleep(around.clock, 100, { signal: around.killed });
+    system.allocateMemory(zeroBytes);
+    await sleep(system.clock, 100, { signal: system.killed });
   }
 }
 
@@ -48,8 +48,8 @@ const escapes: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', '
 const unescaped = (text: string): string =>
   text.replace(/\\([ntr\\0e])/g, (_, letter: string) => escapes[letter] ?? '');
 
-const echo: Program = ({ words, out }) => {
-  const rest = words.slice(1);
+const echo: Executable = ({ argv, out }) => {
+  const rest = argv.slice(1);
   let [isOpen, isRaw] = [false, true];
   while (/^-[neE]+$/.test(rest[0] ?? '')) {
     const option = rest.shift() as string;
@@ -61,7 +61,7 @@ const echo: Program = ({ words, out }) => {
   return 0;
 };
 
-const printf: Program = ({ words: [, format = '', ...values], out, err }) => {
+const printf: Executable = ({ argv: [, format = '', ...values], out, err }) => {
   const unknown = [...format.matchAll(/%(?:-?0?\d{0,6}[sdic%]|(.?))/gs)].find(([, other]) => other !== undefined);
   if (unknown !== undefined) {
     err(`printf: ${format.slice(unknown.index).trimEnd()}: only %s, %d, %i and %c are simulated\n`);
@@ -85,9 +85,9 @@ const printf: Program = ({ words: [, format = '', ...values], out, err }) => {
   return 0;
 };
 
-const head: Program = async (process) => {
-  const { value, rest } = readOptions(
-    process.words.slice(1).map((word) => word.replace(/^-(\d+)$/, '-n$1')),
+const head: Executable = async (process) => {
+  const { value, rest } = parseOptions(
+    process.argv.slice(1).map((word) => word.replace(/^-(\d+)$/, '-n$1')),
     ['n', 'c'],
   );
   const bytes = value('c');
@@ -103,9 +103,9 @@ const head: Program = async (process) => {
   return 0;
 };
 
-const tail: Program = async (process) => {
-  const { has, value, rest } = readOptions(
-    process.words.slice(1).map((word) => word.replace(/^-(\d+)$/, '-n$1')),
+const tail: Executable = async (process) => {
+  const { has, value, rest } = parseOptions(
+    process.argv.slice(1).map((word) => word.replace(/^-(\d+)$/, '-n$1')),
     ['n', 'c'],
   );
   const count = Number(value('n') ?? 10);
@@ -116,19 +116,19 @@ const tail: Program = async (process) => {
     process.out(printed(count === 0 ? [] : lines.slice(-count)));
   });
   if (!has('f', 'F') || seen.size === 0) return status;
-  const { clock, files, killed } = process.around;
+  const { clock, files, killed } = process.system;
   for (;;) {
     await sleep(clock, followMs, { signal: killed });
     for (const [name, length] of seen) {
-      const text = files.read(fullPath(process.folder, name)) ?? '';
+      const text = files.read(resolvePath(process.cwd, name)) ?? '';
       if (text.length > length) process.out(text.slice(length));
       seen.set(name, text.length);
     }
   }
 };
 
-const grep: Program = async (process) => {
-  const { has, value, rest } = readOptions(process.words.slice(1), ['e', 'm', 'A', 'B', 'C']);
+const grep: Executable = async (process) => {
+  const { has, value, rest } = parseOptions(process.argv.slice(1), ['e', 'm', 'A', 'B', 'C']);
   const given = value('e');
   const [pattern = '', ...names] = given === undefined ? rest : [given, ...rest];
   const plain = has('F') ? pattern.replace(/[.*+?^${}()|[\]\\]/g, '\\$&') : pattern;
@@ -156,8 +156,8 @@ const grep: Program = async (process) => {
   return status === 0 ? Number(matches === 0) : 2;
 };
 
-const wc: Program = (process) => {
-  const { has, rest } = readOptions(process.words.slice(1));
+const wc: Executable = (process) => {
+  const { has, rest } = parseOptions(process.argv.slice(1));
   return readEach(process, rest, (text, name) => {
     const counts = [
       ['l', text.split('\n').length - 1],
@@ -169,8 +169,8 @@ const wc: Program = (process) => {
   });
 };
 
-const sort: Program = async (process) => {
-  const { has, rest } = readOptions(process.words.slice(1), ['k', 't']);
+const sort: Executable = async (process) => {
+  const { has, rest } = parseOptions(process.argv.slice(1), ['k', 't']);
   const lines: string[] = [];
   const status = await readEach(process, rest, (text) => lines.push(...linesOf(text)));
   lines.sort((a, b) => (has('n') ? Number.parseFloat(a) - Number.parseFloat(b) : a < b ? -1 : a > b ? 1 : 0));
@@ -179,8 +179,8 @@ const sort: Program = async (process) => {
   return status;
 };
 
-const uniq: Program = (process) => {
-  const { has, rest } = readOptions(process.words.slice(1));
+const uniq: Executable = (process) => {
+  const { has, rest } = parseOptions(process.argv.slice(1));
   return readEach(process, rest, (text) => {
     const groups: { readonly line: string; count: number }[] = [];
     for (const line of linesOf(text)) {
@@ -192,8 +192,8 @@ const uniq: Program = (process) => {
   });
 };
 
-const cut: Program = (process) => {
-  const { value, rest } = readOptions(process.words.slice(1), ['d', 'f', 'c']);
+const cut: Executable = (process) => {
+  const { value, rest } = parseOptions(process.argv.slice(1), ['d', 'f', 'c']);
   const [from = 1, to] = (value('f') ?? value('c') ?? '1').split('-').map(Number);
   const separator = value('c') === undefined ? (value('d') ?? '\t') : '';
   return readEach(process, rest, (text) =>
@@ -220,8 +220,8 @@ const letters = (set: string): readonly string[] =>
           ),
   );
 
-const tr: Program = async (process) => {
-  const { has, rest } = readOptions(process.words.slice(1));
+const tr: Executable = async (process) => {
+  const { has, rest } = parseOptions(process.argv.slice(1));
   const [from, to] = rest.map(letters);
   const text = await readAll(process.input);
   const changed = [...text].map((letter) => {
@@ -233,8 +233,8 @@ const tr: Program = async (process) => {
 };
 
 /** `s/from/to/g`, which is what most scripts want of it. */
-const sed: Program = (process) => {
-  const { value, rest } = readOptions(process.words.slice(1), ['e']);
+const sed: Executable = (process) => {
+  const { value, rest } = parseOptions(process.argv.slice(1), ['e']);
   const given = value('e');
   const [script = '', ...names] = given === undefined ? rest : [given, ...rest];
   const [, , from, to = '', flags] = /^s(.)(.*?)\1(.*?)\1([gi]*)$/.exec(script) ?? [];
@@ -254,8 +254,8 @@ const sed: Program = (process) => {
 
 const seqLengthMax = 100_000;
 
-const seq: Program = ({ words, out, err }) => {
-  const numbers = words.slice(1).map(Number);
+const seq: Executable = ({ argv, out, err }) => {
+  const numbers = argv.slice(1).map(Number);
   const [first, step, last] =
     numbers.length === 1 ? [1, 1, numbers[0]] : numbers.length === 2 ? [numbers[0], 1, numbers[1]] : numbers;
   const length = Math.floor(((last ?? 0) - (first ?? 0)) / (step ?? 1)) + 1;
@@ -267,10 +267,10 @@ const seq: Program = ({ words, out, err }) => {
   return 0;
 };
 
-const tee: Program = async (process) => {
-  const { has, rest } = readOptions(process.words.slice(1));
-  const { files } = process.around;
-  const paths = rest.map((name) => fullPath(process.folder, name));
+const tee: Executable = async (process) => {
+  const { has, rest } = parseOptions(process.argv.slice(1));
+  const { files } = process.system;
+  const paths = rest.map((name) => resolvePath(process.cwd, name));
   for (const path of paths) if (!has('a')) files.write(path, '');
   for (let text = await process.input.read(); text !== undefined; text = await process.input.read()) {
     process.out(text);
@@ -279,18 +279,18 @@ const tee: Program = async (process) => {
   return 0;
 };
 
-const base64: Program = (process) => {
-  const { has, rest } = readOptions(process.words.slice(1), ['w']);
+const base64: Executable = (process) => {
+  const { has, rest } = parseOptions(process.argv.slice(1), ['w']);
   return readEach(process, rest, (text) =>
     process.out(has('d') ? Buffer.from(text, 'base64').toString() : `${Buffer.from(text).toString('base64')}\n`),
   );
 };
 
 /** Commands that read and write text. */
-export const textPrograms: Readonly<Record<string, Program>> = {
+export const textCommands: Readonly<Record<string, Executable>> = {
   echo,
   printf,
-  cat: (process) => readEach(process, readOptions(process.words.slice(1)).rest, process.out),
+  cat: (process) => readEach(process, parseOptions(process.argv.slice(1)).rest, process.out),
   head,
   tail,
   grep,

@@ -1,34 +1,34 @@
-import { NetworkFault } from '../network.ts';
-import { type Program, untilTold } from '../process.ts';
-import { readOptions } from '../commands/options.ts';
+import { NetworkError } from '../network.ts';
+import { type Executable, runUntilSignaled } from '../process.ts';
+import { parseOptions } from '../commands/options.ts';
 
-/** Something listens, and does not speak HTTP. */
+/** The response of a port that accepts connections but does not speak HTTP. */
 const otherProtocol = (): { readonly status: number; readonly body: string } => ({ status: 400, body: '' });
 
-/** Keeps texts by name until it ends. Its client speaks to it with a path for each word. */
-export const redisServer: Program = (process) => {
-  const kept = new Map<string, string>();
-  const port = Number(readOptions(process.words.slice(1), ['port']).value('port') ?? 6379);
-  process.around.listen(port, ({ path }) => {
+/** An in-memory key-value store. `redisClient` sends each argument as a URL path segment. */
+export const redisServer: Executable = (process) => {
+  const record = new Map<string, string>();
+  const port = Number(parseOptions(process.argv.slice(1), ['port']).value('port') ?? 6379);
+  process.system.listen(port, ({ path }) => {
     const [name = '', key = '', value = ''] = path.split('/').slice(1).map(decodeURIComponent);
     const answer = ((): string => {
       switch (name.toLowerCase()) {
         case 'ping':
           return 'PONG';
         case 'set':
-          kept.set(key, value);
+          record.set(key, value);
           return 'OK';
         case 'get':
-          return kept.has(key) ? `"${kept.get(key) ?? ''}"` : '(nil)';
+          return record.has(key) ? `"${record.get(key) ?? ''}"` : '(nil)';
         case 'incr':
-          kept.set(key, String(Number(kept.get(key) ?? 0) + 1));
-          return `(integer) ${kept.get(key) ?? ''}`;
+          record.set(key, String(Number(record.get(key) ?? 0) + 1));
+          return `(integer) ${record.get(key) ?? ''}`;
         case 'del':
-          return `(integer) ${Number(kept.delete(key))}`;
+          return `(integer) ${Number(record.delete(key))}`;
         case 'keys':
-          return kept.size === 0
+          return record.size === 0
             ? '(empty array)'
-            : [...kept.keys()].map((one, at) => `${at + 1}) "${one}"`).join('\n');
+            : [...record.keys()].map((one, at) => `${at + 1}) "${one}"`).join('\n');
         default:
           return `(error) ERR unknown command '${name}'`;
       }
@@ -36,18 +36,18 @@ export const redisServer: Program = (process) => {
     return { status: 200, body: `${answer}\n` };
   });
   process.out('1:M * Ready to accept connections tcp\n');
-  return untilTold(process);
+  return runUntilSignaled(process);
 };
 
-export const redisClient: Program = async ({ words, out, err, around }) => {
-  const { value, rest } = readOptions(words.slice(1), ['h', 'p', 'a']);
+export const redisClient: Executable = async ({ argv, out, err, system }) => {
+  const { value, rest } = parseOptions(argv.slice(1), ['h', 'p', 'a']);
   const [host, port] = [value('h') ?? '127.0.0.1', Number(value('p') ?? 6379)];
   try {
     const path = `/${rest.map(encodeURIComponent).join('/')}`;
-    out((await around.network.ask(host, port, { method: 'GET', path, headers: {} })).body);
+    out((await system.network.request(host, port, { method: 'GET', path, headers: {} })).body);
     return 0;
   } catch (thrown) {
-    if (!(thrown instanceof NetworkFault)) throw thrown;
+    if (!(thrown instanceof NetworkError)) throw thrown;
     err(
       `Could not connect to Redis at ${host}:${port}: ${thrown.code === 'refused' ? 'Connection refused' : thrown.code}\n`,
     );
@@ -57,36 +57,36 @@ export const redisClient: Program = async ({ words, out, err, around }) => {
 
 interface Database {
   readonly port: number;
-  /** It does not start without one of these variables. */
+  /** At least one of these environment variables must be set. */
   readonly needs: readonly string[];
   readonly isReady: string;
 }
 
-/** A database that starts if it was given a password, and listens. It understands no queries. */
+/** A database that checks for its password variable and listens on a port. It does not run queries. */
 export const database =
-  ({ port, needs, isReady }: Database): Program =>
+  ({ port, needs, isReady }: Database): Executable =>
   (process) => {
     if (needs.length > 0 && !needs.some((name) => (process.env.get(name) ?? '') !== '')) {
-      process.err(`Error: the database has no password yet: set one of ${needs.join(', ')}\n`);
+      process.err(`Error: the database is uninitialized and no password is specified: set one of ${needs.join(', ')}\n`);
       return 1;
     }
-    process.around.listen(port, otherProtocol);
-    process.err(`${new Date(process.around.clock.nowMs()).toISOString()} ${isReady}\n`);
-    return untilTold(process);
+    process.system.listen(port, otherProtocol);
+    process.err(`${new Date(process.system.clock.nowMs()).toISOString()} ${isReady}\n`);
+    return runUntilSignaled(process);
   };
 
-/** Says whether a database answers, as `pg_isready` and `mysqladmin ping` do. */
+/** Checks that a database accepts connections, like `pg_isready` and `mysqladmin ping`. */
 export const databaseCheck =
-  (usualPort: number, yes: string, no: string): Program =>
-  async ({ words, out, around }) => {
-    const { value } = readOptions(words.slice(1), ['h', 'p', 'U', 'u', 'd', 'port', 'host']);
+  (usualPort: number, yes: string, no: string): Executable =>
+  async ({ argv, out, system }) => {
+    const { value } = parseOptions(argv.slice(1), ['h', 'p', 'U', 'u', 'd', 'port', 'host']);
     const [host, port] = [value('h', 'host') ?? '127.0.0.1', Number(value('port') ?? usualPort)];
     try {
-      await around.network.knock(host, port);
+      await system.network.connect(host, port);
       out(`${yes}\n`);
       return 0;
     } catch (err) {
-      if (!(err instanceof NetworkFault)) throw err;
+      if (!(err instanceof NetworkError)) throw err;
       out(`${no}\n`);
       return 2;
     }

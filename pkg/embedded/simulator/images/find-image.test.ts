@@ -1,4 +1,4 @@
-import { pullFault, versionOf } from './find-image.ts';
+import { pullError, versionOf } from './find-image.ts';
 
 test.each([
   'nginx',
@@ -7,10 +7,10 @@ test.each([
   'nginx:1.29.3',
   'docker.io/library/nginx:stable',
   'shop-api:2.0',
-])('%s can be pulled', (image) => expect(pullFault(image, false)).toBeUndefined());
+])('%s can be pulled', (image) => expect(pullError(image, false)).toBeUndefined());
 
-test.each(['nginx:1.17.23', 'nginx:1.99', 'nginx:1.2O', 'shop-api:2.O'])('a registry has no %s', (image) =>
-  expect(pullFault(image, false)?.message).toContain('not found'),
+test.each(['nginx:1.17.23', 'nginx:1.99', 'nginx:1.2O', 'shop-api:2.O'])('%s is not found', (image) =>
+  expect(pullError(image, false)?.message).toContain('not found'),
 );
 
 test.each([
@@ -18,4 +18,4 @@ test.each([
   ['nginx:1.17-alpine', '1.17.10'],
   ['httpd', '2.4.66'],
   ['shop-api:2.0', ''],
-])('%s is version "%s"', (image, expected) => expect(versionOf(image)).toBe(expected));
+])('%s runs version "%s"', (image, expected) => expect(versionOf(image)).toBe(expected));

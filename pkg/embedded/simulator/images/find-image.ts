@@ -5,36 +5,36 @@ import { type KnownImage, knownImages } from './known-images.ts';
 const registries =
   /^(?:docker\.io|registry\.k8s\.io|k8s\.gcr\.io|gcr\.io|ghcr\.io|quay\.io|mirror\.gcr\.io|public\.ecr\.aws\/docker)\//;
 
-/** Returns what is known of an image by its name in a manifest. */
+/** Looks up an image reference in the table of known images. */
 export function findImage(image: string): KnownImage | undefined {
   const { name } = partsOf(image);
   return Object.hasOwn(knownImages, name) ? knownImages[name] : undefined;
 }
 
-/** The part of a name that the table has, and its tag; no tag for one that is named by its digest. */
+/** Splits a reference into its table key and tag. A reference with a digest has no tag. */
 function partsOf(image: string): { readonly name: string; readonly tag: string | undefined } {
   const [full = '', digest] = (normalizeImage(image) ?? image).split('@');
   const [, name = full, tag] = /^(.*?)(?::([^/:]*))?$/.exec(full) ?? [];
   return { name: name.replace(registries, '').replace(/^library\//, ''), tag: digest === undefined ? tag : undefined };
 }
 
-/** A version, and what it is built on: `1.29.4-alpine3.22`, `v2.0`, `3.14rc1`. */
+/** Matches a version with an optional variant: `1.29.4-alpine3.22`, `v2.0`, `3.14rc1`. */
 const version = /^v?(\d+(?:\.\d+)*)(?:[a-z]+\d*)?(?:[-_+][\w.-]+)?$/;
 
 /**
- * Whether a registry has this tag: of an image in the table its words and the versions up to its newest; of others every
- * word and every version that can be read, so that `2.O` with the letter O is none.
+ * Reports whether a tag exists. A known image has its named tags and all versions up to the newest. An unknown image
+ * has every name and well-formed version, which excludes `2.O` with the letter O.
  */
 function hasTag(known: KnownImage | undefined, tag: string): boolean {
   const [, numbers] = version.exec(tag) ?? [];
   if (known === undefined) return numbers !== undefined || /^[a-zA-Z_]/.test(tag);
-  if (tag === 'latest' || (known.words ?? []).includes(tag)) return true;
+  if (tag === 'latest' || (known.namedTags ?? []).includes(tag)) return true;
   if (numbers === undefined || isLater(numbers, known.newest)) return false;
   const [, line = '', patch = '0'] = /^(\d+\.\d+)\.(\d+)$/.exec(numbers) ?? [];
   return Number(patch) <= (known.lastPatches?.[line] ?? Infinity);
 }
 
-/** The version that runs in a container of this image, as a program of it says. Empty if the image is in no table. */
+/** Returns the version that the image's software reports, or '' for an unknown image. */
 export function versionOf(image: string): string {
   const known = findImage(image);
   if (known === undefined) return '';
@@ -45,13 +45,13 @@ export function versionOf(image: string): string {
 
 function isLater(one: string, other: string): boolean {
   const [left, right] = [one, other].map((text) => text.split('.').map(Number)) as [number[], number[]];
-  // 1.29.4 is a part of 1.29.
+  // Compare only the components that both have: 1.29.4 is not later than 1.29.
   const at = right.findIndex((part, index) => (left[index] ?? part) !== part);
   return at >= 0 && (left[at] as number) > (right[at] as number);
 }
 
-/** Returns why a registry does not give an image, as containerd says it; undefined if it does. */
-export function pullFault(image: string, isKnownOnly: boolean): CriError | undefined {
+/** Returns the error that containerd reports for an image that cannot be pulled, or undefined. */
+export function pullError(image: string, isKnownOnly: boolean): CriError | undefined {
   const full = normalizeImage(image) ?? image;
   const { tag } = partsOf(image);
   const known = findImage(image);

@@ -1,4 +1,4 @@
-import { type Program, untilTold } from '../process.ts';
+import { type Executable, runUntilSignaled } from '../process.ts';
 import { database, databaseCheck, redisClient, redisServer } from './databases.ts';
 import {
   agnhost,
@@ -16,20 +16,20 @@ import {
 } from './web-servers.ts';
 
 export interface KnownImage {
-  /** Its newest version: later ones cannot be pulled. */
+  /** The newest version. Later versions fail to pull. */
   readonly newest: string;
-  /** The last patch of older lines, where people know one: there is no nginx 1.17.23. */
+  /** The last patch release of older minor versions: nginx 1.17.23 does not exist. */
   readonly lastPatches?: Readonly<Record<string, number>>;
-  /** Tags that are words, beside `latest`. */
-  readonly words?: readonly string[];
+  /** Tags that are not versions, in addition to `latest`. */
+  readonly namedTags?: readonly string[];
   readonly entrypoint?: readonly string[];
   readonly command: readonly string[];
-  /** What it needs to run: a limit below ends it. */
+  /** The memory that the container uses. A lower limit causes an OOM kill. */
   readonly memoryMi: number;
-  /** Whose small commands it has. `none`: not even a shell. */
+  /** The base image's set of commands. `none` means that there is no shell. */
   readonly tools: 'busybox' | 'debian' | 'none';
-  readonly programs?: Readonly<Record<string, Program>>;
-  /** By their paths without a slash in front. */
+  readonly commands?: Readonly<Record<string, Executable>>;
+  /** Keyed by path without the leading slash. */
   readonly files?: Readonly<Record<string, string>>;
 }
 
@@ -40,21 +40,21 @@ const shellOnly = (
   newest: string,
   tools: KnownImage['tools'],
   shell: string,
-  ...words: readonly string[]
+  ...namedTags: readonly string[]
 ): KnownImage => ({
   newest,
-  words,
+  namedTags,
   command: [shell],
   memoryMi: 1,
   tools,
 });
 
-const server = (program: Program, name: string, newest: string): KnownImage => ({
+const server = (executable: Executable, name: string, newest: string): KnownImage => ({
   newest,
   command: [name],
   memoryMi: 4,
   tools: 'none',
-  programs: { [name]: program },
+  commands: { [name]: executable },
 });
 
 const mysql = database({
@@ -64,7 +64,7 @@ const mysql = database({
 });
 const mysqlCheck = databaseCheck(3306, 'mysqld is alive', "mysqladmin: connect to server at 'localhost' failed");
 
-/** Images by their names without registry, `library/` and tag. */
+/** Keyed by repository, without the registry and `library/`. */
 export const knownImages: Readonly<Record<string, KnownImage>> = {
   nginx: {
     newest: '1.31',
@@ -84,11 +84,11 @@ export const knownImages: Readonly<Record<string, KnownImage>> = {
       '1.26': 3,
       '1.27': 5,
     },
-    words: ['alpine', 'stable', 'mainline', 'perl', 'otel', 'alpine-slim', 'stable-alpine', 'mainline-alpine'],
+    namedTags: ['alpine', 'stable', 'mainline', 'perl', 'otel', 'alpine-slim', 'stable-alpine', 'mainline-alpine'],
     command: ['nginx', '-g', 'daemon off;'],
     memoryMi: 4,
     tools: 'debian',
-    programs: { nginx },
+    commands: { nginx },
     files: {
       'usr/share/nginx/html/index.html': page('Welcome to nginx!'),
       'etc/nginx/conf.d/default.conf': 'server {\n    listen 80;\n    location / { root /usr/share/nginx/html; }\n}\n',
@@ -100,11 +100,11 @@ export const knownImages: Readonly<Record<string, KnownImage>> = {
   },
   httpd: {
     newest: '2.4.66',
-    words: ['alpine', 'bookworm', 'trixie'],
+    namedTags: ['alpine', 'bookworm', 'trixie'],
     command: ['httpd-foreground'],
     memoryMi: 6,
     tools: 'debian',
-    programs: { 'httpd-foreground': httpd },
+    commands: { 'httpd-foreground': httpd },
     files: { 'usr/local/apache2/htdocs/index.html': '<html><body><h1>It works!</h1></body></html>\n' },
   },
   busybox: shellOnly('1.37', 'busybox', 'sh', 'stable', 'musl', 'glibc', 'uclibc'),
@@ -123,19 +123,19 @@ export const knownImages: Readonly<Record<string, KnownImage>> = {
   ubuntu: shellOnly('25.10', 'debian', '/bin/bash', 'focal', 'jammy', 'noble'),
   redis: {
     newest: '8.4',
-    words: ['alpine', 'bookworm', 'trixie'],
+    namedTags: ['alpine', 'bookworm', 'trixie'],
     command: ['redis-server'],
     memoryMi: 6,
     tools: 'debian',
-    programs: { 'redis-server': redisServer, 'redis-cli': redisClient },
+    commands: { 'redis-server': redisServer, 'redis-cli': redisClient },
   },
   postgres: {
     newest: '18',
-    words: ['alpine', 'bookworm', 'trixie'],
+    namedTags: ['alpine', 'bookworm', 'trixie'],
     command: ['postgres'],
     memoryMi: 40,
     tools: 'debian',
-    programs: {
+    commands: {
       postgres: database({
         port: 5432,
         needs: ['POSTGRES_PASSWORD', 'POSTGRES_HOST_AUTH_METHOD', 'POSTGRES_PASSWORD_FILE'],
@@ -146,66 +146,66 @@ export const knownImages: Readonly<Record<string, KnownImage>> = {
   },
   mysql: {
     newest: '9.5',
-    words: ['lts', 'oracle', 'oraclelinux9'],
+    namedTags: ['lts', 'oracle', 'oraclelinux9'],
     command: ['mysqld'],
     memoryMi: 350,
     tools: 'debian',
-    programs: { mysqld: mysql, mysqladmin: mysqlCheck },
+    commands: { mysqld: mysql, mysqladmin: mysqlCheck },
   },
   mariadb: {
     newest: '12.1',
-    words: ['lts', 'noble'],
+    namedTags: ['lts', 'noble'],
     command: ['mariadbd'],
     memoryMi: 90,
     tools: 'debian',
-    programs: { mariadbd: mysql, 'mariadb-admin': mysqlCheck },
+    commands: { mariadbd: mysql, 'mariadb-admin': mysqlCheck },
   },
   mongo: {
     newest: '8.2',
-    words: ['noble', 'jammy'],
+    namedTags: ['noble', 'jammy'],
     command: ['mongod'],
     memoryMi: 120,
     tools: 'debian',
-    programs: { mongod: database({ port: 27_017, needs: [], isReady: 'Waiting for connections' }) },
+    commands: { mongod: database({ port: 27_017, needs: [], isReady: 'Waiting for connections' }) },
   },
   memcached: {
     newest: '1.6.40',
-    words: ['alpine', 'bookworm', 'trixie'],
+    namedTags: ['alpine', 'bookworm', 'trixie'],
     command: ['memcached'],
     memoryMi: 3,
     tools: 'debian',
-    programs: { memcached: database({ port: 11_211, needs: [], isReady: 'memcached: listening' }) },
+    commands: { memcached: database({ port: 11_211, needs: [], isReady: 'memcached: listening' }) },
   },
   node: {
     newest: '25',
-    words: ['lts', 'slim', 'alpine', 'current', 'lts-alpine', 'lts-slim'],
+    namedTags: ['lts', 'slim', 'alpine', 'current', 'lts-alpine', 'lts-slim'],
     command: ['node'],
     memoryMi: 30,
     tools: 'debian',
-    programs: { node: missingFile },
+    commands: { node: missingFile },
   },
   python: {
     newest: '3.14',
-    words: ['slim', 'alpine', 'slim-bookworm', 'slim-trixie'],
+    namedTags: ['slim', 'alpine', 'slim-bookworm', 'slim-trixie'],
     command: ['python3'],
     memoryMi: 10,
     tools: 'debian',
-    programs: { python, python3: python },
+    commands: { python, python3: python },
   },
   'hello-world': {
     newest: '0',
-    words: ['linux'],
+    namedTags: ['linux'],
     command: ['/hello'],
     memoryMi: 1,
     tools: 'none',
-    programs: {
+    commands: {
       '/hello': ({ out }) => {
         out('\nHello from Docker!\nThis message shows that your installation appears to be working correctly.\n\n');
         return 0;
       },
     },
   },
-  pause: server(untilTold, '/pause', '3.10.1'),
+  pause: server(runUntilSignaled, '/pause', '3.10.1'),
   'e2e-test-images/agnhost': {
     ...server(agnhost, '/agnhost', '2.59'),
     entrypoint: ['/agnhost'],

@@ -1,9 +1,9 @@
-import { fullPath } from '../files.ts';
+import { resolvePath } from '../files.ts';
 import { Exit } from '../process.ts';
-import { SyntaxFault } from './parse-word.ts';
+import { ShellSyntaxError } from './parse-word.ts';
 import { parseScript } from './parse.ts';
 import { lineReader } from './pipe.ts';
-import { Leave, type ShellState, type Streams } from './shell-state.ts';
+import { ControlFlow, type ShellState, type Streams } from './shell-state.ts';
 import type { Command } from './syntax.ts';
 
 interface Call {
@@ -23,7 +23,7 @@ const runText = async (text: string, { state, streams, run }: Call): Promise<num
   try {
     return await run(parseScript(text), state, streams);
   } catch (err) {
-    if (!(err instanceof SyntaxFault)) throw err;
+    if (!(err instanceof ShellSyntaxError)) throw err;
     streams.err(`${state.name}: ${err.message}\n`);
     throw new Exit(2);
   }
@@ -39,29 +39,29 @@ function setValue(word: string, { values }: ShellState): string {
 export const builtins: Readonly<Record<string, Builtin>> = {
   ':': () => 0,
   break: ({ words }) => {
-    throw new Leave('break', count(words[1], 1));
+    throw new ControlFlow('break', count(words[1], 1));
   },
   continue: ({ words }) => {
-    throw new Leave('continue', count(words[1], 1));
+    throw new ControlFlow('continue', count(words[1], 1));
   },
   return: ({ words, state }) => {
     state.status = count(words[1], state.status);
-    throw new Leave('return');
+    throw new ControlFlow('return');
   },
   exit: ({ words, state }) => {
     throw new Exit(count(words[1], state.status) & 255);
   },
   cd: ({ words: [, to], state, streams }) => {
-    const path = fullPath(state.folder, to ?? state.values.get('HOME') ?? '/');
-    if (!state.around.files.isFolder(path)) {
+    const path = resolvePath(state.cwd, to ?? state.values.get('HOME') ?? '/');
+    if (!state.system.files.isDirectory(path)) {
       streams.err(`${state.name}: cd: can't cd to ${to ?? path}: No such file or directory\n`);
       return 1;
     }
-    state.folder = path;
+    state.cwd = path;
     return 0;
   },
   pwd: ({ state, streams }) => {
-    streams.out(`${state.folder}\n`);
+    streams.out(`${state.cwd}\n`);
     return 0;
   },
   export: ({ words, state }) => {
@@ -96,8 +96,8 @@ export const builtins: Readonly<Record<string, Builtin>> = {
   },
   eval: (call) => runText(call.words.slice(1).join(' '), call),
   '.': (call) => {
-    const path = fullPath(call.state.folder, call.words[1] ?? '');
-    const text = call.state.around.files.read(path);
+    const path = resolvePath(call.state.cwd, call.words[1] ?? '');
+    const text = call.state.system.files.read(path);
     if (text !== undefined) return runText(text, call);
     call.streams.err(`${call.state.name}: .: can't open '${call.words[1] ?? ''}': No such file or directory\n`);
     throw new Exit(2);
@@ -110,14 +110,14 @@ export const builtins: Readonly<Record<string, Builtin>> = {
   trap: ({ words: [, text = '', ...names], state }) => {
     for (const name of names.map((one) => one.replace(/^SIG/, '').replace(/^15$/, 'TERM').replace(/^2$/, 'INT'))) {
       state.traps.set(name === '0' ? 'EXIT' : name, text);
-      state.around.onSignal(name, () => state.signals.push(name));
+      state.system.onSignal(name, () => state.signals.push(name));
     }
     return 0;
   },
   wait: async ({ state }) => {
     const signalled = new Promise<void>((resolve) => {
       for (const name of state.traps.keys())
-        state.around.onSignal(name, () => {
+        state.system.onSignal(name, () => {
           state.signals.push(name);
           resolve();
         });

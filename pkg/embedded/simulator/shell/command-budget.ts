@@ -16,7 +16,7 @@ const budgets = new WeakMap<Files, Budget>();
 
 /** Runs one command, within the limits that stop endless recursion and fork bombs. */
 export async function withinBudget(state: ShellState, streams: Streams, run: () => Promise<number>): Promise<number> {
-  const { files, clock, killed } = state.around;
+  const { files, clock, killed } = state.system;
   const budget = budgets.get(files) ?? { running: 0, started: 0 };
   budgets.set(files, budget);
   if (budget.running >= runningCommandsMax) {

@@ -1,5 +1,5 @@
-import { fullPath, type Files } from '../files.ts';
-import { withinLimit } from '../limits.ts';
+import { resolvePath, type Files } from '../files.ts';
+import { assertWithinLimit } from '../limits.ts';
 import { evaluate } from './arithmetic.ts';
 import type { Command, ValueChange, Word, WordPart } from './syntax.ts';
 
@@ -9,7 +9,7 @@ export interface Values {
   set(name: string, value: string): void;
   /** `$1` and those after it. */
   readonly positional: readonly string[];
-  readonly folder: string;
+  readonly cwd: string;
   readonly files: Files;
   /** Runs a script and returns what it printed. */
   output(script: Command): Promise<string>;
@@ -89,7 +89,7 @@ export function patternShape(pattern: string): RegExp {
 /** Returns a word as one text, as in an assignment. */
 export async function wordText(word: Word, values: Values): Promise<string> {
   let text = '';
-  for (const part of word) text = withinLimit(text + (await partText(part, values)));
+  for (const part of word) text = assertWithinLimit(text + (await partText(part, values)));
   return text;
 }
 
@@ -125,7 +125,7 @@ function split(pieces: readonly Piece[]): readonly string[] {
   let open: string | undefined;
   for (const { text, isQuoted } of pieces) {
     if (isQuoted) {
-      open = withinLimit((open ?? '') + text);
+      open = assertWithinLimit((open ?? '') + text);
       continue;
     }
     for (const part of text.split(/([ \t\n]+)/))
@@ -138,13 +138,13 @@ function split(pieces: readonly Piece[]): readonly string[] {
 }
 
 /** The files that a pattern means; the pattern itself if there are none. */
-function matching(pattern: string, { folder, files }: Values): readonly string[] {
+function matching(pattern: string, { cwd, files }: Values): readonly string[] {
   const parts = pattern.split('/');
   let found = [pattern.startsWith('/') ? '/' : ''];
   for (const part of parts.filter((one) => one !== '')) {
     const shape = patternShape(part);
     found = found.flatMap((before) =>
-      (files.list(fullPath(folder, before)) ?? [])
+      (files.list(resolvePath(cwd, before)) ?? [])
         .map((name) => name.replace(/\/$/, ''))
         .filter((name) => shape.test(name) && (part.startsWith('.') || !name.startsWith('.')))
         .map((name) => (before === '' || before === '/' ? before + name : `${before}/${name}`)),

@@ -9,7 +9,7 @@ export interface Cursor {
 }
 
 /** The shell's answer to a script that it cannot read, without `sh: `. */
-export class SyntaxFault extends Error {}
+export class ShellSyntaxError extends Error {}
 
 const ends = ' \t\n;&|<>()';
 
@@ -51,7 +51,7 @@ function joined(parts: readonly WordPart[]): Word {
 
 function readUntil(cursor: Cursor, end: string): string {
   const to = cursor.text.indexOf(end, cursor.at + 1);
-  if (to < 0) throw new SyntaxFault('syntax error: unterminated quoted string');
+  if (to < 0) throw new ShellSyntaxError('syntax error: unterminated quoted string');
   const text = cursor.text.slice(cursor.at + 1, to);
   cursor.at = to + 1;
   return text;
@@ -62,7 +62,7 @@ function readQuoted(cursor: Cursor): readonly WordPart[] {
   const parts: WordPart[] = [plain('', true)];
   for (;;) {
     const letter = cursor.text[cursor.at];
-    if (letter === undefined) throw new SyntaxFault('syntax error: unterminated quoted string');
+    if (letter === undefined) throw new ShellSyntaxError('syntax error: unterminated quoted string');
     if (letter === '"') {
       cursor.at++;
       return parts;
@@ -115,7 +115,7 @@ function bracketed(cursor: Cursor, skip: number, open: string, close: string): s
       return cursor.text.slice(from, at);
     }
   }
-  throw new SyntaxFault(`syntax error: unexpected end of file (expecting "${close}")`);
+  throw new ShellSyntaxError(`syntax error: unexpected end of file (expecting "${close}")`);
 }
 
 function changed(text: string, { scriptOf }: Cursor, isQuoted: boolean): WordPart {
@@ -126,7 +126,7 @@ function changed(text: string, { scriptOf }: Cursor, isQuoted: boolean): WordPar
   }
   const [whole, name = '', colon, operator, word = ''] =
     /^([A-Za-z_]\w*|[0-9]+|[@*#?$!-])(?:(:?)(##|%%|[-=+?#%])(.*))?$/s.exec(text) ?? [];
-  if (whole === undefined) throw new SyntaxFault(`syntax error: bad substitution`);
+  if (whole === undefined) throw new ShellSyntaxError(`syntax error: bad substitution`);
   if (operator === undefined) return { kind: 'variable', name, isQuoted };
   return {
     kind: 'variable',

@@ -1,4 +1,4 @@
-import { type Cursor, readText, readWord, SyntaxFault } from './parse-word.ts';
+import { type Cursor, readText, readWord, ShellSyntaxError } from './parse-word.ts';
 import type { Command, Redirect, Step, Word } from './syntax.ts';
 
 /** A script that is being read, with the here-documents whose texts begin after this line. */
@@ -17,10 +17,10 @@ export function parseScript(text: string): Command {
   return script;
 }
 
-function unexpected(reading: Reading): SyntaxFault {
+function unexpected(reading: Reading): ShellSyntaxError {
   const rest = reading.text.slice(reading.at).trimStart();
   const [next = ''] = /^(?:;;|&&|\|\||[^\s;&|()]+|.)/.exec(rest) ?? [];
-  return new SyntaxFault(next === '' ? 'syntax error: unexpected end of file' : `syntax error: unexpected "${next}"`);
+  return new ShellSyntaxError(next === '' ? 'syntax error: unexpected end of file' : `syntax error: unexpected "${next}"`);
 }
 
 /** Goes over blanks, comments and, unless the line matters, its end. */

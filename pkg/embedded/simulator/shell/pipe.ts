@@ -1,4 +1,4 @@
-import { withinLimit } from '../limits.ts';
+import { assertWithinLimit } from '../limits.ts';
 import { BrokenPipe, type Input } from '../process.ts';
 
 export interface Pipe extends Input {
@@ -18,7 +18,7 @@ export function openPipe(): Pipe {
   return {
     write: (text) => {
       if (isLeft) throw new BrokenPipe();
-      unread = withinLimit(unread + text);
+      unread = assertWithinLimit(unread + text);
       wake();
     },
     end: () => {
@@ -45,7 +45,7 @@ export function openPipe(): Pipe {
 export async function readAll(input: Input): Promise<string> {
   let text = '';
   for (let piece = await input.read(); piece !== undefined; piece = await input.read())
-    text = withinLimit(text + piece);
+    text = assertWithinLimit(text + piece);
   return text;
 }
 
@@ -63,7 +63,7 @@ export function lineReader(input: Input): { next(): Promise<string | undefined> 
         }
         const piece = await input.read();
         if (piece !== undefined) {
-          rest = withinLimit(rest + piece);
+          rest = assertWithinLimit(rest + piece);
           continue;
         }
         const last = rest;

@@ -1,13 +1,13 @@
 import { sleep } from '../../../base/clock.ts';
 import { errorMessage } from '../../../base/errors.ts';
-import { FileFault, fullPath } from '../files.ts';
-import { withinLimit } from '../limits.ts';
-import { BrokenPipe, Exit, findProgram, type Input, noInput } from '../process.ts';
+import { FileError, resolvePath } from '../files.ts';
+import { assertWithinLimit } from '../limits.ts';
+import { BrokenPipe, Exit, findExecutable, type Input, noInput } from '../process.ts';
 import { builtins } from './builtins.ts';
 import { withinBudget } from './command-budget.ts';
 import { expandWords, patternShape, type Values, wordText } from './expand-word.ts';
 import { openPipe } from './pipe.ts';
-import { Leave, type ShellState, type Streams, subshell } from './shell-state.ts';
+import { ControlFlow, type ShellState, type Streams, subshell } from './shell-state.ts';
 import type { Command, Redirect, Step } from './syntax.ts';
 
 /** So many turns of loops take so long: a loop without a pause leaves time for others. */
@@ -58,7 +58,7 @@ export async function runCommand(command: Command, state: ShellState, streams: S
       state.functions.set(command.name, command.body);
       return 0;
     case 'subshell':
-      return runApart(command.body, subshell(state), streams);
+      return runIsolated(command.body, subshell(state), streams);
     case 'redirected':
       return withRedirects(command.redirects, state, streams, (changed) => runCommand(command.body, state, changed));
   }
@@ -80,7 +80,7 @@ async function runTurn(
   state: ShellState,
   streams: Streams,
 ): Promise<{ readonly status: number; readonly isLast: boolean }> {
-  const { clock, killed } = state.around;
+  const { clock, killed } = state.system;
   killed.throwIfAborted();
   if (++state.turns >= turnsAtOnce) {
     state.turns = 0;
@@ -89,19 +89,19 @@ async function runTurn(
   try {
     return { status: await runCommand(body, state, streams), isLast: false };
   } catch (err) {
-    if (!(err instanceof Leave) || err.kind === 'return') throw err;
-    if (err.depth > 1) throw new Leave(err.kind, err.depth - 1);
+    if (!(err instanceof ControlFlow) || err.kind === 'return') throw err;
+    if (err.depth > 1) throw new ControlFlow(err.kind, err.depth - 1);
     return { status: 0, isLast: err.kind === 'break' };
   }
 }
 
 /** Runs a script of its own; `exit` ends only that. */
-export async function runApart(body: Command, state: ShellState, streams: Streams): Promise<number> {
+export async function runIsolated(body: Command, state: ShellState, streams: Streams): Promise<number> {
   try {
     return await runCommand(body, state, streams);
   } catch (err) {
     if (err instanceof Exit) return err.code;
-    if (err instanceof Leave) return state.status;
+    if (err instanceof ControlFlow) return state.status;
     if (err instanceof BrokenPipe) return 141;
     throw err;
   }
@@ -115,7 +115,7 @@ async function runList(steps: readonly Step[], state: ShellState, streams: Strea
     before = then;
     if (isSkipped) continue;
     if (then === '&') {
-      const job = runApart(command, subshell(state), { ...streams, input: noInput });
+      const job = runIsolated(command, subshell(state), { ...streams, input: noInput });
       job.catch(() => undefined);
       state.jobs.push(job);
       state.values.set('!', String(state.jobs.length + 1));
@@ -154,7 +154,7 @@ async function runPipe(
     const pipe = index < commands.length - 1 ? openPipe() : undefined;
     input = pipe ?? input;
     const out = pipe?.write ?? streams.out;
-    return runApart(command, subshell(state), { ...streams, input: from, out }).finally(() => {
+    return runIsolated(command, subshell(state), { ...streams, input: from, out }).finally(() => {
       pipe?.end();
       if (index > 0 && 'leave' in from) (from as { leave(): void }).leave();
     });
@@ -177,7 +177,7 @@ async function runSimple(
     expanded = await expandWords(words, values);
     for (const [name, word] of assigned) given.push([name, await wordText(word, values)]);
   } catch (err) {
-    if (err instanceof Exit || state.around.killed.aborted) throw err;
+    if (err instanceof Exit || state.system.killed.aborted) throw err;
     streams.err(`${state.name}: ${errorMessage(err)}\n`);
     throw new Exit(2);
   }
@@ -205,7 +205,7 @@ async function runWords(
     try {
       return await runCommand(own, state, streams);
     } catch (err) {
-      if (err instanceof Leave && err.kind === 'return') return state.status;
+      if (err instanceof ControlFlow && err.kind === 'return') return state.status;
       throw err;
     } finally {
       state.positional = positional;
@@ -213,18 +213,18 @@ async function runWords(
   }
   const builtin = Object.hasOwn(builtins, name) ? builtins[name] : undefined;
   if (builtin !== undefined) return builtin({ words, state, streams, run: runCommand });
-  const program = findProgram(name, state.around);
-  if (program === undefined) {
+  const executable = findExecutable(name, state.system);
+  if (executable === undefined) {
     streams.err(`${state.name}: ${name}: not found\n`);
     return 127;
   }
   const exported = [...state.values].filter(([key]) => state.exported.has(key));
   const env = new Map([...exported, ...given]);
   try {
-    return await program({ words, env, folder: state.folder, around: state.around, ...streams });
+    return await executable({ argv: words, env, cwd: state.cwd, system: state.system, ...streams });
   } catch (err) {
     if (err instanceof Exit) return err.code;
-    if (err instanceof FileFault) {
+    if (err instanceof FileError) {
       streams.err(`${name}: ${err.message}\n`);
       return 1;
     }
@@ -239,21 +239,21 @@ async function withRedirects(
   run: (streams: Streams) => Promise<number>,
 ): Promise<number> {
   let changed = streams;
-  const { files } = state.around;
+  const { files } = state.system;
   for (const { from, kind, target } of redirects) {
     const text = await wordText(target, valuesOf(state, streams));
-    const path = fullPath(state.folder, text);
+    const path = resolvePath(state.cwd, text);
     const output = from === 2 ? 'err' : 'out';
     try {
       if (kind === 'text' || kind === 'read') {
         const content = kind === 'text' ? text : path === '/dev/null' ? '' : files.read(path);
-        if (content === undefined) throw new FileFault('No such file or directory');
+        if (content === undefined) throw new FileError('No such file or directory');
         const pieces = [content];
         changed = { ...changed, input: { read: () => Promise.resolve(pieces.shift()) } };
       } else if (kind === 'same') changed = { ...changed, [output]: text === '2' ? changed.err : changed.out };
       else changed = { ...changed, [output]: writerTo(path, kind === 'append', state) };
     } catch (err) {
-      if (!(err instanceof FileFault)) throw err;
+      if (!(err instanceof FileError)) throw err;
       const what = kind === 'read' ? 'open' : 'create';
       streams.err(`${state.name}: can't ${what} ${text}: ${err.message}\n`);
       return 1;
@@ -270,12 +270,12 @@ const logPaths: Readonly<Record<string, 'stdout' | 'stderr'>> = {
   '/dev/stderr': 'stderr',
 };
 
-function writerTo(path: string, isAppended: boolean, { around }: ShellState): (text: string) => void {
+function writerTo(path: string, isAppended: boolean, { system }: ShellState): (text: string) => void {
   if (path === '/dev/null') return () => undefined;
   const stream = logPaths[path];
-  if (stream !== undefined) return (text) => around.log(text, stream);
-  if (!isAppended || around.files.read(path) === undefined) around.files.write(path, '');
-  return (text) => around.files.write(path, (around.files.read(path) ?? '') + text);
+  if (stream !== undefined) return (text) => system.log(text, stream);
+  if (!isAppended || system.files.read(path) === undefined) system.files.write(path, '');
+  return (text) => system.files.write(path, (system.files.read(path) ?? '') + text);
 }
 
 /** `last` gets the status of a script whose output is a part of a word. */
@@ -286,8 +286,8 @@ function valuesOf(state: ShellState, streams: Streams, last = { status: 0 }): Va
     '#': () => String(state.positional.length),
     '0': () => state.name,
     '-': () => [...state.options].join(''),
-    PWD: () => state.folder,
-    RANDOM: () => String(Math.floor(state.around.clock.monotonicMs() * 7919) % 32_768),
+    PWD: () => state.cwd,
+    RANDOM: () => String(Math.floor(state.system.clock.monotonicMs() * 7919) % 32_768),
   };
   return {
     get: (name) =>
@@ -298,13 +298,13 @@ function valuesOf(state: ShellState, streams: Streams, last = { status: 0 }): Va
           : state.values.get(name),
     set: (name, value) => void state.values.set(name, value),
     positional: state.positional,
-    folder: state.folder,
-    files: state.around.files,
+    cwd: state.cwd,
+    files: state.system.files,
     output: async (script) => {
       let text = '';
-      last.status = await runApart(script, subshell(state), {
+      last.status = await runIsolated(script, subshell(state), {
         ...streams,
-        out: (more) => void (text = withinLimit(text + more)),
+        out: (more) => void (text = assertWithinLimit(text + more)),
       });
       return text;
     },

@@ -1,4 +1,4 @@
-import type { Input, Process, Surroundings } from '../process.ts';
+import type { Input, Process, System } from '../process.ts';
 import type { Command } from './syntax.ts';
 
 /** Where a command reads and writes. */
@@ -11,7 +11,7 @@ export interface Streams {
 /** One shell, with what its script has changed so far. */
 export interface ShellState {
   readonly name: string;
-  around: Surroundings;
+  system: System;
   readonly values: Map<string, string>;
   readonly exported: Set<string>;
   readonly functions: Map<string, Command>;
@@ -24,7 +24,7 @@ export interface ShellState {
   /** Lines that `read` has not taken yet, by the input that they came from. */
   readonly readers: WeakMap<Input, { next(): Promise<string | undefined> }>;
   positional: readonly string[];
-  folder: string;
+  cwd: string;
   status: number;
   /** Turns of loops since the last pause. */
   turns: number;
@@ -34,8 +34,8 @@ export interface ShellState {
 
 export function newShell(process: Process, positional: readonly string[]): ShellState {
   return {
-    name: process.words[0] ?? 'sh',
-    around: process.around,
+    name: process.argv[0] ?? 'sh',
+    system: process.system,
     values: new Map(process.env),
     exported: new Set(process.env.keys()),
     functions: new Map(),
@@ -45,7 +45,7 @@ export function newShell(process: Process, positional: readonly string[]): Shell
     options: new Set(),
     readers: new WeakMap(),
     positional,
-    folder: process.folder,
+    cwd: process.cwd,
     status: 0,
     turns: 0,
     isTested: false,
@@ -67,11 +67,11 @@ export function subshell(state: ShellState): ShellState {
 }
 
 /** Leaves loops, or a function. */
-export class Leave extends Error {
+export class ControlFlow extends Error {
   readonly kind: 'break' | 'continue' | 'return';
   /** How many loops. */
   readonly depth: number;
-  constructor(kind: Leave['kind'], depth = 1) {
+  constructor(kind: ControlFlow['kind'], depth = 1) {
     super(kind);
     this.kind = kind;
     this.depth = depth;

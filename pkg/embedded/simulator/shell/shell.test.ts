@@ -1,7 +1,7 @@
 import { VirtualClock } from '../../../base/clock.ts';
 import { ContainerLog } from '../container-log.ts';
 import { mountedFiles } from '../files.ts';
-import { programsOf } from '../images/image-commands.ts';
+import { commandsOf } from '../images/image-commands.ts';
 import type { PodNetwork } from '../network.ts';
 import { SimulatedContainer } from '../simulated-container.ts';
 import { runShell } from './shell.ts';
@@ -9,8 +9,8 @@ import { runShell } from './shell.ts';
 const network: PodNetwork = {
   nameServer: '10.96.0.10',
   resolve: () => Promise.resolve(undefined),
-  ask: () => Promise.reject(new Error('no network')),
-  knock: () => Promise.reject(new Error('no network')),
+  request: () => Promise.reject(new Error('no network')),
+  connect: () => Promise.reject(new Error('no network')),
 };
 
 /** Runs a script in a container of its own, and returns what it wrote and how it ended. */
@@ -27,10 +27,10 @@ async function run(script: string, clock = new VirtualClock(Date.parse('2026-12-
     ip: '198.19.0.1',
     env: new Map([['NAME', 'a b']]),
     network,
-    programs: programsOf(undefined, ''),
+    commands: commandsOf(undefined, ''),
     command: ['sh', '-c', script],
-    folder: '/',
-    program: runShell,
+    cwd: '/',
+    executable: runShell,
     input: undefined,
     isTerminal: false,
     memoryBytesMax: undefined,

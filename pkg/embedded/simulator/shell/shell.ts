@@ -1,14 +1,14 @@
-import { Exit, type Process, untilInterrupted } from '../process.ts';
-import { SyntaxFault } from './parse-word.ts';
+import { Exit, type Process, runInterruptible } from '../process.ts';
+import { ShellSyntaxError } from './parse-word.ts';
 import { parseScript } from './parse.ts';
 import { lineReader } from './pipe.ts';
-import { runApart, runCommand } from './run-script.ts';
-import { Leave, newShell, type ShellState, type Streams } from './shell-state.ts';
-import { fullPath } from '../files.ts';
+import { runIsolated, runCommand } from './run-script.ts';
+import { ControlFlow, newShell, type ShellState, type Streams } from './shell-state.ts';
+import { resolvePath } from '../files.ts';
 
 /** `sh`: runs `-c SCRIPT`, a file, or the lines that it reads. */
 export async function runShell(process: Process): Promise<number> {
-  const words = process.words.slice(1);
+  const words = process.argv.slice(1);
   const { input, out, err } = process;
   const streams: Streams = { input, out, err };
   const options: string[] = [];
@@ -19,16 +19,16 @@ export async function runShell(process: Process): Promise<number> {
   for (const option of options) if ('ex'.includes(option)) state.options.add(option);
   if (!isGiven && first === undefined)
     return runLines(state, streams, options.includes('i') || process.isTerminal === true);
-  const script = isGiven ? (first ?? '') : process.around.files.read(fullPath(process.folder, first ?? ''));
+  const script = isGiven ? (first ?? '') : process.system.files.read(resolvePath(process.cwd, first ?? ''));
   if (script === undefined) {
     process.err(`${state.name}: can't open '${first ?? ''}': No such file or directory\n`);
     return 2;
   }
-  const code = await untilInterrupted(input, process.around, (around) => {
-    state.around = around;
+  const code = await runInterruptible(input, process.system, (system) => {
+    state.system = system;
     return runText(script, state, streams);
   });
-  state.around = process.around;
+  state.system = process.system;
   return atEnd(state, streams, code);
 }
 
@@ -41,9 +41,9 @@ async function atEnd(state: ShellState, streams: Streams, code: number): Promise
 
 async function runText(text: string, state: ShellState, streams: Streams): Promise<number> {
   try {
-    return await runApart(parseScript(text), state, streams);
+    return await runIsolated(parseScript(text), state, streams);
   } catch (err) {
-    if (!(err instanceof SyntaxFault)) throw err;
+    if (!(err instanceof ShellSyntaxError)) throw err;
     streams.err(`${state.name}: ${err.message}\n`);
     return 2;
   }
@@ -53,22 +53,22 @@ async function runText(text: string, state: ShellState, streams: Streams): Promi
 async function runLines(state: ShellState, streams: Streams, isPrompted: boolean): Promise<number> {
   const { input, out, err } = streams;
   const lines = lineReader(input);
-  const { around } = state;
+  const { system } = state;
   let text = '';
   for (;;) {
-    if (isPrompted) out(text === '' ? `${state.folder} # ` : '> ');
+    if (isPrompted) out(text === '' ? `${state.cwd} # ` : '> ');
     const forget = input.onInterrupt?.(undefined);
     const line = await lines.next().finally(forget);
     if (line === undefined && text === '') return state.status;
     text += `${line ?? ''}\n`;
     try {
-      state.status = await untilInterrupted(input, around, (during) => {
-        state.around = during;
+      state.status = await runInterruptible(input, system, (during) => {
+        state.system = during;
         return runCommand(parseScript(text), state, streams);
       });
     } catch (thrown) {
       if (thrown instanceof Exit) return thrown.code;
-      if (!(thrown instanceof SyntaxFault || thrown instanceof Leave)) throw thrown;
+      if (!(thrown instanceof ShellSyntaxError || thrown instanceof ControlFlow)) throw thrown;
       const isOpen = /unterminated|end of file/.test(thrown.message);
       if (isOpen && line !== undefined) continue;
       err(`${state.name}: ${thrown.message}\n`);

@@ -5,16 +5,16 @@ import { CredentialFiles } from '../../../client/credentials.ts';
 import { parseKubeconfig } from '../../../client/kubeconfig.ts';
 import { SpdyClient } from '../../../transport/spdy/client.ts';
 
-/** Asks a pod for its first page through a forwarded port, as `kubectl port-forward` does. Returns the bytes, or the error. */
+/** Sends `GET /` to a pod over an SPDY port-forward stream. Returns the raw response, or the error message. */
 export async function forwardPort(kubeconfig: string, pod: string, port: number): Promise<string> {
-  const config = parseKubeconfig(kubeconfig, { file: 'learner' });
+  const config = parseKubeconfig(kubeconfig, { file: 'test' });
   const path = `/api/v1/namespaces/default/pods/${pod}/portforward`;
   const headers = { connection: 'Upgrade', upgrade: 'SPDY/3.1', 'x-stream-protocol-version': 'portforward.k8s.io' };
   const tls = new CredentialFiles(config, new SystemClock()).tls();
   const call = request(`${config.server}${path}`, { ...tls, method: 'POST', headers }).end();
   const [socket, head] = await new Promise<readonly [Duplex, Buffer]>((resolve, reject) => {
     call.on('upgrade', (_response, joined: Duplex, first: Buffer) => resolve([joined, first]));
-    call.on('response', ({ statusCode }) => reject(new Error(`no upgrade: ${String(statusCode)}`)));
+    call.on('response', ({ statusCode }) => reject(new Error(`expected a protocol upgrade, got status ${String(statusCode)}`)));
     call.on('error', reject);
   });
   const spdy = new SpdyClient(socket, head, () => undefined);

@@ -6,33 +6,37 @@ import { parseKubeconfig } from '../../../client/kubeconfig.ts';
 import { runKubectl } from '../../../kubectl/run.ts';
 import type { ExtendedTerminal } from '../../../kubectl/terminal.ts';
 
-export interface Outcome {
+export interface CommandResult {
   readonly code: number;
   readonly out: string;
   readonly err: string;
 }
 
-/** Somebody with a cluster whose containers are played, and a terminal. */
+/** A control plane with simulated containers, and a kubectl that is connected to it. */
 export interface TestCluster {
   readonly plane: ControlPlane;
-  /** Files for `-f`, by name. */
+  /** The files that `-f` reads, by name. */
   readonly files: Record<string, string>;
-  /** Runs kubectl. The words are those between blanks; an array has them as they are. */
-  kubectl(words: string | readonly string[], more?: Partial<ExtendedTerminal>, signal?: AbortSignal): Promise<Outcome>;
-  /** Runs kubectl until what it prints has this, and returns that. Rejects after a while with what it printed last. */
-  until(words: string | readonly string[], shape: RegExp): Promise<string>;
+  /** Runs kubectl. A string is split at spaces. */
+  kubectl(
+    argv: string | readonly string[],
+    more?: Partial<ExtendedTerminal>,
+    signal?: AbortSignal,
+  ): Promise<CommandResult>;
+  /** Polls kubectl until its output matches, and returns the output. Rejects with the last output after a timeout. */
+  until(argv: string | readonly string[], pattern: RegExp): Promise<string>;
 }
 
-const patienceMs = 60_000;
+const timeoutMs = 60_000;
 
 export async function startTestCluster(options: ControlPlaneOptions = {}): Promise<TestCluster> {
   const clock: Clock = options.clock ?? new SystemClock();
   const plane = await startControlPlane({ nodes: 2, containers: 'played', ...options });
   const transport = plane.transport('kubernetes-admin', 'system:masters');
-  const config = parseKubeconfig(plane.kubeconfig, { file: 'learner' });
+  const config = parseKubeconfig(plane.kubeconfig, { file: 'test' });
   const credentials = new CredentialFiles(config, clock);
   const files: Record<string, string> = {};
-  const kubectl: TestCluster['kubectl'] = async (words, more, signal = new AbortController().signal) => {
+  const kubectl: TestCluster['kubectl'] = async (argv, more, signal = new AbortController().signal) => {
     let [out, err] = ['', ''];
     const terminal: ExtendedTerminal = {
       transport,
@@ -45,21 +49,21 @@ export async function startTestCluster(options: ControlPlaneOptions = {}): Promi
       openSocket: (path, protocol, stop) => openWebSocket({ config, credentials, path, protocol }, stop),
       ...more,
     };
-    const code = await runKubectl(typeof words === 'string' ? words.split(' ') : words, terminal, signal);
+    const code = await runKubectl(typeof argv === 'string' ? argv.split(' ') : argv, terminal, signal);
     return { code, out, err };
   };
-  const until: TestCluster['until'] = async (words, shape) => {
-    const deadlineMs = Date.now() + patienceMs;
+  const until: TestCluster['until'] = async (argv, pattern) => {
+    const deadlineMs = Date.now() + timeoutMs;
     for (;;) {
-      const { out, err } = await kubectl(words);
-      if (shape.test(out + err)) return out + err;
-      if (Date.now() > deadlineMs) throw new Error(`${String(words)} never told ${String(shape)}:\n${out}${err}`);
+      const { out, err } = await kubectl(argv);
+      if (pattern.test(out + err)) return out + err;
+      if (Date.now() > deadlineMs) throw new Error(`${String(argv)} never printed ${String(pattern)}:\n${out}${err}`);
       await new Promise((resolve) => {
         setTimeout(resolve, 50);
       });
     }
   };
-  // New nodes have a taint for a moment.
+  // Wait until the not-ready taint of the new nodes has been removed.
   if (options.nodes !== 0) await until('get nodes -o jsonpath={.items[*].spec.taints}', /^$/);
   return { plane, files, kubectl, until };
 }
