@@ -36,7 +36,7 @@ async function listen(wanted: number | undefined): Promise<Server> {
 export async function main(argv: readonly string[]): Promise<void> {
   const options = parseOptions(
     {
-      name: 'coxswain play',
+      name: 'coxswain playground',
       version: '1.36.0',
       prose:
         'Serve the playground: a Kubernetes cluster with simulated containers that runs and is stored in your browser.',

@@ -25,7 +25,11 @@ async function runInWorker<T>(entry: string, call: string): Promise<T> {
 }
 
 test('rolls out a Deployment without Node.js APIs', async () => {
-  expect([...(await runInWorker<readonly string[]>('roll-out.ts', 'rollOut()'))]).toEqual(['Running', 'Running', 'Running']);
+  expect([...(await runInWorker<readonly string[]>('roll-out.ts', 'rollOut()'))]).toEqual([
+    'Running',
+    'Running',
+    'Running',
+  ]);
 }, 120_000);
 
 test('simulates logs, exec and crashes without Node.js APIs', async () => {

@@ -31,7 +31,9 @@ export async function startBrowserControlPlane(options: CoreOptions = {}): Promi
     simulator: played,
     // Client certificates are not supported, so the client CA bundle is empty.
     readText: (name) =>
-      name === 'ca.crt' ? Promise.resolve('') : Promise.reject(new Error(`cannot read ${name}: the playground has no file system`)),
+      name === 'ca.crt'
+        ? Promise.resolve('')
+        : Promise.reject(new Error(`cannot read ${name}: the playground has no file system`)),
     behaviors: behaviorsWith(() => ['tls: the playground cannot verify that the certificate matches its private key']),
     controllerOptions: {},
   });

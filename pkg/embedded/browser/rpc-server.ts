@@ -1,11 +1,5 @@
 import { errorMessage } from '../../base/errors.ts';
-import {
-  forwardedHeaders,
-  type RpcMessage,
-  type RpcRequest,
-  type RpcMethod,
-  type RpcMethods,
-} from './rpc/protocol.ts';
+import { forwardedHeaders, type RpcMessage, type RpcRequest, type RpcMethod, type RpcMethods } from './rpc/protocol.ts';
 import type { InProcessSocket } from '../simulator/in-process-socket.ts';
 import type { BrowserCluster } from './browser-cluster.ts';
 

@@ -44,7 +44,8 @@ export function fromSavedState({ resources }: SavedState): Snapshot {
   return new Map(
     resources.map(({ resource, objects }) => {
       const items = objects.map(({ key, object }) => {
-        if (!isJsonObject(object)) throw new Error(`invalid saved state: an entry of ${resource.name} is not an object`);
+        if (!isJsonObject(object))
+          throw new Error(`invalid saved state: an entry of ${resource.name} is not an object`);
         return [storeKey(resource, key), { key, object }] as const;
       });
       return [resource.prefix, { resource, items: new Map(items) }];

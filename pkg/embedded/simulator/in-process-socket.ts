@@ -36,7 +36,11 @@ function parseRequest(path: string): SessionRequest & { readonly hasInput: boole
  * Opens an `exec` or `attach` stream where connections cannot be upgraded. Rejects unless the API server authorizes the
  * client's user.
  */
-export async function openInProcessSocket(path: string, nodes: SimulatedNodes, client: ApiClient): Promise<InProcessSocket> {
+export async function openInProcessSocket(
+  path: string,
+  nodes: SimulatedNodes,
+  client: ApiClient,
+): Promise<InProcessSocket> {
   const options = parseRequest(path);
   await assertAllowed(options, client);
   const waiting: Uint8Array[] = [];

@@ -18,7 +18,10 @@ export function handleKubeletRequest({ path }: OutgoingRequest, view: KubeletVie
   if (found === undefined) return { status: 404, body: `pod "${name}" not found` };
   const log = chooseLog(found, container, searchParams.get('previous') === 'true');
   if (typeof log === 'string') return { status: 400, body: log };
-  return { headers: { 'content-type': 'text/plain' }, body: bytesOf(log.read(parseLogOptions(searchParams, view.nowMs()))) };
+  return {
+    headers: { 'content-type': 'text/plain' },
+    body: bytesOf(log.read(parseLogOptions(searchParams, view.nowMs()))),
+  };
 }
 
 async function* bytesOf(lines: AsyncIterable<string>): AsyncGenerator<Buffer> {

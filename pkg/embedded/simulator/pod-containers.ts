@@ -100,7 +100,10 @@ export class PodContainers {
   }
 
   /** Records a container that failed to start, or that exited before a restore. */
-  recordTerminated(container: Container, more: Partial<RuntimeContainer> & Pick<RuntimeContainer, 'exitCode' | 'reason'>): void {
+  recordTerminated(
+    container: Container,
+    more: Partial<RuntimeContainer> & Pick<RuntimeContainer, 'exitCode' | 'reason'>,
+  ): void {
     const base = {
       reference: `containerd://${this.#newId()}`,
       restartCount: 0,
@@ -161,7 +164,8 @@ export class PodContainers {
 
   /** Marks a container that is being stopped in order to be restarted. */
   replace(id: string): void {
-    for (const record of this.#records) if (record.status.id === id) record.status = { ...record.status, isReplaced: true };
+    for (const record of this.#records)
+      if (record.status.id === id) record.status = { ...record.status, isReplaced: true };
   }
 
   /** Sends the stop signal, and kills the container after the grace period. Resolves when it has exited. */

@@ -32,7 +32,11 @@ async function inTime<T>(work: Promise<T>, { clock }: ProbeContext, probe: Probe
   return Promise.race([work, timer]).finally(() => over.abort(new Error('probe finished')));
 }
 
-async function execProbe(context: ProbeContext, probe: Probe, { containerId, container }: ProbeTarget): Promise<ProbeResult> {
+async function execProbe(
+  context: ProbeContext,
+  probe: Probe,
+  { containerId, container }: ProbeTarget,
+): Promise<ProbeResult> {
   const simulated = context.container(containerId);
   if (simulated === undefined) return { outcome: 'unknown', output: 'container is not running' };
   const values = new Map((container.env ?? []).map(({ name, value = '' }) => [name, value]));

@@ -36,9 +36,14 @@ export function parseSessionRequest(path: string): SessionRequest {
 /**
  * Connects a client to a container and resolves with the command's exit code. Rejects if the container is not running.
  */
-export async function runSession(options: SessionRequest, nodes: SimulatedNodes, client: SessionStreams): Promise<number> {
+export async function runSession(
+  options: SessionRequest,
+  nodes: SimulatedNodes,
+  client: SessionStreams,
+): Promise<number> {
   const simulated = nodes.find(options.namespace, options.pod)?.containers.newest(options.container)?.simulated;
-  if (simulated === undefined) throw new Error(`unable to upgrade connection: container not found ("${options.container}")`);
+  if (simulated === undefined)
+    throw new Error(`unable to upgrade connection: container not found ("${options.container}")`);
   const shown =
     (write: (text: string) => void) =>
     (text: string): void =>

@@ -62,7 +62,8 @@ export class SimulatedCluster {
       const isStream = /^\/(?:exec|attach|portForward)\//.test(request.path);
       if (nodes.podsAt(request.host) === undefined) return this.#proxy(request, nodes);
       if (!isStream) return handleKubeletRequest(request, { find: (...key) => nodes.find(...key), nowMs });
-      if (this.#join === undefined) return { status: 501, body: 'streaming connections are not supported by this control plane' };
+      if (this.#join === undefined)
+        return { status: 501, body: 'streaming connections are not supported by this control plane' };
       return this.#join(request, nodes);
     });
     const choose = (sender: Sender): Sender => ({

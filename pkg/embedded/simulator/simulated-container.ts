@@ -177,10 +177,7 @@ export class SimulatedContainer {
   }
 
   /** Runs a command in the container. Rejects if the container exits or the command does not exist. */
-  async exec(
-    argv: readonly string[],
-    streams: Pick<Process, 'input' | 'out' | 'err' | 'isTerminal'>,
-  ): Promise<number> {
+  async exec(argv: readonly string[], streams: Pick<Process, 'input' | 'out' | 'err' | 'isTerminal'>): Promise<number> {
     const executable = findExecutable(argv[0] ?? '', this.#system);
     if (executable === undefined) throw new Error(executableNotFound(argv[0] ?? ''));
     const { env, cwd } = this.#config;

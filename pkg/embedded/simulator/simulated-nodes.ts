@@ -140,7 +140,8 @@ export class SimulatedNodes implements Runnable {
     const events = new PodEvents(clock);
     events.connect(new EventRecorder(this.#client, { component: 'kubelet', host: name }, this.#deps));
     const enqueue = (uid: string): void => this.#queue.add(uid);
-    const handlerAt = (address: string, port: number): HttpHandler | 'none' | undefined => this.handlerAt(address, port);
+    const handlerAt = (address: string, port: number): HttpHandler | 'none' | undefined =>
+      this.handlerAt(address, port);
     const container = (id: string) =>
       [...this.#pods.values()].map(({ containers }) => containers.byId(id)).find((one) => one !== undefined);
     const cri = createImageRegistry(clock, this.#options.onlyKnownImages);

@@ -21,7 +21,7 @@ async function startService(name: string): Promise<void> {
   await cluster.until(`exec deploy/${name} -- curl -s http://${name}`, /Welcome to nginx!/);
 }
 
-test('starts a web server and records the kubelet\'s events', async () => {
+test("starts a web server and records the kubelet's events", async () => {
   const { kubectl, until } = cluster;
   await kubectl('run web --image=nginx');
   await until('get pod web', /web +1\/1 +Running +0 /);
@@ -102,7 +102,10 @@ test('exec with a terminal echoes input and prints prompts', async () => {
 });
 
 /** Runs an interactive command, and sends each input once the output so far matches its pattern. */
-async function interact(words: string | readonly string[], script: readonly (readonly [seen: RegExp, typed: string])[]) {
+async function interact(
+  words: string | readonly string[],
+  script: readonly (readonly [seen: RegExp, typed: string])[],
+) {
   let [shown, place] = ['', 0];
   let wake: () => void = () => undefined;
   const input = (async function* () {
@@ -313,7 +316,10 @@ test('resolves a Service by name from another pod', async () => {
   expect((await kubectl('exec tools -- nslookup storep')).out).toContain("server can't find storep: NXDOMAIN");
   expect((await kubectl('exec tools -- wget -T1 -qO- http://storep')).err).toMatch(/^wget: bad address 'storep'\n/);
   await kubectl('scale deploy store --replicas=0');
-  await until('exec tools -- wget -T1 -qO- http://store', /can't connect to remote host \([\d.]+\): Connection refused/);
+  await until(
+    'exec tools -- wget -T1 -qO- http://store',
+    /can't connect to remote host \([\d.]+\): Connection refused/,
+  );
 });
 
 test('resolves StatefulSet pods through a headless Service', async () => {

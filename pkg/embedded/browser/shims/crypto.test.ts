@@ -5,7 +5,9 @@ test.each(['sha1', 'sha256', 'sha512'] as const)('%s matches node:crypto', (kind
   const text = 'ä€😀'.repeat(100);
   expect(shim.createHash(kind).update(text).digest('hex')).toBe(node.createHash(kind).update(text).digest('hex'));
   expect(shim.hash(kind, text, 'buffer')).toEqual(node.createHash(kind).update(text).digest());
-  expect(shim.createHmac(kind, 'key').update(text).digest()).toEqual(node.createHmac(kind, 'key').update(text).digest());
+  expect(shim.createHmac(kind, 'key').update(text).digest()).toEqual(
+    node.createHmac(kind, 'key').update(text).digest(),
+  );
 });
 
 test('timingSafeEqual compares bytes', () => {

@@ -67,7 +67,9 @@ export const database =
   ({ port, needs, isReady }: Database): Executable =>
   (process) => {
     if (needs.length > 0 && !needs.some((name) => (process.env.get(name) ?? '') !== '')) {
-      process.err(`Error: the database is uninitialized and no password is specified: set one of ${needs.join(', ')}\n`);
+      process.err(
+        `Error: the database is uninitialized and no password is specified: set one of ${needs.join(', ')}\n`,
+      );
       return 1;
     }
     process.system.listen(port, otherProtocol);

@@ -20,7 +20,9 @@ export function parseScript(text: string): Command {
 function unexpected(reading: Reading): ShellSyntaxError {
   const rest = reading.text.slice(reading.at).trimStart();
   const [next = ''] = /^(?:;;|&&|\|\||[^\s;&|()]+|.)/.exec(rest) ?? [];
-  return new ShellSyntaxError(next === '' ? 'syntax error: unexpected end of file' : `syntax error: unexpected "${next}"`);
+  return new ShellSyntaxError(
+    next === '' ? 'syntax error: unexpected end of file' : `syntax error: unexpected "${next}"`,
+  );
 }
 
 /** Goes over blanks, comments and, unless the line matters, its end. */

@@ -14,7 +14,9 @@ export async function forwardPort(kubeconfig: string, pod: string, port: number)
   const call = request(`${config.server}${path}`, { ...tls, method: 'POST', headers }).end();
   const [socket, head] = await new Promise<readonly [Duplex, Buffer]>((resolve, reject) => {
     call.on('upgrade', (_response, joined: Duplex, first: Buffer) => resolve([joined, first]));
-    call.on('response', ({ statusCode }) => reject(new Error(`expected a protocol upgrade, got status ${String(statusCode)}`)));
+    call.on('response', ({ statusCode }) =>
+      reject(new Error(`expected a protocol upgrade, got status ${String(statusCode)}`)),
+    );
     call.on('error', reject);
   });
   const spdy = new SpdyClient(socket, head, () => undefined);
