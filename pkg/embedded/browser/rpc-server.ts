@@ -1,89 +1,93 @@
 import { errorMessage } from '../../base/errors.ts';
-import { forwardedHeaders, type RpcMessage, type RpcRequest, type RpcMethod, type RpcMethods } from './rpc/protocol.ts';
 import type { InProcessSocket } from '../simulator/in-process-socket.ts';
 import type { BrowserCluster } from './browser-cluster.ts';
+import { forwardedHeaders, type RpcMessage, type RpcMethod, type RpcMethods, type RpcRequest } from './rpc/protocol.ts';
 
-/** A page's end of the conversation. */
+/** The worker's end of the connection to one tab. */
 export interface ClientPort {
   postMessage(message: RpcMessage): void;
   onmessage: ((event: { readonly data: unknown }) => void) | null;
 }
 
-interface OpenRequest {
-  readonly stop: AbortController;
+interface OpenStream {
+  readonly abort: AbortController;
   body?: AsyncIterator<string>;
   socket?: InProcessSocket;
   messages?: AsyncIterator<Uint8Array>;
 }
 
-type Answers = {
-  readonly [Word in RpcMethod]: (requested: RpcMethods[Word]['asked']) => Promise<RpcMethods[Word]['answered']>;
+type Handlers = {
+  readonly [Name in RpcMethod]: (params: RpcMethods[Name]['params']) => Promise<RpcMethods[Name]['result']>;
 };
 
-/** Resolves when nobody holds this lock of the browser any more. */
+/** Resolves when no tab holds the named Web Lock. */
 export type LockReleased = (name: string) => Promise<void>;
 
-/**
- * Answers a page, from its first message on: what comes before the cluster is ready waits for it. A page that is gone, as its
- * lock tells, leaves no request open.
- */
+const dispatch = <Name extends RpcMethod>(
+  handlers: Handlers,
+  { method, params }: RpcRequest<Name>,
+): Promise<RpcMethods[Name]['result']> => handlers[method](params);
+
+/** Serves one tab. Requests that arrive while the cluster is starting wait for it. */
 export function serveClient(port: ClientPort, cluster: Promise<BrowserCluster>, lockReleased: LockReleased): void {
-  const open = new Map<number, OpenRequest>();
-  let forgetTime = (): void => undefined;
-  const cancel = (request: number): void => {
-    const own = open.get(request);
-    own?.stop.abort(new Error('the page has cancelled it'));
-    own?.socket?.close();
-    open.delete(request);
+  const streams = new Map<number, OpenStream>();
+  let unwatchClock = (): void => undefined;
+  const open = (id: number): OpenStream => {
+    const stream = { abort: new AbortController() };
+    streams.set(id, stream);
+    return stream;
   };
-  const leave = (): void => {
-    forgetTime();
-    for (const request of [...open.keys()]) cancel(request);
+  const cancel = (id: number): void => {
+    streams.get(id)?.abort.abort(new Error('request canceled'));
+    streams.get(id)?.socket?.close();
+    streams.delete(id);
   };
-  const answers: Answers = {
-    send: async ({ request, ...requested }) => {
-      const own: OpenRequest = { stop: new AbortController() };
-      open.set(request, own);
+  const disconnect = (): void => {
+    unwatchClock();
+    for (const id of [...streams.keys()]) cancel(id);
+  };
+  const handlers: Handlers = {
+    request: async ({ stream: id, ...request }) => {
+      const stream = open(id);
       const { transport } = await cluster;
-      const { status, headers, body } = await transport.send({ ...requested, signal: own.stop.signal });
-      own.body = body[Symbol.asyncIterator]();
+      const { status, headers, body } = await transport.send({ ...request, signal: stream.abort.signal });
+      stream.body = body[Symbol.asyncIterator]();
       return { status, headers: Object.fromEntries(forwardedHeaders.map((name) => [name, headers(name)])) };
     },
-    more: async ({ request }) => {
-      const part = await open.get(request)?.body?.next();
-      return part?.done === false ? part.value : undefined;
+    readBody: async ({ stream }) => {
+      const chunk = await streams.get(stream)?.body?.next();
+      return chunk?.done === false ? chunk.value : undefined;
     },
-    join: async ({ request, path }) => {
-      const own: OpenRequest = { stop: new AbortController() };
-      open.set(request, own);
-      own.socket = await (await cluster).openSocket(path);
-      own.messages = own.socket.messages[Symbol.asyncIterator]();
-      if (own.stop.signal.aborted) own.socket.close();
+    openSocket: async ({ stream: id, path }) => {
+      const stream = open(id);
+      stream.socket = await (await cluster).openSocket(path);
+      stream.messages = stream.socket.messages[Symbol.asyncIterator]();
+      if (stream.abort.signal.aborted) stream.socket.close();
     },
-    hear: async ({ request }) => {
-      const next = await open.get(request)?.messages?.next();
-      return next?.done === false ? next.value : undefined;
+    readSocket: async ({ stream }) => {
+      const message = await streams.get(stream)?.messages?.next();
+      return message?.done === false ? message.value : undefined;
     },
-    tell: async ({ request, message }) => open.get(request)?.socket?.send(message),
-    cancel: async ({ request }) => cancel(request),
+    writeSocket: async ({ stream, message }) => streams.get(stream)?.socket?.send(message),
+    cancel: async ({ stream }) => cancel(stream),
     ready: async () => void (await cluster),
     advance: async ({ ms }) => (await cluster).advance(ms),
     link: async () => (await cluster).link(),
     reset: async () => (await cluster).reset(),
-    here: async ({ lock }) => void lockReleased(lock).then(leave),
+    cancelOnLockRelease: async ({ lock }) => void lockReleased(lock).then(disconnect),
   };
   port.onmessage = ({ data }) => {
-    const { id, word, requested } = data as RpcRequest;
-    answers[word](requested as never).then(
-      (answered) => port.postMessage({ id, answered }),
-      (cause: unknown) => port.postMessage({ id, failure: errorMessage(cause) }),
+    const request = data as RpcRequest;
+    dispatch(handlers, request).then(
+      (result) => port.postMessage({ id: request.id, result }),
+      (cause: unknown) => port.postMessage({ id: request.id, error: errorMessage(cause) }),
     );
   };
   cluster.then(
     (started) => {
-      forgetTime = started.watchClockOffset((aheadMs) => port.postMessage({ aheadMs }));
+      unwatchClock = started.watchClockOffset((aheadMs) => port.postMessage({ aheadMs }));
     },
-    // Each question is answered with the reason.
+    // Every request reports the startup error.
     () => undefined,
   );
 }

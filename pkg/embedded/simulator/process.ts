@@ -62,7 +62,7 @@ export interface Process {
 export type Executable = (process: Process) => number | Promise<number>;
 
 /** Finds a command by its name, or by its path in a standard bin directory. */
-export function findExecutable(name: string, { commands }: Pick<System, 'programs'>): Executable | undefined {
+export function findExecutable(name: string, { commands }: Pick<System, 'commands'>): Executable | undefined {
   const last = name.replace(/^(?:\/usr(?:\/local)?)?\/s?bin\//, '');
   return Object.hasOwn(commands, last) ? commands[last] : undefined;
 }

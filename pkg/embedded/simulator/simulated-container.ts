@@ -28,7 +28,7 @@ export interface ExitStatus {
 }
 
 export interface ContainerConfig
-  extends Pick<System, 'files' | 'hostname' | 'ip' | 'version' | 'env' | 'network' | 'programs' | 'command'> {
+  extends Pick<System, 'files' | 'hostname' | 'ip' | 'version' | 'env' | 'network' | 'commands' | 'command'> {
   readonly cwd: string;
   readonly executable: Executable;
   /** The container's stdin, written by attached clients. Undefined if `stdin` is false. */

@@ -96,16 +96,16 @@ test('somebody types into a container, and sees its page', async () => {
 test('an hour later, a CronJob has run', async () => {
   await type(page, 'kubectl create cronjob tick --image=busybox --schedule="*/20 * * * *"', /tick created/);
   await page.getByText('This cluster').click();
-  await page.getByRole('button', { name: 'An hour later' }).click();
-  await page.locator('.tab-menu button:enabled').first().waitFor();
+  await page.getByRole('button', { name: 'Skip ahead 1 hour' }).click();
+  await page.locator('.cluster-menu button:enabled').first().waitFor();
   await page.keyboard.press('Escape');
   await type(page, 'kubectl get jobs', /(tick-\d+ +Complete[^]*){3}/);
 });
 
 test('a link shows this state to somebody else', async () => {
   await page.getByText('This cluster').click();
-  await page.getByRole('button', { name: 'Link to this state' }).click();
-  const link = await page.getByRole('textbox', { name: 'Link to this state' }).inputValue();
+  await page.getByRole('button', { name: 'Share a link' }).click();
+  const link = await page.getByRole('textbox', { name: 'Share a link' }).inputValue();
   await page.keyboard.press('Escape');
   const other = await open(await browser.newContext({ locale: 'en' }), link);
   await type(other, 'kubectl get pods', threePods);
@@ -144,7 +144,7 @@ test('a phone can type, too', async () => {
 
 test('it can start over', async () => {
   await page.getByText('This cluster').click();
-  await page.getByRole('button', { name: 'Start over' }).click();
+  await page.getByRole('button', { name: 'Reset cluster' }).click();
   await page.getByRole('button', { name: 'Delete everything?' }).click();
   await page.getByText('Type this into the terminal').waitFor();
   await type(page, 'kubectl get pods', /No resources found/);

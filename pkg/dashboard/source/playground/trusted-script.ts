@@ -1,20 +1,20 @@
-/** Browsers that know this let a page start no script whose address has not been looked at. */
+/** With Trusted Types, a browser starts a worker only from a URL that a policy has approved. */
 declare const trustedTypes:
   | {
       createPolicy(
         name: string,
-        rules: { readonly createScriptURL: (address: string) => string },
-      ): { createScriptURL(address: string): string };
+        rules: { readonly createScriptURL: (url: string) => string },
+      ): { createScriptURL(url: string): string };
     }
   | undefined;
 
-/** The address of a script of this page's own folder. Throws for any other. */
-export function trustedScript(address: URL): string {
-  const folder = new URL('.', document.baseURI).href;
+/** Approves a script URL in the dashboard's own directory. Throws for any other URL. */
+export function trustedScript(url: URL): string {
+  const directory = new URL('.', document.baseURI).href;
   const check = (text: string): string => {
-    if (text.startsWith(folder)) return text;
-    throw new Error(`not a script of this page: ${text}`);
+    if (text.startsWith(directory)) return text;
+    throw new Error(`refusing to load a script from another directory: ${text}`);
   };
-  if (typeof trustedTypes === 'undefined') return check(address.href);
-  return trustedTypes.createPolicy('own-scripts', { createScriptURL: check }).createScriptURL(address.href);
+  if (typeof trustedTypes === 'undefined') return check(url.href);
+  return trustedTypes.createPolicy('own-scripts', { createScriptURL: check }).createScriptURL(url.href);
 }

@@ -1,58 +1,59 @@
 import { ClientError } from '../../../client/client-error.ts';
-import type { RpcMessage, RpcRequest, RpcMethod, RpcMethods } from '../../../embedded/browser/rpc/protocol.ts';
+import type { RpcMessage, RpcMethod, RpcMethods, RpcRequest } from '../../../embedded/browser/rpc/protocol.ts';
 
-/** A port of a worker, or a worker itself. */
+/** A SharedWorker's port, or a dedicated worker. */
 export interface WorkerPort {
   postMessage(message: RpcRequest): void;
   onmessage: ((event: MessageEvent) => void) | null;
 }
 
-interface Settler {
-  readonly resolve: (answered: never) => void;
-  readonly reject: (cause: Error) => void;
+interface PendingCall {
+  resolve(result: RpcMethods[RpcMethod]['result']): void;
+  reject(cause: Error): void;
 }
 
-const lost = (message: string): ClientError => new ClientError('unavailable', message, { status: 0, reason: '' });
+const unavailable = (message: string): ClientError =>
+  new ClientError('unavailable', message, { status: 0, reason: '' });
 
-/** Questions to a worker, each with its answer. The worker may still be loading: it answers when it can. */
+/** The RPC client for the worker that runs the cluster. Calls made while the worker is loading wait for it. */
 export class WorkerClient {
   readonly #port: WorkerPort;
-  readonly #waiting = new Map<number, Settler>();
-  #last = 0;
+  readonly #pending = new Map<number, PendingCall>();
+  #lastId = 0;
   #failure: string | undefined;
-  /** How far the cluster's time is ahead of this computer's. */
+  /** The offset of the cluster's clock from the system clock. */
   aheadMs = 0;
 
   constructor(port: WorkerPort) {
     this.#port = port;
-    port.onmessage = ({ data }) => this.#hear(data as RpcMessage);
+    port.onmessage = ({ data }) => this.#receive(data as RpcMessage);
   }
 
-  /** Rejects with ClientError code `unavailable` if the worker failed. */
-  ask<Word extends RpcMethod>(word: Word, asked: RpcMethods[Word]['asked']): Promise<RpcMethods[Word]['answered']> {
-    if (this.#failure !== undefined) return Promise.reject(lost(this.#failure));
-    const id = ++this.#last;
+  /** Rejects with the ClientError code `unavailable` if the method or the worker fails. */
+  call<Name extends RpcMethod>(method: Name, params: RpcMethods[Name]['params']): Promise<RpcMethods[Name]['result']> {
+    if (this.#failure !== undefined) return Promise.reject(unavailable(this.#failure));
+    const id = ++this.#lastId;
     return new Promise((resolve, reject) => {
-      this.#waiting.set(id, { resolve, reject });
-      this.#port.postMessage({ id, word, asked } as RpcRequest);
+      this.#pending.set(id, { resolve, reject });
+      this.#port.postMessage({ id, method, params });
     });
   }
 
-  /** The worker cannot be loaded, or has crashed: nothing more will come. */
+  /** Rejects all pending and future calls, after the worker has crashed or failed to load. */
   fail(message: string): void {
     this.#failure = message;
-    for (const { reject } of this.#waiting.values()) reject(lost(message));
-    this.#waiting.clear();
+    for (const pending of this.#pending.values()) pending.reject(unavailable(message));
+    this.#pending.clear();
   }
 
-  #hear(answer: RpcMessage): void {
-    if ('aheadMs' in answer) {
-      this.aheadMs = answer.aheadMs;
+  #receive(message: RpcMessage): void {
+    if ('aheadMs' in message) {
+      this.aheadMs = message.aheadMs;
       return;
     }
-    const settler = this.#waiting.get(answer.id);
-    this.#waiting.delete(answer.id);
-    if ('failure' in answer) settler?.reject(lost(answer.failure));
-    else settler?.resolve(answer.answered as never);
+    const pending = this.#pending.get(message.id);
+    this.#pending.delete(message.id);
+    if ('error' in message) pending?.reject(unavailable(message.error));
+    else pending?.resolve(message.result);
   }
 }

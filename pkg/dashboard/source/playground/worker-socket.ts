@@ -3,7 +3,7 @@ import type { BrowserSocket } from '../browser-transport.ts';
 
 const encoder = new TextEncoder();
 
-/** What a WebSocket to an API server says, from an ordinary answer: each line of a watch, or the bytes of a log. */
+/** Emulates the WebSocket of a watch or log request on top of a streamed HTTP response. */
 export class WorkerSocket implements BrowserSocket {
   binaryType: BrowserSocket['binaryType'] = 'blob';
   onopen: BrowserSocket['onopen'] = null;
@@ -13,7 +13,7 @@ export class WorkerSocket implements BrowserSocket {
 
   constructor(transport: Transport, path: string, protocol: string) {
     this.#read(transport, path, protocol.startsWith('binary'))
-      // Why a connection broke is not told by a WebSocket either.
+      // Like a real WebSocket, report only that the connection closed.
       .catch(() => undefined)
       .finally(() => this.onclose?.(new Event('close') as never));
   }
@@ -22,25 +22,25 @@ export class WorkerSocket implements BrowserSocket {
     this.#stop.abort();
   }
 
-  async #read(transport: Transport, path: string, bytes: boolean): Promise<void> {
+  async #read(transport: Transport, path: string, isBinary: boolean): Promise<void> {
     const { signal } = this.#stop;
     const { status, body } = await transport.send({ method: 'GET', path, headers: {}, signal });
-    // It closes without having been open.
+    // A rejected request closes the socket without opening it.
     if (status !== 200) return;
     this.onopen?.(new Event('open'));
     let rest = '';
     for await (const part of body) {
-      if (bytes) {
-        this.#tell(encoder.encode(part).buffer);
+      if (isBinary) {
+        this.#emit(encoder.encode(part).buffer);
         continue;
       }
       const lines = (rest + part).split('\n');
       rest = lines.pop() ?? '';
-      for (const line of lines) this.#tell(line);
+      for (const line of lines) this.#emit(line);
     }
   }
 
-  #tell(data: string | ArrayBuffer): void {
+  #emit(data: string | ArrayBuffer): void {
     if (!this.#stop.signal.aborted) this.onmessage?.(new MessageEvent('message', { data }));
   }
 }

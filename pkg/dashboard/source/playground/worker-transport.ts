@@ -4,34 +4,34 @@ import { ContainerSocket } from './container-socket.ts';
 import type { WorkerClient } from './worker-client.ts';
 import { WorkerSocket } from './worker-socket.ts';
 
-/** Requests to the API server in a worker of this page's browser. */
+/** Sends requests to the API server in the playground's worker. */
 export class WorkerTransport implements BrowserTransport {
-  readonly #line: WorkerClient;
-  #last = 0;
+  readonly #worker: WorkerClient;
+  #lastStream = 0;
 
-  constructor(line: WorkerClient) {
-    this.#line = line;
+  constructor(worker: WorkerClient) {
+    this.#worker = worker;
   }
 
   get aheadMs(): number {
-    return this.#line.aheadMs;
+    return this.#worker.aheadMs;
   }
 
-  async send({ signal, ...asked }: TransportRequest): Promise<TransportResponse> {
+  async send({ signal, ...request }: TransportRequest): Promise<TransportResponse> {
     signal.throwIfAborted();
-    const request = ++this.#last;
+    const stream = ++this.#lastStream;
     const cancel = (): void => {
       signal.removeEventListener('abort', cancel);
-      // A worker that has failed has cancelled everything.
-      this.#line.ask('cancel', { request }).catch(() => undefined);
+      // If the worker has failed, there is nothing left to cancel.
+      this.#worker.call('cancel', { stream }).catch(() => undefined);
     };
     signal.addEventListener('abort', cancel, { once: true });
-    const orReason = (cause: unknown): never => {
+    const rethrow = (cause: unknown): never => {
       signal.removeEventListener('abort', cancel);
       throw signal.aborted ? signal.reason : cause;
     };
-    const { status, headers } = await this.#line.ask('send', { request, ...asked }).catch(orReason);
-    const next = (): Promise<string | undefined> => this.#line.ask('more', { request }).catch(orReason);
+    const { status, headers } = await this.#worker.call('request', { stream, ...request }).catch(rethrow);
+    const next = (): Promise<string | undefined> => this.#worker.call('readBody', { stream }).catch(rethrow);
     async function* read(): AsyncGenerator<string> {
       try {
         for (let part = await next(); part !== undefined; part = await next()) yield part;
@@ -44,11 +44,11 @@ export class WorkerTransport implements BrowserTransport {
 
   openSocket(path: string, protocol: string): BrowserSocket {
     return /\/(?:exec|attach)\?/.test(path)
-      ? new ContainerSocket(this.#line, ++this.#last, path)
+      ? new ContainerSocket(this.#worker, ++this.#lastStream, path)
       : new WorkerSocket(this, path, protocol);
   }
 
   close(): void {
-    // Each request ends by its own signal.
+    // Requests are canceled through their signals.
   }
 }

@@ -18,13 +18,14 @@ import { createWorkerContext, type WorkerContext } from '../../../embedded/brows
 
 const namespace = 'default';
 const hourMs = 3_600_000;
+const entry = (name: string): string => path.join(__dirname, '../../../embedded/browser', name);
 let script = '';
 const workers: WorkerContext[] = [];
 
-// Node counts listeners, browsers do not.
+// Node.js warns about many event listeners; browsers do not.
 beforeAll(async () => {
   setMaxListeners(0);
-  script = await bundleForBrowser(path.join(__dirname, '../../../embedded/browser/worker.ts'));
+  script = await bundleForBrowser(entry('worker.ts'));
 }, 60_000);
 afterAll(async () => {
   setMaxListeners(10);
@@ -32,7 +33,7 @@ afterAll(async () => {
   await stop();
 });
 
-/** Runs the site's own worker, and returns a page's line to it. `hash` is what stands behind its address. */
+/** Runs the playground's worker script and returns a client. `hash` is the fragment of the worker's URL. */
 function startWorker(hash = '', more: object = {}, text = script): WorkerClient {
   const port: WorkerPort = {
     onmessage: null,
@@ -50,10 +51,10 @@ function startWorker(hash = '', more: object = {}, text = script): WorkerClient 
   return new WorkerClient(port);
 }
 
-const clientOf = (line: WorkerClient): ApiClient =>
+const clientOf = (worker: WorkerClient): ApiClient =>
   new ApiClient(
     { server: 'https://tab' },
-    new WorkerTransport(line),
+    new WorkerTransport(worker),
     { token: () => undefined },
     { clock: new SystemClock() },
   );
@@ -72,18 +73,18 @@ async function createWeb(client: ApiClient, replicas: number): Promise<void> {
     if (object.status?.availableReplicas === replicas) return;
 }
 
-test('a page asks its worker before there is a cluster, moves its time, and gives it away in a link', async () => {
-  const line = startWorker();
-  const client = clientOf(line);
+test('queues requests during startup, advances the clock, and shares the cluster in a link', async () => {
+  const worker = startWorker();
+  const client = clientOf(worker);
   await createWeb(client, 3);
 
-  const before = Date.now() + line.aheadMs;
-  await line.ask('advance', { ms: hourMs });
-  expect(Date.now() + line.aheadMs - before).toBeGreaterThanOrEqual(hourMs - 1);
+  const before = Date.now() + worker.aheadMs;
+  await worker.call('advance', { ms: hourMs });
+  expect(Date.now() + worker.aheadMs - before).toBeGreaterThanOrEqual(hourMs - 1);
 
-  const link = await line.ask('link', undefined);
+  const link = await worker.call('link', undefined);
   expect(link).toMatch(/^1\.[\w-]+$/);
-  // Programs that people send links with take this many letters.
+  // Links must stay short enough for chat and mail applications.
   expect(link.length).toBeLessThan(5000);
   const other = startWorker(`#${link}`);
   const [here, there] = await Promise.all([client, clientOf(other)].map((one) => one.list(pods, { namespace })));
@@ -92,33 +93,33 @@ test('a page asks its worker before there is a cluster, moves its time, and give
   expect(there?.items.map(({ metadata }) => metadata.uid)).toEqual(uids);
   expect(other.aheadMs).toBeGreaterThan(hourMs / 2);
 
-  await line.ask('startOver', undefined);
+  await worker.call('reset', undefined);
   expect((await client.list(pods, { namespace })).items).toEqual([]);
-  // The other one is another cluster.
+  // The shared cluster is independent.
   expect((await clientOf(other).list(pods, { namespace })).items).toHaveLength(3);
 }, 120_000);
 
-test('a watch by a socket hears each event, until the page closes it', async () => {
-  const line = startWorker();
-  const transport = new WorkerTransport(line);
+test('streams watch events until the client closes the socket', async () => {
+  const worker = startWorker();
+  const transport = new WorkerTransport(worker);
   const stop = new AbortController();
-  const heard: string[] = [];
+  const events: string[] = [];
   const watching = watchBySocket(
     transport,
     '/api/v1/nodes?watch=1',
     ({ type, object }) => {
-      heard.push(`${type} ${object.metadata.name}`);
-      if (heard.length === 3) stop.abort();
+      events.push(`${type} ${object.metadata.name}`);
+      if (events.length === 3) stop.abort();
     },
     stop.signal,
   );
   await watching;
-  expect(heard.sort()).toEqual(['ADDED node-1', 'ADDED node-2', 'ADDED node-3']);
+  expect(events.sort()).toEqual(['ADDED node-1', 'ADDED node-2', 'ADDED node-3']);
 }, 120_000);
 
-/** Types a command with kubectl, and returns what it printed. `input` is for a container. */
-async function kubectl(line: WorkerClient, words: string, input: readonly string[] = []): Promise<string> {
-  const transport = new WorkerTransport(line);
+/** Runs kubectl and returns its output. `input` is sent to the container's stdin. */
+async function kubectl(worker: WorkerClient, command: string, input: readonly string[] = []): Promise<string> {
+  const transport = new WorkerTransport(worker);
   let printed = '';
   const print = (text: string): void => void (printed += text);
   async function* typed(): AsyncGenerator<Uint8Array> {
@@ -136,35 +137,35 @@ async function kubectl(line: WorkerClient, words: string, input: readonly string
     takeOver: () => () => undefined,
     openSocket: (path, protocol, signal) => openMessageSocket(transport, path, protocol, signal),
   };
-  await runKubectl(words.split(' '), terminal, new AbortController().signal);
+  await runKubectl(command.split(' '), terminal, new AbortController().signal);
   return printed;
 }
 
-test('somebody looks into a container, and talks with a shell in it', async () => {
-  const line = startWorker();
-  await createWeb(clientOf(line), 1);
-  expect(await kubectl(line, 'logs deploy/web')).toContain('ready for connections');
-  expect(await kubectl(line, 'exec deploy/web -- cat /etc/hostname')).toMatch(/^web-[\w-]+\n$/);
-  const talked = await kubectl(line, 'exec -it deploy/web -- sh', ['echo $((6 * 7))\r', 'exit 3\r']);
-  expect(talked.replaceAll('\r', '')).toBe(
+test('supports logs, exec and interactive shells', async () => {
+  const worker = startWorker();
+  await createWeb(clientOf(worker), 1);
+  expect(await kubectl(worker, 'logs deploy/web')).toContain('ready for connections');
+  expect(await kubectl(worker, 'exec deploy/web -- cat /etc/hostname')).toMatch(/^web-[\w-]+\n$/);
+  const session = await kubectl(worker, 'exec -it deploy/web -- sh', ['echo $((6 * 7))\r', 'exit 3\r']);
+  expect(session.replaceAll('\r', '')).toBe(
     '/ # echo $((6 * 7))\n42\n/ # exit 3\ncommand terminated with exit code 3\n',
   );
-  expect(await kubectl(line, 'exec deploy/web -- nonsense')).toContain('executable file not found in $PATH');
-  expect(await kubectl(line, 'get --raw /api/v1/namespaces/default/services/none/proxy/')).toContain('not found');
+  expect(await kubectl(worker, 'exec deploy/web -- nonsense')).toContain('executable file not found in $PATH');
+  expect(await kubectl(worker, 'get --raw /api/v1/namespaces/default/services/none/proxy/')).toContain('not found');
 }, 120_000);
 
-/** What a browser has kept from when pods ran without containers: a Deployment, a Service, a Job and a ConfigMap. */
+/** A link from a version with fake nodes. It holds a Deployment, a Service, a Job and a ConfigMap. */
 const olderState = readFileSync(path.join(__dirname, 'testdata/link-with-fake-nodes.txt'), 'utf8').trim();
 
-test('a cluster from before containers played opens whole, and its containers live', async () => {
-  const line = startWorker(`#${olderState}`);
-  const client = clientOf(line);
+test('opens a link from a version with fake nodes, and starts its containers', async () => {
+  const worker = startWorker(`#${olderState}`);
+  const client = clientOf(worker);
   const { items } = await client.list(pods, { namespace });
   expect(items.map(({ status }) => status?.phase).sort()).toEqual(['Running', 'Running', 'Running', 'Succeeded']);
   const uids = new Set(items.map(({ metadata }) => metadata.uid));
-  expect(await kubectl(line, 'exec deploy/web -- curl -s http://web')).toContain('Welcome to nginx!');
-  expect(await kubectl(line, 'get nodes --no-headers')).toMatch(/(node-\d +Ready +<none> +\S+ +v1[^]*){3}/);
-  await line.ask('advance', { ms: hourMs });
+  expect(await kubectl(worker, 'exec deploy/web -- curl -s http://web')).toContain('Welcome to nginx!');
+  expect(await kubectl(worker, 'get nodes --no-headers')).toMatch(/(node-\d +Ready +<none> +\S+ +v1[^]*){3}/);
+  await worker.call('advance', { ms: hourMs });
   const later = await client.list(pods, { namespace });
   expect(later.items.map(({ metadata }) => uids.has(metadata.uid))).toEqual([true, true, true, true]);
   expect(later.items.flatMap(({ status }) => status?.containerStatuses?.map((one) => one.restartCount))).toEqual([
@@ -172,14 +173,14 @@ test('a cluster from before containers played opens whole, and its containers li
   ]);
 }, 120_000);
 
-test('a link that holds no cluster says so to each question', async () => {
-  await expect(startWorker('#2.abc').ask('ready', undefined)).rejects.toThrow('for a later version');
-  await expect(startWorker('#1.abc').ask('ready', undefined)).rejects.toThrow('in this link cannot be read');
+test('rejects all calls if the link is invalid', async () => {
+  await expect(startWorker('#2.abc').call('ready', undefined)).rejects.toThrow('by a later version');
+  await expect(startWorker('#1.abc').call('ready', undefined)).rejects.toThrow('in this link cannot be read');
 }, 120_000);
 
 const shop = '/api/v1/namespaces/shop';
 
-test('the next worker has what the browser kept', async () => {
+test('restores the cluster from IndexedDB', async () => {
   const reuse = new Map<string, unknown>();
   const start = (): ApiClient => clientOf(startWorker('', { indexedDB: memoryDatabases(reuse) }));
   await start().raw('POST', '/api/v1/namespaces', { metadata: { name: 'shop' } });
@@ -189,7 +190,7 @@ test('the next worker has what the browser kept', async () => {
   expect(await start().raw('GET', shop)).toMatchObject({ status: { phase: 'Active' } });
 }, 120_000);
 
-test('what a worker cannot read is set aside for a later version', async () => {
+test('backs up a saved state that it cannot read', async () => {
   const broken = { nowMs: 0, resources: [{ resource: { prefix: '/registry/pods', namespaced: true }, objects: [{}] }] };
   const reuse = new Map<string, unknown>([['cluster', broken]]);
   const client = clientOf(startWorker('', { indexedDB: memoryDatabases(reuse) }));
@@ -197,26 +198,25 @@ test('what a worker cannot read is set aside for a later version', async () => {
   expect(reuse.get('unread')).toEqual(broken);
 }, 120_000);
 
-test('what is seldom needed comes with the first request for it', async () => {
-  const entry = (name: string): string => path.join(__dirname, name);
+test('loads the YAML parser and the regular expression engine on first use', async () => {
   const names = { schemaDocs: 'schema-docs.js', yaml: 'yaml.js', re2js: 're2js.js' };
   const text = await bundleForBrowser(entry('worker.ts'), names);
   const loaded: string[] = [];
   const parts = new Map<string, string>();
   for (const name of Object.values(names))
-    parts.set(name, await bundleForBrowser(entry(`apart/${name.replace('.js', '.ts')}`)));
+    parts.set(name, await bundleForBrowser(entry(`lazy/${name.replace('.js', '.ts')}`)));
   const importScripts = (name: string): void => {
     loaded.push(name);
     vm.runInContext(parts.get(name) ?? '', workers.at(-1)?.context as vm.Context);
   };
-  const line = startWorker('', { importScripts }, text);
-  await line.ask('ready', undefined);
-  await createWeb(clientOf(line), 1);
+  const worker = startWorker('', { importScripts }, text);
+  await worker.call('ready', undefined);
+  await createWeb(clientOf(worker), 1);
   expect(loaded).toEqual([]);
   const send = async (type: string, at: string, body: string): Promise<number> => {
     const headers = { 'content-type': `application/${type}` };
-    const asked = { method: 'POST', path: at, headers, body, signal: new AbortController().signal };
-    return (await new WorkerTransport(line).send(asked)).status;
+    const request = { method: 'POST', path: at, headers, body, signal: new AbortController().signal };
+    return (await new WorkerTransport(worker).send(request)).status;
   };
   expect(await send('yaml', '/api/v1/namespaces', 'metadata:\n  name: shop\n')).toBe(201);
   expect(loaded).toEqual(['yaml.js']);

@@ -3,118 +3,122 @@ import type { WorkerClient } from '../../source/playground/worker-client.ts';
 import type { Language, Text } from '../../model/language.ts';
 import { Icon } from '../icon.tsx';
 import type { Store } from '../store.ts';
-import { linkTo } from './linked-cluster.ts';
+import { linkTo } from './shared-link.ts';
 
 const hourMs = 3_600_000;
 
-/** Programs that people write to one another with cut longer addresses, or take them for something else. */
-const lettersMax = 8000;
+/** Chat and mail applications may truncate longer URLs. */
+const linkLengthMax = 8000;
 
-const words = {
+const labels = {
   title: { en: 'This cluster', ko: '이 클러스터' },
-  hour: { en: 'An hour later', ko: '한 시간 뒤' },
-  day: { en: 'A day later', ko: '하루 뒤' },
-  link: { en: 'Link to this state', ko: '이 상태의 링크' },
+  hour: { en: 'Skip ahead 1 hour', ko: '1시간 건너뛰기' },
+  day: { en: 'Skip ahead 1 day', ko: '1일 건너뛰기' },
+  link: { en: 'Share a link', ko: '링크 공유' },
   copy: { en: 'Copy', ko: '복사' },
   copied: { en: 'Copied', ko: '복사됨' },
-  whole: {
-    en: 'It holds all that was made here, Secrets too.',
-    ko: '여기서 만든 모든 것이 들어 있습니다. 시크릿도 포함됩니다.',
+  contents: {
+    en: 'The link contains every object in the cluster, including Secrets.',
+    ko: '링크에는 시크릿을 포함한 클러스터의 모든 오브젝트가 들어 있습니다.',
   },
-  long: { en: 'Some programs cut links as long as this one.', ko: '이렇게 긴 링크는 일부 프로그램에서 잘립니다.' },
-  over: { en: 'Start over', ko: '처음부터 다시' },
-  sure: { en: 'Delete everything?', ko: '모두 삭제할까요?' },
+  long: { en: 'Some applications truncate links of this length.', ko: '이렇게 긴 링크는 일부 프로그램에서 잘립니다.' },
+  reset: { en: 'Reset cluster', ko: '클러스터 초기화' },
+  confirmReset: { en: 'Delete everything?', ko: '모두 삭제할까요?' },
 } as const satisfies Readonly<Record<string, Text>>;
 
-const dateTextOf = (language: Language): Intl.DateTimeFormat =>
+const dateFormat = (language: Language): Intl.DateTimeFormat =>
   new Intl.DateTimeFormat(language, { dateStyle: 'full', timeStyle: 'short' });
-const dateTexts: Readonly<Record<Language, Intl.DateTimeFormat>> = { en: dateTextOf('en'), ko: dateTextOf('ko') };
+const dateFormats: Readonly<Record<Language, Intl.DateTimeFormat>> = { en: dateFormat('en'), ko: dateFormat('ko') };
 
-function Link({ store, address }: { readonly store: Store; readonly address: string }) {
+function Link({ store, url }: { readonly store: Store; readonly url: string }) {
   const [copied, setCopied] = useState(false);
   const field = useRef<HTMLInputElement>(null);
-  useEffect(() => field.current?.select(), [address]);
+  useEffect(() => field.current?.select(), [url]);
   const copy = (): void => {
-    // Without HTTPS, browsers have no clipboard; the text is selected.
+    // Insecure contexts have no clipboard API, so select the text as a fallback.
     field.current?.select();
-    void navigator.clipboard?.writeText(address).then(() => setCopied(true));
+    void navigator.clipboard?.writeText(url).then(() => setCopied(true));
   };
   return (
     <div class="link">
-      <input ref={field} readOnly value={address} aria-label={store.t(words.link)} />
+      <input ref={field} readOnly value={url} aria-label={store.t(labels.link)} />
       <button class="primary" onClick={copy}>
-        {store.t(copied ? words.copied : words.copy)}
+        {store.t(copied ? labels.copied : labels.copy)}
       </button>
       <p>
-        {store.t(words.whole)} {address.length > lettersMax && store.t(words.long)}
+        {store.t(labels.contents)} {url.length > linkLengthMax && store.t(labels.long)}
       </p>
     </div>
   );
 }
 
-/** What only a cluster in a tab can do: jump in time, become a link, and begin anew. */
-export function ClusterMenu({ store, line }: { readonly store: Store; readonly line: WorkerClient }) {
+/** The playground's menu: skip ahead in time, share a link, or reset the cluster. */
+export function ClusterMenu({ store, worker }: { readonly store: Store; readonly worker: WorkerClient }) {
   const [busy, setBusy] = useState(false);
-  const [asked, setAsked] = useState(false);
-  const [address, setAddress] = useState<string>();
-  const [problem, setProblem] = useState<string>();
+  const [confirming, setConfirming] = useState(false);
+  const [url, setUrl] = useState<string>();
+  const [error, setError] = useState<string>();
   const menu = useRef<HTMLDetailsElement>(null);
   useEffect(() => {
-    line.ask('ready', undefined).catch((cause: Error) => setProblem(cause.message));
-  }, [line]);
-  const work = (start: () => Promise<unknown>) => (): void => {
+    worker.call('ready', undefined).catch((cause: Error) => setError(cause.message));
+  }, [worker]);
+  const action = (start: () => Promise<unknown>) => (): void => {
     setBusy(true);
-    setAsked(false);
-    setProblem(undefined);
+    setConfirming(false);
+    setError(undefined);
     start()
-      .catch((cause: Error) => setProblem(cause.message))
+      .catch((cause: Error) => setError(cause.message))
       .finally(() => setBusy(false));
   };
   const advance = (ms: number) =>
-    work(async () => {
+    action(async () => {
       store.update({ time: undefined });
-      await line.ask('advance', { ms });
+      await worker.call('advance', { ms });
     });
   const close = (): void => {
     if (menu.current !== null) menu.current.open = false;
-    setAsked(false);
-    setAddress(undefined);
+    setConfirming(false);
+    setUrl(undefined);
   };
   useEffect(() => {
-    const leave = ({ target }: Event): void => {
+    const closeIfOutside = ({ target }: Event): void => {
       if (menu.current?.open === true && !menu.current.contains(target as Node)) close();
     };
-    for (const event of ['pointerdown', 'focusin']) document.addEventListener(event, leave);
+    for (const event of ['pointerdown', 'focusin']) document.addEventListener(event, closeIfOutside);
     return () => {
-      for (const event of ['pointerdown', 'focusin']) document.removeEventListener(event, leave);
+      for (const event of ['pointerdown', 'focusin']) document.removeEventListener(event, closeIfOutside);
     };
   }, []);
-  const startOver = work(async () => {
-    await line.ask('startOver', undefined);
+  const reset = action(async () => {
+    await worker.call('reset', undefined);
     close();
   });
   return (
-    <details class="tab-menu" ref={menu} onKeyDown={({ key }) => key === 'Escape' && close()}>
+    <details class="cluster-menu" ref={menu} onKeyDown={({ key }) => key === 'Escape' && close()}>
       <summary class="tool">
         <Icon name="clock" />
-        <span>{store.t(words.title)}</span>
+        <span>{store.t(labels.title)}</span>
       </summary>
       <div>
-        <p>{dateTexts[store.state.language].format(store.source.now())}</p>
+        <p>{dateFormats[store.state.language].format(store.source.now())}</p>
         <button disabled={busy} onClick={advance(hourMs)}>
-          {store.t(words.hour)}
+          {store.t(labels.hour)}
         </button>
         <button disabled={busy} onClick={advance(24 * hourMs)}>
-          {store.t(words.day)}
+          {store.t(labels.day)}
         </button>
-        <button disabled={busy} onClick={work(async () => setAddress(linkTo(await line.ask('link', undefined))))}>
-          {store.t(words.link)}
+        <button disabled={busy} onClick={action(async () => setUrl(linkTo(await worker.call('link', undefined))))}>
+          {store.t(labels.link)}
         </button>
-        {address !== undefined && <Link store={store} address={address} />}
-        <button disabled={busy} class={asked ? 'bad' : ''} onClick={asked ? startOver : () => setAsked(true)}>
-          {store.t(asked ? words.sure : words.over)}
+        {url !== undefined && <Link store={store} url={url} />}
+        <button
+          disabled={busy}
+          class={confirming ? 'bad' : ''}
+          onClick={confirming ? reset : () => setConfirming(true)}
+        >
+          {store.t(confirming ? labels.confirmReset : labels.reset)}
         </button>
-        {problem !== undefined && <p role="alert">{problem}</p>}
+        {error !== undefined && <p role="alert">{error}</p>}
       </div>
     </details>
   );

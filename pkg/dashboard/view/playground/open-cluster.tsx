@@ -3,33 +3,33 @@ import { trustedScript } from '../../source/playground/trusted-script.ts';
 import { WorkerTransport } from '../../source/playground/worker-transport.ts';
 import { preloadEverything } from '../preload.ts';
 import type { Store } from '../store.ts';
-import { linkedCluster } from './linked-cluster.ts';
+import { linkedCluster } from './shared-link.ts';
 import { ClusterMenu } from './cluster-menu.tsx';
 
-/** The first command, and what it loads, has the line for itself: a browser that keeps the page loads all of it. */
-const firstCommandMs = 5000;
+/** The service worker downloads the whole site. Delay it, so that it does not slow down the first command. */
+const serviceWorkerDelayMs = 5000;
 
-/** The cluster in a worker of this browser: the way to it, and what one can do with it beyond what every cluster can. */
-export function openCluster(worker: string) {
-  const script = new URL(worker, document.baseURI);
+/** Starts the playground's cluster, and returns its transport and its menu. */
+export function openCluster(workerFile: string) {
+  const script = new URL(workerFile, document.baseURI);
   script.hash = linkedCluster() ?? '';
-  const line = openWorker(script);
-  // Without HTTPS, browsers keep no pages.
-  const keepPage = (): void => {
+  const worker = openWorker(script);
+  // Service workers are available only in secure contexts.
+  const cacheForOfflineUse = (): void => {
     const address = trustedScript(new URL('offline.js', document.baseURI));
     void navigator.serviceWorker?.register(address).catch(() => undefined);
   };
-  line.ask('ready', undefined).then(
+  worker.call('ready', undefined).then(
     () => {
-      // The terminal is open: its kubectl should be there before somebody has typed a line.
+      // The terminal is open, so load kubectl before the user has typed a command.
       preloadEverything().catch(() => undefined);
-      setTimeout(keepPage, firstCommandMs);
+      setTimeout(cacheForOfflineUse, serviceWorkerDelayMs);
     },
-    // The menu says why there is no cluster.
+    // The cluster menu shows the error.
     () => undefined,
   );
   return {
-    transport: new WorkerTransport(line),
-    tools: ({ store }: { readonly store: Store }) => <ClusterMenu store={store} line={line} />,
+    transport: new WorkerTransport(worker),
+    tools: ({ store }: { readonly store: Store }) => <ClusterMenu store={store} worker={worker} />,
   };
 }

@@ -1,6 +1,6 @@
-/** What the page and the worker that holds its cluster say to each other. Everything survives `postMessage`. */
+/** The RPC protocol between the dashboard and the worker that runs the cluster. All values are structured-cloneable. */
 
-/** Headers that somebody on the page reads. A worker's answer has no others. */
+/** The response headers that the worker forwards. */
 export const forwardedHeaders = ['content-type', 'date', 'retry-after', 'warning'] as const;
 
 export interface ResponseHead {
@@ -8,55 +8,56 @@ export interface ResponseHead {
   readonly headers: Readonly<Partial<Record<string, readonly string[]>>>;
 }
 
-/** Each question by its name: what is asked, and what is answered. */
+interface Method<Params, Result> {
+  readonly params: Params;
+  readonly result: Result;
+}
+
+/** Identifies an open request or stream. The client chooses the ID. */
+interface StreamId {
+  readonly stream: number;
+}
+
+interface RequestHead extends StreamId {
+  readonly method: string;
+  readonly path: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body?: string | undefined;
+}
+
 export interface RpcMethods {
-  /** Starts an HTTP request. Its number is chosen by the page. */
-  readonly send: {
-    readonly requested: {
-      readonly request: number;
-      readonly method: string;
-      readonly path: string;
-      readonly headers: Readonly<Record<string, string>>;
-      readonly body?: string | undefined;
-    };
-    readonly answered: ResponseHead;
-  };
-  /** The next part of the answer's body; undefined at its end. Nothing is sent that was not asked for. */
-  readonly more: { readonly requested: { readonly request: number }; readonly answered: string | undefined };
-  /** Joins the page with a container, as a WebSocket for `exec` and `attach` does. Fails with the reason if it may not. */
-  readonly join: { readonly requested: { readonly request: number; readonly path: string }; readonly answered: void };
-  /** The next message of a joined container; undefined at its end. */
-  readonly hear: { readonly requested: { readonly request: number }; readonly answered: Uint8Array | undefined };
-  /** A message to a joined container. */
-  readonly tell: {
-    readonly requested: { readonly request: number; readonly message: Uint8Array };
-    readonly answered: void;
-  };
-  /** The request, or the joined container, is not wanted any more. */
-  readonly cancel: { readonly requested: { readonly request: number }; readonly answered: void };
-  /** Resolves when there is a cluster. */
-  readonly ready: { readonly requested: undefined; readonly answered: void };
-  /** Moves the cluster's time on, and all that happens meanwhile. */
-  readonly advance: { readonly requested: { readonly ms: number }; readonly answered: void };
-  /** The cluster's state, as a text for an address. */
-  readonly link: { readonly requested: undefined; readonly answered: string };
-  readonly reset: { readonly requested: undefined; readonly answered: void };
-  /** The page holds this lock of the browser as long as it is open. */
-  readonly here: { readonly requested: { readonly lock: string }; readonly answered: void };
+  /** Sends an HTTP request to the API server. */
+  readonly request: Method<RequestHead, ResponseHead>;
+  /** Reads the next chunk of a response body, or undefined at its end. Pulling chunks provides backpressure. */
+  readonly readBody: Method<StreamId, string | undefined>;
+  /** Opens an `exec` or `attach` stream. Fails if the user is not authorized. */
+  readonly openSocket: Method<StreamId & { readonly path: string }, void>;
+  /** Reads the next message of an `exec` or `attach` stream, or undefined when it has closed. */
+  readonly readSocket: Method<StreamId, Uint8Array | undefined>;
+  readonly writeSocket: Method<StreamId & { readonly message: Uint8Array }, void>;
+  /** Cancels a request or closes a stream. */
+  readonly cancel: Method<StreamId, void>;
+  /** Resolves when the cluster has started. */
+  readonly ready: Method<undefined, void>;
+  /** Moves the cluster's clock ahead. */
+  readonly advance: Method<{ readonly ms: number }, void>;
+  /** Returns the cluster's state, encoded for a shared link. */
+  readonly link: Method<undefined, string>;
+  readonly reset: Method<undefined, void>;
+  /** Names a Web Lock that the client holds until its tab closes. The worker then cancels the client's streams. */
+  readonly cancelOnLockRelease: Method<{ readonly lock: string }, void>;
 }
 
 export type RpcMethod = keyof RpcMethods;
 
-export type RpcRequest = {
-  readonly [Word in RpcMethod]: {
-    readonly id: number;
-    readonly word: Word;
-    readonly requested: RpcMethods[Word]['asked'];
-  };
-}[RpcMethod];
+export interface RpcRequest<Name extends RpcMethod = RpcMethod> {
+  readonly id: number;
+  readonly method: Name;
+  readonly params: RpcMethods[Name]['params'];
+}
 
-/** The answer to the question of this number, or how far the cluster's time is ahead of the computer's from now on. */
+/** A response, or a notification of the cluster clock's offset from the system clock. */
 export type RpcMessage =
-  | { readonly aheadMs: number }
-  | { readonly id: number; readonly answered: RpcMethods[RpcMethod]['answered'] }
-  | { readonly id: number; readonly failure: string };
+  | { readonly id: number; readonly result: RpcMethods[RpcMethod]['result'] }
+  | { readonly id: number; readonly error: string }
+  | { readonly aheadMs: number };
