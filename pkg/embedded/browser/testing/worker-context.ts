@@ -19,7 +19,7 @@ const workerGlobals = {
   clearTimeout,
   console,
   // Insecure contexts have only getRandomValues.
-  crypto: { getRandomValues: (bytes: Uint8Array) => crypto.getRandomValues(bytes) },
+  crypto: { getRandomValues: (bytes: Uint8Array<ArrayBuffer>) => crypto.getRandomValues(bytes) },
   performance,
   queueMicrotask,
   // A worker's timers must not keep the test process alive.
