@@ -48,7 +48,7 @@ test('a test that fails leaves what the cluster did since it began, and says how
   );
   const error = await failing().catch((err: unknown) => err as Error);
   const file = path.join(folder, 'shop-a-pod-gets-a-node.json.gz');
-  const words = `expected 2, got 1\n\nSee what the cluster did: npx coxswain page '${file}'\n`;
+  const words = `expected 2, got 1\n\nTo inspect the cluster, run: npx coxswain dashboard '${file}'\n`;
   expect(error?.message).toBe(words);
   expect(error?.stack).toContain(words);
 
@@ -75,7 +75,7 @@ test('one that passes leaves nothing, and one that hangs is recorded before its 
   void recordOnFailure(hangs, { folder, title: 'hangs' })();
   await there;
   await plane.reset();
-  expect(String(written.mock.calls.at(-1)?.[0])).toMatch(/^hangs did not end\. See .* npx coxswain page '.*hangs/);
+  expect(String(written.mock.calls.at(-1)?.[0])).toMatch(/^hangs did not finish\. To inspect .* npx coxswain dashboard '.*hangs/);
   written.mockRestore();
   expect((await open('hangs.json.gz')).text).toContain('pods/default/slow');
 });

@@ -2,21 +2,21 @@ import type { Transport } from '../client/transport.ts';
 
 export interface JsonResponse<T> {
   readonly status: number;
-  /** A Status if `status` is not 200. */
+  /** A Status object if `status` is not 200. */
   readonly body: T;
-  /** The server's clock, whole seconds. */
+  /** The Date header in milliseconds, with a resolution of one second. */
   readonly date: number | undefined;
 }
 
-/** One GET. Rejects only if there was no answer. */
+/** Sends a GET request. Rejects on network errors, but not on error statuses. */
 export async function getJson<T>(transport: Transport, path: string, signal: AbortSignal): Promise<JsonResponse<T>> {
-  const answer = await transport.send({ method: 'GET', path, headers: { accept: 'application/json' }, signal });
+  const response = await transport.send({ method: 'GET', path, headers: { accept: 'application/json' }, signal });
   let text = '';
-  for await (const part of answer.body) text += part;
-  const date = Date.parse(answer.header('date') ?? '');
-  const isJson = answer.header('content-type')?.startsWith('application/json') === true;
+  for await (const part of response.body) text += part;
+  const date = Date.parse(response.header('date') ?? '');
+  const isJson = response.header('content-type')?.startsWith('application/json') === true;
   return {
-    status: answer.status,
+    status: response.status,
     body: (isJson ? JSON.parse(text) : { message: text }) as T,
     date: Number.isNaN(date) ? undefined : date,
   };

@@ -1,13 +1,13 @@
 import type { Transport } from '../client/transport.ts';
 import { oldestRevision } from './oldest-revision.ts';
 
-/** A server that has forgotten everything before a revision. */
-function serverFrom(first: number): { readonly transport: Transport; readonly asked: number[] } {
-  const asked: number[] = [];
+/** A fake server that has compacted all revisions before `first`. */
+function serverFrom(first: number): { readonly transport: Transport; readonly specChanged: number[] } {
+  const specChanged: number[] = [];
   const transport: Transport = {
     send: ({ path }) => {
       const revision = Number(new URL(path, 'http://server').searchParams.get('resourceVersion'));
-      asked.push(revision);
+      specChanged.push(revision);
       return Promise.resolve({
         status: revision < first ? 410 : 200,
         header: () => undefined,
@@ -19,21 +19,21 @@ function serverFrom(first: number): { readonly transport: Transport; readonly as
     },
     close: () => undefined,
   };
-  return { transport, asked };
+  return { transport, specChanged };
 }
 
 const { signal } = new AbortController();
 
-test('a new cluster remembers everything, and one question tells it', async () => {
-  const { transport, asked } = serverFrom(1);
+test('needs one request if nothing was compacted', async () => {
+  const { transport, specChanged } = serverFrom(1);
   expect(await oldestRevision(transport, 90_000, signal)).toBe(1);
-  expect(asked).toEqual([1]);
+  expect(specChanged).toEqual([1]);
 });
 
-test('an old one is asked some ten times, and the answer is never from what it has forgotten', async () => {
-  const { transport, asked } = serverFrom(61_234);
+test('needs about ten requests after a compaction and never returns a compacted revision', async () => {
+  const { transport, specChanged } = serverFrom(61_234);
   const oldest = await oldestRevision(transport, 90_000, signal);
   expect(oldest).toBeGreaterThanOrEqual(61_234);
   expect(oldest).toBeLessThan(61_234 + 200);
-  expect(asked.length).toBeLessThan(12);
+  expect(specChanged.length).toBeLessThan(12);
 });

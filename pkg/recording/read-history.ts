@@ -10,12 +10,13 @@ import { oldestRevision } from './oldest-revision.ts';
 import { watchedResources } from './watched-resources.ts';
 
 /**
- * A watch that has told all that a list knows may still have objects to tell that came and went. It is over after this time
- * without any, twice: on a busy machine the first is over before what has arrived meanwhile is read.
+ * After a watch has caught up with the list, it may still deliver objects that were created and deleted. It ends after
+ * two idle periods of this length. One is not enough, because on a busy host the timer can fire before pending data is
+ * read.
  */
 const quietMs = 50;
 
-/** For a server whose watches are held back: then the file ends earlier. */
+/** If watches stall for this long, the recording ends early. */
 const deadlineMs = 10_000;
 
 interface List {
@@ -40,8 +41,8 @@ async function list(transport: Transport, resource: Resource, query: string, sig
   return body;
 }
 
-/** What a watch from one revision on still has to tell, until it has reached the present. */
-function untold(resource: Resource, first: List, now: List): Map<ObjectId, number> {
+/** Returns the revision of each object that a watch from `first` must deliver to catch up with `now`. */
+function pendingRevisions(resource: Resource, first: List, now: List): Map<ObjectId, number> {
   const id = (item: ApiObject): ObjectId => idOf(resource.plural, resource.group, item);
   const revisionOf = ({ metadata }: ApiObject): number => Number(metadata.resourceVersion);
   const gone = new Map((first.items ?? []).map((item) => [id(item), 0]));
@@ -63,7 +64,7 @@ async function follow(
   const first = await list(transport, resource, `?resourceVersion=${since}&resourceVersionMatch=Exact`, signal);
   const typed = { apiVersion: group === '' ? version : `${group}/${version}`, kind };
   history.addInitial((first.items ?? []).map((item) => [idOf(plural, group, item), { ...item, ...typed }]));
-  const missing = untold(resource, first, await list(transport, resource, '', signal));
+  const missing = pendingRevisions(resource, first, await list(transport, resource, '', signal));
   const end = linkSignal(signal);
   let quiet: Timer | undefined;
   const wait = (times = 2): void => {
@@ -72,14 +73,14 @@ async function follow(
   };
   const path = `${collectionPath(resource)}?watch=1&resourceVersion=${since}`;
   try {
-    const answer = await transport.send({
+    const response = await transport.send({
       method: 'GET',
       path,
       headers: { accept: 'application/json' },
       signal: end.signal,
     });
     wait();
-    for await (const { type, object } of decodeWatch<ApiObject>(answer.body)) {
+    for await (const { type, object } of decodeWatch<ApiObject>(response.body)) {
       const [id, revision] = [idOf(plural, group, object), Number(object.metadata.resourceVersion)];
       history.add({ revision, id, ...(type !== 'DELETED' && { after: object }) });
       if ((missing.get(id) ?? Infinity) <= revision) missing.delete(id);
@@ -94,12 +95,12 @@ async function follow(
 }
 
 /**
- * Fills an empty history with what a cluster did since a revision, or since the oldest one that it still knows: servers keep
- * every change for some minutes, so that nobody need have listened.
+ * Fills an empty history with the changes since a revision, or since the oldest one that is not compacted. API servers
+ * keep all changes for a few minutes, so no earlier watch is needed.
  */
 export async function readHistory(transport: Transport, history: History, since: number | undefined): Promise<void> {
   const stop = linkSignal();
-  const timer = clock.after(deadlineMs, () => stop.abort(new Error('the cluster told nothing for too long')));
+  const timer = clock.after(deadlineMs, () => stop.abort(new Error("timed out reading the cluster's history")));
   try {
     const { signal } = stop;
     const probe = `/api/v1/namespaces?limit=1&resourceVersion=${since}&resourceVersionMatch=Exact`;

@@ -11,21 +11,21 @@ import { Steps } from './history/steps.ts';
 import { compressRecording } from './compression.ts';
 import { latestRevision, readHistory } from './read-history.ts';
 
-/** A cluster that tests use. */
+/** A cluster that can be recorded. */
 export interface Recordable {
   readonly kubeconfig: string;
 }
 
 export interface RecordOptions {
-  /** What the page calls it; default: the names of its machines. */
+  /** The title shown in the dashboard. Defaults to the node names. */
   readonly title?: string;
-  /** Where it begins; default: at the oldest revision that the server knows. */
+  /** The revision to start from. Defaults to the oldest one that is not compacted. */
   readonly since?: number;
 }
 
 async function withTransport<T>({ kubeconfig }: Recordable, use: (transport: Transport) => Promise<T>): Promise<T> {
   const clock = new SystemClock();
-  const config = parseKubeconfig(kubeconfig, { file: 'of the test' });
+  const config = parseKubeconfig(kubeconfig, { file: 'test cluster' });
   const transport = new TlsTransport(config, new CredentialFiles(config, clock), clock);
   try {
     return await use(transport);
@@ -34,69 +34,69 @@ async function withTransport<T>({ kubeconfig }: Recordable, use: (transport: Tra
   }
 }
 
-/** Writes what a cluster did to a file, which `coxswain page FILE` opens. */
+/** Writes the recent changes of a cluster to a file. Open it with `coxswain dashboard FILE`. */
 export async function recordCluster(cluster: Recordable, file: string, options: RecordOptions = {}): Promise<void> {
   const history = new History();
   await withTransport(cluster, (transport) => readHistory(transport, history, options.since));
-  // By the cluster's own clock, which may be a virtual one.
+  // Use the cluster's clock, which may be virtual.
   const savedAt = (history.changes.at(-1)?.at ?? Date.now()) + 1000;
   const text = recordingText(history, new Steps(), { title: options.title ?? '', savedAt });
   await mkdir(path.dirname(path.resolve(file)), { recursive: true });
   await writeFile(file, await compressRecording(text));
 }
 
-/** Clusters that run. */
+/** The running clusters of this process. */
 const running = new Set<Recordable>();
 
-interface Begun {
+interface RunningTest {
   readonly title: string;
   readonly folder: string;
   readonly since: ReadonlyMap<Recordable, number>;
 }
 
-/** Tests that have begun and not ended: one that a runner has given up never does. */
-const begun = new Set<Begun>();
+/** Tests that have started and not finished. A test that timed out stays here. */
+const runningTests = new Set<RunningTest>();
 
 const fileNameMax = 80;
 
-function fileOf({ title, folder }: Begun, number: number): string {
+function fileOf({ title, folder }: RunningTest, number: number): string {
   const name = title.replaceAll(/[^\p{L}\p{N}]+/gu, '-').replaceAll(/^-|-$/g, '');
   return path.join(folder, `${name.slice(0, fileNameMax) || 'test'}${number === 0 ? '' : `-${number + 1}`}.json.gz`);
 }
 
-/** Returns how to open what was recorded. */
-async function recordTest(test: Begun): Promise<string> {
+/** Records all clusters of a test and returns a message that says how to open the files. */
+async function recordTest(test: RunningTest): Promise<string> {
   const lines: string[] = [];
   for (const [cluster, since] of test.since) {
     if (!running.has(cluster)) continue;
     const file = fileOf(test, lines.length);
     const line = await recordCluster(cluster, file, { title: test.title, since }).then(
-      () => `See what the cluster did: npx coxswain page '${file}'`,
-      (err: unknown) => `What the cluster did could not be recorded: ${String(err)}`,
+      () => `To inspect the cluster, run: npx coxswain dashboard '${file}'`,
+      (err: unknown) => `Could not record the cluster: ${String(err)}`,
     );
     lines.push(line);
   }
   return lines.join('\n');
 }
 
-/** To be called when a cluster has started. Returns what is to be called before it loses its state. */
+/** Registers a cluster that has started. Call `beforeLoss` before the cluster is reset or stopped. */
 export function noteCluster(cluster: Recordable): { readonly beforeLoss: (isEnd: boolean) => Promise<void> } {
   running.add(cluster);
   return {
     beforeLoss: async (isEnd) => {
-      for (const test of [...begun]) {
+      for (const test of [...runningTests]) {
         if (!test.since.has(cluster)) continue;
-        begun.delete(test);
-        process.stderr.write(`${test.title} did not end. ${await recordTest(test)}\n`);
+        runningTests.delete(test);
+        process.stderr.write(`${test.title} did not finish. ${await recordTest(test)}\n`);
       }
       if (isEnd) running.delete(cluster);
     },
   };
 }
 
-/** The message, and the text that runners print, which begins with it. */
+/** Appends text to an error's message and to its stack, which is what test runners print. */
 function append(err: unknown, text: string): void {
-  // No instanceof: a runner has an Error of its own for each test file.
+  // Avoid instanceof: test runners give each test file its own Error class.
   if (typeof err !== 'object' || err === null || !('message' in err) || text === '') return;
   const error = err as { message: string; stack?: string };
   const longer = `${error.message}\n\n${text}\n`;
@@ -106,22 +106,22 @@ function append(err: unknown, text: string): void {
 }
 
 export interface FailureOptions {
-  /** Where files are written; default: `recordings`. */
+  /** The directory for recordings. Defaults to `recordings`. */
   readonly folder?: string;
-  /** Default: the name of the test, where its runner tells it. */
+  /** The title of the recording. Defaults to the test name, if the runner passes it. */
   readonly title?: string | (() => string | undefined);
 }
 
 /**
- * Wraps a test: when it fails, or does not end, what the clusters of this process did since its beginning is written to a file,
- * and the error says how to open that. A test that passes costs one request.
+ * Wraps a test function. If the test fails or times out, the changes in all clusters of this process since its start
+ * are written to a file, and the error says how to open it. A passing test costs one request.
  */
 export function recordOnFailure<A extends readonly unknown[]>(
   test: (...given: A) => unknown,
   { folder = 'recordings', title }: FailureOptions = {},
 ): (...given: A) => Promise<void> {
   return async (...given) => {
-    // Vitest hands a test its context.
+    // Vitest passes the test context as the first argument.
     const [context] = given as readonly ({ readonly task?: { readonly name?: string } } | undefined)[];
     const named = typeof title === 'function' ? title() : title;
     const since = await Promise.all(
@@ -131,15 +131,15 @@ export function recordOnFailure<A extends readonly unknown[]>(
         return [cluster, revision] as const;
       }),
     );
-    const own: Begun = { title: named ?? context?.task?.name ?? 'test', folder, since: new Map(since) };
-    begun.add(own);
+    const own: RunningTest = { title: named ?? context?.task?.name ?? 'test', folder, since: new Map(since) };
+    runningTests.add(own);
     try {
       await test(...given);
     } catch (err) {
-      if (begun.has(own)) append(err, await recordTest(own));
+      if (runningTests.has(own)) append(err, await recordTest(own));
       throw err;
     } finally {
-      begun.delete(own);
+      runningTests.delete(own);
     }
   };
 }

@@ -7,7 +7,7 @@ import { readRecording } from './history/recording.ts';
 import { Steps } from './history/steps.ts';
 import { decompressRecording } from './compression.ts';
 
-test('the recording of release 29933703 opens whole', async () => {
+test('opens a recording from release 29933703 without loss', async () => {
   const file = path.resolve(__dirname, '../../test/recorded/stores/29933703/recording.json.gz');
   const history = new History();
   readRecording(await decompressRecording(new Uint8Array(readFileSync(file))), history, new Steps());

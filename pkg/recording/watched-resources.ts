@@ -8,7 +8,7 @@ const resource = (group: string, version: string, plural: string, kind: string, 
   namespaced,
 });
 
-/** What the page follows. Secrets and ConfigMaps are not among them: they may hold what is not for every eye. */
+/** The resources whose history is kept. Secrets and ConfigMaps are excluded because they may hold sensitive data. */
 export const watchedResources: readonly Resource[] = [
   resource('', 'v1', 'nodes', 'Node', false),
   resource('', 'v1', 'pods', 'Pod'),

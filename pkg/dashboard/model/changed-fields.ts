@@ -1,21 +1,21 @@
 import type { ApiObject } from '../../client/resource.ts';
 
 export interface ChangedField {
-  /** `spec.template.spec.containers[web].image` */
+  /** For example `spec.template.spec.containers[web].image`. */
   readonly path: string;
-  /** As JSON, texts without quotes. Undefined: was absent. */
+  /** The value as JSON, but strings are not quoted. Undefined if the field was absent. */
   readonly before: string | undefined;
   readonly after: string | undefined;
 }
 
-/** True, but about the writing and not about what was written. */
+/** Fields that change with every write and are left out of diffs. */
 const silent =
   /^(metadata\.(managedFields|resourceVersion|uid|creationTimestamp|selfLink)|apiVersion|kind)\b|lastTransitionTime|lastProbeTime|lastUpdateTime|observedGeneration/;
 
 const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-/** What entries of a list are called by: the first of these that all have, each another. */
+/** Keys that identify list items. The first one that is present and unique in all items is used. */
 const names = ['name', 'type', 'ip', 'containerPort', 'port'];
 
 function nameOf(items: readonly unknown[]): string | undefined {
@@ -42,7 +42,7 @@ function* leavesOf(value: unknown, path: string): Generator<readonly [string, un
 const textOf = (value: unknown): string | undefined =>
   value === undefined ? undefined : typeof value === 'string' ? value : JSON.stringify(value);
 
-/** The fields in which two states of an object differ. The contents of a Secret are never compared, only their length. */
+/** Returns the fields that differ between two versions of an object. For a Secret, only the data size is compared. */
 export function changedFields(before: ApiObject | undefined, after: ApiObject | undefined): readonly ChangedField[] {
   const fieldsOf = (object: ApiObject | undefined): ReadonlyMap<string, string | undefined> =>
     new Map(

@@ -7,7 +7,7 @@ const runs = (status: object) =>
     ({ id, container, previous, live }) => `${container} ${id}${previous ? ' previous' : ''}${live ? ' live' : ''}`,
   );
 
-test('init containers come before the others, and only what has begun has a log', () => {
+test('lists init containers first and skips containers that have not started', () => {
   const initContainerStatuses = [
     { name: 'setup', containerID: 'c://1', state: { terminated: { exitCode: 0, containerID: 'c://1' } } },
   ];
@@ -22,14 +22,14 @@ test('init containers come before the others, and only what has begun has a log'
   ).toEqual(['setup c://1', 'app c://2 live']);
 });
 
-test('a container that crashed has the log of its last run, and of the present one', () => {
+test('a restarted container has a previous and a current log', () => {
   const lastState = { terminated: { exitCode: 1, containerID: 'c://1' } };
   const of = (rest: object) => runs({ containerStatuses: [{ name: 'app', lastState, ...rest }] });
   expect(of({ containerID: 'c://2', state: { running: {} } })).toEqual(['app c://1 previous', 'app c://2 live']);
   expect(of({ containerID: 'c://1', state: { waiting: { reason: 'CrashLoopBackOff' } } })).toEqual(['app c://1']);
 });
 
-test('containers of nodes without machines are known by their ids', () => {
+test('recognizes the containers of fake nodes by their IDs', () => {
   expect(isFakeContainer({ id: 'none://8f/web' })).toBe(true);
   expect(isFakeContainer({ id: 'containerd://8f' })).toBe(false);
 });

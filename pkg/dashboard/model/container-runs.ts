@@ -3,11 +3,11 @@ import type { ApiObject } from '../../client/resource.ts';
 import type { ObjectId } from '../../recording/history/change.ts';
 import type { LogSource } from './log-buffer.ts';
 
-/** One run of a container whose log a machine still has. */
+/** One run of a container whose log is still on the node. */
 export interface ContainerRun extends LogSource {
-  /** It ended, and another run has taken its place. */
+  /** True if the container has restarted since this run. */
   readonly previous: boolean;
-  /** More lines may come. */
+  /** True while the container is running. */
   readonly live: boolean;
 }
 
@@ -16,13 +16,13 @@ function runsOf(pod: ObjectId, { name, containerID, state, lastState }: Containe
   const last = lastState?.terminated?.containerID ?? '';
   const own = containerID ?? '';
   if (last !== '' && last !== own) runs.push({ id: last, pod, container: name, previous: true, live: false });
-  // While a container waits to run again, its status still names the run that ended.
+  // During restart back-off, the status still has the ID of the terminated container.
   if (own !== '' && (state?.running !== undefined || state?.terminated !== undefined || own === last))
     runs.push({ id: own, pod, container: name, previous: false, live: state?.running !== undefined });
   return runs;
 }
 
-/** The logs that can be read of a pod, in the order in which they began: init containers first. */
+/** Returns the readable logs of a pod in start order, with init containers first. */
 export function containerRuns(id: ObjectId, { status }: Pod & ApiObject): readonly ContainerRun[] {
   const { initContainerStatuses = [], containerStatuses = [], ephemeralContainerStatuses = [] } = status ?? {};
   return [...initContainerStatuses, ...containerStatuses, ...ephemeralContainerStatuses].flatMap((one) =>
@@ -30,5 +30,5 @@ export function containerRuns(id: ObjectId, { status }: Pod & ApiObject): readon
   );
 }
 
-/** Nodes of a control plane without machines (`pkg/embedded`) say that containers run, and name them so. */
+/** Fake nodes (`pkg/embedded`) report containers with this ID scheme. They have no logs. */
 export const isFakeContainer = ({ id }: Pick<LogSource, 'id'>): boolean => id.startsWith('none://');

@@ -7,7 +7,7 @@ import { isRoutine, describeChange } from './describe.ts';
 
 const { changes } = recordedHistory();
 
-test('every change of a recorded cluster has a sentence in both languages', () => {
+test('describes every change of a recorded cluster in both languages', () => {
   const lines = changes.map((change) => {
     const { en, ko } = describeChange(change);
     const { role, name } = change.author;
@@ -37,7 +37,7 @@ const object = (rest: object = {}, metadata: object = {}): object => ({
 test.each([
   ...watchedResources.map(({ plural, group }) => (group ? `${plural}.${group}` : plural)),
   'things.example.com',
-])('objects of %s without any field are told of, too', (resource) => {
+])('describes %s that have no fields', (resource) => {
   const id = `${resource}/default/x`;
   const all = [
     change(id, undefined, object()),
@@ -53,11 +53,18 @@ test.each([
   }
 });
 
-test('a kind that nobody knows is called by its name', () => {
+test('describes an unknown kind by its name', () => {
   const id = 'things.example.com/default/x';
   expect(describeChange(change(id, undefined, object())).en).toBe('created Thing `x`');
   expect(isRoutine(change(id, object(), object({ status: { seen: 1 } })))).toBe(true);
   expect(isRoutine(change(id, object(), object({ spec: { size: 1 } })))).toBe(false);
+});
+
+test('setting paused to its default is not described as a resumed rollout', () => {
+  const [before, after] = [object({ spec: {} }), object({ spec: { paused: false } })];
+  expect(describeChange(change('deployments.apps/default/x', before, after, 'person')).en).toBe(
+    'updated Deployment `x`',
+  );
 });
 
 const podWith = (status: object, metadata: object = {}): object =>
@@ -68,20 +75,20 @@ const container = (state: object): object => ({
 });
 
 test.each([
-  [container({ terminated: { exitCode: 137, reason: 'Error' } }), 'saw `x` end with exit code 137: it was killed'],
+  [container({ terminated: { exitCode: 137, reason: 'Error' } }), 'reported exit code 137 for `x`: killed by SIGKILL'],
   [
     container({ terminated: { exitCode: 137, reason: 'OOMKilled' } }),
-    'saw `x` end with exit code 137: it wanted more memory than it may have',
+    'reported exit code 137 for `x`: OOMKilled, out of memory',
   ],
-  [container({ waiting: { reason: 'CrashLoopBackOff' } }), 'waits before it starts `x` again'],
-  [container({ waiting: { reason: 'ErrImagePull' } }), 'cannot get the image of `x`'],
-  [container({ waiting: { reason: 'RunContainerError' } }), 'cannot start `x`: RunContainerError'],
-  [{ phase: 'Failed', reason: 'Evicted' }, 'evicted `x`, being short of something'],
-  [{ phase: 'Failed', reason: 'UnexpectedAdmissionError' }, 'refused `x`: UnexpectedAdmissionError'],
+  [container({ waiting: { reason: 'CrashLoopBackOff' } }), 'reported CrashLoopBackOff for `x`: waiting to restart'],
+  [container({ waiting: { reason: 'ErrImagePull' } }), 'reported ErrImagePull for `x`: the image cannot be pulled'],
+  [container({ waiting: { reason: 'RunContainerError' } }), 'reported RunContainerError for `x`'],
+  [{ phase: 'Failed', reason: 'Evicted' }, 'evicted `x` because of node pressure'],
+  [{ phase: 'Failed', reason: 'UnexpectedAdmissionError' }, 'rejected `x`: UnexpectedAdmissionError'],
   [
     { conditions: [{ type: 'DisruptionTarget', status: 'True', reason: 'PreemptionByScheduler' }] },
-    'chose `x` to make room for a more important pod',
+    'preempted `x` for a pod with higher priority',
   ],
-])('a pod whose state becomes %j', (status, told) => {
-  expect(describeChange(change('pods/default/x', podWith({}), podWith(status), 'node')).en).toBe(told);
+])('describes a pod whose state becomes %j', (status, described) => {
+  expect(describeChange(change('pods/default/x', podWith({}), podWith(status), 'node')).en).toBe(described);
 });

@@ -30,28 +30,28 @@ const describers: Readonly<Record<string, Describer>> = {
   'events.events.k8s.io': describeEvent,
 };
 
-/** Resources whose every change is a heartbeat or a reservation. */
-const alwaysQuiet = /^(leases\.coordination\.k8s\.io|ipaddresses\.networking\.k8s\.io)$/;
+/** Resources whose changes are only heartbeats or IP allocations. */
+const routineResources = /^(leases\.coordination\.k8s\.io|ipaddresses\.networking\.k8s\.io)$/;
 
-/** A change is never changed itself, and the timeline asks for all of them with each picture. */
+/** Changes are immutable, and the timeline describes all of them on every render. */
 const known = new WeakMap<Change, Description>();
 
-function told(change: Change): Description {
+function described(change: Change): Description {
   const before = known.get(change);
   if (before !== undefined) return before;
   const { resource } = partsOf(change.id);
   const description = describers[resource]?.(change) ?? describeGeneric(change);
-  const answer = alwaysQuiet.test(resource) ? routine(description) : description;
+  const answer = routineResources.test(resource) ? routine(description) : description;
   known.set(change, answer);
   return answer;
 }
 
-/** One change as a sentence without its subject, which is the author: "put `web-…7cw` on `worker-2`". */
+/** Describes a change as a sentence whose subject, the author, is left out: "scheduled `web-…7cw` on `worker-2`". */
 export function describeChange(change: Change): Text {
-  return told(change);
+  return described(change);
 }
 
-/** Counts, heartbeats and the older form of an address: true, but nothing that happened. */
+/** Reports whether a change is a status update, a heartbeat or a duplicate of another change. */
 export function isRoutine(change: Change): boolean {
-  return told(change).isRoutine === true;
+  return described(change).isRoutine === true;
 }

@@ -1,40 +1,40 @@
 import type { StoreMember, StoreView } from '../../base/raft-state.ts';
 
-/** A member as it was when it last answered. */
+/** The last reported state of an etcd member. */
 export interface SampledMember extends StoreMember {
-  /** Undefined if it never did. */
-  readonly answeredAt: number | undefined;
-  readonly isSilent: boolean;
+  /** Undefined if the member has never responded. */
+  readonly respondedAt: number | undefined;
+  readonly isUnreachable: boolean;
 }
 
-/** The members of the store at one moment. */
+/** The etcd members at one point in time. */
 export interface EtcdSample {
   readonly at: number;
   readonly members: readonly SampledMember[];
 }
 
-/** Two a second: a quarter of an hour. The oldest go first. */
-const framesMax = 2000;
+/** About 15 minutes at two samples per second. The oldest are dropped first. */
+const samplesMax = 2000;
 
-/** What was heard of the store's members while somebody looked. */
+/** The samples that were collected while the etcd view was open. */
 export class EtcdSamples {
-  readonly #frames: EtcdSample[] = [];
+  readonly #samples: EtcdSample[] = [];
 
   add({ at, members }: StoreView): void {
-    const before = new Map(this.#frames.at(-1)?.members.map((member) => [member.id, member]));
-    this.#frames.push({
+    const before = new Map(this.#samples.at(-1)?.members.map((member) => [member.id, member]));
+    this.#samples.push({
       at,
       members: members.map((member) =>
         member.status === undefined
-          ? { ...(before.get(member.id) ?? { ...member, answeredAt: undefined }), isSilent: true }
-          : { ...member, answeredAt: at, isSilent: false },
+          ? { ...(before.get(member.id) ?? { ...member, respondedAt: undefined }), isUnreachable: true }
+          : { ...member, respondedAt: at, isUnreachable: false },
       ),
     });
-    if (this.#frames.length > framesMax) this.#frames.splice(0, framesMax / 10);
+    if (this.#samples.length > samplesMax) this.#samples.splice(0, samplesMax / 10);
   }
 
-  /** The last one before a time; undefined if nobody looked then. */
+  /** Returns the last sample at or before `time`. */
   at(time: number): EtcdSample | undefined {
-    return this.#frames.findLast((frame) => frame.at <= time);
+    return this.#samples.findLast((frame) => frame.at <= time);
   }
 }

@@ -23,7 +23,7 @@ function member(
 
 const silent = (id: string): StoreMember => ({ id, name: `m${id}`, isLearner: false });
 
-/** Each member on a line: name, state, vote, and its log: terms, in brackets while they do not count. */
+/** Renders one line per member: name, state, vote and the terms of its log. Uncommitted entries are in brackets. */
 function drawn(...views: readonly (readonly StoreMember[])[]): readonly string[] {
   const frames = new EtcdSamples();
   views.forEach((members, at) => frames.add({ at, members }));
@@ -48,49 +48,49 @@ const quiet = [
   member('3', 'follower', 1, '1', [1, 1], 2),
 ];
 
-test('three members with one log', () => {
+test('three members agree on one log', () => {
   expect(drawn(quiet)).toEqual([
-    '`m1` leads in term 1. What 2 of 3 have, counts.',
-    '`m1` 멤버가 임기 1의 리더입니다. 3개 중 2개가 가지면 확정입니다.',
-    '*m1 leads, m1: 111--------',
-    ' m2 follows, m1: 111--------',
-    ' m3 follows, m1: 11---------',
+    '`m1` is the leader in term 1. An entry is committed when 2 of 3 members have it.',
+    '`m1` 멤버가 임기 1의 리더입니다. 3개 중 2개가 저장하면 커밋됩니다.',
+    '*m1 leader, m1: 111--------',
+    ' m2 follower, m1: 111--------',
+    ' m3 follower, m1: 11---------',
   ]);
 });
 
-test('a leader that is cut off is seen as it was, and the next one leads', () => {
+test('a partitioned leader keeps its last state while a new one takes over', () => {
   const others = [member('2', 'leader', 2, '2', [1, 1, 1, 2, 2], 4), member('3', 'follower', 2, '2', [1, 1, 1, 2], 3)];
   expect(drawn(quiet, [silent('1'), ...others])).toEqual([
-    '`m2` leads in term 2. `m1` cannot be heard: what it writes alone does not count.',
-    '`m2` 멤버가 임기 2의 리더입니다. `m1` 멤버는 응답이 없습니다. 혼자 쓴 것은 확정되지 않습니다.',
-    ' m1 does not answer, m1: 111--------',
-    '*m2 leads, m2: 1112(2)------',
-    ' m3 follows, m2: 1112-------',
+    '`m2` is the leader in term 2. `m1` cannot be reached and cannot commit entries.',
+    '`m2` 멤버가 임기 2의 리더입니다. `m1` 멤버는 연결되지 않아 엔트리를 커밋할 수 없습니다.',
+    ' m1 unreachable, m1: 111--------',
+    '*m2 leader, m2: 1112(2)------',
+    ' m3 follower, m2: 1112-------',
   ]);
-  // It can be asked, but not by the others: its own entry stays open, and its term is the earlier one.
+  // The API server can reach this member, but its peers cannot. Its last entry stays uncommitted in the old term.
   const alone = member('1', 'leader', 1, '1', [1, 1, 1, 1], 3);
   expect(drawn([alone, ...others]).slice(2)).toEqual([
-    ' m1 leads, m1: 111(1)-------',
-    '*m2 leads, m2: 1112(2)------',
-    ' m3 follows, m2: 1112-------',
+    ' m1 leader, m1: 111(1)-------',
+    '*m2 leader, m2: 1112(2)------',
+    ' m3 follower, m2: 1112-------',
   ]);
 });
 
-test('no majority, no leader, nobody else', () => {
+test('reports lost quorum, a running election and a single member', () => {
   const [first = silent('1')] = quiet;
   expect(drawn([member('1', 'preCandidate', 2, '', [1], 1), silent('2'), silent('3')])[0]).toBe(
-    'Only 1 of 3 members answer. Nothing can be written until 2 hear each other.',
+    'No quorum: 1 of 3 members respond, and writes need 2.',
   );
   const candidates = ['1', '2', '3'].map((id) => member(id, 'candidate', 3, '', [1], 1));
-  expect(drawn(candidates)[0]).toBe('They are choosing a leader.');
-  expect(drawn([first])[0]).toBe('`m1` keeps all data alone: there is nobody to agree with.');
+  expect(drawn(candidates)[0]).toBe('A leader election is in progress.');
+  expect(drawn([first])[0]).toBe('`m1` is the only etcd member, so the data is not replicated.');
 });
 
-test('members of another etcd tell their status alone', () => {
+test('members of upstream etcd report only their status', () => {
   const others = quiet.map(({ raft: _, ...rest }) => rest);
   expect(drawn(others).slice(2)).toEqual([
-    '*m1 leads, undefined: undefined',
-    ' m2 follows, undefined: undefined',
-    ' m3 follows, undefined: undefined',
+    '*m1 leader, undefined: undefined',
+    ' m2 follower, undefined: undefined',
+    ' m3 follower, undefined: undefined',
   ]);
 });

@@ -8,7 +8,7 @@ type StoredEvent = Event & ApiObject;
 const timeOf = ({ lastTimestamp, eventTime, series, metadata }: StoredEvent): string =>
   series?.lastObservedTime ?? lastTimestamp ?? eventTime ?? metadata.creationTimestamp ?? '';
 
-/** Many causes ask for the events of many objects, and from one moment to the next there is seldom a new one. */
+/** Caches the index of events. Many rules look up events, and the events rarely change between two renders. */
 const known = new WeakMap<Objects, ReadonlyMap<string, readonly StoredEvent[]>>();
 
 function byObject(cluster: ClusterState): ReadonlyMap<string, readonly StoredEvent[]> {
@@ -16,7 +16,7 @@ function byObject(cluster: ClusterState): ReadonlyMap<string, readonly StoredEve
   if (before !== undefined) return before;
   const events = new Map<string, StoredEvent[]>();
   for (const [, event] of objectsOf<Event>(cluster, 'events')) {
-    // Most events say that all went well. Of a volume claim they say what it waits for.
+    // Skip Normal events, except for PersistentVolumeClaims, where they say what binding waits for.
     if (event.type === 'Normal' && event.involvedObject?.kind !== 'PersistentVolumeClaim') continue;
     const { kind = '', namespace = '', name = '' } = event.involvedObject ?? {};
     const key = `${kind}/${namespace}/${name}`;
@@ -28,7 +28,10 @@ function byObject(cluster: ClusterState): ReadonlyMap<string, readonly StoredEve
   return events;
 }
 
-/** What went wrong with an object, in the words of whoever noticed, the latest first. Events live for an hour, and not everybody may see them. */
+/**
+ * Returns an object's Warning events, newest first. Events expire after an hour, and the user may be unable to list
+ * them.
+ */
 export function eventsAbout(
   cluster: ClusterState,
   { kind, metadata }: Pick<ApiObject, 'kind' | 'metadata'>,

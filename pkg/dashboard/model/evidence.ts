@@ -4,11 +4,11 @@ import { isRoutine, describeChange } from './describe.ts';
 import type { Problem } from './problems.ts';
 import { lookup } from './lookup.ts';
 
-/** As many as one reads. */
+/** The maximum number of changes to show. */
 const linesMax = 8;
 
-/** What is older says less than what came after it. */
-const lookedAtMax = 20_000;
+/** The maximum number of changes to scan. */
+const scanMax = 20_000;
 
 const plurals: Readonly<Record<string, string>> = {
   Pod: 'pods',
@@ -21,22 +21,22 @@ const plurals: Readonly<Record<string, string>> = {
   PersistentVolumeClaim: 'persistentvolumeclaims',
 };
 
-/** The object that a change is about: for an event, the one of which it tells. */
+/** Returns the object that a change concerns. For an event, that is the involved object. */
 function subjectOf({ id, after, before }: Change): ObjectId {
   if (!id.startsWith('events/')) return id;
   const { kind = '', namespace = '', name = '' } = ((after ?? before) as Event).involvedObject ?? {};
   return `${lookup(plurals, kind) ?? kind}/${namespace}/${name}`;
 }
 
-/** The changes that show a trouble, the oldest first: those of its objects that are more than counts, and each once. */
+/** Returns the distinct non-routine changes to the objects of a problem, oldest first. */
 export function evidenceOf({ evidence }: Problem, changes: readonly Change[], count: number): readonly Change[] {
   const about = new Set(evidence);
   const found: Change[] = [];
   const said = new Set<string>();
-  for (let place = count - 1; place >= Math.max(0, count - lookedAtMax) && found.length < linesMax; place--) {
+  for (let place = count - 1; place >= Math.max(0, count - scanMax) && found.length < linesMax; place--) {
     const change = changes[place];
     if (change === undefined || !about.has(subjectOf(change)) || isRoutine(change)) continue;
-    // What starts and fails all day would fill the list.
+    // Skip repeats, or a crash loop would fill the list.
     const { en } = describeChange(change);
     if (!said.has(en)) found.push(change);
     said.add(en);
@@ -44,5 +44,5 @@ export function evidenceOf({ evidence }: Problem, changes: readonly Change[], co
   return found.reverse();
 }
 
-/** What a trouble stops, as people call it. */
+/** Returns the name of the object that a problem affects. */
 export const subjectName = ({ workload }: Problem): string => partsOf(workload).name;

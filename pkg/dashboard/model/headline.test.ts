@@ -7,12 +7,12 @@ const cluster = (...workloads: readonly (readonly [kind: string, ready: number, 
 const problem = {} as Problem;
 
 test.each([
-  [cluster(), [], 'Nothing runs yet'],
-  [cluster(['Deployment', 2, 2]), [], 'Everything runs'],
-  // A Job that is done has no ready pods, and nobody waits for any.
-  [cluster(['Deployment', 2, 2], ['Job', 0, 1]), [], 'Everything runs'],
+  [cluster(), [], 'No workloads'],
+  [cluster(['Deployment', 2, 2]), [], 'No problems found'],
+  // A completed Job has no ready pods, which is expected.
+  [cluster(['Deployment', 2, 2], ['Job', 0, 1]), [], 'No problems found'],
   [cluster(['Deployment', 1, 2], ['DaemonSet', 0, 3]), [], '4 pods are not ready yet'],
-  [cluster(['Deployment', 1, 2]), [problem], '1 thing needs you'],
-])('%#: how a cluster is, in a few words', (model, problems, text) => {
+  [cluster(['Deployment', 1, 2]), [problem], '1 problem'],
+])('%#: summarizes the cluster', (model, problems, text) => {
   expect(headlineOf(model, problems).en).toBe(text);
 });

@@ -2,8 +2,8 @@ export const languages = ['en', 'ko'] as const;
 
 export type Language = (typeof languages)[number];
 
-/** What the page says, in each language. Names stand between backticks. */
+/** A UI string in every language. Backticks mark object names. */
 export type Text = Readonly<Record<Language, string>>;
 
-/** The same in each language: a name, a number, a message of the server. */
+/** Wraps text that is not translated, such as a name or a server message. */
 export const untranslated = (text: string): Text => ({ en: text, ko: text });

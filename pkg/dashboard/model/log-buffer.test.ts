@@ -6,7 +6,7 @@ const line = (at: number, id: string, text = `${id} ${at}`): LogLine => ({
   text,
 });
 
-test('lines of several containers stand in the order of their times', () => {
+test('merges the lines of several containers by time', () => {
   const buffer = new LogBuffer();
   buffer.add([line(1, 'a'), line(5, 'a')]);
   buffer.add([line(2, 'b'), line(5, 'b'), line(9, 'b')]);
@@ -16,7 +16,7 @@ test('lines of several containers stand in the order of their times', () => {
   expect(buffer.sourcesUntil(1).map(({ id }) => id)).toEqual(['a']);
 });
 
-test('the oldest lines go when there are too many, and are counted', () => {
+test('drops and counts the oldest lines when it is full', () => {
   const buffer = new LogBuffer();
   buffer.add(Array.from({ length: linesMax }, (_, i) => line(i, 'a')));
   expect(buffer.dropped).toBe(0);
@@ -27,7 +27,7 @@ test('the oldest lines go when there are too many, and are counted', () => {
   expect(buffer.sourcesUntil(Infinity)).toHaveLength(2);
 });
 
-test('long lines count by their length', () => {
+test('limits the total number of characters', () => {
   const buffer = new LogBuffer();
   for (let i = 0; i < 30; i++) buffer.add([line(i, 'a', 'x'.repeat(1_000_000))]);
   expect(buffer.lines.length).toBeLessThanOrEqual(20);

@@ -1,42 +1,45 @@
 import type { ObjectId } from '../../recording/history/change.ts';
 
-/** One run of one container: a restart begins another. */
+/** One run of a container. A restart creates a new source. */
 export interface LogSource {
-  /** As the container runtime calls it. */
+  /** The container ID. */
   readonly id: string;
   readonly pod: ObjectId;
   readonly container: string;
 }
 
 export interface LogLine {
-  /** Milliseconds since 1970 with fractions, by the machine's clock. */
+  /** Unix time in fractional milliseconds, on the node's clock. */
   readonly at: number;
   readonly source: LogSource;
   readonly text: string;
 }
 
-/** What is kept of the logs of one workload; the oldest lines go first. */
+/** The limits of one buffer. The oldest lines are dropped first. */
 export const linesMax = 50_000;
 const charactersMax = 20_000_000;
 
-/** The lines of several containers in the order of their times. */
+/** The log lines of several containers, sorted by time. */
 export class LogBuffer {
   #lines: LogLine[] = [];
   #characters = 0;
   readonly #sources = new Map<string, { readonly source: LogSource; readonly firstAt: number }>();
-  /** How many lines were dropped for newer ones. */
+  /** The number of lines dropped to stay within the limits. */
   dropped = 0;
 
   get lines(): readonly LogLine[] {
     return this.#lines;
   }
 
-  /** Those that had written something at this time, in the order in which they were read; also of pods that are gone. */
+  /**
+   * Returns the sources that had logged by `time`, including those of deleted pods, in the order in which they were
+   * read.
+   */
   sourcesUntil(time: number): readonly LogSource[] {
     return [...this.#sources.values()].filter(({ firstAt }) => firstAt <= time).map(({ source }) => source);
   }
 
-  /** Lines of one source come in order, those of several in any. */
+  /** The lines of each source must be in order. Different sources may interleave. */
   add(lines: readonly LogLine[]): void {
     const latest = this.#lines.at(-1)?.at ?? 0;
     let sorted = true;
@@ -49,13 +52,13 @@ export class LogBuffer {
       if (!this.#sources.has(line.source.id))
         this.#sources.set(line.source.id, { source: line.source, firstAt: line.at });
     }
-    // Stable: lines of one moment stay as they came.
+    // The sort is stable, so lines with the same time keep their order.
     if (!sorted) this.#lines.sort((a, b) => a.at - b.at);
-    if (this.#lines.length > linesMax || this.#characters > charactersMax) this.#forget();
+    if (this.#lines.length > linesMax || this.#characters > charactersMax) this.#dropOldest();
   }
 
-  /** A tenth more than needed, so that it does not happen for every line. */
-  #forget(): void {
+  /** Drops an extra 10%, so that trimming does not run for every new line. */
+  #dropOldest(): void {
     let count = 0;
     while (
       this.#lines.length - count > linesMax * 0.9 ||

@@ -10,7 +10,7 @@ const line = (at: number, pod: string, text: string): LogLine => ({
   text,
 });
 
-test('the last lines that fit, up to the cursor', () => {
+test('returns the last matching lines up to the cursor', () => {
   const lines = [line(1, 'a', 'GET /'), line(2, 'b', 'get /x'), line(3, 'a', 'POST /'), line(4, 'a', 'GET /y')];
   const all = { text: '', pod: undefined, container: undefined };
   const texts = (filter: object, linesMax = 9, until = 9) => {
@@ -24,17 +24,17 @@ test('the last lines that fit, up to the cursor', () => {
   expect(texts({ container: 'other' })).toEqual([0]);
 });
 
-test('what was looked for stands apart', () => {
+test('splits a line at the search matches', () => {
   expect(splitAtMatches('an Error, error', 'error')).toEqual(['an ', 'Error', ', ', 'error', '']);
   expect(splitAtMatches('text', '')).toEqual(['text']);
   expect(splitAtMatches('İstanbul', 'stan')).toEqual(['İstanbul']);
 });
 
-test('codes for terminals are no text', () => {
+test('strips ANSI escape codes', () => {
   expect(stripAnsi('\u001b[1;32mINFO\u001b[0m ready \u001b]0;title\u0007[x]')).toBe('INFO ready [x]');
 });
 
-test('pods that went are known by their labels', () => {
+test('finds deleted pods by their labels', () => {
   const gone = (name: string, namespace: string, app: string): Change =>
     ({
       id: `pods/${namespace}/${name}`,

@@ -4,9 +4,9 @@ import type { LogLine } from './log-buffer.ts';
 import type { Workload } from './workloads.ts';
 
 export interface LogFilter {
-  /** Part of a line, in any case. */
+  /** A case-insensitive substring. */
   readonly text: string;
-  /** Undefined: all. */
+  /** Undefined matches every pod. */
   readonly pod: ObjectId | undefined;
   readonly container: string | undefined;
 }
@@ -22,13 +22,13 @@ export function filterLines(lines: readonly LogLine[], { text, pod, container }:
 }
 
 export interface ShownLines {
-  /** The latest before the cursor. */
+  /** The last lines before the cursor. */
   readonly lines: readonly LogLine[];
-  /** How many there are before it. */
+  /** The total number of lines before the cursor. */
   readonly count: number;
 }
 
-/** The last `linesMax` lines until a moment. They are in the order of their times, so that most need not be looked at. */
+/** Returns the last `linesMax` lines at or before `until`. The lines must be sorted by time. */
 export function linesUntil(lines: readonly LogLine[], until: number, linesMax: number): ShownLines {
   let [low, high] = [0, lines.length];
   while (low < high) {
@@ -39,12 +39,12 @@ export function linesUntil(lines: readonly LogLine[], until: number, linesMax: n
   return { lines: lines.slice(Math.max(0, low - linesMax), low), count: low };
 }
 
-/** A text in pieces, every second one of them what was looked for. */
+/** Splits a text so that the parts at odd indexes are the matches. */
 export function splitAtMatches(text: string, wanted: string): readonly string[] {
   if (wanted === '') return [text];
   const pieces: string[] = [];
   const [lower, part] = [text.toLowerCase(), wanted.toLowerCase()];
-  // A few letters change their length in lower case: then nothing is marked, rather than the wrong place.
+  // Lowercasing changes the length of a few characters. Highlight nothing rather than the wrong range.
   if (lower.length !== text.length) return [text];
   let from = 0;
   for (let at = lower.indexOf(part); at >= 0; at = lower.indexOf(part, from)) {
@@ -54,13 +54,13 @@ export function splitAtMatches(text: string, wanted: string): readonly string[] 
   return [...pieces, text.slice(from)];
 }
 
-/** Colours and the like, as programs write them for terminals. */
+/** ANSI escape sequences, such as colors. */
 // eslint-disable-next-line no-control-regex -- they begin with the control character ESC
 const terminalCodes = /\u001b(?:\[[0-9;?]*[ -/]*[@-~]|\][^\u0007\u001b]*(?:\u0007|\u001b\\))/g;
 
 export const stripAnsi = (text: string): string => text.replace(terminalCodes, '');
 
-/** Changes by which pods of a workload were deleted, as far as the history goes back. */
+/** Returns the deletions of a workload's pods that are in the history. */
 export function deletedPods({ labels, namespace }: Workload, changes: readonly Change[]): readonly Change[] {
   const { 'pod-template-hash': _, ...own } = labels;
   if (Object.keys(own).length === 0) return [];

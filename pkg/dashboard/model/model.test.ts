@@ -6,7 +6,7 @@ import { problemsOf } from './problems.ts';
 const history = recordedHistory();
 const { length } = history.changes;
 
-/** Forwards, backwards, one by one and in leaps. */
+/** Step forward and backward, by one change and by many. */
 const counts = [
   ...Array.from({ length: 150 }, (_, step) => length - step),
   ...Array.from({ length: Math.floor(length / 11) }, (_, step) => step * 11),
@@ -14,7 +14,7 @@ const counts = [
   ...Array.from({ length: 50 }, (_, step) => (step * 7919) % length),
 ];
 
-test('what is kept of the moment before is what one would find anew', () => {
+test('an incremental update equals a model built from scratch', () => {
   let before: Model | undefined;
   for (const count of counts) {
     const cluster = history.stateAfter(count);
@@ -25,7 +25,7 @@ test('what is kept of the moment before is what one would find anew', () => {
   }
 });
 
-test('a change touches its own workload, and no other', () => {
+test('a change rebuilds only the affected workload', () => {
   const place = history.changes.findLastIndex(({ id, verb }) => id.startsWith('pods/default/') && verb === 'update');
   const first = modelOf(history.stateAfter(place));
   const second = modelOf(history.stateAfter(place + 1), first);
@@ -48,7 +48,7 @@ test('ReplicaSets that own each other are shown as two workloads', () => {
   expect(workloads.map(({ name }) => name)).toEqual(['a', 'b']);
 });
 
-test('pods that have terminated request nothing of their node', () => {
+test("terminated pods do not count toward a node's requests", () => {
   const spec = { nodeName: 'n', containers: [{ name: 'c', resources: { requests: { cpu: '1' } } }] };
   const pods = ['Running', 'Failed', 'Succeeded'].map((phase) => {
     const pod = {

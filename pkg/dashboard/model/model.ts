@@ -15,18 +15,18 @@ export interface NodeView {
   readonly object: Node;
   readonly ready: boolean;
   readonly allocatableCpu: number;
-  /** What its pods ask for, in cores. */
+  /** The sum of its pods' CPU requests, in cores. */
   readonly requestedCpu: number;
 }
 
 export interface ServiceView {
   readonly id: ObjectId;
   readonly service: Service & ApiObject;
-  /** Addresses of the pods that it leads to now. */
+  /** The addresses of its ready endpoints. */
   readonly addresses: readonly string[];
 }
 
-/** What the page shows of a cluster at one moment. */
+/** The view model of a cluster at one revision. */
 export interface Model {
   readonly nodes: readonly NodeView[];
   readonly workloads: readonly Workload[];
@@ -36,10 +36,10 @@ export interface Model {
 
 type Entry = readonly [ObjectId, ApiObject];
 
-/** Many ask for the same resource, and from one moment to the next most stay as they are. */
+/** Caches the entries of each resource, since most resources do not change between two revisions. */
 const known = new WeakMap<Objects, readonly Entry[]>();
 
-/** All objects of one resource: `pods`, `deployments.apps`. */
+/** Returns the objects of one resource, such as `pods` or `deployments.apps`. */
 export function objectsOf<T>(cluster: ClusterState, resource: string): readonly (readonly [ObjectId, T & ApiObject])[] {
   const objects = cluster.of(resource);
   const entries = known.get(objects) ?? [...objects];
@@ -49,7 +49,7 @@ export function objectsOf<T>(cluster: ClusterState, resource: string): readonly 
 
 const coresOf = (text: string | undefined): number => (text === undefined ? 0 : quantityToNumber(text));
 
-/** Without what is asked of them: that depends on the pods. */
+/** Caches the sorted nodes without their CPU requests, which depend on the pods. */
 const sortedNodes = new WeakMap<Objects, readonly NodeView[]>();
 
 function emptyNodes(cluster: ClusterState): readonly NodeView[] {
@@ -113,26 +113,26 @@ function servicesOf(cluster: ClusterState, before: Model | undefined): readonly 
     addresses.set(key, own);
     own.push(...ready.flatMap((endpoint) => endpoint.addresses));
   }
-  const earlier = new Map(before?.services.map((seen) => [seen.service, seen]));
+  const earlier = new Map(before?.services.map((view) => [view.service, view]));
   return objectsOf<Service>(cluster, 'services').map(([id, service]) => {
     const own = [...new Set(addresses.get(`${service.metadata.namespace}/${service.metadata.name}`))];
-    const seen = earlier.get(service);
-    return seen !== undefined && sameItems(seen.addresses, own) ? seen : { id, service, addresses: own };
+    const view = earlier.get(service);
+    return view !== undefined && sameItems(view.addresses, own) ? view : { id, service, addresses: own };
   });
 }
 
-/** The Services whose selector takes the pods of a workload. */
+/** Returns the Services whose selector matches a workload's pods. */
 export function servicesFor({ namespace, labels }: Workload, services: readonly ServiceView[]): readonly ServiceView[] {
   return services.filter(({ service: { metadata, spec } }) => {
     const selector = spec?.selector ?? {};
-    const asks = Object.keys(selector).length > 0 && metadata.namespace === namespace;
-    return asks && Object.entries(selector).every(([key, value]) => labels[key] === value);
+    const applies = Object.keys(selector).length > 0 && metadata.namespace === namespace;
+    return applies && Object.entries(selector).every(([key, value]) => labels[key] === value);
   });
 }
 
 /**
- * `before` is the model of another moment, by best the one that was shown last: of it everything stays the very same object
- * that is the same in both.
+ * Builds the model of a cluster state. Parts that are unchanged since `before`, ideally the last rendered model, keep
+ * their identity.
  */
 export function modelOf(cluster: ClusterState, before?: Model): Model {
   return {

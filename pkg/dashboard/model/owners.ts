@@ -5,7 +5,7 @@ import type { ObjectId } from '../../recording/history/change.ts';
 import type { Objects, ClusterState } from '../../recording/history/cluster-state.ts';
 import { sameItems } from './reuse.ts';
 
-/** An object that asks for pods. */
+/** A workload resource that creates pods. */
 export interface PodOwner extends ApiObject {
   readonly spec?: {
     readonly replicas?: number;
@@ -16,13 +16,13 @@ export interface PodOwner extends ApiObject {
   readonly status?: { readonly desiredNumberScheduled?: number };
 }
 
-/** One template of a workload: for a Deployment, a ReplicaSet. */
+/** One pod template of a workload. For a Deployment, each ReplicaSet is one revision. */
 export interface Revision {
   readonly number: number;
   readonly images: readonly string[];
 }
 
-/** What stands above all others that lead to the same pods. */
+/** A top-level controller: an owner of pods that has no controller itself. */
 export interface Top {
   readonly object: PodOwner;
   readonly versions: readonly Revision[];
@@ -30,7 +30,7 @@ export interface Top {
 
 export interface Owners {
   readonly tops: ReadonlyMap<ObjectId, Top>;
-  /** By uid, where the pods of an owner belong. */
+  /** The top-level controller and revision of each owner, by UID. */
   readonly places: ReadonlyMap<string, { readonly top: ObjectId; readonly version: number }>;
 }
 
@@ -48,15 +48,15 @@ export const imagesOf = (template: PodTemplateSpec | undefined): readonly string
 
 const revisionAnnotation = 'deployment.kubernetes.io/revision';
 
-interface Answer {
+interface Result {
   readonly from: readonly Objects[];
   readonly owners: Owners;
 }
 
-/** By the map of ReplicaSets. Most changes are of pods, and leave all of this as it is. */
-const known = new WeakMap<Objects, Answer>();
+/** Keyed by the map of ReplicaSets. Most changes only affect pods and do not invalidate it. */
+const known = new WeakMap<Objects, Result>();
 
-/** Everything that has pods, without these. */
+/** Indexes the workload resources by ownership. Pods are not included. */
 export function ownersOf(cluster: ClusterState): Owners {
   const from = Object.keys(kinds).map((resource) => cluster.of(resource));
   const key = cluster.of('replicasets.apps');
@@ -83,7 +83,7 @@ function findOwners(from: readonly Objects[]): Owners {
     tops.set(topId, top);
     const version = Number(metadata.annotations?.[revisionAnnotation] ?? 1);
     places.set(uid, { top: topId, version });
-    // Versions that hold no pods any more are of interest only when somebody goes back to them.
+    // Skip old revisions that are scaled to zero.
     if (spec?.template !== undefined && id.startsWith('replicasets') && (spec.replicas ?? 1) > 0)
       top.versions.push({ number: version, images: imagesOf(spec.template) });
   }

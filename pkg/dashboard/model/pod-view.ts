@@ -11,21 +11,21 @@ export interface PodView {
   readonly name: string;
   readonly pod: Pod & ApiObject;
   readonly state: PodState;
-  /** Empty until it has a machine. */
+  /** Empty until the pod is scheduled. */
   readonly nodeName: string;
-  /** What it asks for. */
+  /** The CPU request, in cores. */
   readonly requestedCpu: number;
-  /** The uid of the object that made it. Empty if nobody did. */
+  /** The UID of the controller, or empty if there is none. */
   readonly owner: string;
 }
 
-/** Reasons of a waiting container that go away by themselves. */
-const onTheWay = new Set(['ContainerCreating', 'PodInitializing']);
+/** Waiting reasons that are part of a normal start. */
+const startingReasons = new Set(['ContainerCreating', 'PodInitializing']);
 
 const isTrue = (pod: Pod, type: string): boolean =>
   pod.status?.conditions?.some((condition) => condition.type === type && condition.status === 'True') === true;
 
-/** What a person should know of a pod at a glance. `trouble` means that it does not get better by waiting. */
+/** Classifies a pod. `failing` means that waiting will not help. */
 export function podState(pod: Pod): PodState {
   const { status } = pod;
   if (pod.metadata?.deletionTimestamp !== undefined) return 'stopping';
@@ -33,13 +33,13 @@ export function podState(pod: Pod): PodState {
   if (status?.phase === 'Failed') return 'failing';
   const containers = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
   const waits = containers.flatMap(({ state }) => state?.waiting?.reason ?? []);
-  if (waits.some((reason) => !onTheWay.has(reason))) return 'failing';
+  if (waits.some((reason) => !startingReasons.has(reason))) return 'failing';
   const scheduled = status?.conditions?.find(({ type }) => type === 'PodScheduled');
   if (scheduled?.status === 'False' && scheduled.reason === 'Unschedulable') return 'failing';
   return isTrue(pod, 'Ready') ? 'ready' : 'starting';
 }
 
-/** Objects are never changed, and most pods stay as they are from one moment to the next. */
+/** Objects are immutable, and most pods do not change between two revisions. */
 const known = new WeakMap<Pod, PodView>();
 
 export function podView(id: ObjectId, pod: Pod & ApiObject): PodView {

@@ -12,7 +12,7 @@ function timesOf(of: History) {
   return times;
 }
 
-test('what Why says at a moment, the ribbon shows there, for everything that can be in trouble', () => {
+test('the intervals agree with the problems found at each revision', () => {
   const { times } = timesOf(history);
   const { changes } = history;
   const kinds = new Set(times.map(({ key }) => key.split('/')[0]));
@@ -28,7 +28,7 @@ test('what Why says at a moment, the ribbon shows there, for everything that can
   expect(open.sort()).toEqual(last.sort());
 });
 
-test('a change that comes late is seen, too', () => {
+test('handles a change that arrives out of order', () => {
   const [late, ...others] = history.changes.slice(0, 200);
   const again = new History();
   for (const change of others) again.add(change);

@@ -54,13 +54,13 @@ const ofWorkloads: ReadonlySet<string> = new Set([
 const surroundingsOf = (cluster: ClusterState): readonly Objects[] =>
   [...cluster.resources].filter((resource) => !ofWorkloads.has(resource)).map((resource) => cluster.of(resource));
 
-interface Answer {
+interface Result {
   readonly surroundings: readonly Objects[];
   readonly problems: readonly Problem[];
 }
 
 /** From one moment to the next, most workloads stay the same, and so does what is to be said of them. */
-const known = new WeakMap<Workload, Answer>();
+const known = new WeakMap<Workload, Result>();
 
 function problemsOfWorkload(workload: Workload, model: Model, surroundings: readonly Objects[]): readonly Problem[] {
   const before = known.get(workload);

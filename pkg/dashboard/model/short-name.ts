@@ -1,4 +1,4 @@
-/** `api-6f585cb885-x8x7x` is `api-…x8x7x` where people read: the middle says nothing to them. */
+/** Shortens `api-6f585cb885-x8x7x` to `api-…x8x7x` by dropping the template hash. */
 export function shortName(name: string): string {
   return name.replace(/-[a-z0-9]{6,10}-([a-z0-9]{5})$/, '-…$1');
 }

@@ -3,24 +3,24 @@ import type { Author, Change } from '../../recording/history/change.ts';
 import type { Steps } from '../../recording/history/steps.ts';
 import type { Trace, TraceWrite } from './trace.ts';
 
-/** `actor`: who wrote; `server` and `store`: where each write goes; `rules`: the kernel of a machine. */
+/** `actor` is the client that wrote, `server` the API server, `store` etcd, and `rules` kube-proxy. */
 export type SpanKind = 'actor' | 'server' | 'store' | 'rules';
 
 export interface Span {
   readonly kind: SpanKind;
-  /** Who made the write that passes here. */
+  /** The author of the write that this span belongs to. */
   readonly author: Author;
   readonly change: Change;
   readonly cause?: Change;
-  /** What the process told of it. Empty: nobody measured, and nothing is claimed but what the writes prove. */
+  /** The steps that the component reported. If empty, the span is inferred from the writes alone. */
   readonly steps: readonly Step[];
-  /** By the process itself, or by the one that waited for it. */
+  /** True if the component, or the one that waited for it, measured the duration. */
   readonly isMeasured: boolean;
-  /** Undefined: not known. For an actor that does not tell, the time from the news to its write. */
+  /** The duration, if known. For a client that reports no steps, it is the time from the watch event to the write. */
   readonly ms: number | undefined;
 }
 
-/** Steps of these are not the work of whoever wrote. */
+/** Matches the steps of one component. */
 const isOf =
   (program: string) =>
   ({ process: name }: Step): boolean =>
@@ -32,12 +32,12 @@ const isRules = isOf('kube-proxy');
 const sumOf = (times: readonly { readonly tookMs: number }[]): number | undefined =>
   times.length === 0 ? undefined : times.reduce((sum, { tookMs }) => sum + tookMs, 0);
 
-/** The stage of a request that waits for etcd. */
+/** The request phase that waits for etcd. */
 const storeStage = 'etcd';
 
 /**
- * What the writer told of its work. Controllers know which revisions they wrote. The scheduler and a kubelet write elsewhere
- * than they decide: theirs is what they did about the same pod between the news and the write.
+ * Returns the steps of the client that made a write. Controllers report the revisions they wrote. The scheduler and the
+ * kubelet write asynchronously, so their steps are matched by pod and by time.
  */
 function ownSteps({ change, cause: cause }: TraceWrite, all: Steps): readonly Step[] {
   const wrote = all.ofRevision(change.revision).filter((step) => !isServer(step) && !isStore(step) && !isRules(step));
@@ -50,7 +50,7 @@ function ownSteps({ change, cause: cause }: TraceWrite, all: Steps): readonly St
   return about.slice(-1);
 }
 
-/** Whether the time of a change is known better than to a second. Between two that are not, no time can be told. */
+/** Reports whether the time of a change was measured. Durations between estimated times are not shown. */
 type IsExact = (change: Change) => boolean;
 
 function spansOfWrite(write: TraceWrite, all: Steps, isExact: IsExact): readonly Span[] {
@@ -62,7 +62,7 @@ function spansOfWrite(write: TraceWrite, all: Steps, isExact: IsExact): readonly
   const waitedMs = sumOf((request?.parts ?? []).filter(({ name }) => name === storeStage));
   const storeMs = sumOf(stored) ?? waitedMs;
   const [began] = own;
-  // Its work may go on behind this write. Until the request began it was about it.
+  // The client may keep working after this write, so its span ends when the request starts.
   const sentAt = request?.at ?? change.at;
   const heardAt = cause !== undefined && isExact(cause) && isExact(change) ? cause.at : undefined;
   const since = began === undefined ? heardAt : Math.max(began.at, heardAt ?? 0);
@@ -80,7 +80,7 @@ function spansOfWrite(write: TraceWrite, all: Steps, isExact: IsExact): readonly
   ];
 }
 
-/** The stations of a journey in their order: who writes, the API server, the store, and again. */
+/** Returns the spans of a trace in order: the client, the API server and etcd for each write. */
 export function spansOf({ writes }: Trace, all: Steps, isExact: IsExact): readonly Span[] {
   const spans = writes.flatMap((write) => spansOfWrite(write, all, isExact));
   const last = writes.at(-1)?.change;

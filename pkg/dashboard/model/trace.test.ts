@@ -7,7 +7,7 @@ import { changedFields } from './changed-fields.ts';
 import { traceRoots, traceChange, type Trace } from './trace.ts';
 import { spansOf } from './trace-spans.ts';
 
-/** A Deployment that was made, exposed, scaled, given a new image and deleted, as a page heard it from an API server. */
+/** A recording of a Deployment that was created, exposed, scaled, updated and deleted. */
 const recorded = JSON.parse(readFileSync(path.join(import.meta.dirname, 'testdata/rollout.json'), 'utf8')) as {
   readonly changes: readonly NewChange[];
   readonly news: readonly StepNews[];
@@ -49,12 +49,12 @@ const made = [
   'EndpointSlice controller update endpointslices.discovery.k8s.io',
 ];
 
-describe.each([{ isTold: true }, { isTold: false }])('a recorded cluster, steps told: $isTold', ({ isTold }) => {
+describe.each([{ isTold: true }, { isTold: false }])('a recorded cluster, with steps: $isTold', ({ isTold }) => {
   const heard = hear({ isTold });
   const journeyOf = (revision: number, pod?: string): Trace =>
     traceChange(heard.history.changes, changeAt(heard, revision), heard.steps, pod);
 
-  test('scaling leads to a pod that gets traffic', () => {
+  test('traces a scale-up to a pod that receives traffic', () => {
     const { pods, pod, writes } = journeyOf(247);
     expect(
       legsOf({ pods, writes })
@@ -66,20 +66,20 @@ describe.each([{ isTold: true }, { isTold: false }])('a recorded cluster, steps 
     expect(journeyOf(247, pods[1]).pod).toBe(pods[1]);
   });
 
-  test('each write has the one that set it off before it', () => {
+  test('every write follows its cause', () => {
     const { writes } = journeyOf(274);
     expect(
       writes.slice(1).every(({ change, cause: cause }) => cause !== undefined && cause.revision < change.revision),
     ).toBe(true);
   });
 
-  test('a Service leads to its EndpointSlice', () => {
+  test('traces a Service to its EndpointSlice', () => {
     expect(legsOf(journeyOf(243)).slice(1)).toEqual([
       'EndpointSlice controller create endpointslices.discovery.k8s.io',
     ]);
   });
 
-  test('a deletion goes down to the end of a pod', () => {
+  test('traces a deletion to the removal of a pod', () => {
     const { writes } = journeyOf(361);
     expect(writes.map(({ change }) => change.id.split('/')[0])).toEqual([
       'deployments.apps',
@@ -92,14 +92,14 @@ describe.each([{ isTold: true }, { isTold: false }])('a recorded cluster, steps 
   });
 });
 
-test('what people asked for begins the journeys, a deletion by whom the server names', () => {
+test('user changes are trace roots, including deletions whose writer the server reports', () => {
   const { history } = hear({ isTold: true });
   expect(traceRoots(history.changes).map(({ revision, author }) => `${revision} ${author.name}`)).toEqual(
     [224, 243, 247, 274, 361].map((revision) => `${revision} kubernetes-admin`),
   );
 });
 
-test('a stop is measured where its process tells, and claims nothing where it does not', () => {
+test('a span has a duration only if its component reports one', () => {
   const told = hear({ isTold: true });
   const spans = (heard: Heard, isExact = () => true) =>
     spansOf(traceChange(heard.history.changes, changeAt(heard, 247), heard.steps), heard.steps, isExact).map(
@@ -121,7 +121,7 @@ test('a stop is measured where its process tells, and claims nothing where it do
   );
 });
 
-test('fields are named as people write them, and a Secret shows none', () => {
+test('changed fields have readable paths, and Secret data is hidden', () => {
   const heard = hear({ isTold: true });
   const { before, after } = changeAt(heard, 274);
   expect(changedFields(before, after).filter(({ path }) => path.startsWith('spec'))).toEqual([

@@ -7,16 +7,16 @@ import { sameItems } from './reuse.ts';
 import { imagesOf, kinds, ownersOf, type Owners, type PodOwner, type Top, type Revision } from './owners.ts';
 import { podView, type PodView } from './pod-view.ts';
 
-/** What somebody runs: a Deployment with its ReplicaSets and pods, or whatever else stands at the top of some pods. */
+/** A top-level controller with its pods, or a pod without a controller. */
 export interface Workload {
   readonly id: ObjectId;
   /** Deployment, StatefulSet, DaemonSet, CronJob, Job, ReplicaSet or Pod. */
   readonly kind: string;
   readonly name: string;
   readonly namespace: string;
-  /** Absent for pods that a machine runs from files of its own. */
+  /** Undefined for a static pod that runs on several nodes. */
   readonly object: ApiObject | undefined;
-  /** Labels that its pods have. */
+  /** The labels of its pods. */
   readonly labels: Readonly<Record<string, string>>;
   readonly versions: readonly Revision[];
   readonly pods: readonly PodOfWorkload[];
@@ -34,7 +34,7 @@ function wantedBy(kind: string, object: PodOwner, pods: number): number {
   return kind === 'CronJob' || kind === 'Pod' ? pods : (object.spec?.replicas ?? 1);
 }
 
-/** The pods that belong to each workload, by its id. */
+/** The pods of each workload, by workload ID. */
 type Groups = Map<ObjectId, PodOfWorkload[]>;
 
 function groupOf(groups: Groups, id: ObjectId): PodOfWorkload[] {
@@ -43,7 +43,7 @@ function groupOf(groups: Groups, id: ObjectId): PodOfWorkload[] {
   return group;
 }
 
-/** Pods of machines' own files are one workload for all machines: `kube-proxy-worker-1` belongs to `kube-proxy`. */
+/** Groups static pods across nodes: `kube-proxy-worker-1` belongs to `kube-proxy`. */
 function idWithoutOwner({ id, name, nodeName, pod }: PodView): ObjectId {
   const fromFile = pod.metadata.annotations?.['kubernetes.io/config.source'] === 'file';
   return fromFile && name.endsWith(`-${nodeName}`) ? id.slice(0, -nodeName.length - 1) : id;
@@ -59,8 +59,7 @@ interface Earlier {
 }
 
 /**
- * The workloads of a cluster, those of users first, each with its pods. `before` has those of another moment: what is the
- * same in both stays the same object.
+ * Returns the workloads of a cluster, with system workloads last. Those unchanged since `before` keep their identity.
  */
 export function workloadsOf(cluster: ClusterState, before?: Earlier): readonly Workload[] {
   const owners = ownersOf(cluster);
@@ -74,10 +73,12 @@ export function workloadsOf(cluster: ClusterState, before?: Earlier): readonly W
     groupOf(groups, top).push({ ...pod, version });
   }
   const earlier = new Map(before?.workloads.map((workload) => [workload.id, workload]));
-  return [...groups].map(([id, pods]) => seen(id, owners.tops.get(id), pods, earlier.get(id))).sort(byImportance);
+  return [...groups]
+    .map(([id, pods]) => buildWorkload(id, owners.tops.get(id), pods, earlier.get(id)))
+    .sort(byDisplayOrder);
 }
 
-/** Looks only at the workloads of pods that changed: one of hundreds for a step of the cursor. */
+/** Rebuilds only the workloads whose pods changed, which is usually one per step of the cursor. */
 function afterPodChanges(
   cluster: ClusterState,
   before: Earlier,
@@ -102,9 +103,9 @@ function afterPodChanges(
   const earlier = new Map(before.workloads.map((workload) => [workload.id, workload]));
   for (const [id, pods] of groups) {
     const top = owners.tops.get(id);
-    if (top !== undefined || pods.length > 0) workloads.push(seen(id, top, pods, earlier.get(id)));
+    if (top !== undefined || pods.length > 0) workloads.push(buildWorkload(id, top, pods, earlier.get(id)));
   }
-  return workloads.sort(byImportance);
+  return workloads.sort(byDisplayOrder);
 }
 
 const samePod = (a: PodOfWorkload, b: PodOfWorkload | undefined): boolean =>
@@ -113,7 +114,12 @@ const samePod = (a: PodOfWorkload, b: PodOfWorkload | undefined): boolean =>
 const sameVersion = (a: Revision, b: Revision | undefined): boolean =>
   a.number === b?.number && sameItems(a.images, b.images);
 
-function seen(id: ObjectId, top: Top | undefined, pods: PodOfWorkload[], before: Workload | undefined): Workload {
+function buildWorkload(
+  id: ObjectId,
+  top: Top | undefined,
+  pods: PodOfWorkload[],
+  before: Workload | undefined,
+): Workload {
   pods.sort((a, b) => (a.name < b.name ? -1 : 1));
   const object = top?.object ?? (pods.length === 1 ? pods[0]?.pod : undefined);
   const template = top?.object.spec?.template ?? (pods[0]?.pod as PodTemplateSpec | undefined);
@@ -145,12 +151,12 @@ function seen(id: ObjectId, top: Top | undefined, pods: PodOfWorkload[], before:
 
 const isSystem = ({ namespace }: Workload): number => (namespace.startsWith('kube-') ? 1 : 0);
 
-/** Users' own first, in the order in which they were made: a row keeps its place. */
-function byImportance(a: Workload, b: Workload): number {
-  const born = ({ object, pods }: Workload): string =>
+/** Sorts user workloads first, then by creation time, so that rows do not move. */
+function byDisplayOrder(a: Workload, b: Workload): number {
+  const createdAt = ({ object, pods }: Workload): string =>
     String(object?.metadata.creationTimestamp ?? pods[0]?.pod.metadata.creationTimestamp ?? '');
   if (isSystem(a) !== isSystem(b)) return isSystem(a) - isSystem(b);
-  const [first, second] = [born(a), born(b)];
+  const [first, second] = [createdAt(a), createdAt(b)];
   if (first !== second) return first < second ? -1 : 1;
   return byName(a.name, b.name) || (a.id < b.id ? -1 : 1);
 }

@@ -1,14 +1,16 @@
 import { targetOf, type KernelRules, type Rule } from './kernel-rules.ts';
 
-/** One pod that a request may reach, and the rule that sends it there. */
+/** A Service endpoint and the iptables rules that select it. */
 export interface Backend {
   readonly address: string;
   readonly port: number;
-  /** Of the requests that come to this rule; undefined for the last one, which takes the rest. */
+  /**
+   * The chance that a request which reaches this rule matches it. Undefined for the last rule, which always matches.
+   */
   readonly probability: number | undefined;
-  /** Absent where no rule chooses. */
+  /** The rule that selects this endpoint. Absent for a headless Service. */
   readonly choice?: Rule;
-  /** Rewrites the destination. */
+  /** The DNAT rule. */
   readonly rewrite?: Rule;
 }
 
@@ -17,16 +19,16 @@ const probabilityOf = ({ text }: Rule): number | undefined => {
   return found === undefined ? undefined : Number(found);
 };
 
-/** The chain that balances, found from the rule that catches the request as the kernel does: from chain to chain. */
+/** Follows the jumps from the entry rule to the chain that load-balances across endpoints. */
 export function balancingChain(rules: KernelRules, entry: Rule): string {
   const chain = targetOf(entry);
   if (!/^KUBE-(EXT|FW)-/.test(chain)) return chain;
-  // The last rule is for everybody else: earlier ones are for pods and for the machine itself.
+  // The last rule handles external traffic. Earlier ones handle traffic from pods and from the node itself.
   const last = rules.of('nat', chain).at(-1);
   return last === undefined ? chain : balancingChain(rules, last);
 }
 
-/** The backends of a chain in the order in which its rules are tried. */
+/** Returns the backends of a chain in rule order. */
 export function backendsOf(rules: KernelRules, chain: string): readonly Backend[] {
   return rules
     .of('nat', chain)
@@ -40,7 +42,7 @@ export function backendsOf(rules: KernelRules, chain: string): readonly Backend[
     });
 }
 
-/** Throws the dice of each rule in turn, as the kernel does, and returns the place of the one that wins. -1: nobody. */
+/** Evaluates the rules in order, as the kernel does. Returns the index of the first match, or -1 if there is none. */
 export function pickBackend(backends: readonly Backend[], random: () => number): number {
   return backends.findIndex(({ probability }) => probability === undefined || random() < probability);
 }

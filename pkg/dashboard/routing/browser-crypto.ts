@@ -1,4 +1,4 @@
-/** Whole bits of the square and cube roots of the first primes, as FIPS 180-4 takes them for its constants. */
+/** The first 64 primes. FIPS 180-4 derives the SHA-256 constants from their square and cube roots. */
 const primes = ((): readonly number[] => {
   const found: number[] = [];
   for (let candidate = 2; found.length < 64; candidate++)
@@ -11,7 +11,7 @@ const firstState = primes.slice(0, 8).map((prime) => fraction(Math.sqrt(prime)))
 
 const turn = (word: number, bits: number): number => (word >>> bits) | (word << (32 - bits));
 
-/** The message with its end: a bit, zeros, and the number of its bits. */
+/** Pads the message with a one bit, zeros and its length in bits. */
 function paddedWords(bytes: Uint8Array): DataView {
   const padded = new Uint8Array(((bytes.length + 8) & ~63) + 64);
   padded.set(bytes);
@@ -44,11 +44,12 @@ function compress(state: readonly number[], message: DataView, start: number): n
 }
 
 /**
- * Stands for `hash` of node:crypto in the page's bundle (`deploy/build/build-page.mjs`): browsers have SHA-256 only as a promise, and
- * kube-proxy's renderer needs it for the names of chains. Returns a character for each byte.
+ * Replaces `hash` of node:crypto in the browser bundle. kube-proxy's renderer needs a synchronous SHA-256 for chain
+ * names, and Web Crypto is asynchronous. Returns one character per byte.
  */
 export function hash(algorithm: 'sha256', text: string, encoding: 'binary'): string {
-  if (algorithm !== 'sha256' || encoding !== 'binary') throw new Error(`no ${algorithm} as ${encoding} in the page`);
+  if (algorithm !== 'sha256' || encoding !== 'binary')
+    throw new Error(`unsupported hash ${algorithm} or encoding ${encoding}`);
   const message = paddedWords(new TextEncoder().encode(text));
   let state: readonly number[] = firstState;
   for (let start = 0; start < message.byteLength; start += 64) state = compress(state, message, start);

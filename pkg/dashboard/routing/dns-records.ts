@@ -8,7 +8,7 @@ import type { DnsRecord } from '../../addons/dns/message.ts';
 import type { ClusterState } from '../../recording/history/cluster-state.ts';
 import { objectsOf } from '../model/model.ts';
 
-/** The objects of one moment as the cluster's DNS sees them. Nothing changes, so nothing becomes invalid. */
+/** Adapts a cluster state to the DNS server's view. The state is immutable, so cache tokens never expire. */
 function namesOf(cluster: ClusterState): ClusterNames {
   const services = objectsOf<Service>(cluster, 'services').map(([, service]) => serviceRow(service));
   const endpoints = objectsOf<EndpointSlice>(cluster, 'endpointslices.discovery.k8s.io').flatMap(([, slice]) =>
@@ -30,7 +30,7 @@ function namesOf(cluster: ClusterState): ClusterNames {
   };
 }
 
-/** What the Corefile that kubeadm writes says. */
+/** The settings in kubeadm's default Corefile. */
 const zoneOptions = {
   pods: 'insecure',
   endpointPodNames: false,
@@ -40,14 +40,14 @@ const zoneOptions = {
 } as const;
 
 export interface Zone {
-  /** `cluster.local` */
+  /** The cluster domain, for example `cluster.local`. */
   readonly name: string;
   readonly ttl: number;
 }
 
 export const defaultZone: Zone = { name: 'cluster.local', ttl: 30 };
 
-/** What the cluster's DNS answers to a pod that asks for a Service; empty if there is no such name. Made by `pkg/addons/dns`. */
+/** Resolves a Service name with the code of `pkg/addons/dns`. Returns no records if the name does not exist. */
 export function recordsOf(cluster: ClusterState, { namespace, name }: ServiceName, zone: Zone): readonly DnsRecord[] {
   const server = new ClusterZone({ ...zoneOptions, zones: [zone.name], ttl: zone.ttl }, namesOf(cluster), []);
   const full = `${name}.${namespace}.svc.${zone.name}`;
@@ -58,11 +58,11 @@ export function recordsOf(cluster: ClusterState, { namespace, name }: ServiceNam
     return reply === undefined || reply instanceof Promise ? [] : reply.answers;
   };
   const found = ask('A');
-  // An alias is the answer to any question about its name.
+  // A CNAME is returned for every query type, so a second query would duplicate it.
   return found[0]?.type === 'CNAME' ? found : [...found, ...ask('AAAA')];
 }
 
-/** Names outside of the cluster are for other servers. */
+/** The empty response that stands in for upstream DNS servers. */
 const nowhere = { rcode: 'NOERROR', authoritative: false, answers: [], authorities: [], additionals: [] } as const;
 
 export interface ServiceName {
@@ -70,7 +70,7 @@ export interface ServiceName {
   readonly name: string;
 }
 
-/** As zone files have it, the name once. */
+/** Formats records in zone file style, with the name on the first line. */
 export function recordsText(records: readonly DnsRecord[]): string {
   const line = ({ type, ...rest }: DnsRecord): string => {
     const { ttl = 0, data } = rest as { readonly ttl?: number; readonly data?: unknown };

@@ -2,16 +2,16 @@ import { isHeadless } from '../../api/service-backends.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
 import type { Text } from '../model/language.ts';
 
-/** A way into a Service. */
+/** How a request enters a Service. */
 export type EntryPoint =
-  /** From a pod, by the Service's name. */
+  /** From a pod, by the Service's DNS name. */
   | { readonly kind: 'name' }
-  /** From outside, to a port of any machine. */
+  /** From outside the cluster, through a node port. */
   | { readonly kind: 'node-port'; readonly port: number }
-  /** From outside, to an address that a load balancer or a router leads to the machines. */
+  /** From outside the cluster, through a load balancer IP or an external IP. */
   | { readonly kind: 'outside'; readonly address: string };
 
-/** The ways into one port of a Service, the one for pods first. */
+/** Returns the entry points of one Service port, starting with the in-cluster one. */
 export function entryPointsOf({ spec, status }: Service, port: number): readonly EntryPoint[] {
   const nodePort = spec.ports?.[port]?.nodePort ?? 0;
   const balanced = (status?.loadBalancer?.ingress ?? []).flatMap(({ ip, ipMode }) =>

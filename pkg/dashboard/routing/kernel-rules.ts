@@ -14,7 +14,7 @@ export interface Rule {
   readonly text: string;
 }
 
-/** What kube-proxy writes on one machine for one port of a Service, by its own renderer. */
+/** The rules that kube-proxy's renderer generates for one Service port on one node. */
 export interface KernelRules {
   readonly port: ServicePortModel;
   readonly of: (table: RuleTable, chain: string) => readonly Rule[];
@@ -22,8 +22,8 @@ export interface KernelRules {
 
 const zoneLabel = 'topology.kubernetes.io/zone';
 
-/** How kube-proxy runs where nobody has set anything. None of it changes which pod gets a request. */
-const usualOptions = {
+/** kube-proxy's default options. None of them affects which endpoint receives a request. */
+const defaultOptions = {
   podTraffic: undefined,
   masqueradeAll: false,
   masqueradeBit: 14,
@@ -41,7 +41,7 @@ export function slicesOf(cluster: ClusterState, { metadata }: Service): readonly
     );
 }
 
-/** Undefined if kube-proxy has nothing to do with this Service. */
+/** Returns undefined if kube-proxy does not handle this Service. */
 export function kernelRules(
   cluster: ClusterState,
   service: Service,
@@ -53,19 +53,19 @@ export function kernelRules(
   const view = { node: node.metadata.name ?? '', zone: node.metadata.labels?.[zoneLabel] ?? '', family } as const;
   const model = servicePorts(service, slices, view)[port];
   if (model === undefined) return undefined;
-  const rules = renderRules([model], usualOptions);
+  const rules = renderRules([model], defaultOptions);
   return {
     port: model,
     of: (table, chain) => rulesIn(rules[table].get(chain)).map((text) => ({ table, chain, text })),
   };
 }
 
-/** Where a rule sends what it matches: a chain, or `DNAT`, `REJECT`, `DROP`. */
+/** Returns the rule's target: a chain, `DNAT`, `REJECT` or `DROP`. */
 export function targetOf({ text }: Rule): string {
   return / -j (\S+)/.exec(` ${text}`)?.[1] ?? '';
 }
 
-/** A rule as one reads it: without its comment, and its conditions on lines of their own. */
+/** Formats a rule for display, without its comment and with one match per line. */
 export function ruleText({ table, chain, text }: Rule): string {
   const plain = text.replace(/-m comment --comment "[^"]*" ?/, '').replace(/-m (tcp|udp|sctp) /, '');
   const lines = plain.replace(/ (?=(?:-d|--dport|-j|--to-destination) )/g, '\n  ');

@@ -1,13 +1,17 @@
-import type { Model } from '../model/model.ts';
+import { ClusterState } from '../../recording/history/cluster-state.ts';
+import { modelOf } from '../model/model.ts';
 import { knownNodes } from './known-nodes.ts';
 
-const names = (nodes: readonly string[], ofPods: readonly string[]): readonly string[] =>
-  knownNodes({
-    nodes: nodes.map((name) => ({ name })),
-    workloads: [{ pods: ofPods.map((node) => ({ node })) }],
-  } as unknown as Model).map(({ name }) => name);
+function names(nodes: readonly string[], podNodes: readonly string[]): readonly string[] {
+  const pod = (nodeName: string, i: number) => ({ metadata: { name: `p${i}` }, spec: { nodeName, containers: [] } });
+  const cluster = new ClusterState([
+    ...nodes.map((name) => [`nodes//${name}`, { metadata: { name } }] as const),
+    ...podNodes.map((name, i) => [`pods/default/p${i}`, pod(name, i)] as const),
+  ]);
+  return knownNodes(modelOf(cluster)).map(({ name }) => name);
+}
 
-test('machines that may not be listed are those of the pods', () => {
+test('takes node names from pods when nodes cannot be listed', () => {
   expect(names(['w1', 'w2'], ['w2'])).toEqual(['w1', 'w2']);
   expect(names([], ['w2', '', 'w1', 'w2'])).toEqual(['w1', 'w2']);
   expect(names([], [])).toEqual(['']);

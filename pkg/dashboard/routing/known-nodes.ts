@@ -1,7 +1,10 @@
 import type { Node } from '../../generated/types/core-v1.ts';
 import type { NodeView, Model } from '../model/model.ts';
 
-/** Who may not list nodes still finds their names in the pods. At least one, which may be nameless. */
+/**
+ * Falls back to the node names in pod specs when the user cannot list nodes. Returns at least one node, which may have
+ * no name.
+ */
 export function knownNodes({ nodes, workloads }: Pick<Model, 'nodes' | 'workloads'>): readonly NodeView[] {
   if (nodes.length > 0) return nodes;
   const names = new Set(

@@ -3,100 +3,105 @@ import type { Text } from '../model/language.ts';
 import type { EntryPoint } from './entry-points.ts';
 import type { ProxyMode } from './proxy-mode.ts';
 
-export const knownName = (name: string): Text => ({
-  en: `The cluster's DNS knows the address of \`${name}\`.`,
-  ko: `클러스터 DNS가 \`${name}\`의 주소를 압니다.`,
+export const resolvesToClusterIp = (name: string): Text => ({
+  en: `Cluster DNS resolves \`${name}\` to its ClusterIP.`,
+  ko: `클러스터 DNS가 \`${name}\` 이름을 ClusterIP로 변환합니다.`,
 });
 
-export const otherName = (name: string, target: string): Text => ({
-  en: `\`${name}\` is only another name for \`${target}\`.`,
-  ko: `이 이름은 \`${target}\`의 다른 이름일 뿐입니다.`,
+export const externalName = (name: string, target: string): Text => ({
+  en: `\`${name}\` is an ExternalName Service: a CNAME for \`${target}\`.`,
+  ko: `ExternalName 서비스이며 \`${target}\`의 CNAME입니다.`,
 });
 
-export const addressElsewhere: Text = {
-  en: 'Its address is known outside of the cluster. No rule here has a part in it.',
-  ko: '주소는 클러스터 밖에서 압니다. 여기의 규칙은 관여하지 않습니다.',
+export const externalAddress: Text = {
+  en: 'An external DNS server resolves the address. kube-proxy is not involved.',
+  ko: '외부 DNS 서버가 주소를 변환합니다. kube-proxy는 관여하지 않습니다.',
 };
 
-export const nothingToChoose: Text = {
-  en: 'Nothing is chosen: the request leaves the cluster.',
-  ko: '고를 것이 없습니다. 요청은 클러스터를 떠납니다.',
+export const noBalancing: Text = {
+  en: 'There is no load balancing: the request leaves the cluster.',
+  ko: '로드 밸런싱이 없습니다. 요청은 클러스터를 떠납니다.',
 };
 
-export const namesOfPods = (name: string): Text => ({
-  en: `\`${name}\` has no address of its own (headless): the DNS answers with those of its pods.`,
-  ko: `\`${name}\`에는 고유한 주소가 없습니다(헤드리스). DNS가 파드들의 주소로 답합니다.`,
+export const headless = (name: string): Text => ({
+  en: `\`${name}\` is a headless Service: DNS returns the IPs of its pods.`,
+  ko: `\`${name}\` 서비스는 헤드리스입니다. DNS가 파드 IP를 반환합니다.`,
 });
 
 export const nameNotFound: Text = {
-  en: 'The name leads to the addresses of ready pods. There is none, so the name is not found.',
-  ko: '이름은 준비된 파드의 주소로 이어집니다. 준비된 파드가 없어 이름을 찾을 수 없습니다.',
+  en: 'A headless Service resolves to its ready pods. None is ready, so DNS returns NXDOMAIN.',
+  ko: '헤드리스 서비스에 준비된 파드가 없어 DNS가 NXDOMAIN을 반환합니다.',
 };
 
 export const noRules: Text = {
-  en: 'The request goes straight to the address of a pod. No rule has a part in it.',
-  ko: '요청은 파드의 주소로 곧장 갑니다. 규칙은 관여하지 않습니다.',
+  en: 'The client connects directly to a pod IP. kube-proxy is not involved.',
+  ko: '클라이언트가 파드 IP에 직접 연결합니다. kube-proxy는 관여하지 않습니다.',
 };
 
 export const nothingSent: Text = {
-  en: 'Without an address nothing is sent.',
+  en: 'The client has no address to connect to.',
   ko: '주소가 없으면 아무것도 보내지 않습니다.',
 };
 
 export const firstAddress: Text = {
-  en: 'The DNS shuffles its answer, and most programs take the first address.',
-  ko: 'DNS는 답의 순서를 섞고, 대부분의 프로그램은 첫 주소를 씁니다.',
+  en: 'DNS shuffles the records, and most clients use the first one.',
+  ko: 'DNS는 답의 순서를 섞고, 대부분의 클라이언트는 첫 주소를 씁니다.',
 };
 
-export const nobodyReady: Text = { en: 'No pod is ready.', ko: '준비된 파드가 없습니다.' };
+export const noEndpoints: Text = { en: 'There are no ready endpoints.', ko: '준비된 엔드포인트가 없습니다.' };
 
 export const otherProxy = (address: string): Text => ({
-  en: `A label of this Service says that another program than kube-proxy leads \`${address}\` to pods.`,
-  ko: `이 서비스의 레이블에 따르면 kube-proxy가 아닌 다른 프로그램이 \`${address}\` 주소를 파드로 연결합니다.`,
+  en: `The Service has the service-proxy-name label, so a proxy other than kube-proxy routes \`${address}\`.`,
+  ko: `이 서비스의 레이블에 따르면 kube-proxy가 아닌 다른 프록시가 \`${address}\` 주소를 파드로 연결합니다.`,
 });
 
-export const notTold: Text = { en: 'That program does not tell how.', ko: '그 프로그램은 방법을 알려 주지 않습니다.' };
+export const unknownProxyRules: Text = {
+  en: "The dashboard cannot see that proxy's rules.",
+  ko: '대시보드는 그 프록시의 규칙을 볼 수 없습니다.',
+};
 
 export function outsideName(entryPoint: EntryPoint): Text {
   return entryPoint.kind === 'node-port'
     ? {
-        en: 'From outside one takes the address of any machine. The DNS of the cluster is not asked.',
+        en: 'External clients connect to the IP of any node. Cluster DNS is not used.',
         ko: '밖에서는 아무 노드의 주소나 씁니다. 클러스터 DNS에는 묻지 않습니다.',
       }
     : {
-        en: 'From outside one takes this address, or a name that somebody has given it elsewhere.',
-        ko: '밖에서는 이 주소나, 누군가 다른 곳에서 붙인 이름을 씁니다.',
+        en: 'External clients connect to this IP, or to an external DNS name for it.',
+        ko: '외부 클라이언트는 이 IP나 외부 DNS 이름으로 연결합니다.',
       };
 }
 
-export function caught(entryPoint: EntryPoint, { clusterIp, sourceRanges }: ServicePortModel): Text {
+export function matchedByRule(entryPoint: EntryPoint, { clusterIp, sourceRanges }: ServicePortModel): Text {
   if (entryPoint.kind === 'name')
     return {
-      en: `No machine has \`${clusterIp}\`. A rule in the kernel of every machine catches it.`,
-      ko: `\`${clusterIp}\` 주소를 가진 노드는 없습니다. 모든 노드의 커널에 있는 규칙이 붙잡습니다.`,
+      en: `The ClusterIP \`${clusterIp}\` is virtual. An iptables rule on every node matches it.`,
+      ko: `ClusterIP \`${clusterIp}\` 주소는 가상입니다. 모든 노드의 iptables 규칙이 처리합니다.`,
     };
   if (entryPoint.kind === 'node-port')
     return {
-      en: `No program listens at port \`${entryPoint.port}\`. A rule in the kernel of every machine catches it.`,
-      ko: `\`${entryPoint.port}\` 포트에서 듣는 프로그램은 없습니다. 모든 노드의 커널에 있는 규칙이 붙잡습니다.`,
+      en: `No process listens on node port \`${entryPoint.port}\`. An iptables rule on every node matches it.`,
+      ko: `\`${entryPoint.port}\` 노드 포트에서 수신하는 프로세스는 없습니다. 모든 노드의 iptables 규칙이 처리합니다.`,
     };
   const ranges = sourceRanges.join(', ');
   const only: Text =
-    ranges === '' ? { en: '', ko: '' } : { en: ` Only \`${ranges}\` may come in.`, ko: ` \`${ranges}\`만 들어옵니다.` };
+    ranges === ''
+      ? { en: '', ko: '' }
+      : { en: ` loadBalancerSourceRanges allows only \`${ranges}\`.`, ko: ` \`${ranges}\`만 들어옵니다.` };
   return {
-    en: `\`${entryPoint.address}\` leads to the machines, and a rule in the kernel of each catches it.${only.en}`,
-    ko: `\`${entryPoint.address}\` 주소는 노드들로 이어지고, 각 노드의 커널에 있는 규칙이 붙잡습니다.${only.ko}`,
+    en: `\`${entryPoint.address}\` is routed to the nodes, where an iptables rule matches it.${only.en}`,
+    ko: `\`${entryPoint.address}\` 주소는 노드들로 이어지고, 각 노드의 iptables 규칙이 처리합니다.${only.ko}`,
   };
 }
 
 export const refused: Text = {
-  en: 'No pod is ready: this rule refuses the request at once.',
-  ko: '준비된 파드가 없어 이 규칙이 요청을 바로 거부합니다.',
+  en: 'There are no ready endpoints, so this rule rejects the connection.',
+  ko: '준비된 엔드포인트가 없어 이 규칙이 요청을 바로 거부합니다.',
 };
 
 export const dropped = (node: string): Text => ({
-  en: `This Service leads only to pods of the same machine, and \`${node}\` has no ready one: the request is dropped.`,
-  ko: `이 서비스는 같은 노드의 파드로만 연결하는데 \`${node}\`에는 준비된 파드가 없어 요청이 버려집니다.`,
+  en: `The traffic policy is Local and \`${node}\` has no ready endpoint, so the request is dropped.`,
+  ko: `트래픽 정책이 Local인데 \`${node}\`에는 준비된 파드가 없어 요청이 버려집니다.`,
 });
 
 function spanOf(seconds: number): Text {
@@ -110,7 +115,7 @@ const join = (...texts: readonly Text[]): Text => ({
   ko: texts.map(({ ko }) => ko).join(' '),
 });
 
-/** `count` pods may get the request, of `ready` ones in the cluster. */
+/** Explains the load balancing. `count` endpoints are eligible, out of `ready` ready ones in the cluster. */
 export function chosen(
   count: number,
   ready: number,
@@ -121,71 +126,75 @@ export function chosen(
   const chance: Text =
     count === 1
       ? {
-          en: 'There is one pod to choose: every request goes to it.',
-          ko: '고를 파드가 하나라 모든 요청이 그리로 갑니다.',
+          en: 'There is one endpoint, which receives every request.',
+          ko: '엔드포인트가 하나라 모든 요청이 그리로 갑니다.',
         }
       : {
-          en: `Each rule is tried in turn. In the end every pod has \`1 in ${count}\`.`,
+          en: `The rules are evaluated in order. Each endpoint has a \`1 in ${count}\` chance.`,
           ko: `규칙을 차례로 시도합니다. 결국 파드마다 \`${count}분의 1\`입니다.`,
         };
   const isLocal = entryPoint.kind === 'name' ? port.internalLocal : port.externalLocal;
   const extra: Text[] = [];
   if (ready === 0)
     extra.push({
-      en: 'None is ready, but those that stop still answer.',
+      en: 'No endpoint is ready, so terminating pods that are still serving are used.',
       ko: '준비된 파드는 없지만 종료 중인 파드가 아직 답합니다.',
     });
-  else if (isLocal) extra.push({ en: `Only pods on \`${node}\` are asked.`, ko: `\`${node}\`의 파드에만 묻습니다.` });
+  else if (isLocal)
+    extra.push({
+      en: `The traffic policy is Local: only pods on \`${node}\` are used.`,
+      ko: `\`${node}\`의 파드만 사용합니다.`,
+    });
   else if (count < ready)
     extra.push({
-      en: `Of ${ready} ready pods, those near \`${node}\` are asked.`,
-      ko: `준비된 파드 ${ready}개 중 \`${node}\`에 가까운 것에만 묻습니다.`,
+      en: `Of ${ready} ready pods, topology-aware routing uses those near \`${node}\`.`,
+      ko: `준비된 파드 ${ready}개 중 \`${node}\`에 가까운 것만 사용합니다.`,
     });
   if (port.affinitySeconds > 0) {
     const span = spanOf(port.affinitySeconds);
     extra.push({
-      en: `A client that came in the last ${span.en} gets its pod again.`,
+      en: `Session affinity: a client seen in the last ${span.en} goes to the same pod.`,
       ko: `지난 ${span.ko} 안에 왔던 클라이언트는 같은 파드로 갑니다.`,
     });
   }
   return join(chance, ...extra);
 }
 
-export const reachesNobody: Text = {
-  en: 'The request reaches no pod of this cluster.',
+export const noDestination: Text = {
+  en: 'The request does not reach a pod in this cluster.',
   ko: '요청은 이 클러스터의 어느 파드에도 닿지 않습니다.',
 };
 
-/** Where the packet goes once its destination is rewritten. */
+/** Explains where the packet goes after DNAT. */
 export function leaves(rewritten: boolean, from: string, to: string): Text {
   const where: Text =
     to === ''
       ? {
-          en: 'the packet leaves for an address that is no pod of this cluster',
+          en: 'the packet goes to an address that is not a pod in this cluster',
           ko: '패킷은 이 클러스터의 파드가 아닌 주소로 갑니다',
         }
       : to === from
         ? { en: `the packet stays on \`${to}\``, ko: `패킷은 \`${to}\` 안에 머뭅니다` }
-        : { en: `the packet leaves for \`${to}\``, ko: `패킷은 \`${to}\` 노드로 갑니다` };
+        : { en: `the packet goes to \`${to}\``, ko: `패킷은 \`${to}\` 노드로 갑니다` };
   return rewritten
-    ? { en: `The destination is rewritten, and ${where.en}.`, ko: `목적지가 바뀌고, ${where.ko}.` }
+    ? { en: `DNAT rewrites the destination, and ${where.en}.`, ko: `DNAT가 목적지를 바꾸고, ${where.ko}.` }
     : { en: `${where.en.charAt(0).toUpperCase()}${where.en.slice(1)}.`, ko: `${where.ko}.` };
 }
 
-/** Whether the rules that are shown are those of this cluster. */
+/** Returns a note if kube-proxy may not be using the iptables rules that are shown. */
 export function modeText(mode: ProxyMode): Text | undefined {
   if (mode === 'iptables') return undefined;
   if (mode === 'unknown')
     return {
-      en: 'The rules are those that kube-proxy writes with iptables. In which mode it runs here is not told.',
+      en: "These are the rules of kube-proxy's iptables mode. The mode of this cluster is unknown.",
       ko: '규칙은 kube-proxy가 iptables로 쓰는 그대로입니다. 여기서 어떤 모드로 실행되는지는 알 수 없습니다.',
     };
   const how: Text =
     mode === 'ipvs'
-      ? { en: 'in that mode pods take turns', ko: '그 모드에서는 파드가 차례로 받습니다' }
-      : { en: 'that mode chooses at random, too', ko: '그 모드도 무작위로 고릅니다' };
+      ? { en: 'that mode uses round robin', ko: '그 모드에서는 파드가 차례로 받습니다' }
+      : { en: 'that mode also picks an endpoint at random', ko: '그 모드도 무작위로 고릅니다' };
   return {
-    en: `kube-proxy runs in the mode \`${mode}\` here. The rules are those that it would write with iptables; ${how.en}.`,
+    en: `kube-proxy runs in \`${mode}\` mode here. The rules shown are those of iptables mode; ${how.en}.`,
     ko: `여기서 kube-proxy는 \`${mode}\` 모드로 실행됩니다. 보이는 규칙은 iptables 모드라면 쓸 것이며, ${how.ko}.`,
   };
 }

@@ -7,11 +7,11 @@ test.each([
   ["clusterCIDR: 10.0.0.0/8\nmode: 'ipvs'", 'ipvs'],
   ['mode: userspace', 'unknown'],
   [undefined, 'unknown'],
-])('%j is the mode %s', (text, mode) => {
+])('parses %j as mode %s', (text, mode) => {
   expect(proxyModeOf(text)).toBe(mode);
 });
 
-test('the domain of the cluster comes from its Corefile', () => {
+test('reads the cluster domain from the Corefile', () => {
   const corefile = `.:53 {
     errors
     kubernetes lab.example in-addr.arpa ip6.arpa {

@@ -1,7 +1,7 @@
-/** How the cluster's kube-proxy writes its rules. `unknown`: nobody told. */
+/** The mode of the cluster's kube-proxy. */
 export type ProxyMode = 'iptables' | 'nftables' | 'ipvs' | 'unknown';
 
-/** From the ConfigMap `kube-proxy` that kubeadm writes. An empty mode is the default of Linux. */
+/** Reads the mode from kubeadm's `kube-proxy` ConfigMap. An empty mode means iptables, the default on Linux. */
 export function proxyModeOf(configuration: string | undefined): ProxyMode {
   if (configuration === undefined) return 'unknown';
   const mode = /^mode:\s*["']?(\w*)/m.exec(configuration)?.[1] ?? '';
@@ -9,7 +9,7 @@ export function proxyModeOf(configuration: string | undefined): ProxyMode {
   return mode === 'iptables' || mode === 'nftables' || mode === 'ipvs' ? mode : 'unknown';
 }
 
-/** The cluster's domain and how long its answers are kept, from the Corefile of the cluster's DNS. */
+/** Reads the cluster domain and the record TTL from a Corefile. */
 export function zoneOf(corefile: string | undefined): { readonly name: string; readonly ttl: number } | undefined {
   const [, name, block = ''] = /^\s*kubernetes\s+([^\s{]+)[^{\n]*(\{[^}]*\})?/m.exec(corefile ?? '') ?? [];
   if (name === undefined) return undefined;

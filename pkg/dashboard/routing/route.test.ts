@@ -19,7 +19,7 @@ const node = (name: string, address: string): ApiObject =>
 const service = (name: string, spec: object, status: object = {}): ApiObject =>
   object('Service', name, { spec: { clusterIP: '10.96.0.9', ports: [{ port: 80 }], ...spec }, status });
 
-/** `198.19.1.2@worker-1`, with `!` at its end if it is not ready, `~` if it stops. */
+/** Each pod is written as `198.19.1.2@worker-1`, with a `!` suffix if it is not ready or `~` if it is terminating. */
 function slice(name: string, ...pods: readonly string[]): ApiObject {
   const endpoints = pods.map((pod) => {
     const [address = '', nodeName] = pod.replace(/[!~]$/, '').split('@');
@@ -75,7 +75,7 @@ const cluster = new ClusterState(
 const find = <T>(resource: string, name: string): T & ApiObject =>
   must(cluster.get(`${resource}/default/${name}`), name) as T & ApiObject;
 
-/** `web`, `open node-port worker-2`: a Service, its door, and the machine. */
+/** The input names a Service, an entry point and a node, as in `open node-port worker-2`. */
 function describeChange(input: string): string {
   const [name = '', key = 'name', node = 'worker-1'] = input.split(' ');
   const asked = find<Service>('services', name);
@@ -101,19 +101,19 @@ function describeChange(input: string): string {
   return [route.command, ...stops, ...balancing].join('\n');
 }
 
-test('the ways of requests, in both languages', () => {
+test('routes match the golden file in both languages', () => {
   const { expected, actual } = replay(path.join(__dirname, 'testdata/routes.txt'), describeChange);
   expect(actual).toBe(expected);
 });
 
-test('the dice of the rules give every pod the same share', () => {
+test('the rule probabilities give every endpoint an equal share', () => {
   const rules = must(
     kernelRules(cluster, find<Service>('services', 'web'), 0, find<Node>('nodes', 'worker-1')),
     'rules',
   );
   const entry = must(rules.of('nat', 'KUBE-SERVICES')[0], 'an entry');
   const backends: readonly Backend[] = backendsOf(rules, / -j (\S+)/.exec(entry.text)?.[1] ?? '');
-  // Evenly spread numbers in place of random ones: each rule gets a share of its own.
+  // Use evenly spaced numbers instead of random ones, so that the shares are exact.
   const wins = [0, 0, 0];
   for (let i = 0; i < 60; i++)
     for (let j = 0; j < 60; j++) {

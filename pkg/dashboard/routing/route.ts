@@ -9,38 +9,38 @@ import { kernelRules, ruleText, slicesOf, targetOf, type KernelRules, type Rule 
 import * as messages from './messages.ts';
 import { recordsOf, recordsText, type Zone } from './dns-records.ts';
 
-/** One of the places that a request passes: plain words, and below them the very record or rule. */
+/** One stage of a request: an explanation, and the DNS record or iptables rule behind it. */
 export interface Hop {
   readonly text: Text;
   readonly raw: string;
 }
 
-/** The way of a request up to the choice of a pod. */
+/** The path of a request up to the selection of an endpoint. */
 export interface Route {
-  /** What somebody types to send one. */
+  /** A command that sends such a request. */
   readonly command: string;
   readonly name: Hop;
   readonly address: Hop;
   readonly balancing: Hop;
-  /** In the order in which the rules are tried. Empty: the request goes nowhere, and `dice` says why. */
+  /** In rule order. If empty, the request reaches no endpoint and `balancing` explains why. */
   readonly backends: readonly Backend[];
-  /** How long a client goes to the same pod again; 0: every request is for itself. */
+  /** The session affinity timeout, or 0 without affinity. */
   readonly affinitySeconds: number;
 }
 
 export interface RouteQuery {
   readonly service: Service & ApiObject;
   readonly entryPoint: EntryPoint;
-  /** The place of the port in the Service. */
+  /** The index into the Service's ports. */
   readonly port: number;
-  /** The machine where the request is sent from, or that it comes to from outside. */
+  /** The node on which the request starts, or at which it arrives from outside. */
   readonly node: Node;
   readonly zone: Zone;
 }
 
 const namesOf = ({ metadata }: Service) => ({ namespace: metadata.namespace ?? '', name: metadata.name ?? '' });
 
-/** `NODE` for one whose address this user may not see. */
+/** Returns the node's internal IP, or the placeholder `NODE` if the user cannot read it. */
 const addressOf = ({ status }: Node): string =>
   status?.addresses?.find(({ type }) => type === 'InternalIP')?.address ?? 'NODE';
 
@@ -57,44 +57,44 @@ function commandFor({ service, entryPoint, port, node }: RouteQuery, number: num
   return `curl ${number === 443 || portName === 'https' ? 'https' : 'http'}://${quoted}:${number}`;
 }
 
-/** Where a request to a Service goes at one moment, and why. */
+/** Computes where a request to a Service goes in the given cluster state. */
 export function routeRequest(cluster: ClusterState, query: RouteQuery): Route {
   const { service, zone } = query;
-  if (service.spec.type === 'ExternalName') return toOtherName(cluster, query);
+  if (service.spec.type === 'ExternalName') return routeExternalName(cluster, query);
   const records = recordsText(recordsOf(cluster, namesOf(service), zone));
-  if (isHeadless(service.spec)) return toPodsThemselves(cluster, query, records);
+  if (isHeadless(service.spec)) return routeHeadless(cluster, query, records);
   const rules = kernelRules(cluster, service, query.port, query.node);
   if (rules === undefined) {
     const address = service.spec.clusterIP ?? '';
     return {
       command: commandFor(query, service.spec.ports?.[query.port]?.port ?? 0),
-      name: { text: messages.knownName(namesOf(service).name), raw: records },
+      name: { text: messages.resolvesToClusterIp(namesOf(service).name), raw: records },
       address: { text: messages.otherProxy(address), raw: '' },
-      balancing: { text: messages.notTold, raw: '' },
+      balancing: { text: messages.unknownProxyRules, raw: '' },
       backends: [],
       affinitySeconds: 0,
     };
   }
-  return throughRules(cluster, query, records, rules);
+  return routeThroughProxy(cluster, query, records, rules);
 }
 
-function toOtherName(cluster: ClusterState, query: RouteQuery): Route {
+function routeExternalName(cluster: ClusterState, query: RouteQuery): Route {
   const { service, zone } = query;
   const target = service.spec.externalName ?? '';
   return {
     command: commandFor(query, service.spec.ports?.[query.port]?.port ?? 80),
     name: {
-      text: messages.otherName(namesOf(service).name, target),
+      text: messages.externalName(namesOf(service).name, target),
       raw: recordsText(recordsOf(cluster, namesOf(service), zone)),
     },
-    address: { text: messages.addressElsewhere, raw: '' },
-    balancing: { text: messages.nothingToChoose, raw: '' },
+    address: { text: messages.externalAddress, raw: '' },
+    balancing: { text: messages.noBalancing, raw: '' },
     backends: [],
     affinitySeconds: 0,
   };
 }
 
-function toPodsThemselves(cluster: ClusterState, query: RouteQuery, records: string): Route {
+function routeHeadless(cluster: ClusterState, query: RouteQuery, records: string): Route {
   const { service } = query;
   const wanted = service.spec.ports?.[query.port];
   const backends = slicesOf(cluster, service).flatMap(({ ports, endpoints }): Backend[] => {
@@ -110,21 +110,21 @@ function toPodsThemselves(cluster: ClusterState, query: RouteQuery, records: str
   const none = backends.length === 0;
   return {
     command: commandFor(query, backends[0]?.port ?? wanted?.port ?? 0),
-    name: { text: none ? messages.nameNotFound : messages.namesOfPods(namesOf(service).name), raw: records },
+    name: { text: none ? messages.nameNotFound : messages.headless(namesOf(service).name), raw: records },
     address: { text: none ? messages.nothingSent : messages.noRules, raw: '' },
-    balancing: { text: none ? messages.nobodyReady : messages.firstAddress, raw: '' },
+    balancing: { text: none ? messages.noEndpoints : messages.firstAddress, raw: '' },
     backends,
     affinitySeconds: 0,
   };
 }
 
-/** How a rule tells the requests that come through a door. */
+/** Returns the part of an iptables rule that matches requests through this entry point. */
 function matchOf(entryPoint: EntryPoint, { port }: KernelRules): string {
   if (entryPoint.kind === 'node-port') return `--dport ${entryPoint.port} `;
   return `-d ${entryPoint.kind === 'name' ? port.clusterIp : entryPoint.address} --dport ${port.port} `;
 }
 
-function throughRules(cluster: ClusterState, query: RouteQuery, records: string, rules: KernelRules): Route {
+function routeThroughProxy(cluster: ClusterState, query: RouteQuery, records: string, rules: KernelRules): Route {
   const { service, entryPoint, node } = query;
   const { port } = rules;
   const match = matchOf(entryPoint, rules);
@@ -138,12 +138,12 @@ function throughRules(cluster: ClusterState, query: RouteQuery, records: string,
     command: commandFor(query, entryPoint.kind === 'node-port' ? entryPoint.port : port.port),
     name:
       entryPoint.kind === 'name'
-        ? { text: messages.knownName(namesOf(service).name), raw: records }
+        ? { text: messages.resolvesToClusterIp(namesOf(service).name), raw: records }
         : {
             text: messages.outsideName(entryPoint),
             raw: entryPoint.kind === 'node-port' ? `${name}\n  ${addressOf(node)}` : '',
           },
-    address: { text: messages.caught(entryPoint, port), raw: entry === undefined ? '' : ruleText(entry) },
+    address: { text: messages.matchedByRule(entryPoint, port), raw: entry === undefined ? '' : ruleText(entry) },
     balancing: refusal
       ? { text: targetOf(refusal) === 'REJECT' ? messages.refused : messages.dropped(name), raw: ruleText(refusal) }
       : {

@@ -9,7 +9,7 @@ import { CredentialFiles } from '../../client/credentials.ts';
 import { KubeconfigError, type ClientConfig } from '../../client/kubeconfig.ts';
 import { isTokenProtocol, protocolsOf } from './request-guard.ts';
 
-/** What the cluster gets of a browser's headers. None of them tells who asks: the kubeconfig does. */
+/** The request headers that are forwarded. None of them carries an identity: that comes from the kubeconfig. */
 const forwardedHeaders = [
   'accept',
   'accept-encoding',
@@ -20,19 +20,18 @@ const forwardedHeaders = [
   'if-none-match',
 ] as const;
 
-/** Headers of an answer that belong to its connection. */
 const hopByHopHeaders: ReadonlySet<string> = new Set(['connection', 'keep-alive', 'transfer-encoding', 'upgrade']);
 
 const handshake = ['sec-websocket-key', 'sec-websocket-version', 'sec-websocket-extensions'] as const;
 
-/** Passes requests on to the API server of a kubeconfig, as its user. */
+/** Proxies requests to an API server with the credentials of a kubeconfig. */
 export class ApiProxy {
   readonly #config: ClientConfig;
   readonly #credentials: CredentialFiles;
   #agent: HttpsAgent | undefined;
   #stamp = '';
 
-  /** Throws KubeconfigError if a file with credentials cannot be read. */
+  /** Throws KubeconfigError if a credential file cannot be read. */
   constructor(config: ClientConfig, clock: Clock) {
     this.#config = config;
     this.#credentials = new CredentialFiles(config, clock);
@@ -44,13 +43,13 @@ export class ApiProxy {
     }
   }
 
-  /** While the server does not answer, connections end without a word, as its own would. */
+  /** If the API server is unreachable, the connection is closed without a response, as a direct one would be. */
   handle(request: IncomingMessage, response: ServerResponse): void {
     const outgoing = this.#open(request, {});
     outgoing.on('response', (upstream) => {
       const headers = Object.entries(upstream.headers).filter(([name]) => !hopByHopHeaders.has(name));
       response.writeHead(upstream.statusCode ?? 502, Object.fromEntries(headers));
-      // A watch that has nothing to tell has begun all the same.
+      // Send the headers now, so that a watch without events is still established.
       response.flushHeaders();
       pipeline(upstream, response, () => undefined);
     });
@@ -59,7 +58,7 @@ export class ApiProxy {
     pipeline(request, outgoing, () => undefined);
   }
 
-  /** A WebSocket, or another protocol: after the handshake, bytes go both ways as they are. */
+  /** Proxies a WebSocket or another upgraded protocol. After the handshake, bytes are copied unchanged. */
   upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
     const protocols = protocolsOf(request.headers).filter((name) => !isTokenProtocol(name));
     const own = handshake.flatMap((name) => {
@@ -107,7 +106,7 @@ export class ApiProxy {
       hostname: server.hostname.replace(/^\[|\]$/g, ''),
       port: server.port,
       method: request.method ?? 'GET',
-      // A kubeconfig's server may lie below a path, as behind Rancher.
+      // The server URL may have a path prefix, for example behind Rancher.
       path: server.pathname.replace(/\/$/, '') + (request.url ?? '/'),
       headers: {
         ...Object.fromEntries(reuse),
@@ -118,7 +117,7 @@ export class ApiProxy {
     return server.protocol === 'http:' ? httpRequest(options) : httpsRequest({ ...options, agent: this.#tls() });
   }
 
-  /** Connections of replaced certificates are not used again. */
+  /** Creates a new agent when the certificates change, so that old connections are not reused. */
   #tls(): HttpsAgent {
     const stamp = this.#credentials.tlsStamp();
     if (this.#agent !== undefined && stamp === this.#stamp) return this.#agent;

@@ -34,7 +34,7 @@ test('the API server serves the dashboard without authentication, and nothing el
     expect((await server.ask('GET', asked, anonymous)).text).not.toContain('PodList');
 });
 
-test('it can only be read', async () => {
+test('write methods are rejected', async () => {
   for (const method of ['POST', 'PUT', 'PATCH', 'DELETE'])
     expect((await server.ask(method, '/dashboard/', { body: {} })).status).toBe(405);
 });

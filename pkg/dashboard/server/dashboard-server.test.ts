@@ -19,7 +19,7 @@ let cluster: Server;
 let running: Promise<void>;
 let port = 0;
 
-/** Stands for an API server: tells what it was asked, and repeats what a WebSocket sends. */
+/** Starts a fake API server that records requests and echoes WebSocket messages. */
 async function startCluster(): Promise<number> {
   cluster = createServer((incoming, answer) => {
     asked.push({ url: incoming.url, headers: incoming.headers });
@@ -68,7 +68,7 @@ function ask(url: string, headers: Readonly<Record<string, string>> = {}, body =
 
 const signedIn = { authorization: `Bearer ${token}` };
 
-test('the page needs no token, and the cluster does', async () => {
+test('static files need no token, but API requests do', async () => {
   expect(await ask('/glass/')).toEqual([200, 'page']);
   expect((await ask('/'))[0]).toBe(307);
   const [status, text] = await ask('/api/v1/pods');
@@ -79,7 +79,7 @@ test('the page needs no token, and the cluster does', async () => {
   expect(asked).toEqual([]);
 });
 
-test('the cluster is asked as the user of the kubeconfig, and hears nothing of the visitor', async () => {
+test('requests use the kubeconfig credentials and drop the identity headers of the client', async () => {
   const visitor = { ...signedIn, cookie: 'a=b', 'impersonate-user': 'root', 'x-remote-user': 'root' };
   expect(await ask('/api/v1/pods?limit=1', visitor, '{"a":1}')).toEqual([200, '{"a":1}']);
   const { url, headers } = asked.pop() ?? { headers: {} };
@@ -88,7 +88,7 @@ test('the cluster is asked as the user of the kubeconfig, and hears nothing of t
   expect(Object.keys(headers).filter((name) => /cookie|impersonate|remote|origin/.test(name))).toEqual([]);
 });
 
-test('another name for this address, and pages of other servers, are refused even with the token', async () => {
+test('foreign Host headers and cross-origin requests are rejected even with the token', async () => {
   for (const headers of [
     { host: 'rebound.example' },
     { host: `rebound.example:${port}`, origin: `http://rebound.example:${port}` },
@@ -103,7 +103,7 @@ test('another name for this address, and pages of other servers, are refused eve
   expect(asked.splice(0)).toHaveLength(1);
 });
 
-test('a WebSocket brings its token as a protocol, which the cluster does not see', async () => {
+test('a WebSocket token is accepted as a subprotocol and is not forwarded', async () => {
   const protocol = `base64url.bearer.authorization.k8s.io.${Buffer.from(token).toString('base64url')}`;
   const socket = new WebSocket(`ws://127.0.0.1:${port}/api/v1/pods?watch=1`, [protocol, 'watch.k8s.io']);
   await once(socket, 'open');
@@ -116,6 +116,6 @@ test('a WebSocket brings its token as a protocol, which the cluster does not see
   });
   const refused = new WebSocket(`ws://127.0.0.1:${port}/api/v1/pods?watch=1`, ['watch.k8s.io']);
   expect(String(await once(refused, 'error'))).toContain('401');
-  // The one that is open ends with the server.
+  // The accepted socket stays open until the server stops.
   expect(socket.readyState).toBe(WebSocket.OPEN);
 });

@@ -9,7 +9,7 @@ import { contextPath, type KubeContext } from '../model/kube-context.ts';
 import type { StaticFiles } from './static-files.ts';
 import { isLoopbackHost, checkRequest, type Rejection } from './request-guard.ts';
 
-/** What the page is about. Its requests have come with the token. */
+/** The data source behind the dashboard. It only receives requests that carry the token. */
 export interface Backend {
   handle(request: IncomingMessage, response: ServerResponse): void;
   upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void;
@@ -20,10 +20,10 @@ export interface Backend {
 
 export interface DashboardServerOptions {
   readonly files: StaticFiles;
-  /** Whoever has it may do what the subject lets its user do. */
+  /** Grants full access to the backend. */
   readonly token: string;
   readonly backend: Backend;
-  /** Listens at 127.0.0.1 already, or is the number of an open file that does. */
+  /** A socket that already listens on 127.0.0.1, or its file descriptor. */
   readonly socket: SocketServer | { readonly fd: number };
 }
 
@@ -34,9 +34,9 @@ function statusText({ status, reason, message }: Rejection): string {
 }
 
 /**
- * The page and its cluster at one address of this machine, over plain HTTP, so that no browser warns of a certificate. Other
- * users of the machine, and pages elsewhere that the same browser has open, reach the port, too: everything but the page's own
- * files needs the token.
+ * Serves the dashboard and proxies its backend on one loopback port. It uses plain HTTP to avoid certificate warnings.
+ * Other local users and other sites in the same browser can reach the port, so everything except the static files
+ * requires the token.
  */
 export class DashboardServer implements Runnable {
   readonly name = 'dashboard';
@@ -71,7 +71,7 @@ export class DashboardServer implements Runnable {
     await closed;
   }
 
-  /** Returns the connections that the server no longer counts as its own. */
+  /** Returns the upgraded sockets, which the HTTP server no longer tracks. */
   #acceptUpgrades(server: Server): ReadonlySet<Duplex> {
     const { token, backend } = this.#options;
     const open = new Set<Duplex>();

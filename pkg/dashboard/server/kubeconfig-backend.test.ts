@@ -35,7 +35,7 @@ function writeKubeconfig(current: string, urls: Record<string, string>, user: ob
   renameSync(`${file}.new`, file);
 }
 
-test('the cluster is chosen once; only its credentials are read again', async () => {
+test('keeps the selected cluster and reloads only its credentials', async () => {
   const apiServer = (name: string) =>
     serve(({ headers }, response) => response.end(`${name} ${headers.authorization}`));
   const [dev, prod] = [await apiServer('dev'), await apiServer('prod')];
@@ -57,7 +57,7 @@ test('a missing token file is reported when the cluster is opened', () => {
   );
 });
 
-test('a recording that fails while it is read ends only that response', async () => {
+test('a read error in a recording fails only that response', async () => {
   const recorded = new RecordingBackend(directory);
   const dashboard = await serve((request, response) => recorded.handle(request, response));
   await expect(fetch(dashboard + recorded.path).then((response) => response.text())).rejects.toThrow();

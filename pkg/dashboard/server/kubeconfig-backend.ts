@@ -13,8 +13,9 @@ function currentContext(file: string): string {
 }
 
 /**
- * One cluster of a kubeconfig. The context and its server are chosen once: later changes of the file renew only the
- * credentials, so that the dashboard never shows one cluster and writes to another. The file need not exist yet.
+ * Proxies one cluster of a kubeconfig. The context and its server are selected once. Later changes to the file only
+ * refresh the credentials, so that the dashboard never shows one cluster and writes to another. The file need not exist
+ * yet.
  */
 export class KubeconfigBackend implements Backend {
   readonly #file: string;
@@ -31,13 +32,13 @@ export class KubeconfigBackend implements Backend {
     this.#clock = clock;
   }
 
-  /** Throws KubeconfigError if the file has not named a usable cluster yet. */
+  /** Throws KubeconfigError if the file has never contained a usable cluster. */
   open(): ApiProxy {
     const { mtimeMs = 0, size = 0, ino = 0 } = statSync(this.#file, { throwIfNoEntry: false }) ?? {};
     const stamp = `${mtimeMs} ${size} ${ino}`;
     if (this.#proxy !== undefined && stamp === this.#stamp) return this.#proxy;
     try {
-      // Requests with the former credentials may be in flight; their idle connections end by themselves.
+      // The old proxy is not closed, because it may have requests in flight. Its idle connections time out.
       this.#proxy = this.#load();
     } catch (err) {
       if (this.#proxy === undefined) throw err;

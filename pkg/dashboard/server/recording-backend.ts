@@ -5,10 +5,10 @@ import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream';
 import type { Backend } from './dashboard-server.ts';
 
-/** Gives the page one file, and nothing else: there is no cluster behind it. */
+/** Serves one recording file instead of a cluster. */
 export class RecordingBackend implements Backend {
   readonly #file: string;
-  /** Where the page finds it. */
+  /** The URL path of the recording. */
   readonly path: string;
 
   constructor(file: string) {
@@ -21,7 +21,7 @@ export class RecordingBackend implements Backend {
       response.writeHead(404, { 'content-type': 'text/plain' }).end('this server only serves a recording\n');
       return;
     }
-    // Read at each request: somebody may have recorded again.
+    // Read the file on every request, because it may have been recorded again.
     const content = createReadStream(this.#file);
     content.once('error', (err) => {
       if (!response.headersSent) response.writeHead(404, { 'content-type': 'text/plain' }).end(err.message);
@@ -37,6 +37,6 @@ export class RecordingBackend implements Backend {
   }
 
   close(): void {
-    // Nothing is held open.
+    // There is nothing to close.
   }
 }

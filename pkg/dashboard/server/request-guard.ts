@@ -1,7 +1,7 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
 
-/** How a browser's WebSocket, which cannot send a header, carries its token: as Kubernetes reads it. */
+/** Browsers cannot set headers on a WebSocket, so Kubernetes accepts the token as a subprotocol with this prefix. */
 const tokenProtocol = 'base64url.bearer.authorization.k8s.io.';
 
 const loopbackNames: ReadonlySet<string> = new Set(['127.0.0.1', 'localhost', '[::1]']);
@@ -9,14 +9,14 @@ const loopbackNames: ReadonlySet<string> = new Set(['127.0.0.1', 'localhost', '[
 const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
 
 /**
- * Whether a request names this machine as its server. A page elsewhere may give its own name the address 127.0.0.1, so that a
- * browser takes what answers there for a part of it; the name stays in Host. The port may be another one: that of a tunnel.
+ * Guards against DNS rebinding: a foreign site can point its name at 127.0.0.1, but the Host header still has that
+ * name. Any port is allowed, so that tunnels work.
  */
 export function isLoopbackHost({ host = '' }: IncomingHttpHeaders): boolean {
   return loopbackNames.has(host.replace(/:\d+$/, ''));
 }
 
-/** Whether a request comes from a page of this server, or from no page at all. */
+/** Reports whether a request comes from this origin or from a client that is not a browser. */
 export function isSameOrigin({ host = '', origin, 'sec-fetch-site': site }: IncomingHttpHeaders): boolean {
   return (
     (origin === undefined || origin === `http://${host}`) && (site === undefined || /^(same-origin|none)$/.test(site))
@@ -29,7 +29,7 @@ export function protocolsOf(headers: IncomingHttpHeaders): readonly string[] {
 
 export const isTokenProtocol = (name: string): boolean => name.startsWith(tokenProtocol);
 
-/** Whether a request has the token, in a header or among the protocols of a WebSocket. */
+/** Checks for the token in the Authorization header and in the WebSocket subprotocols. */
 export function hasToken(headers: IncomingHttpHeaders, token: string): boolean {
   const bearer = /^bearer +(\S+)$/i.exec(headers.authorization ?? '')?.[1];
   const offered = protocolsOf(headers)
@@ -46,7 +46,7 @@ export interface Rejection {
   readonly message: string;
 }
 
-/** Why a request may not reach the cluster; undefined if it may. */
+/** Returns the reason to reject a request, or undefined if it is allowed. */
 export function checkRequest(headers: IncomingHttpHeaders, token: string): Rejection | undefined {
   if (!isLoopbackHost(headers))
     return { status: 403, reason: 'Forbidden', message: 'the Host header must be 127.0.0.1 or localhost' };

@@ -17,7 +17,7 @@ async function ask(asked: string, headers = {}, method = 'GET'): Promise<StaticR
   return new StaticFiles(findDashboardBundle(folder) ?? '').serve({ method, path: asked, headers });
 }
 
-test('a folder answers with its index, compressed for whoever takes that', async () => {
+test('serves index.html at the mount path, compressed if the client accepts gzip', async () => {
   const answer = await ask('/glass/', { 'accept-encoding': 'br, gzip' });
   expect(answer?.headers).toMatchObject({ 'content-type': 'text/html; charset=utf-8', 'content-encoding': 'gzip' });
   expect(gunzipSync(answer?.body ?? '').toString()).toBe('<p>');
@@ -28,7 +28,7 @@ test('a folder answers with its index, compressed for whoever takes that', async
   }
 });
 
-test('a browser asks again for what keeps its name, and gets it only when it is another', async () => {
+test('revalidates files with fixed names and caches files with hashed names', async () => {
   const first = await ask('/glass/page.js');
   expect(first?.headers['cache-control']).toBe('no-cache');
   const again = await ask('/glass/page.js', { 'if-none-match': `"other", W/${first?.headers['etag'] ?? ''}` });
@@ -37,7 +37,7 @@ test('a browser asks again for what keeps its name, and gets it only when it is 
   expect((await ask('/glass/why-ABCD1234.js'))?.headers['cache-control']).toContain('immutable');
 });
 
-test('nothing but its own files, to be read and not to be written', async () => {
+test('serves only its own files, and only for reading', async () => {
   const statuses = async (...paths: readonly string[]): Promise<readonly unknown[]> =>
     Promise.all(paths.map(async (each) => (await ask(each))?.status));
   expect(await statuses('/glass/page.json', '/glass/../page.json', '/glass/constructor', '/glass//')).toEqual([
@@ -50,7 +50,7 @@ test('nothing but its own files, to be read and not to be written', async () => 
   expect((await ask('/glass/', {}, 'POST'))?.status).toBe(405);
 });
 
-test('no other server may be asked, no frame may hold it, and no text becomes HTML', async () => {
+test('the content security policy forbids other origins, framing and HTML injection', async () => {
   for (const asked of ['/glass/', '/glass/none', '/glass']) {
     const headers = (await ask(asked))?.headers;
     expect(headers?.['x-content-type-options']).toBe('nosniff');

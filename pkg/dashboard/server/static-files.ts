@@ -6,7 +6,7 @@ import { gunzip } from 'node:zlib';
 
 export interface StaticRequest {
   readonly method: string;
-  /** Without the query. */
+  /** The path without the query string. */
   readonly path: string;
   readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>;
 }
@@ -33,8 +33,8 @@ const types: Readonly<Record<string, string>> = {
 };
 
 /**
- * The page may load and ask nothing but the server that it came from, stand in no frame, and never parse a text as HTML:
- * what a cluster's users write into its objects stays text, whatever a bug would make of it.
+ * Allows requests only to the dashboard's own origin, forbids framing, and requires Trusted Types. Text that cluster
+ * users put into objects therefore cannot become HTML, even through a bug.
  */
 export const securityPolicy = [
   "default-src 'none'",
@@ -64,24 +64,27 @@ const plain = (status: number, text: string, more: Readonly<Record<string, strin
   body: Buffer.from(`${text}\n`),
 });
 
-/** The build puts the page into one file beside the programs, each part compressed: `{"page.js": "H4sI..."}`. */
+/**
+ * Finds the bundle that the build puts next to the binaries. It maps file names to gzipped content: `{"page.js":
+ * "H4sI..."}`.
+ */
 export function findDashboardBundle(directory: string): string | undefined {
   return ['page.json', 'coxswain/page.json', '../coxswain/page.json']
     .map((name) => path.join(directory, name))
     .find((file) => existsSync(file));
 }
 
-/** The page's files, for any server. They hold nothing of a cluster, so that nobody need log in to read them. */
+/** Serves the dashboard's static files. They contain no cluster data, so they need no authentication. */
 export class StaticFiles {
   readonly #source: string;
   #files: ReadonlyMap<string, StaticFile> | undefined;
 
-  /** Nothing is read before the first request. */
+  /** The bundle is read on the first request. */
   constructor(source: string) {
     this.#source = source;
   }
 
-  /** Undefined for paths that are not the page's. */
+  /** Resolves to undefined for paths outside the dashboard. */
   async serve({ method, path: requested, headers }: StaticRequest): Promise<StaticResponse | undefined> {
     const [, mount, rest] = mountPattern.exec(requested) ?? [];
     if (mount === undefined) return undefined;
@@ -95,7 +98,7 @@ export class StaticFiles {
       ...securityHeaders,
       etag: file.tag,
       vary: 'Accept-Encoding',
-      // The build names a part after its contents, except those that index.html names.
+      // File names contain a content hash, except for those that index.html refers to.
       'cache-control': /-[A-Z0-9]{8}\.js$/.test(name) ? 'public, max-age=31536000, immutable' : 'no-cache',
     };
     const known = String(headers['if-none-match'] ?? '').split(/\s*,\s*/);

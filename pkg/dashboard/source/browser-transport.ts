@@ -1,23 +1,23 @@
 import type { Transport } from '../../client/transport.ts';
 
-/** As much of a WebSocket as the page uses: a cluster without a network has some, too. */
+/** The subset of WebSocket that the dashboard uses. The playground implements it without a network. */
 export interface BrowserSocket {
   binaryType: 'arraybuffer' | 'blob';
   onopen: ((event: Event) => void) | null;
   onmessage: ((event: MessageEvent) => void) | null;
-  /** What the event says differs, and nobody reads it. */
+  /** The event differs between implementations and is not used. */
   onclose: ((event: never) => void) | null;
-  /** Absent where users cannot send: then no commands run in containers. */
+  /** Absent if the socket is receive-only, in which case exec is unavailable. */
   readonly send?: (message: Uint8Array<ArrayBuffer>) => void;
-  /** Why it has closed without having been open. Browsers hide that. */
+  /** The reason why the connection was rejected. Browser WebSockets do not expose it. */
   readonly refusal?: string | undefined;
   close(): void;
 }
 
-/** The way to the cluster that the page is about. */
+/** The dashboard's connection to a cluster. */
 export interface BrowserTransport extends Transport {
-  /** How far the cluster's time is ahead of this computer's, where that is known without asking. */
+  /** The offset of the cluster's clock from the browser's, if the transport knows it. */
   readonly aheadMs?: number;
-  /** For what goes on: browsers open only six ordinary connections to a server. */
+  /** Opens a socket for a long-running request. Browsers allow only six HTTP/1.1 connections per server. */
   openSocket(path: string, protocol: string): BrowserSocket;
 }

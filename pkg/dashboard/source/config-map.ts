@@ -5,14 +5,14 @@ interface ConfigMaps {
   readonly items?: readonly { readonly data?: Readonly<Record<string, string>> }[];
 }
 
-/** One value of a ConfigMap in `kube-system`. Undefined if there is none, or if this user may not read it. */
+/** Reads one key of a ConfigMap in `kube-system`. Returns undefined if it is missing or forbidden. */
 export async function readSetting(
   transport: Transport,
   name: string,
   key: string,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  // A list of one: browsers write an error into their console for each 404.
+  // Use a list instead of a GET, because browsers log every 404 as a console error.
   const path = `/api/v1/namespaces/kube-system/configmaps?fieldSelector=metadata.name%3D${name}`;
   const { status, body } = await getJson<ConfigMaps>(transport, path, signal);
   return status === 200 ? body.items?.[0]?.data?.[key] : undefined;

@@ -1,7 +1,7 @@
 import type { Transport } from '../../client/transport.ts';
 import { pollEtcdStatus } from './etcd-feed.ts';
 
-/** Answers with these statuses in turn, each as soon as it is asked. */
+/** A fake server that responds with these statuses in order. */
 function server(...statuses: readonly number[]): Transport {
   let place = 0;
   const body = async function* () {
@@ -22,9 +22,9 @@ function server(...statuses: readonly number[]): Transport {
 test.each([
   [200, { at: 1, members: [] }],
   [403, 'forbidden'],
-  [404, 'untold'],
+  [404, 'unsupported'],
   [502, 'unreachable'],
-])('an answer of %i is heard as %j', async (status, expected) => {
+])('reports status %i as %j', async (status, expected) => {
   const stop = new AbortController();
   const heard: unknown[] = [];
   const hear = (answer: unknown): void => {
@@ -35,7 +35,7 @@ test.each([
   expect(heard).toEqual([expected]);
 });
 
-test('a store that is lost for a moment is asked again', async () => {
+test('retries when etcd is briefly unreachable', async () => {
   const stop = new AbortController();
   const heard: unknown[] = [];
   const hear = (answer: unknown): void => {

@@ -2,41 +2,41 @@ import type { Transport } from '../../client/transport.ts';
 import type { EtcdSamples } from '../model/etcd-samples.ts';
 import { getJson } from '../../recording/get-json.ts';
 
-/** An election takes about a second: often enough to see it. */
+/** Short enough to observe an election, which takes about a second. */
 const periodMs = 500;
-/** While the API server itself looks for its store, or cannot be reached. */
+/** The retry interval while the API server or etcd is unreachable. */
 const lostMs = 1000;
-/** After a refusal: somebody may grant the right meanwhile. */
+/** The retry interval after a rejection, in case the permission is granted later. */
 const refusedMs = 10_000;
 
-/** Why nothing is heard. `untold`: this API server has no such path. */
-export type EtcdFeedError = 'forbidden' | 'untold' | 'unreachable';
+/** The reason why there is no status. `unsupported` means that the API server has no /debug/raft endpoint. */
+export type EtcdFeedError = 'forbidden' | 'unsupported' | 'unreachable';
 
-type Answer = Parameters<EtcdSamples['add']>[0];
+type Result = Parameters<EtcdSamples['add']>[0];
 
-/** A call, so that the compiler does not take the answer of an earlier one for true. */
+/** A function, so that TypeScript does not narrow `aborted` from an earlier check. */
 const stopped = ({ aborted }: AbortSignal): boolean => aborted;
 
 function problemOf(status: number | undefined): EtcdFeedError | undefined {
   if (status === 200) return undefined;
   if (status === 401 || status === 403) return 'forbidden';
-  return status === 404 ? 'untold' : 'unreachable';
+  return status === 404 ? 'unsupported' : 'unreachable';
 }
 
-/** Asks the API server for the members of its store again and again, until the signal ends it. */
+/** Polls the API server for the status of the etcd members until the signal aborts. */
 export async function pollEtcdStatus(
   transport: Transport,
-  heard: (answer: Answer | EtcdFeedError) => void,
+  onResult: (response: Result | EtcdFeedError) => void,
   signal: AbortSignal,
 ): Promise<void> {
   while (!signal.aborted) {
-    const answer = await getJson<Answer>(transport, '/debug/raft', signal).catch(() => undefined);
+    const response = await getJson<Result>(transport, '/debug/raft', signal).catch(() => undefined);
     if (signal.aborted) return;
-    const problem = problemOf(answer?.status);
-    if (problem !== undefined) heard(problem);
-    else if (answer !== undefined) heard(answer.body);
+    const problem = problemOf(response?.status);
+    if (problem !== undefined) onResult(problem);
+    else if (response !== undefined) onResult(response.body);
     const pauseMs = problem === undefined ? periodMs : problem === 'unreachable' ? lostMs : refusedMs;
-    // `heard` may have ended it.
+    // The callback may have aborted the signal.
     if (stopped(signal)) return;
     await new Promise<void>((resolve) => {
       const done = (): void => {

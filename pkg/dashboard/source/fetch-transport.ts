@@ -15,14 +15,14 @@ async function* textOf(body: ReadableStream<Uint8Array> | null): AsyncGenerator<
 }
 
 const unreachable = (cause: unknown): ClientError =>
-  new ClientError('unavailable', 'the server does not answer', { status: 0, reason: '' }, { cause });
+  new ClientError('unavailable', 'the API server is unreachable', { status: 0, reason: '' }, { cause });
 
-/** Requests as a browser sends them, to the server that the page is about. */
+/** A transport that uses the browser's fetch and WebSocket. */
 export class FetchTransport implements BrowserTransport {
   readonly #base: string;
   readonly #token: string | undefined;
 
-  /** `base` has no slash at its end. Without a token the server, or a proxy before it, knows the user by itself. */
+  /** `base` has no trailing slash. Without a token, a proxy in front of the API server must authenticate the user. */
   constructor(base: string, token: string | undefined) {
     this.#base = base;
     this.#token = token;
@@ -31,23 +31,23 @@ export class FetchTransport implements BrowserTransport {
   async send({ method, path, headers, body, signal }: TransportRequest): Promise<TransportResponse> {
     const authorization = this.#token === undefined ? {} : { authorization: `Bearer ${this.#token}` };
     const options = { method, headers: { ...headers, ...authorization }, signal, credentials: 'omit' as const };
-    const answer = await fetch(this.#base + path, { ...options, ...(body !== undefined && { body }) }).catch(
+    const response = await fetch(this.#base + path, { ...options, ...(body !== undefined && { body }) }).catch(
       (cause) => {
         throw signal.aborted ? signal.reason : unreachable(cause);
       },
     );
     return {
-      status: answer.status,
-      header: (name) => answer.headers.get(name) ?? undefined,
-      // A browser joins several by commas.
-      headers: (name) => [answer.headers.get(name) ?? []].flat(),
-      body: textOf(answer.body),
+      status: response.status,
+      header: (name) => response.headers.get(name) ?? undefined,
+      // Browsers join repeated headers with commas.
+      headers: (name) => [response.headers.get(name) ?? []].flat(),
+      body: textOf(response.body),
     };
   }
 
   /**
-   * A WebSocket to a path. Browsers open only six connections of HTTP/1.1 to one server, but any number of these.
-   * A browser cannot send a header with it: the token travels as a subprotocol, as Kubernetes reads it.
+   * Opens a WebSocket, which does not count toward the browser's limit of six connections. Browsers cannot set its
+   * headers, so the token is sent as a subprotocol.
    */
   openSocket(path: string, protocol: string): WebSocket {
     const url = new URL(this.#base + path, location.href);
@@ -62,6 +62,6 @@ export class FetchTransport implements BrowserTransport {
   }
 
   close(): void {
-    // Each request ends by its own signal.
+    // Each request is canceled by its own signal.
   }
 }

@@ -9,18 +9,18 @@ import { resourceName } from '../../recording/history/change.ts';
 import type { ClusterState } from '../../recording/history/cluster-state.ts';
 import { recordedKinds, type RecordedKind } from './recorded-kinds.ts';
 
-interface Answer {
+interface Result {
   readonly status: number;
   readonly body: object;
 }
 
-const status = (code: number, reason: string, message: string): Answer => ({
+const status = (code: number, reason: string, message: string): Result => ({
   status: code,
   body: { kind: 'Status', apiVersion: 'v1', status: 'Failure', code, reason, message, metadata: {} },
 });
 
-/** The aggregated discovery document of the kinds of the core group, or of all others. */
-function discovery(core: boolean): Answer {
+/** Returns the aggregated discovery document for the core group or for all other groups. */
+function discovery(core: boolean): Result {
   const rows = recordedKinds.map(({ row }) => row).filter(({ group }) => (group === '') === core);
   const items = [...new Set(rows.map(({ group }) => group))].map((group) => {
     const own = rows.filter((row) => row.group === group);
@@ -38,25 +38,29 @@ function discovery(core: boolean): Answer {
   return { status: 200, body: { kind: 'APIGroupDiscoveryList', apiVersion: 'apidiscovery.k8s.io/v2', items } };
 }
 
-interface Place {
+interface RequestTarget {
   readonly kind: RecordedKind;
   readonly namespace: string | undefined;
   readonly name: string | undefined;
 }
 
-/** `/apis/apps/v1/namespaces/default/deployments/web`. Undefined for what the page does not keep. */
-function placeOf(path: string): Place | undefined {
+/**
+ * Parses a path such as `/apis/apps/v1/namespaces/default/deployments/web`. Returns undefined for resources without
+ * history.
+ */
+function parsePath(path: string): RequestTarget | undefined {
   const parts = path.split('/').slice(1).map(decodeURIComponent);
   const group = parts[0] === 'api' ? '' : parts[1];
   const rest = parts.slice(group === '' ? 2 : 3);
-  const [namespace, plural, name] = rest[0] === 'namespaces' && rest.length > 2 ? rest.slice(1) : [undefined, ...rest];
+  const [namespace, plural, name, subresource] =
+    rest[0] === 'namespaces' && rest.length > 2 ? rest.slice(1) : [undefined, ...rest];
   const kind = recordedKinds.find(({ row }) => row.group === group && row.plural === plural);
-  return kind && { kind, namespace, name };
+  return kind && subresource === undefined ? { kind, namespace, name } : undefined;
 }
 
 /**
- * Answers kubectl's reads from the cluster as it was at one moment, as its API server would have: lists, objects,
- * selectors, and the tables that `kubectl get` prints, with ages of that moment.
+ * Serves read requests from a past cluster state as the API server would have, including selectors and Table output
+ * with the ages at that time.
  */
 export class HistoryTransport implements Transport {
   readonly #current: ClusterState;
@@ -69,8 +73,8 @@ export class HistoryTransport implements Transport {
     this.#revision = revision;
   }
 
-  send({ method, path, headers: asked }: TransportRequest): Promise<TransportResponse> {
-    const { status: code, body } = this.#answer(method, new URL(path, 'http://past'), asked['accept'] ?? '');
+  send({ method, path, headers: requestHeaders }: TransportRequest): Promise<TransportResponse> {
+    const { status: code, body } = this.#respond(method, new URL(path, 'http://past'), requestHeaders['accept'] ?? '');
     const text = JSON.stringify(body);
     const headers = (name: string): readonly string[] =>
       name.toLowerCase() === 'content-type' ? ['application/json'] : [];
@@ -85,30 +89,34 @@ export class HistoryTransport implements Transport {
   }
 
   close(): void {
-    // Holds nothing.
+    // There is nothing to close.
   }
 
-  #answer(method: string, { pathname, searchParams }: URL, accept: string): Answer {
-    if (method !== 'GET') return status(405, 'MethodNotAllowed', 'this is the past: nothing can be changed here');
-    if (searchParams.has('watch')) return status(405, 'MethodNotAllowed', 'this is the past: it does not go on');
+  #respond(method: string, { pathname, searchParams }: URL, accept: string): Result {
+    if (method !== 'GET') return status(405, 'MethodNotAllowed', 'the timeline is in the past, which is read-only');
+    if (searchParams.has('watch'))
+      return status(405, 'MethodNotAllowed', 'cannot watch while the timeline is in the past');
     if (pathname === '/api' || pathname === '/apis') return discovery(pathname === '/api');
-    const place = placeOf(pathname);
-    if (place === undefined) return status(404, 'NotFound', `the page keeps no past of ${pathname}`);
-    const found = this.#objectsOf(place, searchParams);
-    const { row } = place.kind;
-    if (place.name !== undefined && found.length === 0) {
-      return status(404, 'NotFound', `${resourceName(row)} "${place.name}" not found`);
+    const target = parsePath(pathname);
+    if (target === undefined) return status(404, 'NotFound', `the dashboard keeps no history of ${pathname}`);
+    const found = this.#objectsOf(target, searchParams);
+    const { row } = target.kind;
+    if (target.name !== undefined && found.length === 0) {
+      return status(404, 'NotFound', `${resourceName(row)} "${target.name}" not found`);
     }
     if (accept.includes('as=Table')) {
       const whole = searchParams.get('includeObject') === 'Object';
-      return { status: 200, body: this.#table(place.kind, found, whole) };
+      return { status: 200, body: this.#table(target.kind, found, whole) };
     }
-    if (place.name !== undefined) return { status: 200, body: found[0] as ApiObject };
+    if (target.name !== undefined) return { status: 200, body: found[0] as ApiObject };
     const apiVersion = apiVersionOf(row);
     return { status: 200, body: { kind: `${row.kind}List`, apiVersion, metadata: this.#metadata(), items: found } };
   }
 
-  #objectsOf({ kind: { row, behavior }, namespace, name }: Place, query: URLSearchParams): readonly ApiObject[] {
+  #objectsOf(
+    { kind: { row, behavior }, namespace, name }: RequestTarget,
+    query: URLSearchParams,
+  ): readonly ApiObject[] {
     const labels = parseLabelSelector(query.get('labelSelector') ?? '');
     const fields = parseFieldSelector(query.get('fieldSelector') ?? '');
     const matches = ({ metadata }: ApiObject, object: JsonObject): boolean =>

@@ -2,7 +2,7 @@ import { LogLineParser } from './log-line-parser.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
-test('a log is cut into lines wherever its pieces end, even within a letter', () => {
+test('splits lines across chunk boundaries, even inside a multi-byte character', () => {
   const whole = bytes(
     '2026-12-24T01:00:00.5Z 안녕\r\n2026-12-24T10:00:01.000250+09:00 b c\nno time\n2026-12-24T01:00:02Z',
   );

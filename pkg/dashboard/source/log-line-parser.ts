@@ -1,10 +1,10 @@
 export interface TimestampedLine {
-  /** Milliseconds since 1970, with fractions. */
+  /** Unix time in fractional milliseconds. */
   readonly at: number;
   readonly text: string;
 }
 
-/** `2026-12-24T01:33:05.123456789Z text`, as the API writes lines with `timestamps=true`. */
+/** Parses a line such as `2026-12-24T01:33:05.123456789Z text`, as returned with `timestamps=true`. */
 function parseLine(line: string): TimestampedLine | undefined {
   const [, second = '', fraction = '', zone = '', text = ''] =
     /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(\.\d+)?(Z|[+-]\d\d:\d\d) ?(.*)$/su.exec(line) ?? [];
@@ -12,20 +12,20 @@ function parseLine(line: string): TimestampedLine | undefined {
   return Number.isNaN(at) ? undefined : { at: at + Number(fraction === '' ? 0 : fraction) * 1000, text };
 }
 
-/** Cuts a log that comes in pieces into its lines. */
+/** Splits a log stream into timestamped lines. */
 export class LogLineParser {
   readonly #decoder = new TextDecoder();
   #rest = '';
   #lastAt = 0;
 
-  /** Lines that are complete now. One without a time, such as a message of the runtime, has that of the line before it. */
+  /** Returns the lines that this chunk completes. A line without a timestamp gets that of the previous line. */
   take(part: Uint8Array): readonly TimestampedLine[] {
     const pieces = (this.#rest + this.#decoder.decode(part, { stream: true })).split('\n');
     this.#rest = pieces.pop() ?? '';
     return pieces.map((piece) => this.#read(piece));
   }
 
-  /** What came after the last line break. */
+  /** Returns the last line if it had no line break. */
   end(): readonly TimestampedLine[] {
     const rest = this.#rest;
     this.#rest = '';

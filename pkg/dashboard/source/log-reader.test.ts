@@ -14,13 +14,13 @@ const wanted = (pod: string, rest: Partial<WantedLog> = {}): WantedLog => ({
 
 const line = (second: number, text: string): string => `2026-12-24T01:00:${String(second).padStart(2, '0')}.5Z ${text}`;
 
-describe('the logs of a workload', () => {
+describe('LogReader', () => {
   const server = new LogServer();
   let now = 0;
   let reader: LogReader;
   let wake: () => void = () => undefined;
 
-  /** Waits for news from the reader until the condition holds; jest's own limit ends it otherwise. */
+  /** Waits for updates from the reader until the condition holds or the test times out. */
   async function until(condition: () => boolean): Promise<void> {
     while (!condition())
       await new Promise<void>((resolve) => {
@@ -41,7 +41,7 @@ describe('the logs of a workload', () => {
   afterEach(() => reader.close());
   afterAll(() => server.close());
 
-  test('come together in order, follow live, and stay when the pod is gone', async () => {
+  test('merges logs in order, follows them, and keeps them after the pod is deleted', async () => {
     const a = { lines: [line(1, 'a one'), line(3, 'a two')], ended: false };
     server.logs.set('a/app', a).set('b/app', { lines: [line(2, 'b one')] });
     const buffer = reader.open(workload);
@@ -57,7 +57,7 @@ describe('the logs of a workload', () => {
     expect(server.requests).toEqual(['a/app follow tail', 'b/app follow tail']);
   });
 
-  test('go on after a broken connection without a line twice', async () => {
+  test('resumes after a broken connection without duplicates', async () => {
     const log = { lines: [line(1, 'one'), line(1, 'two')], ended: true };
     server.logs.set('a/app', log);
     const buffer = reader.open(workload);
@@ -73,7 +73,7 @@ describe('the logs of a workload', () => {
     expect(server.requests.at(-1)).toBe('a/app follow 2026-12-24T01:00:01Z');
   });
 
-  test('of a run that crashed are read once, and a refusal is told in the words of the server', async () => {
+  test("reads a previous log once and reports the server's error message", async () => {
     server.logs.set('a/app previous', { lines: [line(1, 'panic')] });
     server.logs.set('b/app', { lines: [], refusal: 'pods "b" is forbidden' });
     const buffer = reader.open(workload);
@@ -88,7 +88,7 @@ describe('the logs of a workload', () => {
     expect(server.requests).toHaveLength(count);
   });
 
-  test('are forgotten for those of workloads that were opened later', () => {
+  test('evicts the least recently opened workload', () => {
     const names = Array.from({ length: workloadsMax + 2 }, (_, i) => `deployments.apps/default/w${i}`);
     const first = reader.open(names[0] ?? '');
     for (const name of names.slice(1, workloadsMax)) reader.open(name);

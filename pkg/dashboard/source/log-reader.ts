@@ -3,13 +3,13 @@ import { LogBuffer, type LogSource } from '../model/log-buffer.ts';
 import { readPodLog, type LogTransport } from './pod-log.ts';
 import type { TimestampedLine } from './log-line-parser.ts';
 
-/** What is read of the lines that a container wrote before somebody looked. */
+/** The number of existing lines to read from each container. */
 export const tailMax = 2000;
 
-/** Workloads whose logs are read at the same time; the one that was looked at longest ago is forgotten. */
+/** The maximum number of workloads to follow. The least recently opened one is evicted. */
 export const workloadsMax = 4;
 
-/** Before a log that ended is read on, and before one that was refused is asked for again. */
+/** The delay before a log is requested again, by its state. */
 const retryMs = { ended: 4000, failed: 30_000, reading: Infinity } as const;
 
 export interface WantedLog extends LogSource {
@@ -20,9 +20,9 @@ export interface WantedLog extends LogSource {
 interface Reading {
   readonly source: LogSource;
   state: 'reading' | 'ended' | 'failed';
-  /** When it ended or failed, by this computer's clock. */
+  /** The time at which the stream ended or failed. */
   at: number;
-  /** Time of the last line. */
+  /** The timestamp of the last line. */
   last: number;
   problem: string;
 }
@@ -35,16 +35,16 @@ interface Watched {
 
 export interface LogProblem {
   readonly source: LogSource;
-  /** The server's own words. */
+  /** The server's error message. */
   readonly message: string;
 }
 
-/** Reads the logs of whole workloads, and keeps what it has read when their pods are gone. */
+/** Follows the logs of whole workloads, and keeps the lines of deleted pods. */
 export class LogReader {
   readonly #transport: LogTransport;
   readonly #changed: () => void;
   readonly #now: () => number;
-  /** The one that was looked at last is the last. */
+  /** Ordered from least to most recently opened. */
   readonly #watched = new Map<ObjectId, Watched>();
 
   constructor(transport: LogTransport, changed: () => void, now: () => number) {
@@ -57,7 +57,7 @@ export class LogReader {
     return [...this.#watched.keys()];
   }
 
-  /** The lines of a workload, read from now on. */
+  /** Starts following a workload and returns its buffer. */
   open(workload: ObjectId): LogBuffer {
     const watched = this.#watched.get(workload) ?? {
       buffer: new LogBuffer(),
@@ -74,12 +74,12 @@ export class LogReader {
     return watched.buffer;
   }
 
-  /** Undefined unless it was opened, and not forgotten since. */
+  /** Returns undefined if the workload was never opened or has been evicted. */
   bufferOf(workload: ObjectId): LogBuffer | undefined {
     return this.#watched.get(workload)?.buffer;
   }
 
-  /** Starts what should be read and is not. Called again and again with the containers that there are. */
+  /** Starts the streams that are missing. Call it periodically with the current containers. */
   follow(workload: ObjectId, wanted: readonly WantedLog[]): void {
     const watched = this.#watched.get(workload);
     if (watched === undefined) return;
@@ -91,7 +91,7 @@ export class LogReader {
     }
   }
 
-  /** Logs that cannot be read at the moment. */
+  /** Returns the logs that currently cannot be read. */
   problems(workload: ObjectId): readonly LogProblem[] {
     return [...(this.#watched.get(workload)?.readings.values() ?? [])]
       .filter(({ problem }) => problem !== '')
@@ -110,7 +110,7 @@ export class LogReader {
     readings.set(id, reading);
     const { namespace, name } = partsOf(pod);
     const seenBefore = reading.last;
-    const heard = (lines: readonly TimestampedLine[]): void => {
+    const onLines = (lines: readonly TimestampedLine[]): void => {
       const fresh = lines.filter(({ at }) => at > seenBefore);
       if (fresh.length === 0) return;
       reading.last = fresh.at(-1)?.at ?? reading.last;
@@ -120,7 +120,7 @@ export class LogReader {
     };
     const from = seenBefore === 0 ? { tail: tailMax } : { since: seenBefore };
     const request = { namespace, pod: name, container, previous: log.previous, follow: log.live, from };
-    const failure = await readPodLog(this.#transport, request, heard, stop.signal).then(
+    const failure = await readPodLog(this.#transport, request, onLines, stop.signal).then(
       () => undefined,
       (cause: unknown) => (cause instanceof Error ? cause.message : String(cause)),
     );

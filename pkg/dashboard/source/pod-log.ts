@@ -10,7 +10,7 @@ export interface LogRequest {
   readonly container: string;
   readonly previous: boolean;
   readonly follow: boolean;
-  /** Only the last of the lines that are there, or all since a time. */
+  /** The last `tail` lines, or all lines since a time. */
   readonly from: { readonly tail: number } | { readonly since: number };
 }
 
@@ -23,19 +23,19 @@ function pathOf({ namespace, pod, container, previous, follow, from }: LogReques
   if (previous) query.set('previous', 'true');
   if (follow) query.set('follow', 'true');
   if ('tail' in from) query.set('tailLines', String(from.tail));
-  // Whole seconds: lines of the first one may come again.
+  // sinceTime has a resolution of one second, so some lines may be repeated.
   else query.set('sinceTime', `${new Date(Math.floor(from.since / 1000) * 1000).toISOString().slice(0, 19)}Z`);
   return `/api/v1/namespaces/${namespace}/pods/${pod}/log?${query.toString()}`;
 }
 
 /**
- * Reads a container's log to its end, which for a running one is when it stops or the connection breaks. Over a WebSocket, as
- * browsers open only six ordinary connections to a server. Rejects with the server's words if it refuses.
+ * Streams a container's log until the container stops or the connection breaks. It uses a WebSocket, because browsers
+ * allow only six HTTP connections per server. Rejects with the server's error message.
  */
 export async function readPodLog(
   transport: LogTransport,
   request: LogRequest,
-  heard: (lines: readonly TimestampedLine[]) => void,
+  onLines: (lines: readonly TimestampedLine[]) => void,
   signal: AbortSignal,
 ): Promise<void> {
   const path = pathOf(request);
@@ -49,20 +49,23 @@ export async function readPodLog(
     socket.onopen = () => {
       open = true;
     };
-    socket.onmessage = ({ data }) => heard(lines.take(new Uint8Array(data as ArrayBuffer)));
+    socket.onmessage = ({ data }) => onLines(lines.take(new Uint8Array(data as ArrayBuffer)));
     socket.onclose = () => {
       signal.removeEventListener('abort', stop);
-      heard(lines.end());
+      onLines(lines.end());
       resolve(open);
     };
   });
-  // A browser does not tell why a socket was refused: the same question over HTTP does.
+  // Browsers hide why a WebSocket was rejected, so repeat the request over HTTP to get the error.
   if (opened || signal.aborted) return;
   const { status, body } = await getJson<{ readonly message?: string }>(
     transport,
     pathOf({ ...request, follow: false, from: { tail: 1 } }),
     signal,
   );
-  const message = status === 200 ? 'no WebSocket for logs' : (body.message ?? `the server answered ${status}`);
+  const message =
+    status === 200
+      ? 'the server rejected the WebSocket connection for logs'
+      : (body.message ?? `the server responded with status ${status}`);
   throw new ClientError('unavailable', message, { status, reason: '' });
 }

@@ -12,6 +12,7 @@ import { pod } from '../../api/kinds/core/pod.ts';
 import { resourceQuota } from '../../api/kinds/core/resource-quota.ts';
 import { service } from '../../api/kinds/core/service.ts';
 import { endpointSlice } from '../../api/kinds/discovery/endpoint-slice.ts';
+import { podDisruptionBudget } from '../../api/kinds/policy/pod-disruption-budget.ts';
 import { kinds } from '../../generated/schema.ts';
 import type { KindRow } from '../../generated/schema-types.ts';
 import { watchedResources } from '../../recording/watched-resources.ts';
@@ -30,15 +31,16 @@ const behaviors: Readonly<Record<string, KindBehavior>> = {
   jobs: job,
   cronjobs: cronJob,
   endpointslices: endpointSlice,
+  poddisruptionbudgets: podDisruptionBudget,
 };
 
 export interface RecordedKind {
   readonly row: KindRow;
-  /** Its columns and selectable fields, as an API server has them. */
+  /** The table columns and selectable fields of the kind. */
   readonly behavior: KindBehavior;
 }
 
-/** What the page keeps of the past, with what a server tells about each kind. */
+/** The kinds that have a history, with their API server behavior. */
 export const recordedKinds: readonly RecordedKind[] = watchedResources.map(({ group, version, plural }) => {
   const row = kinds.find((kind) => kind.group === group && kind.version === version && kind.plural === plural);
   return { row: row as KindRow, behavior: behaviors[plural] as KindBehavior };

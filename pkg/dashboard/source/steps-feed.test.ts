@@ -6,7 +6,7 @@ const writeOf = (revision: number): StepNews => ({
   write: { revision, at: revision, user: 'a', agent: 'kubectl', verb: 'update', object: 'pods/default/web' },
 });
 
-/** Two API servers whose writes come in the order of each; every connection breaks after its messages. */
+/** Simulates two API servers that each report writes in their own order. Every connection breaks after its messages. */
 class ServerThatHangsUp implements BrowserTransport {
   readonly asked: string[] = [];
   readonly #messages: StepNews[][];
@@ -36,11 +36,11 @@ class ServerThatHangsUp implements BrowserTransport {
     return socket;
   }
   close(): void {
-    // Nothing is open.
+    // There is nothing to close.
   }
 }
 
-test('a write that was on its way when the connection broke is heard after it, and no write twice', async () => {
+test('delivers a write that was in flight when the connection broke, and no duplicates', async () => {
   jest.useFakeTimers();
   const stop = new AbortController();
   const server = new ServerThatHangsUp([5001, 5003].map(writeOf), [5001, 5002, 5003, 5004].map(writeOf));

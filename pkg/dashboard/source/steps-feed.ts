@@ -4,10 +4,9 @@ import type { BrowserTransport } from './browser-transport.ts';
 const path = '/debug/steps';
 const retryMs = 4000;
 /**
- * Several API servers tell their writes each in its own order, so one may still be on its way when a later one has come.
- * That many revisions are asked for again after a lost connection.
+ * The number of revisions to request again after a reconnect. With several API servers, writes can arrive out of order.
  */
-const askedAgain = 1000;
+const overlapRevisions = 1000;
 
 const parse = (lines: string): readonly StepNews[] =>
   lines
@@ -15,31 +14,31 @@ const parse = (lines: string): readonly StepNews[] =>
     .filter((line) => line !== '')
     .map((line) => JSON.parse(line) as StepNews);
 
-/** Whether this server tells its steps, and this user may hear them. */
-async function isThere(transport: BrowserTransport, signal: AbortSignal): Promise<boolean> {
-  const answer = await transport.send({
+/** Reports whether the server has /debug/steps and the user may read it. */
+async function isSupported(transport: BrowserTransport, signal: AbortSignal): Promise<boolean> {
+  const response = await transport.send({
     method: 'GET',
     path: `${path}?since=${Number.MAX_SAFE_INTEGER}`,
     headers: {},
     signal,
   });
-  for await (const _ of answer.body) break;
-  return answer.status === 200;
+  for await (const _ of response.body) break;
+  return response.status === 200;
 }
 
 /**
- * Hears who made each write and what the processes did, where the server tells it: Coxswain's do. Resolves at once for
- * any other, and where this user may not hear it.
+ * Watches the writers and trace steps that Coxswain's API server reports. Resolves immediately for other servers, or if
+ * access is forbidden.
  */
 export async function watchSteps(
   transport: BrowserTransport,
-  hear: (news: readonly StepNews[]) => void,
+  onItems: (news: readonly StepNews[]) => void,
   signal: AbortSignal,
 ): Promise<void> {
   let last = 0;
-  /** Revisions of writes: what is asked for again is told once. */
+  /** The revisions already delivered, to drop duplicates after a reconnect. */
   const heard = new Set<number>();
-  /** When the last step of each process ended: after a lost connection some are told again. */
+  /** The end time of each component's last step, to drop duplicates after a reconnect. */
   const ends = new Map<string, number>();
   const isNew = (one: StepNews): boolean => {
     if ('write' in one) {
@@ -55,17 +54,17 @@ export async function watchSteps(
     return true;
   };
   for (;;) {
-    const there = await isThere(transport, signal).catch(() => undefined);
-    if (there === false || signal.aborted) return;
-    const since = Math.max(0, last - askedAgain);
+    const supported = await isSupported(transport, signal).catch(() => undefined);
+    if (supported === false || signal.aborted) return;
+    const since = Math.max(0, last - overlapRevisions);
     for (const revision of heard) if (revision <= since) heard.delete(revision);
-    if (there === true)
+    if (supported === true)
       await new Promise<void>((resolve) => {
         const socket = transport.openSocket(`${path}?watch=1&since=${since}`, 'watch.k8s.io');
         const stop = (): void => socket.close();
         signal.addEventListener('abort', stop, { once: true });
         socket.onmessage = ({ data }) => {
-          hear(parse(String(data)).filter(isNew));
+          onItems(parse(String(data)).filter(isNew));
         };
         socket.onclose = () => {
           signal.removeEventListener('abort', stop);

@@ -4,16 +4,18 @@ import type { WatchEvent } from '../../client/watch-stream.ts';
 import type { Status } from '../../generated/types/meta-v1.ts';
 import type { BrowserTransport } from './browser-transport.ts';
 
-/** Calls `heard` with each event of a watch, and resolves when the server ends it. Rejects with the Status of an ERROR event. */
+/**
+ * Calls `onEvent` for each watch event, and resolves when the watch ends. Rejects with the Status of an ERROR event.
+ */
 export function watchBySocket(
   transport: BrowserTransport,
   path: string,
-  heard: (event: WatchEvent<ApiObject>) => void,
+  onEvent: (event: WatchEvent<ApiObject>) => void,
   signal: AbortSignal,
 ): Promise<void> {
   return new Promise((resolve, reject) => {
     const socket = transport.openSocket(path, 'watch.k8s.io');
-    // A connection that is lost would take minutes to close.
+    // Do not wait for the close event, which takes minutes on a dead connection.
     const stop = (): void => end(resolve);
     const end = (settle: () => void): void => {
       signal.removeEventListener('abort', stop);
@@ -26,7 +28,7 @@ export function watchBySocket(
     socket.onmessage = ({ data }) => {
       const event = JSON.parse(String(data)) as { readonly type: string; readonly object: unknown };
       if (event.type === 'ERROR') end(() => reject(errorFromStatus(event.object as Status)));
-      else heard(event as WatchEvent<ApiObject>);
+      else onEvent(event as WatchEvent<ApiObject>);
     };
     socket.onclose = () => end(resolve);
   });

@@ -16,14 +16,14 @@ const pod = (status: object, more: object = {}, spec: object = { nodeName: 'work
     status,
   }) as unknown as ApiObject;
 
-test('a second write within one second leaves managedFields as they were, and has the same author', () => {
+test('a second write within one second leaves managedFields unchanged and has the same author', () => {
   expect(authorOf('pods/default/x', pod({ phase: 'Pending' }), pod({ phase: 'Running' }))).toEqual({
     role: 'node',
     name: 'worker-1',
   });
 });
 
-test('a deletion and a binding leave them as they were, too, and are nobody of them', () => {
+test('a deletion or binding is not attributed to the last field manager', () => {
   const stopping = pod({}, { deletionTimestamp: '2026-12-24T12:00:00Z' });
   expect(authorOf('pods/default/x', pod({}), stopping).role).toBe('server');
   expect(authorOf('pods/default/x', pod({}, {}, {}), pod({})).role).toBe('scheduler');

@@ -45,12 +45,12 @@ describe('authorOf', () => {
     ['pods/default/x', object({ node: 'worker-1', deleted: true }), undefined, 'node worker-1'],
     ['pods/default/x', object({ node: 'w1' }), object({ node: 'w1', manager: 'kubelet' }), 'node w1'],
     ['deployments.apps/default/x', object({}), undefined, 'server '],
-  ])('%s is told by what was written', (id, before, after, expected) => {
+  ])('infers %s from the object', (id, before, after, expected) => {
     const { role, name } = authorOf(id, before, after);
     expect(`${role} ${name}`).toBe(expected);
   });
 
-  test('a server that tells who wrote is right', () => {
+  test('prefers the writer that the server reports', () => {
     const writer = { revision: 3, at: 0, user: 'kubernetes-admin', agent: 'kubectl' };
     expect(authorOf('deployments.apps/default/x', object({}), undefined, writer)).toEqual({
       role: 'person',

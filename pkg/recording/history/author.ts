@@ -10,7 +10,10 @@ const controllersOfOwners: Readonly<Record<string, string>> = {
   CronJob: 'CronJob controller',
 };
 
-/** All controllers are one manager, `kube-controller-manager`: what was written tells which. */
+/**
+ * All built-in controllers share the field manager `kube-controller-manager`, so the resource identifies the
+ * controller.
+ */
 const controllersOfResources: Readonly<Record<string, string>> = {
   'deployments.apps': 'Deployment controller',
   'replicasets.apps': 'ReplicaSet controller',
@@ -35,12 +38,13 @@ function controllerOf(id: ObjectId, before: ApiObject | undefined, after: ApiObj
   const owner = (after ?? before)?.metadata.ownerReferences?.find(({ controller }) => controller === true);
   const byOwner = owner && controllersOfOwners[owner.kind];
   const byResource = controllersOfResources[resource];
-  // How many pods a ReplicaSet should have is its Deployment's word, and moves the generation; how many there are is its own.
-  const asked = before?.metadata.generation !== after?.metadata.generation;
-  return (resource === 'pods' || asked ? (byOwner ?? byResource) : (byResource ?? byOwner)) ?? 'Controllers';
+  // A spec change bumps the generation and comes from the owner's controller. A status change comes from the resource's
+  // own controller.
+  const specChanged = before?.metadata.generation !== after?.metadata.generation;
+  return (resource === 'pods' || specChanged ? (byOwner ?? byResource) : (byResource ?? byOwner)) ?? 'Controllers';
 }
 
-/** With accounts of their own, controllers name themselves. */
+/** With --use-service-account-credentials, the ServiceAccount name identifies the controller. */
 const controllerAccounts = 'system:serviceaccount:kube-system:';
 const controllersOfAccounts: Readonly<Record<string, string>> = {
   'replicaset-controller': 'ReplicaSet controller',
@@ -52,7 +56,7 @@ const controllersOfAccounts: Readonly<Record<string, string>> = {
   'generic-garbage-collector': 'Garbage collector',
 };
 
-/** `deployment-controller`: `Deployment controller`. */
+/** Turns `deployment-controller` into `Deployment controller`. */
 function controllerOfAccount(user: string): string {
   const account = user.slice(controllerAccounts.length);
   const words = account.replaceAll('-', ' ');
@@ -60,13 +64,13 @@ function controllerOfAccount(user: string): string {
 }
 
 interface Hint {
-  /** The name of a program, as managers and user agents have it. */
-  readonly program: string;
+  /** The field manager or user agent. */
+  readonly agent: string;
   readonly user: string;
   readonly subresource: string;
 }
 
-/** The entry of `managedFields` that is new or has a new time: who wrote last. */
+/** Returns the latest `managedFields` entry that is new or has changed. */
 function lastManager(before: ApiObject | undefined, after: ApiObject): Hint | undefined {
   const known = new Set((before?.metadata.managedFields ?? []).map((entry) => JSON.stringify(entry)));
   const entries = (after.metadata.managedFields ?? []).filter((entry) => !known.has(JSON.stringify(entry)));
@@ -77,14 +81,14 @@ function lastManager(before: ApiObject | undefined, after: ApiObject): Hint | un
 type ManagedFieldsEntry = NonNullable<ApiObject['metadata']['managedFields']>[number];
 
 const hintOf = ({ manager = '', subresource = '' }: ManagedFieldsEntry): Hint => ({
-  program: manager,
+  agent: manager,
   user: '',
   subresource,
 });
 
 /**
- * Times there are whole seconds: a second write of one manager within the same leaves its entry as it was. The newest
- * entry of the part that changed is then the writer's. Bindings and deletions have none.
+ * Times in `managedFields` are whole seconds, so a second write within the same second leaves the entry unchanged. The
+ * writer is then the newest entry for the subresource that changed. Bindings and deletions have no entry.
  */
 function sameManager(before: ApiObject | undefined, after: ApiObject): Hint | undefined {
   const [was, is] = [before, after] as readonly (ApiObject & { readonly status?: unknown })[];
@@ -105,8 +109,9 @@ function nodeName(id: ObjectId, user: string, object: ApiObject): string {
 }
 
 /**
- * Who made a change. A server that tells (`writer`) is right; else `managedFields` say it. Deletions and bindings leave no
- * entry there: a pod that gets its node has it from the scheduler, and one that was stopping was ended by its node.
+ * Determines who made a change: from `writer` if the server reported it, and otherwise from `managedFields`. Bindings
+ * and deletions leave no entry there, so a binding is attributed to the scheduler and the removal of a terminating pod
+ * to its kubelet.
  */
 export function authorOf(
   id: ObjectId,
@@ -116,7 +121,7 @@ export function authorOf(
 ): Author {
   const object = (after ?? before) as ApiObject;
   const hint: Hint | undefined = writer
-    ? { program: writer.agent, user: writer.user, subresource: '' }
+    ? { agent: writer.agent, user: writer.user, subresource: '' }
     : after && (lastManager(before, after) ?? sameManager(before, after));
   if (hint === undefined) {
     if (before !== undefined && after !== undefined && nodeOf(before) === '' && nodeOf(after) !== '')
@@ -125,14 +130,13 @@ export function authorOf(
       return { role: 'node', name: nodeOf(before) };
     return { role: 'server', name: '' };
   }
-  const { program, user } = hint;
-  if (user.startsWith('system:node:') || program === 'kubelet')
-    return { role: 'node', name: nodeName(id, user, object) };
-  if (program === 'kube-scheduler' || user === 'system:kube-scheduler') return { role: 'scheduler', name: 'Scheduler' };
+  const { agent, user } = hint;
+  if (user.startsWith('system:node:') || agent === 'kubelet') return { role: 'node', name: nodeName(id, user, object) };
+  if (agent === 'kube-scheduler' || user === 'system:kube-scheduler') return { role: 'scheduler', name: 'Scheduler' };
   if (user.startsWith(controllerAccounts)) return { role: 'controller', name: controllerOfAccount(user) };
-  if (program === 'kube-controller-manager') return { role: 'controller', name: controllerOf(id, before, after) };
-  if (program === 'kube-apiserver' || user === 'system:apiserver') return { role: 'server', name: 'API server' };
-  if (user.startsWith('system:serviceaccount:') || /controller|operator|manager|provisioner/.test(program))
-    return { role: 'controller', name: program };
-  return { role: 'person', name: user || program };
+  if (agent === 'kube-controller-manager') return { role: 'controller', name: controllerOf(id, before, after) };
+  if (agent === 'kube-apiserver' || user === 'system:apiserver') return { role: 'server', name: 'API server' };
+  if (user.startsWith('system:serviceaccount:') || /controller|operator|manager|provisioner/.test(agent))
+    return { role: 'controller', name: agent };
+  return { role: 'person', name: user || agent };
 }

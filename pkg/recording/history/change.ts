@@ -1,24 +1,24 @@
 import type { ApiObject } from '../../client/resource.ts';
 
-/** `deployments.apps/default/web`, `nodes//worker-1`: plural and group, namespace, name. */
+/** The resource, namespace and name of an object: `deployments.apps/default/web` or `nodes//worker-1`. */
 export type ObjectId = string;
 
-/** The lanes of the timeline, in their order. `server` is what the API server writes for itself. */
+/** The kinds of authors, in the order of the timeline's lanes. `server` is the API server itself. */
 export const roles = ['person', 'controller', 'scheduler', 'node', 'server'] as const;
 
 export type Role = (typeof roles)[number];
 
 export interface Author {
   readonly role: Role;
-  /** `kubernetes-admin`, `ReplicaSet controller`, `worker-1`: as people call it. Empty if nobody told. */
+  /** A display name such as `kubernetes-admin`, `ReplicaSet controller` or `worker-1`. Empty if unknown. */
   readonly name: string;
 }
 
-/** One write that the store kept. */
+/** One persisted write. */
 export interface Change {
-  /** Unique, and larger for every later change of any object. */
+  /** The resourceVersion, which increases across all objects. */
   readonly revision: number;
-  /** Milliseconds since 1970 by the API server's clock; never before that of an earlier revision. */
+  /** Unix time in milliseconds on the API server's clock. It never decreases from one revision to the next. */
   readonly at: number;
   readonly id: ObjectId;
   readonly verb: 'create' | 'update' | 'delete';
@@ -29,16 +29,16 @@ export interface Change {
   readonly author: Author;
 }
 
-/** What an API server tells about a write that the objects themselves do not: who, and exactly when. */
+/** The user and exact time of a write, as reported by Coxswain's API server. */
 export interface Writer {
   readonly revision: number;
   readonly at: number;
   readonly user: string;
-  /** `kubectl`, `kube-scheduler`: the first word of User-Agent. */
+  /** The first word of the User-Agent header, such as `kubectl` or `kube-scheduler`. */
   readonly agent: string;
 }
 
-/** `pods`, `deployments.apps`: how ids begin. */
+/** Returns the first segment of an ObjectId, such as `pods` or `deployments.apps`. */
 export function resourceName({ plural, group }: { readonly plural: string; readonly group: string }): string {
   return group === '' ? plural : `${plural}.${group}`;
 }
@@ -47,7 +47,7 @@ export function idOf(plural: string, group: string, { metadata }: Pick<ApiObject
   return `${resourceName({ plural, group })}/${metadata.namespace ?? ''}/${metadata.name ?? ''}`;
 }
 
-/** `pods/default/web`: `pods`. */
+/** Returns `pods` for `pods/default/web`. */
 export const resourceOf = (id: ObjectId): string => id.slice(0, id.indexOf('/'));
 
 export interface IdParts {

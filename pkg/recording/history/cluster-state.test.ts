@@ -3,7 +3,7 @@ import { ClusterState } from './cluster-state.ts';
 
 const object = (kind: string): ApiObject => ({ apiVersion: 'v1', kind, metadata: { name: 'a' } });
 
-test('the next moment shares with this one what no change has touched', () => {
+test('a derived state shares the maps of unchanged resources', () => {
   const [pod, node, later] = [object('Pod'), object('Node'), object('Pod')];
   const first = new ClusterState([
     ['pods/default/a', pod],

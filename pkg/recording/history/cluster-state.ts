@@ -6,14 +6,16 @@ export type Objects = ReadonlyMap<ObjectId, ApiObject>;
 const none: Objects = new Map();
 
 interface Origin {
-  /** Weakly, or each moment would keep all those before it. */
+  /** A weak reference, so that a state does not retain all earlier ones. */
   readonly from: WeakRef<Objects>;
   readonly ids: ReadonlySet<ObjectId>;
 }
 
 const origins = new WeakMap<Objects, Origin>();
 
-/** The objects in which two maps of one resource may differ. Undefined if only a look at all of them would tell. */
+/**
+ * Returns the IDs that may differ between two maps of one resource, or undefined if `to` was not derived from `from`.
+ */
 export function differingIds(from: Objects, to: Objects): ReadonlySet<ObjectId> | undefined {
   if (from === to) return new Set();
   const origin = origins.get(to);
@@ -21,8 +23,8 @@ export function differingIds(from: Objects, to: Objects): ReadonlySet<ObjectId> 
 }
 
 /**
- * All objects at one moment. Never changed: the next moment is another world, and has the very same maps of all resources
- * that no change has touched. So what was worked out of a map may be kept as long as the map is.
+ * An immutable snapshot of all objects. A derived state shares the maps of unchanged resources, so results can be
+ * cached by map identity.
  *
  *     a = {pods: P, nodes: N}     a.with([['pods/default/web', object]]) = {pods: P', nodes: N}
  */
@@ -41,12 +43,12 @@ export class ClusterState {
     return this.get(id) !== undefined;
   }
 
-  /** All objects of one resource: `pods`, `deployments.apps`. */
+  /** Returns the objects of one resource, such as `pods` or `deployments.apps`. */
   of(resource: string): Objects {
     return this.#resources.get(resource) ?? none;
   }
 
-  /** Those of which there are objects. */
+  /** The names of the resources in this state. */
   get resources(): Iterable<string> {
     return this.#resources.keys();
   }
@@ -55,7 +57,7 @@ export class ClusterState {
     for (const objects of this.#resources.values()) yield* objects;
   }
 
-  /** This world after changes, the last of an object counting. Undefined: it is gone. */
+  /** Returns a new state with the changes applied in order. An undefined object is a deletion. */
   with(changes: Iterable<readonly [ObjectId, ApiObject | undefined]>): ClusterState {
     const next = new ClusterState();
     for (const [resource, objects] of this.#resources) next.#resources.set(resource, objects);

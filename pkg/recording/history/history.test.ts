@@ -24,13 +24,13 @@ function threeChanges(): History {
   history.addInitial([['pods/default/a', pod('a', 5)]]);
   history.add(written('b', 12, second + 20));
   history.add({ revision: 14, at: second + 30, id: 'pods/default/a' });
-  // Another resource's watch brings what was written before.
+  // The watch of another resource delivers an earlier revision.
   history.add(written('c', 11, second + 10));
   return history;
 }
 
 describe('History', () => {
-  test('the cluster stands at any revision, forwards and backwards', () => {
+  test('reconstructs the cluster at any revision, in both directions', () => {
     const history = threeChanges();
     expect(history.changes.map(({ revision, verb }) => `${revision} ${verb}`)).toEqual([
       '11 create',
@@ -43,21 +43,21 @@ describe('History', () => {
     expect(namesAfter(history, 2)).toEqual(['a@5', 'b@12', 'c@11']);
   });
 
-  test('a world that was given away stays as it is', () => {
+  test('a returned state is not modified by later changes', () => {
     const history = threeChanges();
     const first = history.stateAfter(1);
     history.stateAfter(3);
     expect([...first].map(([id]) => id)).toEqual(['pods/default/a', 'pods/default/c']);
   });
 
-  test('what a watch brings twice counts once', () => {
+  test('ignores duplicate watch events', () => {
     const history = threeChanges();
     history.add(written('b', 12, second + 900));
     history.add({ revision: 14, at: second + 900, id: 'pods/default/a' });
     expect(history.changes).toHaveLength(3);
   });
 
-  test('who made a change may be told before it or after it', () => {
+  test('accepts the writer before or after the change', () => {
     const history = threeChanges();
     const writer = { user: 'anna', agent: 'kubectl' };
     history.addWriter({ ...writer, revision: 14, at: second + 25 });
@@ -68,7 +68,7 @@ describe('History', () => {
     expect(last).toMatchObject({ author: { role: 'person', name: 'anna' }, at: second + 700 });
   });
 
-  test('changes of one second are spread over it in their order', () => {
+  test('spreads the changes of one second in revision order', () => {
     const history = new History();
     const time = new Date(second).toISOString();
     for (const revision of [1, 2, 3])
@@ -83,18 +83,18 @@ describe('History', () => {
     expect(history.countAt(second + 500)).toBe(2);
   });
 
-  test('times never run backwards, and nothing is older than the first that is known', () => {
+  test('times never decrease and never precede the first known time', () => {
     const history = new History();
     history.addInitial([['pods/default/a', pod('a', 1)]]);
     const time = (seconds: number): string => new Date(second + seconds * 1000).toISOString();
-    const told = (revision: number, seconds: number): NewChange => ({
+    const known = (revision: number, seconds: number): NewChange => ({
       revision,
       id: `pods/default/p${revision}`,
       after: pod(`p${revision}`, revision, { managedFields: [{ manager: 'kubectl', time: time(seconds) }] }),
     });
-    for (const change of [told(9, 4), { revision: 4, id: 'pods/default/a' }, told(7, 2), told(8, 1), told(6, 2)])
+    for (const change of [known(9, 4), { revision: 4, id: 'pods/default/a' }, known(7, 2), known(8, 1), known(6, 2)])
       history.add(change);
-    history.add({ ...told(10, 4), at: second + 4900 });
+    history.add({ ...known(10, 4), at: second + 4900 });
     history.estimateTimes();
     const times = history.changes.map(({ at }) => at - second);
     expect(times).toEqual([...times].sort((a, b) => a - b));

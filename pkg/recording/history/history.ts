@@ -6,59 +6,59 @@ import { ClusterState } from './cluster-state.ts';
 
 export interface NewChange {
   readonly revision: number;
-  /** Absent for a change that was made before the page listened: its time is told by the objects, or by its neighbours. */
+  /** Absent for a replayed change, whose time is estimated from the object and from adjacent changes. */
   readonly at?: number | undefined;
   readonly id: ObjectId;
   /** Absent for a deletion. */
   readonly after?: ApiObject;
 }
 
-/** The number of changes that are kept; the oldest go first. */
+/** The maximum number of changes. The oldest are dropped first. */
 const changesMax = 200_000;
-/** Authors that were told and whose changes may still come. */
+/** The maximum number of reported writers, whose changes may not have arrived yet. */
 const writersMax = 50_000;
 
 /**
- * The changes of a cluster in the order of their revisions, and the cluster after any number of them.
+ * The changes of a cluster in revision order, and the cluster state after any number of them.
  *
- *     start   {a, b}                     worldAfter(0)
- *     101     a changed                  worldAfter(1)
- *     105     b deleted                  worldAfter(2)
+ *     start   {a, b}                     stateAfter(0)
+ *     101     a changed                  stateAfter(1)
+ *     105     b deleted                  stateAfter(2)
  */
 export class History {
   #changes: Change[] = [];
   #start = new ClusterState();
   readonly #latest = new Map<ObjectId, ApiObject>();
   readonly #writers = new Map<number, Writer>();
-  /** Revisions whose time was told by objects, in whole seconds, or by nobody. */
-  readonly #roughlyTimed = new Set<number>();
-  /** The world that was asked for last, and how many changes are in it. */
+  /** Revisions whose time is an estimate. */
+  readonly #estimated = new Set<number>();
+  /** The most recently requested state, and the number of changes applied to it. */
   #current = new ClusterState();
   #currentCount = 0;
-  /** Grows with everything that may change an answer. */
+  /** Incremented on every modification. Use it as a cache key. */
   version = 0;
-  /** How often `begin` gave it objects. */
+  /** Incremented when the initial state changes. */
   generation = 0;
 
   get changes(): readonly Change[] {
     return this.#changes;
   }
 
-  /** The cluster before the first change. */
+  /** The state before the first change. */
   get start(): ClusterState {
     return this.#start;
   }
 
-  /** The objects of one resource as the history begins. All come before the first change. */
+  /** Adds objects to the initial state. */
   addInitial(objects: Iterable<readonly [ObjectId, ApiObject]>): void {
     const first = [...objects];
     this.generation += 1;
     this.#start = this.#start.with(first);
     for (const [id, object] of first) this.#latest.set(id, object);
-    this.#restart();
+    this.#resetCache();
   }
 
-  /** Changes of one object come in order, those of several in any. A revision that is known already is ignored. */
+  /** Adds a change. Changes to one object must arrive in order. Known revisions are ignored. */
   add(change: NewChange): void {
     const before = this.#latest.get(change.id);
     const { id, revision, after } = change;
@@ -67,14 +67,14 @@ export class History {
     if (after === undefined) this.#latest.delete(id);
     else this.#latest.set(id, after);
 
-    const place = this.#placeOf(revision);
-    // Watches of several resources do not wait for one another: a few steps back, and the change has its place.
-    if (place < this.#currentCount) this.stateAfter(place);
+    const index = this.#indexAfter(revision);
+    // Watches are not synchronized with each other, so rewind the cached state to before the insertion point.
+    if (index < this.#currentCount) this.stateAfter(index);
     const writer = this.#writers.get(revision);
-    const earliest = this.#changes[place - 1]?.at ?? 0;
-    if (writer === undefined && change.at === undefined) this.#roughlyTimed.add(revision);
+    const earliest = this.#changes[index - 1]?.at ?? 0;
+    if (writer === undefined && change.at === undefined) this.#estimated.add(revision);
     const verb = after === undefined ? 'delete' : before === undefined ? 'create' : 'update';
-    this.#changes.splice(place, 0, {
+    this.#changes.splice(index, 0, {
       revision,
       at: Math.max(earliest, writer?.at ?? change.at ?? managedFieldsTime(after)),
       id,
@@ -83,51 +83,50 @@ export class History {
       ...(after !== undefined && { after }),
       author: authorOf(id, before, after, writer),
     });
-    if (this.#changes.length > changesMax) this.#forget(changesMax / 10);
+    if (this.#changes.length > changesMax) this.#dropOldest(changesMax / 10);
     this.version += 1;
   }
 
-  /** Who made a change, from a server that tells it. May come before or after the change itself. */
+  /** Records the writer of a revision. It may arrive before or after the change itself. */
   addWriter(writer: Writer): void {
     this.#writers.set(writer.revision, writer);
-    // Most are of writes that the page does not follow, such as heartbeats.
+    // Most writers belong to resources that are not watched, such as Leases, and never get a change.
     const [oldest] = this.#writers.size > writersMax ? this.#writers.keys() : [];
     if (oldest !== undefined) this.#writers.delete(oldest);
-    const place = this.#placeOf(writer.revision) - 1;
-    const change = this.#changes[place];
+    const index = this.#indexAfter(writer.revision) - 1;
+    const change = this.#changes[index];
     if (change?.revision !== writer.revision) return;
     const { id, before, after } = change;
-    const [earliest, latest] = [this.#changes[place - 1]?.at ?? 0, this.#changes[place + 1]?.at ?? Infinity];
+    const [earliest, latest] = [this.#changes[index - 1]?.at ?? 0, this.#changes[index + 1]?.at ?? Infinity];
     const at = Math.max(earliest, Math.min(latest, writer.at));
-    this.#roughlyTimed.delete(writer.revision);
-    this.#changes[place] = { ...change, at, author: authorOf(id, before, after, writer) };
+    this.#estimated.delete(writer.revision);
+    this.#changes[index] = { ...change, at, author: authorOf(id, before, after, writer) };
     this.version += 1;
   }
 
-  /** Gives the changes of the past their places in time. To be called when the past was read. */
+  /** Estimates the times of replayed changes. Call it when the replay has finished. */
   estimateTimes(): void {
-    this.#changes = estimateTimes(this.#changes, ({ revision }) => this.#roughlyTimed.has(revision));
+    this.#changes = estimateTimes(this.#changes, ({ revision }) => this.#estimated.has(revision));
     this.version += 1;
   }
 
-  /** What a server told of a change. */
   writerOf(revision: number): Writer | undefined {
     return this.#writers.get(revision);
   }
 
-  /** How many changes had happened at this time. */
+  /** Returns the number of changes up to and including `time`. */
   countAt(time: number): number {
     return this.#firstWhere((change) => change.at > time);
   }
 
-  /** Whether the time of a change is known better than to a second. */
+  /** Reports whether the time of a change was measured rather than estimated. */
   isExact({ revision }: Change): boolean {
-    return !this.#roughlyTimed.has(revision);
+    return !this.#estimated.has(revision);
   }
 
-  /** How many changes have this revision or an earlier one. */
+  /** Returns the number of changes up to and including `revision`. */
   countOfRevision(revision: number): number {
-    return this.#placeOf(revision);
+    return this.#indexAfter(revision);
   }
 
   stateAfter(count: number): ClusterState {
@@ -139,26 +138,26 @@ export class History {
     return this.#current;
   }
 
-  #restart(): void {
+  #resetCache(): void {
     this.#current = this.#start;
     this.#currentCount = 0;
     this.version += 1;
   }
 
-  #forget(count: number): void {
+  #dropOldest(count: number): void {
     this.#start = this.stateAfter(count);
     for (const { revision } of this.#changes.splice(0, count)) {
       this.#writers.delete(revision);
-      this.#roughlyTimed.delete(revision);
+      this.#estimated.delete(revision);
     }
-    this.#restart();
+    this.#resetCache();
   }
 
-  #placeOf(revision: number): number {
+  #indexAfter(revision: number): number {
     return this.#firstWhere((change) => change.revision > revision);
   }
 
-  /** `later` is false for all changes up to a place, and true from there on. */
+  /** Binary search for the first change for which `later` is true. */
   #firstWhere(later: (change: Change) => boolean): number {
     let [low, high] = [0, this.#changes.length];
     while (low < high) {

@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 import { diffJson, applyJsonDiff } from './json-diff.ts';
 
-test('only what differs is kept', () => {
+test('contains only the fields that differ', () => {
   expect(diffJson({ a: 1, b: [1, 2], c: 3 }, { a: 1, b: [1, 5, 6] })).toEqual({ b: { 1: [5], 2: [6] }, c: 0 });
   expect(diffJson({ a: { b: [{ c: 1 }] } }, { a: { b: [{ c: 1 }] } })).toBeUndefined();
   expect(diffJson({ a: [1, 2] }, { a: [1] })).toEqual({ a: [[1]] });
 });
 
-test('any value comes back from the one before it', () => {
+test('applying a diff restores the new value', () => {
   const json = fc.jsonValue({ maxDepth: 4 }).map((value): unknown => JSON.parse(JSON.stringify(value)));
   fc.assert(
     fc.property(json, json, (before, after) => {
@@ -18,7 +18,7 @@ test('any value comes back from the one before it', () => {
   );
 });
 
-test('a member called __proto__ is one as any other', () => {
+test('treats __proto__ as an ordinary key', () => {
   const after: unknown = JSON.parse('{"__proto__": {"polluted": true}}');
   const made = applyJsonDiff({}, diffJson({}, after));
   expect(JSON.stringify(made)).toBe(JSON.stringify(after));

@@ -1,46 +1,46 @@
 /**
- * What turns one JSON value into another: `[value]` in place of it, nothing but the members that differ, or 0 for one that is
- * gone. Arrays that do not shrink are compared place by place.
+ * A diff between two JSON values. `[value]` replaces the value, an object holds the diffs of the changed fields, and 0
+ * removes a field. Arrays that do not shrink are compared by index.
  *
  *     {"a": 1, "b": [1, 2], "c": 3}  ->  {"a": 1, "b": [1, 5, 6]}
  *     {"b": {"1": [5], "2": [6]}, "c": 0}
  */
 export type JsonDiff = readonly [unknown] | { readonly [member: string]: JsonDiff | 0 };
 
-type Members = Readonly<Record<string, unknown>>;
+type Fields = Readonly<Record<string, unknown>>;
 
-const isMembers = (value: unknown): value is Members =>
+const isObject = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-/** Whether two values can be compared member by member. */
+/** Reports whether two values can be compared field by field. */
 const areAlike = (before: unknown, after: unknown): boolean =>
-  (isMembers(before) && isMembers(after)) ||
+  (isObject(before) && isObject(after)) ||
   (Array.isArray(before) && Array.isArray(after) && after.length >= before.length);
 
-/** Undefined if both are the same. */
+/** Returns undefined if the values are equal. */
 export function diffJson(before: unknown, after: unknown): JsonDiff | undefined {
   if (Object.is(before, after)) return undefined;
   if (!areAlike(before, after)) return [after];
-  const [old, now] = [before as Members, after as Members];
-  const members: [string, JsonDiff | 0][] = [];
+  const [old, now] = [before as Fields, after as Fields];
+  const fields: [string, JsonDiff | 0][] = [];
   for (const [name, value] of Object.entries(now)) {
     const difference = Object.hasOwn(old, name) ? diffJson(old[name], value) : ([value] as const);
-    if (difference !== undefined) members.push([name, difference]);
+    if (difference !== undefined) fields.push([name, difference]);
   }
-  for (const name of Object.keys(old)) if (!Object.hasOwn(now, name)) members.push([name, 0]);
-  // fromEntries, since a member may be called "__proto__".
-  return members.length === 0 ? undefined : Object.fromEntries(members);
+  for (const name of Object.keys(old)) if (!Object.hasOwn(now, name)) fields.push([name, 0]);
+  // Object.fromEntries is safe for a key named "__proto__".
+  return fields.length === 0 ? undefined : Object.fromEntries(fields);
 }
 
-/** Shares with `before` what did not change. Throws for a difference that is not one of this value. */
+/** The result shares unchanged parts with `before`. Throws if the diff does not apply. */
 export function applyJsonDiff(before: unknown, difference: JsonDiff | undefined): unknown {
   if (difference === undefined) return before;
   if (Array.isArray(difference)) return difference[0];
-  if (typeof before !== 'object' || before === null) throw new TypeError('a difference does not fit its value');
+  if (typeof before !== 'object' || before === null) throw new TypeError('the diff does not apply to this value');
   const changed = Object.entries(difference as Readonly<Record<string, JsonDiff | 0>>);
-  const members = new Map(Object.entries(before));
+  const fields = new Map(Object.entries(before));
   for (const [name, value] of changed)
-    if (value === 0) members.delete(name);
-    else members.set(name, applyJsonDiff(members.get(name), value));
-  return Array.isArray(before) ? [...members.values()] : Object.fromEntries(members);
+    if (value === 0) fields.delete(name);
+    else fields.set(name, applyJsonDiff(fields.get(name), value));
+  return Array.isArray(before) ? [...fields.values()] : Object.fromEntries(fields);
 }

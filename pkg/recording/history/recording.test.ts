@@ -29,7 +29,7 @@ function played(): { readonly history: History; readonly steps: Steps } {
   return { history, steps };
 }
 
-test('a page that opens the file knows what the first one knew', () => {
+test('a recording round-trips the history', () => {
   const { history, steps } = played();
   const [again, stepsAgain] = [new History(), new Steps()];
   expect(readRecording(recordingText(history, steps, title), again, stepsAgain)).toEqual(title);
@@ -43,18 +43,18 @@ test('a page that opens the file knows what the first one knew', () => {
   expect(stepsAgain.ofRevision(5)).toEqual(steps.ofRevision(5));
 });
 
-test('no Secret is in it', () => {
+test('Secrets are never recorded', () => {
   const { history, steps } = played();
   expect(recordingText(history, steps, title)).not.toMatch(/secrets|password|aHVudGVyMg|bmV3/);
 });
 
-test('files that are none, are damaged, or come from later versions are refused with the reason', () => {
+test('rejects foreign, corrupt and newer files with a reason', () => {
   const read = (text: string) => () => readRecording(text, new History(), new Steps());
-  for (const text of ['', 'PNG', '{}', 'null', '[]']) expect(read(text)).toThrow('no recording');
+  for (const text of ['', 'PNG', '{}', 'null', '[]']) expect(read(text)).toThrow('not a cluster recording');
   const { history, steps } = played();
   const text = recordingText(history, steps, title);
-  expect(read(text.replace('"version":1', '"version":2'))).toThrow('a newer page opens it');
+  expect(read(text.replace('"version":1', '"version":2'))).toThrow('upgrade Coxswain to open it');
   expect(read(text.replace(/"changes":.*"steps"/, '"changes":[[5,1,"pods//x",{"a":{"b":[1]}}]],"steps"'))).toThrow(
-    'damaged',
+    'corrupt',
   );
 });

@@ -7,17 +7,20 @@ import type { Steps } from './steps.ts';
 
 const format = 'coxswain recording';
 
-/** Grows when older pages could not read the file any more. */
+/** Increment it when older releases can no longer read the format. */
 const formatVersion = 1;
 
 export interface RecordingTitle {
-  /** What it is of, in the words of whoever made it: the name of a test. Empty if nobody said. */
+  /** A title such as the name of a test. May be empty. */
   readonly title: string;
-  /** Its last moment, by the server's clock. */
+  /** The end of the recording, on the API server's clock. */
   readonly savedAt: number;
 }
 
-/** Revision, time, object, its difference from what it was before, or null for a deletion; then who wrote it, if that was told. */
+/**
+ * One change. The diff is relative to the previous version of the object, or null for a deletion. The user and agent
+ * are present if the server reported them.
+ */
 type ChangeRow = readonly [
   revision: number,
   at: number,
@@ -30,23 +33,23 @@ type ChangeRow = readonly [
 interface RecordingFile extends RecordingTitle {
   readonly format: typeof format;
   readonly version: number;
-  /** All objects as the recording begins. */
+  /** All objects at the start of the recording. */
   readonly start: readonly (readonly [ObjectId, ApiObject])[];
   readonly changes: readonly ChangeRow[];
   readonly steps: readonly Step[];
 }
 
-/** The page does not ask for Secrets. If it ever does, they stay out of what people send to one another. */
+/** Secrets are not watched. This check keeps them out of shared files even if that changes. */
 const isSecret = (id: ObjectId): boolean => partsOf(id).resource === 'secrets';
 
-/** What the page knows, as the text of one file. */
+/** Serializes a history as the text of a recording. */
 export function recordingText(history: History, steps: Steps, { title, savedAt }: RecordingTitle): string {
   const start = [...history.stateAfter(0)].filter(([id]) => !isSecret(id));
   const changes = history.changes
     .filter(({ id }) => !isSecret(id))
     .map(({ revision, at, id, before, after }): ChangeRow => {
       const writer = history.writerOf(revision);
-      // The difference of two versions of an object has at least their revisions.
+      // Two versions of an object always differ in their resourceVersion.
       const difference = after === undefined ? null : (diffJson(before, after) ?? {});
       const row = [revision, Math.round(at * 1000) / 1000, id, difference] as const;
       return writer === undefined ? row : [...row, writer.user, writer.agent];
@@ -70,17 +73,17 @@ function parsed(text: string): RecordingFile {
   try {
     file = JSON.parse(text) as Partial<RecordingFile> | null;
   } catch (cause) {
-    throw new RecordingError('not-one', 'this file is no recording of a cluster', { cause });
+    throw new RecordingError('not-one', 'the file is not a cluster recording', { cause });
   }
-  if (file?.format !== format) throw new RecordingError('not-one', 'this file is no recording of a cluster');
+  if (file?.format !== format) throw new RecordingError('not-one', 'the file is not a cluster recording');
   if ((file.version ?? 0) > formatVersion)
-    throw new RecordingError('newer', `this recording is of version ${file.version}: a newer page opens it`);
+    throw new RecordingError('newer', `the recording has format version ${file.version}; upgrade Coxswain to open it`);
   return file as RecordingFile;
 }
 
-/** Fills an empty history and its steps from a file. Throws RecordingError. */
+/** Loads a recording into an empty history. Throws RecordingError. */
 export function readRecording(text: string, history: History, steps: Steps): RecordingTitle {
-  const { title, savedAt, start, changes, steps: told } = parsed(text);
+  const { title, savedAt, start, changes, steps: known } = parsed(text);
   try {
     history.addInitial(start);
     const latest = new Map<ObjectId, unknown>(start);
@@ -91,9 +94,9 @@ export function readRecording(text: string, history: History, steps: Steps): Rec
       if (user !== undefined) history.addWriter({ revision, at, user, agent: agent ?? '' });
       history.add({ revision, at, id, ...(after !== undefined && { after }) });
     }
-    for (const step of told) steps.add(step);
+    for (const step of known) steps.add(step);
   } catch (cause) {
-    throw new RecordingError('damaged', 'this recording is damaged', { cause });
+    throw new RecordingError('damaged', 'the recording is corrupt', { cause });
   }
   return { title: String(title ?? ''), savedAt: Number(savedAt) };
 }

@@ -1,13 +1,13 @@
 import type { SchedulingOutcome as Verdict, Step } from '../../base/step.ts';
 import type { ObjectId } from './change.ts';
 
-/** The number of steps that are kept; the oldest go first. */
+/** The maximum number of steps. The oldest are dropped first. */
 const stepsMax = 50_000;
 
 const revisionsOf = ({ revision, wrote = [] }: Step): readonly number[] =>
   revision === undefined ? wrote : [revision, ...wrote];
 
-/** What the cluster's processes told about their work. Empty for processes that do not tell. */
+/** The trace steps that Coxswain's components reported. Empty for other clusters. */
 export class Steps {
   #all: Step[] = [];
   readonly #byRevision = new Map<number, Step[]>();
@@ -31,17 +31,17 @@ export class Steps {
     return this.#all;
   }
 
-  /** The steps that led to one write. */
+  /** Returns the steps that led to a write. */
   ofRevision(revision: number): readonly Step[] {
     return this.#byRevision.get(revision) ?? [];
   }
 
-  /** The steps that the news of one write set off. */
+  /** Returns the steps that the watch event for a revision triggered. */
   heardOf(revision: number): readonly Step[] {
     return this.#byHeard.get(revision) ?? [];
   }
 
-  /** What the scheduler last said about a pod before this time, or first after it. */
+  /** Returns the last scheduling result for a pod at or before `time`, or else the first one after it. */
   schedulingOutcomeOf(pod: ObjectId, time: number): Verdict | undefined {
     const own = this.#all.filter(({ object, verdict }) => object === pod && verdict !== undefined);
     return (own.findLast(({ at }) => at <= time) ?? own[0])?.verdict;

@@ -142,7 +142,7 @@ describe('recordings', () => {
     await page.waitForLoadState('networkidle');
     await context.setOffline(true);
     await page.locator('input[type=file]').setInputFiles(path.join(__dirname, 'browser.ts'));
-    expect(await page.getByRole('alert').textContent()).toContain('no recording of a cluster');
+    expect(await page.getByRole('alert').textContent()).toContain('not a cluster recording');
     await page.locator('input[type=file]').setInputFiles(saved);
     await page.getByRole('alert').waitFor({ state: 'detached' });
     expect(await page.locator('.recorded').textContent()).toContain('what happened to the shop');

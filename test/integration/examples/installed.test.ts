@@ -83,7 +83,7 @@ describe.each(Object.entries(projects))('%s', (name, packages) => {
     const recording = path.join(project, 'recordings', 'two-pods-run.json.gz');
     for (const test of [inJest, inVitest]) {
       await expect(test(project, 'failing.test.mjs')).rejects.toThrow(
-        "npx coxswain page 'recordings/two-pods-run.json.gz'",
+        "npx coxswain dashboard 'recordings/two-pods-run.json.gz'",
       );
       expect(existsSync(recording)).toBe(true);
       rmSync(recording);

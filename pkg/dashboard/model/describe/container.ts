@@ -1,62 +1,52 @@
 import type { ContainerState, ContainerStatus } from '../../../generated/types/core-v1.ts';
 import { exitReason } from '../exit-reason.ts';
+import type { Text } from '../language.ts';
 import { routine, type Description } from './description.ts';
 import { lookup } from '../lookup.ts';
 
-const waits: Readonly<Record<string, (name: string) => Description>> = {
-  ContainerCreating: (name) => ({ en: `is starting \`${name}\``, ko: `\`${name}\` 시작 중` }),
-  PodInitializing: (name) => ({ en: `is preparing \`${name}\``, ko: `\`${name}\` 준비 작업 중` }),
-  ErrImagePull: (name) => ({ en: `cannot get the image of \`${name}\``, ko: `\`${name}\`의 이미지를 가져오지 못함` }),
-  ImagePullBackOff: (name) => ({
-    en: `waits before it tries to get the image of \`${name}\` again`,
-    ko: `\`${name}\` 이미지를 다시 가져오기 전 대기`,
-  }),
-  ErrImageNeverPull: (name) => ({
-    en: `has no image for \`${name}\`, and may not get it`,
-    ko: `\`${name}\` 이미지가 없고 가져오는 것도 금지됨`,
-  }),
-  InvalidImageName: (name) => ({
-    en: `cannot read the image's name of \`${name}\``,
-    ko: `\`${name}\` 이미지 이름이 잘못됨`,
-  }),
-  CrashLoopBackOff: (name) => ({ en: `waits before it starts \`${name}\` again`, ko: `\`${name}\` 재시작 전 대기` }),
-  CreateContainerConfigError: (name) => ({
-    en: `misses a part of the settings of \`${name}\``,
-    ko: `\`${name}\` 설정의 일부를 찾지 못함`,
-  }),
+/** Explanations of waiting reasons. They follow the reason, as kubectl prints it. */
+const explanations: Readonly<Record<string, Text>> = {
+  ErrImagePull: { en: 'the image cannot be pulled', ko: '이미지를 가져올 수 없음' },
+  ImagePullBackOff: { en: 'waiting to retry the pull', ko: '이미지 가져오기 재시도 대기' },
+  ErrImageNeverPull: { en: 'the image is not on the node', ko: '노드에 이미지가 없음' },
+  CrashLoopBackOff: { en: 'waiting to restart', ko: '재시작 대기' },
+  CreateContainerConfigError: { en: 'the container configuration is invalid', ko: '컨테이너 설정이 잘못됨' },
 };
 
-function toldState(name: string, state: ContainerState, ready: boolean): Description {
+function describeState(name: string, state: ContainerState, ready: boolean): Description {
   const { waiting, terminated } = state;
   if (waiting !== undefined) {
-    const told = lookup(waits, waiting.reason)?.(name);
-    const reason = waiting.reason ?? '';
-    return told ?? { en: `cannot start \`${name}\`: ${reason}`, ko: `\`${name}\` 시작할 수 없음: ${reason}` };
+    const reason = waiting.reason ?? 'Waiting';
+    const why = lookup(explanations, reason);
+    return {
+      en: `reported ${reason} for \`${name}\`${why ? `: ${why.en}` : ''}`,
+      ko: `\`${name}\` ${reason}${why ? `: ${why.ko}` : ''}`,
+    };
   }
   if (terminated !== undefined) {
     const { exitCode } = terminated;
-    if (exitCode === 0) return { en: `saw \`${name}\` end by itself`, ko: `\`${name}\` 스스로 종료됨` };
+    if (exitCode === 0) return { en: `reported Completed for \`${name}\``, ko: `\`${name}\` 정상 종료(Completed)` };
     const why = exitReason(terminated);
     return {
-      en: `saw \`${name}\` end with exit code ${exitCode}: ${why.en}`,
+      en: `reported exit code ${exitCode} for \`${name}\`: ${why.en}`,
       ko: `\`${name}\` 종료 코드 ${exitCode}: ${why.ko}`,
     };
   }
   return ready
-    ? { en: `runs \`${name}\``, ko: `\`${name}\` 실행됨` }
-    : { en: `has started \`${name}\``, ko: `\`${name}\` 시작함` };
+    ? { en: `reported \`${name}\` Running`, ko: `\`${name}\` 실행 중(Running)` }
+    : { en: `started \`${name}\``, ko: `\`${name}\` 시작` };
 }
 
-/** `waiting ErrImagePull`: two states with the same text are the same news. */
+/** Returns a key such as `waiting ErrImagePull`. States with the same key are not reported twice. */
 function stateKey({ state, restartCount }: ContainerStatus): string {
   if (state?.waiting !== undefined) return `waiting ${state.waiting.reason ?? ''}`;
   return state?.terminated === undefined ? `running ${restartCount}` : `terminated ${restartCount}`;
 }
 
-/** After the first failure a kubelet goes back and forth between these two. */
-const again = new Set(['waiting ErrImagePull', 'waiting ImagePullBackOff']);
+/** After a failed pull, the kubelet alternates between these two states. */
+const pullStates = new Set(['waiting ErrImagePull', 'waiting ImagePullBackOff']);
 
-/** The news of a pod's containers: the worst of those that changed, since a pod is as good as its worst container. */
+/** Describes the most severe state change among a pod's containers. */
 export function describeContainers(
   pod: string,
   before: readonly ContainerStatus[],
@@ -78,8 +68,8 @@ export function describeContainers(
   const [worst] = changed.sort((a, b) => weight(b) - weight(a));
   if (worst?.state === undefined) return undefined;
   const name = after.length > 1 ? `${pod} ${worst.name}` : pod;
-  const told = toldState(name, worst.state, worst.ready);
+  const described = describeState(name, worst.state, worst.ready);
   const old = was.get(worst.name);
-  const repeats = old !== undefined && again.has(stateKey(old)) && again.has(stateKey(worst));
-  return repeats && worst.state.waiting?.reason === 'ErrImagePull' ? routine(told) : told;
+  const repeats = old !== undefined && pullStates.has(stateKey(old)) && pullStates.has(stateKey(worst));
+  return repeats && worst.state.waiting?.reason === 'ErrImagePull' ? routine(described) : described;
 }

@@ -2,8 +2,8 @@ import type { Event } from '../../../generated/types/core-v1.ts';
 import { shortName } from '../short-name.ts';
 import { objectsIn, type Describer } from './description.ts';
 
-/** What no other object says: the first event of it is news. */
-const news = new Set([
+/** Event reasons that no object change shows. The first event of each is not routine. */
+const notableReasons = new Set([
   'Pulling',
   'Unhealthy',
   'FailedMount',
@@ -17,19 +17,24 @@ const news = new Set([
   'SystemOOM',
 ]);
 
-/** Events are a program's own words; most repeat in other words what another change says. */
+/** Most events duplicate an object change, so they are routine. */
 export const describeEvent: Describer = (change) => {
   const { now } = objectsIn<Event>(change);
   const about = shortName(now.involvedObject?.name ?? '');
-  // A backtick would begin a name.
+  // Backticks mark names in a Text.
   const message = (now.message ?? '').replaceAll('`', "'").trim();
-  const text = { en: `said of \`${about}\`: ${message}`, ko: `\`${about}\`에 대해: ${message}` };
+  const text = {
+    en: `reported ${now.reason ?? 'an event'} for \`${about}\`: ${message}`,
+    ko: `\`${about}\` ${now.reason ?? ''} 이벤트: ${message}`,
+  };
   const image = /^Pulling image "(.+)"/.exec(message)?.[1];
-  const told =
+  const described =
     image === undefined
       ? text
-      : { en: `pulls \`${image}\` for \`${about}\``, ko: `\`${about}\`용 이미지 \`${image}\` 가져오는 중` };
+      : { en: `is pulling \`${image}\` for \`${about}\``, ko: `\`${about}\`용 이미지 \`${image}\` 가져오는 중` };
   if (change.verb === 'delete')
-    return { en: `forgot an event of \`${about}\``, ko: `\`${about}\` 이벤트 정리`, isRoutine: true };
-  return change.verb === 'create' && news.has(now.reason ?? '') ? told : { ...told, isRoutine: true };
+    return { en: `deleted an event for \`${about}\``, ko: `\`${about}\` 이벤트 삭제`, isRoutine: true };
+  return change.verb === 'create' && notableReasons.has(now.reason ?? '')
+    ? described
+    : { ...described, isRoutine: true };
 };

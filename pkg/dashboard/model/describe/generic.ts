@@ -9,38 +9,40 @@ const verbs = {
   delete: { en: 'deleted', ko: '삭제' },
 } as const;
 
-/** Labels and annotations that somebody changed, and nothing else. */
-function notesChanged({ before, after }: Change): Description | undefined {
+/** Describes a change that only affects labels and annotations. */
+function describeMetadata({ before, after }: Change): Description | undefined {
   const rest = changedKeys({ ...before, metadata: undefined }, { ...after, metadata: undefined });
   if (before === undefined || after === undefined || rest.length > 0) return undefined;
   const labels = changedKeys(before.metadata.labels, after.metadata.labels);
-  const notes = changedKeys(before.metadata.annotations, after.metadata.annotations);
+  const annotations = changedKeys(before.metadata.annotations, after.metadata.annotations);
   const name = shortName(after.metadata.name ?? '');
-  if (labels.length === 0 && notes.length === 0) return undefined;
+  if (labels.length === 0 && annotations.length === 0) return undefined;
   const parts = [
     ...(labels.length > 0 ? [{ en: `label ${named(labels)}`, ko: `${named(labels)} 레이블` }] : []),
-    ...(notes.length > 0 ? [{ en: `annotation ${named(notes)}`, ko: `${named(notes)} 어노테이션` }] : []),
+    ...(annotations.length > 0
+      ? [{ en: `annotation ${named(annotations)}`, ko: `${named(annotations)} 어노테이션` }]
+      : []),
   ];
   return { en: `changed ${listed(parts).en} of \`${name}\``, ko: `\`${name}\`의 ${listed(parts).ko} 변경` };
 }
 
 const named = (keys: readonly string[]): string => keys.map((key) => `\`${key}\``).join(', ');
 
-/** What can be said of a change of anything. */
+/** Describes a change to an object of any kind. */
 export function describeGeneric(change: Change): Description {
   const { id, verb, before, after, author } = change;
   const { resource, name } = partsOf(id);
   const kind = kindName(resource, (after ?? before)?.kind);
-  const say = (word: { readonly en: string; readonly ko: string }): Description => ({
+  const withVerb = (word: { readonly en: string; readonly ko: string }): Description => ({
     en: `${word.en} ${kind.en} \`${shortName(name)}\``,
     ko: `${kind.ko} \`${shortName(name)}\` ${word.ko}`,
   });
-  if (verb !== 'update') return say(verbs[verb]);
+  if (verb !== 'update') return withVerb(verbs[verb]);
   if (before?.metadata.deletionTimestamp === undefined && after?.metadata.deletionTimestamp !== undefined)
-    return say({ en: 'marked for deletion', ko: '삭제 표시' });
-  const notes = notesChanged(change);
-  if (notes !== undefined) return author.role === 'person' ? notes : routine(notes);
-  if (author.role === 'person') return say(verbs.update);
+    return withVerb({ en: 'marked for deletion', ko: '삭제 표시' });
+  const annotations = describeMetadata(change);
+  if (annotations !== undefined) return author.role === 'person' ? annotations : routine(annotations);
+  if (author.role === 'person') return withVerb(verbs.update);
   const sameSpec = changedKeys(before, after).every((key) => key === 'status' || key === 'metadata');
-  return sameSpec ? routine(say({ en: 'noted the state of', ko: '상태 기록' })) : say(verbs.update);
+  return sameSpec ? routine(withVerb({ en: 'updated the status of', ko: '상태 갱신' })) : withVerb(verbs.update);
 }

@@ -1,7 +1,7 @@
 import type { CronJob, Job } from '../../../generated/types/batch-v1.ts';
 import { counted, routine, sameJson, objectsIn, type Describer } from './description.ts';
 
-const ends = (job: Job, type: string): boolean =>
+const hasCondition = (job: Job, type: string): boolean =>
   job.status?.conditions?.some((condition) => condition.type === type && condition.status === 'True') === true;
 
 export const describeJob: Describer = (change) => {
@@ -10,23 +10,23 @@ export const describeJob: Describer = (change) => {
   if (before === undefined) {
     const of = now.metadata.ownerReferences?.find(({ kind }) => kind === 'CronJob')?.name;
     return of === undefined
-      ? { en: `asked for job \`${name}\``, ko: `잡 \`${name}\` 요청` }
-      : { en: `started \`${of}\`, whose time had come`, ko: `예약 시각이 되어 \`${of}\` 시작` };
+      ? { en: `created Job \`${name}\``, ko: `잡 \`${name}\` 생성` }
+      : { en: `created a Job for CronJob \`${of}\``, ko: `크론잡 \`${of}\`의 잡 생성` };
   }
-  if (after === undefined) return { en: `deleted job \`${name}\``, ko: `잡 \`${name}\` 삭제` };
-  if (ends(after, 'Complete') && !ends(before, 'Complete'))
-    return { en: `noted that job \`${name}\` is done`, ko: `잡 \`${name}\` 완료를 기록` };
-  if (ends(after, 'Failed') && !ends(before, 'Failed'))
-    return { en: `gave up on job \`${name}\``, ko: `잡 \`${name}\` 포기` };
+  if (after === undefined) return { en: `deleted Job \`${name}\``, ko: `잡 \`${name}\` 삭제` };
+  if (hasCondition(after, 'Complete') && !hasCondition(before, 'Complete'))
+    return { en: `marked Job \`${name}\` Complete`, ko: `잡 \`${name}\` 완료(Complete)` };
+  if (hasCondition(after, 'Failed') && !hasCondition(before, 'Failed'))
+    return { en: `marked Job \`${name}\` Failed`, ko: `잡 \`${name}\` 실패(Failed)` };
   if ((before.spec?.suspend ?? false) !== (after.spec?.suspend ?? false))
     return after.spec?.suspend === true
-      ? { en: `held job \`${name}\``, ko: `잡 \`${name}\` 일시 중지` }
-      : { en: `let job \`${name}\` go on`, ko: `잡 \`${name}\` 재개` };
+      ? { en: `suspended Job \`${name}\``, ko: `잡 \`${name}\` 일시 중지` }
+      : { en: `resumed Job \`${name}\``, ko: `잡 \`${name}\` 재개` };
   if (sameJson(before.status, after.status)) return undefined;
   const done = after.status?.succeeded ?? 0;
   return routine({
-    en: `counted ${counted(done, 'pod')} done in job \`${name}\``,
-    ko: `잡 \`${name}\`: 완료된 파드 ${done}개 집계`,
+    en: `updated the status of Job \`${name}\`: ${counted(done, 'pod')} succeeded`,
+    ko: `잡 \`${name}\`: 성공한 파드 ${done}개`,
   });
 };
 
@@ -36,19 +36,19 @@ export const describeCronJob: Describer = (change) => {
   const { schedule } = now.spec ?? {};
   if (before === undefined)
     return {
-      en: `asked for \`${name}\` at \`${schedule ?? ''}\``,
-      ko: `\`${schedule ?? ''}\` 시각마다 \`${name}\` 요청`,
+      en: `created CronJob \`${name}\` with schedule \`${schedule ?? ''}\``,
+      ko: `크론잡 \`${name}\` 생성, 일정 \`${schedule ?? ''}\``,
     };
-  if (after === undefined) return { en: `deleted \`${name}\``, ko: `\`${name}\` 삭제` };
+  if (after === undefined) return { en: `deleted CronJob \`${name}\``, ko: `크론잡 \`${name}\` 삭제` };
   if (before.spec?.schedule !== after.spec?.schedule)
     return {
-      en: `asked for \`${name}\` at \`${schedule ?? ''}\` instead of \`${before.spec?.schedule ?? ''}\``,
+      en: `changed the schedule of \`${name}\` from \`${before.spec?.schedule ?? ''}\` to \`${schedule ?? ''}\``,
       ko: `\`${name}\` 일정을 \`${before.spec?.schedule ?? ''}\`에서 \`${schedule ?? ''}\` 일정으로 변경`,
     };
   if ((before.spec?.suspend ?? false) !== (after.spec?.suspend ?? false))
     return after.spec?.suspend === true
-      ? { en: `held \`${name}\``, ko: `\`${name}\` 일시 중지` }
-      : { en: `let \`${name}\` go on`, ko: `\`${name}\` 재개` };
+      ? { en: `suspended CronJob \`${name}\``, ko: `\`${name}\` 일시 중지` }
+      : { en: `resumed CronJob \`${name}\``, ko: `\`${name}\` 재개` };
   if (sameJson(before.status, after.status)) return undefined;
-  return routine({ en: `noted when \`${name}\` ran last`, ko: `\`${name}\`의 마지막 실행 시각 기록` });
+  return routine({ en: `updated the status of CronJob \`${name}\``, ko: `크론잡 \`${name}\` 상태 갱신` });
 };

@@ -1,8 +1,8 @@
 import type { Text } from '../language.ts';
 
-/** What people call the objects of a resource, as Kubernetes' own documentation does in each language. */
+/** Kind names as the Kubernetes documentation writes them in each language. */
 const names: Readonly<Record<string, Text>> = {
-  nodes: { en: 'machine', ko: '노드' },
+  nodes: { en: 'node', ko: '노드' },
   pods: { en: 'pod', ko: '파드' },
   'deployments.apps': { en: 'Deployment', ko: '디플로이먼트' },
   'replicasets.apps': { en: 'ReplicaSet', ko: '레플리카셋' },
@@ -12,14 +12,14 @@ const names: Readonly<Record<string, Text>> = {
   'daemonsets.apps': { en: 'DaemonSet', ko: '데몬셋' },
   'jobs.batch': { en: 'Job', ko: '잡' },
   'cronjobs.batch': { en: 'CronJob', ko: '크론잡' },
-  persistentvolumeclaims: { en: 'volume claim', ko: '볼륨 클레임' },
-  resourcequotas: { en: 'quota', ko: '리소스 쿼터' },
-  'poddisruptionbudgets.policy': { en: 'disruption budget', ko: '파드 중단 예산' },
+  persistentvolumeclaims: { en: 'PersistentVolumeClaim', ko: '퍼시스턴트볼륨클레임' },
+  resourcequotas: { en: 'ResourceQuota', ko: '리소스 쿼터' },
+  'poddisruptionbudgets.policy': { en: 'PodDisruptionBudget', ko: '파드 중단 예산' },
   namespaces: { en: 'namespace', ko: '네임스페이스' },
   events: { en: 'event', ko: '이벤트' },
 };
 
-/** A resource that has no name here is called as its objects call their kind. */
+/** Falls back to the object's kind for resources that are not in the table. */
 export function kindName(resource: string, kind: string | undefined): Text {
   const word = kind ?? resource.split('.')[0] ?? resource;
   return names[resource] ?? { en: word, ko: word };

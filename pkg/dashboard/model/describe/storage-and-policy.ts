@@ -1,38 +1,48 @@
 import type { PersistentVolumeClaim, ResourceQuota } from '../../../generated/types/core-v1.ts';
 import type { PodDisruptionBudget } from '../../../generated/types/policy-v1.ts';
-import { routine, sameJson, objectsIn, type Describer } from './description.ts';
+import { counted, routine, sameJson, objectsIn, type Describer } from './description.ts';
 
 export const describeVolumeClaim: Describer = (change) => {
   const { before, after, now } = objectsIn<PersistentVolumeClaim>(change);
   const name = now.metadata.name ?? '';
   const sizeOf = (claim: PersistentVolumeClaim): string => claim.spec?.resources?.requests?.['storage'] ?? '';
   if (before === undefined)
-    return { en: `asked for ${sizeOf(now)} of disk as \`${name}\``, ko: `디스크 ${sizeOf(now)} \`${name}\` 요청` };
-  if (after === undefined) return { en: `gave the disk \`${name}\` back`, ko: `디스크 \`${name}\` 반환` };
+    return {
+      en: `created PersistentVolumeClaim \`${name}\` for ${sizeOf(now)}`,
+      ko: `${sizeOf(now)} PVC \`${name}\` 생성`,
+    };
+  if (after === undefined) return { en: `deleted PersistentVolumeClaim \`${name}\``, ko: `PVC \`${name}\` 삭제` };
   if (after.metadata.deletionTimestamp !== before.metadata.deletionTimestamp) return undefined;
   if (sizeOf(before) !== sizeOf(after))
     return {
-      en: `asked for ${sizeOf(after)} instead of ${sizeOf(before)} in \`${name}\``,
+      en: `resized \`${name}\` from ${sizeOf(before)} to ${sizeOf(after)}`,
       ko: `\`${name}\` 크기를 ${sizeOf(before)}에서 ${sizeOf(after)}로 요청`,
     };
   if (before.status?.phase !== after.status?.phase && after.status?.phase === 'Bound')
-    return { en: `gave \`${name}\` its disk`, ko: `\`${name}\`에 디스크 연결` };
+    return { en: `bound \`${name}\` to a volume`, ko: `\`${name}\`에 볼륨 바인딩` };
   if (before.status?.phase !== after.status?.phase && after.status?.phase === 'Lost')
-    return { en: `lost the disk of \`${name}\``, ko: `\`${name}\`의 디스크를 잃음` };
-  return routine({ en: `noted how far \`${name}\` is`, ko: `\`${name}\` 진행 상태 기록` });
+    return { en: `marked \`${name}\` Lost: its volume is gone`, ko: `\`${name}\`의 볼륨이 사라짐(Lost)` };
+  return routine({ en: `updated PersistentVolumeClaim \`${name}\``, ko: `PVC \`${name}\` 갱신` });
 };
 
 export const describeQuota: Describer = (change) => {
   const { before, after, now } = objectsIn<ResourceQuota>(change);
-  const space = now.metadata.namespace ?? '';
+  const namespace = now.metadata.namespace ?? '';
   const hard = Object.entries(now.spec?.hard ?? {}).map(([thing, amount]) => `${thing} ${amount}`);
-  if (after === undefined) return { en: `no longer limits \`${space}\``, ko: `\`${space}\` 네임스페이스 제한 해제` };
+  if (after === undefined)
+    return {
+      en: `deleted a ResourceQuota in \`${namespace}\``,
+      ko: `\`${namespace}\` 네임스페이스의 리소스 쿼터 삭제`,
+    };
   if (before === undefined || !sameJson(before.spec, after.spec))
     return {
-      en: `limits \`${space}\` to ${hard.join(', ')}`,
-      ko: `\`${space}\` 네임스페이스 제한: ${hard.join(', ')}`,
+      en: `set a ResourceQuota in \`${namespace}\`: ${hard.join(', ')}`,
+      ko: `\`${namespace}\` 네임스페이스의 리소스 쿼터: ${hard.join(', ')}`,
     };
-  return routine({ en: `counted what \`${space}\` uses`, ko: `\`${space}\` 네임스페이스 사용량 집계` });
+  return routine({
+    en: `updated the quota usage in \`${namespace}\``,
+    ko: `\`${namespace}\` 네임스페이스 쿼터 사용량 갱신`,
+  });
 };
 
 export const describeDisruptionBudget: Describer = (change) => {
@@ -41,7 +51,7 @@ export const describeDisruptionBudget: Describer = (change) => {
   if (before === undefined || after === undefined || !sameJson(before.spec, after.spec)) return undefined;
   const allowed = after.status?.disruptionsAllowed ?? 0;
   return routine({
-    en: `noted that ${allowed} pods of \`${name}\` may be moved`,
-    ko: `\`${name}\`: 옮길 수 있는 파드 ${allowed}개 기록`,
+    en: `updated PodDisruptionBudget \`${name}\`: ${counted(allowed, 'disruption')} allowed`,
+    ko: `\`${name}\`: 허용되는 중단 ${allowed}건`,
   });
 };

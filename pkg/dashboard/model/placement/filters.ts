@@ -3,12 +3,12 @@ import { podRequests } from '../../../api/resources.ts';
 import { fitsNode } from '../../../api/selectors/node-affinity.ts';
 import { findToleration, findUntoleratedTaint } from '../../../api/tolerations.ts';
 import type { Pod, Taint } from '../../../generated/types/core-v1.ts';
-import type { Text } from '../language.ts';
+import { untranslated, type Text } from '../language.ts';
 import type { NodeView, Model } from '../model.ts';
 import { amountText, freeOn } from './amounts.ts';
 import { lookup } from '../lookup.ts';
 
-/** Filters of the scheduler that the objects alone decide, in its order. */
+/** The scheduler filters that can be evaluated from API objects alone, in the scheduler's order. */
 export const filters = ['NodeUnschedulable', 'TaintToleration', 'NodeAffinity', 'NodeResourcesFit'] as const;
 
 export type Filter = (typeof filters)[number];
@@ -16,13 +16,13 @@ export type Filter = (typeof filters)[number];
 const taintText = ({ key, value }: Taint): string => (value ? `${key}=${value}` : key);
 
 const conditions: Readonly<Record<string, Text>> = {
-  'node.kubernetes.io/not-ready': { en: 'not ready', ko: '준비되지 않음' },
-  'node.kubernetes.io/unreachable': { en: 'not heard from', ko: '소식 끊김' },
-  'node.kubernetes.io/disk-pressure': { en: 'short of disk', ko: '디스크 부족' },
-  'node.kubernetes.io/memory-pressure': { en: 'short of memory', ko: '메모리 부족' },
-  'node.kubernetes.io/pid-pressure': { en: 'short of processes', ko: '프로세스 부족' },
-  'node.kubernetes.io/network-unavailable': { en: 'no network yet', ko: '네트워크 없음' },
-  'node-role.kubernetes.io/control-plane': { en: 'control plane only', ko: '컨트롤 플레인 전용' },
+  'node.kubernetes.io/not-ready': untranslated('NotReady'),
+  'node.kubernetes.io/unreachable': { en: 'unreachable', ko: '연결 불가' },
+  'node.kubernetes.io/disk-pressure': untranslated('DiskPressure'),
+  'node.kubernetes.io/memory-pressure': untranslated('MemoryPressure'),
+  'node.kubernetes.io/pid-pressure': untranslated('PIDPressure'),
+  'node.kubernetes.io/network-unavailable': untranslated('NetworkUnavailable'),
+  'node-role.kubernetes.io/control-plane': { en: 'control-plane taint', ko: '컨트롤 플레인 테인트' },
 };
 
 const cordonTaint: Taint = { key: 'node.kubernetes.io/unschedulable', effect: 'NoSchedule' };
@@ -30,14 +30,14 @@ const cordonTaint: Taint = { key: 'node.kubernetes.io/unschedulable', effect: 'N
 const isCordonedFor = ({ object: node }: NodeView, { spec }: Pod): boolean =>
   node.spec?.unschedulable === true && findToleration(spec?.tolerations, cordonTaint) === undefined;
 
-/** The taint that keeps a pod away from a machine; the one of a cordon counts as NodeUnschedulable. */
+/** Returns a taint that the pod does not tolerate. The cordon taint is reported as NodeUnschedulable instead. */
 export const untoleratedTaint = ({ object: node }: NodeView, { spec }: Pod): Taint | undefined =>
   findUntoleratedTaint(
     (node.spec?.taints ?? []).filter(({ key }) => key !== cordonTaint.key),
     spec?.tolerations,
   );
 
-/** `disk=ssd`: the labels that a pod wants of its machine and that this one does not have. */
+/** Returns the node selector and node affinity requirements that a node does not meet, such as `disk=ssd`. */
 export function missingLabels({ object: node }: NodeView, { spec }: Pod): readonly string[] {
   const labels = node.metadata?.labels ?? {};
   const selected = Object.entries(spec?.nodeSelector ?? {})
@@ -51,12 +51,12 @@ export function missingLabels({ object: node }: NodeView, { spec }: Pod): readon
   );
 }
 
-/** `disk=ssd`, `control-plane`: without the domain and an empty value, for where there is little room. */
+/** Shortens a label by dropping its prefix and an empty value. */
 export const labelText = (label: string): string => label.replace(/^[\w.-]+\//, '').replace(/=$/, '');
 
 const requests = new WeakMap<Pod, readonly (readonly [string, number])[]>();
 
-/** Each machine is asked for the same. */
+/** Cached, because the same pod is checked against every node. */
 function requestsOf(pod: Pod): readonly (readonly [string, number])[] {
   const known = requests.get(pod);
   if (known !== undefined) return known;
@@ -67,21 +67,21 @@ function requestsOf(pod: Pod): readonly (readonly [string, number])[] {
   return all;
 }
 
-/** Resources of which a machine has less left than the pod asks for. */
+/** Returns the resources for which the pod's request exceeds what is free on the node. */
 export const insufficientResources = (node: NodeView, pod: Pod, model: Model): readonly string[] =>
   requestsOf(pod)
     .filter(([resource, wanted]) => wanted > freeOn(node, resource, model) + 1e-9)
     .map(([resource]) => resource);
 
-/** In a few words why a filter refuses a machine; undefined where it does not. */
-export function refusalOf(filter: Filter, node: NodeView, pod: Pod, model: Model): Text | undefined {
+/** Returns a short reason why a filter rejects a node, or undefined if the node passes. */
+export function failureReason(filter: Filter, node: NodeView, pod: Pod, model: Model): Text | undefined {
   switch (filter) {
     case 'NodeUnschedulable':
-      return isCordonedFor(node, pod) ? { en: 'cordoned', ko: '배치 중지됨' } : undefined;
+      return isCordonedFor(node, pod) ? { en: 'cordoned', ko: '스케줄링 중지됨' } : undefined;
     case 'TaintToleration': {
       const taint = untoleratedTaint(node, pod);
       const text = taint && taintText(taint);
-      return taint && (lookup(conditions, taint.key) ?? { en: `only for ${text}`, ko: `${text} 전용` });
+      return taint && (lookup(conditions, taint.key) ?? { en: `taint ${text}`, ko: `테인트 ${text}` });
     }
     case 'NodeAffinity': {
       const [label] = missingLabels(node, pod);
@@ -96,13 +96,13 @@ export function refusalOf(filter: Filter, node: NodeView, pod: Pod, model: Model
   }
 }
 
-const refuses: Readonly<Record<Filter, (node: NodeView, pod: Pod, model: Model) => boolean>> = {
+const fails: Readonly<Record<Filter, (node: NodeView, pod: Pod, model: Model) => boolean>> = {
   NodeUnschedulable: isCordonedFor,
   TaintToleration: (node, pod) => untoleratedTaint(node, pod) !== undefined,
   NodeAffinity: (node, pod) => missingLabels(node, pod).length > 0,
   NodeResourcesFit: (node, pod, model) => insufficientResources(node, pod, model).length > 0,
 };
 
-/** The filters that refuse a machine. */
+/** Returns the filters that reject a node. */
 export const failedFilters = (node: NodeView, pod: Pod, model: Model): readonly Filter[] =>
-  filters.filter((filter) => refuses[filter](node, pod, model));
+  filters.filter((filter) => fails[filter](node, pod, model));

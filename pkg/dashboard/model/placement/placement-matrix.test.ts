@@ -29,23 +29,23 @@ const model = clusterOf([
   node('worker-2', { taints: [{ key: 'team', value: 'red', effect: 'NoExecute' }] }, { disk: 'ssd' }),
 ]);
 
-test('what the objects say of each machine', () => {
+test('evaluates the filters for each node from the API objects', () => {
   const { columns, rows, isReported } = placementMatrix(pod, model, undefined);
   expect(isReported).toBe(false);
   expect(columns.map(({ title }) => title.en)).toEqual([
-    'takes new pods',
-    'open to this pod',
-    'has disk=ssd',
-    'has 3 cores free',
+    'Schedulable',
+    'Taints tolerated',
+    'Has disk=ssd',
+    'Has 3 CPU free',
   ]);
   expect(rows.map(({ nodes, cells }) => [nodes[0], ...cells.map((cell) => cell?.en)])).toEqual([
-    ['cp-1', undefined, 'control plane only', 'no disk=ssd', 'only 2 cores free'],
-    ['worker-1', 'cordoned', undefined, undefined, 'only 2 cores free'],
-    ['worker-2', undefined, 'only for team=red', undefined, 'only 2 cores free'],
+    ['cp-1', undefined, 'control-plane taint', 'no disk=ssd', 'only 2 CPU free'],
+    ['worker-1', 'cordoned', undefined, undefined, 'only 2 CPU free'],
+    ['worker-2', undefined, 'taint team=red', undefined, 'only 2 CPU free'],
   ]);
 });
 
-test('a verdict of the scheduler is right, and may know filters that the objects do not tell', () => {
+test("prefers the scheduler's result, which may include other filters", () => {
   const refusals = {
     'worker-1': { InterPodAffinity: ["node(s) didn't match pod anti-affinity rules"], Own: ['node(s) too old'] },
   };
@@ -56,12 +56,12 @@ test('a verdict of the scheduler is right, and may know filters that the objects
     undefined,
     undefined,
     undefined,
-    'keeps apart from a pod there',
+    'anti-affinity conflict',
     'too old',
   ]);
 });
 
-test('many machines that are refused for the same reasons stand together', () => {
+test('groups many nodes that fail for the same reasons', () => {
   const large = clusterOf(
     Array.from({ length: 500 }, (_, place) => node(`n-${place}`, {}, place < 3 ? { disk: 'ssd' } : {})),
   );

@@ -4,7 +4,7 @@ import type { NodeView, Model } from '../model.ts';
 import type { Workload } from '../workloads.ts';
 import { freeOn } from './amounts.ts';
 
-/** What people ask for, the most first. */
+/** Common request values, in descending order. */
 const usual: Readonly<Record<string, readonly string[]>> = {
   cpu: ['32', '16', '8', '4', '2', '1', '500m', '250m', '100m', '50m', '10m'],
   memory: [
@@ -26,8 +26,8 @@ const usual: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * The largest usual amount with which all pods of a workload have room on these machines, also while a rollout replaces
- * them one by one. Undefined if none has.
+ * Returns the largest common request with which all pods of a workload fit on these nodes, even during a rolling
+ * update, or undefined if there is none.
  */
 export function smallerRequest(
   resource: string,
@@ -51,6 +51,6 @@ export function smallerRequest(
     const room = nodes.some((node) => freeOn(node, resource, model) >= amount * share);
     return amount < wanted && room && places >= workload.wanted;
   };
-  // Half a machine leaves room for what comes next.
+  // Prefer a request that leaves half of the free capacity unused.
   return usual[resource]?.find((text) => fits(text, 2)) ?? usual[resource]?.find((text) => fits(text, 1));
 }

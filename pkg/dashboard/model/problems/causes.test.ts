@@ -155,7 +155,7 @@ describe('a pod without a machine', () => {
   test('asks for more than there is: the command asks for the most that fits', () => {
     const { sentence, command, reasoning } = only({ pod: unplaced() });
     expect(sentence.en).toBe('No machine has room for it');
-    expect(reasoning.en).toContain('`web` asks for 6 cores. Only `worker-1` may take it, and has 4 cores in all.');
+    expect(reasoning.en).toContain('`web` asks for 6 CPU. Only `worker-1` may take it, and has 4 CPU in all.');
     expect(command).toBe('kubectl set resources deployment/web --requests=cpu=2');
   });
 
@@ -196,7 +196,7 @@ describe('a container', () => {
 
   test('whose command does not exist', () => {
     expect(only({ pod: ended(127, 'Error') }).reasoning.en).toContain(
-      '`127`: there is no such command in the image; 4 times so far.',
+      '`127`: command not found in the image; 4 times so far.',
     );
   });
 

@@ -132,11 +132,11 @@ function lossOf(seen: ServiceView, { workloads: own }: Neighbours, model: Model)
   return matches ? undefined : wrongSelector(seen, model);
 }
 
-interface Answer extends Neighbours {
+interface Result extends Neighbours {
   readonly problem: Problem | undefined;
 }
 
-const known = new WeakMap<ServiceView, Answer>();
+const known = new WeakMap<ServiceView, Result>();
 
 function byNamespace<T>(items: readonly T[], namespaceOf: (item: T) => string | undefined): ReadonlyMap<string, T[]> {
   const namespaces = new Map<string, T[]>();

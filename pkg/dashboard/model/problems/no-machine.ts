@@ -26,13 +26,13 @@ interface Closest {
   readonly refusals: readonly Filter[];
 }
 
-interface Answer {
+interface Result {
   readonly sentence: Text;
   readonly reasoning: Text;
   readonly command?: string | undefined;
 }
 
-function noRoom({ workload, pod, model, node }: Closest): Answer {
+function noRoom({ workload, pod, model, node }: Closest): Result {
   const { name, namespace } = workload;
   const open = model.nodes.filter(
     (other) => !failedFilters(other, pod.pod, model).some((filter) => filter !== 'NodeResourcesFit'),
@@ -78,7 +78,7 @@ function noRoom({ workload, pod, model, node }: Closest): Answer {
   };
 }
 
-function noLabel({ pod, node }: Closest): Answer {
+function noLabel({ pod, node }: Closest): Result {
   const labels = missingLabels(node, pod.pod);
   const text = labels.join(', ');
   const plain = labels.length > 0 && labels.every((label) => /^[\w./-]+=[\w.-]+$/.test(label));
@@ -102,7 +102,7 @@ function noLabel({ pod, node }: Closest): Answer {
 /** Controllers write these for as long as the machine's condition lasts. */
 const written = /^node\.(kubernetes|cloudprovider\.kubernetes)\.io\//;
 
-function closed({ workload, pod, node, model }: Closest): Answer {
+function closed({ workload, pod, node, model }: Closest): Result {
   const taint = untoleratedTaint(node, pod.pod);
   const text = taint === undefined ? '' : `${taint.key}${taint.value ? `=${taint.value}` : ''}:${taint.effect}`;
   if (taint !== undefined && written.test(taint.key))
@@ -144,7 +144,7 @@ function closed({ workload, pod, node, model }: Closest): Answer {
   };
 }
 
-function cordoned({ node }: Closest): Answer {
+function cordoned({ node }: Closest): Result {
   return {
     sentence: {
       en: 'No machine takes new pods, so it waits',
@@ -158,7 +158,7 @@ function cordoned({ node }: Closest): Answer {
   };
 }
 
-const answers: Readonly<Record<Filter, (closest: Closest) => Answer>> = {
+const answers: Readonly<Record<Filter, (closest: Closest) => Result>> = {
   NodeUnschedulable: cordoned,
   TaintToleration: closed,
   NodeAffinity: noLabel,
@@ -166,12 +166,12 @@ const answers: Readonly<Record<Filter, (closest: Closest) => Answer>> = {
 };
 
 /** What only the scheduler knows: neighbours, ports, volumes, devices. */
-const unknown: Answer = {
+const unknown: Result = {
   sentence: { en: 'No machine takes it', ko: '받아 주는 노드가 없습니다' },
   reasoning: { en: 'The scheduler says why in its own words, below.', ko: '이유는 아래 스케줄러의 메시지에 있습니다.' },
 };
 
-const nobody: Answer = {
+const nobody: Result = {
   sentence: { en: 'There is no machine for it', ko: '실행할 노드가 없습니다' },
   reasoning: { en: 'The cluster has no machine yet.', ko: '클러스터에 아직 노드가 없습니다.' },
 };
@@ -183,7 +183,7 @@ const distance: Readonly<Record<Filter, number>> = {
   NodeAffinity: 3,
 };
 
-function answerFor(workload: Workload, pod: PodOfWorkload, model: Model): Answer {
+function answerFor(workload: Workload, pod: PodOfWorkload, model: Model): Result {
   const tried = model.nodes.map((node) => ({ node, refusals: failedFilters(node, pod.pod, model) }));
   // A machine that the pod did not ask for is farther away than one that is full or closed.
   const weight = ({ refusals }: (typeof tried)[number]): number =>

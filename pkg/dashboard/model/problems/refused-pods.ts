@@ -36,7 +36,7 @@ function refusalOf({ object, pods }: Workload, cluster: ClusterState): Refusal |
   return event && { message: event.message ?? '', since: timeOf(event.firstTimestamp ?? event.eventTime) };
 }
 
-interface Answer {
+interface Result {
   readonly cause: string;
   readonly sentence: Text;
   readonly reasoning: Text;
@@ -64,7 +64,7 @@ function parseExceededQuota(message: string): ExceededQuota | undefined {
   return { quota: found[1] ?? '', requested, used, limited };
 }
 
-function byQuota(message: string, { name, namespace, wanted, pods }: Workload): Answer | undefined {
+function byQuota(message: string, { name, namespace, wanted, pods }: Workload): Result | undefined {
   const exceeded = parseExceededQuota(message);
   if (exceeded === undefined) return undefined;
   const { quota, requested, used, limited } = exceeded;
@@ -97,7 +97,7 @@ function byQuota(message: string, { name, namespace, wanted, pods }: Workload): 
 }
 
 /** A quota of cores or memory wants each container to say what it needs. */
-function byMissingAmounts(message: string, workload: Workload): Answer | undefined {
+function byMissingAmounts(message: string, workload: Workload): Result | undefined {
   const found = /failed quota: (\S+): must specify (.+)$/.exec(message);
   if (found === null) return undefined;
   const amounts: Readonly<Record<string, string>> = { cpu: '100m', memory: '128Mi' };
@@ -131,7 +131,7 @@ function byMissingAmounts(message: string, workload: Workload): Answer | undefin
   };
 }
 
-function byAccount(message: string, { namespace }: Workload): Answer | undefined {
+function byAccount(message: string, { namespace }: Workload): Result | undefined {
   const account = /serviceaccount "([^"]+)" not found/.exec(message)?.[1];
   if (account === undefined || checkDns1123Subdomain(account).length > 0) return undefined;
   return {
@@ -148,7 +148,7 @@ function byAccount(message: string, { namespace }: Workload): Answer | undefined
   };
 }
 
-const byRules = (message: string, { namespace }: Workload): Answer => ({
+const byRules = (message: string, { namespace }: Workload): Result => ({
   cause: 'admission',
   sentence: {
     en: "The cluster's rules forbid its pods",

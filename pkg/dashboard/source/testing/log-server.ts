@@ -6,18 +6,18 @@ import { acceptWebSocket } from '../../../base/web-socket.ts';
 import type { TransportRequest, TransportResponse } from '../../../client/transport.ts';
 import type { LogTransport } from '../pod-log.ts';
 
-/** The log of one run of a container; the server adds what is pushed to open connections. */
+/** The log of one container run. Pushed lines are sent to open connections. */
 export interface ServedLog {
   readonly lines: string[];
-  /** The container has ended: connections end behind the last line. */
+  /** If set, connections close after the last line. */
   ended?: boolean;
-  /** What the server answers instead. */
+  /** An error message to respond with instead of the log. */
   refusal?: string;
 }
 
-/** Stands for an API server with a kubelet behind it: answers `pods/NAME/log` over HTTP and WebSocket, on loopback. */
+/** A fake API server on loopback that serves `pods/NAME/log` over HTTP and WebSocket. */
 export class LogServer {
-  /** By `POD/CONTAINER`, with ` previous` behind it for the run before. */
+  /** Keyed by `POD/CONTAINER`, with the suffix ` previous` for the previous run. */
   readonly logs = new Map<string, ServedLog>();
   readonly requests: string[] = [];
   readonly #server = createServer((request, response) => this.#answer(request, response));

@@ -13,7 +13,7 @@ import { MemberRing } from './member-ring.tsx';
 const frames = new EtcdSamples();
 
 const problemTexts: Readonly<Record<EtcdFeedError | 'early' | 'recorded', readonly [Text, Text]>> = {
-  untold: [
+  unsupported: [
     {
       en: 'This API server does not tell who keeps its data',
       ko: '이 API 서버는 누가 데이터를 보관하는지 알려 주지 않습니다',

@@ -25,13 +25,13 @@ function Cell({ store, cell }: { readonly store: Store; readonly cell: LogCell |
   );
 }
 
-function whyNoCells({ member: { raft, status, isSilent } }: MemberStatus): Text {
+function whyNoCells({ member: { raft, status, isUnreachable } }: MemberStatus): Text {
   if (raft !== undefined)
     return {
       en: `Its log ends at ${raft.lastIndex}, before the part that is shown.`,
       ko: `로그가 ${raft.lastIndex}에서 끝나, 보이는 부분보다 앞입니다.`,
     };
-  return isSilent
+  return isUnreachable
     ? { en: 'It has not answered since this page looks.', ko: '이 페이지가 보기 시작한 뒤로 응답이 없습니다.' }
     : {
         en: `Its log and votes are not told by this etcd (${status?.version}).`,
@@ -50,13 +50,13 @@ export function MemberLog({
   readonly place: number;
 }) {
   const { member, state, vote, cells } = etcd;
-  const { status, answeredAt, isSilent } = member;
+  const { status, respondedAt, isUnreachable } = member;
   const numbers: Text = {
     en: `term ${status?.term}, counts up to ${status?.commit}, applied up to ${status?.applied}`,
     ko: `임기 ${status?.term}, ${status?.commit}까지 확정, ${status?.applied}까지 적용`,
   };
   return (
-    <section class={isSilent ? 'off' : ''}>
+    <section class={isUnreachable ? 'off' : ''}>
       <h2>
         <i>{place}</i>
         {nameOfMember(member)}
@@ -64,9 +64,9 @@ export function MemberLog({
         <small>
           {status && store.t(numbers)}
           {vote !== undefined && store.t({ en: `, voted for ${vote}`, ko: `, ${vote}에 투표` })}
-          {isSilent &&
-            answeredAt !== undefined &&
-            store.t({ en: `, as of ${formatTime(answeredAt)}`, ko: `, ${formatTime(answeredAt)} 기준` })}
+          {isUnreachable &&
+            respondedAt !== undefined &&
+            store.t({ en: `, as of ${formatTime(respondedAt)}`, ko: `, ${formatTime(respondedAt)} 기준` })}
         </small>
       </h2>
       {cells === undefined || cells.every((cell) => cell === undefined) ? (

@@ -20,7 +20,7 @@ export function MemberRing({ members }: { readonly members: readonly MemberStatu
     <svg viewBox={`0 0 ${width} ${height}`} class="ring" aria-hidden="true">
       {pairs.map(([one, other, i, j]) => {
         const [[x1 = 0, y1 = 0] = [], [x2 = 0, y2 = 0] = []] = [places[i], places[j]];
-        const isCut = one.member.isSilent || other.member.isSilent;
+        const isCut = one.member.isUnreachable || other.member.isUnreachable;
         const carries = !isCut && (one.isLeader || other.isLeader);
         return (
           <line key={`${i}-${j}`} x1={x1} y1={y1} x2={x2} y2={y2} class={isCut ? 'cut' : carries ? 'carries' : ''} />
@@ -29,7 +29,7 @@ export function MemberRing({ members }: { readonly members: readonly MemberStatu
       {members.map(({ member, isLeader }, i) => {
         const [x = 0, y = 0] = places[i] ?? [];
         return (
-          <g key={member.id} class={`member${isLeader ? ' leader' : ''}${member.isSilent ? ' off' : ''}`}>
+          <g key={member.id} class={`member${isLeader ? ' leader' : ''}${member.isUnreachable ? ' off' : ''}`}>
             <circle cx={x} cy={y} r={radius} />
             <text x={x} y={y + 6} text-anchor="middle">
               {i + 1}

@@ -22,7 +22,7 @@ function commandsFor({ members, leader }: EtcdStatus): readonly Command[] {
         },
       },
     ];
-  const silent = members.filter(({ member }) => member.isSilent);
+  const silent = members.filter(({ member }) => member.isUnreachable);
   if (silent.length > 0)
     return silent.map(({ member }) => ({
       text: { en: 'Connect it again', ko: '다시 연결' },

@@ -2,7 +2,7 @@ import type { ComponentChildren } from 'preact';
 import type { Backend } from '../../routing/backends.ts';
 import { ruleText } from '../../routing/kernel-rules.ts';
 import type { Route } from '../../routing/route.ts';
-import { leaves, reachesNobody } from '../../routing/messages.ts';
+import { leaves, noDestination } from '../../routing/messages.ts';
 import type { Text } from '../../model/language.ts';
 import type { Workload } from '../../model/workloads.ts';
 import type { Store } from '../store.ts';
@@ -90,7 +90,7 @@ export function Hops({ store, route, pod, from, ...balancing }: HopsProps) {
         store={store}
         place={4}
         title={{ en: 'Pod', ko: '파드' }}
-        text={to === undefined ? reachesNobody : leaves(to.rewrite !== undefined, from, pod?.nodeName ?? '')}
+        text={to === undefined ? noDestination : leaves(to.rewrite !== undefined, from, pod?.nodeName ?? '')}
         raw={to?.rewrite ? ruleText(to.rewrite) : ''}
       >
         {to && (
