@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { chmodSync, copyFileSync, existsSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { shellWord } from '../../pkg/base/program-shell.ts';
+import { shellWord } from '../../pkg/base/persistent-shell.ts';
 import { blockOf, repository } from '../../test/docs/page-blocks.ts';
 import { coxswain } from './test-process.ts';
 

@@ -1,7 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 
-import { bundledProgram } from '../../pkg/base/testing/bundled-program.ts';
+import { bundledProgram } from '../../pkg/base/testing/bundled-binary.ts';
 
 /** For tests: the program `coxswain`. */
 export const coxswain = (): string => bundledProgram('coxswain');

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import type { RangeResponse } from '../../pkg/generated/grpc/etcd.ts';
-import { bundledProgram } from '../../pkg/base/testing/bundled-program.ts';
+import { bundledProgram } from '../../pkg/base/testing/bundled-binary.ts';
 import { eventually, TestClient, TestCluster, type TestMember } from './test-cluster.ts';
 
 /** What released versions stored opens whole in this one: their snapshots, and the data of a member that lost its power. */

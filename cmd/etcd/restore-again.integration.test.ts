@@ -6,7 +6,7 @@ import { silentLogger } from '../../pkg/base/log.ts';
 import { openStorage } from '../../pkg/apiserver/storage/open-storage.ts';
 import { contractPod, contractPods } from '../../pkg/apiserver/storage/storage.contract.ts';
 import type { Storage } from '../../pkg/apiserver/storage/storage.ts';
-import { bundledProgram } from '../../pkg/base/testing/bundled-program.ts';
+import { bundledProgram } from '../../pkg/base/testing/bundled-binary.ts';
 import { eventually, TestCluster, type TestMember } from './test-cluster.ts';
 import { tools34 } from './test-tools.ts';
 

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { tools34, type RealTools } from './test-tools.ts';
-import { bundledProgram } from '../../pkg/base/testing/bundled-program.ts';
+import { bundledProgram } from '../../pkg/base/testing/bundled-binary.ts';
 import { freePort } from '../../pkg/base/testing/free-ports.ts';
 
 /** True when Debian's etcd-server, the reference for comparisons, is installed. */

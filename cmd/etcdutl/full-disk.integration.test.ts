@@ -5,7 +5,7 @@ import path from 'node:path';
 import type { AlarmResponse, PutResponse, RangeResponse } from '../../pkg/generated/grpc/etcd.ts';
 import { eventually, TestClient } from '../etcd/test-cluster.ts';
 import { TestServer } from './test-server.ts';
-import { bundledProgram } from '../../pkg/base/testing/bundled-program.ts';
+import { bundledProgram } from '../../pkg/base/testing/bundled-binary.ts';
 import { freePorts } from '../../pkg/base/testing/free-ports.ts';
 
 /** Mounts a small file system. Needs root. */

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { OptionError, type Options } from '../../pkg/base/options.ts';
-import { takesConnections } from '../../pkg/base/takes-connections.ts';
+import { takesConnections } from '../../pkg/base/can-connect.ts';
 import { loadKubeconfig } from '../../pkg/client/kubeconfig.ts';
 import { completeCluster, defaultCriSocket } from '../../pkg/kubeadm/config/defaults.ts';
 import { instanceConfiguration, kubeletConfiguration } from '../../pkg/kubeadm/kubelet/kubelet-files.ts';

@@ -9,7 +9,7 @@
  * capped at 2^63 - 1.
  */
 import { BoundedCache } from '../base/bounded-cache.ts';
-import { ownText } from '../base/own-text.ts';
+import { ownText } from '../base/copy-string.ts';
 import { spend } from '../base/work.ts';
 
 export type QuantityFormat = 'DecimalSI' | 'BinarySI' | 'DecimalExponent';

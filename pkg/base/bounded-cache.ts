@@ -1,4 +1,4 @@
-import { ownText } from './own-text.ts';
+import { ownText } from './copy-string.ts';
 
 /** The default limit of the text of all keys of one cache. */
 export const cacheBytesMax = 2 * 1024 * 1024;

@@ -6,7 +6,7 @@ import {
   type ServerResponse,
 } from 'node:http';
 import { createServer as createTls } from 'node:https';
-import { HealthCounts } from './health-counts.ts';
+import { HealthCounts } from './health-metrics.ts';
 import { httpDate } from './http-date.ts';
 import { endInPieces, endStalledClients, httpLimits } from './http-limits.ts';
 import type { Runnable } from './lifecycle.ts';

@@ -2,7 +2,7 @@ import { performance } from 'node:perf_hooks';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { type Clock, sleep } from './clock.ts';
-import { relaxed } from './shared-beats.ts';
+import { relaxed } from './coalescing-clock.ts';
 
 /** Runs a full garbage collection, a pause of some tens of milliseconds. */
 export function collectGarbage(): void {

@@ -1,5 +1,5 @@
 import type { Clock } from './clock.ts';
-import { ownText } from './own-text.ts';
+import { ownText } from './copy-string.ts';
 
 /**
  * What a process counts and times for its /metrics, which a `Registry` prints. Names and labels are upstream's, because

@@ -1,4 +1,4 @@
-import { shellWord } from './program-shell.ts';
+import { shellWord } from './persistent-shell.ts';
 
 /** Returns the command that sets an environment variable in the platform's shell: PowerShell on Windows. */
 export function setVariable(name: string, value: string, platform = process.platform): string {

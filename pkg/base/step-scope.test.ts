@@ -1,7 +1,7 @@
 import { VirtualClock } from './clock.ts';
-import { FineTime } from './fine-time.ts';
+import { FineTime } from './high-resolution-time.ts';
 import { Ring } from './ring.ts';
-import { followWork } from './node-follower.ts';
+import { followWork } from './async-work-tracker.ts';
 import type { Step, StepNotes } from './step.ts';
 import { noteWork, restFromNoting } from './step-scope.ts';
 import { workListener } from './work-listener.ts';

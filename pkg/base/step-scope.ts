@@ -1,5 +1,5 @@
 import type { Clock } from './clock.ts';
-import { FineTime } from './fine-time.ts';
+import { FineTime } from './high-resolution-time.ts';
 import type { Step, StepNotes } from './step.ts';
 import { workListener, type Done } from './work-listener.ts';
 

@@ -5,7 +5,7 @@ import { EventRecorder } from './event-recorder.ts';
 import { events } from './resources.ts';
 import { FakeApiServer } from './testing/fake-api-server.ts';
 import { MemoryTransport } from './testing/memory-transport.ts';
-import { settled } from './testing/play.ts';
+import { settled } from './testing/virtual-time.ts';
 
 test('an event is written, however soon it follows the one before it', async () => {
   const deps = { clock: new VirtualClock(), random: new SeededRandom(3), logger: silentLogger };

@@ -5,7 +5,7 @@ import { hasCode } from './client-error.ts';
 import { EventQueue } from './event-queue.ts';
 import type { ApiObject } from './resource.ts';
 import { events } from './resources.ts';
-import { ownText } from '../base/own-text.ts';
+import { ownText } from '../base/copy-string.ts';
 
 export interface EventText {
   readonly type: 'Normal' | 'Warning';

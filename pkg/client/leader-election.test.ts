@@ -2,7 +2,7 @@ import { SystemClock, VirtualClock } from '../base/clock.ts';
 import { silentLogger } from '../base/log.ts';
 import { SeededRandom } from '../base/random.ts';
 import { aborted } from '../base/signals.ts';
-import { Life } from '../base/testing/life.ts';
+import { Life } from '../base/testing/faulty-run.ts';
 import type { Lease } from '../generated/types/coordination-v1.ts';
 import type { ApiClient } from './api-client.ts';
 import { connectClient } from './connect-client.ts';
@@ -10,7 +10,7 @@ import { ClientError } from './client-error.ts';
 import { runLeaderElection } from './leader-election.ts';
 import { leases } from './resources.ts';
 import { FakeApiServer } from './testing/fake-api-server.ts';
-import { MemoryCluster, type Program } from './testing/twice/memory-cluster.ts';
+import { MemoryCluster, type Program } from './testing/idempotence/memory-cluster.ts';
 import { until } from './testing/until.ts';
 
 const clock = new SystemClock();

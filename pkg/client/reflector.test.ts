@@ -5,9 +5,9 @@ import type { ConfigMap } from '../generated/types/core-v1.ts';
 import { Informer } from './informer.ts';
 import { configMaps } from './resources.ts';
 import { FakeApiServer } from './testing/fake-api-server.ts';
-import { HeardSignals } from './testing/heard-signals.ts';
+import { HeardSignals } from './testing/abort-listener-counter.ts';
 import { MemoryTransport } from './testing/memory-transport.ts';
-import { play } from './testing/play.ts';
+import { play } from './testing/virtual-time.ts';
 
 // Virtual hours pass in a second, but that takes longer on a busy machine.
 const minute = 60;

@@ -1,7 +1,7 @@
 import { sleep } from '../base/clock.ts';
 import { errorMessage } from '../base/errors.ts';
 import type { Runnable } from '../base/lifecycle.ts';
-import { followWork } from '../base/node-follower.ts';
+import { followWork } from '../base/async-work-tracker.ts';
 import type { Step, StepNotes } from '../base/step.ts';
 import { restFromNoting } from '../base/step-scope.ts';
 import type { ApiClient, ClientDependencies } from './api-client.ts';

@@ -1,4 +1,4 @@
-import { programTwice } from '../client/testing/twice/program-twice.ts';
+import { programTwice } from '../client/testing/idempotence/component-idempotence.ts';
 import { controllers } from './registry.ts';
 import { accountTrials } from './testing/twice/account-trials.ts';
 import { cleanupTrials } from './testing/twice/cleanup-trials.ts';

@@ -1,6 +1,6 @@
 import { SystemClock } from '../base/clock.ts';
 import { silentLogger } from '../base/log.ts';
-import { followWork } from '../base/node-follower.ts';
+import { followWork } from '../base/async-work-tracker.ts';
 import { SystemRandom } from '../base/random.ts';
 import type { Step, StepNews } from '../base/step.ts';
 import type { ApiClient } from '../client/api-client.ts';

@@ -1,5 +1,5 @@
 import type { Clock } from '../base/clock.ts';
-import { relaxed } from '../base/shared-beats.ts';
+import { relaxed } from '../base/coalescing-clock.ts';
 import * as heap from '../base/heap.ts';
 
 /** The part of a member that this needs. */

@@ -1,5 +1,5 @@
 import { VirtualClock, type Clock, type Timer } from '../base/clock.ts';
-import { relaxed } from '../base/shared-beats.ts';
+import { relaxed } from '../base/coalescing-clock.ts';
 import { RunningClock } from './running-clock.ts';
 
 /** Simulates a paused process: time passes, and all timers that are due fire afterwards. */

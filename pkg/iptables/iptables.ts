@@ -1,4 +1,4 @@
-import { ProgramShell, type ProgramResult } from '../base/program-shell.ts';
+import { ProgramShell, type ProgramResult } from '../base/persistent-shell.ts';
 
 export type IptablesBackend = 'nft' | 'legacy';
 /**

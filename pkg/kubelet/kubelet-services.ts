@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { Clock } from '../base/clock.ts';
 import { errorMessage } from '../base/errors.ts';
-import { HealthCounts } from '../base/health-counts.ts';
+import { HealthCounts } from '../base/health-metrics.ts';
 import { HealthServer } from '../base/health-server.ts';
 import type { Runnable } from '../base/lifecycle.ts';
 import type { Logger } from '../base/log.ts';

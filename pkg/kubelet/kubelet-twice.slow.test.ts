@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { everythingTwice } from '../base/testing/everything-twice.ts';
-import { Life } from '../base/testing/life.ts';
+import { everythingTwice } from '../base/testing/idempotence.ts';
+import { Life } from '../base/testing/faulty-run.ts';
 import { pods } from '../client/resources.ts';
 import type { Container, Pod, Volume } from '../generated/types/core-v1.ts';
 import { KubeletRig } from './testing/kubelet-rig.ts';

@@ -1,7 +1,7 @@
 import { rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { configMaps, nodes, persistentVolumeClaims, persistentVolumes } from '../client/resources.ts';
-import { HeardSignals } from '../client/testing/heard-signals.ts';
+import { HeardSignals } from '../client/testing/abort-listener-counter.ts';
 import type { Container, PersistentVolume, PersistentVolumeClaim, Pod, Volume } from '../generated/types/core-v1.ts';
 import type { SliceUnits } from './cgroups/systemd-units.ts';
 import { KubeletRig } from './testing/kubelet-rig.ts';

@@ -1,5 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
-import { certificateFacts, type CertificateFacts } from './certificate-facts.ts';
+import { certificateFacts, type CertificateFacts } from './certificate-details.ts';
 import { nameFault } from './name-constraints.ts';
 
 /** When all certificates of a chain are valid, both ends included. */

@@ -1,5 +1,5 @@
 import { parseIp } from '../api/addresses.ts';
-import type { CertificateFacts, NameList } from './certificate-facts.ts';
+import type { CertificateFacts, NameList } from './certificate-details.ts';
 
 /** Returns why an authority may not certify the names of a certificate below it, by RFC 5280, 4.2.1.10. */
 export function nameFault({ permitted, excluded }: CertificateFacts, { names }: CertificateFacts): string | undefined {

@@ -1,4 +1,4 @@
-import { everythingTwice } from '../base/testing/everything-twice.ts';
+import { everythingTwice } from '../base/testing/idempotence.ts';
 import { Iptables, type RunProgram } from '../iptables/iptables.ts';
 import { mortalRun } from '../iptables/testing/mortal-run.ts';
 import { IptablesWriter } from './iptables/iptables-writer.ts';

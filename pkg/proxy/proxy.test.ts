@@ -1,7 +1,7 @@
 import { instruments } from '../base/instruments.ts';
 import { endpointSlices, nodes, services } from '../client/resources.ts';
-import { HeardSignals } from '../client/testing/heard-signals.ts';
-import { play } from '../client/testing/play.ts';
+import { HeardSignals } from '../client/testing/abort-listener-counter.ts';
+import { play } from '../client/testing/virtual-time.ts';
 import type { Node } from '../generated/types/core-v1.ts';
 import { NftablesWriter } from './nftables/nftables-writer.ts';
 import { ProxyRig } from './testing/proxy-rig.ts';

@@ -1,9 +1,9 @@
 import { runServices } from '../base/lifecycle.ts';
 import { keyOf } from '../client/resource.ts';
 import { namespaces, nodes, pods } from '../client/resources.ts';
-import type { Program } from '../client/testing/twice/memory-cluster.ts';
-import { programTwice } from '../client/testing/twice/program-twice.ts';
-import { create, inOrder, mark, type Step } from '../client/testing/twice/steps.ts';
+import type { Program } from '../client/testing/idempotence/memory-cluster.ts';
+import { programTwice } from '../client/testing/idempotence/component-idempotence.ts';
+import { create, inOrder, mark, type Step } from '../client/testing/idempotence/steps.ts';
 import { buildScheduler } from './scheduler-parts.ts';
 
 const scheduler: Program = (client, deps, signal) => {

@@ -1,5 +1,5 @@
 import { namespaces, nodes, pods } from '../client/resources.ts';
-import { HeardSignals } from '../client/testing/heard-signals.ts';
+import { HeardSignals } from '../client/testing/abort-listener-counter.ts';
 import type { Node, Pod } from '../generated/types/core-v1.ts';
 import { SchedulerRig } from './testing/scheduler-rig.ts';
 

@@ -2,9 +2,9 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { shellWord } from '../../pkg/base/program-shell.ts';
+import { shellWord } from '../../pkg/base/persistent-shell.ts';
 import { tools35 } from '../../cmd/etcd/test-tools.ts';
-import { bundledProgram } from '../../pkg/base/testing/bundled-program.ts';
+import { bundledProgram } from '../../pkg/base/testing/bundled-binary.ts';
 import { blockOf } from './page-blocks.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'pages-'));

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { shellWord } from '../../pkg/base/program-shell.ts';
+import { shellWord } from '../../pkg/base/persistent-shell.ts';
 import { blockOf, repository } from './page-blocks.ts';
 
 const page = 'docs/development/tour.md';

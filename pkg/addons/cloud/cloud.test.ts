@@ -7,7 +7,7 @@ import { InformerSet } from '../../client/informer-set.ts';
 import { configMaps, events, nodes, services } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
 import { MemoryTransport } from '../../client/testing/memory-transport.ts';
-import { play } from '../../client/testing/play.ts';
+import { play } from '../../client/testing/virtual-time.ts';
 import type { Node, Service } from '../../generated/types/core-v1.ts';
 import type { CloudContext } from './contracts.ts';
 import { AddressAnnouncer, addressesAnnotation } from './local/address-announcer.ts';

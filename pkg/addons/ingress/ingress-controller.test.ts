@@ -9,7 +9,7 @@ import { EventRecorder } from '../../client/event-recorder.ts';
 import { endpointSlices, ingressClasses, ingresses, services } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
 import { MemoryTransport } from '../../client/testing/memory-transport.ts';
-import { play } from '../../client/testing/play.ts';
+import { play } from '../../client/testing/virtual-time.ts';
 import { ClusterState } from './cluster/cluster-state.ts';
 import { Proxy } from './haproxy/proxy.ts';
 import { IngressController } from './ingress-controller.ts';

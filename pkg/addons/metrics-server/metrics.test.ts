@@ -7,7 +7,7 @@ import type { ClientConfig } from '../../client/kubeconfig.ts';
 import { nodes, pods } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
 import { MemoryTransport } from '../../client/testing/memory-transport.ts';
-import { play } from '../../client/testing/play.ts';
+import { play } from '../../client/testing/virtual-time.ts';
 import type { Node, Pod } from '../../generated/types/core-v1.ts';
 import { kubeletReader, kubeletUrl } from './kubelet-reader.ts';
 import { answerMetrics } from './metrics-api.ts';

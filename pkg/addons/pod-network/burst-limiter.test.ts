@@ -2,7 +2,7 @@ import { VirtualClock } from '../../base/clock.ts';
 import { runServices } from '../../base/lifecycle.ts';
 import { silentLogger } from '../../base/log.ts';
 import { aborted } from '../../base/signals.ts';
-import { play } from '../../client/testing/play.ts';
+import { play } from '../../client/testing/virtual-time.ts';
 import type { RunProgram } from '../../iptables/iptables.ts';
 import { burstBytes, BurstLimiter } from './burst-limiter.ts';
 import { parseResult, type Attachments, type PodAttachment } from './policy/cni-results.ts';

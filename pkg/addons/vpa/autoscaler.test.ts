@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import type { JsonObject } from '../../base/json.ts';
 import { pods } from '../../client/resources.ts';
-import { settled } from '../../client/testing/play.ts';
+import { settled } from '../../client/testing/virtual-time.ts';
 import { configurationName, webhookConfigurations } from './admission/registration.ts';
 import { namespace, VpaRig } from './testing/vpa-rig.ts';
 import { checkpoints } from './types.ts';

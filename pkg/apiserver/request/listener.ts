@@ -6,7 +6,7 @@ import type { Server as SocketServer, Socket } from 'node:net';
 import type { Duplex, Readable } from 'node:stream';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import type { X509Certificate } from 'node:crypto';
-import { BriefMap } from '../../base/brief-map.ts';
+import { BriefMap } from '../../base/transient-map.ts';
 import { sleep, SystemClock, type Clock } from '../../base/clock.ts';
 import { endInPieces, endStalledClients, httpLimits } from '../../base/http-limits.ts';
 import type { Runnable } from '../../base/lifecycle.ts';

@@ -3,7 +3,7 @@ import type { Exchange } from '../answers/exchange.ts';
 import type { RequestInfo } from '../contracts/request-info.ts';
 import { NotedStorage } from '../steps/noted-storage.ts';
 import type { ServerContext } from './server-context.ts';
-import { ownText } from '../../base/own-text.ts';
+import { ownText } from '../../base/copy-string.ts';
 
 const reads: ReadonlySet<string> = new Set(['get', 'list', 'watch']);
 /** Heartbeats and reports, which are most of the writes of an idle cluster and cause nothing. */

@@ -1,6 +1,6 @@
 import type { ReadyCheck } from '../contracts/handlers.ts';
 import { errorMessage } from '../../base/errors.ts';
-import { HealthCounts } from '../../base/health-counts.ts';
+import { HealthCounts } from '../../base/health-metrics.ts';
 import type { Logger } from '../../base/log.ts';
 import type { Answer, Exchange } from '../answers/exchange.ts';
 import { metricsType } from './metrics.ts';

@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
-import { FineTime } from '../../base/fine-time.ts';
+import { FineTime } from '../../base/high-resolution-time.ts';
 import { restFromNoting } from '../../base/step-scope.ts';
 import { Ring } from '../../base/ring.ts';
 import type { Step, StepNotes, WriteNote } from '../../base/step.ts';

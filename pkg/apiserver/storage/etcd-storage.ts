@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import { linkSignal } from '../../base/signals.ts';
-import { relaxed } from '../../base/shared-beats.ts';
+import { relaxed } from '../../base/coalescing-clock.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { runCompactor } from './compactor.ts';
 import { directList } from './direct-list.ts';

@@ -1,4 +1,4 @@
-import { shellWord } from '../../base/program-shell.ts';
+import { shellWord } from '../../base/persistent-shell.ts';
 
 /** How a command line selects a cluster. */
 export type ClusterSelector = { readonly name: string } | { readonly stateDirectory: string };

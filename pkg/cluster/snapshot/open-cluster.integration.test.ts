@@ -3,7 +3,7 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { removeTree, walkTree } from '../../base/file-tree.ts';
-import { Life } from '../../base/testing/life.ts';
+import { Life } from '../../base/testing/faulty-run.ts';
 import { latin1File, makeDeepTree } from '../../base/testing/odd-files.ts';
 import { copyDirectory } from '../../kubelet/volumes/copy-folder.ts';
 import { Progress } from '../progress.ts';

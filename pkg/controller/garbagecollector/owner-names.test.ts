@@ -1,7 +1,7 @@
-import { Life } from '../../base/testing/life.ts';
+import { Life } from '../../base/testing/faulty-run.ts';
 import { configMaps, secrets } from '../../client/resources.ts';
-import { MemoryCluster, type Program } from '../../client/testing/twice/memory-cluster.ts';
-import { create, remove, serveOnly, type Step } from '../../client/testing/twice/steps.ts';
+import { MemoryCluster, type Program } from '../../client/testing/idempotence/memory-cluster.ts';
+import { create, remove, serveOnly, type Step } from '../../client/testing/idempotence/steps.ts';
 import { managerOf } from '../testing/twice/controller-trial.ts';
 import { usualOptions } from '../testing/twice/options.ts';
 

@@ -1,5 +1,5 @@
 import { sleep } from '../../base/clock.ts';
-import { relaxed } from '../../base/shared-beats.ts';
+import { relaxed } from '../../base/coalescing-clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { type Runnable, runServices } from '../../base/lifecycle.ts';
 import type { ReconcileResult } from '../../base/workqueue.ts';

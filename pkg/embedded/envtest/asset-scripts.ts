@@ -1,4 +1,4 @@
-import { shellWord } from '../../base/program-shell.ts';
+import { shellWord } from '../../base/persistent-shell.ts';
 
 /** What the scripts call, and what they do without an order from the environment. */
 export interface AssetParts {

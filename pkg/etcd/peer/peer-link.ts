@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import { Client, type ChannelCredentials } from '@grpc/grpc-js';
 import { Backoff } from '../../base/backoff.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
-import { relaxed } from '../../base/shared-beats.ts';
+import { relaxed } from '../../base/coalescing-clock.ts';
 import { must } from '../../base/assert.ts';
 import type { Logger } from '../../base/log.ts';
 import type { Random } from '../../base/random.ts';

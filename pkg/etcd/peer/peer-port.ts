@@ -11,7 +11,7 @@ import {
 } from 'node:tls';
 import { credentials, ServerCredentials, type ChannelCredentials, type Server } from '@grpc/grpc-js';
 import type { Clock, Timer } from '../../base/clock.ts';
-import { relaxed } from '../../base/shared-beats.ts';
+import { relaxed } from '../../base/coalescing-clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { Logger } from '../../base/log.ts';
 import type { PeerCertRule } from '../cluster-config.ts';

@@ -2,7 +2,7 @@ import { createServer as createHttp, type RequestListener, type Server as HttpSe
 import { createServer as createPlain, type Server as NetServer, type Socket } from 'node:net';
 import { createServer as createTls, type Server as TlsServer, type TLSSocket } from 'node:tls';
 import type { Clock, Timer } from '../../base/clock.ts';
-import { relaxed } from '../../base/shared-beats.ts';
+import { relaxed } from '../../base/coalescing-clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { endStalledClients, httpLimits } from '../../base/http-limits.ts';
 import type { Logger } from '../../base/log.ts';

@@ -1,4 +1,4 @@
-import { BriefMap } from '../../base/brief-map.ts';
+import { BriefMap } from '../../base/transient-map.ts';
 import { sleep, type Clock } from '../../base/clock.ts';
 
 /** How long a stopping member waits for pending calls to be answered ... */

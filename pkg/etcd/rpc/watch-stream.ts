@@ -1,5 +1,5 @@
 import type { Timer } from '../../base/clock.ts';
-import { relaxed } from '../../base/shared-beats.ts';
+import { relaxed } from '../../base/coalescing-clock.ts';
 import type { WatchCreateRequest, WatchRequest, WatchResponse } from '../../generated/grpc/etcd.ts';
 import { noMember } from '../raft/types.ts';
 import type { WritableMessage } from '../../transport/grpc/message-reader.ts';

@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
-import { relaxed } from '../../base/shared-beats.ts';
+import { relaxed } from '../../base/coalescing-clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { EtcdServer } from './etcd-server.ts';
 

@@ -1,6 +1,6 @@
 import { assert } from '../../base/assert.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
-import { relaxed } from '../../base/shared-beats.ts';
+import { relaxed } from '../../base/coalescing-clock.ts';
 import type { Logger } from '../../base/log.ts';
 import type { InternalRaftRequest, ResponseHeader } from '../../generated/grpc/etcd.ts';
 import { Raft } from '../raft/raft.ts';

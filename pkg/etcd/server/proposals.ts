@@ -1,4 +1,4 @@
-import { BriefMap } from '../../base/brief-map.ts';
+import { BriefMap } from '../../base/transient-map.ts';
 import { atTime, type Clock, type Timer } from '../../base/clock.ts';
 import type { InternalRaftRequest } from '../../generated/grpc/etcd.ts';
 import type { EntryType } from '../raft/types.ts';

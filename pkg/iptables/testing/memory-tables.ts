@@ -1,4 +1,4 @@
-import type { ProgramResult } from '../../base/program-shell.ts';
+import type { ProgramResult } from '../../base/persistent-shell.ts';
 
 type Chains = Map<string, string[]>;
 

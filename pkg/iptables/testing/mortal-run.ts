@@ -1,4 +1,4 @@
-import { type Life, never } from '../../base/testing/life.ts';
+import { type Life, never } from '../../base/testing/faulty-run.ts';
 import type { RunProgram } from '../iptables.ts';
 
 const looks = /^(-C|-S|-L.*|-t|list|show)$/;

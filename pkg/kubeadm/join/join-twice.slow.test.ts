@@ -1,5 +1,5 @@
 import { rmSync } from 'node:fs';
-import type { Life } from '../../base/testing/life.ts';
+import type { Life } from '../../base/testing/faulty-run.ts';
 import { nodes } from '../../client/resources.ts';
 import { ClusterSession } from '../cluster/session.ts';
 import { joinSettings } from '../config/load.ts';

@@ -1,4 +1,4 @@
-import { anyServer } from '../../base/any-server.ts';
+import { anyServer } from '../../base/insecure-tls.ts';
 import { kubeadmPaths } from '../config/constants.ts';
 import { ask } from '../connections/http-get.ts';
 import type { NodeFiles } from './files.ts';

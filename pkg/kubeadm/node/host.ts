@@ -7,7 +7,7 @@ import path from 'node:path';
 import { type Clock, sleep } from '../../base/clock.ts';
 import { explain, KubeadmError } from '../config/kubeadm-error.ts';
 import { askHealth } from './health.ts';
-import type { ProgramResult } from '../../base/program-shell.ts';
+import type { ProgramResult } from '../../base/persistent-shell.ts';
 import { runProgram } from './run-command.ts';
 
 export interface HostProcess {

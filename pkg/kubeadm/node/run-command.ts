@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import type { ProgramResult } from '../../base/program-shell.ts';
+import type { ProgramResult } from '../../base/persistent-shell.ts';
 
 /** Runs a program of the node to its end; a failure to start counts as code 127. */
 export function runProgram(program: string, args: readonly string[]): Promise<ProgramResult> {

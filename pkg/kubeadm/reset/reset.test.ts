@@ -1,7 +1,7 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { afterEach, expect, test } from '@jest/globals';
 import { completeReset } from '../config/defaults.ts';
-import type { ProgramResult } from '../../base/program-shell.ts';
+import type { ProgramResult } from '../../base/persistent-shell.ts';
 import { runPhases } from '../phases/phase.ts';
 import { makeRig, type Rig } from '../testing/fixture.ts';
 import { resetPhases } from './reset-phases.ts';

@@ -1,4 +1,4 @@
-import { Life } from '../../base/testing/life.ts';
+import { Life } from '../../base/testing/faulty-run.ts';
 import { ClusterSession } from '../cluster/session.ts';
 import type { InitSettings } from '../config/load.ts';
 import type { InitContext } from '../init/init-context.ts';

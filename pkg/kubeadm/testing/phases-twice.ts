@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { everythingTwice } from '../../base/testing/everything-twice.ts';
-import { Life } from '../../base/testing/life.ts';
+import { everythingTwice } from '../../base/testing/idempotence.ts';
+import { Life } from '../../base/testing/faulty-run.ts';
 import { phaseRows, type Phase } from '../phases/phase.ts';
 import { LivingMachine } from './simulated-node.ts';
 import { identityOf, outcomeOf } from './node-state.ts';

@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { parse } from 'yaml';
 import { yamlText } from '../../api/yaml/yaml-text.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { Life } from '../../base/testing/life.ts';
+import { Life } from '../../base/testing/faulty-run.ts';
 import type { ApiObject, Resource } from '../../client/resource.ts';
 import {
   configMaps,

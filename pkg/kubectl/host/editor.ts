@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { shellWord } from '../../base/program-shell.ts';
+import { shellWord } from '../../base/persistent-shell.ts';
 import { readTextFile } from '../../base/text-file.ts';
 import { Failure } from '../failure.ts';
 

@@ -5,7 +5,7 @@ import { SeededRandom } from '../../base/random.ts';
 import { configMaps } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
 import { MemoryTransport } from '../../client/testing/memory-transport.ts';
-import { play } from '../../client/testing/play.ts';
+import { play } from '../../client/testing/virtual-time.ts';
 import { FollowedObjects } from './followed-objects.ts';
 
 const deps = { clock: new VirtualClock(), random: new SeededRandom(1), logger: silentLogger };

@@ -1,4 +1,4 @@
-import { ProgramShell } from '../../base/program-shell.ts';
+import { ProgramShell } from '../../base/persistent-shell.ts';
 import { KubeletError } from './kubelet-error.ts';
 
 /** The longest part of a program's output that an error contains. */

@@ -1,6 +1,6 @@
 import { isCriticalPod } from '../../api/pod.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
-import { relaxed } from '../../base/shared-beats.ts';
+import { relaxed } from '../../base/coalescing-clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';

@@ -6,7 +6,7 @@ import { silentLogger } from '../../base/log.ts';
 import { createAuthority, createCertificate } from '../../pki/certificates.ts';
 import { SeededRandom } from '../../base/random.ts';
 import type { ApiClient } from '../../client/api-client.ts';
-import { play } from '../../client/testing/play.ts';
+import { play } from '../../client/testing/virtual-time.ts';
 import type { CertificateSigningRequest } from '../../generated/types/certificates-v1.ts';
 import { ServingRotation, signedPair } from './serving-rotation.ts';
 

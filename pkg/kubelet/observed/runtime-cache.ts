@@ -1,6 +1,6 @@
 import { restMs } from '../../base/backoff.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
-import { relaxed } from '../../base/shared-beats.ts';
+import { relaxed } from '../../base/coalescing-clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';

@@ -1,6 +1,6 @@
 import { VirtualClock } from '../../base/clock.ts';
 import { SeededRandom } from '../../base/random.ts';
-import { play } from '../../client/testing/play.ts';
+import { play } from '../../client/testing/virtual-time.ts';
 import type { ExecResult } from '../../cri/client/messages.ts';
 import type { Container, Pod, Probe } from '../../generated/types/core-v1.ts';
 import type { PodRuntimeState, RuntimeContainer } from '../pod/runtime-state.ts';

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { sleep, VirtualClock } from '../../base/clock.ts';
-import { play } from '../../client/testing/play.ts';
+import { play } from '../../client/testing/virtual-time.ts';
 import { silentLogger } from '../../base/log.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import type { ContainerState } from '../../cri/client/messages.ts';

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { podDefaults } from '../../api/kinds/core/pod-defaults.ts';
 import { VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
-import { play } from '../../client/testing/play.ts';
+import { play } from '../../client/testing/virtual-time.ts';
 import { StaticPods } from './static-pods.ts';
 
 let root: string;

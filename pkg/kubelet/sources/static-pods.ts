@@ -5,7 +5,7 @@ import path from 'node:path';
 import { apiReference } from '../../api/api-references.ts';
 import { readYamlDocuments } from '../../api/yaml/read-yaml.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
-import { relaxed } from '../../base/shared-beats.ts';
+import { relaxed } from '../../base/coalescing-clock.ts';
 import { errorMessage, isNotFound } from '../../base/errors.ts';
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
 import type { Runnable } from '../../base/lifecycle.ts';

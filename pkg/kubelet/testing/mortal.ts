@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
-import { type Life, never } from '../../base/testing/life.ts';
+import { type Life, never } from '../../base/testing/faulty-run.ts';
 import type { Transport } from '../../client/transport.ts';
 import { CriError } from '../../cri/client/cri-error.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';

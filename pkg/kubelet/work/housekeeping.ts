@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { type Clock, sleep } from '../../base/clock.ts';
-import { relaxed } from '../../base/shared-beats.ts';
+import { relaxed } from '../../base/coalescing-clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { removeTree } from '../../base/file-tree.ts';
 import type { Runnable } from '../../base/lifecycle.ts';

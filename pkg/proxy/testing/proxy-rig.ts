@@ -7,7 +7,7 @@ import { Informer } from '../../client/informer.ts';
 import { endpointSlices, nodes, services } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
 import { MemoryTransport } from '../../client/testing/memory-transport.ts';
-import { play } from '../../client/testing/play.ts';
+import { play } from '../../client/testing/virtual-time.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
 import type { EndpointSlice } from '../../generated/types/discovery-v1.ts';
 import { Iptables, type RunProgram } from '../../iptables/iptables.ts';

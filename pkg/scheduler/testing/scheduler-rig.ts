@@ -5,7 +5,7 @@ import { SeededRandom } from '../../base/random.ts';
 import { nodes, pods } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
 import { MemoryTransport } from '../../client/testing/memory-transport.ts';
-import { play } from '../../client/testing/play.ts';
+import { play } from '../../client/testing/virtual-time.ts';
 import { kinds } from '../../generated/schema.ts';
 import type { Node, Pod } from '../../generated/types/core-v1.ts';
 import { PodEvents } from '../framework/pod-events.ts';

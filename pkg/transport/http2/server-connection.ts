@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream';
-import { BriefMap } from '../../base/brief-map.ts';
+import { BriefMap } from '../../base/transient-map.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { Cancellations } from './cancellations.ts';
 import { errorCodes, Http2Error, type ErrorCode } from './errors.ts';

@@ -2,7 +2,7 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { shellWord } from '../../../pkg/base/program-shell.ts';
+import { shellWord } from '../../../pkg/base/persistent-shell.ts';
 import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import { blockOf } from '../../docs/page-blocks.ts';
 import { apply, eventually, kubeconfig, kubectl, machine, readyPods, repository, tryKubectl } from './cluster.ts';

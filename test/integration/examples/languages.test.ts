@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { shellWord } from '../../../pkg/base/program-shell.ts';
+import { shellWord } from '../../../pkg/base/persistent-shell.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'coxswain-languages-'));
 beforeAll(() => {

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { request } from 'node:https';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { bundledProgram } from '../../../pkg/base/testing/bundled-program.ts';
+import { bundledProgram } from '../../../pkg/base/testing/bundled-binary.ts';
 import { CredentialFiles } from '../../../pkg/client/credentials.ts';
 import { loadKubeconfig } from '../../../pkg/client/kubeconfig.ts';
 import { SystemClock } from '../../../pkg/base/clock.ts';

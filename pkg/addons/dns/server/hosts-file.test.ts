@@ -2,7 +2,7 @@ import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { VirtualClock } from '../../../base/clock.ts';
-import { play, settled } from '../../../client/testing/play.ts';
+import { play, settled } from '../../../client/testing/virtual-time.ts';
 import { followHostsFile } from './hosts-file.ts';
 
 test('names stay while their file is away', async () => {

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { VirtualClock } from '../../../base/clock.ts';
 import { silentLogger } from '../../../base/log.ts';
-import { play } from '../../../client/testing/play.ts';
+import { play } from '../../../client/testing/virtual-time.ts';
 import type { Frontend, Match, ProxyModel, Route, Server, ValueMatch } from '../model.ts';
 import { FakeProxyProcess } from '../testing/fake-proxy-process.ts';
 import { backendRules } from './backend-rules.ts';

@@ -10,7 +10,7 @@ import { Informer } from '../../../client/informer.ts';
 import { namespaces, networkPolicies, nodes, pods } from '../../../client/resources.ts';
 import { FakeApiServer } from '../../../client/testing/fake-api-server.ts';
 import { MemoryTransport } from '../../../client/testing/memory-transport.ts';
-import { play } from '../../../client/testing/play.ts';
+import { play } from '../../../client/testing/virtual-time.ts';
 import type { RunProgram } from '../../../iptables/iptables.ts';
 import { CniResults, type Attachments, type PodAttachment } from './cni-results.ts';
 import { PolicyEnforcer } from './policy-enforcer.ts';

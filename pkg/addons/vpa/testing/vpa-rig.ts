@@ -8,7 +8,7 @@ import type { Resource } from '../../../client/resource.ts';
 import { deployments, events, pods, replicaSets } from '../../../client/resources.ts';
 import { FakeApiServer } from '../../../client/testing/fake-api-server.ts';
 import { MemoryTransport } from '../../../client/testing/memory-transport.ts';
-import { play, settled } from '../../../client/testing/play.ts';
+import { play, settled } from '../../../client/testing/virtual-time.ts';
 import type { KindRow } from '../../../generated/schema-types.ts';
 import type { Pod } from '../../../generated/types/core-v1.ts';
 import type { PodMetrics } from '../../../generated/types/metrics-v1beta1.ts';

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { appendFile, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { shellWord } from '../../../base/program-shell.ts';
+import { shellWord } from '../../../base/persistent-shell.ts';
 import { containerdConfig } from '../../config/containerd-config.ts';
 import { keepalivedConfig } from '../../config/keepalived-config.ts';
 import { rootlessKubeletFlags } from '../../config/rootless-kubelet.ts';

@@ -1,4 +1,4 @@
-import { shellWord } from '../../../base/program-shell.ts';
+import { shellWord } from '../../../base/persistent-shell.ts';
 
 /**
  * Returns a script that starts a program from the file that holds it alone, if there is one. The process has the

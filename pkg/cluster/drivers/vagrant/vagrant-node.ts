@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { shellWord } from '../../../base/program-shell.ts';
+import { shellWord } from '../../../base/persistent-shell.ts';
 import { ClusterError } from '../../cluster-error.ts';
 import type { CommandOptions, CommandResult, ClusterNode } from '../../node.ts';
 import { runCommand } from '../../host/run-command.ts';

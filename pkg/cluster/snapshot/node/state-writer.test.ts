@@ -4,7 +4,7 @@ import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { VirtualClock } from '../../../base/clock.ts';
 import { silentLogger } from '../../../base/log.ts';
-import { everythingTwice } from '../../../base/testing/everything-twice.ts';
+import { everythingTwice } from '../../../base/testing/idempotence.ts';
 import { type Snapshot, startControlPlane } from '../../../embedded/control-plane.ts';
 import { readSavedFile } from '../../../embedded/saved-file/node-file.ts';
 import { StateWriter, reserveRevisions } from './state-writer.ts';

@@ -12,7 +12,7 @@ import {
 import { createSigningRequest } from '../../../pki/signing-requests.ts';
 import { signers } from '../../csr/recognize.ts';
 import type { ControllerTrial } from './controller-trial.ts';
-import { change, create, inOrder, mark, remove, type Step } from '../../../client/testing/twice/steps.ts';
+import { change, create, inOrder, mark, remove, type Step } from '../../../client/testing/idempotence/steps.ts';
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 const active = { status: { phase: 'Active' } };

@@ -12,7 +12,7 @@ import {
 import { autoscalers } from '../../podautoscaler/pod-autoscaler-controller.ts';
 import type { ControllerTrial } from './controller-trial.ts';
 import { runPods } from './others.ts';
-import { change, create, inOrder, mark, remove, serveOnly, type Step } from '../../../client/testing/twice/steps.ts';
+import { change, create, inOrder, mark, remove, serveOnly, type Step } from '../../../client/testing/idempotence/steps.ts';
 
 const owned =
   (resource: Resource, name: string, owner: Resource, ownerName: string): Step =>

@@ -1,5 +1,5 @@
-import type { Program } from '../../../client/testing/twice/memory-cluster.ts';
-import type { Trial } from '../../../client/testing/twice/program-twice.ts';
+import type { Program } from '../../../client/testing/idempotence/memory-cluster.ts';
+import type { Trial } from '../../../client/testing/idempotence/component-idempotence.ts';
 import { runControllers } from '../../controller-manager.ts';
 import { controllers, type ControllerOptions } from '../../registry.ts';
 

@@ -1,7 +1,7 @@
 import { endpoints, ipAddresses, nodes, pods, serviceCidrs, services } from '../../../client/resources.ts';
 import type { ControllerTrial } from './controller-trial.ts';
 import { collectGarbage, runPods } from './others.ts';
-import { change, create, inOrder, mark, remove } from '../../../client/testing/twice/steps.ts';
+import { change, create, inOrder, mark, remove } from '../../../client/testing/idempotence/steps.ts';
 
 const labels = { app: 'web' };
 const spec = { clusterIP: '10.96.0.9', ipFamilies: ['IPv4'], ports: [{ port: 80, protocol: 'TCP' }] };

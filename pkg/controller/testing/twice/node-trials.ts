@@ -10,7 +10,7 @@ import {
 } from '../../../client/resources.ts';
 import type { ControllerTrial } from './controller-trial.ts';
 import { runPods } from './others.ts';
-import { change, create, inOrder, mark, remove, type Step } from '../../../client/testing/twice/steps.ts';
+import { change, create, inOrder, mark, remove, type Step } from '../../../client/testing/idempotence/steps.ts';
 
 const ready = { conditions: [{ type: 'Ready', status: 'True', lastHeartbeatTime: '2030-01-09T11:59:59Z' }] };
 const podOn = (nodeName: string, more: object = {}): object => ({

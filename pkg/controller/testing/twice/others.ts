@@ -3,7 +3,7 @@ import { keyOf } from '../../../client/resource.ts';
 import { pods } from '../../../client/resources.ts';
 import type { PodStatus } from '../../../generated/types/core-v1.ts';
 import { nodeOfDaemonPod } from '../../daemonset/daemon-pods.ts';
-import type { MemoryCluster } from '../../../client/testing/twice/memory-cluster.ts';
+import type { MemoryCluster } from '../../../client/testing/idempotence/memory-cluster.ts';
 
 /** Binds pods, runs them and ends those that are deleted, as a scheduler and kubelets do. */
 export function runPods(cluster: MemoryCluster): void {

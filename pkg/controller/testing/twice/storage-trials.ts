@@ -36,7 +36,7 @@ import {
 } from '../../snapshot/types.ts';
 import type { ControllerTrial } from './controller-trial.ts';
 import { collectGarbage, runPods } from './others.ts';
-import { change, create, inOrder, mark, remove, type Step } from '../../../client/testing/twice/steps.ts';
+import { change, create, inOrder, mark, remove, type Step } from '../../../client/testing/idempotence/steps.ts';
 
 const storage = '1Gi';
 const request = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage } }, storageClassName: 'fast' };

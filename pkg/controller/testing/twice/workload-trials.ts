@@ -14,7 +14,7 @@ import {
 } from '../../../client/resources.ts';
 import type { ControllerTrial } from './controller-trial.ts';
 import { collectGarbage, runPods } from './others.ts';
-import { change, changeAll, create, inOrder, mark, remove, type Step } from '../../../client/testing/twice/steps.ts';
+import { change, changeAll, create, inOrder, mark, remove, type Step } from '../../../client/testing/idempotence/steps.ts';
 
 const others = inOrder(runPods, collectGarbage);
 const selector = { matchLabels: { app: 'web' } };

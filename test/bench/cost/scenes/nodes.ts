@@ -51,7 +51,7 @@ export const kubeProxy: Scene = {
   async open(size): Promise<OpenScene> {
     const { ProxyRig } = await import('../../../../pkg/proxy/testing/proxy-rig.ts');
     const { NftablesWriter } = await import('../../../../pkg/proxy/nftables/nftables-writer.ts');
-    const { play } = await import('../../../../pkg/client/testing/play.ts');
+    const { play } = await import('../../../../pkg/client/testing/virtual-time.ts');
     const { endpointSlices } = await import('../../../../pkg/client/resources.ts');
     const rig = new ProxyRig();
     for (let i = 0; i < size; i++) rig.serve(i);

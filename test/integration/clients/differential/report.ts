@@ -1,4 +1,4 @@
-import { shellWord } from '../../../../pkg/base/program-shell.ts';
+import { shellWord } from '../../../../pkg/base/persistent-shell.ts';
 import type { Comparison } from './differential.ts';
 
 /** Shows the first place where two texts differ. */

@@ -1,5 +1,5 @@
 import { VirtualClock } from './clock.ts';
-import { SharedBeats } from './shared-beats.ts';
+import { SharedBeats } from './coalescing-clock.ts';
 
 test('what is due in the same five seconds runs together, and what repeats keeps its period', () => {
   const clock = new VirtualClock(1300);

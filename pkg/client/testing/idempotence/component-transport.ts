@@ -1,7 +1,7 @@
 import type { JsonObject } from '../../../base/json.ts';
-import type { Life } from '../../../base/testing/life.ts';
+import type { Life } from '../../../base/testing/faulty-run.ts';
 import { connectionError } from '../../client-error.ts';
-import { LivingTransport } from '../living-transport.ts';
+import { LivingTransport } from '../faulty-transport.ts';
 import type { Transport, TransportRequest, TransportResponse } from '../../transport.ts';
 
 /** A single write that fails: before it is carried out, or after that, so that only its answer is lost. */

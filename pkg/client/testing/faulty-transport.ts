@@ -1,5 +1,5 @@
-import type { Life } from '../../base/testing/life.ts';
-import { never } from '../../base/testing/life.ts';
+import type { Life } from '../../base/testing/faulty-run.ts';
+import { never } from '../../base/testing/faulty-run.ts';
 import { connectionError } from '../client-error.ts';
 import type { Transport, TransportRequest, TransportResponse } from '../transport.ts';
 

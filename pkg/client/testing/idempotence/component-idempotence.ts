@@ -1,9 +1,9 @@
-import { Life, type LifeLimits } from '../../../base/testing/life.ts';
+import { Life, type LifeLimits } from '../../../base/testing/faulty-run.ts';
 import type { KindRow } from '../../../generated/schema-types.ts';
 import type { Resource } from '../../resource.ts';
 import { MemoryCluster, type Program, type Run } from './memory-cluster.ts';
 import type { PlainState } from './plain-state.ts';
-import type { Traffic } from './program-transport.ts';
+import type { Traffic } from './component-transport.ts';
 import { makeAnew, type Step } from './steps.ts';
 
 /** What a program is tried with. */

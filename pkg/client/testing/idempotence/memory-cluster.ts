@@ -1,13 +1,13 @@
 import { type Clock, type Timer, VirtualClock } from '../../../base/clock.ts';
 import { silentLogger } from '../../../base/log.ts';
 import { SeededRandom } from '../../../base/random.ts';
-import type { Life } from '../../../base/testing/life.ts';
+import type { Life } from '../../../base/testing/faulty-run.ts';
 import { ApiClient, type ClientDependencies } from '../../api-client.ts';
 import { FakeApiServer } from '../fake-api-server.ts';
 import { MemoryTransport } from '../memory-transport.ts';
-import { settled } from '../play.ts';
+import { settled } from '../virtual-time.ts';
 import type { KindRow } from '../../../generated/schema-types.ts';
-import { type FailedWrite, ProgramTransport, type Traffic } from './program-transport.ts';
+import { type FailedWrite, ProgramTransport, type Traffic } from './component-transport.ts';
 import { type PlainState, plainState } from './plain-state.ts';
 
 /** A Wednesday. */

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { Life, type LifeLimits } from './life.ts';
+import { Life, type LifeLimits } from './faulty-run.ts';
 
 /** Something that a program sets up: volumes, files of a node, objects of a cluster. */
 export interface SetUp<World> {

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { ProgramShell } from './program-shell.ts';
+import { ProgramShell } from './persistent-shell.ts';
 
 const shell = new ProgramShell();
 

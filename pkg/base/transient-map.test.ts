@@ -1,6 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { BriefMap } from './brief-map.ts';
+import { BriefMap } from './transient-map.ts';
 
 describe('BriefMap', () => {
   test('keeps the order of insertion, and what is left after many entries have passed', () => {

@@ -2,8 +2,8 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { everythingTwice } from './everything-twice.ts';
-import { Life } from './life.ts';
+import { everythingTwice } from './idempotence.ts';
+import { Life } from './faulty-run.ts';
 
 const world = (): string => mkdtempSync(path.join(tmpdir(), 'twice-'));
 const end = (folder: string): void => rmSync(folder, { recursive: true });
