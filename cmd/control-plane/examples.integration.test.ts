@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { chmodSync, copyFileSync, existsSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { shellWord } from '../../pkg/base/persistent-shell.ts';
+import { shellQuote } from '../../pkg/base/persistent-shell.ts';
 import { blockOf, repository } from '../../test/docs/page-blocks.ts';
 import { coxswain } from './test-process.ts';
 
@@ -14,7 +14,7 @@ const missing = (program: string, ...words: readonly string[]): boolean =>
   spawnSync(program, words, { stdio: 'ignore' }).status !== 0;
 
 beforeAll(() => {
-  const command = `exec ${shellWord(process.execPath)} ${shellWord(coxswain())}`;
+  const command = `exec ${shellQuote(process.execPath)} ${shellQuote(coxswain())}`;
   for (const [name, line] of [
     ['coxswain', `${command} "$@"`],
     ['kubectl', `${command} kubectl "$@"`],

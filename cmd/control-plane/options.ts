@@ -1,6 +1,6 @@
-import type { ProgramOptions } from '../../pkg/base/options.ts';
+import type { CommandOptions } from '../../pkg/base/options.ts';
 
-export const controlPlaneOptions: ProgramOptions = {
+export const controlPlaneOptions: CommandOptions = {
   name: 'coxswain control-plane',
   version: '1.36.0',
   prose:

@@ -1,10 +1,10 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 
-import { bundledProgram } from '../../pkg/base/testing/bundled-binary.ts';
+import { bundledBinary } from '../../pkg/base/testing/bundled-binary.ts';
 
 /** For tests: the program `coxswain`. */
-export const coxswain = (): string => bundledProgram('coxswain');
+export const coxswain = (): string => bundledBinary('coxswain');
 
 export interface StartedProcess {
   readonly child: ChildProcess;

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { AppsV1Api, CoreV1Api, KubeConfig } from '@kubernetes/client-node';
 import { freePorts } from '../../pkg/base/testing/free-ports.ts';
-import { createAuthority, createCertificate, type KeyPair } from '../../pkg/pki/certificates.ts';
+import { createCa, createCertificate, type KeyPair } from '../../pkg/pki/certificates.ts';
 import { coxswain } from '../control-plane/test-process.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'envtest-'));
@@ -88,8 +88,7 @@ async function startLikeLibrary(env: Readonly<Record<string, string>>): Promise<
     `${etcdUrl}/health`,
   );
   const validity = { notBeforeMs: Date.now() - 60_000, notAfterMs: Date.now() + 7 * 86_400_000 };
-  const authority = (name: string): Promise<KeyPair> =>
-    createAuthority(name, validity.notBeforeMs, validity.notAfterMs);
+  const authority = (name: string): Promise<KeyPair> => createCa(name, validity.notBeforeMs, validity.notAfterMs);
   const [serving, tokens, clients] = await Promise.all(['serving', 'tokens', 'clients'].map(authority));
   if (serving === undefined || tokens === undefined || clients === undefined) throw new Error('no certificates');
   const own = await createCertificate(serving, {

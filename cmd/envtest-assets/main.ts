@@ -3,10 +3,10 @@ import { chmodSync, existsSync, mkdirSync, renameSync, writeFileSync } from 'nod
 import { homedir } from 'node:os';
 import path from 'node:path';
 import { errorMessage } from '../../pkg/base/errors.ts';
-import { OptionError, parseOptions, type ProgramOptions } from '../../pkg/base/options.ts';
+import { OptionError, parseOptions, type CommandOptions } from '../../pkg/base/options.ts';
 import { assetScripts, controllersVariable } from '../../pkg/embedded/envtest/asset-scripts.ts';
 
-const table: ProgramOptions = {
+const table: CommandOptions = {
   name: 'coxswain envtest-assets',
   version: '1.36.0',
   prose:

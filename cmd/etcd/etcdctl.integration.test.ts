@@ -2,7 +2,7 @@ import { execFile, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { createAuthority, createCertificate } from '../../pkg/pki/certificates.ts';
+import { createCa, createCertificate } from '../../pkg/pki/certificates.ts';
 import { eventually, TestCluster } from './test-cluster.ts';
 
 /** The Debian package's etcdctl (3.4) against three of our processes. */
@@ -15,7 +15,7 @@ async function makeCertificates(
 ): Promise<{ readonly ca: string; readonly cert: string; readonly key: string }> {
   const notBeforeMs = Date.now() - 3_600_000;
   const notAfterMs = Date.now() + 3_600_000;
-  const authority = await createAuthority('etcd-ca', notBeforeMs, notAfterMs);
+  const authority = await createCa('etcd-ca', notBeforeMs, notAfterMs);
   const leaf = await createCertificate(authority, {
     commonName: 'm',
     ipAddresses: ['127.0.0.1'],

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import type { RangeResponse } from '../../pkg/generated/grpc/etcd.ts';
-import { bundledProgram } from '../../pkg/base/testing/bundled-binary.ts';
+import { bundledBinary } from '../../pkg/base/testing/bundled-binary.ts';
 import { eventually, TestClient, TestCluster, type TestMember } from './test-cluster.ts';
 
 /** What released versions stored opens whole in this one: their snapshots, and the data of a member that lost its power. */
@@ -57,7 +57,7 @@ test.each([
     const self = [`--name=${member.name}`, `--initial-cluster=${member.name}=${cluster.url(member.peerPort)}`];
     run(
       process.execPath,
-      ...[bundledProgram('etcdutl'), 'snapshot', 'restore', file, `--data-dir=${data}`, ...self],
+      ...[bundledBinary('etcdutl'), 'snapshot', 'restore', file, `--data-dir=${data}`, ...self],
       `--initial-advertise-peer-urls=${cluster.url(member.peerPort)}`,
     );
     cluster.start(member, '--data-dir', data, '--initial-cluster', `${member.name}=${cluster.url(member.peerPort)}`);

@@ -6,7 +6,7 @@ import { silentLogger } from '../../pkg/base/log.ts';
 import { openStorage } from '../../pkg/apiserver/storage/open-storage.ts';
 import { contractPod, contractPods } from '../../pkg/apiserver/storage/storage.contract.ts';
 import type { Storage } from '../../pkg/apiserver/storage/storage.ts';
-import { bundledProgram } from '../../pkg/base/testing/bundled-binary.ts';
+import { bundledBinary } from '../../pkg/base/testing/bundled-binary.ts';
 import { eventually, TestCluster, type TestMember } from './test-cluster.ts';
 import { tools34 } from './test-tools.ts';
 
@@ -82,7 +82,7 @@ async function endOfWatch(storage: Storage, revision: number): Promise<unknown> 
   async () => {
     const { members } = cluster;
     const [first, second, third] = members as [TestMember, TestMember, TestMember];
-    const ours = [process.execPath, bundledProgram('etcdutl')];
+    const ours = [process.execPath, bundledBinary('etcdutl')];
     start(path.join(cluster.directory, 'first'), members);
     const storage = openStorage(
       {

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { bundledProgram } from '../../pkg/base/testing/bundled-binary.ts';
+import { bundledBinary } from '../../pkg/base/testing/bundled-binary.ts';
 import { eventually, TestCluster, type TestMember } from './test-cluster.ts';
 import { tools34, tools35 } from './test-tools.ts';
 
@@ -79,7 +79,7 @@ async function refusal(member: TestMember): Promise<string> {
 
 beforeAll(async () => {
   cluster = await TestCluster.create();
-  ours = bundledProgram('etcdutl');
+  ours = bundledBinary('etcdutl');
   snapshot = path.join(cluster.directory, 'backup', 'snap.db');
   mkdirSync(path.dirname(snapshot));
   start(path.join(cluster.directory, 'first'));

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { credentials, makeGenericClientConstructor, type Client } from '@grpc/grpc-js';
 import { serviceDefinition } from '../../pkg/etcd/wire/codec.ts';
-import { bundledProgram } from '../../pkg/base/testing/bundled-binary.ts';
+import { bundledBinary } from '../../pkg/base/testing/bundled-binary.ts';
 import { freePort } from '../../pkg/base/testing/free-ports.ts';
 
 /** For tests: member processes on loopback ports, run from a bundle like the shipped one. */
@@ -59,7 +59,7 @@ export class TestCluster {
     member.process = spawn(
       process.execPath,
       [
-        bundledProgram('etcd'),
+        bundledBinary('etcd'),
         '--name',
         member.name,
         '--data-dir',

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { tools34, type RealTools } from './test-tools.ts';
-import { bundledProgram } from '../../pkg/base/testing/bundled-binary.ts';
+import { bundledBinary } from '../../pkg/base/testing/bundled-binary.ts';
 import { freePort } from '../../pkg/base/testing/free-ports.ts';
 
 /** True when Debian's etcd-server, the reference for comparisons, is installed. */
@@ -51,7 +51,7 @@ export class TestServer {
     server.#process =
       kind === 'real'
         ? spawn(tools.etcd, args, { stdio: ['ignore', 'ignore', 'pipe'] })
-        : spawn(process.execPath, [bundledProgram('etcd'), ...args], { stdio: ['ignore', 'ignore', 'pipe'] });
+        : spawn(process.execPath, [bundledBinary('etcd'), ...args], { stdio: ['ignore', 'ignore', 'pipe'] });
     server.#process.stderr?.on('data', (chunk: Buffer) => {
       server.#log += chunk.toString();
     });

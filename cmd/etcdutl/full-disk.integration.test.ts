@@ -5,7 +5,7 @@ import path from 'node:path';
 import type { AlarmResponse, PutResponse, RangeResponse } from '../../pkg/generated/grpc/etcd.ts';
 import { eventually, TestClient } from '../etcd/test-cluster.ts';
 import { TestServer } from './test-server.ts';
-import { bundledProgram } from '../../pkg/base/testing/bundled-binary.ts';
+import { bundledBinary } from '../../pkg/base/testing/bundled-binary.ts';
 import { freePorts } from '../../pkg/base/testing/free-ports.ts';
 
 /** Mounts a small file system. Needs root. */
@@ -33,7 +33,7 @@ function fill(): void {
 testAsRoot('a full disk raises NOSPACE: only reads work until there is space, and nothing is lost', async () => {
   expect(spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=96m', 'tmpfs', disk]).status).toBe(0);
   const server = new TestServer(
-    [process.execPath, bundledProgram('etcd')],
+    [process.execPath, bundledBinary('etcd')],
     path.join(disk, 'data'),
     (await freePorts(2)) as [number, number],
     ['--snapshot-count', '100000'],

@@ -5,7 +5,7 @@ import { eventually } from '../etcd/test-cluster.ts';
 import { dump, type Dump } from './test-dump.ts';
 import { load, loadUsers, runLoad } from './test-load.ts';
 import { realTools, TestServer } from './test-server.ts';
-import { bundledProgram } from '../../pkg/base/testing/bundled-binary.ts';
+import { bundledBinary } from '../../pkg/base/testing/bundled-binary.ts';
 import { freePorts } from '../../pkg/base/testing/free-ports.ts';
 
 let directory: string;
@@ -14,8 +14,8 @@ let utility: string;
 const servers: TestServer[] = [];
 beforeAll(() => {
   directory = mkdtempSync(path.join(tmpdir(), 'etcdutl-test-'));
-  etcd = bundledProgram('etcd');
-  utility = bundledProgram('etcdutl');
+  etcd = bundledBinary('etcd');
+  utility = bundledBinary('etcdutl');
 });
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 afterEach(async () => {

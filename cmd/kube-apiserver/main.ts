@@ -11,7 +11,7 @@ import { OptionError, parseOptions, type Options } from '../../pkg/base/options.
 import { SystemRandom } from '../../pkg/base/random.ts';
 import { decodeText } from '../../pkg/base/text-file.ts';
 import { behaviorsWith } from '../../pkg/api/kinds/behaviors.ts';
-import { keyPairFaults } from '../../pkg/base/key-pair.ts';
+import { keyPairErrors } from '../../pkg/base/key-pair.ts';
 import type { ApiServerConfig } from '../../pkg/apiserver/config.ts';
 import { buildHttpsServer } from '../../pkg/apiserver/https-server.ts';
 import { nodeOutgoing } from '../../pkg/apiserver/outgoing/node-outgoing.ts';
@@ -196,7 +196,7 @@ export async function main(argv: readonly string[]): Promise<void> {
         registry: createRegistry(),
         outgoing: nodeOutgoing(),
         readText,
-        behaviors: behaviorsWith(keyPairFaults),
+        behaviors: behaviorsWith(keyPairErrors),
         ...(encryption === undefined ? {} : { extraChecks: encryption.healthChecks }),
       });
       const memory: Runnable = {

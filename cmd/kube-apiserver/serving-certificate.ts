@@ -4,7 +4,7 @@ import path from 'node:path';
 import { formatIp, ipFamily, parseCidr } from '../../pkg/api/addresses.ts';
 import { errorCode } from '../../pkg/base/errors.ts';
 import { OptionError, type Options } from '../../pkg/base/options.ts';
-import { createAuthority, createCertificate } from '../../pkg/pki/certificates.ts';
+import { createCa, createCertificate } from '../../pkg/pki/certificates.ts';
 
 export interface CertificateFiles {
   readonly certFile: string;
@@ -72,7 +72,7 @@ function namesOf(options: Options, host: string): Names {
 
 async function makePair({ certFile, keyFile }: CertificateFiles, names: Names, nowMs: number): Promise<void> {
   const life = { notBeforeMs: nowMs - hourMs, notAfterMs: nowMs + yearMs };
-  const authority = await createAuthority(`${names.host}-ca`, life.notBeforeMs, life.notAfterMs);
+  const authority = await createCa(`${names.host}-ca`, life.notBeforeMs, life.notAfterMs);
   const { dnsNames, ipAddresses } = names;
   const pair = await createCertificate(authority, {
     commonName: names.host,

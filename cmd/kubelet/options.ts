@@ -1,11 +1,11 @@
-import type { ProgramOptions } from '../../pkg/base/options.ts';
+import type { CommandOptions } from '../../pkg/base/options.ts';
 import { kubeletVersion } from '../../pkg/kubelet/host/machine.ts';
 
 /**
  * The flags are upstream's unless their description says otherwise. Settings that KubeletConfiguration supports should
  * be made there.
  */
-export const kubeletOptions: ProgramOptions = {
+export const kubeletOptions: CommandOptions = {
   name: 'kubelet',
   version: `Kubernetes ${kubeletVersion}`,
   prose: 'Runs the pods of one node: those assigned by the API server, and static pods from a local directory.',

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { OptionError, type Options } from '../../pkg/base/options.ts';
-import { takesConnections } from '../../pkg/base/can-connect.ts';
+import { canConnect } from '../../pkg/base/can-connect.ts';
 import { loadKubeconfig } from '../../pkg/client/kubeconfig.ts';
 import { completeCluster, defaultCriSocket } from '../../pkg/kubeadm/config/defaults.ts';
 import { instanceConfiguration, kubeletConfiguration } from '../../pkg/kubeadm/kubelet/kubelet-files.ts';
@@ -90,7 +90,7 @@ export async function join(kubeconfig: string, options: Options, signal: AbortSi
   const { ca, server } = loadKubeconfig(kubeconfig);
   // The control plane's machine boots at the same time. Each program would wait longer after each attempt.
   const { hostname: host, port } = new URL(server);
-  while (!(await takesConnections({ host, port: Number(port) }))) await delay(lookEveryMs, undefined, { signal });
+  while (!(await canConnect({ host, port: Number(port) }))) await delay(lookEveryMs, undefined, { signal });
   if (ca?.kind !== 'inline') throw new OptionError(`--join: ${kubeconfig} has no certificate-authority-data`);
   await configureNode(ca.text);
   const [name, podNetworkCidr] = [options.string('node-name'), options.string('pod-network-cidr')];

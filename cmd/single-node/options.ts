@@ -1,9 +1,9 @@
-import type { Options, ProgramOptions } from '../../pkg/base/options.ts';
+import type { Options, CommandOptions } from '../../pkg/base/options.ts';
 import type { ComponentArg } from '../../pkg/cluster/config/component-settings.ts';
 
 export const apiPort = 6443;
 
-export const singleNodeOptions: ProgramOptions = {
+export const singleNodeOptions: CommandOptions = {
   name: 'coxswain single-node',
   version: '1.36.0',
   prose:

@@ -6,7 +6,7 @@ import type { JsonObject, JsonValue } from '../base/json.ts';
 import { kinds } from '../generated/schema.ts';
 import type { ServiceSpec } from '../generated/types/core-v1.ts';
 import type { FieldError } from './behavior.ts';
-import { keyPairFaults } from '../base/key-pair.ts';
+import { keyPairErrors } from '../base/key-pair.ts';
 import { behaviorsWith } from './kinds/behaviors.ts';
 import { keepAllocatedValues, needsHealthPort } from './kinds/core/service-update.ts';
 import { canonicalObject, decodeTyped } from './decode/decode.ts';
@@ -20,7 +20,7 @@ import { mapMember, setAbsent } from './strategy.ts';
 import { sameTyped } from '../base/same-json.ts';
 import { recordedFacts, recordedScenarios } from '../base/testing/recorded.ts';
 
-const behaviorOf = behaviorsWith(keyPairFaults);
+const behaviorOf = behaviorsWith(keyPairErrors);
 
 interface Outcome {
   readonly object?: JsonObject;

@@ -9,7 +9,7 @@
  * capped at 2^63 - 1.
  */
 import { BoundedCache } from '../base/bounded-cache.ts';
-import { ownText } from '../base/copy-string.ts';
+import { copyString } from '../base/copy-string.ts';
 import { spend } from '../base/work.ts';
 
 export type QuantityFormat = 'DecimalSI' | 'BinarySI' | 'DecimalExponent';
@@ -85,7 +85,7 @@ export function parseQuantity(text: string | number): ParsedQuantity {
   const source = String(text);
   const known = parsed.get(source);
   if (known !== undefined) return known;
-  const quantity = readQuantity(ownText(source));
+  const quantity = readQuantity(copyString(source));
   parsed.set(source, quantity);
   return quantity;
 }

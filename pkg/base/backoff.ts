@@ -44,7 +44,7 @@ const usualRestMs = 500;
  * seconds once an answer takes longer than usual. Where a process and those that it waits for share a slow machine, the
  * questions would otherwise take the time of the answer.
  */
-export function restMs(tookMs: number): number {
+export function pollDelayMs(tookMs: number): number {
   const late = 4 * Math.max(0, tookMs - usualMs);
   return Math.min(4 * tookMs, usualRestMs + late, 5000);
 }

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { describe, expect, test } from '@jest/globals';
 import { compareBytes, prefixEnd } from './bytes.ts';
 import { Channel } from './channel.ts';
-import { SystemClock, VirtualClock, afterSilence, atTime, sleep } from './clock.ts';
+import { SystemClock, VirtualClock, afterIoTimeout, atTime, sleep } from './clock.ts';
 import { runServices } from './lifecycle.ts';
 import { OptionError, type OptionRow, type Options, parseOptions } from './options.ts';
 import { SeededRandom, randomName } from './random.ts';
@@ -77,7 +77,7 @@ describe('clock', () => {
     echo.stdin.write('ready?');
     await once(echo.stdout, 'data');
     const seen = await new Promise<string>((resolve) => {
-      const timer = afterSilence(new SystemClock(), 50, () => resolve('silence'));
+      const timer = afterIoTimeout(new SystemClock(), 50, () => resolve('silence'));
       echo.stdout.once('data', () => {
         timer.cancel();
         resolve('answer');
@@ -90,7 +90,7 @@ describe('clock', () => {
     expect(seen).toBe('answer');
     const clock = new VirtualClock();
     let silent = false;
-    afterSilence(clock, 50, () => {
+    afterIoTimeout(clock, 50, () => {
       silent = true;
     });
     clock.advance(60);

@@ -1,4 +1,4 @@
-import { ownText } from './copy-string.ts';
+import { copyString } from './copy-string.ts';
 
 /** The default limit of the text of all keys of one cache. */
 export const cacheBytesMax = 2 * 1024 * 1024;
@@ -32,7 +32,7 @@ export class BoundedCache<K, V> {
     this.delete(given);
     const bytes = valueBytes + (typeof given === 'string' ? given.length : 0);
     if (bytes > this.#bytesMax * entryShareMax) return;
-    const key = typeof given === 'string' ? (ownText(given) as K) : given;
+    const key = typeof given === 'string' ? (copyString(given) as K) : given;
     this.#entries.set(key, { key, value, bytes });
     this.#bytes += bytes;
     if (this.#isWithinLimits()) return;

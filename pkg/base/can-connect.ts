@@ -1,7 +1,7 @@
 import { connect, type NetConnectOpts } from 'node:net';
 
 /** Whether a connection can be made there now. With a `timeout`, silence means no. */
-export function takesConnections(place: NetConnectOpts): Promise<boolean> {
+export function canConnect(place: NetConnectOpts): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(place);
     const tell = (answer: boolean): void => {

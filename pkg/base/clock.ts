@@ -52,7 +52,7 @@ const socketPollMs = 1;
  * got no processor time finds its timers due before it has polled its sockets, and would declare a peer dead whose
  * response is already in the socket's buffer.
  */
-export function afterSilence(clock: Clock, delayMs: number, callback: () => void): Timer {
+export function afterIoTimeout(clock: Clock, delayMs: number, callback: () => void): Timer {
   let timer = clock.after(delayMs, () => {
     timer = clock.after(socketPollMs, callback);
   });

@@ -1,9 +1,9 @@
 import { VirtualClock } from './clock.ts';
-import { SharedBeats } from './coalescing-clock.ts';
+import { CoalescingClock } from './coalescing-clock.ts';
 
 test('what is due in the same five seconds runs together, and what repeats keeps its period', () => {
   const clock = new VirtualClock(1300);
-  const beats = new SharedBeats(clock);
+  const beats = new CoalescingClock(clock);
   const ran: string[] = [];
   const note = (name: string) => (): void => void ran.push(`${name} ${clock.nowMs()}`);
   const repeat = (): void => {
@@ -24,7 +24,7 @@ test('what is due in the same five seconds runs together, and what repeats keeps
 
 test('a timer that was cancelled keeps nothing waiting', () => {
   const clock = new VirtualClock();
-  const beats = new SharedBeats(clock);
+  const beats = new CoalescingClock(clock);
   const timer = beats.after(20_000, () => undefined);
   timer.cancel();
   timer.cancel();

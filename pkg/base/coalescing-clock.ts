@@ -17,7 +17,7 @@ interface Beat {
  *
  * A delay of less than five seconds is kept as it is.
  */
-export class SharedBeats implements Clock {
+export class CoalescingClock implements Clock {
   readonly #clock: Clock;
   readonly #beats = new Map<number, Beat>();
   constructor(clock: Clock) {
@@ -59,7 +59,7 @@ export class SharedBeats implements Clock {
   }
 }
 
-let beats: SharedBeats | undefined;
+let beats: CoalescingClock | undefined;
 
 /**
  * Returns the clock for periodic work that need not be punctual. Each timer of its own wakes an idle process once more,
@@ -67,5 +67,5 @@ let beats: SharedBeats | undefined;
  */
 export function relaxed(clock: Clock): Clock {
   if (clock.relaxed !== undefined) return clock.relaxed;
-  return clock instanceof SystemClock ? (beats ??= new SharedBeats(clock)) : clock;
+  return clock instanceof SystemClock ? (beats ??= new CoalescingClock(clock)) : clock;
 }

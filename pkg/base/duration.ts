@@ -1,11 +1,11 @@
 import { OptionError } from './option-error.ts';
 
 /** Why a text is no duration, by Go's distinctions. */
-export type DurationFault =
+export type DurationSyntaxError =
   | { readonly kind: 'invalid duration' | 'missing unit in duration' }
   | { readonly kind: 'unknown unit'; readonly unit: string };
 
-const invalid: DurationFault = { kind: 'invalid duration' };
+const invalid: DurationSyntaxError = { kind: 'invalid duration' };
 const second = 1_000_000_000n;
 const units: ReadonlyMap<string, bigint> = new Map([
   ['ns', 1n],
@@ -27,7 +27,7 @@ const fractionDigitsMax = 18;
  * Reads `1h30m`, `-1.5s`, `250ms` or `0` as Go's time.ParseDuration does, to nanoseconds. Fractions are multiplied as
  * floats there, and so here.
  */
-export function readDuration(text: string): bigint | DurationFault {
+export function readDuration(text: string): bigint | DurationSyntaxError {
   const isNegative = text.startsWith('-');
   const body = isNegative || text.startsWith('+') ? text.slice(1) : text;
   if (body === '0') return 0n;

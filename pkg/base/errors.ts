@@ -9,7 +9,7 @@ export function errorMessage(thrown: unknown): string {
  * Returns the error of a YAML parser without the lines that it quotes. For files with credentials or keys, which must not
  * get into logs.
  */
-export function withoutQuote(thrown: unknown): Error {
+export function withoutSourceExcerpt(thrown: unknown): Error {
   return new Error(errorMessage(thrown).split('\n', 1)[0]?.replace(/:$/, ''));
 }
 

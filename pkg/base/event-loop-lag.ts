@@ -1,5 +1,5 @@
 import { type IntervalHistogram, monitorEventLoopDelay } from 'node:perf_hooks';
-import { Count, reading, type Instrument } from './instruments.ts';
+import { Counter, reading, type Instrument } from './instruments.ts';
 
 const resolutionMs = 10;
 /** Longer than between two scrapes. */
@@ -28,7 +28,7 @@ export function eventLoopLag(): readonly Instrument[] {
   const delays = monitorEventLoopDelay({ resolution: resolutionMs });
   let off: NodeJS.Timeout | undefined;
   const gauges = rows.map(([name, help, nanoseconds]) => ({
-    gauge: new Count(`nodejs_eventloop_lag_${name}_seconds`, help, [], 'gauge'),
+    gauge: new Counter(`nodejs_eventloop_lag_${name}_seconds`, help, [], 'gauge'),
     nanoseconds,
   }));
   // The first instrument of a scrape sets those after it.

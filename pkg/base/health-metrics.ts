@@ -1,15 +1,15 @@
-import { Count } from './instruments.ts';
+import { Counter } from './instruments.ts';
 import { Registry } from './registry.ts';
 
 /** The results of health checks, as the page /metrics/slis of every program has them. */
-export class HealthCounts {
-  readonly #last = new Count(
+export class HealthMetrics {
+  readonly #last = new Counter(
     'kubernetes_healthcheck',
     'Result of the last run of a health check: 1 for success, 0 for failure.',
     ['type', 'name'],
     'gauge',
   );
-  readonly #made = new Count('kubernetes_healthchecks_total', 'Health checks by result.', ['type', 'name', 'status']);
+  readonly #made = new Counter('kubernetes_healthchecks_total', 'Health checks by result.', ['type', 'name', 'status']);
 
   /** `type` is the page that ran the check: healthz, livez or readyz. */
   record(type: string, name: string, succeeded: boolean): void {

@@ -6,9 +6,9 @@ import {
   type ServerResponse,
 } from 'node:http';
 import { createServer as createTls } from 'node:https';
-import { HealthCounts } from './health-metrics.ts';
+import { HealthMetrics } from './health-metrics.ts';
 import { httpDate } from './http-date.ts';
-import { endInPieces, endStalledClients, httpLimits } from './http-limits.ts';
+import { endInChunks, endStalledClients, httpLimits } from './http-limits.ts';
 import type { Runnable } from './lifecycle.ts';
 import type { Registry } from './registry.ts';
 import { aborted } from './signals.ts';
@@ -23,7 +23,7 @@ export const idleConnectionMs = 120_000;
 export type HealthCheck = () => string | undefined | Promise<string | undefined>;
 
 /** The answer to a request that is not allowed. */
-export interface PageRefusal {
+export interface RequestDenial {
   readonly status: number;
   readonly contentType: string;
   readonly body: string;
@@ -38,13 +38,13 @@ export interface HealthServerOptions {
    * Decides about each request, whatever its page. Clients are asked for a certificate then. Absent: everybody may read
    * all pages.
    */
-  readonly admission?: (request: IncomingMessage) => Promise<PageRefusal | undefined>;
+  readonly admission?: (request: IncomingMessage) => Promise<RequestDenial | undefined>;
   readonly checks: Readonly<Record<string, HealthCheck>>;
   /** What the health pages answer in place of the checks. */
   readonly report?: (page: string) => { readonly isHealthy: boolean; readonly body: object };
   readonly registry?: Registry;
   /** What several ports of a program count together. */
-  readonly counts?: HealthCounts;
+  readonly counts?: HealthMetrics;
   /** Further pages, by the rest of their path: /metrics/NAME. */
   readonly moreMetrics?: Readonly<Record<string, Registry>>;
   /** Serves other paths; returns false for a path that it does not know. */
@@ -55,10 +55,10 @@ export interface HealthServerOptions {
 export class HealthServer implements Runnable {
   readonly name = 'health server';
   readonly #options: HealthServerOptions;
-  readonly #counts: HealthCounts;
+  readonly #counts: HealthMetrics;
   constructor(options: HealthServerOptions) {
     this.#options = options;
-    this.#counts = options.counts ?? new HealthCounts();
+    this.#counts = options.counts ?? new HealthMetrics();
   }
   async run(signal: AbortSignal): Promise<void> {
     const listener: RequestListener = (request, response) => {
@@ -98,7 +98,7 @@ export class HealthServer implements Runnable {
       if (text === undefined) notFound(response);
       else {
         response.setHeader('content-type', this.#options.registry.contentType);
-        endInPieces(response, Buffer.from(text));
+        endInChunks(response, Buffer.from(text));
       }
     } else if (page === 'healthz' || page === 'livez' || page === 'readyz') {
       await this.#answerHealth(page, check, url.searchParams.has('verbose'), response);

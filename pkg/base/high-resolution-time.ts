@@ -7,7 +7,7 @@ const jumpMs = 2;
  * Wall time with microseconds, from the whole milliseconds of one clock and the fractions of the other. Their
  * difference is largest right after a millisecond has begun, and that is the true one.
  */
-export class FineTime {
+export class HighResolutionTime {
   readonly #clock: Clock;
   /** Wall time less monotonic time; -Infinity before the first reading. */
   #offsetMs = -Infinity;

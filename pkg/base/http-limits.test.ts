@@ -1,6 +1,6 @@
 import { createServer, type ServerResponse } from 'node:http';
 import { connect, type AddressInfo, type Socket } from 'node:net';
-import { endInPieces, endStalledClients, httpLimits } from './http-limits.ts';
+import { endInChunks, endStalledClients, httpLimits } from './http-limits.ts';
 
 /** Far beyond what the system's buffers take from a sender. */
 const long = Buffer.alloc(32 * 1024 * 1024, 'x');
@@ -40,7 +40,7 @@ const get = 'GET / HTTP/1.1\r\nhost: a\r\n\r\n';
 
 it.each<[string, boolean, (response: ServerResponse) => void, string]>([
   ['an answer that is given and not taken', true, (response) => response.end(long), get],
-  ['a long answer of which a part is written', true, (response) => endInPieces(response, long), get],
+  ['a long answer of which a part is written', true, (response) => endInChunks(response, long), get],
   ['a body that does not go on', true, () => undefined, 'POST / HTTP/1.1\r\nhost: a\r\ncontent-length: 9\r\n\r\nhalf'],
   ['a watch with nothing to tell', false, (response) => response.write('event'), get],
   [
@@ -81,7 +81,7 @@ it('leaves upgraded connections alone, however quiet they are', async () => {
 });
 
 it('gives a long answer whole, and no faster than its client takes it', async () => {
-  const { client, socket, response, stop } = await asked((each) => endInPieces(each, long), get);
+  const { client, socket, response, stop } = await asked((each) => endInChunks(each, long), get);
   expect(response.writableEnded).toBe(false);
   expect(socket.writableLength).toBeLessThan(256 * 1024);
   let bytes = 0;

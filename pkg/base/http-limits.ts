@@ -43,7 +43,7 @@ const pieceBytes = 64 * 1024;
  * Ends a response with `body`, piece by piece. Node does not see whether a client takes anything of one long piece: a
  * slow client would look like one that has stalled.
  */
-export function endInPieces(response: ServerResponse, body: Buffer): void {
+export function endInChunks(response: ServerResponse, body: Buffer): void {
   complete.add(response);
   if (!response.headersSent) response.setHeader('content-length', body.length);
   let at = 0;

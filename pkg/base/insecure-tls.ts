@@ -6,7 +6,7 @@ let context: SecureContext | undefined;
  * Options of an HTTPS request to a server of this machine whose certificate does not matter, such as that of a health
  * check. The TLS settings are made once: for each request they are a third of its cost.
  */
-export function anyServer(): { readonly rejectUnauthorized: false; readonly secureContext: SecureContext } {
+export function insecureTlsOptions(): { readonly rejectUnauthorized: false; readonly secureContext: SecureContext } {
   context ??= createSecureContext();
   return { rejectUnauthorized: false, secureContext: context };
 }

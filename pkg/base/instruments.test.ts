@@ -1,9 +1,9 @@
-import { Count, exponentialBounds, Histogram } from './instruments.ts';
+import { Counter, exponentialBounds, Histogram } from './instruments.ts';
 import { createRegistry } from './metrics.ts';
 import { VirtualClock } from './clock.ts';
 
 test('instruments appear in the text format, with buckets that add up', async () => {
-  const calls = new Count('calls_total', 'Calls.', ['code', 'verb']);
+  const calls = new Counter('calls_total', 'Calls.', ['code', 'verb']);
   const times = new Histogram('call_seconds', 'Time of a call.', ['verb'], [0.1, 1]);
   calls.add(['200', 'GET']);
   calls.add(['200', 'GET'], 2);

@@ -1,5 +1,5 @@
 import type { Clock } from './clock.ts';
-import { ownText } from './copy-string.ts';
+import { copyString } from './copy-string.ts';
 
 /**
  * What a process counts and times for its /metrics, which a `Registry` prints. Names and labels are upstream's, because
@@ -82,9 +82,9 @@ class Cells<T> {
     if (found === undefined) {
       const isExcess = this.#cells.size >= seriesMax || values.some((value) => value.length > labelLengthMax);
       if (isExcess && values.some((value) => value !== 'other')) return this.of(values.map(() => 'other'));
-      const labels = Object.fromEntries(this.#names.map((name, index) => [name, ownText(values[index] ?? '')]));
+      const labels = Object.fromEntries(this.#names.map((name, index) => [name, copyString(values[index] ?? '')]));
       found = { labels, cell: this.#make() };
-      this.#cells.set(ownText(key), found);
+      this.#cells.set(copyString(key), found);
     }
     return found.cell;
   }
@@ -99,16 +99,16 @@ class Cells<T> {
 }
 
 /** One series of a Count. Kept by the caller, it counts without looking the labels up. */
-export interface CountCell {
+export interface CounterSeries {
   value: number;
 }
 
 /** Label values are given in the order of the names. */
-export class Count implements Instrument {
+export class Counter implements Instrument {
   readonly name: string;
   readonly help: string;
   readonly type: 'counter' | 'gauge';
-  readonly #cells: Cells<CountCell>;
+  readonly #cells: Cells<CounterSeries>;
   constructor(name: string, help: string, labels: readonly string[] = [], type: 'counter' | 'gauge' = 'counter') {
     this.name = name;
     this.help = help;
@@ -123,7 +123,7 @@ export class Count implements Instrument {
     this.#cells.of(labels).value = value;
   }
   /** The series of these labels, which is shown from now on. */
-  cell(labels: readonly string[] = []): CountCell {
+  cell(labels: readonly string[] = []): CounterSeries {
     return this.#cells.of(labels);
   }
   /** Forgets all series. */
@@ -144,7 +144,7 @@ export function exponentialBounds(start: number, factor: number, count: number):
 }
 
 /** One series of a Histogram. Kept by the caller, it observes without looking the labels up. */
-export class HistogramCell {
+export class HistogramSeries {
   /** The last one is infinite. */
   readonly #bounds: readonly number[];
   /** The observations of each bucket, without those of the buckets below. */
@@ -170,12 +170,12 @@ export class Histogram implements Instrument {
   readonly help: string;
   readonly type = 'histogram';
   readonly #bounds: readonly number[];
-  readonly #cells: Cells<HistogramCell>;
+  readonly #cells: Cells<HistogramSeries>;
   constructor(name: string, help: string, labels: readonly string[] = [], bounds: readonly number[] = requestSeconds) {
     this.name = name;
     this.help = help;
     this.#bounds = [...bounds, Infinity];
-    this.#cells = new Cells(labels, () => new HistogramCell(this.#bounds));
+    this.#cells = new Cells(labels, () => new HistogramSeries(this.#bounds));
   }
 
   observeMs(ms: number, labels: readonly string[] = []): void {
@@ -185,7 +185,7 @@ export class Histogram implements Instrument {
     this.#cells.of(labels).observe(value);
   }
   /** The series of these labels, which is shown from now on. */
-  cell(labels: readonly string[] = []): HistogramCell {
+  cell(labels: readonly string[] = []): HistogramSeries {
     return this.#cells.of(labels);
   }
 

@@ -1,9 +1,9 @@
-import { keyPairFaults } from './key-pair.ts';
-import { createAuthority } from '../pki/certificates.ts';
+import { keyPairErrors } from './key-pair.ts';
+import { createCa } from '../pki/certificates.ts';
 
 test('a certificate and its key', async () => {
   const day = 86_400_000;
-  const [own, other] = [await createAuthority('a', 0, day), await createAuthority('b', 0, day)];
+  const [own, other] = [await createCa('a', 0, day), await createCa('b', 0, day)];
   const block = (type: string): string => `-----BEGIN ${type}-----\nAA==\n-----END ${type}-----\n`;
   const rows: readonly (readonly [certificate: string, key: string, warning?: string])[] = [
     [own.certPem, own.keyPem],
@@ -31,5 +31,5 @@ test('a certificate and its key', async () => {
     [own.certPem, other.keyPem, 'tls: private key does not match public key'],
   ];
   for (const [certificate, key, warning] of rows)
-    expect(keyPairFaults(certificate, key)).toEqual(warning === undefined ? [] : [warning]);
+    expect(keyPairErrors(certificate, key)).toEqual(warning === undefined ? [] : [warning]);
 });

@@ -14,7 +14,7 @@ const blocksOf = (text: string): readonly Block[] =>
 const isKey = ({ type }: Block): boolean => /(?:^| )PRIVATE KEY$/.test(type);
 
 /** Returns the errors that Go's tls.X509KeyPair reports; none when the key belongs to the certificate. */
-export function keyPairFaults(certificate: string, key: string): readonly string[] {
+export function keyPairErrors(certificate: string, key: string): readonly string[] {
   const [certificates, keys] = [blocksOf(certificate), blocksOf(key)];
   const [first, own] = [certificates.find(({ type }) => type === 'CERTIFICATE'), keys.find(isKey)];
   if (first === undefined) return [`tls: ${noCertificate(certificates)}`];

@@ -6,7 +6,7 @@ export function pemBlocks(text: string): readonly string[] {
 }
 
 /** Reads PEM that is the same as last time once: control planes of one process share their keys and certificates. */
-export function rememberingLast<Parsed>(read: (text: string) => Parsed): (text: string) => Parsed {
+export function memoizeLast<Parsed>(read: (text: string) => Parsed): (text: string) => Parsed {
   let last: { readonly text: string; readonly parsed: Parsed } | undefined;
   return (text) => {
     if (last?.text !== text) last = { text, parsed: read(text) };
@@ -14,7 +14,7 @@ export function rememberingLast<Parsed>(read: (text: string) => Parsed): (text: 
   };
 }
 
-export const parseCertificates: (text: string) => readonly X509Certificate[] = rememberingLast((text) =>
+export const parseCertificates: (text: string) => readonly X509Certificate[] = memoizeLast((text) =>
   pemBlocks(text)
     .filter((block) => block.startsWith('-----BEGIN CERTIFICATE-----'))
     .map((block) => new X509Certificate(block)),

@@ -1,9 +1,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { ProgramShell } from './persistent-shell.ts';
+import { PersistentShell } from './persistent-shell.ts';
 
-const shell = new ProgramShell();
+const shell = new PersistentShell();
 
 test('a program gets its input, and its output, errors and exit code come back apart', async () => {
   const script = 'cat; echo "$0" >&2; exit 3';
@@ -28,7 +28,10 @@ test('a program is the one on the PATH, although the shell has one of that name'
   writeFileSync(path.join(folder, 'true'), '#!/bin/sh\necho "the program $1"\n', { mode: 0o755 });
   process.env['PATH'] = `${folder}:${before ?? ''}`;
   try {
-    expect(await new ProgramShell().run('true', ['itself'])).toMatchObject({ code: 0, stdout: 'the program itself\n' });
+    expect(await new PersistentShell().run('true', ['itself'])).toMatchObject({
+      code: 0,
+      stdout: 'the program itself\n',
+    });
   } finally {
     process.env['PATH'] = before;
     rmSync(folder, { recursive: true });

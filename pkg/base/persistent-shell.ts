@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { Writable } from 'node:stream';
 
-export interface ProgramResult {
+export interface ShellResult {
   /** 127 when there is no such program. */
   readonly code: number;
   readonly stdout: string;
@@ -14,7 +14,7 @@ export interface ProgramResult {
 
 interface Pending {
   readonly input: string;
-  readonly resolve: (result: ProgramResult) => void;
+  readonly resolve: (result: ShellResult) => void;
   readonly reject: (err: Error) => void;
 }
 
@@ -29,7 +29,7 @@ interface Shell {
 const keptChars = 64 * 1024;
 
 /** A word as a POSIX shell reads it back, whatever is in it. */
-export function shellWord(word: string): string {
+export function shellQuote(word: string): string {
   return `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
@@ -41,7 +41,7 @@ export function shellWord(word: string): string {
  *   to the shell:    ('ip' 'route' < /dev/null > FOLDER/7.out 2> FOLDER/7.err; printf '7 %d\0' $?) &
  *   from the shell:  7 0 NUL
  */
-export class ProgramShell {
+export class PersistentShell {
   #shell: Shell | undefined;
   #folder: string | undefined;
   readonly #free: number[] = [];
@@ -49,19 +49,19 @@ export class ProgramShell {
   #slots = 0;
 
   /** Rejects only when the shell itself ends. */
-  run(program: string, args: readonly string[], input = ''): Promise<ProgramResult> {
+  run(program: string, args: readonly string[], input = ''): Promise<ShellResult> {
     const folder = (this.#folder ??= ownFolder());
     const slot = this.#free.pop() ?? this.#slots++;
     const file = path.join(folder, String(slot));
     if (input !== '') writeFileSync(`${file}.in`, input);
-    const files = `< ${input === '' ? '/dev/null' : shellWord(`${file}.in`)} > ${shellWord(`${file}.out`)} 2> ${shellWord(`${file}.err`)}`;
+    const files = `< ${input === '' ? '/dev/null' : shellQuote(`${file}.in`)} > ${shellQuote(`${file}.out`)} 2> ${shellQuote(`${file}.err`)}`;
     return new Promise((resolve, reject) => {
       this.#shell ??= this.#start(folder);
       this.#shell.pending.set(slot, { input, resolve, reject });
       this.#shell.answers.ref();
       // "jobs" collects the processes that have ended since.
       this.#shell.stdin.write(
-        `jobs > /dev/null; (${[this.#placeOf(program), ...args].map(shellWord).join(' ')} ${files}; printf '%d %d\\0' ${slot} $?) &\n`,
+        `jobs > /dev/null; (${[this.#placeOf(program), ...args].map(shellQuote).join(' ')} ${files}; printf '%d %d\\0' ${slot} $?) &\n`,
       );
     });
   }

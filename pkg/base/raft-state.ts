@@ -5,7 +5,7 @@
 export const raftStatePath = '/coxswain.Raft/State';
 
 /** One slot of a member's log. Empty ones begin a term; the contents of others are left out. */
-export type ToldEntry = readonly [index: number, term: number, bytes: number];
+export type RaftEntrySummary = readonly [index: number, term: number, bytes: number];
 
 /** What only a member itself knows. Ids are hexadecimal, as etcdctl shows them; '' is none. */
 export interface RaftState {
@@ -13,7 +13,7 @@ export interface RaftState {
   readonly vote: string;
   readonly lastIndex: number;
   /** The end of the log, in order. */
-  readonly entries: readonly ToldEntry[];
+  readonly entries: readonly RaftEntrySummary[];
 }
 
 /** What every etcd reports, upstream's too. */
@@ -36,7 +36,7 @@ export interface StoreMember {
 }
 
 /** The members of the store behind an API server, at one moment: what `/debug/raft` answers. */
-export interface StoreView {
+export interface EtcdClusterStatus {
   /** Milliseconds since 1970. */
   readonly at: number;
   readonly members: readonly StoreMember[];

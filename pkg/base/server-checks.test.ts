@@ -1,11 +1,11 @@
 import { X509Certificate } from 'node:crypto';
 import { createServer, get } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { createAuthority, createCertificate } from '../pki/certificates.ts';
+import { createCa, createCertificate } from '../pki/certificates.ts';
 import { checkServerName, serverChecks } from './server-checks.ts';
 
 const life = { notBeforeMs: Date.now() - 3_600_000, notAfterMs: Date.now() + 3_600_000 };
-const authority = createAuthority('ca', life.notBeforeMs, life.notAfterMs);
+const authority = createCa('ca', life.notBeforeMs, life.notAfterMs);
 
 async function fault(
   host: string,

@@ -1,12 +1,12 @@
 import { VirtualClock } from './clock.ts';
-import { FineTime } from './high-resolution-time.ts';
+import { HighResolutionTime } from './high-resolution-time.ts';
 import { Ring } from './ring.ts';
-import { followWork } from './async-work-tracker.ts';
-import type { Step, StepNotes } from './step.ts';
-import { noteWork, restFromNoting } from './step-scope.ts';
+import { enableWorkTracking } from './async-work-tracker.ts';
+import type { Step, StepRecorder } from './step.ts';
+import { traceWork, stopTracing } from './step-scope.ts';
 import { workListener } from './work-listener.ts';
 
-class Notes implements StepNotes {
+class Notes implements StepRecorder {
   wanted = true;
   readonly steps: Step[] = [];
   note(step: Step): void {
@@ -17,7 +17,7 @@ class Notes implements StepNotes {
   }
 }
 
-beforeAll(followWork);
+beforeAll(enableWorkTracking);
 
 const about = (name: string) => ({ process: 'p', source: 's', name });
 
@@ -25,7 +25,7 @@ test('works that run at once are noted with their own writes and calls', async (
   const notes = new Notes();
   const clock = new VirtualClock();
   const work = (name: string, revision: number): Promise<void> =>
-    noteWork(
+    traceWork(
       notes,
       clock,
       async () => {
@@ -46,7 +46,7 @@ test('works that run at once are noted with their own writes and calls', async (
 test('while nobody looks no step is described, and soon nothing listens', async () => {
   const notes = new Notes();
   const clock = new VirtualClock();
-  await noteWork(
+  await traceWork(
     notes,
     clock,
     async () => undefined,
@@ -58,14 +58,14 @@ test('while nobody looks no step is described, and soon nothing listens', async 
   const describe = (): never => {
     throw new Error('nobody looks');
   };
-  expect(await noteWork(notes, clock, async () => 5, describe)).toBe(5);
-  restFromNoting();
+  expect(await traceWork(notes, clock, async () => 5, describe)).toBe(5);
+  stopTracing();
   expect(workListener).toMatchObject({ answered: undefined, called: undefined });
 });
 
 test('fine time has the fractions of one clock and follows jumps of the other', () => {
   let [wall, monotonic] = [1000, 0.25];
-  const time = new FineTime({
+  const time = new HighResolutionTime({
     nowMs: () => wall,
     monotonicMs: () => monotonic,
     after: () => ({ cancel: () => undefined }),

@@ -1,14 +1,14 @@
 import type { Clock } from './clock.ts';
-import { FineTime } from './high-resolution-time.ts';
-import type { Step, StepNotes } from './step.ts';
-import { workListener, type Done } from './work-listener.ts';
+import { HighResolutionTime } from './high-resolution-time.ts';
+import type { Step, StepRecorder } from './step.ts';
+import { workListener, type WorkRecord } from './work-listener.ts';
 
-const times = new WeakMap<Clock, FineTime>();
+const times = new WeakMap<Clock, HighResolutionTime>();
 
 /** Milliseconds since 1970 with a fraction, as steps have them. */
 export function stepTimeMs(clock: Clock): number {
   let time = times.get(clock);
-  if (time === undefined) times.set(clock, (time = new FineTime(clock)));
+  if (time === undefined) times.set(clock, (time = new HighResolutionTime(clock)));
   return time.nowMs();
 }
 
@@ -29,7 +29,7 @@ function listen(): void {
 /**
  * To be called when no page follows any more: to follow work across its promises costs every promise of the process.
  */
-export function restFromNoting(): void {
+export function stopTracing(): void {
   workListener.answered = undefined;
   workListener.called = undefined;
   workListener.follower?.rest();
@@ -39,15 +39,15 @@ export function restFromNoting(): void {
  * Does some work. While a page follows the cluster, it is noted as a step with its time, what it wrote and what it
  * called; `describe` says the rest behind the work, and undefined if it was not worth a step.
  */
-export async function noteWork<T>(
-  notes: StepNotes | undefined,
+export async function traceWork<T>(
+  notes: StepRecorder | undefined,
   clock: Clock,
   work: () => Promise<T>,
-  describe: (done: Done) => Omit<Step, 'at' | 'tookMs' | 'wrote' | 'parts'> | undefined,
+  describe: (done: WorkRecord) => Omit<Step, 'at' | 'tookMs' | 'wrote' | 'parts'> | undefined,
 ): Promise<T> {
   if (notes?.wanted !== true) return work();
   listen();
-  const done: Done = { wrote: [], parts: [] };
+  const done: WorkRecord = { wrote: [], parts: [] };
   const at = stepTimeMs(clock);
   const startMs = clock.monotonicMs();
   try {

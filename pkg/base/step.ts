@@ -35,7 +35,7 @@ export interface Step {
 }
 
 /** Who made one write of the store, and when. It never has the contents of the object. */
-export interface WriteNote {
+export interface WriteRecord {
   readonly revision: number;
   /** Milliseconds since 1970, with a fraction. */
   readonly at: number;
@@ -48,7 +48,7 @@ export interface WriteNote {
 }
 
 /** Where a process notes its steps. While no page follows the cluster, reading `wanted` is all that a step may cost. */
-export interface StepNotes {
+export interface StepRecorder {
   readonly wanted: boolean;
   note(step: Step): void;
   /** Calls `tell` whenever a page begins to follow, until the signal aborts: for what is known already. */
@@ -56,4 +56,4 @@ export interface StepNotes {
 }
 
 /** One line of `/debug/steps`. */
-export type StepNews = { readonly write: WriteNote } | { readonly step: Step };
+export type TraceEvent = { readonly write: WriteRecord } | { readonly step: Step };

@@ -1,10 +1,10 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { BriefMap } from './transient-map.ts';
+import { TransientMap } from './transient-map.ts';
 
 describe('BriefMap', () => {
   test('keeps the order of insertion, and what is left after many entries have passed', () => {
-    const map = new BriefMap<number, string>();
+    const map = new TransientMap<number, string>();
     for (let i = 0; i < 1000; i++) {
       map.set(i, `value ${i}`);
       if (i % 100 !== 0) expect(map.delete(i)).toBe(true);
@@ -24,7 +24,7 @@ describe('BriefMap', () => {
     setFlagsFromString('--expose-gc');
     const collect = runInNewContext('gc') as (options?: { readonly type: 'minor' }) => void;
     setFlagsFromString('--no-expose-gc');
-    const map = new BriefMap<number, number[]>();
+    const map = new TransientMap<number, number[]>();
     map.set(-1, []);
     // A full collection moves the map and its table to the old generation.
     collect();

@@ -15,7 +15,7 @@ interface Entry<V> {
  * next full collection, and every collection of the young generation has to copy them. A new Map has no such reference;
  * what was in the old one at that moment lets go of its value when it is deleted.
  */
-export class BriefMap<K, V> {
+export class TransientMap<K, V> {
   #map = new Map<K, Entry<V>>();
   #inserted = 0;
   get size(): number {

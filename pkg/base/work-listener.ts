@@ -1,16 +1,16 @@
 import type { Step } from './step.ts';
 
 /** What a piece of work has done so far. */
-export interface Done {
+export interface WorkRecord {
   /** The revisions of its writes. */
   readonly wrote: number[];
   readonly parts: NonNullable<Step['parts']>[number][];
 }
 
 /** Knows which of the works that are under way is running now. */
-export interface WorkFollower {
-  run<T>(done: Done, work: () => Promise<T>): Promise<T>;
-  current(): Done | undefined;
+export interface WorkTracker {
+  run<T>(done: WorkRecord, work: () => Promise<T>): Promise<T>;
+  current(): WorkRecord | undefined;
   /** Ends all that following costs, until the next `run`. */
   rest(): void;
 }
@@ -23,5 +23,5 @@ export const workListener: {
   answered: ((method: string, answer: unknown) => void) | undefined;
   called: ((method: string, tookMs: number) => void) | undefined;
   /** Set where a program starts (`node-follower.ts`). Absent, as in a browser: steps do not have what they wrote. */
-  follower: WorkFollower | undefined;
+  follower: WorkTracker | undefined;
 } = { answered: undefined, called: undefined, follower: undefined };

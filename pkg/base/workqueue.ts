@@ -1,6 +1,6 @@
 import { backoffMs, type BackoffOptions } from './backoff.ts';
 import type { Clock, Timer } from './clock.ts';
-import { Count, Histogram, exponentialBounds, published } from './instruments.ts';
+import { Counter, Histogram, exponentialBounds, published } from './instruments.ts';
 import type { Logger } from './log.ts';
 import { errorMessage } from './errors.ts';
 
@@ -22,9 +22,11 @@ export interface WorkQueueOptions {
 
 const labels = ['name'];
 const bounds = exponentialBounds(1e-8, 10, 12);
-const adds = published(new Count('workqueue_adds_total', 'Keys that were added to a queue.', labels));
-const depth = published(new Count('workqueue_depth', 'Keys that wait in a queue.', labels, 'gauge'));
-const retries = published(new Count('workqueue_retries_total', 'Keys that were added again after a failure.', labels));
+const adds = published(new Counter('workqueue_adds_total', 'Keys that were added to a queue.', labels));
+const depth = published(new Counter('workqueue_depth', 'Keys that wait in a queue.', labels, 'gauge'));
+const retries = published(
+  new Counter('workqueue_retries_total', 'Keys that were added again after a failure.', labels),
+);
 const waited = published(
   new Histogram('workqueue_queue_duration_seconds', 'How long a key waits in a queue.', labels, bounds),
 );

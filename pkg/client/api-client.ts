@@ -1,15 +1,15 @@
 import { readJson } from '../api/decode/json-text.ts';
-import { afterSilence, type Clock, sleep } from '../base/clock.ts';
-import { Count, Histogram, published } from '../base/instruments.ts';
+import { afterIoTimeout, type Clock, sleep } from '../base/clock.ts';
+import { Counter, Histogram, published } from '../base/instruments.ts';
 import type { JsonObject, JsonValue } from '../base/json.ts';
 import { jsonText } from '../base/json-text.ts';
 import type { Logger } from '../base/log.ts';
 import type { Random } from '../base/random.ts';
 import { linkSignal } from '../base/signals.ts';
-import type { StepNotes } from '../base/step.ts';
+import type { StepRecorder } from '../base/step.ts';
 import { workListener } from '../base/work-listener.ts';
 import type { DeleteOptions, ListMeta } from '../generated/types/meta-v1.ts';
-import { ClientError, connectionError, errorFromAnswer } from './client-error.ts';
+import { ClientError, connectionError, errorFromResponse } from './client-error.ts';
 import type { ClientConfig } from './kubeconfig.ts';
 import {
   apiVersionOf,
@@ -24,7 +24,7 @@ import type { Transport, TransportResponse } from './transport.ts';
 import { decodeWatch, type WatchEvent } from './watch-stream.ts';
 
 const requests = published(
-  new Count('rest_client_requests_total', 'Requests to the API server by status code.', ['code', 'method', 'host']),
+  new Counter('rest_client_requests_total', 'Requests to the API server by status code.', ['code', 'method', 'host']),
 );
 const requestTimes = published(
   new Histogram(
@@ -40,7 +40,7 @@ export interface ClientDependencies {
   readonly random: Random;
   readonly logger: Logger;
   /** Absent: pages do not show the steps of this process. */
-  readonly steps?: StepNotes;
+  readonly steps?: StepRecorder;
 }
 
 export interface RequestOptions {
@@ -61,7 +61,7 @@ export interface ListQuery {
   readonly resourceVersionMatch?: 'Exact' | 'NotOlderThan' | undefined;
 }
 
-export interface ListAnswer<T extends ApiObject> {
+export interface ListResponse<T extends ApiObject> {
   readonly items: readonly T[];
   readonly resourceVersion: string;
   readonly continue?: string;
@@ -163,7 +163,7 @@ export class ApiClient {
     resource: Resource<T>,
     { namespace, ...query }: ListQuery = {},
     options?: RequestOptions,
-  ): Promise<ListAnswer<T>> {
+  ): Promise<ListResponse<T>> {
     const answer = (await this.#json({
       method: 'GET',
       path: collectionPath(resource, namespace),
@@ -306,7 +306,7 @@ export class ApiClient {
       );
       timer.cancel();
       if (response.status !== 200)
-        throw errorFromAnswer(response.status, await readText(response), response.header('retry-after'));
+        throw errorFromResponse(response.status, await readText(response), response.header('retry-after'));
       for await (const event of decodeWatch<T>(response.body)) {
         yield resource.metadataOnly === true
           ? { ...event, object: { ...event.object, apiVersion: apiVersionOf(resource), kind: resource.kind } }
@@ -322,7 +322,7 @@ export class ApiClient {
   /** The lines of an answer that goes on until the signal aborts or the server ends it. */
   async *lines(path: string, { signal }: { readonly signal: AbortSignal }): AsyncGenerator<string> {
     const response = await this.#send({ method: 'GET', path }, signal);
-    if (response.status !== 200) throw errorFromAnswer(response.status, await readText(response), undefined);
+    if (response.status !== 200) throw errorFromResponse(response.status, await readText(response), undefined);
     let rest = '';
     for await (const chunk of response.body) {
       const lines = (rest + chunk).split('\n');
@@ -370,14 +370,14 @@ export class ApiClient {
   async #once(call: Call): Promise<unknown> {
     const link = linkSignal(call.options?.signal);
     const deadlineMs = call.options?.deadlineMs ?? this.config.requestDeadlineMs ?? defaultDeadlineMs;
-    const timer = afterSilence(this.#clock, deadlineMs, () =>
+    const timer = afterIoTimeout(this.#clock, deadlineMs, () =>
       link.abort(connectionError(`${call.method} ${call.path}: no answer within ${deadlineMs} ms`)),
     );
     try {
       const response = await this.#send(call, link.signal);
       const text = await readText(response);
       if (response.status < 200 || response.status > 299)
-        throw errorFromAnswer(response.status, text, response.header('retry-after'));
+        throw errorFromResponse(response.status, text, response.header('retry-after'));
       const answer = response.header('content-type')?.includes('json') === true ? (readJson(text) as unknown) : text;
       workListener.answered?.(call.method, answer);
       return answer;

@@ -73,7 +73,7 @@ const codeOfStatus: Readonly<Record<number, ClientErrorCode>> = {
 };
 
 /** Converts an error response. `body` is a Status or any other text. */
-export function errorFromAnswer(status: number, body: string, retryAfter: string | undefined): ClientError {
+export function errorFromResponse(status: number, body: string, retryAfter: string | undefined): ClientError {
   const answer = parseStatus(body);
   const reason = answer?.reason ?? '';
   const seconds = retryAfter === undefined ? answer?.details?.retryAfterSeconds : Number(retryAfter);
@@ -88,7 +88,7 @@ export function errorFromAnswer(status: number, body: string, retryAfter: string
 
 /** Converts the Status of an ERROR event of a watch. */
 export function errorFromStatus(answer: Status): ClientError {
-  return errorFromAnswer(answer.code ?? 500, jsonText(answer), undefined);
+  return errorFromResponse(answer.code ?? 500, jsonText(answer), undefined);
 }
 
 /** The error for a request without a response: refused, reset, timed out. */

@@ -5,7 +5,7 @@ import { hasCode } from './client-error.ts';
 import { EventQueue } from './event-queue.ts';
 import type { ApiObject } from './resource.ts';
 import { events } from './resources.ts';
-import { ownText } from '../base/copy-string.ts';
+import { copyString } from '../base/copy-string.ts';
 
 export interface EventText {
   readonly type: 'Normal' | 'Warning';
@@ -74,7 +74,7 @@ export class EventRecorder {
   record(regarding: ApiObject | ObjectReference, given: EventText): void {
     // Messages are remembered, and some quote the output of a container.
     const text =
-      given.message.length > messageMax ? { ...given, message: ownText(given.message.slice(0, messageMax)) } : given;
+      given.message.length > messageMax ? { ...given, message: copyString(given.message.slice(0, messageMax)) } : given;
     const reference = 'metadata' in regarding ? referenceTo(regarding) : regarding;
     const target = `${reference.kind}/${reference.namespace ?? ''}/${reference.name ?? ''}/${reference.uid ?? ''}`;
     const combined = this.#combine(target, reference, text);

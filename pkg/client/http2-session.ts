@@ -1,5 +1,5 @@
 import type { TLSSocket } from 'node:tls';
-import { afterSilence, type Clock, type Timer } from '../base/clock.ts';
+import { afterIoTimeout, type Clock, type Timer } from '../base/clock.ts';
 import { ClientConnection } from '../transport/http2/client-connection.ts';
 import { Http2Exchange, StreamRefused } from './http2-exchange.ts';
 import type { TransportRequest, TransportResponse } from './transport.ts';
@@ -65,7 +65,7 @@ export class Http2Session {
     });
   }
   #ping(): void {
-    this.#timer = afterSilence(this.#clock, pingTimeoutMs, () => this.destroy());
+    this.#timer = afterIoTimeout(this.#clock, pingTimeoutMs, () => this.destroy());
     this.#connection.ping(() => {
       this.#timer?.cancel();
       if (!this.#socket.destroyed) this.#listen();

@@ -8,7 +8,7 @@ import { PerformanceObserver } from 'node:perf_hooks';
 import type { TLSSocket } from 'node:tls';
 import { SystemClock, VirtualClock } from '../base/clock.ts';
 import { silentLogger } from '../base/log.ts';
-import { createAuthority, createCertificate, type KeyPair } from '../pki/certificates.ts';
+import { createCa, createCertificate, type KeyPair } from '../pki/certificates.ts';
 import { SeededRandom } from '../base/random.ts';
 import { connectClient } from './connect-client.ts';
 import { CredentialFiles } from './credentials.ts';
@@ -24,7 +24,7 @@ let serving: KeyPair;
 let folder: string;
 
 beforeAll(async () => {
-  authority = await createAuthority('test-ca', span.notBeforeMs, span.notAfterMs);
+  authority = await createCa('test-ca', span.notBeforeMs, span.notAfterMs);
   serving = await createCertificate(authority, {
     commonName: 'server',
     ipAddresses: ['127.0.0.1'],

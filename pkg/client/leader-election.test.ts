@@ -2,7 +2,7 @@ import { SystemClock, VirtualClock } from '../base/clock.ts';
 import { silentLogger } from '../base/log.ts';
 import { SeededRandom } from '../base/random.ts';
 import { aborted } from '../base/signals.ts';
-import { Life } from '../base/testing/faulty-run.ts';
+import { FaultyRun } from '../base/testing/faulty-run.ts';
 import type { Lease } from '../generated/types/coordination-v1.ts';
 import type { ApiClient } from './api-client.ts';
 import { connectClient } from './connect-client.ts';
@@ -194,11 +194,11 @@ test('a leader may be killed at any of its writes: another one follows when its 
   const run = { seconds: 30, others: () => undefined };
   for (let killedAtWrite = 1; killedAtWrite <= 5; killedAtWrite++) {
     const world = new MemoryCluster();
-    const life = new Life('no files', { killedAtWrite });
+    const life = new FaultyRun('no files', { killedAtWrite });
     await life.live(() => world.run({ ...run, program: candidate('a') }, life));
     const killedAtMs = world.clock.nowMs();
     leadsFrom.length = 0;
-    await world.run({ ...run, program: candidate('b') }, new Life('no files'));
+    await world.run({ ...run, program: candidate('b') }, new FaultyRun('no files'));
     const [leadsAtMs = 0] = leadsFrom;
     // It measures from the moment when it first sees the Lease.
     expect(leadsAtMs - killedAtMs).toBeGreaterThanOrEqual(byDefault.leaseDurationMs);

@@ -5,9 +5,9 @@ import type { ConfigMap } from '../generated/types/core-v1.ts';
 import { Informer } from './informer.ts';
 import { configMaps } from './resources.ts';
 import { FakeApiServer } from './testing/fake-api-server.ts';
-import { HeardSignals } from './testing/abort-listener-counter.ts';
+import { AbortListenerCounter } from './testing/abort-listener-counter.ts';
 import { MemoryTransport } from './testing/memory-transport.ts';
-import { play } from './testing/virtual-time.ts';
+import { advanceSeconds } from './testing/virtual-time.ts';
 
 // Virtual hours pass in a second, but that takes longer on a busy machine.
 const minute = 60;
@@ -46,9 +46,9 @@ class Rig {
   }
 }
 
-let signals: HeardSignals;
+let signals: AbortListenerCounter;
 beforeEach(() => {
-  signals = new HeardSignals();
+  signals = new AbortListenerCounter();
 });
 afterEach(() => {
   signals.restore();
@@ -59,7 +59,7 @@ test('an hour: one list, few watches, every change reported once, even after a t
   const names = ['a', 'b', 'c', 'd', 'e', 'f'];
   for (const name of names) {
     rig.seed(name);
-    await play(rig.clock, 10 * minute);
+    await advanceSeconds(rig.clock, 10 * minute);
     expect(signals.most).toBe(1);
   }
   const { 'list configmaps': lists, 'watch configmaps': watches, ...others } = rig.transport.takeCalls();
@@ -82,25 +82,25 @@ test('an hour: one list, few watches, every change reported once, even after a t
 test('ten minutes without the server: retries every few seconds, then fetches only what was missed', async () => {
   const rig = new Rig();
   rig.seed('a');
-  await play(rig.clock, minute);
+  await advanceSeconds(rig.clock, minute);
   rig.transport.takeCalls();
   let away = true;
   rig.server.failNext(Infinity, 503, 'ServiceUnavailable', () => away);
   rig.server.cutWatches();
-  await play(rig.clock, 10 * minute);
+  await advanceSeconds(rig.clock, 10 * minute);
   const { 'watch configmaps': tries = 0, ...others } = rig.transport.takeCalls();
   expect(others).toEqual({});
   expect(tries).toBeGreaterThan(60);
   expect(tries).toBeLessThan(130);
   rig.seed('b');
   away = false;
-  await play(rig.clock, 10);
+  await advanceSeconds(rig.clock, 10);
   expect(rig.transport.takeCalls()).toEqual({ 'watch configmaps': 1 });
   expect(rig.heard).toEqual(['added a', 'added b']);
 
   rig.server.expireHistory();
   rig.server.cutWatches();
-  await play(rig.clock, 10);
+  await advanceSeconds(rig.clock, 10);
   expect(rig.transport.takeCalls()).toEqual({ 'watch configmaps': 2, 'list configmaps': 1 });
   expect(rig.heard.length).toBe(2);
   await rig.end();

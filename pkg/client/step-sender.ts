@@ -1,9 +1,9 @@
 import { sleep } from '../base/clock.ts';
 import { errorMessage } from '../base/errors.ts';
 import type { Runnable } from '../base/lifecycle.ts';
-import { followWork } from '../base/async-work-tracker.ts';
-import type { Step, StepNotes } from '../base/step.ts';
-import { restFromNoting } from '../base/step-scope.ts';
+import { enableWorkTracking } from '../base/async-work-tracker.ts';
+import type { Step, StepRecorder } from '../base/step.ts';
+import { stopTracing } from '../base/step-scope.ts';
 import type { ApiClient, ClientDependencies } from './api-client.ts';
 import { ClientError } from './client-error.ts';
 
@@ -19,7 +19,7 @@ const [retryMs, absentMs] = [5_000, 600_000];
  * Sends the API server what this process does, while a page follows the cluster. The server announces such pages on
  * one open answer, which is silent otherwise. To lose steps is harmless, so nothing ever waits for them.
  */
-export class StepSender implements StepNotes {
+export class StepSender implements StepRecorder {
   wanted = false;
   readonly #deps: Pick<ClientDependencies, 'clock' | 'logger'>;
   #client: ApiClient | undefined;
@@ -28,7 +28,7 @@ export class StepSender implements StepNotes {
   #sending = false;
   constructor(deps: Pick<ClientDependencies, 'clock' | 'logger'>) {
     this.#deps = deps;
-    followWork();
+    enableWorkTracking();
   }
 
   /** The connection to the API server, which some processes have later than their other parts. */
@@ -71,7 +71,7 @@ export class StepSender implements StepNotes {
     this.wanted = wanted;
     if (!wanted) {
       this.#waiting = [];
-      restFromNoting();
+      stopTracing();
     }
     if (begins) for (const tell of this.#began) tell();
   }

@@ -2,7 +2,7 @@ import type { Clock } from '../base/clock.ts';
 import type { Runnable } from '../base/lifecycle.ts';
 import type { Logger } from '../base/log.ts';
 import type { Random } from '../base/random.ts';
-import type { StepNotes } from '../base/step.ts';
+import type { StepRecorder } from '../base/step.ts';
 import type { ApiClient } from '../client/api-client.ts';
 import type { EventRecorder } from '../client/event-recorder.ts';
 import type { InformerSet } from '../client/informer-set.ts';
@@ -17,7 +17,7 @@ export interface ControllerContext {
   readonly random: Random;
   readonly logger: Logger;
   /** Absent: pages do not show the steps of the controllers. */
-  readonly steps?: StepNotes;
+  readonly steps?: StepRecorder;
   /** Returns a recorder whose events name `component` as their source. */
   recorder(component: string): EventRecorder;
 }

@@ -1,4 +1,4 @@
-import { programTwice } from '../client/testing/idempotence/component-idempotence.ts';
+import { testComponentIdempotence } from '../client/testing/idempotence/component-idempotence.ts';
 import { controllers } from './registry.ts';
 import { accountTrials } from './testing/twice/account-trials.ts';
 import { cleanupTrials } from './testing/twice/cleanup-trials.ts';
@@ -24,4 +24,4 @@ test('every controller is tried', () => {
 });
 
 for (const [name, trial] of Object.entries<ControllerTrial>(trials))
-  programTwice(name, managerOf([name, ...(trial.beside ?? [])], options), trial);
+  testComponentIdempotence(name, managerOf([name, ...(trial.beside ?? [])], options), trial);

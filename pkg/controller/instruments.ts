@@ -1,4 +1,4 @@
-import { Count, exponentialBounds, Histogram, published } from '../base/instruments.ts';
+import { Counter, exponentialBounds, Histogram, published } from '../base/instruments.ts';
 import type { Job, JobStatus } from '../generated/types/batch-v1.ts';
 
 /** What upstream promises to count in controllers, under its names. */
@@ -11,11 +11,11 @@ export const creationSkew = published(
   ),
 );
 export const nodeEvictions = published(
-  new Count('node_collector_evictions_total', 'Nodes whose pods were evicted, by zone.', ['zone']),
+  new Counter('node_collector_evictions_total', 'Nodes whose pods were evicted, by zone.', ['zone']),
 );
 
 const about = ['completion_mode', 'result'];
-const jobSyncs = published(new Count('job_controller_job_syncs_total', 'Syncs of Jobs.', [...about, 'action']));
+const jobSyncs = published(new Counter('job_controller_job_syncs_total', 'Syncs of Jobs.', [...about, 'action']));
 const jobSyncTimes = published(
   new Histogram(
     'job_controller_job_sync_duration_seconds',
@@ -25,10 +25,10 @@ const jobSyncTimes = published(
   ),
 );
 const jobsFinished = published(
-  new Count('job_controller_jobs_finished_total', 'Jobs that have ended.', [...about, 'reason']),
+  new Counter('job_controller_jobs_finished_total', 'Jobs that have ended.', [...about, 'reason']),
 );
 const jobPodsFinished = published(
-  new Count('job_controller_job_pods_finished_total', 'Ended pods that their Jobs have counted.', about),
+  new Counter('job_controller_job_pods_finished_total', 'Ended pods that their Jobs have counted.', about),
 );
 
 /** What a sync did to the pods; `reconciling`: nothing yet, because it waits for what earlier ones did, or the Job ends. */

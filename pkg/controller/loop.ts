@@ -1,5 +1,5 @@
 import type { Runnable } from '../base/lifecycle.ts';
-import { noteWork } from '../base/step-scope.ts';
+import { traceWork } from '../base/step-scope.ts';
 import { WorkQueue, type ReconcileResult } from '../base/workqueue.ts';
 import type { Informer } from '../client/informer.ts';
 import { keyOf, type ApiObject } from '../client/resource.ts';
@@ -66,7 +66,7 @@ export class ControllerLoop implements Runnable {
     const { steps, clock } = this.#context;
     const [owners] = waitFor;
     const owner = owners?.get?.(key);
-    return noteWork(
+    return traceWork(
       steps,
       clock,
       () => reconcile(key, signal),

@@ -8,7 +8,7 @@ import { localConfig } from '../apiserver/local-config.ts';
 import type { ApiServerDeps } from '../apiserver/server.ts';
 import { nodeOutgoing } from '../apiserver/outgoing/node-outgoing.ts';
 import { SystemClock } from '../base/clock.ts';
-import { keyPairFaults } from '../base/key-pair.ts';
+import { keyPairErrors } from '../base/key-pair.ts';
 import { silentLogger } from '../base/log.ts';
 import { SystemRandom } from '../base/random.ts';
 import type { KeyPair } from '../pki/certificates.ts';
@@ -105,7 +105,7 @@ export async function startControlPlane(
       registry: new Registry(),
       outgoing: more.outgoing ?? nodeOutgoing(),
       simulator: new SimulatedCluster(joinStreams),
-      behaviors: behaviorsWith(keyPairFaults),
+      behaviors: behaviorsWith(keyPairErrors),
       controllerOptions: {
         rootCaPem: authority,
         serviceAccountKeyPem: tokenKey.privateKey,

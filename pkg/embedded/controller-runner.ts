@@ -1,6 +1,6 @@
 import type { User } from '../apiserver/contracts/user.ts';
 import { type Runnable as Service, runServices } from '../base/lifecycle.ts';
-import type { StepNotes } from '../base/step.ts';
+import type { StepRecorder } from '../base/step.ts';
 import type { ApiClient, ClientDependencies } from '../client/api-client.ts';
 import { runControllers } from '../controller/controller-manager.ts';
 import { controllers, selectControllers, type ControllerOptions } from '../controller/registry.ts';
@@ -38,7 +38,7 @@ export interface ControllerRunnerOptions {
 interface ControllerRunnerDeps extends ClientDependencies {
   readonly faults: Faults;
   /** Where the loops note their steps. */
-  readonly steps: StepNotes;
+  readonly steps: StepRecorder;
 }
 
 /** The controllers and the scheduler: all that writes by itself. They can be ended and started anew. */

@@ -1,6 +1,6 @@
 import { createPublicKey, generateKeyPairSync } from 'node:crypto';
 import { isIP } from 'node:net';
-import { createAuthority, createCertificate } from '../pki/certificates.ts';
+import { createCa, createCertificate } from '../pki/certificates.ts';
 import type { KeyPair } from '../pki/pem-pair.ts';
 
 /** The certificates of a control plane: all in memory. */
@@ -31,7 +31,7 @@ const validity = { notBeforeMs: 0, notAfterMs: Date.UTC(9999, 11, 31, 23, 59, 59
  * who trusted that one trusts this one.
  */
 export async function createIdentity(names: readonly string[] = [], former?: KeyPair): Promise<Identity> {
-  const authority = former ?? (await createAuthority('kubernetes', validity.notBeforeMs, validity.notAfterMs));
+  const authority = former ?? (await createCa('kubernetes', validity.notBeforeMs, validity.notAfterMs));
   const serving = await createCertificate(authority, {
     commonName: 'kube-apiserver',
     usages: ['server auth'],

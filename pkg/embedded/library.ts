@@ -5,6 +5,6 @@ export { recordOnFailure, type FailureOptions, type RecordOptions } from '../rec
 export type { Faults, Refusal, WriteFilter } from './faults/faults.ts';
 export { VirtualClock } from '../base/clock.ts';
 
-import { followWork } from '../base/async-work-tracker.ts';
+import { enableWorkTracking } from '../base/async-work-tracker.ts';
 
-followWork();
+enableWorkTracking();

@@ -1,8 +1,8 @@
 import { SystemClock } from '../base/clock.ts';
 import { silentLogger } from '../base/log.ts';
-import { followWork } from '../base/async-work-tracker.ts';
+import { enableWorkTracking } from '../base/async-work-tracker.ts';
 import { SystemRandom } from '../base/random.ts';
-import type { Step, StepNews } from '../base/step.ts';
+import type { Step, TraceEvent } from '../base/step.ts';
 import type { ApiClient } from '../client/api-client.ts';
 import { connectClient } from '../client/connect-client.ts';
 import { parseKubeconfig } from '../client/kubeconfig.ts';
@@ -14,7 +14,7 @@ const deps = { clock: new SystemClock(), random: new SystemRandom(), logger: sil
 let plane: ControlPlane;
 let client: ApiClient;
 beforeAll(async () => {
-  followWork();
+  enableWorkTracking();
   plane = await startControlPlane({ nodes: 2 });
   client = connectClient(parseKubeconfig(plane.kubeconfig, { file: 'embedded' }), deps);
 });
@@ -30,7 +30,7 @@ function look(signal: AbortSignal): readonly Step[] {
   const heard: Step[] = [];
   const listen = async (): Promise<void> => {
     for await (const line of client.lines('/debug/steps?watch=1', { signal })) {
-      const news = JSON.parse(line) as StepNews;
+      const news = JSON.parse(line) as TraceEvent;
       if ('step' in news) heard.push(news.step);
     }
   };

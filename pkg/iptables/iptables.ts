@@ -1,4 +1,4 @@
-import { ProgramShell, type ProgramResult } from '../base/persistent-shell.ts';
+import { PersistentShell, type ShellResult } from '../base/persistent-shell.ts';
 
 export type IptablesBackend = 'nft' | 'legacy';
 /**
@@ -20,9 +20,9 @@ export class IptablesError extends Error {
 }
 
 /** Runs one of the iptables programs. Tests replace it with recorded results. */
-export type RunProgram = (program: string, args: readonly string[], input: string) => Promise<ProgramResult>;
+export type RunProgram = (program: string, args: readonly string[], input: string) => Promise<ShellResult>;
 
-const shell = new ProgramShell();
+const shell = new PersistentShell();
 
 /** The programs end with 1 if there is no such rule or chain, and with 2 if there is no chain to jump to. */
 const notThere = 2;

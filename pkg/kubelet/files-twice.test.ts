@@ -6,9 +6,9 @@ import { gunzipSync } from 'node:zlib';
 import { VirtualClock } from '../base/clock.ts';
 import { silentLogger } from '../base/log.ts';
 import { SeededRandom } from '../base/random.ts';
-import { everythingTwice } from '../base/testing/idempotence.ts';
-import { type Life, never } from '../base/testing/faulty-run.ts';
-import { createAuthority, createCertificate } from '../pki/certificates.ts';
+import { testIdempotence } from '../base/testing/idempotence.ts';
+import { type FaultyRun, never } from '../base/testing/faulty-run.ts';
+import { createCa, createCertificate } from '../pki/certificates.ts';
 import { Iptables } from '../iptables/iptables.ts';
 import { MemoryTables } from '../iptables/testing/memory-tables.ts';
 import { mortalRun } from '../iptables/testing/mortal-run.ts';
@@ -26,14 +26,14 @@ const certificateOf = (folder: string): X509Certificate =>
 
 /** A certificate of the company, which does not name the node's address. */
 async function putOwnPair(folder: string): Promise<void> {
-  const authority = await createAuthority('Example Company', nowMs, nowMs + 1e9);
+  const authority = await createCa('Example Company', nowMs, nowMs + 1e9);
   const names = { commonName: 'w1', dnsNames: ['w1'], ipAddresses: [], usages: ['server auth'] as const };
   const pair = await createCertificate(authority, { ...names, notBeforeMs: nowMs, notAfterMs: nowMs + 1e9 });
   writeFileSync(path.join(folder, 'kubelet.key'), pair.keyPem);
   writeFileSync(path.join(folder, 'kubelet.crt'), pair.certPem);
 }
 
-everythingTwice('the certificate of the port of the kubelet', {
+testIdempotence('the certificate of the port of the kubelet', {
   world: () => mkdtempSync(path.join(tmpdir(), 'pki-')),
   folder: (folder) => folder,
   run: async (folder) => selfSignedPair(folder, 'w1', ['192.168.1.101'], new VirtualClock(nowMs)),
@@ -49,7 +49,7 @@ everythingTwice('the certificate of the port of the kubelet', {
 });
 
 async function clientPair(fromMs: number): Promise<{ readonly certPem: string; readonly keyPem: string }> {
-  const authority = await createAuthority('kubernetes', fromMs, nowMs + 1e10);
+  const authority = await createCa('kubernetes', fromMs, nowMs + 1e10);
   const names = { commonName: 'system:node:w1', dnsNames: [], ipAddresses: [], usages: ['client auth'] as const };
   return createCertificate(authority, { ...names, notBeforeMs: fromMs, notAfterMs: nowMs + 1e10 });
 }
@@ -70,7 +70,7 @@ async function writeKubeconfig(folder: string): Promise<void> {
 
 const linkIn = (folder: string): string => path.join(folder, 'pki/kubelet-client-current.pem');
 
-everythingTwice('the certificate by which the kubelet reaches the API server', {
+testIdempotence('the certificate by which the kubelet reaches the API server', {
   world: async () => {
     const folder = mkdtempSync(path.join(tmpdir(), 'client-'));
     await writeKubeconfig(folder);
@@ -105,7 +105,7 @@ interface Logs {
 const logOf = ({ folder }: Logs): string => path.join(folder, '0.log');
 
 /** Rotates the log of a container. The runtime has opened it under its name, and opens that name again on request. */
-async function rotate(logs: Logs, life: Life): Promise<void> {
+async function rotate(logs: Logs, life: FaultyRun): Promise<void> {
   const log = logOf(logs);
   const container = { id: 'c', name: 'c', state: 'CONTAINER_RUNNING', logPath: log } as RuntimeContainer;
   const state = { uid: 'u', name: 'p', namespace: 'n', sandboxes: [], containers: [container] } as PodRuntimeState;
@@ -118,7 +118,7 @@ async function rotate(logs: Logs, life: Life): Promise<void> {
   await rotateLogs([state], limits, { cri: { reopenContainerLog }, clock: new VirtualClock(nowMs) });
 }
 
-everythingTwice<Logs>('the log of a container', {
+testIdempotence<Logs>('the log of a container', {
   world: () => {
     const folder = mkdtempSync(path.join(tmpdir(), 'logs-'));
     const logs = { folder, open: path.join(folder, '0.log') };
@@ -144,7 +144,7 @@ everythingTwice<Logs>('the log of a container', {
 
 const iptables = (tables: MemoryTables, line: string): unknown => tables.run('iptables-nft', line.split(' '), '');
 
-everythingTwice('the packet rules that other programs expect of a kubelet', {
+testIdempotence('the packet rules that other programs expect of a kubelet', {
   world: () => new MemoryTables(),
   folder: () => '/nowhere',
   run: async (tables, life) => {

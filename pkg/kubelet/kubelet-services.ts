@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { Clock } from '../base/clock.ts';
 import { errorMessage } from '../base/errors.ts';
-import { HealthCounts } from '../base/health-metrics.ts';
+import { HealthMetrics } from '../base/health-metrics.ts';
 import { HealthServer } from '../base/health-server.ts';
 import type { Runnable } from '../base/lifecycle.ts';
 import type { Logger } from '../base/log.ts';
@@ -31,7 +31,7 @@ export async function kubeletServices(kubelet: Kubelet, places: ServerPlaces): P
   const { settings, identity, cri } = kubelet.deps;
   const { clock, logger } = places;
   const pair = await servingPair(kubelet, places);
-  const counts = new HealthCounts();
+  const counts = new HealthMetrics();
   const view = serverView(kubelet, places, counts);
   const auth = new RequestAuth(settings, identity.name, { client: () => kubelet.parts.api.client, clock });
   const clientCa = (): string | undefined =>
@@ -79,7 +79,7 @@ async function servingPair(kubelet: Kubelet, { certDir, clock }: ServerPlaces): 
   };
 }
 
-function serverView(kubelet: Kubelet, { clock, logger }: ServerPlaces, counts: HealthCounts): ServerView {
+function serverView(kubelet: Kubelet, { clock, logger }: ServerPlaces, counts: HealthMetrics): ServerView {
   const { workers, cache, prober } = kubelet.parts;
   const rates = new CpuRates();
   let metrics: Promise<{ metrics(): Promise<string> }> | undefined;

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { everythingTwice } from '../base/testing/idempotence.ts';
-import { Life } from '../base/testing/faulty-run.ts';
+import { testIdempotence } from '../base/testing/idempotence.ts';
+import { FaultyRun } from '../base/testing/faulty-run.ts';
 import { pods } from '../client/resources.ts';
 import type { Container, Pod, Volume } from '../generated/types/core-v1.ts';
 import { KubeletRig } from './testing/kubelet-rig.ts';
@@ -23,13 +23,13 @@ class Lives {
   readonly rig = new KubeletRig();
   #playing = Promise.resolve();
 
-  async run(life: Life): Promise<void> {
+  async run(life: FaultyRun): Promise<void> {
     const { rig } = this;
     await this.#playing;
     rig.server.cutWatches();
     rig.startKubelet(life);
     for (let passed = 0; passed < lifeSeconds && !life.wasKilled; passed += stepSeconds) {
-      this.#playing = rig.play(stepSeconds);
+      this.#playing = rig.advanceSeconds(stepSeconds);
       await this.#playing;
       for (const name of finite)
         if (rig.runtime.named(name)[0]?.state === 'CONTAINER_RUNNING') rig.runtime.exit(name, 0);
@@ -76,7 +76,7 @@ async function node(...specs: NamedSpecs): Promise<Lives> {
   return lives;
 }
 
-everythingTwice<Lives>('a pod that runs on, and one that runs once', {
+testIdempotence<Lives>('a pod that runs on, and one that runs once', {
   world: async () => node(['web', { volumes: data }], ['job', { restartPolicy: 'Never' }]),
   folder: ({ rig }) => rig.folder,
   run: async (lives, life) => lives.run(life),
@@ -136,7 +136,7 @@ test.each(Object.entries(changes))(
     const after = async (killedAtWrite?: number): Promise<unknown> => {
       const lives = await node(...specs);
       const run = async (limits = {}): Promise<boolean> => {
-        const life = new Life(noFolder, limits);
+        const life = new FaultyRun(noFolder, limits);
         await life.live(async () => lives.run(life));
         return life.wasKilled;
       };

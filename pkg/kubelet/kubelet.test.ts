@@ -1,7 +1,7 @@
 import { rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { configMaps, nodes, persistentVolumeClaims, persistentVolumes } from '../client/resources.ts';
-import { HeardSignals } from '../client/testing/abort-listener-counter.ts';
+import { AbortListenerCounter } from '../client/testing/abort-listener-counter.ts';
 import type { Container, PersistentVolume, PersistentVolumeClaim, Pod, Volume } from '../generated/types/core-v1.ts';
 import type { SliceUnits } from './cgroups/systemd-units.ts';
 import { KubeletRig } from './testing/kubelet-rig.ts';
@@ -12,10 +12,10 @@ jest.setTimeout(240_000);
 const minute = 60;
 type Calls = Readonly<Record<string, number>>;
 
-let signals: HeardSignals;
+let signals: AbortListenerCounter;
 let rig: KubeletRig;
 beforeEach(async () => {
-  signals = new HeardSignals();
+  signals = new AbortListenerCounter();
   rig = new KubeletRig();
   await rig.prepare();
 });
@@ -33,7 +33,7 @@ async function run(pods: Readonly<Record<string, Partial<Pod['spec']>>>): Promis
   rig.startKubelet();
   for (const [name, spec] of Object.entries(pods)) rig.run(name, spec);
   await rig.until('all are ready', () => Object.keys(pods).every((name) => rig.isReady(name)));
-  await rig.play(2 * minute);
+  await rig.advanceSeconds(2 * minute);
   calls();
 }
 
@@ -64,7 +64,7 @@ test('events tell what changes on a node: its conditions at a start and later, a
   cordon(true);
   await rig.until('it is told', () => rig.events.some((event) => event.startsWith('NodeNotSchedulable')));
   cordon(false);
-  await rig.play(minute);
+  await rig.advanceSeconds(minute);
   expect(rig.events).toEqual([
     'Starting: Starting kubelet.',
     ...[
@@ -103,7 +103,7 @@ test('the API shows a static pod until its containers have stopped, not only unt
   rig.runtime.busy.add('agent');
   await rm(path.join(manifests, 'agent.json'));
   await rig.until('it is being stopped', () => rig.events.includes('Killing: Stopping container agent'));
-  await rig.play(30);
+  await rig.advanceSeconds(30);
   expect(rig.pod('agent-w1')?.status?.phase).toBe('Running');
   rig.runtime.exit('agent', 0);
   await rig.until('it is gone', () => rig.pod('agent-w1') === undefined);
@@ -123,9 +123,9 @@ test('a static pod whose manifest is back before its containers have stopped sta
   await rig.until('it is being stopped', () => rig.events.includes('Killing: Stopping container agent'));
   await writeFile(file, manifest);
   // The folder is read every 20 s.
-  await rig.play(45);
+  await rig.advanceSeconds(45);
   rig.runtime.exit('agent', 0);
-  await rig.play(2);
+  await rig.advanceSeconds(2);
   expect(rig.runtime.starts).toEqual(['agent', 'agent']);
   expect(rig.isReady('agent-w1')).toBe(true);
   rig.runtime.busy.clear();
@@ -152,14 +152,14 @@ test('ten minutes with a static pod, one with probes, one with a ConfigMap and a
   await run({ web: { volumes }, probed: { containers: [probed] }, job: { restartPolicy: 'Never' } });
   rig.runtime.exit('job', 0);
   await rig.until('the job is done', () => rig.pod('job')?.status?.phase === 'Succeeded');
-  await rig.play(10);
+  await rig.advanceSeconds(10);
   calls();
   // The runtime's name is requested once.
   expect(rig.pod('web')?.status?.containerStatuses?.[0]?.containerID).toMatch(/^memory:\/\/container\d+$/);
   const held = [signals.most, rig.cgroups.writes];
   const timers = rig.clock.pendingTimers;
 
-  await rig.play(10 * minute);
+  await rig.advanceSeconds(10 * minute);
   const { api, runtime } = calls();
   expect(api).toEqual({ 'update leases': 60, 'patch nodes/status': 2 });
   const { listContainers: lists = 0, listPodSandboxes: sandboxLists, ...others } = runtime;
@@ -175,11 +175,11 @@ test('ten minutes with a static pod, one with probes, one with a ConfigMap and a
 test('a restarted kubelet writes nothing about the running pods, also in the following ten minutes', async () => {
   await run({ web: {}, probed: { containers: [probed] }, job: { restartPolicy: 'Never' } });
   rig.runtime.exit('job', 0);
-  await rig.play(10);
+  await rig.advanceSeconds(10);
   await rig.stopKubelet();
   rig.startKubelet();
   calls();
-  await rig.play(10 * minute);
+  await rig.advanceSeconds(10 * minute);
   const { api, runtime } = calls();
   const lists = ['list services', 'list nodes', 'list pods', 'list csidrivers'].map((call) => [call, 1]);
   expect(api).toEqual({
@@ -204,7 +204,7 @@ test('ten minutes of a crashing container: six starts with a few writes each', a
   await run({ web: {} });
   for (let second = 0; second < 10 * minute; second++) {
     if (rig.runtime.named('web')[0]?.state === 'CONTAINER_RUNNING') rig.runtime.exit('web', 1);
-    await rig.play(1);
+    await rig.advanceSeconds(1);
   }
   const { api, runtime } = calls();
   // Immediately, then after 10, 20, 40, 80 and 160 s.
@@ -219,7 +219,7 @@ test('ten minutes without the API server: containers are restarted, only one pod
   rig.transport.isAway = true;
   rig.server.cutWatches();
   for (const name of names) rig.runtime.exit(name, 1);
-  await rig.play(10 * minute);
+  await rig.advanceSeconds(10 * minute);
   const { api, runtime } = calls();
   expect(runtime).toMatchObject({ createContainer: 5, startContainer: 5 });
   expect(api['patch pods/status']).toBeLessThan(800);
@@ -227,7 +227,7 @@ test('ten minutes without the API server: containers are restarted, only one pod
   expect(names.filter((name) => rig.pod(name)?.status?.containerStatuses?.[0]?.restartCount === 1)).toEqual([]);
 
   rig.transport.isAway = false;
-  await rig.play(10);
+  await rig.advanceSeconds(10);
   expect(names.filter((name) => rig.pod(name)?.status?.containerStatuses?.[0]?.restartCount === 1)).toEqual(names);
   expect(calls().api).toMatchObject({ 'patch pods/status': 5, 'patch nodes/status': 1 });
 });
@@ -274,13 +274,13 @@ describe('the cgroup driver', () => {
 test('ten minutes without the container runtime: the node reports it, and is ready a second after the runtime is back', async () => {
   await run({ probed: { containers: [probed] } });
   rig.runtime.isAway = true;
-  await rig.play(12);
+  await rig.advanceSeconds(12);
   expect(isReadyNode()).toBe(false);
-  await rig.play(10 * minute);
+  await rig.advanceSeconds(10 * minute);
   // Its message contains the duration, but is not written every second.
   expect(calls().api['patch nodes/status']).toBeLessThanOrEqual(62);
   rig.runtime.isAway = false;
-  await rig.play(2);
+  await rig.advanceSeconds(2);
   expect([isReadyNode(), rig.isReady('probed')]).toEqual([true, true]);
   expect(rig.runtime.named('probed').length).toBe(1);
   const changes = rig.events.filter((event) => /^Node(Not)?Ready/.test(event));

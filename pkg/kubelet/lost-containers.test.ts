@@ -66,7 +66,7 @@ test('a completed container that is lost stays completed, and a running one rest
 test('a pod of a saved cluster starts again once, whatever its restart policy', async () => {
   await run({ restartPolicy: 'Never' });
   await writeFile(path.join(rig.folder, savedAtFile), new Date(rig.clock.nowMs()).toISOString());
-  await rig.play(2);
+  await rig.advanceSeconds(2);
   await wipeRuntime();
   await rig.until('it runs again', () => statusOf('p')?.restartCount === 1 && statusOf('p')?.ready === true);
   await wipeRuntime();
@@ -95,6 +95,6 @@ test('logs go with their containers and pods, and a new instance never appends t
   await mkdir(path.join(logs, 'default_gone_uid'));
   await wipeRuntime();
   await rig.until('it runs again', () => statusOf('p')?.restartCount === 8);
-  await rig.play(30);
+  await rig.advanceSeconds(30);
   expect(await readdir(logs)).toEqual([path.basename(path.dirname(folder))]);
 });

@@ -21,7 +21,7 @@ export interface NameList {
 }
 
 /** What chains are judged by and Node's X509Certificate does not have. */
-export interface CertificateFacts {
+export interface CertificateDetails {
   /** Certificates of earlier versions have no extensions, and may be authorities without saying so. */
   readonly version: number;
   /** In DER: Go compares names byte for byte. */
@@ -48,7 +48,7 @@ const knownExtensions: ReadonlySet<string> = new Set([
   ...['2.5.29.31', '2.5.29.32', '2.5.29.33', '2.5.29.36', '2.5.29.54', '1.3.6.1.5.5.7.1.1'],
 ]);
 
-export function certificateFacts(certificate: X509Certificate): CertificateFacts {
+export function certificateDetails(certificate: X509Certificate): CertificateDetails {
   const [content, algorithm] = partsOf(readDer(certificate.raw));
   const parts = partsOf(content);
   const version = parts.find((part) => isTagged(part, 0));

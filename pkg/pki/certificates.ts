@@ -59,7 +59,7 @@ interface Issuer {
 const issuers = new WeakMap<KeyPair, Issuer>();
 
 /** A self-signed certificate authority. */
-export async function createAuthority(
+export async function createCa(
   commonName: string,
   notBeforeMs: number,
   notAfterMs: number,
@@ -110,7 +110,7 @@ export async function createSelfSigned(
   nowMs: number,
 ): Promise<{ readonly cert: string; readonly key: string }> {
   const span = { notBeforeMs: nowMs - 3_600_000, notAfterMs: nowMs + yearMs };
-  const authority = await createAuthority(`${name}-ca`, span.notBeforeMs, span.notAfterMs);
+  const authority = await createCa(`${name}-ca`, span.notBeforeMs, span.notAfterMs);
   const leaf = await createCertificate(authority, {
     commonName: name,
     dnsNames: ['localhost', name],

@@ -1,6 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
-import { certificateFacts, type CertificateFacts } from './certificate-details.ts';
-import { nameFault } from './name-constraints.ts';
+import { certificateDetails, type CertificateDetails } from './certificate-details.ts';
+import { nameConstraintViolation } from './name-constraints.ts';
 
 /** When all certificates of a chain are valid, both ends included. */
 export interface ChainValidity {
@@ -10,7 +10,7 @@ export interface ChainValidity {
 
 interface Link {
   readonly certificate: X509Certificate;
-  readonly facts: CertificateFacts;
+  readonly facts: CertificateDetails;
 }
 
 /** Go's limit for the search for chains. */
@@ -52,7 +52,7 @@ export function sentIssuers(certificate: X509Certificate, max: number): readonly
   return sent;
 }
 
-const linkOf = (certificate: X509Certificate): Link => ({ certificate, facts: certificateFacts(certificate) });
+const linkOf = (certificate: X509Certificate): Link => ({ certificate, facts: certificateDetails(certificate) });
 
 interface Search {
   readonly authorities: readonly X509Certificate[];
@@ -94,7 +94,7 @@ function isSound(chain: readonly Link[], usage: string): boolean {
       (i === chain.length - 1 || !brokenSignatures.has(facts.signatureAlgorithm)) &&
       (i === 0 || (facts.signsCertificates && (facts.isAuthority || facts.version < 3))) &&
       (facts.pathLength === undefined || i - 1 <= facts.pathLength) &&
-      below.every((link) => nameFault(facts, link.facts) === undefined)
+      below.every((link) => nameConstraintViolation(facts, link.facts) === undefined)
     );
   });
 }

@@ -1,8 +1,11 @@
 import { parseIp } from '../api/addresses.ts';
-import type { CertificateFacts, NameList } from './certificate-details.ts';
+import type { CertificateDetails, NameList } from './certificate-details.ts';
 
 /** Returns why an authority may not certify the names of a certificate below it, by RFC 5280, 4.2.1.10. */
-export function nameFault({ permitted, excluded }: CertificateFacts, { names }: CertificateFacts): string | undefined {
+export function nameConstraintViolation(
+  { permitted, excluded }: CertificateDetails,
+  { names }: CertificateDetails,
+): string | undefined {
   if (permitted === undefined && excluded === undefined) return undefined;
   const uriHosts = names.uris.map(uriHost);
   const badUri = names.uris.find((_, i) => uriHosts[i] === undefined);

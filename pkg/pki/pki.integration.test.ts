@@ -7,7 +7,7 @@ import path from 'node:path';
 import { expect, test } from '@jest/globals';
 import * as x509 from '@peculiar/x509';
 import { certificateUser } from '../base/certificate-user.ts';
-import { createAuthority, createCertificate, createSelfSigned, signRequest } from './certificates.ts';
+import { createCa, createCertificate, createSelfSigned, signRequest } from './certificates.ts';
 import type { KeyAlgorithm } from './keys.ts';
 import { createSigningRequest, parseSigningRequest, tryParseSigningRequest } from './signing-requests.ts';
 import type { KeyUsage } from './usages.ts';
@@ -24,7 +24,7 @@ const identity = {
 };
 
 test.each(algorithms)('a leaf verifies against its authority and names its user: %s', async (keyAlgorithm) => {
-  const authority = await createAuthority('kubernetes', lifetime.notBeforeMs, lifetime.notAfterMs, keyAlgorithm);
+  const authority = await createCa('kubernetes', lifetime.notBeforeMs, lifetime.notAfterMs, keyAlgorithm);
   const leaf = await createCertificate(authority, { ...identity, keyAlgorithm, usages: ['client auth'], ...lifetime });
   const cert = new X509Certificate(leaf.certPem);
   const issuer = new X509Certificate(authority.certPem);
@@ -74,14 +74,14 @@ test.each(algorithms)('a request is read as another library reads it, and signed
   expect(await theirs.verify()).toBe(true);
   expect(theirs.subjectName.getField('CN')).toEqual([identity.commonName]);
   expect(parseSigningRequest(csrPem)).toEqual({ ...identity, emailAddresses: [], uris: [] });
-  const authority = await createAuthority('kubernetes', lifetime.notBeforeMs, lifetime.notAfterMs);
+  const authority = await createCa('kubernetes', lifetime.notBeforeMs, lifetime.notAfterMs);
   const cert = new X509Certificate(signRequest(authority, csrPem, { usages: ['server auth'], ...lifetime }));
   expect(cert.verify(new X509Certificate(authority.certPem).publicKey)).toBe(true);
   expect([cert.checkHost('w1'), cert.checkIP('192.168.1.101')]).toEqual(['w1', '192.168.1.101']);
 });
 
 test('a certificate has exactly the usages that are granted', async () => {
-  const authority = await createAuthority('kubernetes', lifetime.notBeforeMs, lifetime.notAfterMs);
+  const authority = await createCa('kubernetes', lifetime.notBeforeMs, lifetime.notAfterMs);
   const { csrPem } = await createSigningRequest(identity);
   const signed = (usages: readonly KeyUsage[]): x509.X509Certificate =>
     new x509.X509Certificate(signRequest(authority, csrPem, { usages, ...lifetime }));

@@ -16,7 +16,7 @@ import {
   type Extension,
 } from './syntax.ts';
 import { usageExtensions } from './usages.ts';
-import { clientFault, connectVerified, noResumption } from './verify-peer.ts';
+import { clientCertificateError, connectVerified, noResumption } from './verify-peer.ts';
 
 interface Made {
   readonly name: Uint8Array;
@@ -69,7 +69,7 @@ async function verdicts(chain: readonly Made[], ca: string): Promise<readonly st
       .once('data', (data: Buffer) => {
         received += data.toString();
         // Twice, as a kubelet asks for each request.
-        socket.end(clientFault(socket, ca)?.message ?? clientFault(socket, ca)?.message ?? 'ok');
+        socket.end(clientCertificateError(socket, ca)?.message ?? clientCertificateError(socket, ca)?.message ?? 'ok');
       });
   });
   await once(server, 'listening');

@@ -74,7 +74,7 @@ function chainsOf(certificate: X509Certificate, ca: Bundle, usage: string): read
 }
 
 /** Returns why the bundle does not vouch for the certificate at this time; undefined when it does. */
-export function chainFault(
+export function chainError(
   certificate: X509Certificate | undefined,
   ca: Bundle,
   role: keyof typeof usages,
@@ -90,10 +90,10 @@ export function chainFault(
  * For a server with `requestCert`, without `rejectUnauthorized` and with `noResumption`: returns why the client is not
  * authenticated.
  */
-export function clientFault(socket: TLSSocket, ca: Bundle): Error | undefined {
+export function clientCertificateError(socket: TLSSocket, ca: Bundle): Error | undefined {
   const certificate = peerCertificate(socket);
   if (certificate === undefined) return new Error("tls: client didn't provide a certificate");
-  return chainFault(certificate, ca, 'client', Date.now());
+  return chainError(certificate, ca, 'client', Date.now());
 }
 
 /** A resumed session has lost the issuers that the client sent. */
@@ -116,7 +116,7 @@ export function connectVerified(options: ConnectionOptions, name = options.serve
   socket.prependListener('secure', () => {
     const certificate = peerCertificate(socket);
     const fault =
-      chainFault(certificate, ca, 'server', Date.now()) ??
+      chainError(certificate, ca, 'server', Date.now()) ??
       checkServerName(name ?? 'localhost', certificate as X509Certificate);
     if (fault === undefined) return;
     socket.removeAllListeners('secureConnect');

@@ -1,5 +1,5 @@
 import type { Clock } from '../base/clock.ts';
-import type { StepNotes } from '../base/step.ts';
+import type { StepRecorder } from '../base/step.ts';
 import { stepTimeMs } from '../base/step-scope.ts';
 
 /**
@@ -7,7 +7,7 @@ import { stepTimeMs } from '../base/step-scope.ts';
  * them.
  */
 export function noteRules(
-  { steps, clock }: { readonly steps?: StepNotes | undefined; readonly clock: Clock },
+  { steps, clock }: { readonly steps?: StepRecorder | undefined; readonly clock: Clock },
   process: string,
   heard: readonly number[],
   tookMs: number,

@@ -1,4 +1,4 @@
-import { everythingTwice } from '../base/testing/idempotence.ts';
+import { testIdempotence } from '../base/testing/idempotence.ts';
 import { Iptables, type RunProgram } from '../iptables/iptables.ts';
 import { mortalRun } from '../iptables/testing/mortal-run.ts';
 import { IptablesWriter } from './iptables/iptables-writer.ts';
@@ -29,14 +29,14 @@ const command = async (kernel: MemoryKernel, line: string): Promise<unknown> => 
 };
 
 describe.each(Object.entries(writers))('%s', (_, writerOf) => {
-  everythingTwice<Node>('the rules of Services', {
+  testIdempotence<Node>('the rules of Services', {
     world: () => ({ kernel: new MemoryKernel(), services: new Set([1, 2]), problem: undefined }),
     folder: () => '/nowhere',
     run: async (node, life) => {
       const rig = new ProxyRig();
       for (const index of node.services) rig.serve(index);
       rig.start('IPv4', writerOf(mortalRun(node.kernel.run, life)));
-      await rig.play(5);
+      await rig.advanceSeconds(5);
       node.problem = rig.problem;
       await rig.end();
     },

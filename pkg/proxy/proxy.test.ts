@@ -1,7 +1,7 @@
 import { instruments } from '../base/instruments.ts';
 import { endpointSlices, nodes, services } from '../client/resources.ts';
-import { HeardSignals } from '../client/testing/abort-listener-counter.ts';
-import { play } from '../client/testing/virtual-time.ts';
+import { AbortListenerCounter } from '../client/testing/abort-listener-counter.ts';
+import { advanceSeconds } from '../client/testing/virtual-time.ts';
 import type { Node } from '../generated/types/core-v1.ts';
 import { NftablesWriter } from './nftables/nftables-writer.ts';
 import { ProxyRig } from './testing/proxy-rig.ts';
@@ -10,10 +10,10 @@ import { ProxyRig } from './testing/proxy-rig.ts';
 const minute = 60;
 const hour = 60 * minute;
 
-let signals: HeardSignals;
+let signals: AbortListenerCounter;
 let rig: ProxyRig;
 beforeEach(() => {
-  signals = new HeardSignals();
+  signals = new AbortListenerCounter();
   rig = new ProxyRig();
 });
 afterEach(async () => {
@@ -25,7 +25,7 @@ test('100 services: all rules once an hour, one service when it changes, all of 
   rig.server.seed(nodes, { apiVersion: 'v1', kind: 'Node', metadata: { name: 'n' }, spec: {}, status: {} });
   for (let i = 0; i < 100; i++) rig.serve(i);
   rig.start('IPv4');
-  await play(rig.clock, 10);
+  await advanceSeconds(rig.clock, 10);
   const informed = ['services', 'endpointslices', 'nodes'].flatMap((kind) => [`list ${kind}`, `watch ${kind}`]);
   expect(rig.transport.takeCalls()).toEqual(Object.fromEntries(informed.map((call) => [call, 1])));
   const start = { 'iptables-nft-save': 1, 'iptables-nft-restore': 1 };
@@ -35,7 +35,7 @@ test('100 services: all rules once an hour, one service when it changes, all of 
   const listeners = signals.most;
 
   for (let second = 0; second < 10 * minute; second += 10) {
-    await play(rig.clock, 10);
+    await advanceSeconds(rig.clock, 10);
     const conditions = [{ type: 'Ready', status: 'True', lastHeartbeatTime: String(second) }];
     rig.server.change(nodes, 'n', (old) => ({ ...old, status: { conditions } }) as unknown as Node);
   }
@@ -44,55 +44,55 @@ test('100 services: all rules once an hour, one service when it changes, all of 
   expect([rig.computed, signals.most]).toEqual([100, listeners]);
 
   rig.addresses = ['192.168.1.101', '192.168.1.102'];
-  await play(rig.clock, 30);
+  await advanceSeconds(rig.clock, 30);
   expect([rig.computed, rig.kernel.writes.length]).toEqual([100, 1]);
   rig.kernel.takeCalls();
 
   rig.server.remove(services, 'a/s0');
-  await play(rig.clock, 10);
+  await advanceSeconds(rig.clock, 10);
   expect(rig.kernel.takeCalls()).toEqual({ 'iptables-nft-restore': 1 });
   expect(rig.kernel.writes[1]).toBeLessThan(all / 2);
 
   rig.kernel.chains.delete('nat KUBE-PROXY-CANARY');
-  await play(rig.clock, 90);
+  await advanceSeconds(rig.clock, 90);
   expect(rig.kernel.takeCalls()).toMatchObject(start);
   expect(rig.kernel.writes[2]).toBeGreaterThan(all * 0.9);
 
-  await play(rig.clock, hour - minute);
+  await advanceSeconds(rig.clock, hour - minute);
   expect(rig.kernel.writes.length).toBe(3);
-  await play(rig.clock, 2 * minute);
+  await advanceSeconds(rig.clock, 2 * minute);
   expect(rig.kernel.writes.length).toBe(4);
 });
 
 test('without an IPv6 Service the IPv6 proxy runs one program in ten minutes', async () => {
   rig.serve(0);
   rig.start('IPv6');
-  await play(rig.clock, 10 * minute);
+  await advanceSeconds(rig.clock, 10 * minute);
   expect(rig.kernel.takeCalls()).toEqual({ 'ip6tables-nft-save': 1 });
 });
 
 test('nftables: one transaction, and a check of the table every 30 s', async () => {
   for (let i = 0; i < 10; i++) rig.serve(i);
   rig.start('IPv4', new NftablesWriter(rig.kernel.run, 'IPv4'));
-  await play(rig.clock, 10 * minute);
+  await advanceSeconds(rig.clock, 10 * minute);
   expect(rig.kernel.takeCalls()).toEqual({ 'nft -f': 1, 'nft -t': 19 });
   rig.server.remove(services, 'a/s0');
-  await play(rig.clock, 10);
+  await advanceSeconds(rig.clock, 10);
   expect(rig.kernel.takeCalls()).toMatchObject({ 'nft -f': 1 });
 });
 
 test('minSyncPeriod is the time between writes: a change after a quiet time is written at once', async () => {
   for (let i = 0; i < 10; i++) rig.serve(i);
   rig.start('IPv4', undefined, { iptables: { minSyncPeriod: '10s' } });
-  await play(rig.clock, 20);
+  await advanceSeconds(rig.clock, 20);
   const writes = rig.kernel.writes.length;
   rig.server.remove(services, 'a/s0');
-  await play(rig.clock, 0.1);
+  await advanceSeconds(rig.clock, 0.1);
   expect(rig.kernel.writes).toHaveLength(writes + 1);
   rig.server.remove(services, 'a/s1');
-  await play(rig.clock, 9);
+  await advanceSeconds(rig.clock, 9);
   expect(rig.kernel.writes).toHaveLength(writes + 1);
-  await play(rig.clock, 1);
+  await advanceSeconds(rig.clock, 1);
   expect(rig.kernel.writes).toHaveLength(writes + 2);
 });
 
@@ -108,11 +108,11 @@ test('the time until a change is in the kernel: of new changes alone, and not of
       .map(({ value }) => value);
   for (let i = 0; i < 3; i++) rig.serve(i);
   rig.start('IPv4');
-  await play(rig.clock, 10);
+  await advanceSeconds(rig.clock, 10);
   const trigger = async (slice: string, at: string): Promise<void> => {
     const annotations = { 'endpoints.kubernetes.io/last-change-trigger-time': at };
     rig.server.change(endpointSlices, slice, (old) => ({ ...old, metadata: { ...old.metadata, annotations } }));
-    await play(rig.clock, 5);
+    await advanceSeconds(rig.clock, 5);
   };
   const before = await seen();
   await trigger('a/s0', 'yesterday');
@@ -123,6 +123,6 @@ test('the time until a change is in the kernel: of new changes alone, and not of
   expect(after).not.toEqual(before);
   rig.server.remove(services, 'a/s2');
   rig.server.remove(endpointSlices, 'a/s2');
-  await play(rig.clock, 5);
+  await advanceSeconds(rig.clock, 5);
   expect(await seen()).toEqual(after);
 });

@@ -1,9 +1,9 @@
 import type { Clock } from '../base/clock.ts';
 import { errorMessage } from '../base/errors.ts';
 import type { Runnable } from '../base/lifecycle.ts';
-import { Count, Histogram, published } from '../base/instruments.ts';
+import { Counter, Histogram, published } from '../base/instruments.ts';
 import type { Logger } from '../base/log.ts';
-import type { StepNotes } from '../base/step.ts';
+import type { StepRecorder } from '../base/step.ts';
 import { WorkQueue } from '../base/workqueue.ts';
 import type { Informer, InformerEvent } from '../client/informer.ts';
 import { ipFamily, type IpFamily } from '../api/addresses.ts';
@@ -35,7 +35,7 @@ export interface ProxyDependencies {
   readonly clock: Clock;
   readonly logger: Logger;
   /** Absent: pages do not show the steps of this proxy. */
-  readonly steps?: StepNotes;
+  readonly steps?: StepRecorder;
 }
 
 export interface ProxyOptions {
@@ -59,7 +59,7 @@ const syncTimes = published(
   new Histogram('kubeproxy_sync_proxy_rules_duration_seconds', 'Seconds that one synchronisation took.', ['ip_family']),
 );
 const ruleCounts = published(
-  new Count('kubeproxy_sync_proxy_rules_iptables_total', 'Rules by table.', ['table', 'ip_family'], 'gauge'),
+  new Counter('kubeproxy_sync_proxy_rules_iptables_total', 'Rules by table.', ['table', 'ip_family'], 'gauge'),
 );
 
 /** Whether the node's labels, pod ranges or addresses changed. Its other status changes every few seconds. */

@@ -2,7 +2,7 @@ import { runServices } from '../base/lifecycle.ts';
 import { keyOf } from '../client/resource.ts';
 import { namespaces, nodes, pods } from '../client/resources.ts';
 import type { Program } from '../client/testing/idempotence/memory-cluster.ts';
-import { programTwice } from '../client/testing/idempotence/component-idempotence.ts';
+import { testComponentIdempotence } from '../client/testing/idempotence/component-idempotence.ts';
 import { create, inOrder, mark, type Step } from '../client/testing/idempotence/steps.ts';
 import { buildScheduler } from './scheduler-parts.ts';
 
@@ -37,7 +37,7 @@ const kubelets: Step = ({ server }) => {
   }
 };
 
-programTwice('binding', scheduler, {
+testComponentIdempotence('binding', scheduler, {
   start: inOrder(create(namespaces, 'default'), node('one'), pod('a', '1'), pod('b', '1')),
   then: {
     'a third pod comes, which does not fit': pod('c', '1'),
@@ -48,7 +48,7 @@ programTwice('binding', scheduler, {
   keeps: { marks: mark(nodes, pods) },
 });
 
-programTwice('preemption', scheduler, {
+testComponentIdempotence('preemption', scheduler, {
   start: inOrder(
     create(namespaces, 'default'),
     node('one'),

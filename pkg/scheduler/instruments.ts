@@ -1,6 +1,6 @@
 import type { Clock } from '../base/clock.ts';
 import {
-  Count,
+  Counter,
   Histogram,
   exponentialBounds,
   published,
@@ -11,7 +11,7 @@ import {
 /** What dashboards and alerts ask of a scheduler. */
 const outcome = ['profile', 'result'];
 export const attempts = published(
-  new Count('scheduler_schedule_attempts_total', 'Attempts to place a pod, by their result.', outcome),
+  new Counter('scheduler_schedule_attempts_total', 'Attempts to place a pod, by their result.', outcome),
 );
 export const attemptTimes = published(
   new Histogram(
@@ -46,7 +46,7 @@ export const successAttempts = published(
   ),
 );
 export const incomingPods = published(
-  new Count('scheduler_queue_incoming_pods_total', 'Pods that entered a queue, by the event that brought them.', [
+  new Counter('scheduler_queue_incoming_pods_total', 'Pods that entered a queue, by the event that brought them.', [
     'queue',
     'event',
   ]),
@@ -104,7 +104,7 @@ class PendingPods implements Instrument {
 }
 export const pendingPods = published(new PendingPods());
 export const preemptionAttempts = published(
-  new Count('scheduler_preemption_attempts_total', 'Searches for pods that could make room.'),
+  new Counter('scheduler_preemption_attempts_total', 'Searches for pods that could make room.'),
 );
 export const victims = published(
   new Histogram(

@@ -1,13 +1,13 @@
 import { namespaces, nodes, pods } from '../client/resources.ts';
-import { HeardSignals } from '../client/testing/abort-listener-counter.ts';
+import { AbortListenerCounter } from '../client/testing/abort-listener-counter.ts';
 import type { Node, Pod } from '../generated/types/core-v1.ts';
 import { SchedulerRig } from './testing/scheduler-rig.ts';
 
 // Virtual hours pass in a second, but that takes longer on a busy machine.
-let signals: HeardSignals;
+let signals: AbortListenerCounter;
 let rig: SchedulerRig;
 beforeEach(() => {
-  signals = new HeardSignals();
+  signals = new AbortListenerCounter();
   rig = new SchedulerRig();
 });
 afterEach(async () => {

@@ -1,4 +1,4 @@
-import type { SchedulingOutcome, Step, StepNotes } from '../base/step.ts';
+import type { SchedulingOutcome, Step, StepRecorder } from '../base/step.ts';
 import { stepTimeMs } from '../base/step-scope.ts';
 import type { Clock } from '../base/clock.ts';
 import { keyOf } from '../client/resource.ts';
@@ -40,7 +40,7 @@ interface Decision {
 }
 
 /** Notes one cycle with all refusals of each node. A cycle itself stops at the first, so this asks the filters again. */
-export function noteDecision(notes: StepNotes, clock: Clock, decision: Decision): void {
+export function noteDecision(notes: StepRecorder, clock: Clock, decision: Decision): void {
   const { pod, snapshot, plugins, tookMs, explanation } = decision;
   const { message, scores } = explanation;
   const refusals: SchedulingOutcome['refusals'] = allRefusals(pod, snapshot, plugins, nodesMax);

@@ -110,7 +110,7 @@ export async function request(
   return answer.text;
 }
 
-export interface ProgramOptions {
+export interface CommandOptions {
   readonly flags: readonly string[];
   /** Upstream's program, which gets `theirFlags` too; undefined for ours, started as in its image. */
   readonly theirs: string | undefined;
@@ -121,7 +121,7 @@ export interface ProgramOptions {
 export function startProgram(
   { dir }: ApiRig,
   name: string,
-  { flags, theirs, theirFlags, logFile }: ProgramOptions,
+  { flags, theirs, theirFlags, logFile }: CommandOptions,
 ): ChildProcess {
   const [program = '', ...args] =
     theirs === undefined ? launch(bundle, name, flags) : [theirs, ...flags, ...theirFlags];

@@ -2,9 +2,9 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { shellWord } from '../../pkg/base/persistent-shell.ts';
+import { shellQuote } from '../../pkg/base/persistent-shell.ts';
 import { tools35 } from '../../cmd/etcd/test-tools.ts';
-import { bundledProgram } from '../../pkg/base/testing/bundled-binary.ts';
+import { bundledBinary } from '../../pkg/base/testing/bundled-binary.ts';
 import { blockOf } from './page-blocks.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'pages-'));
@@ -15,7 +15,7 @@ beforeAll(() => {
   const program = path.join(folder, 'coxswain');
   writeFileSync(
     program,
-    `#!/bin/sh\nexec ${[process.execPath, bundledProgram('coxswain')].map(shellWord).join(' ')} "$@"\n`,
+    `#!/bin/sh\nexec ${[process.execPath, bundledBinary('coxswain')].map(shellQuote).join(' ')} "$@"\n`,
   );
   chmodSync(program, 0o755);
 }, 60_000);
@@ -24,7 +24,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 /** Runs commands where the ports and folders that pages name are free: with a network and a /var/lib of their own. */
 function runAlone(commands: string): string {
   const script = `ip link set lo up; mount -t tmpfs t /var/lib; mkdir /var/lib/here; cd /var/lib/here
-export PATH=${shellWord(folder)}:${shellWord(path.dirname(tools35.etcdctl))}:$PATH
+export PATH=${shellQuote(folder)}:${shellQuote(path.dirname(tools35.etcdctl))}:$PATH
 ${commands}`;
   const flags = ['-m', '-n', '-p', '-f', '--kill-child', '--mount-proc', 'bash', '-euo', 'pipefail', '-c', script];
   const { status, stdout, stderr } = spawnSync('unshare', flags, { encoding: 'utf8', timeout: 100_000 });

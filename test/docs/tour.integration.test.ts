@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { shellWord } from '../../pkg/base/persistent-shell.ts';
+import { shellQuote } from '../../pkg/base/persistent-shell.ts';
 import { blockOf, repository } from './page-blocks.ts';
 
 const page = 'docs/development/tour.md';
@@ -14,7 +14,7 @@ asRoot(
 ${blockOf(page, 'node --inspect').replace(/ &$/gm, ' 2>> .cache/tour/log &')}
 until grep -q 'bootstrap objects written' .cache/tour/log; do sleep 0.2; done
 ${request}
-npx tsx test/docs/stop-in-create.ts ${shellWord(request)}
+npx tsx test/docs/stop-in-create.ts ${shellQuote(request)}
 kill %1 %2
 wait %1 %2
 echo ended`;

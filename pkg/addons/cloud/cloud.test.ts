@@ -7,7 +7,7 @@ import { InformerSet } from '../../client/informer-set.ts';
 import { configMaps, events, nodes, services } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
 import { MemoryTransport } from '../../client/testing/memory-transport.ts';
-import { play } from '../../client/testing/virtual-time.ts';
+import { advanceSeconds } from '../../client/testing/virtual-time.ts';
 import type { Node, Service } from '../../generated/types/core-v1.ts';
 import type { CloudContext } from './contracts.ts';
 import { AddressAnnouncer, addressesAnnotation } from './local/address-announcer.ts';
@@ -129,7 +129,7 @@ test('a Service loses the addresses that its load balancer no longer has', async
   server.seed(services, { ...balancer('web'), status: { loadBalancer: { ingress: [{ ip: '192.0.2.1' }] } } });
   const stop = new AbortController();
   const done = runServices([context.informers, controller], stop.signal);
-  await play(clock, 5);
+  await advanceSeconds(clock, 5);
   expect(server.get(services, 'default/web')?.status?.loadBalancer).toEqual({});
   stop.abort();
   await done;
@@ -157,40 +157,40 @@ test('a Service gets an address, which moves when its machine no longer answers,
   server.seed(services, balancer('other', { loadBalancerClass: 'example.org/metal' }));
   const stop = new AbortController();
   const done = runServices([context.informers, ...running], stop.signal);
-  await play(clock, 5);
+  await advanceSeconds(clock, 5);
   // Without a pool, Services without a class wait for another program.
   expect(addressOf(server, 'web')).toBeUndefined();
   expect(asked).toEqual([]);
 
   const metadata = { name: poolName, namespace: 'kube-system' };
   server.seed(configMaps, { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { addresses: '10.0.0.200' } });
-  await play(clock, 1);
+  await advanceSeconds(clock, 1);
   expect([addressOf(server, 'web'), addressOf(server, 'other')]).toEqual(['10.0.0.200', undefined]);
   expect(announcers(server)).toEqual({ w1: '10.0.0.200' });
   transport.takeCalls();
   asked.length = 0;
-  await play(clock, 60);
+  await advanceSeconds(clock, 60);
   expect(new Set(asked)).toEqual(new Set(['10.0.0.1:10256']));
   expect(Object.keys(transport.takeCalls()).filter((call) => !call.startsWith('watch'))).toEqual([]);
 
   down.add('10.0.0.1');
-  await play(clock, 7);
+  await advanceSeconds(clock, 7);
   expect(announcers(server)).toEqual({ w2: '10.0.0.200' });
 
   server.seed(services, balancer('late'));
-  await play(clock, 1);
+  await advanceSeconds(clock, 1);
   expect(addressOf(server, 'late')).toBeUndefined();
   expect(server.all(events).map(({ message }) => message)).toContain(
     'Error syncing load balancer: failed to ensure load balancer: all addresses of the pool are taken',
   );
   server.change(services, 'default/web', (old) => ({ ...old, spec: { ...old.spec, type: 'ClusterIP' as const } }));
-  await play(clock, 5);
+  await advanceSeconds(clock, 5);
   expect(server.get(services, 'default/web')?.metadata.finalizers ?? []).toEqual([]);
   expect([addressOf(server, 'web'), addressOf(server, 'late')]).toEqual([undefined, '10.0.0.200']);
 
   // Another program can take over, and nothing keeps the Service from being deleted.
   server.remove(configMaps, `kube-system/${poolName}`);
-  await play(clock, 5);
+  await advanceSeconds(clock, 5);
   expect(addressOf(server, 'late')).toBeUndefined();
   expect(server.get(services, 'default/late')?.metadata.finalizers ?? []).toEqual([]);
   expect(announcers(server)).toEqual({});
@@ -207,7 +207,7 @@ test('a Service gets a finalizer and a status, and no annotation that its manife
   provider.follow(context.informers.informer(configMaps, { namespace: 'kube-system' }));
   const stop = new AbortController();
   const done = runServices([context.informers, new ServiceController(context, provider)], stop.signal);
-  await play(clock, 30);
+  await advanceSeconds(clock, 30);
   expect(addressOf(server, 'web')).toBe('10.0.0.200');
   expect(server.get(services, 'default/web')?.metadata.annotations).toBeUndefined();
   stop.abort(new Error('test over'));
@@ -228,7 +228,7 @@ test('a restart keeps the addresses: nothing is released before the pool has bee
   provider.follow(context.informers.informer(configMaps, { namespace: 'kube-system' }));
   const stop = new AbortController();
   const done = runServices([context.informers, new ServiceController(context, provider)], stop.signal);
-  await play(clock, 30);
+  await advanceSeconds(clock, 30);
   expect(addressOf(server, 'web')).toBe('10.0.0.200');
   expect(Object.keys(transport.takeCalls()).filter((call) => call.startsWith('patch'))).toEqual([]);
   stop.abort(new Error('test over'));
@@ -247,7 +247,7 @@ test('with externalTrafficPolicy Local, the machine is one whose own health port
   server.seed(services, { ...balancer('web', spec), status: { loadBalancer: { ingress: [{ ip: '10.0.0.200' }] } } });
   const stop = new AbortController();
   const done = runServices([context.informers, running], stop.signal);
-  await play(clock, 1);
+  await advanceSeconds(clock, 1);
   expect(announcers(server)).toEqual({ w2: '10.0.0.200' });
   stop.abort(new Error('test over'));
   await done;
@@ -263,7 +263,7 @@ test("a waiting node gets the provider's facts, and a node without a machine is 
     Promise.resolve(name === 'gone' ? undefined : { providerId: `test://${name}`, zone: 'a' });
   const stop = new AbortController();
   const done = runServices([context.informers, new NodeController(context, { find })], stop.signal);
-  await play(clock, 1);
+  await advanceSeconds(clock, 1);
   expect(
     server
       .all(nodes)
@@ -289,7 +289,7 @@ test('each pod range has one route in the network of the provider', async () => 
   });
   server.seed(nodes, node('w1', '10.0.0.1', { podCIDRs: ['172.16.1.0/24'] }));
   const done = runServices([context.informers, controller], stop.signal);
-  await play(clock, 1);
+  await advanceSeconds(clock, 1);
   expect(routes).toMatchObject([{ nodeName: 'w1', destination: '172.16.1.0/24' }]);
   const conditions = server.get(nodes, 'w1')?.status.conditions;
   expect(conditions).toContainEqual(expect.objectContaining({ type: 'NetworkUnavailable', status: 'False' }));

@@ -9,7 +9,7 @@ import { EventRecorder } from '../../client/event-recorder.ts';
 import { endpointSlices, ingressClasses, ingresses, services } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
 import { MemoryTransport } from '../../client/testing/memory-transport.ts';
-import { play } from '../../client/testing/virtual-time.ts';
+import { advanceSeconds } from '../../client/testing/virtual-time.ts';
 import { ClusterState } from './cluster/cluster-state.ts';
 import { Proxy } from './haproxy/proxy.ts';
 import { IngressController } from './ingress-controller.ts';
@@ -66,7 +66,7 @@ test('an hour: one reload for what came together, a status once, and nothing whi
   );
   const stop = new AbortController();
   const done = Promise.all([state.run(stop.signal), controller.run(stop.signal)]);
-  await play(clock, 5);
+  await advanceSeconds(clock, 5);
   expect(running.reloads).toBe(1);
 
   for (const name of ['a', 'b', 'c'])
@@ -85,7 +85,7 @@ test('an hour: one reload for what came together, a status once, and nothing whi
       },
       status: {},
     } as never);
-  await play(clock, 5);
+  await advanceSeconds(clock, 5);
   expect(running.reloads).toBe(2);
   expect(server.all(ingresses).map(({ status }) => status.loadBalancer?.ingress)).toEqual(
     Array.from({ length: 3 }, () => [{ ip: '10.96.0.9' }]),
@@ -93,7 +93,7 @@ test('an hour: one reload for what came together, a status once, and nothing whi
 
   transport.takeCalls();
   server.change(endpointSlices, 'shop/unused', (old) => ({ ...old, endpoints: [] }));
-  await play(clock, 3600);
+  await advanceSeconds(clock, 3600);
   const calls = Object.keys(transport.takeCalls()).filter((name) => !name.startsWith('watch '));
   expect({ calls, reloads: running.reloads, commands: running.commands }).toEqual({
     calls: [],
@@ -102,7 +102,7 @@ test('an hour: one reload for what came together, a status once, and nothing whi
   });
 
   server.change(endpointSlices, 'shop/web', (old) => ({ ...old, ...slice('web', '10.0.0.2') }));
-  await play(clock, 1);
+  await advanceSeconds(clock, 1);
   expect(running.commands[0]).toMatch(/^set server shop_web_80_\w+\/s2 addr 10\.0\.0\.2 port 80$/);
   expect(running.reloads).toBe(2);
   stop.abort(new Error('done'));

@@ -7,7 +7,7 @@ import type { ClientConfig } from '../../client/kubeconfig.ts';
 import { nodes, pods } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
 import { MemoryTransport } from '../../client/testing/memory-transport.ts';
-import { play } from '../../client/testing/virtual-time.ts';
+import { advanceSeconds } from '../../client/testing/virtual-time.ts';
 import type { Node, Pod } from '../../generated/types/core-v1.ts';
 import { kubeletReader, kubeletUrl } from './kubelet-reader.ts';
 import { answerMetrics } from './metrics-api.ts';
@@ -207,7 +207,7 @@ describe('the metrics API', () => {
   afterEach(() => rig.end());
 
   it('knows the use of nodes and pods two seconds after the first sample', async () => {
-    await play(clock, 3);
+    await advanceSeconds(clock, 3);
     expect(rig.get('/apis/metrics.k8s.io/v1beta1/nodes/w1').body).toMatchObject({
       kind: 'NodeMetrics',
       metadata: { name: 'w1' },
@@ -228,40 +228,40 @@ describe('the metrics API', () => {
   });
 
   it('asks each kubelet every 15 seconds, also one that is away', async () => {
-    await play(clock, 3);
+    await advanceSeconds(clock, 3);
     rig.away.add('w2');
     rig.asked.length = 0;
-    await play(clock, 60);
+    await advanceSeconds(clock, 60);
     expect(rig.asked.filter((name) => name === 'w1')).toHaveLength(4);
     expect(rig.asked.filter((name) => name === 'w2')).toHaveLength(4);
     expect(rig.scraper.health()).toBeUndefined();
     rig.away.add('w1');
-    await play(clock, 60);
+    await advanceSeconds(clock, 60);
     expect(rig.scraper.health()).toBe('no kubelet has answered for three intervals');
   });
 
   it('says nothing about a node that has not answered twice, until it does again', async () => {
     const known = (): unknown => (rig.get('/apis/metrics.k8s.io/v1beta1/nodes').body['items'] as unknown[]).length;
-    await play(clock, 3);
+    await advanceSeconds(clock, 3);
     rig.away.add('w2');
-    await play(clock, 16);
+    await advanceSeconds(clock, 16);
     expect(known()).toBe(2);
-    await play(clock, 15);
+    await advanceSeconds(clock, 15);
     expect(known()).toBe(1);
     rig.away.clear();
-    await play(clock, 18);
+    await advanceSeconds(clock, 18);
     expect(known()).toBe(2);
   });
 
   it('forgets a node that is deleted', async () => {
-    await play(clock, 3);
+    await advanceSeconds(clock, 3);
     rig.api.remove(nodes, 'w2');
-    await play(clock, 1);
+    await advanceSeconds(clock, 1);
     expect(rig.get('/apis/metrics.k8s.io/v1beta1/nodes').body['items']).toHaveLength(1);
   });
 
   it('answers discovery, tables, and what is not there', async () => {
-    await play(clock, 3);
+    await advanceSeconds(clock, 3);
     expect(rig.get('/apis/metrics.k8s.io/v1beta1').body).toMatchObject({ kind: 'APIResourceList' });
     expect(rig.get('/apis/metrics.k8s.io/v1beta1/namespaces/shop/pods/gone').body['message']).toBe(
       'podmetrics.metrics.k8s.io "shop/gone" not found',

@@ -2,7 +2,7 @@ import { VirtualClock } from '../../base/clock.ts';
 import { runServices } from '../../base/lifecycle.ts';
 import { silentLogger } from '../../base/log.ts';
 import { aborted } from '../../base/signals.ts';
-import { play } from '../../client/testing/virtual-time.ts';
+import { advanceSeconds } from '../../client/testing/virtual-time.ts';
 import type { RunProgram } from '../../iptables/iptables.ts';
 import { burstBytes, BurstLimiter } from './burst-limiter.ts';
 import { parseResult, type Attachments, type PodAttachment } from './policy/cni-results.ts';
@@ -64,7 +64,7 @@ test('changes each burst once, tries again after a failure, and runs nothing for
   const change = async (...rows: readonly PodAttachment[]): Promise<readonly string[]> => {
     attached = rows;
     notify();
-    await play(clock, 0.1);
+    await advanceSeconds(clock, 0.1);
     return commands.splice(0);
   };
   expect(await change(result('a', {}))).toEqual([]);
@@ -76,9 +76,9 @@ test('changes each burst once, tries again after a failure, and runs nothing for
   answer = { code: 1, stdout: '', stderr: 'RTNETLINK answers: Device or resource busy\nCommand failed -:1\n' };
   expect((await change(result('c', { IngressRate: 10_000_000 }))).length).toBeGreaterThan(1);
   answer = { code: 1, stdout: '', stderr: 'Cannot find device "vethc"\nCommand failed -:1\n' };
-  await play(clock, 10);
+  await advanceSeconds(clock, 10);
   commands.splice(0);
-  await play(clock, 600);
+  await advanceSeconds(clock, 600);
   expect(commands).toEqual([]);
   stop.abort(new Error('test over'));
   await running;

@@ -5,13 +5,13 @@ import { VirtualClock } from '../../base/clock.ts';
 import { runServices } from '../../base/lifecycle.ts';
 import { silentLogger } from '../../base/log.ts';
 import { SeededRandom } from '../../base/random.ts';
-import { everythingTwice } from '../../base/testing/idempotence.ts';
-import type { Life } from '../../base/testing/faulty-run.ts';
+import { testIdempotence } from '../../base/testing/idempotence.ts';
+import type { FaultyRun } from '../../base/testing/faulty-run.ts';
 import { Informer } from '../../client/informer.ts';
 import { nodes } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
 import { MemoryTransport } from '../../client/testing/memory-transport.ts';
-import { play } from '../../client/testing/virtual-time.ts';
+import { advanceSeconds } from '../../client/testing/virtual-time.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 import { Iptables } from '../../iptables/iptables.ts';
 import { mortalRun } from '../../iptables/testing/mortal-run.ts';
@@ -32,7 +32,7 @@ const machine = (index: number, annotations = {}): Node => ({
   status: { addresses: [{ type: 'InternalIP', address: `192.168.1.10${index}` }] },
 });
 
-async function run(world: World, life: Life, hasPolicies: boolean): Promise<void> {
+async function run(world: World, life: FaultyRun, hasPolicies: boolean): Promise<void> {
   const clock = new VirtualClock(Date.parse('2026-11-20T14:00:00Z'));
   const deps = { clock, random: new SeededRandom(3), logger: silentLogger };
   const server = new FakeApiServer(deps);
@@ -61,7 +61,7 @@ async function run(world: World, life: Life, hasPolicies: boolean): Promise<void
   );
   const stop = new AbortController();
   const running = runServices([informer, network], stop.signal);
-  await play(clock, 5);
+  await advanceSeconds(clock, 5);
   world.problem = network.problem;
   stop.abort(new Error('test over'));
   await running;
@@ -81,7 +81,7 @@ function outcome({ folder, kernel, problem }: World): unknown {
 }
 
 describe.each([false, true])('with policies: %s', (hasPolicies) => {
-  everythingTwice<World>('the network of pods', {
+  testIdempotence<World>('the network of pods', {
     world: () => ({ folder: mkdtempSync(path.join(tmpdir(), 'network-')), kernel: new Kernel(), problem: undefined }),
     folder: ({ folder }) => folder,
     run: async (world, life) => run(world, life, hasPolicies),

@@ -8,9 +8,9 @@ import { SeededRandom } from '../../base/random.ts';
 import { Informer } from '../../client/informer.ts';
 import { nodes } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
-import { HeardSignals } from '../../client/testing/abort-listener-counter.ts';
+import { AbortListenerCounter } from '../../client/testing/abort-listener-counter.ts';
 import { MemoryTransport } from '../../client/testing/memory-transport.ts';
-import { play } from '../../client/testing/virtual-time.ts';
+import { advanceSeconds } from '../../client/testing/virtual-time.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 import { Iptables, type RunProgram } from '../../iptables/iptables.ts';
 import { cniConfigName } from './cni-config.ts';
@@ -20,10 +20,10 @@ import { Kernel } from './testing/kernel.ts';
 // Virtual hours pass in a second, but that takes longer on a busy machine.
 const minute = 60;
 
-let signals: HeardSignals;
+let signals: AbortListenerCounter;
 let folder: string;
 beforeEach(async () => {
-  signals = new HeardSignals();
+  signals = new AbortListenerCounter();
   folder = await mkdtemp(path.join(tmpdir(), 'cni-'));
 });
 afterEach(async () => {
@@ -67,7 +67,7 @@ test('a route that the kernel refuses does not keep the node from having pods', 
   const stop = new AbortController();
   for (const index of [1, 2]) server.seed(nodes, node(index));
   const running = runServices([informer, network], stop.signal);
-  await play(clock, 10);
+  await advanceSeconds(clock, 10);
   expect(network.problem).toBe('ip rejected a route: Nexthop has invalid gateway.');
   expect((await lstat(path.join(folder, cniConfigName))).isFile()).toBe(true);
   expect(server.get(nodes, 'w1')?.status.conditions).toMatchObject([{ type: 'NetworkUnavailable', status: 'False' }]);
@@ -106,7 +106,7 @@ test('writes nothing in ten minutes without changes; detects a new node and remo
   for (const index of [1, 2, 3]) server.seed(nodes, node(index));
   const running = runServices([informer, network], stop.signal);
 
-  await play(clock, 10);
+  await advanceSeconds(clock, 10);
   expect(network.problem).toBeUndefined();
   expect(transport.takeCalls()).toEqual({ 'list nodes': 1, 'watch nodes': 1, 'patch nodes/status': 1 });
   const written = { 'iptables-nft-restore': 1, 'iptables-nft -A': 2 };
@@ -125,7 +125,7 @@ test('writes nothing in ten minutes without changes; detects a new node and remo
   const listeners = signals.most;
 
   for (let second = 10; second <= 10 * minute; second += 10) {
-    await play(clock, 10);
+    await advanceSeconds(clock, 10);
     for (const name of ['w1', 'w2', 'w3']) server.change(nodes, name, (old) => withHeartbeat(old, second));
   }
   const { 'watch nodes': _, ...calls } = transport.takeCalls();
@@ -138,24 +138,24 @@ test('writes nothing in ten minutes without changes; detects a new node and remo
   // How a node is reached is remembered; one without a route is asked for again, alone.
   kernel.unreachable.add('192.168.1.104');
   for (const index of [4, 5]) server.seed(nodes, node(index));
-  await play(clock, 1);
+  await advanceSeconds(clock, 1);
   expect(kernel.routes.get('172.16.5.0/24')).toBe('192.168.1.105');
   kernel.unreachable.clear();
   kernel.takeCalls();
-  await play(clock, 60);
+  await advanceSeconds(clock, 60);
   expect(kernel.takeCalls()).toMatchObject({ 'ip -o -force -batch': 1 });
   kernel.tables.flush('nat', 'COXSWAIN-POSTROUTING');
   kernel.tables.flush('filter');
   kernel.takeCalls();
-  await play(clock, 150);
+  await advanceSeconds(clock, 150);
   expect(kernel.rules.length).toBe(5);
   expect(kernel.takeCalls()).toMatchObject({ 'iptables-nft-restore': 1, 'iptables-nft -A': 1 });
 
   hasPolicies = true;
-  await play(clock, 30);
+  await advanceSeconds(clock, 30);
   expect(await readlink(path.join(folder, cniConfigName))).toBe(path.join(folder, 'boot', cniConfigName));
   hasPolicies = false;
-  await play(clock, 30);
+  await advanceSeconds(clock, 30);
   expect((await lstat(path.join(folder, cniConfigName))).isFile()).toBe(true);
   stop.abort(new Error('test over'));
   await running;

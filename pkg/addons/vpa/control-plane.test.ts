@@ -7,7 +7,7 @@ import { HealthServer } from '../../base/health-server.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { runServices } from '../../base/lifecycle.ts';
 import { silentLogger } from '../../base/log.ts';
-import { createAuthority, createCertificate } from '../../pki/certificates.ts';
+import { createCa, createCertificate } from '../../pki/certificates.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { freePort } from '../../base/testing/free-ports.ts';
 import type { ApiClient } from '../../client/api-client.ts';
@@ -107,7 +107,7 @@ beforeAll(async () => {
   const { cert: _cert, key: _key, ...anonymous } = config;
   client = connectClient({ ...anonymous, token: { kind: 'inline', text: status.token } }, deps);
   const life = { notBeforeMs: clock.nowMs() - 60_000, notAfterMs: clock.nowMs() + 3_600_000 };
-  const authority = await createAuthority('webhook', life.notBeforeMs, life.notAfterMs);
+  const authority = await createCa('webhook', life.notBeforeMs, life.notAfterMs);
   const { certPem, keyPem } = await createCertificate(authority, {
     commonName: 'localhost',
     dnsNames: ['localhost'],

@@ -153,8 +153,8 @@ export function behaviorOf(group: string, version: string, kind: string): KindBe
 }
 
 /** What an API server needs: `behaviorOf`, and Secrets whose certificates are compared with their keys. */
-export function behaviorsWith(keyPairFaults: KeyPairCheck): typeof behaviorOf {
-  const checked = secretWith(keyPairFaults);
+export function behaviorsWith(keyPairErrors: KeyPairCheck): typeof behaviorOf {
+  const checked = secretWith(keyPairErrors);
   return (group, version, kind) => {
     const behavior = behaviorOf(group, version, kind);
     return behavior === secret ? checked : behavior;

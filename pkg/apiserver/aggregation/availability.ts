@@ -1,5 +1,5 @@
 import { at } from '../../api/behavior.ts';
-import { Count, published } from '../../base/instruments.ts';
+import { Counter, published } from '../../base/instruments.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { readToEnd } from '../outgoing/whole-body.ts';
@@ -18,10 +18,10 @@ const passed: Availability = { status: 'True', reason: 'Passed', message: 'all c
 export const aggregatorUser = { name: 'system:kube-aggregator', uid: '', groups: ['system:masters'], extra: {} };
 
 const unavailable = published(
-  new Count('aggregator_unavailable_apiservice', 'Whether an APIService is unavailable.', ['name'], 'gauge'),
+  new Counter('aggregator_unavailable_apiservice', 'Whether an APIService is unavailable.', ['name'], 'gauge'),
 );
 const unavailableTotal = published(
-  new Count('aggregator_unavailable_apiservice_total', 'Checks by which an APIService was unavailable.', [
+  new Counter('aggregator_unavailable_apiservice_total', 'Checks by which an APIService was unavailable.', [
     'name',
     'reason',
   ]),

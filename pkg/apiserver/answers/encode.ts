@@ -21,7 +21,7 @@ import { metaText } from '../contracts/object-meta.ts';
 import type { ServedResource } from '../resources/served-resource.ts';
 import type { Clock } from '../../base/clock.ts';
 import { must } from '../../base/assert.ts';
-import type { Answer, Exchange, ListAnswer } from './exchange.ts';
+import type { Answer, Exchange, ListResponse } from './exchange.ts';
 import { warningLines } from './warning-lines.ts';
 import { inSlices, isHeavy, pause } from './slices.ts';
 
@@ -97,7 +97,7 @@ async function encodeOne(
 async function encodeList(
   exchange: Exchange,
   clock: Clock,
-  list: ListAnswer,
+  list: ListResponse,
   served: ServedResource,
   representation: Representation,
 ): Promise<void> {
@@ -115,7 +115,7 @@ async function encodeList(
   );
 }
 
-function inRowOrder(list: ListAnswer, { behavior: { compareRows } }: ServedResource): ListAnswer {
+function inRowOrder(list: ListResponse, { behavior: { compareRows } }: ServedResource): ListResponse {
   return compareRows === undefined
     ? list
     : { ...list, items: [...list.items].sort((a, b) => compareRows(a.object, b.object)) };
@@ -125,7 +125,7 @@ function inRowOrder(list: ListAnswer, { behavior: { compareRows } }: ServedResou
 async function slicesOf(
   exchange: Exchange,
   clock: Clock,
-  list: ListAnswer,
+  list: ListResponse,
   served: ServedResource,
   { transform, format, pretty }: Representation,
 ): Promise<Iterable<Buffer>> {
@@ -151,7 +151,7 @@ async function slicesOf(
 function shapeOf(
   exchange: Exchange,
   clock: Clock,
-  list: ListAnswer,
+  list: ListResponse,
   served: ServedResource,
   transform: Representation['transform'],
 ): ListParts {

@@ -76,7 +76,7 @@ export type Answer =
     }
   | {
       readonly kind: 'list';
-      readonly list: ListAnswer;
+      readonly list: ListResponse;
       readonly served: ServedResource;
       readonly representation: Representation;
     }
@@ -91,7 +91,7 @@ export type Answer =
   /** The verb wrote the response itself: watch, log, exec. */
   | { readonly kind: 'done' };
 
-export interface ListAnswer {
+export interface ListResponse {
   readonly items: readonly Stored[];
   readonly revision: string;
   readonly continueToken?: string;

@@ -2,7 +2,7 @@ import { decodeEnvelope, encodeObject } from '../../api/codec/codec.ts';
 import { listSlices } from '../../api/codec/frames.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
-import type { ListAnswer } from './exchange.ts';
+import type { ListResponse } from './exchange.ts';
 import { isServedAsStored, toServed } from '../resources/conversion.ts';
 import type { ServedResource } from '../resources/served-resource.ts';
 import type { Stored } from '../storage/storage.ts';
@@ -11,7 +11,7 @@ import type { Stored } from '../storage/storage.ts';
  * Returns the ListMeta. Lists of custom kinds have an empty `continue` on their last page, as upstream; objects that
  * are not stored have no version.
  */
-export function listMetadata(list: ListAnswer, served?: ServedResource): JsonObject {
+export function listMetadata(list: ListResponse, served?: ServedResource): JsonObject {
   return {
     ...(served?.custom !== undefined && list.continueToken === undefined ? { continue: '' } : {}),
     ...(list.revision === '' ? {} : { resourceVersion: list.revision }),
@@ -53,7 +53,7 @@ export const sliceBytesMax = 64 * 1024;
 /**
  * Encodes a list as JSON, in slices. The stored texts of the objects are copied; nothing is parsed or encoded again.
  */
-export function* jsonListSlices(served: ServedResource, list: ListAnswer): Generator<Buffer> {
+export function* jsonListSlices(served: ServedResource, list: ListResponse): Generator<Buffer> {
   const prefix = storedPrefix(served);
   const open = Buffer.from('{');
   const between = Buffer.from(',{');
@@ -116,14 +116,14 @@ export function yieldToEventLoop(): Promise<void> {
 const encodeBatch = 100;
 
 /** Encodes all items that have not been encoded yet, in batches. */
-export async function encodeEnvelopes(served: ServedResource, list: ListAnswer): Promise<void> {
+export async function encodeEnvelopes(served: ServedResource, list: ListResponse): Promise<void> {
   for (const [index, stored] of list.items.entries()) {
     encodedOf(served, stored);
     if (index % encodeBatch === encodeBatch - 1) await yieldToEventLoop();
   }
 }
 
-export function protobufListSlices(served: ServedResource, list: ListAnswer): Generator<Buffer> {
+export function protobufListSlices(served: ServedResource, list: ListResponse): Generator<Buffer> {
   return listSlices(
     served.apiVersion,
     `${served.kind}List`,

@@ -1,6 +1,6 @@
 import type { JsonObject } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
-import type { ListAnswer } from './exchange.ts';
+import type { ListResponse } from './exchange.ts';
 import { ResourceTable, type ServedResource } from '../resources/served-resource.ts';
 import { behaviorOf } from '../../api/kinds/behaviors.ts';
 import { must } from '../../base/assert.ts';
@@ -60,7 +60,7 @@ describe.each(kinds)('a list of %s equals its encoding in one piece', (_name, re
     { length: 201 },
     (_, n) => new StoredObject({ namespace: 'a', name: `n${n}` }, object, n + 1),
   );
-  const list: ListAnswer = { items, revision: '300' };
+  const list: ListResponse = { items, revision: '300' };
   const made = items.filter((stored, n) => n % 2 === 0 && stored.json.length > 0);
   const options = { version: 'v1', nowMs: 0 } as const;
 

@@ -1,7 +1,7 @@
 import { jsonText } from '../../base/json-text.ts';
 import { encodeMessage } from '../../api/codec/codec.ts';
 import { listSlices } from '../../api/codec/frames.ts';
-import type { ListAnswer } from './exchange.ts';
+import type { ListResponse } from './exchange.ts';
 import { toServed } from '../resources/conversion.ts';
 import type { ServedResource } from '../resources/served-resource.ts';
 import type { Stored } from '../storage/storage.ts';
@@ -12,7 +12,7 @@ import { columnDefinitions, partialMetadata, tableRows, type TableOptions } from
 /** Objects whose rows are made and encoded per slice; the event loop runs between slices. */
 const batchSize = 100;
 
-function* batches(list: ListAnswer): Generator<readonly Stored[]> {
+function* batches(list: ListResponse): Generator<readonly Stored[]> {
   for (let start = 0; start < list.items.length; start += batchSize) yield list.items.slice(start, start + batchSize);
 }
 
@@ -23,7 +23,7 @@ type JsonParts = readonly (string | Buffer)[];
 function* slices(
   head: string,
   tail: string,
-  list: ListAnswer,
+  list: ListResponse,
   piecesOf: (stored: Stored) => JsonParts,
 ): Generator<Buffer> {
   let before = head;
@@ -46,7 +46,7 @@ function* slices(
   yield Buffer.from(list.items.length === 0 ? `${head}${tail}` : tail);
 }
 
-export function tableSlices(served: ServedResource, list: ListAnswer, options: TableOptions): Generator<Buffer> {
+export function tableSlices(served: ServedResource, list: ListResponse, options: TableOptions): Generator<Buffer> {
   const head = jsonText({
     kind: 'Table',
     apiVersion: `meta.k8s.io/${options.version}`,
@@ -66,7 +66,11 @@ export function tableSlices(served: ServedResource, list: ListAnswer, options: T
 /**
  * Encodes a list of PartialObjectMetadata as JSON. Upstream writes null for an empty one, where other lists have [].
  */
-export function metadataSlices(served: ServedResource, list: ListAnswer, version: 'v1' | 'v1beta1'): Generator<Buffer> {
+export function metadataSlices(
+  served: ServedResource,
+  list: ListResponse,
+  version: 'v1' | 'v1beta1',
+): Generator<Buffer> {
   const head = JSON.stringify({
     kind: 'PartialObjectMetadataList',
     apiVersion: `meta.k8s.io/${version}`,
@@ -94,7 +98,7 @@ const metadataType = 'io.k8s.apimachinery.pkg.apis.meta.v1.PartialObjectMetadata
  * Encodes the same list as protobuf. Its first bytes contain the total length, so all items are encoded before the
  * first slice, in batches.
  */
-export async function protobufMetadataSlices(list: ListAnswer, version: 'v1' | 'v1beta1'): Promise<Iterable<Buffer>> {
+export async function protobufMetadataSlices(list: ListResponse, version: 'v1' | 'v1beta1'): Promise<Iterable<Buffer>> {
   const items: Buffer[] = [];
   for (const objects of batches(list)) {
     for (const { object } of objects) items.push(encodeMessage(metadataType, partialMetadata(object, version)));

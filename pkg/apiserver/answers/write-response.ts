@@ -59,7 +59,7 @@ export async function writeBody(response: HttpResponse, answer: BodyAnswer): Pro
     return;
   }
   response.bodyBytes = body.length;
-  if (response.endInPieces !== undefined) response.endInPieces(body);
+  if (response.endInChunks !== undefined) response.endInChunks(body);
   else response.end(body);
 }
 

@@ -2,7 +2,7 @@ import { createPrivateKey, generateKeyPairSync, X509Certificate } from 'node:cry
 import { SignJWT } from 'jose';
 import { invalidSinceLabel, lastUsedLabel } from '../../api/legacy-tokens.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { createAuthority, createCertificate } from '../../pki/certificates.ts';
+import { createCa, createCertificate } from '../../pki/certificates.ts';
 import type { RequestCredentials } from '../contracts/authenticator.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import { loadSigningKey } from '../tokens/key-set.ts';
@@ -31,7 +31,7 @@ const key = generateKeyPairSync('rsa', { modulusLength: 2048 })
 
 async function prepare(config: Partial<AuthenticationConfig> = {}) {
   const deps = testDeps();
-  const ca = await createAuthority('kubernetes', startMs - hourMs, startMs + 100 * hourMs);
+  const ca = await createCa('kubernetes', startMs - hourMs, startMs + 100 * hourMs);
   deps.files
     .set('ca.crt', ca.certPem)
     .set('sa.key', key)
@@ -106,7 +106,7 @@ describe('client certificates', () => {
     expect(known?.extra['authentication.kubernetes.io/credential-id']?.[0]).toMatch(/^X509SHA256=[0-9a-f]{64}$/);
     deps.clock.advance(2 * hourMs);
     await expect(ask({ certificate: good })).rejects.toMatchObject(refused);
-    const other = await createAuthority('kubernetes', startMs - hourMs, startMs + 100 * hourMs);
+    const other = await createCa('kubernetes', startMs - hourMs, startMs + 100 * hourMs);
     await expect(ask({ certificate: await cert(other, startMs + 100 * hourMs) })).rejects.toMatchObject(refused);
   });
 
@@ -125,9 +125,9 @@ describe('client certificates', () => {
 describe('front proxy', () => {
   test('identity headers need a certificate of the proxy CA with an allowed name', async () => {
     const deps = testDeps();
-    const proxyCa = await createAuthority('front-proxy-ca', startMs - hourMs, startMs + hourMs);
+    const proxyCa = await createCa('front-proxy-ca', startMs - hourMs, startMs + hourMs);
     deps.files
-      .set('ca.crt', (await createAuthority('kubernetes', startMs - hourMs, startMs + hourMs)).certPem)
+      .set('ca.crt', (await createCa('kubernetes', startMs - hourMs, startMs + hourMs)).certPem)
       .set('proxy.crt', proxyCa.certPem)
       .set('sa.key', key);
     const { tokenFile: _none, ...config } = base;

@@ -3,14 +3,14 @@ import { X509Certificate } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { createAuthority, createCertificate } from '../../pki/certificates.ts';
+import { createCa, createCertificate } from '../../pki/certificates.ts';
 import { CertificateVerifier } from './certificate-verifier.ts';
 
 const dayMs = 86_400_000;
 const nowMs = Date.parse('2026-03-01T12:00:00Z');
 
 test('a certificate ends with its authority, and lives on with a renewed one', async () => {
-  const old = await createAuthority('ca', nowMs - 20 * dayMs, nowMs + dayMs);
+  const old = await createCa('ca', nowMs - 20 * dayMs, nowMs + dayMs);
   const { certPem } = await createCertificate(old, {
     commonName: 'jane',
     usages: ['client auth'],

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { createAuthority, createCertificate } from '../../pki/certificates.ts';
+import { createCa, createCertificate } from '../../pki/certificates.ts';
 import type { Exchange } from '../answers/exchange.ts';
 import { headerValue } from '../contracts/header-lines.ts';
 import { authenticate } from '../request/authenticate.ts';
@@ -10,7 +10,7 @@ import { startMs, testDeps } from './testdata/deps.ts';
 /** A server whose front proxy may also use names of its own for the headers. */
 async function server() {
   const validity = { notBeforeMs: startMs - 1000, notAfterMs: startMs + 3_600_000 };
-  const ca = await createAuthority('front-proxy-ca', validity.notBeforeMs, validity.notAfterMs);
+  const ca = await createCa('front-proxy-ca', validity.notBeforeMs, validity.notAfterMs);
   const { certPem } = await createCertificate(ca, { commonName: 'proxy', usages: ['client auth'], ...validity });
   const deps = testDeps();
   deps.files.set('proxy.crt', ca.certPem);

@@ -28,7 +28,7 @@ export interface HttpResponse {
   write(chunk: Buffer | string): boolean;
   end(chunk?: Buffer | string): unknown;
   /** Ends with a whole body where `end` could not distinguish a slow client from one that has stalled. */
-  endInPieces?(body: Buffer): void;
+  endInChunks?(body: Buffer): void;
   /** Cuts the response short. */
   destroy(): unknown;
   on(event: 'drain' | 'close' | 'error', listener: () => void): unknown;

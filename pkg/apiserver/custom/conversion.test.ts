@@ -2,7 +2,7 @@ import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { readJson } from '../../api/decode/json-text.ts';
 import { jsonText } from '../../base/json-text.ts';
-import { createAuthority, createCertificate } from '../../pki/certificates.ts';
+import { createCa, createCertificate } from '../../pki/certificates.ts';
 import { startLiveServer, type LiveServer } from './testdata/live-server.ts';
 
 interface Review {
@@ -51,7 +51,7 @@ const calls: { readonly count: number; readonly to: string; readonly version: st
 beforeAll(async () => {
   const nowMs = Date.now();
   const life = { notBeforeMs: nowMs - 60_000, notAfterMs: nowMs + 3_600_000 };
-  const authority = await createAuthority('webhooks', life.notBeforeMs, life.notAfterMs);
+  const authority = await createCa('webhooks', life.notBeforeMs, life.notAfterMs);
   const certificate = await createCertificate(authority, {
     commonName: 'converter',
     ipAddresses: ['127.0.0.1'],

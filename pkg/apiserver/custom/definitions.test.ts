@@ -1,6 +1,6 @@
 import { definitionOf } from '../../api/kinds/apiextensions/definition.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { createAuthority } from '../../pki/certificates.ts';
+import { createCa } from '../../pki/certificates.ts';
 import { takenNames, withAcceptedNames } from './naming.ts';
 import type { LiveServer } from './testdata/live-server.ts';
 import {
@@ -92,7 +92,7 @@ test('a placeholder for the CA bundle of a conversion webhook delays serving, un
   const waiting = (await server.ask('GET', path)).body as JsonObject;
   // A change here would be written, seen and made again for ever.
   expect(withAcceptedNames(definitionOf(waiting), takenNames([], group), 'later')).toBe(waiting);
-  const { certPem } = await createAuthority('webhooks', Date.now() - 60_000, Date.now() + 3_600_000);
+  const { certPem } = await createCa('webhooks', Date.now() - 60_000, Date.now() + 3_600_000);
   const body = { spec: { conversion: conversion(Buffer.from(certPem).toString('base64')) } };
   await server.ask('PATCH', path, { body, headers: merge });
   await server.until(path, ({ text }) => text.includes('InitialNamesAccepted'));

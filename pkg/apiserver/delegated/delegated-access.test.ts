@@ -3,7 +3,7 @@ import { VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
 import { SeededRandom } from '../../base/random.ts';
 import type { ApiClient } from '../../client/api-client.ts';
-import { createAuthority, createCertificate } from '../../pki/certificates.ts';
+import { createCa, createCertificate } from '../../pki/certificates.ts';
 import { DelegatedAccess, type DelegatedAccessConfig } from './delegated-access.ts';
 import { pathMatcher } from './path-matcher.ts';
 
@@ -34,7 +34,7 @@ async function rig(config: Partial<DelegatedAccessConfig> = {}) {
     },
   } as unknown as ApiClient;
   const [clients, proxies] = await Promise.all(
-    ['clients', 'proxies'].map((name) => createAuthority(name, life.notBeforeMs, life.notAfterMs)),
+    ['clients', 'proxies'].map((name) => createCa(name, life.notBeforeMs, life.notAfterMs)),
   );
   if (clients === undefined || proxies === undefined) throw new Error('two authorities were made');
   const files = new Map([

@@ -2,7 +2,7 @@ import type { X509Certificate } from 'node:crypto';
 import { connect, type TLSSocket } from 'node:tls';
 import { SystemClock, VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
-import { createAuthority, createCertificate, type KeyPair } from '../../pki/certificates.ts';
+import { createCa, createCertificate, type KeyPair } from '../../pki/certificates.ts';
 import { SystemRandom } from '../../base/random.ts';
 import { Listener, type ListenerOptions, type ServingCertificates } from '../request/listener.ts';
 import { WatchedFiles } from './watched-files.ts';
@@ -57,7 +57,7 @@ async function makeCertificates(): Promise<{
 }> {
   const now = Date.now();
   const life = { notBeforeMs: now - 3_600_000, notAfterMs: now + 3_600_000 };
-  const authority = await createAuthority('ca', life.notBeforeMs, life.notAfterMs);
+  const authority = await createCa('ca', life.notBeforeMs, life.notAfterMs);
   const make = async (commonName: string): Promise<ServingCertificates['tls']> => {
     const usages = ['server auth'] as const;
     const pair = await createCertificate(authority, { commonName, ipAddresses: ['127.0.0.1'], usages, ...life });

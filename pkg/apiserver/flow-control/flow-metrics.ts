@@ -1,4 +1,4 @@
-import { Count, reading } from '../../base/instruments.ts';
+import { Counter, reading } from '../../base/instruments.ts';
 import type { Registry } from '../../base/registry.ts';
 import type { FlowController, PriorityLevel } from './flow-controller.ts';
 import type { RejectionReason } from './queue-set.ts';
@@ -57,7 +57,7 @@ export function flowMetrics(
     'Smoothed demand for seats of each priority level.',
     ({ demand }) => demand.smoothed,
   );
-  const rejected = new Count('apiserver_flowcontrol_rejected_requests_total', 'Rejected requests by reason.', [
+  const rejected = new Counter('apiserver_flowcontrol_rejected_requests_total', 'Rejected requests by reason.', [
     'priority_level',
     'flow_schema',
     'reason',

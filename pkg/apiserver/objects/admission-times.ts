@@ -1,4 +1,4 @@
-import { Histogram, published, type HistogramCell } from '../../base/instruments.ts';
+import { Histogram, published, type HistogramSeries } from '../../base/instruments.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { AdmissionOperation, AdmissionPlugin } from '../contracts/admission-plugin.ts';
 
@@ -24,9 +24,9 @@ const controllers = published(
 );
 
 /** The series of a plugin that lets objects pass, by step and operation. */
-const passing = new WeakMap<AdmissionPlugin, Record<string, HistogramCell>>();
+const passing = new WeakMap<AdmissionPlugin, Record<string, HistogramSeries>>();
 
-function firstPassing(plugin: AdmissionPlugin, step: AdmissionStep, operation: AdmissionOperation): HistogramCell {
+function firstPassing(plugin: AdmissionPlugin, step: AdmissionStep, operation: AdmissionOperation): HistogramSeries {
   const cell = controllers.cell([plugin.name, step, operation, 'false']);
   passing.set(plugin, { ...passing.get(plugin), [step + operation]: cell });
   return cell;

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { withoutQuote } from '../../base/errors.ts';
+import { withoutSourceExcerpt } from '../../base/errors.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import type { TlsIdentity } from '../contracts/outgoing.ts';
 import { shapeFault, type FileShape } from '../../api/file-shape.ts';
@@ -71,7 +71,9 @@ async function parseConfig(file: string, readText: TextReader): Promise<JsonObje
   try {
     config = readYaml(await readText(file));
   } catch (err) {
-    throw new OutgoingError('badConfig', `${file} cannot be read as a kubeconfig`, { cause: withoutQuote(err) });
+    throw new OutgoingError('badConfig', `${file} cannot be read as a kubeconfig`, {
+      cause: withoutSourceExcerpt(err),
+    });
   }
   if (!isJsonObject(config)) throw new OutgoingError('badConfig', `${file} is not a kubeconfig`);
   const fault = shapeFault(config, fileShape, 'ignore');

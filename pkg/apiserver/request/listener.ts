@@ -6,9 +6,9 @@ import type { Server as SocketServer, Socket } from 'node:net';
 import type { Duplex, Readable } from 'node:stream';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import type { X509Certificate } from 'node:crypto';
-import { BriefMap } from '../../base/transient-map.ts';
+import { TransientMap } from '../../base/transient-map.ts';
 import { sleep, SystemClock, type Clock } from '../../base/clock.ts';
-import { endInPieces, endStalledClients, httpLimits } from '../../base/http-limits.ts';
+import { endInChunks, endStalledClients, httpLimits } from '../../base/http-limits.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import { aborted, Cancellation } from '../../base/signals.ts';
@@ -98,8 +98,8 @@ const clientGone = new Error('the client disconnected');
 
 /** A response over HTTP/1.1. */
 class Http1Response<Request extends IncomingMessage = IncomingMessage> extends ServerResponse<Request> {
-  endInPieces(body: Buffer): void {
-    endInPieces(this, body);
+  endInChunks(body: Buffer): void {
+    endInChunks(this, body);
   }
 }
 
@@ -121,7 +121,7 @@ export class Listener implements Runnable {
   readonly #certificates = new WeakMap<object, X509Certificate | undefined>();
   /** By HTTP/1.1 connection. */
   readonly #latest = new WeakMap<object, { readonly request: IncomingMessage; readonly response: ServerResponse }>();
-  readonly #open = new BriefMap<number, Cancellation>();
+  readonly #open = new TransientMap<number, Cancellation>();
   #lastNumber = 0;
   readonly #sockets = new Set<Duplex>();
   readonly #listening: Promise<number>;

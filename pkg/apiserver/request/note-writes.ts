@@ -3,7 +3,7 @@ import type { Exchange } from '../answers/exchange.ts';
 import type { RequestInfo } from '../contracts/request-info.ts';
 import { NotedStorage } from '../steps/noted-storage.ts';
 import type { ServerContext } from './server-context.ts';
-import { ownText } from '../../base/copy-string.ts';
+import { copyString } from '../../base/copy-string.ts';
 
 const reads: ReadonlySet<string> = new Set(['get', 'list', 'watch']);
 /** Heartbeats and reports, which are most of the writes of an idle cluster and cause nothing. */
@@ -11,7 +11,7 @@ const silent: ReadonlySet<string> = new Set(['leases', 'events']);
 
 /** Longer than any valid namespace and name. Rejected requests are noted too, and their texts can have any length. */
 export const notedTextLengthMax = 512;
-const short = (text: string): string => ownText(text, notedTextLengthMax);
+const short = (text: string): string => copyString(text, notedTextLengthMax);
 
 const isWrite = ({ resourceRequest, verb }: RequestInfo): boolean => resourceRequest && !reads.has(verb);
 

@@ -1,4 +1,4 @@
-import { Count } from '../../base/instruments.ts';
+import { Counter } from '../../base/instruments.ts';
 import type { Registry } from '../../base/registry.ts';
 
 export type AllocationScope = 'static' | 'dynamic';
@@ -36,45 +36,56 @@ export const noMetrics: AllocationMetrics = {
 export function allocationMetrics(registry: Registry): AllocationMetrics {
   const addresses = 'kube_apiserver_clusterip_allocator';
   const ports = 'kube_apiserver_nodeport_allocator';
-  const taken = new Count(`${addresses}_allocation_total`, 'Cluster addresses that were allocated.', ['cidr', 'scope']);
-  const failed = new Count(`${addresses}_allocation_errors_total`, 'Cluster addresses that could not be allocated.', [
+  const taken = new Counter(`${addresses}_allocation_total`, 'Cluster addresses that were allocated.', [
     'cidr',
     'scope',
   ]);
-  const allocated = new Count(
+  const failed = new Counter(`${addresses}_allocation_errors_total`, 'Cluster addresses that could not be allocated.', [
+    'cidr',
+    'scope',
+  ]);
+  const allocated = new Counter(
     `${addresses}_allocated_ips`,
     'Cluster addresses in use, as of the last check.',
     ['cidr'],
     'gauge',
   );
-  const available = new Count(
+  const available = new Counter(
     `${addresses}_available_ips`,
     'Cluster addresses that are free, as of the last check.',
     ['cidr'],
     'gauge',
   );
-  const portsTaken = new Count(`${ports}_allocation_total`, 'Node ports that were allocated.', ['scope']);
-  const portsFailed = new Count(`${ports}_allocation_errors_total`, 'Node ports that could not be allocated.', [
+  const portsTaken = new Counter(`${ports}_allocation_total`, 'Node ports that were allocated.', ['scope']);
+  const portsFailed = new Counter(`${ports}_allocation_errors_total`, 'Node ports that could not be allocated.', [
     'scope',
   ]);
-  const portsAllocated = new Count(`${ports}_allocated_ports`, 'Node ports in use, as of the last check.', [], 'gauge');
-  const portsAvailable = new Count(
+  const portsAllocated = new Counter(
+    `${ports}_allocated_ports`,
+    'Node ports in use, as of the last check.',
+    [],
+    'gauge',
+  );
+  const portsAvailable = new Counter(
     `${ports}_available_ports`,
     'Node ports that are free, as of the last check.',
     [],
     'gauge',
   );
-  const addressFaults = new Count(
+  const addressFaults = new Counter(
     'apiserver_clusterip_repair_ip_errors_total',
     'Inconsistent cluster IP allocations by kind of error.',
     ['type'],
   );
-  const portFaults = new Count(
+  const portFaults = new Counter(
     'apiserver_nodeport_repair_port_errors_total',
     'Inconsistent node port allocations by kind of error.',
     ['type'],
   );
-  const failures = new Count('apiserver_clusterip_repair_reconcile_errors_total', 'Failed checks of the allocations.');
+  const failures = new Counter(
+    'apiserver_clusterip_repair_reconcile_errors_total',
+    'Failed checks of the allocations.',
+  );
   registry.register(
     taken,
     failed,

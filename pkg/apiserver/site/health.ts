@@ -1,6 +1,6 @@
 import type { ReadyCheck } from '../contracts/handlers.ts';
 import { errorMessage } from '../../base/errors.ts';
-import { HealthCounts } from '../../base/health-metrics.ts';
+import { HealthMetrics } from '../../base/health-metrics.ts';
 import type { Logger } from '../../base/log.ts';
 import type { Answer, Exchange } from '../answers/exchange.ts';
 import { metricsType } from './metrics.ts';
@@ -22,7 +22,7 @@ const noSniff = { 'x-content-type-options': 'nosniff' };
  * ?exclude=NAME skips one, and /livez/NAME runs a single one.
  */
 export function healthPages(checks: HealthChecks, logger: Logger): readonly SitePage[] {
-  const counts = new HealthCounts();
+  const counts = new HealthMetrics();
   const counted = (type: HealthPath): readonly ReadyCheck[] =>
     checks[type].map(({ name, check }) => ({
       name,

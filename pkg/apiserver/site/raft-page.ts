@@ -1,4 +1,4 @@
-import type { StoreView } from '../../base/raft-state.ts';
+import type { EtcdClusterStatus } from '../../base/raft-state.ts';
 import { methodNotAllowed } from '../contracts/api-error.ts';
 import type { SitePage } from './site.ts';
 
@@ -6,7 +6,7 @@ import type { SitePage } from './site.ts';
  * GET /debug/raft: the members of the store as each of them sees itself. Read-only, and for whom RBAC allows the path. One
  * answer is a few kilobytes: a page that follows asks again.
  */
-export function raftPage(look: () => Promise<StoreView>): SitePage {
+export function raftPage(look: () => Promise<EtcdClusterStatus>): SitePage {
   return {
     path: '/debug/raft',
     listed: false,

@@ -1,4 +1,10 @@
-import { Count, Histogram, type CountCell, type HistogramCell, type Instrument } from '../../base/instruments.ts';
+import {
+  Counter,
+  Histogram,
+  type CounterSeries,
+  type HistogramSeries,
+  type Instrument,
+} from '../../base/instruments.ts';
 import type { Registry } from '../../base/registry.ts';
 import type { Exchange } from '../answers/exchange.ts';
 import { isLongRunning, type RequestInfo } from '../contracts/request-info.ts';
@@ -56,23 +62,23 @@ function pageOf({ path }: RequestInfo): string {
 /** The series of all requests that differ in nothing but their answers. */
 interface Series {
   readonly labels: readonly string[];
-  readonly answers: Map<number, CountCell>;
-  readonly durations: HistogramCell;
+  readonly answers: Map<number, CounterSeries>;
+  readonly durations: HistogramSeries;
   /** Of reads only. */
-  readonly sizes: HistogramCell | undefined;
+  readonly sizes: HistogramSeries | undefined;
   /** Of a deprecated API only: the labels of its metric. */
   readonly deprecated: readonly string[] | undefined;
 }
 
 /** Records the metrics of requests under upstream's names. */
 export class RequestMetrics {
-  readonly #requests = new Count('apiserver_request_total', 'Requests by verb, resource and status code.', [
+  readonly #requests = new Counter('apiserver_request_total', 'Requests by verb, resource and status code.', [
     'verb',
     'dry_run',
     ...place,
     'code',
   ]);
-  readonly #terminations = new Count(
+  readonly #terminations = new Counter(
     'apiserver_request_terminations_total',
     'Requests that were refused or ended because the server has too much to do.',
     ['verb', ...place, 'code'],
@@ -89,13 +95,13 @@ export class RequestMetrics {
     ['verb', ...place],
     sizes,
   );
-  readonly #longRunning = new Count(
+  readonly #longRunning = new Counter(
     'apiserver_longrunning_requests',
     'Open watches and streams.',
     ['verb', ...place],
     'gauge',
   );
-  readonly #deprecated = new Count(
+  readonly #deprecated = new Counter(
     'apiserver_requested_deprecated_apis',
     '1 for each deprecated API that has been requested, with the release that removes it.',
     ['group', 'version', 'resource', 'subresource', 'removed_release'],
@@ -144,7 +150,7 @@ export class RequestMetrics {
     if (terminations.has(status)) this.#terminations.add([...withoutDryRun(series.labels), String(status)]);
     if (series.deprecated !== undefined && !refusals.has(status)) this.#deprecated.set(series.deprecated, 1);
   }
-  #firstAnswer({ labels, answers }: Series, status: number): CountCell {
+  #firstAnswer({ labels, answers }: Series, status: number): CounterSeries {
     const cell = this.#requests.cell([...labels, String(status)]);
     answers.set(status, cell);
     return cell;
@@ -163,7 +169,7 @@ export class RequestMetrics {
     const labels = [verb, dryRun, group, version, resource, own, served === undefined ? '' : scope, component];
     const made = {
       labels,
-      answers: new Map<number, CountCell>(),
+      answers: new Map<number, CounterSeries>(),
       durations: this.#durations.cell(labels),
       sizes: ['GET', 'LIST', 'WATCH'].includes(verb) ? this.#sizes.cell(withoutDryRun(labels)) : undefined,
       deprecated: deprecation === undefined ? undefined : [group, version, resource, own, deprecation.removedRelease],

@@ -1,5 +1,5 @@
 import { errorMessage } from '../../base/errors.ts';
-import type { Step, StepNews } from '../../base/step.ts';
+import type { Step, TraceEvent } from '../../base/step.ts';
 import type { ReadyEndpoint } from '../services/ready-endpoints.ts';
 import type { Peers, Question } from './peers.ts';
 
@@ -32,8 +32,8 @@ export async function askPeers(
   peers: Peers,
   question: Omit<Question, 'watch'>,
   time: Time,
-): Promise<{ readonly news: readonly StepNews[]; readonly outcomes: readonly Outcome[] }> {
-  const news: StepNews[] = [];
+): Promise<{ readonly news: readonly TraceEvent[]; readonly outcomes: readonly Outcome[] }> {
+  const news: TraceEvent[] = [];
   const listed = await peers.list().catch((err: unknown) => errorMessage(err));
   if (typeof listed === 'string')
     return { news, outcomes: [{ name: 'endpoints of kubernetes', tookMs: 0, says: listed }] };
@@ -52,7 +52,7 @@ export async function askPeers(
 }
 
 /** Writes by revision, then steps by their end: as one server that had heard all of it would answer. */
-export function inOrder(news: readonly StepNews[]): readonly StepNews[] {
+export function inOrder(news: readonly TraceEvent[]): readonly TraceEvent[] {
   const writes = news.flatMap((one) => ('write' in one ? [one] : []));
   const steps = news.flatMap((one) => ('step' in one ? [one] : []));
   return [

@@ -1,5 +1,5 @@
 import { VirtualClock } from '../../base/clock.ts';
-import type { StepNews } from '../../base/step.ts';
+import type { TraceEvent } from '../../base/step.ts';
 import type { OutgoingRequest } from '../contracts/outgoing.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import { functionOutgoing, type FunctionAnswer } from '../outgoing/function-outgoing.ts';
@@ -73,9 +73,9 @@ test('after a break a peer is heard again from its last revision; one that has l
     }
     return { body: body() };
   });
-  const heard: StepNews[] = [];
+  const heard: TraceEvent[] = [];
   const stop = new AbortController();
-  const hear = async (news: readonly StepNews[]): Promise<void> => void heard.push(...news);
+  const hear = async (news: readonly TraceEvent[]): Promise<void> => void heard.push(...news);
   const following = followPeers({ user, since: 3, signal: stop.signal }, { peers, journal: clock, clock, hear });
   const told = (): readonly unknown[] =>
     heard.splice(0).map((one) => ('write' in one ? one.write.revision : (one.step.parts?.[0]?.says ?? 'answers')));

@@ -1,7 +1,7 @@
 import { sleep, type Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { linkSignal, type LinkedSignal } from '../../base/signals.ts';
-import type { StepNews } from '../../base/step.ts';
+import type { TraceEvent } from '../../base/step.ts';
 import type { ReadyEndpoint } from '../services/ready-endpoints.ts';
 import { askedStep, peerName } from './ask-peers.ts';
 import type { Journal } from './journal.ts';
@@ -24,7 +24,7 @@ interface Follower {
   readonly journal: Pick<Journal, 'nowMs'>;
   readonly clock: Clock;
   /** Peers are read on when it has resolved, so that a slow client slows them down, too. */
-  readonly hear: (news: readonly StepNews[]) => Promise<void>;
+  readonly hear: (news: readonly TraceEvent[]) => Promise<void>;
 }
 
 /**

@@ -1,8 +1,8 @@
 import type { Clock } from '../../base/clock.ts';
-import { FineTime } from '../../base/high-resolution-time.ts';
-import { restFromNoting } from '../../base/step-scope.ts';
+import { HighResolutionTime } from '../../base/high-resolution-time.ts';
+import { stopTracing } from '../../base/step-scope.ts';
 import { Ring } from '../../base/ring.ts';
-import type { Step, StepNotes, WriteNote } from '../../base/step.ts';
+import type { Step, StepRecorder, WriteRecord } from '../../base/step.ts';
 import { newsLine } from './outbox.ts';
 
 /** How many writes are kept, and how many steps: a few minutes of a busy cluster. */
@@ -22,15 +22,15 @@ interface Entry {
 }
 
 /** Who made the last writes of this server, always; and the steps of all processes, from when somebody looked. */
-export class Journal implements StepNotes {
-  readonly #time: FineTime;
+export class Journal implements StepRecorder {
+  readonly #time: HighResolutionTime;
   readonly #writes = new Ring<Entry & { readonly revision: number }>(keptMax, journalBytesMax);
   readonly #steps = new Ring<Entry>(keptMax, journalBytesMax);
   readonly #listeners = new Set<Listener>();
   readonly #wantedListeners = new Set<(wanted: boolean) => void>();
 
   constructor(clock: Clock) {
-    this.#time = new FineTime(clock);
+    this.#time = new HighResolutionTime(clock);
   }
 
   /** Milliseconds since 1970, with a fraction. */
@@ -42,7 +42,7 @@ export class Journal implements StepNotes {
     return this.#listeners.size > 0;
   }
 
-  wrote(made: Omit<WriteNote, 'at'>): void {
+  wrote(made: Omit<WriteRecord, 'at'>): void {
     const write = { ...made, at: this.nowMs() };
     const line = newsLine({ write });
     this.#writes.push({ line, at: write.at, revision: write.revision }, line.length);
@@ -93,7 +93,7 @@ export class Journal implements StepNotes {
   }
 
   #tellWanted(): void {
-    if (!this.wanted) restFromNoting();
+    if (!this.wanted) stopTracing();
     for (const listener of this.#wantedListeners) listener(this.wanted);
   }
 }

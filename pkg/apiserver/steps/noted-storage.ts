@@ -1,9 +1,9 @@
 import type { JsonObject } from '../../base/json.ts';
-import type { WriteNote } from '../../base/step.ts';
+import type { WriteRecord } from '../../base/step.ts';
 import type { ListOptions, ListResult, ObjectKey, Storage, StorageEvent, StorageResource } from '../storage/storage.ts';
 import type { Stored, WatchOptions } from '../storage/storage.ts';
 
-type Wrote = (write: Pick<WriteNote, 'revision' | 'verb' | 'object'>) => void;
+type Wrote = (write: Pick<WriteRecord, 'revision' | 'verb' | 'object'>) => void;
 type GetOptions = Parameters<Storage['get']>[2];
 type WriteOptions = Parameters<Storage['create']>[3];
 
@@ -44,7 +44,7 @@ export class NotedStorage implements Storage {
     return stored;
   }
 
-  #note({ name }: StorageResource, key: ObjectKey, verb: WriteNote['verb'], { revision }: Stored): void {
+  #note({ name }: StorageResource, key: ObjectKey, verb: WriteRecord['verb'], { revision }: Stored): void {
     this.#wrote({ revision, verb, object: `${name}/${key.namespace}/${key.name}` });
   }
 

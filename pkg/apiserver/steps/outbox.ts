@@ -1,4 +1,4 @@
-import type { StepNews } from '../../base/step.ts';
+import type { TraceEvent } from '../../base/step.ts';
 
 /**
  * The limit of what waits for one client; more than the journal holds. A client that falls further behind is
@@ -10,7 +10,7 @@ const enoughBytes = 512 * 1024;
 /** What is sent at once, in one message of a WebSocket. */
 const batchBytes = 128 * 1024;
 
-export const newsLine = (news: StepNews): string => `${JSON.stringify(news)}\n`;
+export const newsLine = (news: TraceEvent): string => `${JSON.stringify(news)}\n`;
 
 /** The lines that one client has not been sent yet, in order. */
 export class Outbox {
@@ -38,7 +38,7 @@ export class Outbox {
   };
 
   /** For news that are kept elsewhere: resolves when the client has read most of what was before them. */
-  async addLater(news: readonly StepNews[]): Promise<void> {
+  async addLater(news: readonly TraceEvent[]): Promise<void> {
     while (this.#bytes > enoughBytes && !this.#closed)
       await new Promise<void>((resolve) => {
         this.#hasRoom.push(resolve);

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
-import type { Step, StepNews, WriteNote } from '../../base/step.ts';
-import { createAuthority } from '../../pki/certificates.ts';
+import type { Step, TraceEvent, WriteRecord } from '../../base/step.ts';
+import { createCa } from '../../pki/certificates.ts';
 import type { Outgoing, OutgoingRequest } from '../contracts/outgoing.ts';
 import { nodeOutgoing } from '../outgoing/node-outgoing.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
@@ -27,14 +27,14 @@ const outgoing: Outgoing = {
   },
 };
 
-const linesOf = (text: string): readonly StepNews[] =>
+const linesOf = (text: string): readonly TraceEvent[] =>
   text
     .split('\n')
     .filter((line) => line !== '')
-    .map((line) => JSON.parse(line) as StepNews);
-const writesOf = (news: readonly StepNews[], prefix: string): readonly WriteNote[] =>
+    .map((line) => JSON.parse(line) as TraceEvent);
+const writesOf = (news: readonly TraceEvent[], prefix: string): readonly WriteRecord[] =>
   news.flatMap((one) => ('write' in one && one.write.object.startsWith(prefix) ? [one.write] : []));
-const askedOf = (news: readonly StepNews[]): readonly Step[] =>
+const askedOf = (news: readonly TraceEvent[]): readonly Step[] =>
   news.flatMap((one) => ('step' in one && one.step.name === 'ask other API servers' ? [one.step] : []));
 
 const maps = '/api/v1/namespaces/default/configmaps';
@@ -43,7 +43,7 @@ const write = (server: TestServer, name: string): Promise<Reply> =>
 
 beforeAll(async () => {
   const now = Date.now();
-  const proxies = await createAuthority('front-proxy-ca', now - 3_600_000, now + 3_600_000);
+  const proxies = await createCa('front-proxy-ca', now - 3_600_000, now + 3_600_000);
   for (const [i, server] of servers.entries()) {
     server.outgoing = outgoing;
     if (server !== first) server.authority = first.authority;
@@ -154,7 +154,7 @@ test('a watch goes on with the news of all, and steps of each server have its na
     const options = { host: '127.0.0.1', port: first.port, path: '/debug/steps?watch=1', ca, cert, key, agent: false };
     request(options, resolve).once('error', reject).end();
   });
-  const heard: StepNews[] = [];
+  const heard: TraceEvent[] = [];
   let rest = '';
   response.on('data', (chunk: Buffer) => {
     const lines = (rest + chunk.toString()).split('\n');

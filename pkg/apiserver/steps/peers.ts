@@ -1,7 +1,7 @@
 import { at } from '../../api/behavior.ts';
 import type { Clock } from '../../base/clock.ts';
 import { linkSignal } from '../../base/signals.ts';
-import type { StepNews } from '../../base/step.ts';
+import type { TraceEvent } from '../../base/step.ts';
 import { remoteHeaders, type ProxyIdentity } from '../aggregation/remote-server.ts';
 import type { Outgoing, OutgoingAnswer } from '../contracts/outgoing.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
@@ -51,7 +51,7 @@ export class Peers {
   async hear(
     peer: ReadyEndpoint,
     question: Question,
-    hear: (news: readonly StepNews[]) => Promise<void> | void,
+    hear: (news: readonly TraceEvent[]) => Promise<void> | void,
     began: () => void = () => undefined,
   ): Promise<void> {
     const link = linkSignal(question.signal);
@@ -64,7 +64,7 @@ export class Peers {
       if (question.watch) timer.cancel();
       began();
       for await (const lines of linesOf(answer.body)) {
-        const news = lines.map((line) => JSON.parse(line) as StepNews);
+        const news = lines.map((line) => JSON.parse(line) as TraceEvent);
         await hear(news.map((one) => namedAfter(peer, one)));
       }
     } catch (err) {
@@ -113,7 +113,7 @@ export class Peers {
 }
 
 /** Each API server calls itself `kube-apiserver`; whoever hears several must be able to tell them apart. */
-function namedAfter({ host }: ReadyEndpoint, news: StepNews): StepNews {
+function namedAfter({ host }: ReadyEndpoint, news: TraceEvent): TraceEvent {
   return 'step' in news && news.step.process === 'kube-apiserver'
     ? { step: { ...news.step, process: `kube-apiserver ${host}` } }
     : news;

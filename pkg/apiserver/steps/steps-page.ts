@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
-import type { StepNews } from '../../base/step.ts';
+import type { TraceEvent } from '../../base/step.ts';
 import { warn, type Answer, type Exchange } from '../answers/exchange.ts';
 import { badRequest, methodNotAllowed } from '../contracts/api-error.ts';
 import { queryBool } from '../contracts/request-info.ts';
@@ -53,7 +53,7 @@ async function newsOfAll(
   const { news, outcomes } = await askPeers(peers, { user, since, signal: cancellation.signal }, journal);
   if (outcomes.length === 0) return journal.since(since);
   for (const { name, says } of outcomes) if (says !== undefined) warn(exchange, `without ${name}: ${says}`);
-  const own = journal.since(since).map((line) => JSON.parse(line) as StepNews);
+  const own = journal.since(since).map((line) => JSON.parse(line) as TraceEvent);
   return [...inOrder([...own, ...news]), { step: askedStep(outcomes, journal) }].map(newsLine);
 }
 
@@ -103,7 +103,7 @@ async function stream(exchange: Exchange, { journal, peers, clock }: StepSources
   if (signal.aborted) outbox.close();
   journal.listen(outbox.add, listening.signal);
   if (!queryBool(exchange.info.query, 'own')) {
-    const hear = (news: readonly StepNews[]): Promise<void> => outbox.addLater(news);
+    const hear = (news: readonly TraceEvent[]): Promise<void> => outbox.addLater(news);
     void followPeers({ user: exchange.user, since, signal: listening.signal }, { peers, journal, clock, hear });
   }
   try {

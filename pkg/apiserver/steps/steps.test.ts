@@ -1,19 +1,19 @@
 import { once } from 'node:events';
 import { WebSocket } from 'ws';
-import type { StepNews, WriteNote } from '../../base/step.ts';
+import type { TraceEvent, WriteRecord } from '../../base/step.ts';
 import { TestServer } from '../testdata/api-server.ts';
 
 const server = new TestServer();
 beforeAll(() => server.start());
 afterAll(() => server.end());
 
-const linesOf = (text: string): readonly StepNews[] =>
+const linesOf = (text: string): readonly TraceEvent[] =>
   text
     .split('\n')
     .filter((line) => line !== '')
-    .map((line) => JSON.parse(line) as StepNews);
+    .map((line) => JSON.parse(line) as TraceEvent);
 
-async function writesOf(object: string, since = 0): Promise<readonly WriteNote[]> {
+async function writesOf(object: string, since = 0): Promise<readonly WriteRecord[]> {
   const { status, text } = await server.ask('GET', `/debug/steps?since=${since}`);
   expect(status).toBe(200);
   return linesOf(text).flatMap((news) => ('write' in news && news.write.object === object ? [news.write] : []));
@@ -48,7 +48,7 @@ test('what the server writes for itself is its own', async () => {
 test('a WebSocket goes on with news as they happen', async () => {
   const { ca, cert, key } = { ca: server.authority.certPem, cert: server.admin.certPem, key: server.admin.keyPem };
   const socket = new WebSocket(`wss://127.0.0.1:${server.port}/debug/steps?watch=1`, { ca, cert, key });
-  const heard: StepNews[] = [];
+  const heard: TraceEvent[] = [];
   socket.on('message', (data: Buffer) => heard.push(...linesOf(data.toString())));
   await once(socket, 'open');
   await server.ask('POST', maps, { body: { metadata: { name: 'later' } }, headers });

@@ -1,12 +1,12 @@
 import { request, type RequestOptions } from 'node:https';
 import { readJson } from '../../api/decode/json-text.ts';
 import { behaviorsWith } from '../../api/kinds/behaviors.ts';
-import { keyPairFaults } from '../../base/key-pair.ts';
+import { keyPairErrors } from '../../base/key-pair.ts';
 import { sleep, SystemClock } from '../../base/clock.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { runServices } from '../../base/lifecycle.ts';
 import { silentLogger } from '../../base/log.ts';
-import { createAuthority, createCertificate, type KeyPair } from '../../pki/certificates.ts';
+import { createCa, createCertificate, type KeyPair } from '../../pki/certificates.ts';
 import { SystemRandom } from '../../base/random.ts';
 import { Registry } from '../../base/registry.ts';
 import type { ApiServerConfig } from '../config.ts';
@@ -67,7 +67,7 @@ export class TestServer {
 
   async start(more: Partial<ApiServerConfig> = {}): Promise<this> {
     const clock = this.#clock;
-    this.authority ??= await createAuthority('test', clock.nowMs() - hourMs, clock.nowMs() + hourMs);
+    this.authority ??= await createCa('test', clock.nowMs() - hourMs, clock.nowMs() + hourMs);
     const serving = await this.certificate('kube-apiserver', 'server auth', {
       ipAddresses: ['127.0.0.1'],
       dnsNames: ['localhost', 'kubernetes.default.svc'],
@@ -92,7 +92,7 @@ export class TestServer {
         logger: silentLogger,
         registry: new Registry(),
         outgoing: this.outgoing,
-        behaviors: behaviorsWith(keyPairFaults),
+        behaviors: behaviorsWith(keyPairErrors),
         readText: (name) =>
           this.files.has(name)
             ? Promise.resolve(this.files.get(name) as string)

@@ -2,7 +2,7 @@ import { createServer, type Server } from 'node:https';
 import type { IncomingHttpHeaders } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import { createAuthority, createCertificate, type KeyPair } from '../../pki/certificates.ts';
+import { createCa, createCertificate, type KeyPair } from '../../pki/certificates.ts';
 
 export interface PeerRequest {
   readonly method: string;
@@ -34,7 +34,7 @@ export class HttpsPeer {
 
   static async start(): Promise<HttpsPeer> {
     const life = { notBeforeMs: Date.now() - 3_600_000, notAfterMs: Date.now() + 3_600_000 };
-    const authority = await createAuthority('peer-ca', life.notBeforeMs, life.notAfterMs);
+    const authority = await createCa('peer-ca', life.notBeforeMs, life.notAfterMs);
     const serving = await createCertificate(authority, {
       commonName: 'peer',
       dnsNames: ['localhost', 'api.ns.svc'],

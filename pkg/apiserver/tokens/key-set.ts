@@ -1,7 +1,7 @@
 import { createPrivateKey, createPublicKey, type KeyObject } from 'node:crypto';
 import { sha256 } from '../../base/digest.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { pemBlocks, rememberingLast } from '../../base/pem.ts';
+import { pemBlocks, memoizeLast } from '../../base/pem.ts';
 
 export interface VerificationKey {
   /** base64url of the SHA-256 of the key's SubjectPublicKeyInfo. */
@@ -35,7 +35,7 @@ function verificationKey(key: KeyObject): VerificationKey {
   return { id, algorithm: algorithmOf(key), key };
 }
 
-const readPublicKey = rememberingLast((block) => verificationKey(createPublicKey(block)));
+const readPublicKey = memoizeLast((block) => verificationKey(createPublicKey(block)));
 
 /** Returns every public key in PEM texts with public keys, private keys or certificates, without duplicates. */
 export function loadVerificationKeys(texts: readonly string[]): readonly VerificationKey[] {
@@ -48,7 +48,7 @@ export function loadVerificationKeys(texts: readonly string[]): readonly Verific
   return [...keys.values()];
 }
 
-export const loadSigningKey: (text: string) => SigningKey = rememberingLast((text) => {
+export const loadSigningKey: (text: string) => SigningKey = memoizeLast((text) => {
   const privateKey = createPrivateKey(pemBlocks(text).find((block) => block.includes('PRIVATE KEY-----')) ?? text);
   return { ...verificationKey(createPublicKey(privateKey)), privateKey };
 });

@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { SystemClock } from '../../base/clock.ts';
-import { createAuthority, createCertificate } from '../../pki/certificates.ts';
+import { createCa, createCertificate } from '../../pki/certificates.ts';
 import { storageResource } from '../contracts/stored-resources.ts';
 import type { ClientCredentials } from '../outgoing/kubeconfig.ts';
 import { functionOutgoing } from '../outgoing/function-outgoing.ts';
@@ -22,7 +22,7 @@ let caBundle = '';
 
 beforeAll(async () => {
   const life = { notBeforeMs: clock.nowMs() - 60_000, notAfterMs: clock.nowMs() + 3_600_000 };
-  const authority = await createAuthority('webhooks', life.notBeforeMs, life.notAfterMs);
+  const authority = await createCa('webhooks', life.notBeforeMs, life.notAfterMs);
   const certificate = await createCertificate(authority, {
     commonName: 'hook',
     dnsNames: ['hook.n.svc'],

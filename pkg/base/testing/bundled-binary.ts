@@ -28,7 +28,7 @@ function isFresh(record: string): boolean {
  * For tests: the program `cmd/NAME` as one file, as it is shipped. It is bundled once for all test files, by a process that
  * ends: the esbuild that a test imports keeps hundreds of megabytes until the last test has run.
  */
-export function bundledProgram(name: string): string {
+export function bundledBinary(name: string): string {
   const [file, record] = [path.join(folder, `${name}.cjs`), path.join(folder, `${name}.json`)];
   if (known.has(name)) return file;
   known.add(name);

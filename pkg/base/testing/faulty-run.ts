@@ -3,7 +3,7 @@ import fs from 'node:fs';
 
 type Call = (...args: unknown[]) => unknown;
 
-export interface LifeLimits {
+export interface FaultPlan {
   /** The program is killed when it begins its write of this number, counted from 0. */
   readonly killedAtWrite?: number | undefined;
   /** Its read of this number fails once, as on a disk or a network with a fault. */
@@ -17,9 +17,9 @@ export interface LifeLimits {
  * learns of none. Files below `folder` count by themselves while `live` runs; other ways to change the world, such as
  * requests and programs that are called, ask `write` and `read` first.
  */
-export class Life {
+export class FaultyRun {
   readonly #folder: string;
-  readonly #limits: LifeLimits;
+  readonly #limits: FaultPlan;
   #writes = 0;
   #reads = 0;
   #calls = 0;
@@ -29,7 +29,7 @@ export class Life {
   readonly #killed = new Promise<void>((resolve) => {
     this.#onKill = resolve;
   });
-  constructor(folder: string, limits: LifeLimits = {}) {
+  constructor(folder: string, limits: FaultPlan = {}) {
     this.#folder = folder;
     this.#limits = limits;
   }
@@ -81,7 +81,7 @@ export class Life {
 /** Walks of trees reach files through open directories. */
 const isInOpenDirectory = (file: unknown): boolean => String(file).startsWith('/proc/self/fd/');
 
-const lives = new AsyncLocalStorage<Life>();
+const lives = new AsyncLocalStorage<FaultyRun>();
 
 /** Runs what another program does meanwhile: it is neither killed nor counted. */
 export const elsewhere = <T>(run: () => T): T => lives.exit(run);
@@ -170,7 +170,7 @@ function diskFault(name: string): Error {
 }
 
 /** A program that is killed while it writes a file leaves a part of it. */
-const torn = new WeakSet<Life>();
+const torn = new WeakSet<FaultyRun>();
 const wholeWrite = fs.writeFileSync;
 function tear(name: string, [path, content]: readonly unknown[]): void {
   const life = lives.getStore();
@@ -180,7 +180,7 @@ function tear(name: string, [path, content]: readonly unknown[]): void {
   wholeWrite(path, content.slice(0, content.length / 2));
 }
 
-function watchHandle(handle: Record<string, Call>, life: Life): void {
+function watchHandle(handle: Record<string, Call>, life: FaultyRun): void {
   for (const name of ['appendFile', 'chmod', 'sync', 'truncate', 'write', 'writeFile', 'writev']) {
     const call = handle[name]?.bind(handle);
     if (call === undefined) continue;

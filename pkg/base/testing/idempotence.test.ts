@@ -2,8 +2,8 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { everythingTwice } from './idempotence.ts';
-import { Life } from './faulty-run.ts';
+import { testIdempotence } from './idempotence.ts';
+import { FaultyRun } from './faulty-run.ts';
 
 const world = (): string => mkdtempSync(path.join(tmpdir(), 'twice-'));
 const end = (folder: string): void => rmSync(folder, { recursive: true });
@@ -14,7 +14,7 @@ const contentOf = (folder: string): object =>
       .map((entry) => [entry.name, readFileSync(path.join(entry.parentPath, entry.name), 'utf8')]),
   );
 
-everythingTwice('settings that are written whole, and once', {
+testIdempotence('settings that are written whole, and once', {
   world,
   end,
   folder: (folder) => folder,
@@ -37,7 +37,7 @@ everythingTwice('settings that are written whole, and once', {
 
 test('who is killed leaves half a file, and does nothing more', async () => {
   const folder = world();
-  const life = new Life(folder, { killedAtWrite: 1 });
+  const life = new FaultyRun(folder, { killedAtWrite: 1 });
   const steps: string[] = [];
   await life.live(async () => {
     await writeFile(path.join(folder, 'first'), 'whole');
@@ -54,7 +54,7 @@ test('who is killed leaves half a file, and does nothing more', async () => {
 test('a read fails once, with the error of a broken disk', async () => {
   const folder = world();
   writeFileSync(path.join(folder, 'a'), 'b');
-  const life = new Life(folder, { failedRead: 0 });
+  const life = new FaultyRun(folder, { failedRead: 0 });
   const read = async (): Promise<string> => readFile(path.join(folder, 'a'), 'utf8');
   await life.live(async () => {
     await expect(read()).rejects.toMatchObject({ code: 'EIO' });

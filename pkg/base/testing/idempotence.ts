@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { Life, type LifeLimits } from './faulty-run.ts';
+import { FaultyRun, type FaultPlan } from './faulty-run.ts';
 
 /** Something that a program sets up: volumes, files of a node, objects of a cluster. */
 export interface SetUp<World> {
@@ -8,7 +8,7 @@ export interface SetUp<World> {
   /** The folder whose files count as the world's. */
   readonly folder: (world: World) => string;
   /** One run, as a process makes it that has just started: it knows only what it finds in the world. */
-  readonly run: (world: World, life: Life) => Promise<unknown>;
+  readonly run: (world: World, life: FaultyRun) => Promise<unknown>;
   /** What the user has in the end, without what each run may choose anew, such as times and serial numbers. */
   readonly outcome: (world: World) => unknown;
   /** What each world has of its own and no later run may replace, such as keys. */
@@ -33,15 +33,15 @@ function expectSame(found: unknown, expected: unknown): void {
  * Tests that the set-up may run again: after it has finished, after a user's change, after a kill at each of its writes,
  * and after each of its reads has failed. Nothing is lost, and the end is the same.
  */
-export function everythingTwice<World>(title: string, setUp: SetUp<World>): void {
+export function testIdempotence<World>(title: string, setUp: SetUp<World>): void {
   const nothing: NonNullable<SetUp<World>['changes']> = { nothing: () => undefined };
   describe(title, () => {
     const worlds: World[] = [];
     afterEach(async () => {
       for (const world of worlds.splice(0)) await setUp.end?.(world);
     });
-    const run = async (world: World, limits?: LifeLimits): Promise<Life> => {
-      const life = new Life(setUp.folder(world), limits);
+    const run = async (world: World, limits?: FaultPlan): Promise<FaultyRun> => {
+      const life = new FaultyRun(setUp.folder(world), limits);
       const ended = life.live(async () => setUp.run(world, life));
       // A failed read may end the run, with an error that names it.
       await (limits?.failedRead === undefined ? ended : ended.catch(() => undefined));
@@ -108,7 +108,7 @@ export function everythingTwice<World>(title: string, setUp: SetUp<World>): void
         const expected = await setUp.outcome(whole);
         for (let failedCall = 0; ; failedCall++) {
           const world = await made();
-          const life = new Life(setUp.folder(world), { failedCall });
+          const life = new FaultyRun(setUp.folder(world), { failedCall });
           await life.live(async () => setUp.run(world, life)).catch(async () => run(world));
           const { failure } = life;
           if (failure === undefined) return;
@@ -123,7 +123,7 @@ export function everythingTwice<World>(title: string, setUp: SetUp<World>): void
         const expected = await setUp.outcome(whole);
         for (let failedRead = 0; ; failedRead++) {
           const world = await made();
-          const life = new Life(setUp.folder(world), { failedRead });
+          const life = new FaultyRun(setUp.folder(world), { failedRead });
           const hasSucceeded = await life
             .live(async () => setUp.run(world, life))
             .then(

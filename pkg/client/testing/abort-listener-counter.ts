@@ -3,7 +3,7 @@
  * iteration shows up as a signal with ever more of them; node does not warn, since long-lived signals may have any
  * number.
  */
-export class HeardSignals {
+export class AbortListenerCounter {
   readonly #listeners = new Map<AbortSignal, Set<unknown>>();
   constructor() {
     const listeners = this.#listeners;

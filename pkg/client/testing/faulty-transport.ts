@@ -1,13 +1,13 @@
-import type { Life } from '../../base/testing/faulty-run.ts';
+import type { FaultyRun } from '../../base/testing/faulty-run.ts';
 import { never } from '../../base/testing/faulty-run.ts';
 import { connectionError } from '../client-error.ts';
 import type { Transport, TransportRequest, TransportResponse } from '../transport.ts';
 
 /** The requests of a program that may be killed, or whose reads may fail. */
-export class LivingTransport implements Transport {
+export class FaultyTransport implements Transport {
   readonly #transport: Transport;
-  readonly #life: Life;
-  constructor(transport: Transport, life: Life) {
+  readonly #life: FaultyRun;
+  constructor(transport: Transport, life: FaultyRun) {
     this.#transport = transport;
     this.#life = life;
   }

@@ -19,6 +19,6 @@ export async function settled(): Promise<void> {
 }
 
 /** Advances the clock by `seconds`, one timer at a time, and waits until the work that each timer starts is done. */
-export async function play(clock: VirtualClock, seconds: number): Promise<void> {
+export async function advanceSeconds(clock: VirtualClock, seconds: number): Promise<void> {
   await clock.advanceAsync(seconds * 1000, settled);
 }

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
-import { createAuthority } from '../../pki/certificates.ts';
+import { createCa } from '../../pki/certificates.ts';
 import type { CommandOptions, CommandResult, ClusterNode, NodeDriver } from '../node.ts';
 import { Progress } from '../progress.ts';
 import { createApiPoller, startOn, type BringUpOptions, type BringUpDependencies } from './bring-up.ts';
@@ -304,12 +304,12 @@ test('a kubelet whose certificate has expired gets a new one from the CA, and is
   const dayMs = 86_400_000;
   clock.advance(400 * dayMs);
   const [expired, valid, control] = nodes;
-  const authority = await createAuthority('kubernetes', 0, clock.nowMs() + 3000 * dayMs);
+  const authority = await createCa('kubernetes', 0, clock.nowMs() + 3000 * dayMs);
   control?.files
     .set('/etc/kubernetes/pki/ca.crt', authority.certPem)
     .set('/etc/kubernetes/pki/ca.key', authority.keyPem);
   const link = '/var/lib/kubelet/pki/kubelet-client-current.pem';
-  expired?.files.set(link, (await createAuthority('old', 0, clock.nowMs() - dayMs)).certPem);
+  expired?.files.set(link, (await createCa('old', 0, clock.nowMs() - dayMs)).certPem);
   valid?.files.set(link, authority.certPem);
   await startOn(options, all);
   const [, file = ''] =

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
-import { restMs } from '../../base/backoff.ts';
+import { pollDelayMs } from '../../base/backoff.ts';
 import type { Clock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
 import { SystemRandom } from '../../base/random.ts';
@@ -80,7 +80,7 @@ export function createApiPoller(client: Pick<ApiClient, 'raw'>, clock: Clock): A
     const answer = await client.raw<T>('GET', path, undefined, { deadlineMs }).catch(() => undefined);
     const tookMs = clock.monotonicMs() - startMs;
     if (answer === undefined && tookMs >= deadlineMs) deadlineMs = Math.min(2 * deadlineMs, answerMs.most);
-    pauseMs = restMs(tookMs);
+    pauseMs = pollDelayMs(tookMs);
     return answer;
   };
 }

@@ -1,4 +1,4 @@
-import { shellWord } from '../../base/persistent-shell.ts';
+import { shellQuote } from '../../base/persistent-shell.ts';
 
 /** How a command line selects a cluster. */
 export type ClusterSelector = { readonly name: string } | { readonly stateDirectory: string };
@@ -7,7 +7,7 @@ const commands = 'create|start|stop|delete|status|reset|shell|logs|load|save|for
 
 /** Quotes a word only when a shell needs that. */
 export function shellArgument(word: string): string {
-  return /^[\w./=:@+-]+$/.test(word) ? word : shellWord(word);
+  return /^[\w./=:@+-]+$/.test(word) ? word : shellQuote(word);
 }
 
 /**

@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { takesConnections } from '../../base/can-connect.ts';
+import { canConnect } from '../../base/can-connect.ts';
 import { parseKubeconfig } from '../../client/kubeconfig.ts';
 import { trackBoots } from '../bootstrap/boot-times.ts';
 import { connectNodeWaiter, ensureImages, writeKubeconfig, type BringUpOptions } from '../bootstrap/bring-up.ts';
@@ -43,7 +43,7 @@ async function failure(code: ClusterErrorCode, what: string, node: NamespaceNode
 
 async function waitForControl(begunMs: number, node: NamespaceNode): Promise<void> {
   const deadline = performance.now() + startMs;
-  while (!(await takesConnections({ path: node.pathFromHere(controlSocket) }))) {
+  while (!(await canConnect({ path: node.pathFromHere(controlSocket) }))) {
     const end = await endSince(begunMs, node);
     if (end !== undefined) throw end;
     if (performance.now() > deadline) throw await failure('timeout', 'does not answer', node);

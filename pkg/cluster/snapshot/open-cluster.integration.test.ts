@@ -3,7 +3,7 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { removeTree, walkTree } from '../../base/file-tree.ts';
-import { Life } from '../../base/testing/faulty-run.ts';
+import { FaultyRun } from '../../base/testing/faulty-run.ts';
 import { latin1File, makeDeepTree } from '../../base/testing/odd-files.ts';
 import { copyDirectory } from '../../kubelet/volumes/copy-folder.ts';
 import { Progress } from '../progress.ts';
@@ -124,7 +124,7 @@ test.each(['tar: Wrote only 2048 of 10240 bytes', 'ENOSPC: no space left'])('"%s
 test('a save in which any I/O call fails leaves a whole file and nothing else', async () => {
   await save();
   for (let failedCall = 0; ; failedCall++) {
-    const life = new Life(work, { failedCall });
+    const life = new FaultyRun(work, { failedCall });
     await life.live(save).catch(() => undefined);
     expect([life.failure, fs.readdirSync(work), (await readManifest(file)).id]).toEqual([
       life.failure,
@@ -141,7 +141,7 @@ test('opening gives the same cluster when any I/O call fails once and it is repe
   const labOf = async (state: string): Promise<readonly string[]> => contentOf(path.join(work, state, 'lab'));
   await open();
   for (let failedCall = 0; ; failedCall++) {
-    const life = new Life(work, { failedCall });
+    const life = new FaultyRun(work, { failedCall });
     await life.live(() => open(`s${failedCall}`)).catch(() => open(`s${failedCall}`));
     if (life.failure === undefined) break;
     expect([life.failure, await labOf(`s${failedCall}`)]).toEqual([life.failure, await labOf('state')]);

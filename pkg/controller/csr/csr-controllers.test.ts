@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { createAuthority, type KeyPair } from '../../pki/certificates.ts';
+import { createCa, type KeyPair } from '../../pki/certificates.ts';
 import { createSigningRequest } from '../../pki/signing-requests.ts';
 import { certificateSigningRequests } from '../../client/resources.ts';
 import type { CertificateSigningRequest } from '../../generated/types/certificates-v1.ts';
@@ -12,7 +12,7 @@ import { approvalPermissions, servesOwnAddresses, signers, signingFault } from '
 const hourMs = 3_600_000;
 let authority: KeyPair;
 beforeAll(async () => {
-  authority = await createAuthority('kubernetes', Date.UTC(2020, 0), Date.UTC(2120, 0));
+  authority = await createCa('kubernetes', Date.UTC(2020, 0), Date.UTC(2120, 0));
 });
 
 async function request(

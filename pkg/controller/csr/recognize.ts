@@ -65,13 +65,13 @@ export function signingFault(spec: CertificateSigningRequestSpec, request: Parse
     case signers.kubeletServing:
       return kubeletServingFault(spec, request);
     case signers.client:
-      return clientFault(spec);
+      return clientCertificateError(spec);
     default:
       return undefined;
   }
 }
 
-function clientFault({ usages = [] }: CertificateSigningRequestSpec): string | undefined {
+function clientCertificateError({ usages = [] }: CertificateSigningRequestSpec): string | undefined {
   const unexpected = usages.find((usage) => !['digital signature', 'key encipherment', 'client auth'].includes(usage));
   if (unexpected !== undefined) return `invalid usage for client certificate: ${unexpected}`;
   return usages.includes('client auth') ? undefined : 'missing required usage for client certificate: client auth';

@@ -1,4 +1,4 @@
-import { Life } from '../../base/testing/faulty-run.ts';
+import { FaultyRun } from '../../base/testing/faulty-run.ts';
 import { configMaps, secrets } from '../../client/resources.ts';
 import { MemoryCluster, type Program } from '../../client/testing/idempotence/memory-cluster.ts';
 import { create, remove, serveOnly, type Step } from '../../client/testing/idempotence/steps.ts';
@@ -7,7 +7,7 @@ import { usualOptions } from '../testing/twice/options.ts';
 
 const collector: Program = managerOf(['garbage-collector-controller'], usualOptions());
 const run = (cluster: MemoryCluster, seconds: number): Promise<void> =>
-  cluster.run({ program: collector, seconds, others: () => undefined }, new Life('no files'));
+  cluster.run({ program: collector, seconds, others: () => undefined }, new FaultyRun('no files'));
 const left = ({ server }: MemoryCluster): readonly string[] =>
   server.all(secrets).map(({ metadata: { namespace = '', name = '' } }) => `${namespace}/${name}`);
 

@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
 import protobuf from 'protobufjs/light.js';
-import { afterSilence, type Clock } from '../../base/clock.ts';
+import { afterIoTimeout, type Clock } from '../../base/clock.ts';
 import { criDescriptor } from '../../generated/grpc/cri.ts';
 import type { CallOutcome, ClientCallListener } from '../../transport/grpc/client-call.ts';
 import { GrpcConnection } from '../../transport/grpc/grpc-connection.ts';
@@ -164,7 +164,7 @@ export class CriChannel {
       const timer =
         timeoutMs === undefined
           ? undefined
-          : afterSilence(this.#clock, timeoutMs, () => {
+          : afterIoTimeout(this.#clock, timeoutMs, () => {
               isLate = true;
               cancel();
             });

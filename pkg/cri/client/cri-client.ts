@@ -17,7 +17,7 @@ import type {
   VersionResponse,
 } from '../../generated/grpc/cri.ts';
 import type { Clock } from '../../base/clock.ts';
-import { Count, Histogram, exponentialBounds, published } from '../../base/instruments.ts';
+import { Counter, Histogram, exponentialBounds, published } from '../../base/instruments.ts';
 import { workListener } from '../../base/work-listener.ts';
 import { CriChannel, type CallOptions } from './cri-channel.ts';
 import { CriError, isCriError } from './cri-error.ts';
@@ -52,10 +52,10 @@ import {
 } from './wire-shapes.ts';
 
 const operations = published(
-  new Count('kubelet_runtime_operations_total', 'Calls of the container runtime.', ['operation_type']),
+  new Counter('kubelet_runtime_operations_total', 'Calls of the container runtime.', ['operation_type']),
 );
 const operationErrors = published(
-  new Count('kubelet_runtime_operations_errors_total', 'Calls of the container runtime that failed.', [
+  new Counter('kubelet_runtime_operations_errors_total', 'Calls of the container runtime that failed.', [
     'operation_type',
   ]),
 );

@@ -1,4 +1,4 @@
-import type { StoreMember, StoreView } from '../../base/raft-state.ts';
+import type { StoreMember, EtcdClusterStatus } from '../../base/raft-state.ts';
 
 /** The last reported state of an etcd member. */
 export interface SampledMember extends StoreMember {
@@ -20,7 +20,7 @@ const samplesMax = 2000;
 export class EtcdSamples {
   readonly #samples: EtcdSample[] = [];
 
-  add({ at, members }: StoreView): void {
+  add({ at, members }: EtcdClusterStatus): void {
     const before = new Map(this.#samples.at(-1)?.members.map((member) => [member.id, member]));
     this.#samples.push({
       at,

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import type { StepNews } from '../../base/step.ts';
+import type { TraceEvent } from '../../base/step.ts';
 import { History, type NewChange } from '../../recording/history/history.ts';
 import { Steps } from '../../recording/history/steps.ts';
 import { changedFields } from './changed-fields.ts';
@@ -10,7 +10,7 @@ import { spansOf } from './trace-spans.ts';
 /** A recording of a Deployment that was created, exposed, scaled, updated and deleted. */
 const recorded = JSON.parse(readFileSync(path.join(import.meta.dirname, 'testdata/rollout.json'), 'utf8')) as {
   readonly changes: readonly NewChange[];
-  readonly news: readonly StepNews[];
+  readonly news: readonly TraceEvent[];
 };
 
 interface Heard {

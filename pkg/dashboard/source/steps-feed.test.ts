@@ -1,16 +1,16 @@
-import type { StepNews } from '../../base/step.ts';
+import type { TraceEvent } from '../../base/step.ts';
 import type { BrowserSocket, BrowserTransport } from './browser-transport.ts';
 import { watchSteps } from './steps-feed.ts';
 
-const writeOf = (revision: number): StepNews => ({
+const writeOf = (revision: number): TraceEvent => ({
   write: { revision, at: revision, user: 'a', agent: 'kubectl', verb: 'update', object: 'pods/default/web' },
 });
 
 /** Simulates two API servers that each report writes in their own order. Every connection breaks after its messages. */
 class ServerThatHangsUp implements BrowserTransport {
   readonly asked: string[] = [];
-  readonly #messages: StepNews[][];
-  constructor(...messages: StepNews[][]) {
+  readonly #messages: TraceEvent[][];
+  constructor(...messages: TraceEvent[][]) {
     this.#messages = messages;
   }
   send(): ReturnType<BrowserTransport['send']> {

@@ -1,4 +1,4 @@
-import type { StepNews } from '../../base/step.ts';
+import type { TraceEvent } from '../../base/step.ts';
 import type { BrowserTransport } from './browser-transport.ts';
 
 const path = '/debug/steps';
@@ -8,11 +8,11 @@ const retryMs = 4000;
  */
 const overlapRevisions = 1000;
 
-const parse = (lines: string): readonly StepNews[] =>
+const parse = (lines: string): readonly TraceEvent[] =>
   lines
     .split('\n')
     .filter((line) => line !== '')
-    .map((line) => JSON.parse(line) as StepNews);
+    .map((line) => JSON.parse(line) as TraceEvent);
 
 /** Reports whether the server has /debug/steps and the user may read it. */
 async function isSupported(transport: BrowserTransport, signal: AbortSignal): Promise<boolean> {
@@ -32,7 +32,7 @@ async function isSupported(transport: BrowserTransport, signal: AbortSignal): Pr
  */
 export async function watchSteps(
   transport: BrowserTransport,
-  onItems: (news: readonly StepNews[]) => void,
+  onItems: (news: readonly TraceEvent[]) => void,
   signal: AbortSignal,
 ): Promise<void> {
   let last = 0;
@@ -40,7 +40,7 @@ export async function watchSteps(
   const heard = new Set<number>();
   /** The end time of each component's last step, to drop duplicates after a reconnect. */
   const ends = new Map<string, number>();
-  const isNew = (one: StepNews): boolean => {
+  const isNew = (one: TraceEvent): boolean => {
     if ('write' in one) {
       const { revision } = one.write;
       if (heard.has(revision)) return false;

@@ -1,5 +1,5 @@
 import type { FunctionComponent } from 'preact';
-import type { StepNews } from '../../base/step.ts';
+import type { TraceEvent } from '../../base/step.ts';
 import type { Change, ObjectId } from '../../recording/history/change.ts';
 import { History } from '../../recording/history/history.ts';
 import type { RecordingTitle } from '../../recording/history/recording.ts';
@@ -132,7 +132,7 @@ export class Store {
   }
 
   /** What a server tells about writes and steps. */
-  addSteps(news: readonly StepNews[]): void {
+  addSteps(news: readonly TraceEvent[]): void {
     for (const one of news) {
       if ('write' in one) this.history.addWriter(one.write);
       else this.steps.add(one.step);

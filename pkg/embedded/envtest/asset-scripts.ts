@@ -1,4 +1,4 @@
-import { shellWord } from '../../base/persistent-shell.ts';
+import { shellQuote } from '../../base/persistent-shell.ts';
 
 /** What the scripts call, and what they do without an order from the environment. */
 export interface AssetParts {
@@ -57,14 +57,14 @@ function windowsScripts({ node, start, controllers }: AssetParts): Readonly<Reco
 export function assetScripts(parts: AssetParts, platform = process.platform): Readonly<Record<string, string>> {
   if (platform === 'win32') return windowsScripts(parts);
   const { node, start, controllers } = parts;
-  const program = `exec ${shellWord(node)} ${shellWord(start)}`;
+  const program = `exec ${shellQuote(node)} ${shellQuote(start)}`;
   const script = (...lines: readonly string[]): string =>
     ['#!/bin/sh', '# Written by "coxswain envtest-assets".', ...lines, ''].join('\n');
   return {
     etcd: script(endWithTest, `${program} etcd "$@"`),
     'kube-apiserver': script(
       endWithTest,
-      `controllers=\${${controllersVariable}-${shellWord(controllers)}}`,
+      `controllers=\${${controllersVariable}-${shellQuote(controllers)}}`,
       `[ -z "$controllers" ] || [ "$1" = --help ] || ${program} envtest-assets serve "$controllers" "$@"`,
       `${program} kube-apiserver "$@"`,
     ),

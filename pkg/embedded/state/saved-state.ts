@@ -5,7 +5,7 @@ import { ResourceTable } from '../../apiserver/resources/served-resource.ts';
 import { storeKey } from '../../apiserver/storage/keys.ts';
 import type { ObjectKey, StorageResource } from '../../apiserver/storage/storage.ts';
 import { isJsonObject, jsonObjects, type JsonObject } from '../../base/json.ts';
-import { keyPairFaults } from '../../base/key-pair.ts';
+import { keyPairErrors } from '../../base/key-pair.ts';
 import type { Snapshot } from '../core-types.ts';
 
 /** The objects of a file, and what was left out of them: one line each, with the reason. */
@@ -15,7 +15,7 @@ export interface SavedState {
 }
 
 /** What this server serves without definitions of others. */
-export const builtInResources = (): ResourceTable => new ResourceTable(behaviorsWith(keyPairFaults));
+export const builtInResources = (): ResourceTable => new ResourceTable(behaviorsWith(keyPairErrors));
 
 /** Where the objects of a CustomResourceDefinition are stored; it may not have been accepted yet. */
 export function customResource(object: JsonObject): StorageResource {

@@ -1,7 +1,7 @@
 import { Etcd3 } from 'etcd3';
 import { must } from '../../base/assert.ts';
 import { SystemClock } from '../../base/clock.ts';
-import { createAuthority, createCertificate } from '../../pki/certificates.ts';
+import { createCa, createCertificate } from '../../pki/certificates.ts';
 import { silentLogger } from '../../base/log.ts';
 import { EtcdClient } from './etcd-client.ts';
 import { EtcdCluster, etcdAvailable } from './etcd-cluster.fixture.ts';
@@ -123,7 +123,7 @@ const clock = new SystemClock();
 (etcdAvailable ? describe : describe.skip)('EtcdClient over TLS', () => {
   test('a client certificate is required, and verified against the authority', async () => {
     const validity = { notBeforeMs: clock.nowMs() - 60_000, notAfterMs: clock.nowMs() + 3_600_000 };
-    const ca = await createAuthority('etcd-ca', validity.notBeforeMs, validity.notAfterMs);
+    const ca = await createCa('etcd-ca', validity.notBeforeMs, validity.notAfterMs);
     const pair = await createCertificate(ca, {
       commonName: 'member',
       usages: ['server auth', 'client auth'],
@@ -132,7 +132,7 @@ const clock = new SystemClock();
     });
     const tls = { ca: Buffer.from(ca.certPem), cert: Buffer.from(pair.certPem), key: Buffer.from(pair.keyPem) };
     const cluster = await EtcdCluster.start(1, tls);
-    const other = await createAuthority('other', validity.notBeforeMs, validity.notAfterMs);
+    const other = await createCa('other', validity.notBeforeMs, validity.notAfterMs);
     const mistrusting = new EtcdClient({
       endpoints: cluster.endpoints,
       tls: { ...tls, ca: Buffer.from(other.certPem) },

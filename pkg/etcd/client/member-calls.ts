@@ -1,5 +1,5 @@
 import { connect as connectPlain, isIP, type Socket } from 'node:net';
-import { afterSilence, type Clock, type Timer } from '../../base/clock.ts';
+import { afterIoTimeout, type Clock, type Timer } from '../../base/clock.ts';
 import { connectVerified } from '../../pki/verify-peer.ts';
 import { GrpcConnection } from '../../transport/grpc/grpc-connection.ts';
 import type { CallOutcome } from '../../transport/grpc/client-call.ts';
@@ -93,7 +93,7 @@ export class MemberCalls {
           reject(new EtcdError('cancelled', 'the call was cancelled', true, { cause: signal.reason }));
         else reject(errorOf(outcome));
       });
-      const timer = afterSilence(this.#clock, timeoutMs, () => {
+      const timer = afterIoTimeout(this.#clock, timeoutMs, () => {
         late = true;
         cancel();
         if (this.#answeredAtMs < sentAtMs) this.#probe(connection);
@@ -110,7 +110,7 @@ export class MemberCalls {
     connection.ping(() => {
       hasAnswered = true;
     });
-    this.#probeTimer = afterSilence(this.#clock, pingTimeoutMs, () => {
+    this.#probeTimer = afterIoTimeout(this.#clock, pingTimeoutMs, () => {
       this.#probed = undefined;
       if (!hasAnswered) connection.destroy('the member does not respond');
     });
@@ -121,7 +121,7 @@ export class MemberCalls {
       this.#opening = undefined;
     }));
     return new Promise((resolve, reject) => {
-      const timer = afterSilence(this.#clock, connectTimeoutMs, () => reject(this.#unreachable()));
+      const timer = afterIoTimeout(this.#clock, connectTimeoutMs, () => reject(this.#unreachable()));
       void opening.then(resolve, reject).finally(() => timer.cancel());
     });
   }
@@ -135,7 +135,7 @@ export class MemberCalls {
       if (this.#clock.monotonicMs() - this.#failedAtMs < reconnectPauseMs) return reject(this.#unreachable());
       const secure = this.#url.protocol === 'https:';
       const socket = this.#dial(secure);
-      const limit = (ms: number): Timer => afterSilence(this.#clock, ms, () => socket.destroy());
+      const limit = (ms: number): Timer => afterIoTimeout(this.#clock, ms, () => socket.destroy());
       let timer = limit(connectTimeoutMs);
       if (secure)
         socket.once('connect', () => {

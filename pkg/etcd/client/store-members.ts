@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
-import { raftStatePath, type RaftState, type StoreMember, type StoreView } from '../../base/raft-state.ts';
+import { raftStatePath, type RaftState, type StoreMember, type EtcdClusterStatus } from '../../base/raft-state.ts';
 import type { MemberListRequest, MemberListResponse } from '../../generated/grpc/etcd.ts';
 import { endpointPort, urlOf } from './endpoints.ts';
 import { MemberCalls, type TlsOptions } from './member-calls.ts';
@@ -39,12 +39,12 @@ export class StoreMembers {
   /** By address. */
   readonly #calls = new Map<string, MemberCalls>();
   #known: readonly KnownMember[] = [];
-  #last: { readonly askedAtMs: number; readonly view: Promise<StoreView> } | undefined;
+  #last: { readonly askedAtMs: number; readonly view: Promise<EtcdClusterStatus> } | undefined;
   constructor(options: StoreMembersOptions) {
     this.#options = options;
   }
 
-  look(): Promise<StoreView> {
+  look(): Promise<EtcdClusterStatus> {
     const { clock } = this.#options;
     const nowMs = clock.monotonicMs();
     if (this.#last === undefined || nowMs - this.#last.askedAtMs >= sameAnswerMs)
@@ -56,7 +56,7 @@ export class StoreMembers {
     for (const calls of this.#calls.values()) calls.close();
   }
 
-  async #look(): Promise<StoreView> {
+  async #look(): Promise<EtcdClusterStatus> {
     this.#known = (await this.#list()) ?? this.#known;
     const members = await Promise.all(this.#known.map((member) => this.#ask(member)));
     return { at: this.#options.clock.nowMs(), members };

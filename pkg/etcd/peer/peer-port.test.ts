@@ -6,7 +6,7 @@ import { connect } from 'node:tls';
 import { Server } from '@grpc/grpc-js';
 import { VirtualClock } from '../../base/clock.ts';
 import { silentLogger, type Logger } from '../../base/log.ts';
-import { createAuthority, createCertificate, type KeyPair } from '../../pki/certificates.ts';
+import { createCa, createCertificate, type KeyPair } from '../../pki/certificates.ts';
 import type { PeerCertRule } from '../cluster-config.ts';
 import { PeerPort } from './peer-port.ts';
 import type { PeerStreams } from './peer-stream.ts';
@@ -88,7 +88,7 @@ describe('PeerPort over TLS', () => {
   }
   beforeAll(async () => {
     directory = mkdtempSync(path.join(tmpdir(), 'peer-port-'));
-    authority = await createAuthority('etcd-ca', notBeforeMs, notAfterMs);
+    authority = await createCa('etcd-ca', notBeforeMs, notAfterMs);
     writeFileSync(file('ca.crt'), authority.certPem);
     writeOwn(await leaf('first'));
   });
@@ -99,7 +99,7 @@ describe('PeerPort over TLS', () => {
     await open(undefined);
     expect((await call(await leaf('member'))).end).toBe('taken');
     expect((await call(undefined)).end).toBe('closed');
-    const stranger = await createCertificate(await createAuthority('other', notBeforeMs, notAfterMs), {
+    const stranger = await createCertificate(await createCa('other', notBeforeMs, notAfterMs), {
       commonName: 'member',
       usages: ['client auth'],
       notBeforeMs,

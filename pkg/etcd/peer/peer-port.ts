@@ -20,7 +20,7 @@ import { connectionLimits, endIfSilent } from '../connection-limits.ts';
 import { peerGreeting } from '../wire/definitions.ts';
 import type { PeerStreams } from './peer-stream.ts';
 import { verifyingCredentials } from '../../pki/grpc-credentials.ts';
-import { clientFault, connectVerified, noResumption } from '../../pki/verify-peer.ts';
+import { clientCertificateError, connectVerified, noResumption } from '../../pki/verify-peer.ts';
 
 /**
  * How often the certificate files are checked for changes. New connections use renewed certificates; existing ones
@@ -110,7 +110,7 @@ export class PeerPort {
 
   #refusal(socket: TLSSocket): string | undefined {
     const { rule, tls } = this.#options;
-    const fault = tls.clientCertAuth && this.#ca !== undefined ? clientFault(socket, this.#ca) : undefined;
+    const fault = tls.clientCertAuth && this.#ca !== undefined ? clientCertificateError(socket, this.#ca) : undefined;
     if (fault !== undefined) return fault.message;
     if (rule === undefined) return undefined;
     const certificate = socket.getPeerCertificate();

@@ -1,11 +1,17 @@
 import type { Socket } from 'node:net';
-import { Count, exponentialBounds, Histogram, type HistogramCell, type Instrument } from '../../base/instruments.ts';
+import {
+  Counter,
+  exponentialBounds,
+  Histogram,
+  type HistogramSeries,
+  type Instrument,
+} from '../../base/instruments.ts';
 
 type Counted = Pick<Socket, 'bytesRead' | 'bytesWritten' | 'once'>;
 
 /** What has gone between this member and another one since the start. */
 export interface PeerCounts {
-  readonly roundTrips: HistogramCell;
+  readonly roundTrips: HistogramSeries;
   /** Of closed connections and of snapshots. */
   sentBytes: number;
   receivedBytes: number;
@@ -66,7 +72,7 @@ export class PeerTraffic {
     ];
   }
   #count(name: string, help: string, label: string, value: (counts: PeerCounts) => number): Instrument {
-    const count = new Count(`etcd_network_peer_${name}`, help, [label]);
+    const count = new Counter(`etcd_network_peer_${name}`, help, [label]);
     return {
       name: count.name,
       help,

@@ -2,7 +2,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { checkServerIdentity, type SecureContextOptions, type TLSSocket, type TlsOptions } from 'node:tls';
 import type { ClientTlsRules } from '../client-config.ts';
 import type { TlsFiles } from '../config.ts';
-import { clientFault, noResumption } from '../../pki/verify-peer.ts';
+import { clientCertificateError, noResumption } from '../../pki/verify-peer.ts';
 
 function contextOf(files: TlsFiles, rules: ClientTlsRules): SecureContextOptions {
   return {
@@ -56,7 +56,8 @@ export class ClientTls {
   }
   /** Returns the reason to reject a client; undefined when it is accepted. */
   refusal(socket: TLSSocket): string | undefined {
-    const fault = this.#files.clientCertAuth && this.#ca !== undefined ? clientFault(socket, this.#ca) : undefined;
+    const fault =
+      this.#files.clientCertAuth && this.#ca !== undefined ? clientCertificateError(socket, this.#ca) : undefined;
     if (fault !== undefined) return fault.message;
     const { allowedHostnames } = this.#rules;
     if (allowedHostnames.length === 0) return undefined;

@@ -1,4 +1,4 @@
-import { BriefMap } from '../../base/transient-map.ts';
+import { TransientMap } from '../../base/transient-map.ts';
 import { sleep, type Clock } from '../../base/clock.ts';
 
 /** How long a stopping member waits for pending calls to be answered ... */
@@ -8,14 +8,14 @@ const flushMaxMs = 200;
 const pollMs = 5;
 
 /** The functions that refuse a call, by an object that belongs to the call. */
-export type RefuseByCall = BriefMap<object, () => void>;
+export type RefuseByCall = TransientMap<object, () => void>;
 
 /** The unary calls that are not answered yet. */
 export class PendingCalls {
   /** Calls that complete without waiting for other clients. */
-  readonly independent: RefuseByCall = new BriefMap();
+  readonly independent: RefuseByCall = new TransientMap();
   /** Calls that wait for another client, possibly forever. */
-  readonly waiting: RefuseByCall = new BriefMap();
+  readonly waiting: RefuseByCall = new TransientMap();
 
   /** Returns the map that calls of `method` belong to. */
   kindOf(method: string): RefuseByCall {

@@ -1,6 +1,6 @@
 import { status } from '@grpc/grpc-js';
 import type { Clock } from '../../base/clock.ts';
-import { Histogram, type HistogramCell } from '../../base/instruments.ts';
+import { Histogram, type HistogramSeries } from '../../base/instruments.ts';
 import { PendingCalls } from './pending-calls.ts';
 
 export interface RpcCount {
@@ -11,7 +11,7 @@ export interface RpcCount {
   received: number;
   sent: number;
   readonly handled: Map<status, number>;
-  readonly seconds: HistogramCell;
+  readonly seconds: HistogramSeries;
   readonly clock: Pick<Clock, 'monotonicMs'>;
 }
 

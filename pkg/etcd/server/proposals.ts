@@ -1,4 +1,4 @@
-import { BriefMap } from '../../base/transient-map.ts';
+import { TransientMap } from '../../base/transient-map.ts';
 import { atTime, type Clock, type Timer } from '../../base/clock.ts';
 import type { InternalRaftRequest } from '../../generated/grpc/etcd.ts';
 import type { EntryType } from '../raft/types.ts';
@@ -46,9 +46,9 @@ export interface ProposalOptions {
 export class Proposals {
   readonly #options: ProposalOptions;
   /** In the order of their deadlines. */
-  readonly #pending = new BriefMap<string, Pending>();
+  readonly #pending = new TransientMap<string, Pending>();
   /** The pending requests, decoded from the Buffer object that was proposed. */
-  readonly #requests = new BriefMap<Buffer, InternalRaftRequest>();
+  readonly #requests = new TransientMap<Buffer, InternalRaftRequest>();
   /** One timer for all requests, set to the earliest deadline. */
   #pendingBytes = 0;
   #timer: Timer | undefined;

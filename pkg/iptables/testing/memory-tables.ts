@@ -1,4 +1,4 @@
-import type { ProgramResult } from '../../base/persistent-shell.ts';
+import type { ShellResult } from '../../base/persistent-shell.ts';
 
 type Chains = Map<string, string[]>;
 
@@ -11,8 +11,8 @@ const builtIn: Readonly<Record<string, readonly string[]>> = {
 const emptyTables = (): Map<string, Chains> =>
   new Map(Object.entries(builtIn).map(([table, chains]) => [table, new Map(chains.map((chain) => [chain, []]))]));
 
-const done = (stdout = ''): ProgramResult => ({ code: 0, stdout, stderr: '' });
-const failed = (code: number, stderr: string): ProgramResult => ({ code, stdout: '', stderr });
+const done = (stdout = ''): ShellResult => ({ code: 0, stdout, stderr: '' });
+const failed = (code: number, stderr: string): ShellResult => ({ code, stdout: '', stderr });
 
 const targetOf = (rule: string): string => / -[jg] (\S+)/.exec(` ${rule}`)?.[1] ?? '';
 
@@ -24,7 +24,7 @@ export class MemoryTables {
   #tables = emptyTables();
 
   /** Returns undefined for a program that is not one of iptables. */
-  run(program: string, args: readonly string[], input: string): ProgramResult | undefined {
+  run(program: string, args: readonly string[], input: string): ShellResult | undefined {
     if (!/^ip6?tables\b/.test(program)) return undefined;
     if (program.endsWith('-save')) return done(this.text(args[1]));
     if (program.endsWith('-restore')) return this.#restore(input);
@@ -57,7 +57,7 @@ export class MemoryTables {
   }
 
   /** Applies all tables of the input or none, and keeps the chains that it does not name. */
-  #restore(input: string): ProgramResult {
+  #restore(input: string): ShellResult {
     const next = structuredClone(this.#tables);
     let table = '';
     for (const [index, line] of input.split('\n').entries()) {
@@ -71,7 +71,7 @@ export class MemoryTables {
     return done();
   }
 
-  #change(tables: ReadonlyMap<string, Chains>, table: string, line: string): ProgramResult {
+  #change(tables: ReadonlyMap<string, Chains>, table: string, line: string): ShellResult {
     const [verb = '', chain = ''] = line.split(' ');
     const rule = line.slice(verb.length + chain.length + 2);
     const chains = tables.get(table) ?? (new Map() as Chains);

@@ -1,4 +1,4 @@
-import { type Life, never } from '../../base/testing/faulty-run.ts';
+import { type FaultyRun, never } from '../../base/testing/faulty-run.ts';
 import type { RunProgram } from '../iptables.ts';
 
 const looks = /^(-C|-S|-L.*|-t|list|show)$/;
@@ -14,7 +14,7 @@ function isLook(program: string, args: readonly string[], input: string): boolea
  * Programs that count as writes and reads of the process that runs them. Those that cannot look, for instance because
  * others hold the lock, end with 4 as iptables does.
  */
-export function mortalRun(run: RunProgram, life: Life): RunProgram {
+export function mortalRun(run: RunProgram, life: FaultyRun): RunProgram {
   return async (program, args, input) => {
     if (!isLook(program, args, input)) return life.write() ? run(program, args, input) : never;
     if (life.wasKilled) return never;

@@ -1,4 +1,4 @@
-import { restMs } from '../../base/backoff.ts';
+import { pollDelayMs } from '../../base/backoff.ts';
 import { type Clock, sleep, SystemClock } from '../../base/clock.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { silentLogger } from '../../base/log.ts';
@@ -109,7 +109,7 @@ export async function waitFor<T>(
       tell?.(`still waiting for ${what}${cause === undefined ? '' : `: ${explain(cause)}`}`);
       tellAtMs = nowMs + 3 * patienceMs;
     }
-    await sleep(clock, Math.max(intervalMs, restMs(nowMs - attemptMs)));
+    await sleep(clock, Math.max(intervalMs, pollDelayMs(nowMs - attemptMs)));
   }
 }
 

@@ -1,7 +1,7 @@
 import { createServer, type RequestListener } from 'node:http';
 import { createServer as createTls } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { createAuthority, createCertificate } from '../../pki/certificates.ts';
+import { createCa, createCertificate } from '../../pki/certificates.ts';
 import { ask } from './http-get.ts';
 
 const answer: RequestListener = (request, response) => {
@@ -13,7 +13,7 @@ const answer: RequestListener = (request, response) => {
 
 test.each(['http', 'https'])('%s: a question is sent, and its answer read; silence has an end', async (scheme) => {
   const life = { notBeforeMs: Date.now() - 60_000, notAfterMs: Date.now() + 3_600_000 };
-  const authority = await createAuthority('ca', life.notBeforeMs, life.notAfterMs);
+  const authority = await createCa('ca', life.notBeforeMs, life.notAfterMs);
   const pair = await createCertificate(authority, {
     commonName: 'server',
     ipAddresses: ['127.0.0.1'],

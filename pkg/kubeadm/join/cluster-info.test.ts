@@ -3,7 +3,7 @@ import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { VirtualClock } from '../../base/clock.ts';
-import { createAuthority, createCertificate, type KeyPair } from '../../pki/certificates.ts';
+import { createCa, createCertificate, type KeyPair } from '../../pki/certificates.ts';
 import { defaultTimeouts } from '../config/defaults.ts';
 import type { JoinConfiguration, TokenDiscovery } from '../config/kinds.ts';
 import { joinCommandLine, publicKeyHash } from '../init/join-command.ts';
@@ -44,7 +44,7 @@ describe('discovery by token', () => {
 
   beforeAll(async () => {
     const [from, to] = [Date.now() - 1000, Date.now() + 3_600_000];
-    ca = await createAuthority('kubernetes', from, to);
+    ca = await createCa('kubernetes', from, to);
     const { certPem, keyPem } = await createCertificate(ca, {
       commonName: 'x',
       usages: ['server auth'],
@@ -75,7 +75,7 @@ describe('discovery by token', () => {
   });
 
   test('accepts the hash of either CA during a rotation, and prints both', async () => {
-    const next = await createAuthority('kubernetes', Date.now() - 1000, Date.now() + 3_600_000);
+    const next = await createCa('kubernetes', Date.now() - 1000, Date.now() + 3_600_000);
     const caPem = ca.certPem + next.certPem;
     const text = kubeconfig('', 'https://192.168.1.10:6443', caPem, '');
     data = { kubeconfig: text, [`jws-kubeconfig-${id}`]: sign(text, secret) };

@@ -1,5 +1,5 @@
 import { rmSync } from 'node:fs';
-import type { Life } from '../../base/testing/faulty-run.ts';
+import type { FaultyRun } from '../../base/testing/faulty-run.ts';
 import { nodes } from '../../client/resources.ts';
 import { ClusterSession } from '../cluster/session.ts';
 import { joinSettings } from '../config/load.ts';
@@ -41,7 +41,7 @@ async function secondMachine(): Promise<LivingMachine> {
   return machine;
 }
 
-function contextOf(machine: LivingMachine, life: Life, more: string): JoinContext {
+function contextOf(machine: LivingMachine, life: FaultyRun, more: string): JoinContext {
   const context = machine.context(life);
   const text = `apiVersion: kubeadm.k8s.io/v1beta4
 kind: JoinConfiguration

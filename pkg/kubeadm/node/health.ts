@@ -1,4 +1,4 @@
-import { anyServer } from '../../base/insecure-tls.ts';
+import { insecureTlsOptions } from '../../base/insecure-tls.ts';
 import { kubeadmPaths } from '../config/constants.ts';
 import { ask } from '../connections/http-get.ts';
 import type { NodeFiles } from './files.ts';
@@ -8,7 +8,7 @@ const answerMsMax = 15_000;
 
 /** Resolves when a process of this machine answers that it is healthy; rejects with its last other answer. */
 export async function askHealth(url: string): Promise<true> {
-  const { status, text } = await ask(url, { tls: anyServer(), timeoutMs: answerMsMax });
+  const { status, text } = await ask(url, { tls: insecureTlsOptions(), timeoutMs: answerMsMax });
   if (status !== 200) throw new Error(`${url} answers ${status}: ${text.slice(0, 200)}`);
   return true;
 }

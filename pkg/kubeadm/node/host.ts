@@ -7,7 +7,7 @@ import path from 'node:path';
 import { type Clock, sleep } from '../../base/clock.ts';
 import { explain, KubeadmError } from '../config/kubeadm-error.ts';
 import { askHealth } from './health.ts';
-import type { ProgramResult } from '../../base/persistent-shell.ts';
+import type { ShellResult } from '../../base/persistent-shell.ts';
 import { runProgram } from './run-command.ts';
 
 export interface HostProcess {
@@ -35,7 +35,7 @@ export interface Host {
   hasProgram(name: string): boolean;
   /** Processes of this machine, and not of others that share its kernel, with the words of their command lines. */
   processes(): readonly HostProcess[];
-  run(program: string, args: readonly string[]): Promise<ProgramResult>;
+  run(program: string, args: readonly string[]): Promise<ShellResult>;
 }
 
 /** Without a name server a look-up takes half a minute, for no more than a warning. */
@@ -135,7 +135,7 @@ export class SystemHost implements Host {
       });
   }
 
-  run(program: string, args: readonly string[]): Promise<ProgramResult> {
+  run(program: string, args: readonly string[]): Promise<ShellResult> {
     return runProgram(program, args);
   }
 }

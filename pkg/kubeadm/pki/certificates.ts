@@ -1,9 +1,9 @@
 import { createPublicKey, generateKeyPair, type KeyObject, X509Certificate } from 'node:crypto';
 import { promisify } from 'node:util';
 import { parseIp } from '../../api/addresses.ts';
-import { keyPairFaults } from '../../base/key-pair.ts';
+import { keyPairErrors } from '../../base/key-pair.ts';
 import { parseDurationMs } from '../../base/duration.ts';
-import { createAuthority, createCertificate, type CertificateRequest, type KeyPair } from '../../pki/certificates.ts';
+import { createCa, createCertificate, type CertificateRequest, type KeyPair } from '../../pki/certificates.ts';
 import type { ClusterConfiguration } from '../config/kinds.ts';
 import { nthAddress, type ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { KubeadmError } from '../config/kubeadm-error.ts';
@@ -190,7 +190,7 @@ export async function ensureAuthority(
   const path = `${cluster.certificatesDir}/${row.base}`;
   if (files.exists(`${path}.crt`)) {
     const pair = await readPair(files, path);
-    const [fault] = pair === undefined ? [] : keyPairFaults(pair.certPem, pair.keyPem);
+    const [fault] = pair === undefined ? [] : keyPairErrors(pair.certPem, pair.keyPem);
     if (fault !== undefined)
       throw new KubeadmError('bad-input', `${path}.crt and ${path}.key do not fit: ${fault}; remove the wrong one`);
     const certificate = new X509Certificate(await files.read(`${path}.crt`));
@@ -203,11 +203,7 @@ export async function ensureAuthority(
   }
   say(`[certs] Generating "${row.base}" certificate and key`);
   const endMs = nowMs + parseDurationMs(cluster.caCertificateValidityPeriod);
-  await writePair(
-    files,
-    path,
-    await createAuthority(row.commonName, nowMs - earlyMs, endMs, cluster.encryptionAlgorithm),
-  );
+  await writePair(files, path, await createCa(row.commonName, nowMs - earlyMs, endMs, cluster.encryptionAlgorithm));
 }
 
 /**
@@ -259,7 +255,7 @@ export function certificatesIn(text: string): readonly X509Certificate[] {
 
 /** Why a certificate of somebody's cannot serve; authorities between it and the cluster's stand behind it in its file. */
 function leafFault(pair: KeyPair, authorityPem: string, nowMs: number): string | undefined {
-  const [fault] = keyPairFaults(pair.certPem, pair.keyPem);
+  const [fault] = keyPairErrors(pair.certPem, pair.keyPem);
   if (fault !== undefined) return fault;
   const authorities = certificatesIn(authorityPem);
   const between = [...certificatesIn(pair.certPem)];

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
-import { keyPairFaults } from '../../base/key-pair.ts';
+import { keyPairErrors } from '../../base/key-pair.ts';
 import { parseSigningRequest } from '../../pki/signing-requests.ts';
 import type { ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { makeRig, nodeOf, settingsOf, startMs, type Rig } from '../testing/fixture.ts';
@@ -78,7 +78,7 @@ describe('certificates', () => {
     await rig.files.remove(`${pki}/apiserver.crt`);
     await ensureCertificates(node, context);
     expect(
-      keyPairFaults(await rig.files.read(`${pki}/apiserver.crt`), await rig.files.read(`${pki}/apiserver.key`)),
+      keyPairErrors(await rig.files.read(`${pki}/apiserver.crt`), await rig.files.read(`${pki}/apiserver.key`)),
     ).toEqual([]);
     const moved = { ...node, endpoint: { ...node.endpoint, advertiseAddress: '192.168.1.11' } };
     await expect(ensureCertificates(moved, context)).rejects.toThrow(
@@ -172,7 +172,7 @@ test('renewal keeps subject and names, and gives a new key and a new life', asyn
     expect(renewed.publicKey.equals(old.publicKey)).toBe(false);
     expect(Date.parse(renewed.validTo)).toBe(nowMs + 365 * dayMs);
     expect(
-      keyPairFaults(await rig.files.read(`${pki}/${name}.crt`), await rig.files.read(`${pki}/${name}.key`)),
+      keyPairErrors(await rig.files.read(`${pki}/${name}.crt`), await rig.files.read(`${pki}/${name}.key`)),
     ).toEqual([]);
   }
   await rig.files.remove(`${pki}/ca.key`);

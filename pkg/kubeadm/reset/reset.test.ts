@@ -1,7 +1,7 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { afterEach, expect, test } from '@jest/globals';
 import { completeReset } from '../config/defaults.ts';
-import type { ProgramResult } from '../../base/persistent-shell.ts';
+import type { ShellResult } from '../../base/persistent-shell.ts';
 import { runPhases } from '../phases/phase.ts';
 import { makeRig, type Rig } from '../testing/fixture.ts';
 import { resetPhases } from './reset-phases.ts';
@@ -14,7 +14,7 @@ afterEach(() => rig.remove());
 function node({ busy = false } = {}): { readonly mounts: string[]; readonly ran: string[] } {
   const mounts: string[] = [];
   const ran: string[] = [];
-  const answer = (code: number, stdout = '', stderr = ''): Promise<ProgramResult> =>
+  const answer = (code: number, stdout = '', stderr = ''): Promise<ShellResult> =>
     Promise.resolve({ code, stdout, stderr });
   rig = makeRig({
     run: (program, args) => {

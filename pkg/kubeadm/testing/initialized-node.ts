@@ -1,4 +1,4 @@
-import { Life } from '../../base/testing/faulty-run.ts';
+import { FaultyRun } from '../../base/testing/faulty-run.ts';
 import { ClusterSession } from '../cluster/session.ts';
 import type { InitSettings } from '../config/load.ts';
 import type { InitContext } from '../init/init-context.ts';
@@ -8,7 +8,11 @@ import { kubeadmPaths } from '../config/constants.ts';
 import { LivingMachine } from './simulated-node.ts';
 import { nodeOf, settingsOf } from './fixture.ts';
 
-export function initContextOf(machine: LivingMachine, life: Life, settings: InitSettings = settingsOf()): InitContext {
+export function initContextOf(
+  machine: LivingMachine,
+  life: FaultyRun,
+  settings: InitSettings = settingsOf(),
+): InitContext {
   const context = machine.context(life);
   return {
     ...context,
@@ -34,7 +38,7 @@ export async function initializedMachine({
   readonly only?: readonly string[];
 } = {}): Promise<LivingMachine> {
   const machine = new LivingMachine();
-  const context = initContextOf(machine, new Life(machine.folder), settings);
+  const context = initContextOf(machine, new FaultyRun(machine.folder), settings);
   await runPhases(initPhases, context, only === undefined ? {} : { only });
   return machine;
 }

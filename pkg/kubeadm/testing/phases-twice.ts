@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { everythingTwice } from '../../base/testing/idempotence.ts';
-import { Life } from '../../base/testing/faulty-run.ts';
+import { testIdempotence } from '../../base/testing/idempotence.ts';
+import { FaultyRun } from '../../base/testing/faulty-run.ts';
 import { phaseRows, type Phase } from '../phases/phase.ts';
 import { LivingMachine } from './simulated-node.ts';
 import { identityOf, outcomeOf } from './node-state.ts';
@@ -24,7 +24,7 @@ export interface PhasesTwice<C> {
   readonly rows: Readonly<Record<string, PhaseTwice | 'writes nothing'>>;
   /** The machine before the first phase. */
   readonly begin: () => LivingMachine | Promise<LivingMachine>;
-  readonly context: (machine: LivingMachine, life: Life) => C | Promise<C>;
+  readonly context: (machine: LivingMachine, life: FaultyRun) => C | Promise<C>;
 }
 
 /** Runs each phase of a command a second time, on a machine on which those before it have run. */
@@ -37,7 +37,7 @@ export function phasesTwice<C>(title: string, { phases, rows, begin, context }: 
     const machine = await begin();
     for (const { path, phase } of listed) {
       made.set(path, new LivingMachine(machine));
-      await phase.run?.(await context(machine, new Life(machine.folder)));
+      await phase.run?.(await context(machine, new FaultyRun(machine.folder)));
     }
     machine.end();
     return made;
@@ -58,7 +58,7 @@ export function phasesTwice<C>(title: string, { phases, rows, begin, context }: 
 
     for (const { path, phase } of listed) {
       const row = rows[path];
-      const run = async (machine: LivingMachine, life: Life): Promise<void> => {
+      const run = async (machine: LivingMachine, life: FaultyRun): Promise<void> => {
         await phase.run?.(await context(machine, life));
       };
       if (row === undefined) continue;
@@ -66,12 +66,12 @@ export function phasesTwice<C>(title: string, { phases, rows, begin, context }: 
         test(`${path} writes nothing`, async () => {
           const machine = await machineBefore(path);
           const before = [outcomeOf(machine), identityOf(machine)];
-          await run(machine, new Life(machine.folder));
+          await run(machine, new FaultyRun(machine.folder));
           expect([outcomeOf(machine), identityOf(machine)]).toEqual(before);
           machine.end();
         });
       else
-        everythingTwice(path, {
+        testIdempotence(path, {
           world: () => machineBefore(path),
           end: (machine) => machine.end(),
           folder: (machine) => machine.folder,

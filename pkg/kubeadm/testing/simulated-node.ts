@@ -6,12 +6,12 @@ import { type Clock, SystemClock, type Timer } from '../../base/clock.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { memoryDirectory } from '../../base/testing/memory-directory.ts';
 import { SeededRandom } from '../../base/random.ts';
-import { elsewhere, type Life, never } from '../../base/testing/faulty-run.ts';
+import { elsewhere, type FaultyRun, never } from '../../base/testing/faulty-run.ts';
 import { ApiClient } from '../../client/api-client.ts';
 import { namespaces, nodes, pods } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
 import { kindRow } from '../../client/testing/kind-row.ts';
-import { LivingTransport } from '../../client/testing/faulty-transport.ts';
+import { FaultyTransport } from '../../client/testing/faulty-transport.ts';
 import { MemoryTransport } from '../../client/testing/memory-transport.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { kinds } from '../../generated/schema.ts';
@@ -19,7 +19,7 @@ import { Patches } from '../node/patches.ts';
 import type { EtcdClusterMember, EtcdMembership } from '../connections/etcd-members.ts';
 import { NodeFiles } from '../node/files.ts';
 import type { Host } from '../node/host.ts';
-import type { ProgramResult } from '../../base/persistent-shell.ts';
+import type { ShellResult } from '../../base/persistent-shell.ts';
 import type { RunContext } from '../node/run-context.ts';
 import { flagWords } from '../kubelet/start-kubelet.ts';
 import { kubeadmPaths } from '../config/constants.ts';
@@ -103,7 +103,7 @@ export class LivingMachine {
   }
 
   /** What one run of kubeadm works with. */
-  context(life: Life): RunContext {
+  context(life: FaultyRun): RunContext {
     const tell = (line: string): void => void this.lines.push(line);
     return {
       files: this.files,
@@ -117,7 +117,7 @@ export class LivingMachine {
       connectEtcd: () => this.#etcd(life),
       connect: (config, clock) => {
         const memory = new MemoryTransport(this.server);
-        const transport = new LivingTransport(
+        const transport = new FaultyTransport(
           {
             send: (request) => {
               elsewhere(() => this.runKubelet());
@@ -132,7 +132,7 @@ export class LivingMachine {
     };
   }
 
-  #etcd(life: Life): EtcdMembership {
+  #etcd(life: FaultyRun): EtcdMembership {
     const read = <T>(answer: () => T): Promise<T> =>
       life.read() ? Promise.resolve(answer()) : Promise.reject(new Error('the connection was lost'));
     const write = (change: () => readonly EtcdClusterMember[]): Promise<void> => {
@@ -157,7 +157,7 @@ export class LivingMachine {
     };
   }
 
-  #host(life: Life): Host {
+  #host(life: FaultyRun): Host {
     return fakeHost({
       processes: () => {
         elsewhere(() => this.runKubelet());
@@ -169,7 +169,7 @@ export class LivingMachine {
     });
   }
 
-  async #run(life: Life, program: string, args: readonly string[]): Promise<ProgramResult> {
+  async #run(life: FaultyRun, program: string, args: readonly string[]): Promise<ShellResult> {
     const words = args.join(' ');
     const isRead = program === 'findmnt' || words.includes(' list');
     if (isRead && !life.read()) return { code: 1, stdout: '', stderr: `${program}: input/output error` };

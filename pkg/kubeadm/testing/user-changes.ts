@@ -3,7 +3,7 @@ import { stringify } from 'yaml';
 import { readYaml } from '../../api/yaml/read-yaml.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { ApiObject, Resource } from '../../client/resource.ts';
-import { createAuthority, createCertificate, type KeyPair } from '../../pki/certificates.ts';
+import { createCa, createCertificate, type KeyPair } from '../../pki/certificates.ts';
 import { kubeadmPaths } from '../config/constants.ts';
 import type { LivingMachine } from './simulated-node.ts';
 import { startMs } from './fixture.ts';
@@ -38,7 +38,7 @@ async function writePair(machine: LivingMachine, base: string, { certPem, keyPem
 export const ownAuthority =
   (base: string) =>
   async (machine: LivingMachine): Promise<void> =>
-    writePair(machine, base, await createAuthority('Example Corp', startMs, startMs + yearMs));
+    writePair(machine, base, await createCa('Example Corp', startMs, startMs + yearMs));
 
 /** A certificate of the cluster's authority with names, or an end, that kubeadm would not give it. */
 export const ownCertificate =

@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { parse } from 'yaml';
 import { yamlText } from '../../api/yaml/yaml-text.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { Life } from '../../base/testing/faulty-run.ts';
+import { FaultyRun } from '../../base/testing/faulty-run.ts';
 import type { ApiObject, Resource } from '../../client/resource.ts';
 import {
   configMaps,
@@ -37,7 +37,7 @@ async function olderCluster(): Promise<LivingMachine> {
   return machine;
 }
 
-async function contextOf(machine: LivingMachine, life: Life, isControlPlane = true): Promise<UpgradeContext> {
+async function contextOf(machine: LivingMachine, life: FaultyRun, isControlPlane = true): Promise<UpgradeContext> {
   const context = machine.context(life);
   const session = new ClusterSession({ ...context, timeoutMs: 5000 });
   return {
@@ -177,7 +177,9 @@ phasesTwice('kubeadm upgrade node, on a worker', {
 test('what an upgrade sets back in the settings of a kubelet is kept beside them', async () => {
   const machine = await initializedMachine();
   await editFile(machine, kubeadmPaths.kubeletConfig, (config) => `${config}maxPods: 20\n`);
-  await runPhases(upgradeNodePhases, await contextOf(machine, new Life(machine.folder)), { only: ['kubelet-config'] });
+  await runPhases(upgradeNodePhases, await contextOf(machine, new FaultyRun(machine.folder)), {
+    only: ['kubelet-config'],
+  });
   const dated = (await machine.files.list(kubeadmPaths.temporary)).find((name) =>
     name.startsWith('kubeadm-kubelet-config-'),
   );
@@ -196,7 +198,7 @@ test('add-ons wait until each machine of the control plane is upgraded', async (
   machine.server.seed(pods, { metadata: other, spec: { nodeName: 'm2', containers: [container] } });
   const before = machine.objects();
   const upgrade = async (): Promise<void> =>
-    runPhases(upgradeNodePhases, await contextOf(machine, new Life(machine.folder)), { only: ['addon'] });
+    runPhases(upgradeNodePhases, await contextOf(machine, new FaultyRun(machine.folder)), { only: ['addon'] });
   machine.server.remove(deployments, kubeSystem('coredns'));
   await upgrade();
   expect(machine.server.get(deployments, kubeSystem('coredns'))).toBeUndefined();
@@ -218,7 +220,7 @@ test('an upgrade does not install the add-ons that an earlier release skipped wi
     [daemonSets, 'kube-proxy'],
   ] as const)
     machine.server.remove(resource, kubeSystem(name));
-  const context = await contextOf(machine, new Life(machine.folder));
+  const context = await contextOf(machine, new FaultyRun(machine.folder));
   await runPhases(upgradeApplyPhases, context, { only: ['addon'] });
   expect(await context.session.find(deployments, { namespace: 'kube-system', name: 'coredns' })).toBeUndefined();
   expect(await context.session.find(daemonSets, { namespace: 'kube-system', name: 'kube-proxy' })).toBeUndefined();
@@ -230,7 +232,7 @@ test("the API server's kubelet client certificate has a binding, and loses the a
   const { files } = machine;
   const base = `${kubeadmPaths.pki}/apiserver-kubelet-client`;
   const subject = async (): Promise<string> => new X509Certificate(await files.read(`${base}.crt`)).subject;
-  const context = await contextOf(machine, new Life(machine.folder));
+  const context = await contextOf(machine, new FaultyRun(machine.folder));
   const name = 'kubeadm:apiserver-kubelet-client';
   const binding = {
     roleRef: { name: 'system:kubelet-api-admin' },

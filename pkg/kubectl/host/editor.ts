@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { shellWord } from '../../base/persistent-shell.ts';
+import { shellQuote } from '../../base/persistent-shell.ts';
 import { readTextFile } from '../../base/text-file.ts';
 import { Failure } from '../failure.ts';
 
@@ -13,7 +13,7 @@ export async function editText(text: string, suffix: string): Promise<string> {
   const file = path.join(folder, `edit${suffix}`);
   try {
     writeFileSync(file, text, { mode: 0o600 });
-    const { status } = spawnSync('/bin/sh', ['-c', `${editor} ${shellWord(file)}`], { stdio: 'inherit' });
+    const { status } = spawnSync('/bin/sh', ['-c', `${editor} ${shellQuote(file)}`], { stdio: 'inherit' });
     if (status !== 0) throw new Failure(`error: there was a problem with the editor ${JSON.stringify(editor)}`);
     return readTextFile(file);
   } finally {

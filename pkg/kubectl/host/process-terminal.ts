@@ -97,7 +97,7 @@ export function processTerminal(
     realPath: realpath,
     isLink: async (path) => lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true,
     keyPairProblem: async (certificate, key) =>
-      (await import('../../base/key-pair.ts')).keyPairFaults(certificate, key)[0],
+      (await import('../../base/key-pair.ts')).keyPairErrors(certificate, key)[0],
     out: (text) => void stdout.write(text),
     outBytes: (bytes) => void stdout.write(bytes),
     err: (text) => void stderr.write(text),

@@ -5,7 +5,7 @@ import { SeededRandom } from '../../base/random.ts';
 import { configMaps } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
 import { MemoryTransport } from '../../client/testing/memory-transport.ts';
-import { play } from '../../client/testing/virtual-time.ts';
+import { advanceSeconds } from '../../client/testing/virtual-time.ts';
 import { FollowedObjects } from './followed-objects.ts';
 
 const deps = { clock: new VirtualClock(), random: new SeededRandom(1), logger: silentLogger };
@@ -24,7 +24,7 @@ test('while the API is away, only the first reading of an object waits for it', 
     const reading = objects.read('configMaps', 'a', 'web').then((found) => {
       answer = found;
     });
-    while (answer === 'waiting') await play(deps.clock, 1);
+    while (answer === 'waiting') await advanceSeconds(deps.clock, 1);
     await reading;
     return [(deps.clock.nowMs() - startMs) / 1000, answer];
   };
@@ -33,6 +33,6 @@ test('while the API is away, only the first reading of an object waits for it', 
   expect(found).toBeUndefined();
   expect(seconds).toBeLessThanOrEqual(1);
   transport.isAway = false;
-  await play(deps.clock, 60);
+  await advanceSeconds(deps.clock, 60);
   expect((await read())[1]).toMatchObject({ object: { metadata: { name: 'web' } } });
 });

@@ -1,4 +1,4 @@
-import { ProgramShell } from '../../base/persistent-shell.ts';
+import { PersistentShell } from '../../base/persistent-shell.ts';
 import { KubeletError } from './kubelet-error.ts';
 
 /** The longest part of a program's output that an error contains. */
@@ -6,7 +6,7 @@ const outputCharsMax = 1000;
 
 /** Runs short programs of the node that print nothing unless they fail. */
 export class CommandShell {
-  readonly #shell = new ProgramShell();
+  readonly #shell = new PersistentShell();
 
   /** Rejects with KubeletError, with the program's output, if it does not end with 0. */
   async run(program: string, args: readonly string[]): Promise<void> {

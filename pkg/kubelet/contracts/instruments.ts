@@ -1,27 +1,27 @@
-import { Count, Histogram, published, TimeLeft } from '../../base/instruments.ts';
+import { Counter, Histogram, published, TimeLeft } from '../../base/instruments.ts';
 import type { ContainerStatus, Pod, PodStatus, Volume } from '../../generated/types/core-v1.ts';
 
 /** What dashboards and alerts ask of a kubelet, beside what it knows when it is asked (server/kubelet-metrics.ts). */
 const containerType = 'container_type';
 
-export const startedPods = published(new Count('kubelet_started_pods_total', 'Pods whose sandbox was started.'));
+export const startedPods = published(new Counter('kubelet_started_pods_total', 'Pods whose sandbox was started.'));
 export const startedPodErrors = published(
-  new Count('kubelet_started_pods_errors_total', 'Sandboxes that did not start.'),
+  new Counter('kubelet_started_pods_errors_total', 'Sandboxes that did not start.'),
 );
 export const startedContainers = published(
-  new Count('kubelet_started_containers_total', 'Containers that were started.', [containerType]),
+  new Counter('kubelet_started_containers_total', 'Containers that were started.', [containerType]),
 );
 export const startedContainerErrors = published(
-  new Count('kubelet_started_containers_errors_total', 'Containers that did not start.', [containerType, 'code']),
+  new Counter('kubelet_started_containers_errors_total', 'Containers that did not start.', [containerType, 'code']),
 );
 const terminatedContainers = published(
-  new Count('kubelet_terminated_containers_total', 'Containers that ended.', [containerType, 'exit_code', 'reason']),
+  new Counter('kubelet_terminated_containers_total', 'Containers that ended.', [containerType, 'exit_code', 'reason']),
 );
 export const admissionRejections = published(
-  new Count('kubelet_admission_rejections_total', 'Pods that were refused.', ['reason']),
+  new Counter('kubelet_admission_rejections_total', 'Pods that were refused.', ['reason']),
 );
 export const criticalPreemptions = published(
-  new Count('kubelet_preemptions', 'Pods that were ended for a critical one, by the resource that it lacked.', [
+  new Counter('kubelet_preemptions', 'Pods that were ended for a critical one, by the resource that it lacked.', [
     'preemption_signal',
   ]),
 );
@@ -64,7 +64,10 @@ export const clientCertificateLeft = published(
   ),
 );
 export const clientRenewalErrors = published(
-  new Count('kubelet_certificate_manager_client_expiration_renew_errors', 'Renewals of that certificate that failed.'),
+  new Counter(
+    'kubelet_certificate_manager_client_expiration_renew_errors',
+    'Renewals of that certificate that failed.',
+  ),
 );
 export const servingCertificateLeft = published(
   new TimeLeft(

@@ -21,7 +21,7 @@ const drivers: FixtureDraDriver[] = [];
 /** Sockets need real time, the kubelet's timers virtual time. */
 const eventually = (what: string, condition: () => boolean): Promise<void> =>
   until(system, what, async () => {
-    await rig.play(1);
+    await rig.advanceSeconds(1);
     return condition();
   });
 

@@ -28,7 +28,7 @@ test('a critical pod that does not fit starts once a pod of lower priority has e
   const stop = rig.runtime.stopContainer.bind(rig.runtime);
   rig.runtime.stopContainer = async () => Promise.reject(new Error('it takes a while'));
   add('dns', '1', critical);
-  await rig.play(20);
+  await rig.advanceSeconds(20);
   // The room is taken: the next pod does not get it.
   add('late', '200m');
   await rig.until('late is refused', () => hasFailed('late'));
@@ -56,7 +56,7 @@ test('a critical pod does not wait forever for a pod that does not end', async (
   await run('stuck', '1500m', { terminationGracePeriodSeconds: 20 });
   rig.runtime.stopContainer = async () => Promise.reject(new Error('it does not stop'));
   add('dns', '1', critical);
-  await rig.play(25);
+  await rig.advanceSeconds(25);
   expect(rig.runtime.named('dns')).toEqual([]);
   await rig.until('dns is ready', () => rig.isReady('dns'));
 });
@@ -65,7 +65,7 @@ test('a critical pod that waits for room can be deleted', async () => {
   await run('stuck', '1500m', { terminationGracePeriodSeconds: 3600 });
   rig.runtime.stopContainer = async () => Promise.reject(new Error('it does not stop'));
   add('dns', '1', critical);
-  await rig.play(5);
+  await rig.advanceSeconds(5);
   await rig.delete('dns');
   await rig.until('it is gone', () => rig.server.get(pods, 'default/dns') === undefined);
 });
@@ -95,7 +95,7 @@ test('a critical pod that needs more gets it, without a restart, once a pod of l
   });
   const granted = (): unknown => rig.pod('dns')?.status?.containerStatuses?.[0]?.allocatedResources?.['cpu'];
   await rig.until('large is to end', () => rig.events.some((event) => event.startsWith('Preempting')));
-  await rig.play(20);
+  await rig.advanceSeconds(20);
   expect(granted()).toBe('500m');
   rig.runtime.stopContainer = stop;
   await rig.until('dns has more', () => granted() === '1');

@@ -9,7 +9,7 @@ import { connectClient } from '../../client/connect-client.ts';
 import type { ClientConfig } from '../../client/kubeconfig.ts';
 import { certificateSigningRequests } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
-import { createAuthority, createCertificate, type KeyPair } from '../../pki/certificates.ts';
+import { createCa, createCertificate, type KeyPair } from '../../pki/certificates.ts';
 import { certifiedClientConfig } from './client-certificate.ts';
 
 const day = 24 * 3600_000;
@@ -43,7 +43,7 @@ function writeKubeconfig(file: string, user: object): void {
 /** The certificate of this node from `fromMs` on, for ten days. */
 async function nodePair(fromMs: number): Promise<KeyPair> {
   const times = { notBeforeMs: fromMs, notAfterMs: fromMs + 10 * day };
-  return createCertificate(await createAuthority('ca', times.notBeforeMs, times.notAfterMs), {
+  return createCertificate(await createCa('ca', times.notBeforeMs, times.notAfterMs), {
     commonName: 'system:node:w1',
     organizations: ['system:nodes'],
     dnsNames: [],

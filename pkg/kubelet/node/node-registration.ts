@@ -1,4 +1,4 @@
-import { restMs } from '../../base/backoff.ts';
+import { pollDelayMs } from '../../base/backoff.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { JsonObject } from '../../base/json.ts';
@@ -39,7 +39,7 @@ export async function registerNode(
       deps.logger.debug({ node: identity.name, cause: errorMessage(err) }, 'node is not registered yet');
     }
     const tookMs = deps.clock.monotonicMs() - startMs;
-    await sleep(deps.clock, Math.max(delayMs, restMs(tookMs)), { signal: deps.signal });
+    await sleep(deps.clock, Math.max(delayMs, pollDelayMs(tookMs)), { signal: deps.signal });
   }
 }
 

@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
-import { createAuthority, createCertificate } from '../../pki/certificates.ts';
+import { createCa, createCertificate } from '../../pki/certificates.ts';
 import { SeededRandom } from '../../base/random.ts';
 import type { ApiClient } from '../../client/api-client.ts';
-import { play } from '../../client/testing/virtual-time.ts';
+import { advanceSeconds } from '../../client/testing/virtual-time.ts';
 import type { CertificateSigningRequest } from '../../generated/types/certificates-v1.ts';
 import { ServingRotation, signedPair } from './serving-rotation.ts';
 
@@ -39,7 +39,7 @@ test('the certificate is requested until somebody approves it, and again before 
   const running = new ServingRotation(cluster.client, names, deps).run(stop.signal);
   const sign = async (): Promise<void> => {
     const nowMs = clock.nowMs();
-    const authority = await createAuthority('ca', nowMs, nowMs + 100 * day * 1000);
+    const authority = await createCa('ca', nowMs, nowMs + 100 * day * 1000);
     const times = { notBeforeMs: nowMs, notAfterMs: nowMs + 10 * day * 1000 };
     const subject = { commonName: 'system:node:w1', dnsNames: ['w1'], ipAddresses: names.addresses };
     cluster.certificate = (
@@ -52,7 +52,7 @@ test('the certificate is requested until somebody approves it, and again before 
     while (cluster.requests.length < count) await new Promise((resolve) => setTimeout(resolve, 5));
   };
   await requested(1);
-  await play(clock, 600);
+  await advanceSeconds(clock, 600);
   expect(cluster.requests.map(({ spec }) => [spec.signerName, spec.usages])).toEqual([
     ['kubernetes.io/kubelet-serving', ['digital signature', 'server auth']],
   ]);
@@ -61,13 +61,13 @@ test('the certificate is requested until somebody approves it, and again before 
   expect(signedPair(names, clock.nowMs())).toBeUndefined();
 
   await sign();
-  await play(clock, 10);
+  await advanceSeconds(clock, 10);
   expect(signedPair(names, clock.nowMs())).toContain('PRIVATE KEY');
   expect(signedPair({ ...names, addresses: ['192.168.1.102'] }, clock.nowMs())).toBeUndefined();
-  await play(clock, 6 * day);
+  await advanceSeconds(clock, 6 * day);
   expect(cluster.requests).toHaveLength(1);
   await sign();
-  await play(clock, 3.5 * day);
+  await advanceSeconds(clock, 3.5 * day);
   await requested(2);
 
   stop.abort();

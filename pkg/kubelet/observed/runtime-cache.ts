@@ -1,4 +1,4 @@
-import { restMs } from '../../base/backoff.ts';
+import { pollDelayMs } from '../../base/backoff.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { relaxed } from '../../base/coalescing-clock.ts';
 import { errorMessage } from '../../base/errors.ts';
@@ -184,7 +184,7 @@ export class RuntimeCache implements Runnable {
 
   async #pause(relistTookMs: number, signal: AbortSignal): Promise<void> {
     if (signal.aborted) return;
-    const restedAtMs = this.#clock.monotonicMs() + restMs(relistTookMs);
+    const restedAtMs = this.#clock.monotonicMs() + pollDelayMs(relistTookMs);
     await new Promise<void>((resolve) => {
       let timer: Timer | undefined;
       let atMs = Infinity;

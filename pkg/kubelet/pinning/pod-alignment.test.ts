@@ -20,7 +20,7 @@ let plugin: FixtureDevicePlugin;
 /** Sockets need real time, the kubelet's timers virtual time. */
 const eventually = (what: string, condition: () => boolean): Promise<void> =>
   until(system, what, async () => {
-    await rig.play(0.1);
+    await rig.advanceSeconds(0.1);
     return condition();
   });
 

@@ -105,7 +105,7 @@ test('volumes, sources and values that this kubelet does not have are told in th
     ...refusedSources.map((kind) => `${mount}projected sources of kind ${kind} are not supported by this kubelet`),
     'Failed: Error: environment variable A: this source of a value is not supported by this kubelet',
   ];
-  await rig.play(30);
+  await rig.advanceSeconds(30);
   expect(expected.filter((event) => !rig.events.includes(event))).toEqual([]);
   await rig.end();
 });

@@ -3,7 +3,7 @@ import { createSecureServer } from 'node:http2';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { VirtualClock } from '../../base/clock.ts';
 import type { HTTPGetAction } from '../../generated/types/core-v1.ts';
-import { createAuthority } from '../../pki/certificates.ts';
+import { createCa } from '../../pki/certificates.ts';
 import { runHook } from '../runtime/hooks.ts';
 import type { ProbeResult } from './http-probe.ts';
 import { runProbe } from './run-probe.ts';
@@ -103,7 +103,7 @@ test('an HTTPS hook falls back to HTTP without its credentials; a probe fails', 
 });
 
 test.each([true, false])('probes an HTTP/2 server (HTTP/1 allowed: %s)', async (allowHTTP1) => {
-  const { certPem: cert, keyPem: key } = await createAuthority('server', 0, 1000);
+  const { certPem: cert, keyPem: key } = await createCa('server', 0, 1000);
   server = createSecureServer({ cert, key, allowHTTP1 }, (request, response) => response.end(request.httpVersion));
   const result = await probe({ port: await listen(), scheme: 'HTTPS' });
   expect(result).toEqual({ outcome: 'success', output: allowHTTP1 ? '1.1' : '2.0' });

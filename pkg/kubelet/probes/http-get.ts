@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import type { IncomingHttpHeaders } from 'node:http2';
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
-import { anyServer } from '../../base/insecure-tls.ts';
+import { insecureTlsOptions } from '../../base/insecure-tls.ts';
 import type { Clock } from '../../base/clock.ts';
 import { errorCode, errorMessage } from '../../base/errors.ts';
 import type { HTTPHeader } from '../../generated/types/core-v1.ts';
@@ -138,7 +138,7 @@ async function dial(url: URL, own: Own): Promise<Socket> {
 
 async function dialTls({ url, host }: Request, protocol: string, own: Own): Promise<TLSSocket> {
   const name = withoutBrackets(host.replace(/:\d+$/, ''));
-  const options = { ...anyServer(), ALPNProtocols: [protocol], ...(isIP(name) === 0 && { servername: name }) };
+  const options = { ...insecureTlsOptions(), ALPNProtocols: [protocol], ...(isIP(name) === 0 && { servername: name }) };
   const socket = own(connectTls({ ...options, socket: await dial(url, own) }).on('error', ignore));
   await once(socket, 'secureConnect');
   return socket;

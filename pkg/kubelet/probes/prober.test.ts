@@ -1,6 +1,6 @@
 import { VirtualClock } from '../../base/clock.ts';
 import { SeededRandom } from '../../base/random.ts';
-import { play } from '../../client/testing/virtual-time.ts';
+import { advanceSeconds } from '../../client/testing/virtual-time.ts';
 import type { ExecResult } from '../../cri/client/messages.ts';
 import type { Container, Pod, Probe } from '../../generated/types/core-v1.ts';
 import type { PodRuntimeState, RuntimeContainer } from '../pod/runtime-state.ts';
@@ -59,9 +59,9 @@ class Rig {
   look(): void {
     this.prober.follow(this.#pod, this.#state, () => this.known);
   }
-  async play(seconds: number): Promise<void> {
+  async advanceSeconds(seconds: number): Promise<void> {
     for (let passed = 0; passed < seconds; passed += 10) {
-      await play(this.clock, Math.min(10, seconds - passed));
+      await advanceSeconds(this.clock, Math.min(10, seconds - passed));
       this.look();
     }
   }
@@ -86,29 +86,29 @@ test('ten minutes of three probes: each runs once in its period, and a change is
   });
   rig.failing.add('startup');
   rig.start('c1');
-  await rig.play(19);
+  await rig.advanceSeconds(19);
   expect([rig.takeCalls(), rig.changes, rig.prober.started('c1')]).toEqual([{ 'c1 startup': 4 }, 0, false]);
   expect(rig.told).toEqual(Array(4).fill('Startup probe failed: no'));
   rig.failing.clear();
-  await rig.play(2);
+  await rig.advanceSeconds(2);
   expect([rig.takeCalls(), rig.changes]).toEqual([{ 'c1 startup': 1, 'c1 readiness': 1 }, 2]);
   expect([rig.prober.started('c1'), rig.prober.ready('c1')]).toEqual([true, true]);
 
-  await rig.play(10 * minute);
+  await rig.advanceSeconds(10 * minute);
   // The liveness probe starts after the container's first minute.
   expect(rig.takeCalls()).toEqual({ 'c1 readiness': 120, 'c1 liveness': 57 });
   expect([rig.changes, rig.told.length]).toEqual([3, 4]);
 
   rig.failing.add('liveness').add('readiness');
-  await rig.play(30);
+  await rig.advanceSeconds(30);
   expect([rig.prober.ready('c1'), rig.prober.livenessFailed('c1'), rig.changes]).toEqual([false, true, 5]);
   rig.takeCalls();
-  await rig.play(20);
+  await rig.advanceSeconds(20);
   // While it stops, only its readiness matters.
   expect(rig.takeCalls()).toEqual({ 'c1 readiness': 4 });
   rig.failing.clear();
   rig.start('c2');
-  await rig.play(10 * minute);
+  await rig.advanceSeconds(10 * minute);
   const calls = rig.takeCalls();
   expect(Object.keys(calls).filter((call) => !call.startsWith('c2 '))).toEqual([]);
   expect(calls).toEqual({ 'c2 startup': 1, 'c2 readiness': 121, 'c2 liveness': 55 });
@@ -121,7 +121,7 @@ test('a container that had started stays so when the kubelet restarts, though it
   rig.known = { started: true, ready: false };
   rig.failing.add('startup').add('readiness');
   rig.start('a');
-  await rig.play(minute);
+  await rig.advanceSeconds(minute);
   expect([rig.prober.started('a'), rig.prober.startupFailed('a'), rig.prober.ready('a')]).toEqual([true, false, false]);
   expect(Object.keys(rig.takeCalls())).toEqual(['a readiness']);
 });
@@ -139,9 +139,9 @@ test.each([
     rig.failing.add('live');
     rig.seconds = took;
     rig.start('a');
-    await play(rig.clock, after - 0.5);
+    await advanceSeconds(rig.clock, after - 0.5);
     expect(rig.prober.livenessFailed('a')).toBe(false);
-    await play(rig.clock, 1);
+    await advanceSeconds(rig.clock, 1);
     expect(rig.prober.livenessFailed('a')).toBe(true);
   },
 );

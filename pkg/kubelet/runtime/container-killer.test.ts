@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { sleep, VirtualClock } from '../../base/clock.ts';
-import { play } from '../../client/testing/virtual-time.ts';
+import { advanceSeconds } from '../../client/testing/virtual-time.ts';
 import { silentLogger } from '../../base/log.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import type { ContainerState } from '../../cri/client/messages.ts';
@@ -112,10 +112,10 @@ async function endPod(
   };
   const ended = killer.killAll('u', state, { pod: { metadata: {}, spec } as unknown as Pod, graceSeconds: 30 });
   if (shortenAt !== undefined) {
-    await play(clock, shortenAt);
+    await advanceSeconds(clock, shortenAt);
     killer.shortenGracePeriod('u', 1);
   }
-  await play(clock, 60);
+  await advanceSeconds(clock, 60);
   await ended;
   expect(clock.pendingTimers).toBe(0);
   return calls;

@@ -14,7 +14,7 @@ test('what a Prometheus reads of a running pod: its container, its cgroup, the n
   const readinessProbe = { exec: { command: ['true'] }, periodSeconds: 10 };
   rig.run('web', { containers: [{ name: 'app', image: 'busybox:1', readinessProbe }] });
   await rig.until('it is ready', () => rig.isReady('web'));
-  await rig.play(20);
+  await rig.advanceSeconds(20);
   const uid = rig.pod('web')?.metadata.uid ?? '';
   const cgroup = podCgroupName('BestEffort', uid);
   rig.cgroups.used.set(cgroup, { ...noUsage, cpuNs: 4e9, memoryBytes: 50, workingSetBytes: 40 });

@@ -5,7 +5,7 @@ import { connect } from 'node:tls';
 import { get, type RequestOptions } from 'node:https';
 import { type Clock, SystemClock, VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
-import { createAuthority, createCertificate } from '../../pki/certificates.ts';
+import { createCa, createCertificate } from '../../pki/certificates.ts';
 import { freePort } from '../../base/testing/free-ports.ts';
 import { listening } from '../../base/testing/listening.ts';
 import { settingsFrom } from '../settings/config.ts';
@@ -35,7 +35,7 @@ async function serving(
   });
   const [from, until] = [clock.nowMs() - 60_000, clock.nowMs() + 3_600_000];
   const names = { commonName: 'w1', dnsNames: ['w1'], ipAddresses: [address], usages: ['server auth' as const] };
-  const authority = await createAuthority('ca', from, until);
+  const authority = await createCa('ca', from, until);
   const create = async (): Promise<void> => {
     pair = await createCertificate(authority, { ...names, notBeforeMs: from, notAfterMs: until });
   };

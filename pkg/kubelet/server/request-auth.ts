@@ -5,7 +5,7 @@ import { AccessReviews, type AccessDecision, type RequestUser } from '../../clie
 import type { ApiClient } from '../../client/api-client.ts';
 import type { KubeletSettings } from '../settings/config.ts';
 import { requestUser } from './request-user.ts';
-import { clientFault, peerCertificate } from '../../pki/verify-peer.ts';
+import { clientCertificateError, peerCertificate } from '../../pki/verify-peer.ts';
 
 /** The requested action as a verb on a subresource of this node. */
 export interface RequestedAction {
@@ -106,7 +106,7 @@ export class RequestAuth {
   ): Promise<RequestUser | undefined> {
     const socket = request.socket as TLSSocket;
     const cert = peerCertificate(socket);
-    if (cert !== undefined && clientCa !== undefined && clientFault(socket, clientCa) === undefined)
+    if (cert !== undefined && clientCa !== undefined && clientCertificateError(socket, clientCa) === undefined)
       return requestUser(cert);
     const token = /^Bearer (.+)$/i.exec(request.headers.authorization ?? '')?.[1]?.trim();
     if (token !== undefined && this.#settings.webhookAuth) return this.#reviews.userOf(token);

@@ -36,13 +36,9 @@ export async function selfSignedPair(
     if (!isOwn || isUsable) return found;
   }
   // Loaded on demand, to save memory.
-  const { createAuthority, createCertificate } = await import('../../pki/certificates.ts');
+  const { createCa, createCertificate } = await import('../../pki/certificates.ts');
   const nowMs = clock.nowMs();
-  const authority = await createAuthority(
-    `${nodeName}-ca@${Math.floor(nowMs / 1000)}`,
-    nowMs - 3_600_000,
-    nowMs + lifeMs,
-  );
+  const authority = await createCa(`${nodeName}-ca@${Math.floor(nowMs / 1000)}`, nowMs - 3_600_000, nowMs + lifeMs);
   const pair = await createCertificate(authority, {
     commonName: `${nodeName}@${Math.floor(nowMs / 1000)}`,
     dnsNames: [nodeName],

@@ -1,5 +1,5 @@
 import type { ServerResponse } from 'node:http';
-import { endInPieces } from '../../base/http-limits.ts';
+import { endInChunks } from '../../base/http-limits.ts';
 import { jsonText } from '../../base/json-text.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 
@@ -22,7 +22,7 @@ export interface StatusPage {
 export function sendPage(response: ServerResponse, { status, type, body }: StatusPage): void {
   response.statusCode = status;
   response.setHeader('content-type', type);
-  endInPieces(response, Buffer.from(body));
+  endInChunks(response, Buffer.from(body));
 }
 
 const text = (body: string, status = 200): StatusPage => ({ status, type: 'text/plain; charset=utf-8', body });

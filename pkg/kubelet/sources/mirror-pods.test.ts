@@ -30,13 +30,13 @@ test('after its manifest was edited, a static pod has a mirror of its own, witho
   await rig.until('it is ready', () => rig.isReady('static-w1'));
   rig.runtime.exit('static', 1);
   await rig.until('it was restarted', () => mirror()?.status?.containerStatuses?.[0]?.restartCount === 1);
-  await rig.play(60);
+  await rig.advanceSeconds(60);
   const { uid, startTime } = { uid: mirror()?.metadata.uid, startTime: mirror()?.status?.startTime };
   rig.problems.length = 0;
 
   await writeManifest('second');
   await rig.until('another pod is ready', () => mirror()?.metadata.uid !== uid && rig.isReady('static-w1'));
-  await rig.play(10);
+  await rig.advanceSeconds(10);
   expect(rig.problems).toEqual([]);
   expect(mirror()?.spec.containers[0]?.command).toEqual(['second']);
   expect(mirror()?.status?.containerStatuses?.[0]?.restartCount).toBe(0);
@@ -58,7 +58,7 @@ test('a static pod whose manifest cannot be read after a restart keeps its mirro
   await writeFile(path.join(rig.folder, 'manifests', 'other.json'), JSON.stringify(other));
   rig.startKubelet();
   await rig.until('the other is ready', () => rig.isReady('other-w1'));
-  await rig.play(60);
+  await rig.advanceSeconds(60);
   expect([mirror()?.metadata.uid, rig.isReady('static-w1')]).toEqual([uid, true]);
   expect(rig.runtime.running).toHaveLength(2);
 });

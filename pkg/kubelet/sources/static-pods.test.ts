@@ -4,7 +4,7 @@ import path from 'node:path';
 import { podDefaults } from '../../api/kinds/core/pod-defaults.ts';
 import { VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
-import { play } from '../../client/testing/virtual-time.ts';
+import { advanceSeconds } from '../../client/testing/virtual-time.ts';
 import { StaticPods } from './static-pods.ts';
 
 let root: string;
@@ -40,7 +40,7 @@ async function reports(...changes: readonly (() => void)[]): Promise<readonly st
   for (const change of [() => undefined, ...changes]) {
     change();
     last = 'nothing';
-    await play(clock, 1.1);
+    await advanceSeconds(clock, 1.1);
     found.push(last);
   }
   stop.abort();
@@ -119,7 +119,7 @@ test('a manifest that comes while the folder is read is read at once, not with t
   const stop = new AbortController();
   const running = reader.run(stop.signal);
   // The kernel reports the change in real time.
-  for (let tries = 0; found.length < 2 && tries < 100; tries++) await play(clock, 1);
+  for (let tries = 0; found.length < 2 && tries < 100; tries++) await advanceSeconds(clock, 1);
   expect(found).toEqual(['', 'etcd-w1']);
   stop.abort();
   await running;

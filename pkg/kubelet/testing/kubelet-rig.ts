@@ -5,14 +5,14 @@ import { VirtualClock } from '../../base/clock.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { type Logger, silentLogger } from '../../base/log.ts';
 import { aborted } from '../../base/signals.ts';
-import type { Life } from '../../base/testing/faulty-run.ts';
+import type { FaultyRun } from '../../base/testing/faulty-run.ts';
 import { memoryDirectory } from '../../base/testing/memory-directory.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { ApiClient } from '../../client/api-client.ts';
 import { events, nodes, pods } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
 import { MemoryTransport } from '../../client/testing/memory-transport.ts';
-import { play } from '../../client/testing/virtual-time.ts';
+import { advanceSeconds } from '../../client/testing/virtual-time.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { SliceUnits } from '../cgroups/systemd-units.ts';
 import { settingsFrom } from '../settings/config.ts';
@@ -108,7 +108,7 @@ export class KubeletRig {
    * Starts a kubelet on the same node, with the state in the API, the runtime and on disk. With a life, it may be killed at
    * its calls.
    */
-  startKubelet(life?: Life): void {
+  startKubelet(life?: FaultyRun): void {
     const clock = life === undefined ? this.clock : mortalClock(this.clock, life);
     const deps = { clock, random: new SeededRandom(7), logger: this.#logger };
     this.transport = new MemoryTransport(this.server);
@@ -210,11 +210,11 @@ export class KubeletRig {
   async until(what: string, condition: () => boolean): Promise<void> {
     for (let passed = 0; !condition(); passed += stepSeconds) {
       if (passed > secondsMax) throw new Error(`timed out waiting for: ${what}; events: ${this.events.join('\n')}`);
-      await play(this.clock, stepSeconds);
+      await advanceSeconds(this.clock, stepSeconds);
     }
   }
-  async play(seconds: number): Promise<void> {
-    await play(this.clock, seconds);
+  async advanceSeconds(seconds: number): Promise<void> {
+    await advanceSeconds(this.clock, seconds);
   }
 
   /** Containers mount all volumes, unless the spec says how. */

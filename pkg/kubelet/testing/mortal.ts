@@ -1,11 +1,11 @@
 import type { Clock } from '../../base/clock.ts';
-import { type Life, never } from '../../base/testing/faulty-run.ts';
+import { type FaultyRun, never } from '../../base/testing/faulty-run.ts';
 import type { Transport } from '../../client/transport.ts';
 import { CriError } from '../../cri/client/cri-error.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 
 /** Timers that end with their process. */
-export function mortalClock(clock: Clock, life: Life): Clock {
+export function mortalClock(clock: Clock, life: FaultyRun): Clock {
   return {
     nowMs: () => clock.nowMs(),
     monotonicMs: () => clock.monotonicMs(),
@@ -19,7 +19,7 @@ export function mortalClock(clock: Clock, life: Life): Clock {
 const changes = /^(run|create|start|stop|remove|update|reopen|pull)/;
 
 /** A container runtime whose calls count as writes and reads of the process that makes them. */
-export function mortalRuntime(runtime: ContainerRuntime, life: Life): ContainerRuntime {
+export function mortalRuntime(runtime: ContainerRuntime, life: FaultyRun): ContainerRuntime {
   return new Proxy(runtime, {
     get: (target, name: keyof ContainerRuntime) => {
       const call = target[name].bind(target) as (...args: unknown[]) => unknown;
@@ -39,7 +39,7 @@ export function mortalRuntime(runtime: ContainerRuntime, life: Life): ContainerR
 const ofPods = /\/pods\//;
 
 /** Requests about pods count as writes of the process that sends them. */
-export function mortalTransport(transport: Transport, life: Life): Transport {
+export function mortalTransport(transport: Transport, life: FaultyRun): Transport {
   return {
     send: async (request) => {
       const isWrite = request.method !== 'GET' && ofPods.test(request.path);

@@ -3,8 +3,8 @@ import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
 import { SeededRandom } from '../../base/random.ts';
-import { everythingTwice } from '../../base/testing/idempotence.ts';
-import { Life, never } from '../../base/testing/faulty-run.ts';
+import { testIdempotence } from '../../base/testing/idempotence.ts';
+import { FaultyRun, never } from '../../base/testing/faulty-run.ts';
 import { memoryDirectory } from '../../base/testing/memory-directory.ts';
 import { latin1File, makeDeepTree } from '../../base/testing/odd-files.ts';
 import type { PersistentVolume, Pod, Volume } from '../../generated/types/core-v1.ts';
@@ -31,7 +31,7 @@ async function world(): Promise<World> {
 }
 
 /** Mounts are folders that differ from others only by the list of mounts, as on a node. */
-function mounterOf({ mounts }: World, life: Life): Mounter {
+function mounterOf({ mounts }: World, life: FaultyRun): Mounter {
   const mount = async (target: string): Promise<void> => {
     life.call('mount');
     if (!life.write()) return never;
@@ -86,7 +86,7 @@ interface Started {
 }
 
 /** The volumes of a kubelet that has just started, and a pod with this one. */
-function start(world: World, life: Life, volume: object): Started {
+function start(world: World, life: FaultyRun, volume: object): Started {
   const { rootDir } = world;
   const mounter = mounterOf(world, life);
   const driver = driverOf(world, mounter);
@@ -137,7 +137,7 @@ function start(world: World, life: Life, volume: object): Started {
   return { volumes, pod };
 }
 
-async function setUp(world: World, life: Life, volume: object): Promise<void> {
+async function setUp(world: World, life: FaultyRun, volume: object): Promise<void> {
   const { volumes, pod } = start(world, life, placed(world, volume));
   const facts = { allocatable: { memory: '1Gi' } } as unknown as Parameters<PodVolumes['setUp']>[1];
   world.folder = (await volumes.setUp(pod, facts)).get('v') ?? '';
@@ -197,7 +197,7 @@ const end = ({ rootDir }: World): void => rmSync(rootDir, { recursive: true });
 
 describe.each([...writable, ...written])('%s', (kind, source) => {
   const isWritable = writable.some(([name]) => name === kind);
-  everythingTwice<World>('the volume', {
+  testIdempotence<World>('the volume', {
     world,
     folder: ({ rootDir }) => rootDir,
     run: async (node, life) => setUp(node, life, source),
@@ -207,10 +207,10 @@ describe.each([...writable, ...written])('%s', (kind, source) => {
     end,
   });
 
-  everythingTwice<World>('the end of the pod', {
+  testIdempotence<World>('the end of the pod', {
     world: async () => {
       const node = await world();
-      await setUp(node, new Life(node.rootDir), source);
+      await setUp(node, new FaultyRun(node.rootDir), source);
       if (isWritable) useAsContainer(node);
       return node;
     },
@@ -230,7 +230,7 @@ describe.each([...writable, ...written])('%s', (kind, source) => {
 
 test('a pod of a kubelet that wrote no marks keeps its volumes, too', async () => {
   const node = await world();
-  const setUpAgain = async (): Promise<void> => setUp(node, new Life(node.rootDir), { emptyDir: {} });
+  const setUpAgain = async (): Promise<void> => setUp(node, new FaultyRun(node.rootDir), { emptyDir: {} });
   await setUpAgain();
   writeFileSync(path.join(node.rootDir, 'pods/u/etc-hosts'), '');
   rmSync(path.join(node.rootDir, 'pods/u/plugins'), { recursive: true });
@@ -240,7 +240,7 @@ test('a pod of a kubelet that wrote no marks keeps its volumes, too', async () =
   end(node);
 });
 
-everythingTwice<World>('the folder of a claim of the default class', {
+testIdempotence<World>('the folder of a claim of the default class', {
   world,
   folder: ({ rootDir }) => rootDir,
   run: async (node) => {
@@ -255,10 +255,10 @@ everythingTwice<World>('the folder of a claim of the default class', {
 
 test('a pod is removed whatever names and depths its containers wrote', async () => {
   const node = await world();
-  await setUp(node, new Life(node.rootDir), { emptyDir: {} });
+  await setUp(node, new FaultyRun(node.rootDir), { emptyDir: {} });
   writeFileSync(latin1File(node.folder), '');
   makeDeepTree(node.folder);
-  await start(node, new Life(node.rootDir), {}).volumes.tearDown('u');
+  await start(node, new FaultyRun(node.rootDir), {}).volumes.tearDown('u');
   expect(readdirSync(path.join(node.rootDir, 'pods'))).toEqual([]);
   end(node);
 });

@@ -14,11 +14,11 @@ test('an image that no container has used for imageMaximumGCAge is removed, even
   rig.run('old', { containers: [{ name: 'old', image: 'old:1' }] });
   rig.run('web', { containers: [{ name: 'web', image: 'web:1' }] });
   await rig.until('both are ready', () => rig.isReady('old') && rig.isReady('web'));
-  await rig.play(6 * minute);
+  await rig.advanceSeconds(6 * minute);
   await rig.delete('old');
-  await rig.play(20 * minute);
+  await rig.advanceSeconds(20 * minute);
   expect(await rig.runtime.listImages()).toHaveLength(2);
-  await rig.play(20 * minute);
+  await rig.advanceSeconds(20 * minute);
   expect((await rig.runtime.listImages()).flatMap(({ tags }) => tags)).toEqual(['docker.io/library/web:1']);
   await rig.end();
 });
@@ -72,10 +72,10 @@ test('a pod without an object that takes long to stop does not keep others, nor 
   for (const name of ['slow', 'gone']) rig.server.remove(pods, `default/${name}`);
   rig.runtime.busy.add('slow');
   rig.startKubelet();
-  await rig.play(10);
+  await rig.advanceSeconds(10);
   const log = rig.runtime.named('web')[0]?.logPath ?? '';
   appendFileSync(log, 'longer than ten bytes');
-  await rig.play(20);
+  await rig.advanceSeconds(20);
   expect(rig.runtime.named('gone')).toHaveLength(0);
   expect(readFileSync(log, 'utf8')).toBe('');
   rig.runtime.exit('slow', 0);

@@ -3,7 +3,7 @@ import type { JsonObject } from '../../base/json.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import type { Random } from '../../base/random.ts';
-import type { StepNotes } from '../../base/step.ts';
+import type { StepRecorder } from '../../base/step.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import type { EventClient } from '../../cri/client/event-client.ts';
@@ -24,7 +24,7 @@ import type { Mounter } from '../volumes/mounts.ts';
 
 export interface KubeletDeps {
   /** Absent: pages do not show the steps of this kubelet. */
-  readonly steps?: StepNotes;
+  readonly steps?: StepRecorder;
   readonly settings: KubeletSettings;
   readonly machine: MachineInfo;
   readonly usage: MachineUsage;

@@ -70,7 +70,7 @@ test('short of memory: the pod furthest above its request goes, one at a time, a
     reason: 'Evicted',
     message: 'Pod was rejected: The node had condition: [MemoryPressure]. ',
   });
-  await rig.play(400);
+  await rig.advanceSeconds(400);
   expect(isTrue('MemoryPressure')).toBe(false);
   expect([hasFailed('small'), hasFailed('critical')]).toEqual([false, false]);
 });
@@ -82,7 +82,7 @@ test('short of disk space: ended containers and unused images go first, and pods
   await run('done', undefined, { restartPolicy: 'Never' });
   rig.runtime.exit('done', 0);
   await rig.until('done has ended', () => rig.pod('done')?.status?.phase === 'Succeeded');
-  await rig.play(600);
+  await rig.advanceSeconds(600);
   // The removal of the ended container is what makes room.
   Object.defineProperty(rig.free, 'diskBytes', {
     configurable: true,
@@ -92,7 +92,7 @@ test('short of disk space: ended containers and unused images go first, and pods
   expect((await rig.runtime.listImages()).flatMap(({ tags }) => tags)).toEqual(['docker.io/library/web:1']);
   expect(rig.pod('done')?.status?.phase).toBe('Succeeded');
   expect(hasFailed('web')).toBe(false);
-  await rig.play(60);
+  await rig.advanceSeconds(60);
   Object.defineProperty(rig.free, 'diskBytes', { value: 2 ** 30 });
   await rig.until('the pod is evicted', () => hasFailed('web'));
   expect(rig.pod('web')?.status?.message).toContain(
@@ -105,7 +105,7 @@ test('an image that cannot be removed does not keep pods from being evicted', as
   await run('web', undefined);
   await run('done', undefined, { restartPolicy: 'Never' });
   rig.runtime.exit('done', 0);
-  await rig.play(600);
+  await rig.advanceSeconds(600);
   rig.runtime.removeImage = () => Promise.reject(new Error('image is in use'));
   Object.defineProperty(rig.free, 'diskBytes', { value: 2 ** 30 });
   await rig.until('the pod is evicted', () => hasFailed('web'));
@@ -123,14 +123,14 @@ test('short of process ids after the grace period: the pod with the most, within
   rig.cgroups.running.set(`/kubepods/besteffort/pod${uid('many')}`, 5000);
   rig.free.processIds = 999;
   await rig.until('the condition is there', () => isTrue('PIDPressure'));
-  await rig.play(40);
+  await rig.advanceSeconds(40);
   expect(hasFailed('many')).toBe(false);
   await rig.until('many is evicted', () => hasFailed('many'));
   rig.free.processIds = 5999;
   expect(rig.pod('many')?.status?.message).toBe(
     'The node was low on resource: pids. Threshold quantity: 1k, available: 999. ',
   );
-  await rig.play(60);
+  await rig.advanceSeconds(60);
   expect(hasFailed('few')).toBe(false);
 });
 

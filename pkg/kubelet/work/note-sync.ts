@@ -1,6 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
-import type { StepNotes } from '../../base/step.ts';
-import { noteWork } from '../../base/step-scope.ts';
+import type { StepRecorder } from '../../base/step.ts';
+import { traceWork } from '../../base/step-scope.ts';
 import { keyOf } from '../../client/resource.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 
@@ -9,11 +9,11 @@ import type { Pod } from '../../generated/types/core-v1.ts';
  * needed.
  */
 export function noteSync<T>(
-  { steps, clock }: { readonly steps?: StepNotes | undefined; readonly clock: Clock },
+  { steps, clock }: { readonly steps?: StepRecorder | undefined; readonly clock: Clock },
   pod: Pod,
   sync: () => Promise<T>,
 ): Promise<T> {
-  return noteWork(steps, clock, sync, ({ parts }) =>
+  return traceWork(steps, clock, sync, ({ parts }) =>
     parts.length === 0
       ? undefined
       : {

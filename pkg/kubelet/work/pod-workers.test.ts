@@ -41,10 +41,10 @@ test.each([
   rig.runtime.endless.add('docker.io/library/large:latest');
   rig.run('web', { containers: [{ name: 'web', ...container }] });
   rig.run('other', { containers: [{ name: 'other', image: 'other:latest' }] });
-  await rig.play(5);
+  await rig.advanceSeconds(5);
   rig.problems.length = 0;
   await rig.delete('web');
-  await rig.play(5);
+  await rig.advanceSeconds(5);
   expect(rig.pod('web')).toBeUndefined();
   expect(rig.runtime.running.map(({ name }) => name)).toEqual(['other']);
   expect(rig.problems).toEqual([]);
@@ -60,9 +60,9 @@ test('a pod that becomes unready says so at once, though the image of a containe
     ...pod,
     spec: { ...pod.spec, ephemeralContainers } as Pod['spec'],
   }));
-  await rig.play(5);
+  await rig.advanceSeconds(5);
   rig.runtime.exitCodes.set('web', 1);
-  await rig.play(5);
+  await rig.advanceSeconds(5);
   expect(rig.isReady('web')).toBe(false);
 });
 
@@ -74,7 +74,7 @@ test('a pod is deleted in time, though its container was given long to end for i
   rig.runtime.exitCodes.set('web', 1);
   await rig.until('it is told to stop', () => rig.runtime.graceSeconds.length === 1);
   await rig.delete('web');
-  await rig.play(1);
+  await rig.advanceSeconds(1);
   expect(rig.runtime.graceSeconds).toEqual([600, 1]);
   rig.runtime.exit('web', 137);
   await rig.until('it is gone', () => rig.pod('web') === undefined);
@@ -106,16 +106,16 @@ test('a running pod gets the files of a changed ConfigMap within a second, and a
   const change = (colour: string): void => {
     rig.server.change(configMaps, 'default/settings', (map) => ({ ...map, data: { colour } }));
   };
-  await rig.play(25);
+  await rig.advanceSeconds(25);
   for (const colour of ['red', 'green']) {
     change(colour);
-    await rig.play(1);
+    await rig.advanceSeconds(1);
     expect(await readFile(file, 'utf8')).toBe(colour);
   }
   await rig.stopKubelet();
   change('white');
   rig.startKubelet();
-  await rig.play(25);
+  await rig.advanceSeconds(25);
   expect(await readFile(file, 'utf8')).toBe('white');
 });
 
@@ -165,7 +165,7 @@ describe('a crashed container is restarted', () => {
     await rig.until('it is ready', () => rig.isReady('web'));
     rig.transport.isAway = true;
     rig.server.cutWatches();
-    await rig.play(40);
+    await rig.advanceSeconds(40);
     await restarts();
     expect(rig.runtime.named('web')[0]?.config.envs).toContainEqual({ key: 'colour', value: 'blue' });
   });
@@ -193,7 +193,7 @@ test('a container that fails its liveness probe again and again is restarted, th
   rig.runtime.busy.add('web');
   for (const times of [1, 2, 3]) {
     rig.runtime.exitCodes.set('web', 1);
-    await rig.play(3);
+    await rig.advanceSeconds(3);
     rig.runtime.exitCodes.set('web', 0);
     rig.runtime.exit('web', 0);
     await rig.until(`it runs again, ${times}`, () => {
@@ -211,7 +211,7 @@ test('a pod that is being deleted becomes unready when its probe says so, and it
   await rig.until('it is ready', () => rig.isReady('web'));
   rig.runtime.busy.add('web');
   await rig.delete('web');
-  await rig.play(3);
+  await rig.advanceSeconds(3);
   expect(rig.isReady('web')).toBe(true);
   rig.runtime.exitCodes.set('web', 1);
   await rig.until('it is not ready', () => !rig.isReady('web'));
@@ -300,7 +300,7 @@ test.each([
   const before = containerId('web');
   await rig.stopKubelet();
   rig.startKubelet();
-  await rig.play(60);
+  await rig.advanceSeconds(60);
   expect([containerId('web'), rig.runtime.named('web').length, rig.isReady('web')]).toEqual([before, 1, true]);
 });
 

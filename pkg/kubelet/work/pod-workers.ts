@@ -2,7 +2,7 @@ import { errorMessage } from '../../base/errors.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import type { Random } from '../../base/random.ts';
-import type { StepNotes } from '../../base/step.ts';
+import type { StepRecorder } from '../../base/step.ts';
 import { WorkQueue, type ReconcileResult } from '../../base/workqueue.ts';
 import { isPodTerminal } from '../../api/pod.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
@@ -48,7 +48,7 @@ export interface PodWorkerDeps extends PodReporterDeps, NodeCapacityDeps, PodCle
   readonly random: Random;
   readonly logger: Logger;
   /** Absent: pages do not show the steps of this kubelet. */
-  readonly steps?: StepNotes | undefined;
+  readonly steps?: StepRecorder | undefined;
   /** If the node was restored from a saved cluster: when that was saved. */
   readonly savedAtMs?: number | undefined;
   readonly runtime: PodRuntime;

@@ -7,7 +7,7 @@ import { Informer } from '../../client/informer.ts';
 import { endpointSlices, nodes, services } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
 import { MemoryTransport } from '../../client/testing/memory-transport.ts';
-import { play } from '../../client/testing/virtual-time.ts';
+import { advanceSeconds } from '../../client/testing/virtual-time.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
 import type { EndpointSlice } from '../../generated/types/discovery-v1.ts';
 import { Iptables, type RunProgram } from '../../iptables/iptables.ts';
@@ -91,8 +91,8 @@ export class ProxyRig {
   get problem(): string | undefined {
     return this.#proxy?.problem;
   }
-  async play(seconds: number): Promise<void> {
-    await play(this.clock, seconds);
+  async advanceSeconds(seconds: number): Promise<void> {
+    await advanceSeconds(this.clock, seconds);
   }
   async end(): Promise<void> {
     this.#stop.abort(new Error('test over'));

@@ -5,7 +5,7 @@ import { SeededRandom } from '../../base/random.ts';
 import { nodes, pods } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
 import { MemoryTransport } from '../../client/testing/memory-transport.ts';
-import { play } from '../../client/testing/virtual-time.ts';
+import { advanceSeconds } from '../../client/testing/virtual-time.ts';
 import { kinds } from '../../generated/schema.ts';
 import type { Node, Pod } from '../../generated/types/core-v1.ts';
 import { PodEvents } from '../framework/pod-events.ts';
@@ -100,7 +100,7 @@ export class SchedulerRig {
   async until(what: string, condition: () => boolean): Promise<void> {
     for (let second = 0; !condition(); second++) {
       if (second > secondsMax) throw new Error(`timed out waiting for: ${what}`);
-      await play(this.clock, 1);
+      await advanceSeconds(this.clock, 1);
     }
   }
 
@@ -108,7 +108,7 @@ export class SchedulerRig {
   async pass(seconds: number, each: (second: number) => void = () => undefined): Promise<void> {
     for (let second = 1; second <= seconds; second++) {
       each(second);
-      await play(this.clock, 1);
+      await advanceSeconds(this.clock, 1);
     }
   }
 }

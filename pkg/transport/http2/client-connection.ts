@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream';
-import { BriefMap } from '../../base/transient-map.ts';
+import { TransientMap } from '../../base/transient-map.ts';
 import type { ClientStream } from './client-stream.ts';
 import { errorCodes, Http2Error, type ErrorCode } from './errors.ts';
 import { FrameReader } from './frame-reader.ts';
@@ -28,7 +28,7 @@ export class ClientConnection {
   readonly #options: ClientConnectionOptions;
   readonly #writer = new FrameWriter();
   readonly #headers = new HeaderDecoder();
-  readonly #calls = new BriefMap<number, ClientStream>();
+  readonly #calls = new TransientMap<number, ClientStream>();
   /** Calls without a stream: not sent yet, or over the server's limit of concurrent streams. */
   #queue: ClientStream[] = [];
   /** Streams whose request does not fit the send windows. */

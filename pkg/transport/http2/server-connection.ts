@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream';
-import { BriefMap } from '../../base/transient-map.ts';
+import { TransientMap } from '../../base/transient-map.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { Cancellations } from './cancellations.ts';
 import { errorCodes, Http2Error, type ErrorCode } from './errors.ts';
@@ -64,7 +64,7 @@ export class ServerConnection implements StreamOwner, Holder {
   readonly #headerBytesMax: number;
   readonly #bodyWindowBytes: number;
   readonly #headers: HeaderDecoder;
-  readonly #streams = new BriefMap<number, ServerStream>();
+  readonly #streams = new TransientMap<number, ServerStream>();
   /** Streams that ended before the client had: what it had sent by then is ignored. */
   readonly #cutShort = new RecentNumbers();
   #awake = new Set<ServerStream>();

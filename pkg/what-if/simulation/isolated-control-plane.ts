@@ -2,7 +2,7 @@ import { behaviorsWith } from '../../api/kinds/behaviors.ts';
 import { localConfig } from '../../apiserver/local-config.ts';
 import { functionOutgoing } from '../../apiserver/outgoing/function-outgoing.ts';
 import type { VirtualClock } from '../../base/clock.ts';
-import { keyPairFaults } from '../../base/key-pair.ts';
+import { keyPairErrors } from '../../base/key-pair.ts';
 import { SystemRandom } from '../../base/random.ts';
 import { Registry } from '../../base/registry.ts';
 import type { CoreControlPlane, Snapshot } from '../../embedded/core-types.ts';
@@ -58,7 +58,7 @@ export function startIsolatedControlPlane(
       }),
       // The authorities of clients with certificates: there are none.
       readText: (name) => (name === 'ca.crt' ? Promise.resolve('') : Promise.reject(new Error(`there is no ${name}`))),
-      behaviors: behaviorsWith(keyPairFaults),
+      behaviors: behaviorsWith(keyPairErrors),
       controllerOptions: {},
       wrapControllerTransport: (server) => withoutUnneededWrites(server, idle.includes('deployment-controller')),
     },

@@ -2,7 +2,7 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { shellWord } from '../../../pkg/base/persistent-shell.ts';
+import { shellQuote } from '../../../pkg/base/persistent-shell.ts';
 import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import { blockOf } from '../../docs/page-blocks.ts';
 import { apply, eventually, kubeconfig, kubectl, machine, readyPods, repository, tryKubectl } from './cluster.ts';
@@ -12,7 +12,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 /** Runs commands in this checkout, as its pages have them; throws when one fails. */
 async function run(commands: string): Promise<string> {
-  const script = `cd ${shellWord(repository)}; export KUBECONFIG=${shellWord(kubeconfig)}\n${commands}`;
+  const script = `cd ${shellQuote(repository)}; export KUBECONFIG=${shellQuote(kubeconfig)}\n${commands}`;
   const { code, stdout, stderr } = await runCommand('bash', ['-euo', 'pipefail', '-c', script]);
   if (code !== 0) throw new Error(`the commands ended with ${code}: ${stdout}${stderr}`);
   return stdout;
@@ -111,7 +111,7 @@ describe('with a Docker Engine', () => {
   let docker = '';
   beforeAll(async () => {
     const programs = (await run('test/support/docker/fetch-docker.sh .cache')).trim();
-    docker = `export PATH=${shellWord(programs)}:$PATH\n`;
+    docker = `export PATH=${shellQuote(programs)}:$PATH\n`;
   }, 300_000);
 
   test('one is started for tests', async () => {
@@ -152,7 +152,7 @@ test('a program starts a second cluster beside this one', async () => {
       'console.log(process.env.KUBECONFIG);\n$&',
     );
     writeFileSync(path.join(own, 'start.mjs'), program);
-    expect(await run(`cd ${shellWord(own)}; ${shellWord(process.execPath)} start.mjs`)).toContain('kubeconfig');
+    expect(await run(`cd ${shellQuote(own)}; ${shellQuote(process.execPath)} start.mjs`)).toContain('kubeconfig');
   } finally {
     rmSync(own, { recursive: true, force: true });
   }

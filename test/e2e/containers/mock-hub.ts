@@ -5,7 +5,7 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { imageName, layoutImages } from '../../../pkg/cluster/images/layout-index.ts';
-import { createAuthority, createCertificate } from '../../../pkg/pki/certificates.ts';
+import { createCa, createCertificate } from '../../../pkg/pki/certificates.ts';
 
 export interface MockHub {
   /** The variables of a host that reaches this Docker Hub: through a proxy, with a CA of its own, and logged in. */
@@ -19,7 +19,7 @@ export async function startMockHub(directory: string): Promise<MockHub> {
   const layout = path.resolve('.coxswain/cache/layout');
   const image = layoutImages(layout).find((row) => imageName(row).endsWith('/nginx:1.22.1'));
   const life = { notBeforeMs: Date.now() - 60_000, notAfterMs: Date.now() + 3_600_000 };
-  const ca = await createAuthority('company', life.notBeforeMs, life.notAfterMs);
+  const ca = await createCa('company', life.notBeforeMs, life.notAfterMs);
   const names = { commonName: 'hub', dnsNames: ['registry-1.docker.io'] };
   const { certPem, keyPem } = await createCertificate(ca, { ...names, ...life, usages: ['server auth'] });
   const auth = Buffer.from('me:secret').toString('base64');

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { AdmissionregistrationV1Api, AppsV1Api, CoreV1Api, KubeConfig, StorageV1Api } from '@kubernetes/client-node';
-import { createAuthority, createCertificate } from '../../../pkg/pki/certificates.ts';
+import { createCa, createCertificate } from '../../../pkg/pki/certificates.ts';
 import { CoxswainContainer, type StartedCoxswainContainer } from '../../../pkg/cluster/testcontainers/library.ts';
 import { blockOf } from '../../docs/page-blocks.ts';
 import { makeLocalImage } from './local-image.ts';
@@ -86,7 +86,7 @@ const program = `require('node:https').createServer({ cert: process.env.CERT, ke
 
 async function installWebhook(config: KubeConfig, withNode: string): Promise<void> {
   const [from, to] = [Date.now() - 3_600_000, Date.now() + 3_600_000];
-  const authority = await createAuthority('hook authority', from, to);
+  const authority = await createCa('hook authority', from, to);
   const { certPem, keyPem } = await createCertificate(authority, {
     commonName: 'hook',
     dnsNames: [`hook.${namespace}.svc`],

@@ -4,7 +4,7 @@ import { request } from 'node:https';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { HealthCounts } from '../../../pkg/base/health-metrics.ts';
+import { HealthMetrics } from '../../../pkg/base/health-metrics.ts';
 import { sleep } from '../../../pkg/base/clock.ts';
 import type { JsonObject } from '../../../pkg/base/json.ts';
 import { silentLogger } from '../../../pkg/base/log.ts';
@@ -220,7 +220,7 @@ test("the kubelet's and kube-proxy's pages have every stable metric", async () =
     } as unknown as Parameters<typeof resourceMetrics>[0],
     new Map([['c1', 1e12]]),
   );
-  const counts = new HealthCounts();
+  const counts = new HealthMetrics();
   counts.record('healthz', 'ping', true);
   await judge(
     Object.fromEntries(Object.entries(stableMetrics).filter(([name]) => /^(kubelet|kube-proxy)/.test(name))),

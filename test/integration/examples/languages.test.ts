@@ -2,13 +2,13 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { shellWord } from '../../../pkg/base/persistent-shell.ts';
+import { shellQuote } from '../../../pkg/base/persistent-shell.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'coxswain-languages-'));
 beforeAll(() => {
   const program = path.resolve(__dirname, '../../../dist/coxswain/start.cjs');
   const command = path.join(folder, 'coxswain');
-  writeFileSync(command, `#!/bin/sh\nexec ${shellWord(process.execPath)} ${shellWord(program)} "$@"\n`);
+  writeFileSync(command, `#!/bin/sh\nexec ${shellQuote(process.execPath)} ${shellQuote(program)} "$@"\n`);
   chmodSync(command, 0o755);
 });
 afterAll(() => rmSync(folder, { recursive: true }));

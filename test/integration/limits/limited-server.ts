@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { request } from 'node:https';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { bundledProgram } from '../../../pkg/base/testing/bundled-binary.ts';
+import { bundledBinary } from '../../../pkg/base/testing/bundled-binary.ts';
 import { CredentialFiles } from '../../../pkg/client/credentials.ts';
 import { loadKubeconfig } from '../../../pkg/client/kubeconfig.ts';
 import { SystemClock } from '../../../pkg/base/clock.ts';
@@ -32,7 +32,7 @@ export class LimitedServer {
       '--scheduler=false',
       '--exit-with-parent',
     ];
-    const command = [...node, bundledProgram('control-plane'), ...flags];
+    const command = [...node, bundledBinary('control-plane'), ...flags];
     this.#child = spawn('sh', ['-c', `ulimit -t ${cpuSeconds}; exec "$@"`, 'sh', ...command], {
       stdio: ['pipe', 'pipe', 'pipe', 'ipc'],
     });

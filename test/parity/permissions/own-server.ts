@@ -1,6 +1,6 @@
 import { generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { behaviorsWith } from '../../../pkg/api/kinds/behaviors.ts';
-import { keyPairFaults } from '../../../pkg/base/key-pair.ts';
+import { keyPairErrors } from '../../../pkg/base/key-pair.ts';
 import { sleep, SystemClock } from '../../../pkg/base/clock.ts';
 import { runServices } from '../../../pkg/base/lifecycle.ts';
 import { silentLogger } from '../../../pkg/base/log.ts';
@@ -10,7 +10,7 @@ import { localConfig } from '../../../pkg/apiserver/local-config.ts';
 import { nodeOutgoing } from '../../../pkg/apiserver/outgoing/node-outgoing.ts';
 import { buildApiServer, type ApiServer } from '../../../pkg/apiserver/server.ts';
 import { MemoryStorage } from '../../../pkg/apiserver/storage/memory-storage.ts';
-import { createAuthority, createCertificate } from '../../../pkg/pki/certificates.ts';
+import { createCa, createCertificate } from '../../../pkg/pki/certificates.ts';
 import { askInProcess, type Reply } from './in-process.ts';
 import type { Sent } from './questions.ts';
 import { setup, tokenFile, tokenOf, type Asker } from './users.ts';
@@ -30,7 +30,7 @@ export class OwnServer {
   async start(): Promise<void> {
     const clock = this.#clock;
     const valid = { notBeforeMs: clock.nowMs() - hourMs, notAfterMs: clock.nowMs() + hourMs };
-    const authority = await createAuthority('front-proxy', valid.notBeforeMs, valid.notAfterMs);
+    const authority = await createCa('front-proxy', valid.notBeforeMs, valid.notAfterMs);
     const proxy = await createCertificate(authority, { commonName: 'proxy', usages: ['client auth'], ...valid });
     this.#proxy = new X509Certificate(proxy.certPem);
     const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
@@ -69,7 +69,7 @@ export class OwnServer {
         logger: silentLogger,
         registry: new Registry(),
         outgoing: nodeOutgoing(),
-        behaviors: behaviorsWith(keyPairFaults),
+        behaviors: behaviorsWith(keyPairErrors),
         readText: (name) => Promise.resolve(files.get(name) ?? ''),
       },
     );

@@ -5,7 +5,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { SystemClock } from '../../../pkg/base/clock.ts';
-import { createAuthority, createCertificate } from '../../../pkg/pki/certificates.ts';
+import { createCa, createCertificate } from '../../../pkg/pki/certificates.ts';
 import { ControlPlane } from '../../support/control-plane/control-plane.ts';
 import { writeCredentials } from '../../support/control-plane/credentials.ts';
 import { collect, writeAnswers } from './answers.ts';
@@ -159,7 +159,7 @@ async function main(file: string): Promise<void> {
   };
   const credentials = await writeCredentials(dir, `https://127.0.0.1:${ports.api}`, now);
   const valid = { notBeforeMs: now - hourMs, notAfterMs: now + hourMs };
-  const authority = await createAuthority('front-proxy', valid.notBeforeMs, valid.notAfterMs);
+  const authority = await createCa('front-proxy', valid.notBeforeMs, valid.notAfterMs);
   const proxy = await createCertificate(authority, { commonName: 'proxy', usages: ['client auth'], ...valid });
   const [users, proxyCa] = [path.join(dir, 'users.csv'), path.join(dir, 'proxy-ca.crt')];
   writeFileSync(users, tokenFile());

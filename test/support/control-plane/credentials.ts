@@ -1,12 +1,7 @@
 import { generateKeyPairSync, randomBytes } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import {
-  createAuthority,
-  createCertificate,
-  type CertificateRequest,
-  type KeyPair,
-} from '../../../pkg/pki/certificates.ts';
+import { createCa, createCertificate, type CertificateRequest, type KeyPair } from '../../../pkg/pki/certificates.ts';
 
 /** The users of the recorded scenarios; their names, uids and groups appear in recorded responses. */
 const users = [
@@ -47,7 +42,7 @@ export async function writeCredentials(dir: string, server: string, nowMs: numbe
     return file;
   };
   const validity = { notBeforeMs: nowMs - validMs, notAfterMs: nowMs + validMs };
-  const ca = await createAuthority('kubernetes-ca', validity.notBeforeMs, validity.notAfterMs);
+  const ca = await createCa('kubernetes-ca', validity.notBeforeMs, validity.notAfterMs);
   const caFile = write('ca.crt', ca.certPem);
   const issue = (request: Omit<CertificateRequest, 'notBeforeMs' | 'notAfterMs'>): Promise<KeyPair> =>
     createCertificate(ca, { ...request, ...validity });

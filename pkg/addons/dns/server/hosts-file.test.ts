@@ -2,7 +2,7 @@ import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { VirtualClock } from '../../../base/clock.ts';
-import { play, settled } from '../../../client/testing/virtual-time.ts';
+import { advanceSeconds, settled } from '../../../client/testing/virtual-time.ts';
 import { followHostsFile } from './hosts-file.ts';
 
 test('names stay while their file is away', async () => {
@@ -19,10 +19,10 @@ test('names stay while their file is away', async () => {
   const following = followHostsFile(table, { file, everyMs: 5000 }, { clock, signal: stop.signal });
   await settled();
   renameSync(file, `${file}.old`);
-  await play(clock, 10);
+  await advanceSeconds(clock, 10);
   expect(tables).toEqual(['printer']);
   writeFileSync(file, '192.0.2.1 scanner\n');
-  await play(clock, 5);
+  await advanceSeconds(clock, 5);
   expect(tables).toEqual(['printer', 'scanner']);
   stop.abort();
   await following;

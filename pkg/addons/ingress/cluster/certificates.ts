@@ -1,5 +1,5 @@
 import { createSecureContext } from 'node:tls';
-import { keyPairFaults } from '../../../base/key-pair.ts';
+import { keyPairErrors } from '../../../base/key-pair.ts';
 import type { Secret } from '../../../generated/types/core-v1.ts';
 import type { ClusterView } from './cluster-view.ts';
 
@@ -24,7 +24,7 @@ function check({ data }: Secret): Resolved<string> {
       .toString('utf8')
       .trim();
   const [cert, key] = [decoded('tls.crt'), decoded('tls.key')];
-  const fault = keyPairFaults(cert, key)[0] ?? openSslFault(cert, key);
+  const fault = keyPairErrors(cert, key)[0] ?? openSslFault(cert, key);
   return fault === undefined ? { value: `${cert}\n${key}\n` } : { fault };
 }
 

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { VirtualClock } from '../../../base/clock.ts';
 import { silentLogger } from '../../../base/log.ts';
-import { play } from '../../../client/testing/virtual-time.ts';
+import { advanceSeconds } from '../../../client/testing/virtual-time.ts';
 import type { Frontend, Match, ProxyModel, Route, Server, ValueMatch } from '../model.ts';
 import { FakeProxyProcess } from '../testing/fake-proxy-process.ts';
 import { backendRules } from './backend-rules.ts';
@@ -225,7 +225,7 @@ describe('Proxy', () => {
     const before = config();
     running.refusing = true;
     const refused = expect(proxy.apply(model('/x'), () => [])).rejects.toThrow('did not take its configuration');
-    await play(clock, 1);
+    await advanceSeconds(clock, 1);
     await refused;
     expect(config()).toBe(before);
     expect(readdirSync(directory).filter((name) => name !== 'current')).toHaveLength(1);

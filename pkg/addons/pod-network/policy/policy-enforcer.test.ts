@@ -10,7 +10,7 @@ import { Informer } from '../../../client/informer.ts';
 import { namespaces, networkPolicies, nodes, pods } from '../../../client/resources.ts';
 import { FakeApiServer } from '../../../client/testing/fake-api-server.ts';
 import { MemoryTransport } from '../../../client/testing/memory-transport.ts';
-import { play } from '../../../client/testing/virtual-time.ts';
+import { advanceSeconds } from '../../../client/testing/virtual-time.ts';
 import type { RunProgram } from '../../../iptables/iptables.ts';
 import { CniResults, type Attachments, type PodAttachment } from './cni-results.ts';
 import { PolicyEnforcer } from './policy-enforcer.ts';
@@ -80,7 +80,7 @@ test('rules exist only while there are policies, and a pod has its own before th
   server.seed(pods, pod('web', '172.16.1.2') as never);
   const stop = new AbortController();
   const running = runServices([informer, enforcer], stop.signal);
-  await play(clock, 600);
+  await advanceSeconds(clock, 600);
   expect(Object.keys(transport.takeCalls()).sort()).toEqual([
     ...['list networkpolicies', 'list nodes', 'watch networkpolicies', 'watch nodes'],
   ]);
@@ -92,25 +92,25 @@ test('rules exist only while there are policies, and a pod has its own before th
     metadata: { name: 'closed', namespace: 'default' },
     spec: { podSelector: { matchLabels: { app: 'db' } } },
   });
-  await play(clock, 1);
+  await advanceSeconds(clock, 1);
   expect([...kernel.ingress]).toEqual([['172.16.1.2', 'accept']]);
   server.seed(pods, pod('db', undefined) as never);
   attached = [{ key: 'default/db', uid: 'db', addresses: ['172.16.1.3'], limits: [] }];
   notify();
-  await play(clock, 0.1);
+  await advanceSeconds(clock, 0.1);
   expect([...kernel.ingress]).toEqual([
     ['172.16.1.2', 'accept'],
     ['172.16.1.3', 'goto pods'],
   ]);
 
   const { scripts } = kernel;
-  await play(clock, 300);
+  await advanceSeconds(clock, 300);
   expect(kernel.scripts).toBe(scripts);
   kernel.exists = false;
-  await play(clock, 61);
+  await advanceSeconds(clock, 61);
   expect([kernel.exists, kernel.ingress.size]).toEqual([true, 2]);
   server.remove(networkPolicies, 'default/closed');
-  await play(clock, 1);
+  await advanceSeconds(clock, 1);
   expect([kernel.exists, enforcer.problem]).toEqual([false, undefined]);
   stop.abort(new Error('test over'));
   await running;

@@ -1,4 +1,4 @@
-import { createAuthority, createCertificate } from '../../../pki/certificates.ts';
+import { createCa, createCertificate } from '../../../pki/certificates.ts';
 
 /** Longer than a process lives: each one makes its own. */
 const lifetimeMs = 10 * 365 * 24 * 3_600_000;
@@ -9,7 +9,7 @@ export async function webhookCertificate(
   nowMs: number,
 ): Promise<{ readonly ca: string; readonly cert: string; readonly key: string }> {
   const span = { notBeforeMs: nowMs - 3_600_000, notAfterMs: nowMs + lifetimeMs };
-  const authority = await createAuthority('vpa-webhook-ca', span.notBeforeMs, span.notAfterMs);
+  const authority = await createCa('vpa-webhook-ca', span.notBeforeMs, span.notAfterMs);
   const leaf = await createCertificate(authority, {
     commonName: `${service}.svc`,
     dnsNames: [`${service}.svc`],

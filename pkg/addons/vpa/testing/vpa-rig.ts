@@ -8,7 +8,7 @@ import type { Resource } from '../../../client/resource.ts';
 import { deployments, events, pods, replicaSets } from '../../../client/resources.ts';
 import { FakeApiServer } from '../../../client/testing/fake-api-server.ts';
 import { MemoryTransport } from '../../../client/testing/memory-transport.ts';
-import { play, settled } from '../../../client/testing/virtual-time.ts';
+import { advanceSeconds, settled } from '../../../client/testing/virtual-time.ts';
 import type { KindRow } from '../../../generated/schema-types.ts';
 import type { Pod } from '../../../generated/types/core-v1.ts';
 import type { PodMetrics } from '../../../generated/types/metrics-v1beta1.ts';
@@ -104,7 +104,7 @@ export class VpaRig {
   async use(cpu: string, memory: string, minutes: number): Promise<void> {
     for (let minute = 0; minute < minutes; minute++) {
       for (const { metadata } of this.pods()) this.#measure(metadata.name ?? '', { cpu, memory });
-      await play(this.clock, 60);
+      await advanceSeconds(this.clock, 60);
     }
     await settled();
   }

@@ -106,13 +106,13 @@ function validateUpdate(object: JsonObject, old: JsonObject): readonly FieldErro
 export type KeyPairCheck = (certificate: string, key: string) => readonly string[];
 
 /** The behavior with warnings about certificates. The check is given in, since it needs cryptography. */
-export function secretWith(keyPairFaults: KeyPairCheck): KindBehavior {
+export function secretWith(keyPairErrors: KeyPairCheck): KindBehavior {
   return {
     ...secret,
     warnings: (object) => {
       if (stringAt(object, 'type') !== 'kubernetes.io/tls') return [];
       const text = (key: string): string => Buffer.from(dataOf(object)[key] ?? '', 'base64').toString('latin1');
-      return keyPairFaults(text('tls.crt'), text('tls.key'));
+      return keyPairErrors(text('tls.crt'), text('tls.key'));
     },
   };
 }

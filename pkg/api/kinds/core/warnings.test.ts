@@ -1,9 +1,9 @@
 /** Warnings of upstream about objects other than the containers of a pod. */
 import type { JsonObject } from '../../../base/json.ts';
-import { keyPairFaults } from '../../../base/key-pair.ts';
+import { keyPairErrors } from '../../../base/key-pair.ts';
 import { behaviorsWith } from '../behaviors.ts';
 
-const behaviorOf = behaviorsWith(keyPairFaults);
+const behaviorOf = behaviorsWith(keyPairErrors);
 
 const warnings = (group: string, kind: string, object: JsonObject): readonly string[] =>
   behaviorOf(group, 'v1', kind)?.warnings?.(object) ?? [];

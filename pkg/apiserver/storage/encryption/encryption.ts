@@ -1,5 +1,5 @@
 import type { Clock, Timer } from '../../../base/clock.ts';
-import { errorMessage, withoutQuote } from '../../../base/errors.ts';
+import { errorMessage, withoutSourceExcerpt } from '../../../base/errors.ts';
 import type { Logger } from '../../../base/log.ts';
 import type { Random } from '../../../base/random.ts';
 import type { StorageResource } from '../storage.ts';
@@ -152,7 +152,7 @@ async function load(text: string, deps: EncryptionDeps): Promise<Loaded> {
   try {
     parsed = readYaml(text, rejectRepeatedKeys);
   } catch (err) {
-    throw new EncryptionError('badConfig', `encryption configuration: ${withoutQuote(err).message}`);
+    throw new EncryptionError('badConfig', `encryption configuration: ${withoutSourceExcerpt(err).message}`);
   }
   const plugins: KmsTransformer[] = [];
   const entries = await Promise.all(

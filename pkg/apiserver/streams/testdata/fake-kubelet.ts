@@ -3,7 +3,7 @@ import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { constants, gzipSync, inflateSync } from 'node:zlib';
-import { createAuthority, createCertificate } from '../../../pki/certificates.ts';
+import { createCa, createCertificate } from '../../../pki/certificates.ts';
 import { encodeData } from '../../../transport/spdy/frames.ts';
 
 export interface FakeKubelet {
@@ -23,7 +23,7 @@ const statusText = JSON.stringify({ metadata: {}, status: 'Success' });
  * /portForward echoes raw bytes after the upgrade; /attach fails.
  */
 export async function startFakeKubelet(): Promise<FakeKubelet> {
-  const ca = await createAuthority('kubelet', Date.parse('2020-01-01'), Date.parse('2100-01-01'));
+  const ca = await createCa('kubelet', Date.parse('2020-01-01'), Date.parse('2100-01-01'));
   const { certPem, keyPem } = await createCertificate(ca, {
     commonName: 'w1',
     ipAddresses: ['127.0.0.1'],

@@ -1,10 +1,10 @@
-import { Life, type LifeLimits } from '../../../base/testing/faulty-run.ts';
+import { FaultyRun, type FaultPlan } from '../../../base/testing/faulty-run.ts';
 import type { KindRow } from '../../../generated/schema-types.ts';
 import type { Resource } from '../../resource.ts';
 import { MemoryCluster, type Program, type Run } from './memory-cluster.ts';
 import type { PlainState } from './plain-state.ts';
 import type { Traffic } from './component-transport.ts';
-import { makeAnew, type Step } from './steps.ts';
+import { recreate, type Step } from './steps.ts';
 
 /** What a program is tried with. */
 export interface Trial {
@@ -38,10 +38,10 @@ const failedReadsMax = 25;
  * again, with a failure of each read and each write, and with a cache that is behind. No object is made or deleted more
  * often than needed, and what users change stays.
  */
-export function programTwice(name: string, program: Program, trial: Trial): void {
+export function testComponentIdempotence(name: string, program: Program, trial: Trial): void {
   const { start, then = {}, keeps = {}, anew = [], others = () => undefined, seconds = 30, customKinds } = trial;
-  const run = async (cluster: MemoryCluster, limits?: LifeLimits, more?: Partial<Run>): Promise<Life> => {
-    const life = new Life('no files', limits);
+  const run = async (cluster: MemoryCluster, limits?: FaultPlan, more?: Partial<Run>): Promise<FaultyRun> => {
+    const life = new FaultyRun('no files', limits);
     await life.live(() => cluster.run({ program, seconds, others, ...more }, life));
     return life;
   };
@@ -137,7 +137,7 @@ export function programTwice(name: string, program: Program, trial: Trial): void
           const release = cluster.holdWatches(plural);
           cluster.clock.after(1000, () => {
             if (how === 'it is listed anew') cluster.server.cutWatches();
-            makeAnew(...anew)(cluster);
+            recreate(...anew)(cluster);
             if (how === 'it is listed anew') cluster.server.expireHistory();
           });
           cluster.clock.after(2000, release);

@@ -1,7 +1,7 @@
 import type { JsonObject } from '../../../base/json.ts';
-import type { Life } from '../../../base/testing/faulty-run.ts';
+import type { FaultyRun } from '../../../base/testing/faulty-run.ts';
 import { connectionError } from '../../client-error.ts';
-import { LivingTransport } from '../faulty-transport.ts';
+import { FaultyTransport } from '../faulty-transport.ts';
 import type { Transport, TransportRequest, TransportResponse } from '../../transport.ts';
 
 /** A single write that fails: before it is carried out, or after that, so that only its answer is lost. */
@@ -31,15 +31,15 @@ export interface Interference {
  * The requests of a program that may be killed. Its events inform users and change nothing: they
  * do not count as writes.
  */
-export class ProgramTransport implements Transport {
+export class ComponentTransport implements Transport {
   readonly #transport: Transport;
   readonly #living: Transport;
-  readonly #life: Life;
+  readonly #life: FaultyRun;
   readonly #interference: Interference;
   #writes = 0;
-  constructor(transport: Transport, life: Life, interference: Interference) {
+  constructor(transport: Transport, life: FaultyRun, interference: Interference) {
     this.#transport = transport;
-    this.#living = new LivingTransport(transport, life);
+    this.#living = new FaultyTransport(transport, life);
     this.#life = life;
     this.#interference = interference;
   }

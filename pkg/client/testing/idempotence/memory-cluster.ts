@@ -1,13 +1,13 @@
 import { type Clock, type Timer, VirtualClock } from '../../../base/clock.ts';
 import { silentLogger } from '../../../base/log.ts';
 import { SeededRandom } from '../../../base/random.ts';
-import type { Life } from '../../../base/testing/faulty-run.ts';
+import type { FaultyRun } from '../../../base/testing/faulty-run.ts';
 import { ApiClient, type ClientDependencies } from '../../api-client.ts';
 import { FakeApiServer } from '../fake-api-server.ts';
 import { MemoryTransport } from '../memory-transport.ts';
 import { settled } from '../virtual-time.ts';
 import type { KindRow } from '../../../generated/schema-types.ts';
-import { type FailedWrite, ProgramTransport, type Traffic } from './component-transport.ts';
+import { type FailedWrite, ComponentTransport, type Traffic } from './component-transport.ts';
 import { type PlainState, plainState } from './plain-state.ts';
 
 /** A Wednesday. */
@@ -52,17 +52,17 @@ export class MemoryCluster {
   }
 
   /** Starts a program that remembers nothing, and ends it after its time, or when it is killed. */
-  run(run: Run, life: Life): Promise<void> {
+  run(run: Run, life: FaultyRun): Promise<void> {
     // A program that was killed may not have noticed it yet.
     const ended = this.#last.then(() => this.#run(run, life));
     this.#last = ended.catch(() => undefined);
     return ended;
   }
 
-  async #run({ program, seconds, others, failedWrite }: Run, life: Life): Promise<void> {
+  async #run({ program, seconds, others, failedWrite }: Run, life: FaultyRun): Promise<void> {
     const clock = new MortalClock(this.clock);
     const deps = { clock, random: this.#random, logger: silentLogger };
-    const transport = new ProgramTransport(new MemoryTransport(this.server), life, {
+    const transport = new ComponentTransport(new MemoryTransport(this.server), life, {
       failedWrite,
       released: (plural) => this.#released(plural),
       traffic: this.traffic,
@@ -126,7 +126,7 @@ export class MemoryCluster {
 }
 
 /** Ends with the program, or when it is killed: it would wait for the answer to its last write for ever. */
-async function endOf(running: Promise<void>, life: Life): Promise<void> {
+async function endOf(running: Promise<void>, life: FaultyRun): Promise<void> {
   let hasEnded = false;
   const ended = running.finally(() => {
     hasEnded = true;

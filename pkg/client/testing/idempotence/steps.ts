@@ -55,7 +55,7 @@ export const remove =
   };
 
 /** Deletes the objects of these resources and makes them anew as a user would, under the same names. */
-export const makeAnew =
+export const recreate =
   (...resources: readonly Resource[]): Step =>
   ({ server }) => {
     for (const resource of resources)

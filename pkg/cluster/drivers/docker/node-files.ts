@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { Header } from 'tar';
-import { shellWord } from '../../../base/persistent-shell.ts';
+import { shellQuote } from '../../../base/persistent-shell.ts';
 import type { NetworkSettings, RegistryMirror } from '../../config/cluster-settings.ts';
 import { hostCaBundle } from '../../images/host-cas.ts';
 import { hostDockerConfig } from '../../images/host-credentials.ts';
@@ -71,7 +71,7 @@ export async function nodeSetup(options: NodeFileOptions): Promise<NodeSetup> {
     // containerd reads its CAs only when it starts.
     COXSWAIN_CA_DIGEST: createHash('sha256').update(cas).digest('hex'),
   };
-  const bootSettings = Object.entries(variables).map(([name, value]) => `${name}=${shellWord(value)}\n`);
+  const bootSettings = Object.entries(variables).map(([name, value]) => `${name}=${shellQuote(value)}\n`);
   const usesHost = [proxies['HTTP_PROXY'], proxies['HTTPS_PROXY'], ...remote.map(({ url }) => url)].some((url) =>
     url?.includes(hostName),
   );

@@ -1,6 +1,6 @@
 import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
-import { shellWord } from '../../../base/persistent-shell.ts';
+import { shellQuote } from '../../../base/persistent-shell.ts';
 import { replaceFile } from '../../../base/replace-file.ts';
 import type { NetworkSettings } from '../../config/cluster-settings.ts';
 import { nodeImageSettings, nodeImageSettingsFile } from '../../images/built-in-images.ts';
@@ -53,7 +53,7 @@ export function withUplink(services: readonly NodeService[], network: NetworkSet
   return services.map((service) => {
     if (service.name === 'cri-docker') return { ...service, command: [...service.command, '--image-mirror-optional'] };
     // Docker's command is a shell script that ends with the daemon's flags.
-    const flags = service.name === 'docker' ? mirrorFlags.map((flag) => ` ${shellWord(flag)}`).join('') : '';
+    const flags = service.name === 'docker' ? mirrorFlags.map((flag) => ` ${shellQuote(flag)}`).join('') : '';
     const command = [...service.command.slice(0, -1), `${service.command.at(-1) ?? ''}${flags}`];
     return { ...service, command: ['sh', '-c', `. /etc/${proxyFile}; exec "$@"`, service.name, ...command] };
   });

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { appendFile, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { shellWord } from '../../../base/persistent-shell.ts';
+import { shellQuote } from '../../../base/persistent-shell.ts';
 import { containerdConfig } from '../../config/containerd-config.ts';
 import { keepalivedConfig } from '../../config/keepalived-config.ts';
 import { rootlessKubeletFlags } from '../../config/rootless-kubelet.ts';
@@ -103,7 +103,7 @@ export async function prepareBoot(disk: string, node: NodeSpec, options: BootOpt
     options.cluster === undefined ? [kubelet(options), ...(shares ? [keepalived] : [])] : [options.cluster];
   const services = [...runtime, ...programs].map(({ name, condition = '-', command }) =>
     ['setsid', '-f', path.join(scripts, 'supervise.sh'), `/var/log/${name}.log`, condition, ...command]
-      .map(shellWord)
+      .map(shellQuote)
       .join(' '),
   );
   await writeFile(path.join(disk, 'services'), `${services.join('\n')}\n`);

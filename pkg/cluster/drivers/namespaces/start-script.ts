@@ -1,4 +1,4 @@
-import { shellWord } from '../../../base/persistent-shell.ts';
+import { shellQuote } from '../../../base/persistent-shell.ts';
 
 /**
  * Returns a script that starts a program from the file that holds it alone, if there is one. The process has the
@@ -8,10 +8,10 @@ import { shellWord } from '../../../base/persistent-shell.ts';
 export function startScript(bin: string, name: string): string {
   return `#!/bin/bash
 export MALLOC_ARENA_MAX=1
-${name === 'coxswain' ? '' : `set -- ${name} "$@"\n`}program=${shellWord(`${bin}/programs/start.cjs`)}
-[ -e "$program" ] || program=${shellWord(`${bin}/coxswain.cjs`)}
+${name === 'coxswain' ? '' : `set -- ${name} "$@"\n`}program=${shellQuote(`${bin}/programs/start.cjs`)}
+[ -e "$program" ] || program=${shellQuote(`${bin}/coxswain.cjs`)}
 node=/usr/lib/coxswain/node
-[ -e "$node" ] || node=${shellWord(process.execPath)}
+[ -e "$node" ] || node=${shellQuote(process.execPath)}
 exec -a ${name} "$node" --max-semi-space-size=1 "$program" "$@"
 `;
 }

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { shellWord } from '../../../base/persistent-shell.ts';
+import { shellQuote } from '../../../base/persistent-shell.ts';
 import { ClusterError } from '../../cluster-error.ts';
 import type { CommandOptions, CommandResult, ClusterNode } from '../../node.ts';
 import { runCommand } from '../../host/run-command.ts';
@@ -41,12 +41,12 @@ export class VagrantNode implements ClusterNode {
   exec(command: readonly string[], { env, ...options }: CommandOptions = {}): Promise<CommandResult> {
     const variables = Object.entries({ KUBECONFIG: '/etc/kubernetes/admin.conf', ...env });
     const words = ['sudo', 'env', ...variables.map(([name, value]) => `${name}=${value}`), ...command];
-    return runCommand('ssh', ['-F', this.#options.sshConfig, this.name, words.map(shellWord).join(' ')], options);
+    return runCommand('ssh', ['-F', this.#options.sshConfig, this.name, words.map(shellQuote).join(' ')], options);
   }
 
   /** As the user vagrant, like `vagrant ssh`. */
   async shell(command: readonly string[] = []): Promise<number> {
-    const remote = command.length === 0 ? [] : [command.map(shellWord).join(' ')];
+    const remote = command.length === 0 ? [] : [command.map(shellQuote).join(' ')];
     const child = spawn('ssh', ['-F', this.#options.sshConfig, this.name, ...remote], { stdio: 'inherit' });
     const [code] = (await once(child, 'exit')) as [number | null];
     return code ?? 1;

@@ -3,7 +3,7 @@ import { isPodReady, isPodTerminal } from '../../../api/pod.ts';
 import { sleep, type Clock } from '../../../base/clock.ts';
 import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../../base/json.ts';
 import type { Logger } from '../../../base/log.ts';
-import { takesConnections } from '../../../base/can-connect.ts';
+import { canConnect } from '../../../base/can-connect.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
 import type { Snapshot } from '../../../embedded/control-plane.ts';
 import type { Pod, Service } from '../../../generated/types/core-v1.ts';
@@ -115,6 +115,6 @@ async function serviceToCome(
     .catch(() => undefined);
   const address = service?.spec.clusterIP;
   if (address === undefined || address === 'None') return [];
-  const isReached = await takesConnections({ host: address, port, timeout: connectMs });
+  const isReached = await canConnect({ host: address, port, timeout: connectMs });
   return isReached ? [] : [`service ${namespace}/${name}`];
 }

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { VirtualClock } from '../../../base/clock.ts';
 import { silentLogger } from '../../../base/log.ts';
-import { everythingTwice } from '../../../base/testing/idempotence.ts';
+import { testIdempotence } from '../../../base/testing/idempotence.ts';
 import { type Snapshot, startControlPlane } from '../../../embedded/control-plane.ts';
 import { readSavedFile } from '../../../embedded/saved-file/node-file.ts';
 import { StateWriter, reserveRevisions } from './state-writer.ts';
@@ -117,7 +117,7 @@ test('a change packs only the objects near it again, into a list that earlier re
   await plane.stop();
 });
 
-everythingTwice<string>('the state file', {
+testIdempotence<string>('the state file', {
   world: async () => {
     const own = path.join(mkdtempSync(path.join(tmpdir(), 'kept-state-')), 'state.tar');
     await new StateWriter(own, partsOf('old'), deps).write();

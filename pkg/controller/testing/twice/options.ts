@@ -1,5 +1,5 @@
 import { generateKeyPairSync } from 'node:crypto';
-import { createAuthority } from '../../../pki/certificates.ts';
+import { createCa } from '../../../pki/certificates.ts';
 import { signers } from '../../csr/recognize.ts';
 import { defaultOptions } from '../../default-options.ts';
 import type { ControllerOptions } from '../../registry.ts';
@@ -8,7 +8,7 @@ const hourMs = 3_600_000;
 
 /** Every controller has what it needs to start. */
 export async function usualOptions(): Promise<ControllerOptions> {
-  const authority = await createAuthority('kubernetes', Date.UTC(2020, 0), Date.UTC(2120, 0));
+  const authority = await createCa('kubernetes', Date.UTC(2020, 0), Date.UTC(2120, 0));
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   return {
     ...defaultOptions,

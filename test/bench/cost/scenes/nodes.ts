@@ -38,7 +38,7 @@ export const kubelet: Scene = {
             return rig.until('the new pod runs', () => isRunning(`new-${n}`));
           },
         },
-        { name: 'ten quiet seconds', growthMax: 10, once: () => rig.play(10) },
+        { name: 'ten quiet seconds', growthMax: 10, once: () => rig.advanceSeconds(10) },
       ],
     };
   },
@@ -51,18 +51,18 @@ export const kubeProxy: Scene = {
   async open(size): Promise<OpenScene> {
     const { ProxyRig } = await import('../../../../pkg/proxy/testing/proxy-rig.ts');
     const { NftablesWriter } = await import('../../../../pkg/proxy/nftables/nftables-writer.ts');
-    const { play } = await import('../../../../pkg/client/testing/virtual-time.ts');
+    const { advanceSeconds } = await import('../../../../pkg/client/testing/virtual-time.ts');
     const { endpointSlices } = await import('../../../../pkg/client/resources.ts');
     const rig = new ProxyRig();
     for (let i = 0; i < size; i++) rig.serve(i);
     rig.start('IPv4', new NftablesWriter(rig.kernel.run, 'IPv4'));
-    await play(rig.clock, 10);
+    await advanceSeconds(rig.clock, 10);
     const change = async (n: number): Promise<void> => {
       rig.server.change(endpointSlices, 'a/s7', (old) => ({
         ...old,
         endpoints: [{ addresses: [`172.17.0.${(n % 250) + 1}`], nodeName: 'n' }],
       }));
-      await play(rig.clock, 2);
+      await advanceSeconds(rig.clock, 2);
     };
     return { close: () => rig.end(), works: [{ name: 'follow a change of one', growthMax: 1.2, once: change }] };
   },

@@ -1,4 +1,4 @@
-import { shellWord } from '../../../../pkg/base/persistent-shell.ts';
+import { shellQuote } from '../../../../pkg/base/persistent-shell.ts';
 import type { Comparison } from './differential.ts';
 
 /** Shows the first place where two texts differ. */
@@ -16,5 +16,5 @@ export function differenceText({ args, upstream, own, verdict }: Comparison): st
   const parts = (['stderr', 'requests', 'stdout', 'kubeconfig'] as const)
     .filter((part) => upstream[part] !== own[part])
     .map((part) => `  ${part}\n${firstDifference(upstream[part], own[part])}`);
-  return `kubectl ${args.map((word) => (/^[\w=/.,:-]+$/.test(word) ? word : shellWord(word))).join(' ')} (${verdict}${code})\n${parts.join('')}`;
+  return `kubectl ${args.map((word) => (/^[\w=/.,:-]+$/.test(word) ? word : shellQuote(word))).join(' ')} (${verdict}${code})\n${parts.join('')}`;
 }
