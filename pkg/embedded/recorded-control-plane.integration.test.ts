@@ -75,7 +75,9 @@ test('one that passes leaves nothing, and one that hangs is recorded before its 
   void recordOnFailure(hangs, { folder, title: 'hangs' })();
   await there;
   await plane.reset();
-  expect(String(written.mock.calls.at(-1)?.[0])).toMatch(/^hangs did not finish\. To inspect .* npx coxswain dashboard '.*hangs/);
+  expect(String(written.mock.calls.at(-1)?.[0])).toMatch(
+    /^hangs did not finish\. To inspect .* npx coxswain dashboard '.*hangs/,
+  );
   written.mockRestore();
   expect((await open('hangs.json.gz')).text).toContain('pods/default/slow');
 });

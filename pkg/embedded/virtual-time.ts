@@ -1,6 +1,7 @@
 import { parseTime } from '../api/meta/time.ts';
 import type { VirtualClock } from '../base/clock.ts';
-import { nextTime, parseSchedule, ScheduleError } from '../controller/cronjob/schedule.ts';
+import { ScheduleError } from '../api/cron.ts';
+import { nextTime, parseSchedule } from '../controller/cronjob/schedule.ts';
 import { isJobFinished } from '../controller/job/plan.ts';
 import { jobExpiryMs } from '../controller/job/ttl-after-finished-controller.ts';
 import type { CronJob, Job } from '../generated/types/batch-v1.ts';

@@ -1,145 +1,30 @@
-import { parseDurationMs } from '../../base/duration.ts';
+import { type CronFields, type CronInterval, parseCron, ScheduleError, unknownZoneError } from '../../api/cron.ts';
 import { ZoneClock, type LocalTime } from './zone-clock.ts';
 
 const minuteMs = 60_000;
 const hourMs = 3_600_000;
-/** A schedule without a time in this span never runs. */
+/** A schedule that has no run within this many years never runs. */
 const searchYears = 5;
-const descriptors: Readonly<Record<string, string>> = {
-  '@yearly': '0 0 1 1 *',
-  '@annually': '0 0 1 1 *',
-  '@monthly': '0 0 1 * *',
-  '@weekly': '0 0 * * 0',
-  '@daily': '0 0 * * *',
-  '@midnight': '0 0 * * *',
-  '@hourly': '0 * * * *',
-};
-const months = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'];
-const days = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat'];
 
-interface Field {
-  readonly values: ReadonlySet<number>;
-  /** A part of it is a star, so that it restricts nothing. */
-  readonly star: boolean;
-}
-
-export type Schedule =
-  | { readonly kind: 'every'; readonly periodMs: number }
-  | {
-      readonly kind: 'cron';
-      readonly clock: ZoneClock;
-      readonly minute: Field;
-      readonly hour: Field;
-      readonly monthDay: Field;
-      readonly month: Field;
-      readonly weekDay: Field;
-    };
-
-export class ScheduleError extends Error {
-  override readonly name = 'ScheduleError';
-  readonly code = 'BAD_SCHEDULE';
-}
+export type Schedule = CronInterval | (CronFields & { readonly clock: ZoneClock });
 
 /**
- * Parses a cron expression with five fields or a descriptor such as `@daily`. `zone` is an IANA name; undefined means
- * this process's own time zone. A zone in the text, as in `TZ=Europe/Berlin 0 9 * * *`, comes before it. Throws
- * ScheduleError when the text is invalid, with the words of upstream's parser.
+ * Parses a schedule in a time zone. `zone` is an IANA name, or undefined for the local time zone. A zone in the text,
+ * as in `TZ=Europe/Berlin 0 9 * * *`, takes precedence. Throws ScheduleError if the text is invalid.
  */
 export function parseSchedule(text: string, zone: string | undefined): Schedule {
   if (text === '' && zone === undefined) throw new ScheduleError('empty spec string');
-  const prefix = /^(?:CRON_)?TZ=([^ ]*)( ?)/.exec(text);
-  if (prefix?.[2] === '') throw new ScheduleError('invalid schedule format: nothing follows the time zone');
-  const named = prefix?.[1] === '' ? 'UTC' : prefix?.[1];
-  const clock = clockOf(named ?? (text.includes('TZ') ? undefined : zone));
-  const spec = prefix === null ? text : text.slice(prefix[0].length).trim();
-  if (spec.startsWith('@every ')) return { kind: 'every', periodMs: periodOf(spec) };
-  if (spec.startsWith('@') && !Object.hasOwn(descriptors, spec))
-    throw new ScheduleError(`unrecognized descriptor: ${spec}`);
-  const parts = (descriptors[spec] ?? spec).split(/\s+/).filter((part) => part !== '');
-  if (parts.length !== 5)
-    throw new ScheduleError(`expected exactly 5 fields, found ${parts.length}: [${parts.join(' ')}]`);
-  const [minute = '', hour = '', monthDay = '', month = '', weekDay = ''] = parts;
-  return {
-    kind: 'cron',
-    clock,
-    minute: parseField(minute, { min: 0, max: 59 }),
-    hour: parseField(hour, { min: 0, max: 23 }),
-    monthDay: parseField(monthDay, { min: 1, max: 31 }),
-    month: parseField(month, { min: 1, max: 12, names: months }),
-    weekDay: parseField(weekDay, { min: 0, max: 6, names: days }),
-  };
+  const expression = parseCron(text);
+  const clock = clockOf(expression.zone ?? zone);
+  return expression.kind === 'every' ? expression : { ...expression, clock };
 }
 
 function clockOf(zone: string | undefined): ZoneClock {
   try {
-    return ZoneClock.of(zone);
+    return ZoneClock.of(zone === 'Local' ? undefined : zone);
   } catch {
-    throw new ScheduleError(`provided bad location ${zone ?? ''}: unknown time zone ${zone ?? ''}`);
+    throw unknownZoneError(zone ?? '');
   }
-}
-
-function periodOf(spec: string): number {
-  const text = spec.slice('@every '.length);
-  try {
-    return Math.max(1000, Math.floor(parseDurationMs(text) / 1000) * 1000);
-  } catch {
-    throw new ScheduleError(`failed to parse duration ${spec}: time: invalid duration "${text}"`);
-  }
-}
-
-interface Bounds {
-  readonly min: number;
-  readonly max: number;
-  readonly names?: readonly string[];
-}
-
-function parseField(field: string, bounds: Bounds): Field {
-  const values = new Set<number>();
-  let star = false;
-  for (const expression of field.split(',').filter((part) => part !== '')) {
-    const range = parseRange(expression, bounds);
-    for (let value = range.from; value <= range.to; value += range.step) values.add(value);
-    star ||= range.star;
-  }
-  return { values, star };
-}
-
-/** A number, a star, or a range; each may have a step. */
-function parseRange(
-  expression: string,
-  { min, max, names = [] }: Bounds,
-): { readonly from: number; readonly to: number; readonly step: number; readonly star: boolean } {
-  const fail = (why: string): never => {
-    throw new ScheduleError(`${why}: ${expression}`);
-  };
-  const value = (text: string): number => {
-    const named = names.indexOf(text.toLowerCase());
-    return named >= 0 ? named + min : wholeNumber(text);
-  };
-  const [range = '', stepText, ...moreSteps] = expression.split('/');
-  const [low = '', high, ...moreHyphens] = range.split('-');
-  const isStar = low === '*' || low === '?';
-  const from = isStar ? min : value(low);
-  if (!isStar && moreHyphens.length > 0) fail('too many hyphens');
-  const end = isStar ? max : high === undefined ? from : value(high);
-  if (moreSteps.length > 0) fail('too many slashes');
-  const step = stepText === undefined ? 1 : wholeNumber(stepText);
-  // "5/10" begins at 5 and goes on to the end.
-  const to = stepText !== undefined && high === undefined ? max : end;
-  if (from < min) fail(`beginning of range (${from}) below minimum (${min})`);
-  if (to > max) fail(`end of range (${to}) above maximum (${max})`);
-  if (from > to) fail(`beginning of range (${from}) beyond end of range (${to})`);
-  if (step === 0) fail('step of range should be a positive number');
-  return { from, to, step, star: isStar && step === 1 };
-}
-
-function wholeNumber(text: string): number {
-  if (!/^[+-]?\d+$/.test(text))
-    throw new ScheduleError(
-      `failed to parse int from ${text}: strconv.Atoi: parsing ${JSON.stringify(text)}: invalid syntax`,
-    );
-  if (Number(text) < 0) throw new ScheduleError(`negative number (${Number(text)}) not allowed: ${text}`);
-  return Number(text);
 }
 
 /**

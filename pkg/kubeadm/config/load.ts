@@ -1,4 +1,4 @@
-import { parseSemanticVersion } from '../../api/semantic-version.ts';
+import { parseSemanticVersion } from '../../base/semantic-version.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { KubeadmError } from './kubeadm-error.ts';
 import { kubernetesVersion } from './constants.ts';

@@ -1,4 +1,4 @@
-import { compareSemanticVersions, parseSemanticVersion, type SemanticVersion } from '../../api/semantic-version.ts';
+import { compareSemanticVersions, parseSemanticVersion, type SemanticVersion } from '../../base/semantic-version.ts';
 import { resolveVersion } from '../config/load.ts';
 import { KubeadmError } from '../config/kubeadm-error.ts';
 import { kubernetesVersion } from '../config/constants.ts';

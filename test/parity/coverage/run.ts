@@ -12,7 +12,7 @@ import { coveragePage, type Probed } from './page.ts';
 
 /** Writes pkg/apiserver/COVERAGE.md; with --check, fails instead when the page is stale. */
 
-const root = path.resolve(process.argv[1] ?? '', '../../..');
+const root = path.resolve(process.argv[1] ?? '', '../../../..');
 const page = path.join(root, 'pkg/apiserver/COVERAGE.md');
 /** A real server answers an upgrade that is none at once; nothing else takes long. */
 const answerMaxMs = 15_000;

@@ -8,7 +8,7 @@ import type { Recording } from './judge.ts';
 import { knownDifferences } from './known-differences.ts';
 import { replay, type Difference } from './replay.ts';
 
-const root = path.resolve(process.argv[1] ?? '', '../../..');
+const root = path.resolve(process.argv[1] ?? '', '../../../..');
 const folders = (process.env['RECORDED'] ?? '').split(/\s+/).filter((folder) => folder !== '');
 const only = (process.env['ONLY'] ?? '').split(',').filter((part) => part !== '');
 const shownEach = Number(process.env['SHOW'] ?? 1);

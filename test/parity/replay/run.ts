@@ -14,7 +14,7 @@ import { readRecordings, writeRecordings, type Recordings } from './recordings.t
 import { runReplays, type Replayed } from './replays.ts';
 import type { ReplayResult } from './results.ts';
 
-const root = path.resolve(process.argv[1] ?? '', '../../..');
+const root = path.resolve(process.argv[1] ?? '', '../../../..');
 const clock = new SystemClock();
 const classesShown = 25;
 const linesShown = 100;

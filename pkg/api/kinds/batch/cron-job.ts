@@ -8,7 +8,7 @@ import { ageOf } from '../../meta/time.ts';
 import { formatLabelSelector } from '../../selectors/label-selector.ts';
 import { setAbsent, strategy, mapMember } from '../../strategy.ts';
 import { jobWarnings, validateJobSpec } from './job.ts';
-import { isTimeZone, scheduleError } from './schedule.ts';
+import { isTimeZone, scheduleError } from '../../cron.ts';
 
 /** The controller appends eleven characters to the name of each Job. */
 const nameMax = 52;

@@ -2,7 +2,7 @@ import type { JsonObject } from '../../../base/json.ts';
 import type { FieldError, KindBehavior } from '../../behavior.ts';
 import { stringAt, tableOf } from '../../columns.ts';
 import { immutable, invalid, required } from '../../field-errors.ts';
-import { compareSemanticVersions, parseSemanticVersion, type SemanticVersion } from '../../semantic-version.ts';
+import { compareSemanticVersions, parseSemanticVersion, type SemanticVersion } from '../../../base/semantic-version.ts';
 import { oldestEmulationVersion, strategyErrors } from './election-strategy.ts';
 
 const noVersion: SemanticVersion = { numbers: [0n, 0n, 0n], prerelease: [] };

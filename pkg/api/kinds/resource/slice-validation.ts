@@ -17,7 +17,7 @@ import {
   tooMany,
 } from '../../field-errors.ts';
 import { checkDns1123Subdomain, checkLabelKey, checkLabelValue } from '../../names.ts';
-import { parseSemanticVersion } from '../../semantic-version.ts';
+import { parseSemanticVersion } from '../../../base/semantic-version.ts';
 import { structValue } from '../../struct-text.ts';
 import { byteLength, sortedKeys } from '../../text.ts';
 import { labelErrors, listErrors, objectsOf, poolNameErrors, qualifiedNameErrors, stringsOf } from './checks.ts';

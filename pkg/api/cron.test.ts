@@ -1,4 +1,4 @@
-import { isTimeZone, scheduleError } from './schedule.ts';
+import { isTimeZone, scheduleError } from './cron.ts';
 
 test.each([
   ['*/5 1-5 ? jan mon', undefined],
@@ -6,7 +6,7 @@ test.each([
   ['*/0 * * * *', 'step of range should be a positive number: */0'],
   ['TZ=0', 'invalid schedule format: runtime error: slice bounds out of range [:-1]'],
   ['TZ=Nope 0 0 * * *', 'provided bad location Nope: unknown time zone Nope'],
-])('the schedule %j is told: %s', (schedule, told) => {
+])('the schedule %j gives the error: %s', (schedule, told) => {
   expect(scheduleError(schedule)).toBe(told);
 });
 
