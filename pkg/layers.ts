@@ -346,7 +346,7 @@ export const wiring: readonly string[] = [
   'pkg/api/kinds/behaviors.ts',
   'pkg/cel/library/kubernetes.ts',
   'pkg/controller/registry.ts',
-  'pkg/etcd/wings.ts',
-  'pkg/kubelet/kubelet-floors.ts',
+  'pkg/etcd/optional-services.ts',
+  'pkg/kubelet/kubelet-modules.ts',
   'pkg/scheduler/scheduler-parts.ts',
 ];

@@ -7,7 +7,7 @@ import { OptionError, parseOptions, type OptionRow } from '../../pkg/base/option
 import { socketPath } from '../../pkg/cri/client/cri-channel.ts';
 import { CriServer } from '../../pkg/cri/docker/cri-server.ts';
 import { Runtime } from '../../pkg/cri/docker/runtime.ts';
-import { readSite } from '../../pkg/cri/docker/site.ts';
+import { readSite } from '../../pkg/cri/docker/host-environment.ts';
 
 const rows: readonly OptionRow[] = [
   {

@@ -40,13 +40,13 @@ import {
   nodeArchitecture,
   processIds,
   readMachine,
-} from '../../pkg/kubelet/host/machine.ts';
+} from '../../pkg/kubelet/host/host-info.ts';
 import { assertKernelFlags } from '../../pkg/kubelet/node/kernel-flags.ts';
 import { networkCounters } from '../../pkg/kubelet/host/network-counters.ts';
 import type { NodeIdentity } from '../../pkg/kubelet/node/node-registration.ts';
 import { ServingRotation } from '../../pkg/kubelet/node/serving-rotation.ts';
-import { machineNodes } from '../../pkg/kubelet/pinning/machine-nodes.ts';
-import { machineProcessors } from '../../pkg/kubelet/pinning/machine-processors.ts';
+import { machineNodes } from '../../pkg/kubelet/pinning/numa-nodes.ts';
+import { machineProcessors } from '../../pkg/kubelet/pinning/host-cpus.ts';
 import { PacketRules } from '../../pkg/kubelet/node/packet-rules.ts';
 import { countOpenFiles } from '../../pkg/kubelet/host/open-files.ts';
 import { SystemCgroups } from '../../pkg/kubelet/host/system-cgroups.ts';

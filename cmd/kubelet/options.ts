@@ -1,5 +1,5 @@
 import type { CommandOptions } from '../../pkg/base/options.ts';
-import { kubeletVersion } from '../../pkg/kubelet/host/machine.ts';
+import { kubeletVersion } from '../../pkg/kubelet/host/host-info.ts';
 
 /**
  * The flags are upstream's unless their description says otherwise. Settings that KubeletConfiguration supports should

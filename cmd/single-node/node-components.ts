@@ -7,7 +7,7 @@ import { loadKubeconfig } from '../../pkg/client/kubeconfig.ts';
 import { completeCluster, defaultCriSocket } from '../../pkg/kubeadm/config/defaults.ts';
 import { instanceConfiguration, kubeletConfiguration } from '../../pkg/kubeadm/kubelet/kubelet-files.ts';
 import { NodeFiles } from '../../pkg/kubeadm/node/files.ts';
-import { nodeAddresses } from '../../pkg/kubelet/host/machine.ts';
+import { nodeAddresses } from '../../pkg/kubelet/host/host-info.ts';
 import { argsOf, type ComponentArg } from '../../pkg/cluster/config/component-settings.ts';
 import { rootlessKubeletFlags } from '../../pkg/cluster/config/rootless-kubelet.ts';
 import { sharedDiskSettings } from '../../pkg/cluster/config/shared-disk.ts';

@@ -5,7 +5,7 @@ import { OptionError } from '../base/options.ts';
 import { requireOwnEntry } from './cluster-config.ts';
 import type { MemberConfig } from './config.ts';
 import { askRemoteCluster } from './peer/remote-cluster.ts';
-import { requireBegunLog } from './server/begun-record.ts';
+import { requireBegunLog } from './server/bootstrap-marker.ts';
 import { identityInLog } from './server/bootstrap.ts';
 import { RemovedError } from './server/etcd-server.ts';
 import {
@@ -18,7 +18,7 @@ import {
   type RemoteCluster,
 } from './server/join.ts';
 import { computeMemberId, initialMembersOf, type InitialMembers, type Member } from './snapshot/membership.ts';
-import { beginFromNeighbours, recordBeginning, takeOverDirectory, type BeginningOptions } from './origin/begin.ts';
+import { beginFromNeighbours, recordBeginning, takeOverDirectory, type BeginningOptions } from './origin/import-data.ts';
 
 /** Present in the data directory of a member that was removed from its cluster. */
 const removedName = 'removed';

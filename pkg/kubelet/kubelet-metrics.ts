@@ -3,7 +3,7 @@ import { createRegistry } from '../base/metrics.ts';
 import type { Registry } from '../base/registry.ts';
 import type { Kubelet } from './kubelet.ts';
 import { volumePluginName } from './contracts/instruments.ts';
-import { kubeletVersion } from './host/machine.ts';
+import { kubeletVersion } from './host/host-info.ts';
 import { lastShutdown } from './shutdown/shutdown-manager.ts';
 import { volumeGauges } from './volumes/volume-gauges.ts';
 import type { ClaimUsage } from './volumes/volume-usage.ts';

@@ -9,7 +9,7 @@ import type { Pressures } from './host/pressure.ts';
 import type { SwapUsage } from './cgroups/swap-usage.ts';
 import { type DiskAmount, diskAmount } from './observed/pod-meter.ts';
 import type { Kubelet } from './kubelet.ts';
-import { swapCapacityBytes } from './host/machine.ts';
+import { swapCapacityBytes } from './host/host-info.ts';
 import type { NetworkCounters } from './host/network-counters.ts';
 import {
   containerNameLabel,

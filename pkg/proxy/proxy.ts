@@ -13,7 +13,7 @@ import type { RunProgram } from '../iptables/iptables.ts';
 import { staleFlows } from './conntrack.ts';
 import { HealthPorts, type LocalBackends } from './health-ports.ts';
 import type { ProxyHealth } from './health-report.ts';
-import { noteRules } from './note-rules.ts';
+import { noteRules } from './trace-rules.ts';
 import { renderOptions, viewpoint } from './node-view.ts';
 import type { RenderOptions } from './render-options.ts';
 import type { RuleWriter } from './rule-writer.ts';

@@ -5,7 +5,7 @@ import { pods as podResource } from '../client/resources.ts';
 import type { Pod } from '../generated/types/core-v1.ts';
 import { StepTimer } from './instruments.ts';
 import type { VolumePlan } from './plugins/volume-binding.ts';
-import { persistently } from './persistently.ts';
+import { persistently } from './with-retries.ts';
 import type { ClaimPlan, DeviceClaims } from './framework/device-claims.ts';
 import type { PodEvents } from './framework/pod-events.ts';
 import { schedulerOf } from './framework/profile.ts';

@@ -15,7 +15,7 @@ import { Explanations, type PodExplanation } from './explanations.ts';
 import type { DeviceClaims } from './framework/device-claims.ts';
 import type { Snapshot } from './framework/framework.ts';
 import { podAmounts } from './framework/node-state.ts';
-import { persistently } from './persistently.ts';
+import { persistently } from './with-retries.ts';
 import { PodBinder } from './pod-binder.ts';
 import type { PodEvents } from './framework/pod-events.ts';
 import { Evictions } from './evictions.ts';

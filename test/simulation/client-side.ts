@@ -6,7 +6,7 @@ import type { JsonGateway } from '../../pkg/etcd/gateway/gateway.ts';
 import type { RpcMember } from '../../pkg/etcd/rpc/member.ts';
 import { gatewayRoutes } from '../../pkg/etcd/gateway/routes.ts';
 import { addClientServices } from '../../pkg/etcd/rpc/services.ts';
-import { clientMethods, createGateway } from '../../pkg/etcd/wings.ts';
+import { clientMethods, createGateway } from '../../pkg/etcd/optional-services.ts';
 import { messageType, methodTypes } from '../../pkg/etcd/wire/codec.ts';
 
 /** gRPC, or JSON through the gateway. */

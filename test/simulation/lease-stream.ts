@@ -1,6 +1,6 @@
 import type { LeaseKeepAliveResponse } from '../../pkg/generated/grpc/etcd.ts';
 import type { RpcMember } from '../../pkg/etcd/rpc/member.ts';
-import type { AtLeader } from '../../pkg/etcd/server/at-leader.ts';
+import type { AtLeader } from '../../pkg/etcd/server/leader-forwarding.ts';
 import type { Network } from './network.ts';
 import type { Life, World } from './world.ts';
 

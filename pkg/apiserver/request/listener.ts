@@ -17,7 +17,7 @@ import type { Random } from '../../base/random.ts';
 import { FrameWriter } from '../../transport/http2/frames.ts';
 import { exchangeOn } from '../../transport/http2/http-exchange.ts';
 import { ServerConnection } from '../../transport/http2/server-connection.ts';
-import { UntakenAnswers } from '../../transport/http2/untaken-answers.ts';
+import { UntakenAnswers } from '../../transport/http2/response-buffer-limit.ts';
 import type { HttpRequest, HttpResponse } from '../contracts/http.ts';
 import type { TlsLimits } from '../../base/tls-limits.ts';
 import type { Incoming } from './incoming.ts';

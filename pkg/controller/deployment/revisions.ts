@@ -3,7 +3,7 @@ import { canonicalJson } from '../../api/hash.ts';
 import { parseTime } from '../../api/meta/time.ts';
 import type { Deployment, ReplicaSet } from '../../generated/types/apps-v1.ts';
 import type { PodTemplateSpec } from '../../generated/types/core-v1.ts';
-import { wholeNumber } from '../whole-number.ts';
+import { wholeNumber } from '../integers.ts';
 import { maxSurge } from './sizes.ts';
 
 export const hashLabel = 'pod-template-hash';

@@ -1,5 +1,5 @@
 import type { Deployment, ReplicaSet } from '../../generated/types/apps-v1.ts';
-import { smallNumber } from '../whole-number.ts';
+import { smallNumber } from '../integers.ts';
 import { byCreation, desiredAnnotation, maxAnnotation } from './revisions.ts';
 import { active, availableOf, desiredReplicas, isRolling, maxSurge, maxUnavailable, replicasOf, sum } from './sizes.ts';
 

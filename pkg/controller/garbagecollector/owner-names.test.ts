@@ -2,8 +2,8 @@ import { FaultyRun } from '../../base/testing/faulty-run.ts';
 import { configMaps, secrets } from '../../client/resources.ts';
 import { MemoryCluster, type Program } from '../../client/testing/idempotence/memory-cluster.ts';
 import { create, remove, serveOnly, type Step } from '../../client/testing/idempotence/steps.ts';
-import { managerOf } from '../testing/twice/controller-trial.ts';
-import { usualOptions } from '../testing/twice/options.ts';
+import { managerOf } from '../testing/idempotence/controller-trial.ts';
+import { usualOptions } from '../testing/idempotence/options.ts';
 
 const collector: Program = managerOf(['garbage-collector-controller'], usualOptions());
 const run = (cluster: MemoryCluster, seconds: number): Promise<void> =>

@@ -1,7 +1,7 @@
 import { isPodTerminating } from '../../api/pod.ts';
 import type { Job } from '../../generated/types/batch-v1.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
-import { smallNumber } from '../whole-number.ts';
+import { smallNumber } from '../integers.ts';
 import { parseIndexes } from './indexes.ts';
 import { failureEffect } from './policies.ts';
 

@@ -21,7 +21,7 @@ import { Counter, Histogram, exponentialBounds, published } from '../../base/ins
 import { workListener } from '../../base/work-listener.ts';
 import { CriChannel, type CallOptions } from './cri-channel.ts';
 import { CriError, isCriError } from './cri-error.ts';
-import { KnownList } from './known-list.ts';
+import { KnownList } from './list-cache.ts';
 import type {
   AuthConfig,
   Container,

@@ -20,7 +20,7 @@ import type { ContainerLogs } from './logs/container-logs.ts';
 import type { ContainerRecord } from './record.ts';
 import { ifFound, isRuntimeError, RuntimeError, runtimeError } from './runtime-error.ts';
 import { ignoreStopped, type Sandboxes } from './sandboxes.ts';
-import type { Site } from './site.ts';
+import type { Site } from './host-environment.ts';
 import { nanoseconds } from './timestamps.ts';
 
 export interface ContainerDeps {

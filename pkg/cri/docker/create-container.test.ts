@@ -1,7 +1,7 @@
 import type Docker from 'dockerode';
 import { createContainer } from './create-container.ts';
 import { securityConfig } from './host-config.ts';
-import type { Site } from './site.ts';
+import type { Site } from './host-environment.ts';
 
 /** Docker 20.10 on a machine where root lacks a capability. */
 const refused = ['PERFMON', 'BPF', 'CHECKPOINT_RESTORE'];

@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
 import { runtimeError } from './runtime-error.ts';
-import type { Site } from './site.ts';
+import type { Site } from './host-environment.ts';
 
 /** An engine has no other way to say it. */
 const unknownCapability = /unknown capability: "(?:CAP_)?([A-Z_]+)"/;

@@ -3,7 +3,7 @@ import type { ContainerConfig, NamespaceOption, PodSandboxConfig } from '../../g
 import { resourceConfig, securityConfig, userOf, type DockerMount } from './host-config.ts';
 import { dockerLabels, dockerName, type ContainerRecord, type SandboxRecord } from './record.ts';
 import { RuntimeError } from './runtime-error.ts';
-import type { Site } from './site.ts';
+import type { Site } from './host-environment.ts';
 
 /**
  * Docker keeps this much of the output, from which the log in CRI's format is written: what a container prints while

@@ -9,7 +9,7 @@ import { pluginInput } from './network/plugins.ts';
 import { addressesOf } from './network/pod-network.ts';
 import { PullProgress } from './pull-progress.ts';
 import { dockerName, readRecord, type ContainerRecord, type SandboxRecord } from './record.ts';
-import { missingCapabilities, type Site } from './site.ts';
+import { missingCapabilities, type Site } from './host-environment.ts';
 import { readInterfaces } from './stats.ts';
 import { nanoseconds } from './timestamps.ts';
 

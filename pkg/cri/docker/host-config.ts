@@ -8,7 +8,7 @@ import type {
   SecurityProfile,
 } from '../../generated/grpc/cri.ts';
 import { RuntimeError } from './runtime-error.ts';
-import { otherCapabilities, type Site } from './site.ts';
+import { otherCapabilities, type Site } from './host-environment.ts';
 
 const localhostPrefix = 'localhost/';
 

@@ -9,7 +9,7 @@ import { Listing } from './listing.ts';
 import { ContainerLogs } from './logs/container-logs.ts';
 import { PodNetwork, type PodNetworkOptions } from './network/pod-network.ts';
 import { Sandboxes } from './sandboxes.ts';
-import type { Site } from './site.ts';
+import type { Site } from './host-environment.ts';
 import { Stats } from './stats.ts';
 import { StreamingServer } from './streaming/streaming-server.ts';
 

@@ -17,7 +17,7 @@ import { podBandwidth } from './network/bandwidth.ts';
 import type { PodNetwork } from './network/pod-network.ts';
 import type { SandboxRecord } from './record.ts';
 import { ifFound, isRuntimeError, RuntimeError, runtimeError } from './runtime-error.ts';
-import type { Site } from './site.ts';
+import type { Site } from './host-environment.ts';
 
 export interface SandboxDeps {
   readonly docker: Docker;

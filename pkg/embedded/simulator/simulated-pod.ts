@@ -7,8 +7,8 @@ import { ImageError } from '../../kubelet/images/image-puller.ts';
 import { computeActions, type ContainerKill, type PodActions } from '../../kubelet/pod/actions.ts';
 import { withForeignConditions } from '../../kubelet/pod/conditions.ts';
 import { CrashBackoff } from '../../kubelet/pod/crash-backoff.ts';
-import type { PodEnding } from '../../kubelet/pod/ending.ts';
-import { type PodAmounts, podAmountsOf as amountsOf } from '../../kubelet/pod/granted.ts';
+import type { PodEnding } from '../../kubelet/pod/termination.ts';
+import { type PodAmounts, podAmountsOf as amountsOf } from '../../kubelet/pod/allocated-resources.ts';
 import {
   latestContainer,
   runningContainers,

@@ -2,7 +2,7 @@ import { Client, type ChannelCredentials } from '@grpc/grpc-js';
 import { must } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { HashKVRequest, HashKVResponse } from '../../generated/grpc/etcd.ts';
-import { askPeer, type UnaryMethod } from '../server/at-leader.ts';
+import { askPeer, type UnaryMethod } from '../server/leader-forwarding.ts';
 import type { AskHash, PeerHash } from '../server/corruption.ts';
 import { numberOf } from '../server/wire-values.ts';
 import { codec } from '../wire/codec.ts';

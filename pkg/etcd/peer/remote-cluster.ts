@@ -2,7 +2,7 @@ import { Client, type ChannelCredentials } from '@grpc/grpc-js';
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { MemberListRequest, MemberListResponse } from '../../generated/grpc/etcd.ts';
-import { askPeer, type UnaryMethod } from '../server/at-leader.ts';
+import { askPeer, type UnaryMethod } from '../server/leader-forwarding.ts';
 import { JoinError, type RemoteCluster } from '../server/join.ts';
 import { codec } from '../wire/codec.ts';
 

@@ -1,6 +1,6 @@
 import type { MemberPromoteRequest, MemberPromoteResponse } from '../../generated/grpc/etcd.ts';
 import type { Caller } from '../server/access-rules.ts';
-import { askPeer, type UnaryMethod } from '../server/at-leader.ts';
+import { askPeer, type UnaryMethod } from '../server/leader-forwarding.ts';
 import { ClusterChanges } from '../server/cluster-changes.ts';
 import { bigintOf } from '../server/wire-values.ts';
 import { codec } from '../wire/codec.ts';

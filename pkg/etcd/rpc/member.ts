@@ -1,4 +1,4 @@
-import type { AtLeader } from '../server/at-leader.ts';
+import type { AtLeader } from '../server/leader-forwarding.ts';
 import type { EtcdServer } from '../server/etcd-server.ts';
 import type { LeaderLeases } from '../server/leader-leases.ts';
 import type { Access } from './access.ts';

@@ -7,7 +7,7 @@ import { WalError } from '../wal/errors.ts';
 import type { FileSystem } from '../wal/file-system.ts';
 import { Wal, walExists } from '../wal/wal.ts';
 import type { WalIdentity } from '../wal/wal-replay.ts';
-import { creationFlagsFile, requireBegunLog, writeBegun } from './begun-record.ts';
+import { creationFlagsFile, requireBegunLog, writeBegun } from './bootstrap-marker.ts';
 import { bootstrapState, identityInLog } from './bootstrap.ts';
 import type { InitialMembers } from '../snapshot/membership.ts';
 

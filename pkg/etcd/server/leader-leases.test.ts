@@ -1,5 +1,5 @@
 import { Lessor } from '../lease/lessor.ts';
-import type { AtLeader } from './at-leader.ts';
+import type { AtLeader } from './leader-forwarding.ts';
 import type { EtcdServer } from './etcd-server.ts';
 import { LeaderLeases } from './leader-leases.ts';
 

@@ -8,7 +8,7 @@ import type {
 import { LeaseError } from '../lease/lessor.ts';
 import { keyBytes } from '../mvcc/types.ts';
 import { codec } from '../wire/codec.ts';
-import { askPeer, leaderTimeoutMs, type AtLeader, type UnaryMethod } from './at-leader.ts';
+import { askPeer, leaderTimeoutMs, type AtLeader, type UnaryMethod } from './leader-forwarding.ts';
 import { EtcdError } from '../wire/errors.ts';
 import type { EtcdServer } from './etcd-server.ts';
 import { RenewalStream } from './renewal-stream.ts';

@@ -1,6 +1,6 @@
 import type { JsonObject } from '../../base/json.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
-import { type MachineInfo, swapCapacityBytes } from '../host/machine.ts';
+import { type MachineInfo, swapCapacityBytes } from '../host/host-info.ts';
 import type { ManagedCgroups } from './systemd-cgroups.ts';
 
 /** Throws KubeletError if the machine has no cgroups, or not the version that the settings need. */

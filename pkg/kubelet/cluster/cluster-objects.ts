@@ -23,7 +23,7 @@ import type {
 import type { ResourceClaim } from '../../generated/types/resource-v1.ts';
 import type { RuntimeClass } from '../../generated/types/node-v1.ts';
 import type { CSIDriver, VolumeAttachment } from '../../generated/types/storage-v1.ts';
-import type { FollowedKind, FollowedObjects } from './followed-objects.ts';
+import type { FollowedKind, FollowedObjects } from './watched-objects.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 import { podName, podNamespace, podUid } from '../contracts/labels.ts';
 

@@ -7,7 +7,7 @@ import type { ClaimResource, DynamicResource } from '../../generated/grpc/kubele
 import type { Container, Pod, PodResourceClaim } from '../../generated/types/core-v1.ts';
 import type { ResourceClaim } from '../../generated/types/resource-v1.ts';
 import { podName, podNamespace, podUid } from '../contracts/labels.ts';
-import { Turns } from '../contracts/turns.ts';
+import { Turns } from '../contracts/keyed-mutex.ts';
 import { type ClaimDevice, type ClaimState, readClaims, writeClaims } from './claim-checkpoint.ts';
 import type { DraDrivers, PreparedDevice } from './dra-drivers.ts';
 

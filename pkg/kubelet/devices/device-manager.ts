@@ -9,7 +9,7 @@ import type { Container, Pod, ResourceStatus } from '../../generated/types/core-
 import type { Demand, Place } from '../pod/device-provider.ts';
 import { leftByInit, mostAtOnce } from '../pinning/pod-shares.ts';
 import { podUid } from '../contracts/labels.ts';
-import { Turns } from '../contracts/turns.ts';
+import { Turns } from '../contracts/keyed-mutex.ts';
 import { readCheckpoint, writeCheckpoint } from './checkpoint.ts';
 import { type ContainerDevices, containerDevices } from './container-devices.ts';
 import { byNumaNode, fromEntry, type Grant, toEntry } from './device-grants.ts';

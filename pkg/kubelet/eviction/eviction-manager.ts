@@ -6,7 +6,7 @@ import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { KubeletSettings } from '../settings/config.ts';
-import type { PodEnding } from '../pod/ending.ts';
+import type { PodEnding } from '../pod/termination.ts';
 import { formatPod, podUid } from '../contracts/labels.ts';
 import { exceededStorage, hasStorageLimits } from '../pod/storage-limits.ts';
 import type { PodEvents } from '../contracts/events.ts';

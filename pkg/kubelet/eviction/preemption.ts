@@ -4,10 +4,10 @@ import type { Logger } from '../../base/log.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { criticalPreemptions } from '../contracts/instruments.ts';
 import type { PodRefusal, Shortage } from '../pod/admission.ts';
-import type { PodEnding } from '../pod/ending.ts';
+import type { PodEnding } from '../pod/termination.ts';
 import { formatPod, podUid } from '../contracts/labels.ts';
 import type { PodEvents } from '../contracts/events.ts';
-import { type Missing, missingAfter, podsToPreempt } from './preempted.ts';
+import { type Missing, missingAfter, podsToPreempt } from './preemption-victims.ts';
 
 /** The least time that pods get to end, and how much longer than their grace period it may take. */
 const endSecondsMin = 10;

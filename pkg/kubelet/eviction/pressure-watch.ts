@@ -3,7 +3,7 @@ import { sameJson } from '../../base/same-json.ts';
 import type { KubeletSettings } from '../settings/config.ts';
 import { type Judgement, NodePressure, type Pressure } from '../node/node-pressure.ts';
 import type { Supplies } from '../node/thresholds.ts';
-import type { NodeSupplies } from './node-supplies.ts';
+import type { NodeSupplies } from './signal-observations.ts';
 
 /** What was found at one look. */
 export interface PressureFinding extends Judgement {

@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { Logger } from '../../base/log.ts';
-import type { MachineUsage } from '../host/machine.ts';
+import type { MachineUsage } from '../host/host-info.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import type { RuntimeCache } from '../observed/runtime-cache.ts';
 import type { PullRecords } from './pull-records.ts';

@@ -1,5 +1,5 @@
 import type { Image } from '../../cri/client/messages.ts';
-import type { DiskUse } from '../host/machine.ts';
+import type { DiskUse } from '../host/host-info.ts';
 
 export interface ImageUse {
   readonly image: Pick<Image, 'id' | 'sizeBytes' | 'pinned'>;

@@ -9,7 +9,7 @@ import { formatTime } from '../../api/meta/time.ts';
 import { normalizeImage, withoutTag } from '../../cri/client/image-name.ts';
 import type { AuthConfig, Image } from '../../cri/client/messages.ts';
 import { readStateFile, writeStateFile } from '../contracts/state-file.ts';
-import { Turns } from '../contracts/turns.ts';
+import { Turns } from '../contracts/keyed-mutex.ts';
 import type { PullCredential } from './pull-secrets.ts';
 
 export interface VerificationRules {

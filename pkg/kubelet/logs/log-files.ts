@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises';
 import path from 'node:path';
-import { entriesIn } from '../contracts/folder-entries.ts';
+import { entriesIn } from '../contracts/directory-entries.ts';
 
 /** Removes the log of one instance of a container, with its rotated parts. The runtime leaves them. */
 export async function removeLog(file: string): Promise<void> {

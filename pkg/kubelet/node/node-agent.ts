@@ -16,7 +16,7 @@ import type { PodEvents } from '../contracts/events.ts';
 import type { RuntimeCache } from '../observed/runtime-cache.ts';
 import { writeStatus } from '../contracts/status-patch.ts';
 import type { Mounter } from '../volumes/mounts.ts';
-import { type MachineInfo, swapCapacityBytes } from '../host/machine.ts';
+import { type MachineInfo, swapCapacityBytes } from '../host/host-info.ts';
 import { nodeChanges } from './node-changes.ts';
 import { correctMachineLabels, nodeStatusPatch, registerNode, type NodeIdentity } from './node-registration.ts';
 import { networkProblem, nodeStatus } from './node-status.ts';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { settingsFrom } from '../settings/config.ts';
 import { containerResources } from '../pod/resources.ts';
-import { hugePages, type MachineInfo } from '../host/machine.ts';
+import { hugePages, type MachineInfo } from '../host/host-info.ts';
 import { nodeResources } from './node-status.ts';
 
 const machine = { cpuMilli: 4000, memoryBytes: 2 ** 33, diskBytes: 2 ** 37, info: {} } as MachineInfo;

@@ -4,7 +4,7 @@ import { quantityOfInteger, quantityOfMilli } from '../../api/quantity.ts';
 import { type NodeSettings, reserved } from './node-settings.ts';
 import { formatTime } from '../../api/meta/time.ts';
 import { hugePagesName } from '../pod/resources.ts';
-import type { MachineInfo } from '../host/machine.ts';
+import type { MachineInfo } from '../host/host-info.ts';
 import type { Pressure } from './node-pressure.ts';
 import { type Signal, thresholdAmount } from './thresholds.ts';
 

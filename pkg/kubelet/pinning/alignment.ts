@@ -1,6 +1,6 @@
 import { countNodes, type Hint, type Hints, type NodeMask, nodesOf } from './hints.ts';
 import type { AlignmentOptions } from './alignment-options.ts';
-import type { NumaNode } from './machine-nodes.ts';
+import type { NumaNode } from './numa-nodes.ts';
 import { PlacementError } from './placement-error.ts';
 
 export type AlignmentPolicy = 'none' | 'best-effort' | 'restricted' | 'single-numa-node';

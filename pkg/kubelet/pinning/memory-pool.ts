@@ -5,7 +5,7 @@ import { podUid } from '../contracts/labels.ts';
 import { memoryBytes } from '../pod/resources.ts';
 import { countNodes, type Hint, nodeMaskOf, nodesOf, preferNarrow, subsets } from './hints.ts';
 import { mostAtOnce } from './pod-shares.ts';
-import { hasPodResources } from './processor-pool.ts';
+import { hasPodResources } from './cpu-pool.ts';
 
 /** Memory of some NUMA nodes that belongs to one container. */
 export interface MemoryBlock {

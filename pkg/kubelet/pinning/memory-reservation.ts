@@ -1,6 +1,6 @@
 import { quantityToInteger } from '../../api/quantity.ts';
 import { isJsonObject, type JsonValue } from '../../base/json.ts';
-import type { NumaNode } from './machine-nodes.ts';
+import type { NumaNode } from './numa-nodes.ts';
 
 /** The bytes of each NUMA node that no container gets, by node id. */
 export type MemoryReservation = ReadonlyMap<number, number>;

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { fnv1a32 } from '../../api/hash.ts';
 import { hugePagesName } from '../pod/resources.ts';
 import { readStateFile, writeStateFile } from '../contracts/state-file.ts';
-import type { NumaNode } from './machine-nodes.ts';
+import type { NumaNode } from './numa-nodes.ts';
 import { mapText } from './map-text.ts';
 import type { MemoryAssignments, MemoryBlock, NodeMemory } from './memory-pool.ts';
 import { restoreError } from './restore-error.ts';

@@ -9,7 +9,7 @@ import type { Container } from '../../generated/types/core-v1.ts';
 import { PluginChannel } from '../plugins/plugin-channel.ts';
 import { FixtureDevicePlugin } from '../testing/fixture-device-plugin.ts';
 import { KubeletRig } from '../testing/kubelet-rig.ts';
-import { processors } from '../testing/processors.ts';
+import { processors } from '../testing/cpus.ts';
 
 const resource = 'vendor.com/gpu';
 jest.setTimeout(30_000);

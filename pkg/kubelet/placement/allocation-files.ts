@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { fnv1a32 } from '../../api/hash.ts';
 import type { PodAllocations } from './pod-allocations.ts';
-import type { PodAmounts } from '../pod/granted.ts';
+import type { PodAmounts } from '../pod/allocated-resources.ts';
 import { writeStateFile } from '../contracts/state-file.ts';
 
 /** Amounts by the uid of their pod. */

@@ -14,7 +14,7 @@ import {
   sameAmounts,
   sameResources,
   withAmounts,
-} from '../pod/granted.ts';
+} from '../pod/allocated-resources.ts';
 import { podUid } from '../contracts/labels.ts';
 import { resizeConditions, type ResizeConditions, resizeMessage } from '../pod/resize-conditions.ts';
 import { byResizePriority, checkResize, type ResizeRequest, type ResizeRules } from '../pod/resize-verdict.ts';

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { pods } from '../../client/resources.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
 import { KubeletRig } from '../testing/kubelet-rig.ts';
-import { processors } from '../testing/processors.ts';
+import { processors } from '../testing/cpus.ts';
 
 jest.setTimeout(30_000);
 let rig: KubeletRig;

@@ -12,19 +12,19 @@ import { podUid } from '../contracts/labels.ts';
 import { isRunning } from '../pod/runtime-state.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import type { RuntimeCache } from '../observed/runtime-cache.ts';
-import { Turns } from '../contracts/turns.ts';
+import { Turns } from '../contracts/keyed-mutex.ts';
 import { alignedNodes, type AlignmentRules, alignmentRules } from '../pinning/alignment.ts';
 import { type CpuList, cpuList, formatCpuList, without } from '../pinning/cpu-list.ts';
 import { readCpuState, writeCpuState } from '../pinning/cpu-state.ts';
 import { hintsFor } from '../pinning/hints.ts';
-import type { NumaNode } from '../pinning/machine-nodes.ts';
+import type { NumaNode } from '../pinning/numa-nodes.ts';
 import type { PinningSettings } from '../pinning/pinning-settings.ts';
 import { MemoryPool, type MemoryBlock } from '../pinning/memory-pool.ts';
 import { allocatableMemory } from '../pinning/memory-reservation.ts';
 import { continues, machineState, readMemoryState, writeMemoryState } from '../pinning/memory-state.ts';
 import { placementRefusal } from '../pinning/placement-error.ts';
-import type { Processor } from '../pinning/processor.ts';
-import { ProcessorPool, reservedProcessors } from '../pinning/processor-pool.ts';
+import type { Processor } from '../pinning/cpu.ts';
+import { ProcessorPool, reservedProcessors } from '../pinning/cpu-pool.ts';
 
 export interface PodPlacementDeps {
   readonly rootDir: string;

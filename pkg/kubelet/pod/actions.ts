@@ -1,7 +1,7 @@
 import { isSidecar } from '../../api/pod.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
 import { containerResize, containerResizes, resizeRestarts, type ContainerResize } from './container-resize.ts';
-import type { PodAmounts } from './granted.ts';
+import type { PodAmounts } from './allocated-resources.ts';
 import { isHashOf } from '../contracts/labels.ts';
 import { afterExit, restartPolicyOf } from '../../api/restart-rules.ts';
 import { isRunning, latestContainer, type PodRuntimeState, type RuntimeContainer } from './runtime-state.ts';

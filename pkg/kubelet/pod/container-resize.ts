@@ -1,5 +1,5 @@
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
-import type { PodAmounts } from './granted.ts';
+import type { PodAmounts } from './allocated-resources.ts';
 import { containerAmounts, type ContainerAmounts } from './resources.ts';
 import { isRunning, latestContainer, type PodRuntimeState } from './runtime-state.ts';
 

@@ -7,7 +7,7 @@ import type {
   PodStatus,
   ResourceRequirements,
 } from '../../generated/types/core-v1.ts';
-import { type PodAmounts, podAmountsOf, withAmounts } from './granted.ts';
+import { type PodAmounts, podAmountsOf, withAmounts } from './allocated-resources.ts';
 import {
   cpuLimitMinMilli,
   cpuPeriodUs,

@@ -10,15 +10,15 @@ import type { ContainerUser } from '../../cri/client/messages.ts';
 import { isSidecar } from '../../api/pod.ts';
 import { type PodRuntimeState, type RuntimeContainer, readySandbox } from './runtime-state.ts';
 import { qosClass } from '../../api/resources.ts';
-import type { PodAmounts } from './granted.ts';
+import type { PodAmounts } from './allocated-resources.ts';
 import { containerResourceStatus, podResourceStatus } from './resource-status.ts';
 import { isInitialized, shouldRestart } from './actions.ts';
 import { restartPolicyOf } from '../../api/restart-rules.ts';
 import { formatTime } from '../../api/meta/time.ts';
 import { podConditions } from './conditions.ts';
-import type { PodEnding } from './ending.ts';
+import type { PodEnding } from './termination.ts';
 import { podPhase, type PodPhase } from './phase.ts';
-import { endedStatuses, unknownEnd, withBoundedMessages } from './reported-endings.ts';
+import { endedStatuses, unknownEnd, withBoundedMessages } from './terminated-statuses.ts';
 import { observedGeneration } from '../contracts/labels.ts';
 
 /** The reason why a container is not running, as shown by `kubectl get pods`. */

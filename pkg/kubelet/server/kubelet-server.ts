@@ -22,7 +22,7 @@ import type { RequestAuth } from './request-auth.ts';
 import type { ServingPair } from './serving-certificate.ts';
 import { answerLogQuery } from './node-log-query.ts';
 import { sendNodeLog } from './node-logs.ts';
-import { jsonPage, podList, sendPage, type StatusPage, statusPage, type StatusView } from './status-pages.ts';
+import { jsonPage, podList, sendPage, type StatusPage, statusPage, type StatusView } from './status-endpoints.ts';
 import { passThrough } from './streaming-proxy.ts';
 import { noResumption } from '../../pki/verify-peer.ts';
 

@@ -3,7 +3,7 @@ import { errorMessage } from '../../base/errors.ts';
 import { endStalledClients, httpLimits } from '../../base/http-limits.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import { aborted } from '../../base/signals.ts';
-import { sendPage, type StatusPage, statusPage, type StatusView } from './status-pages.ts';
+import { sendPage, type StatusPage, statusPage, type StatusView } from './status-endpoints.ts';
 
 const notFound: StatusPage = { status: 404, type: 'text/plain; charset=utf-8', body: '404 page not found\n' };
 

@@ -5,7 +5,7 @@ import type { SwapUsage } from '../cgroups/swap-usage.ts';
 import { addDisk, type DiskAmount } from '../observed/pod-meter.ts';
 import { type PodRuntimeState, runningContainers } from '../pod/runtime-state.ts';
 import { containerNameLabel, podNameLabel, podNamespaceLabel, podUidLabel } from '../contracts/labels.ts';
-import type { DiskUse } from '../host/machine.ts';
+import type { DiskUse } from '../host/host-info.ts';
 import type { NetworkCounters } from '../host/network-counters.ts';
 import type { ClaimUsage, FileSystemUsage, MountedVolume, OwnVolumeUsage } from '../volumes/volume-usage.ts';
 

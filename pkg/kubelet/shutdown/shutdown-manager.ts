@@ -7,7 +7,7 @@ import type { Logger } from '../../base/log.ts';
 import { replaceFile } from '../../base/replace-file.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { PodRefusal } from '../pod/admission.ts';
-import type { PodEnding } from '../pod/ending.ts';
+import type { PodEnding } from '../pod/termination.ts';
 import { podUid } from '../contracts/labels.ts';
 import type { PodEvents } from '../contracts/events.ts';
 import { podsByStep, type ShutdownStep } from './grace-periods.ts';

@@ -19,12 +19,12 @@ import { settingsFrom } from '../settings/config.ts';
 import { Kubelet } from '../kubelet.ts';
 import type { NetworkCounters } from '../host/network-counters.ts';
 import type { SystemCgroupNames } from '../host/system-cgroups.ts';
-import type { Processor } from '../pinning/processor.ts';
+import type { Processor } from '../pinning/cpu.ts';
 import type { IdRange } from '../runtime/id-ranges.ts';
 import type { Mounter } from '../volumes/mounts.ts';
 import { MemoryCgroups } from './memory-cgroups.ts';
 import { MemoryRuntime } from './memory-runtime.ts';
-import { mortalClock, mortalRuntime, mortalTransport } from './mortal.ts';
+import { mortalClock, mortalRuntime, mortalTransport } from './faulty-dependencies.ts';
 
 const stepSeconds = 0.1;
 const secondsMax = 600;

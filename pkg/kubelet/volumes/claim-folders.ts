@@ -15,7 +15,7 @@ import type { ApiClient } from '../../client/api-client.ts';
 import { nodes } from '../../client/resources.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 import { copyDirectory, makeClaimFolder, partOf } from './copy-folder.ts';
-import { Turns } from '../contracts/turns.ts';
+import { Turns } from '../contracts/keyed-mutex.ts';
 
 interface RunningCopy {
   readonly stop: AbortController;

@@ -21,9 +21,9 @@ import { prepareHostPath } from './host-path.ts';
 import type { LocalSizes } from './local-sizes.ts';
 import type { Mounter } from './mounts.ts';
 import { ownVolume } from './ownership.ts';
-import { isSetUpForAny, markSetUp } from './set-up-marks.ts';
+import { isSetUpForAny, markSetUp } from './ready-markers.ts';
 import { SinglePodVolumes } from './single-pod-volumes.ts';
-import { Turns } from '../contracts/turns.ts';
+import { Turns } from '../contracts/keyed-mutex.ts';
 
 export interface ClaimVolumesDeps {
   readonly rootDir: string;

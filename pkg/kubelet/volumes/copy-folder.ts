@@ -6,7 +6,7 @@ import { errorMessage } from '../../base/errors.ts';
 import { extractTar, outputOf, tarCreateFlags, tarEnvironment } from '../../base/extract-tar.ts';
 import { removeTree } from '../../base/file-tree.ts';
 import { syncDirectory } from '../../base/replace-file.ts';
-import { exists } from '../contracts/folder-entries.ts';
+import { exists } from '../contracts/directory-entries.ts';
 
 const execute = promisify(execFile);
 

@@ -1,7 +1,7 @@
 import { mkdir, rm, symlink } from 'node:fs/promises';
 import path from 'node:path';
 import { errorCode } from '../../base/errors.ts';
-import { entriesIn, removeIfEmpty } from '../contracts/folder-entries.ts';
+import { entriesIn, removeIfEmpty } from '../contracts/directory-entries.ts';
 
 /** A block volume of one pod. */
 export interface PodDevice {

@@ -2,7 +2,7 @@ import { chmod, mkdir } from 'node:fs/promises';
 import { quantityToInteger } from '../../api/quantity.ts';
 import { podRequests } from '../../api/resources.ts';
 import type { EmptyDirVolumeSource, Pod } from '../../generated/types/core-v1.ts';
-import { exists } from '../contracts/folder-entries.ts';
+import { exists } from '../contracts/directory-entries.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 import type { NodeFacts } from '../pod/downward.ts';
 import { memoryBytes, podResources } from '../pod/resources.ts';

@@ -18,7 +18,7 @@ import { setUpEmptyDir } from './empty-dir.ts';
 import { prepareHostPath } from './host-path.ts';
 import { ImageVolumes } from './image-volumes.ts';
 import { tokenOwner } from './ownership.ts';
-import { isOlderThanMarks, isSetUp, markSetUp } from './set-up-marks.ts';
+import { isOlderThanMarks, isSetUp, markSetUp } from './ready-markers.ts';
 import { downwardFiles, keyFiles, modeDefault } from './payload.ts';
 import type { MountedClaim, OwnVolume } from './volume-usage.ts';
 

@@ -1,10 +1,10 @@
 import { mkdir, readdir } from 'node:fs/promises';
 import path from 'node:path';
 import type { PersistentVolume, Pod } from '../../generated/types/core-v1.ts';
-import { exists } from '../contracts/folder-entries.ts';
+import { exists } from '../contracts/directory-entries.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 import { podUid } from '../contracts/labels.ts';
-import { Turns } from '../contracts/turns.ts';
+import { Turns } from '../contracts/keyed-mutex.ts';
 
 /**
  * Keeps volumes with the access mode ReadWriteOncePod to one pod of this node. The scheduler does so too, but not for pods

@@ -7,7 +7,7 @@ import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import type { AllocationFiles } from '../placement/allocation-files.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
-import { entriesIn } from '../contracts/folder-entries.ts';
+import { entriesIn } from '../contracts/directory-entries.ts';
 import type { PodCgroups } from '../cgroups/pod-cgroups.ts';
 import type { KubeletSettings } from '../settings/config.ts';
 import type { ImageCollector } from '../images/image-collector.ts';

@@ -4,7 +4,7 @@ import type { Pod } from '../../generated/types/core-v1.ts';
 import { Preemption } from '../eviction/preemption.ts';
 import type { PodPlacement } from '../placement/pod-placement.ts';
 import type { PodRefusal, Shortage } from '../pod/admission.ts';
-import type { PodEnding } from '../pod/ending.ts';
+import type { PodEnding } from '../pod/termination.ts';
 import { podUid } from '../contracts/labels.ts';
 import type { PodAllocations } from '../placement/pod-allocations.ts';
 import { isEnding, type PodRecords, type WorkRecord } from './pod-records.ts';

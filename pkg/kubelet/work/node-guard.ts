@@ -7,7 +7,7 @@ import { EvictionManager } from '../eviction/eviction-manager.ts';
 import type { PressureWatch } from '../eviction/pressure-watch.ts';
 import { PodMeter } from '../observed/pod-meter.ts';
 import type { ImageCollector } from '../images/image-collector.ts';
-import type { MachineUsage } from '../host/machine.ts';
+import type { MachineUsage } from '../host/host-info.ts';
 import { podUid } from '../contracts/labels.ts';
 import { runningContainers } from '../pod/runtime-state.ts';
 import type { PodWorkers } from './pod-workers.ts';

@@ -1,6 +1,6 @@
 import { isStaticPod } from '../../api/pod.ts';
 import type { Pod, PodStatus } from '../../generated/types/core-v1.ts';
-import type { PodEnding } from '../pod/ending.ts';
+import type { PodEnding } from '../pod/termination.ts';
 import { podKey, podNamespace, podUid } from '../contracts/labels.ts';
 import { ContainerHistory } from '../pod/container-history.ts';
 import type { PodProgress, PodStage } from './pod-reporter.ts';

@@ -4,7 +4,7 @@ import { refusedStatus } from '../pod/admission.ts';
 import { withForeignConditions } from '../pod/conditions.ts';
 import type { ContainerHistory } from '../pod/container-history.ts';
 import type { DeviceProvider } from '../pod/device-provider.ts';
-import type { PodEnding } from '../pod/ending.ts';
+import type { PodEnding } from '../pod/termination.ts';
 import { configSourceAnnotation } from '../contracts/labels.ts';
 import type { PodRuntimeState } from '../pod/runtime-state.ts';
 import { podStatus } from '../pod/status.ts';

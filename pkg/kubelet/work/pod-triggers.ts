@@ -1,5 +1,5 @@
 import { assert } from '../../base/assert.ts';
-import type { PodEnding } from '../pod/ending.ts';
+import type { PodEnding } from '../pod/termination.ts';
 
 /** What PodWorkers does with a trigger. */
 export interface TriggerReceiver {

@@ -7,16 +7,16 @@ import { WorkQueue, type ReconcileResult } from '../../base/workqueue.ts';
 import { isPodTerminal } from '../../api/pod.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { ApiPods } from '../cluster/api-pods.ts';
-import type { FollowedKind } from '../cluster/followed-objects.ts';
+import type { FollowedKind } from '../cluster/watched-objects.ts';
 import { podPullCredentials } from '../images/pull-secrets.ts';
 import { admissionRejections, podWork } from '../contracts/instruments.ts';
 import type { NodeFacts } from '../pod/downward.ts';
 import type { PodPlacement } from '../placement/pod-placement.ts';
-import type { PodEnding } from '../pod/ending.ts';
+import type { PodEnding } from '../pod/termination.ts';
 import { podNamespace, podUid } from '../contracts/labels.ts';
 import { type PodRuntimeState, sameStates } from '../pod/runtime-state.ts';
-import { noteSync } from './note-sync.ts';
-import { PodClearance, type PodClearanceDeps } from './pod-clearance.ts';
+import { noteSync } from './trace-sync.ts';
+import { PodClearance, type PodClearanceDeps } from './pod-cleanup.ts';
 import type { TriggerReceiver } from './pod-triggers.ts';
 import { hasEnded, type PodRecords, type WorkRecord } from './pod-records.ts';
 import { PodReporter, type PodReporterDeps } from './pod-reporter.ts';
@@ -26,7 +26,7 @@ import { unenforcedSettings, type NodeAbilities } from '../pod/unenforced-settin
 import type { PodRuntime } from '../runtime/pod-runtime.ts';
 import { removeDeadContainers } from '../runtime/dead-containers.ts';
 import type { ManifestPods } from '../sources/manifest-pods.ts';
-import { showsObject } from '../volumes/shown-objects.ts';
+import { showsObject } from '../volumes/referenced-objects.ts';
 
 /** Interval between syncs of an unchanged pod, with jitter. */
 const resyncMs = 60_000;

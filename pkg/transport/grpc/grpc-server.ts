@@ -5,7 +5,7 @@ import { responseBlock } from '../http2/header-encoder.ts';
 import type { KeepAlive } from '../http2/keep-alive.ts';
 import { ServerConnection } from '../http2/server-connection.ts';
 import type { ServerStream } from '../http2/server-stream.ts';
-import { UntakenAnswers } from '../http2/untaken-answers.ts';
+import { UntakenAnswers } from '../http2/response-buffer-limit.ts';
 import { ServerCall, type ServerCallListener } from './server-call.ts';
 
 const unimplemented = 12;

@@ -4,7 +4,7 @@ import { clientPreface, flags, FrameWriter, frameTypes } from './frames.ts';
 import { requestBlock } from './header-encoder.ts';
 import { ServerConnection, type Http2Options } from './server-connection.ts';
 import type { ServerStream } from './server-stream.ts';
-import { UntakenAnswers } from './untaken-answers.ts';
+import { UntakenAnswers } from './response-buffer-limit.ts';
 
 /** A server's connection with a client that does what a test says, under a clock that the test moves. */
 class Rig {

@@ -9,12 +9,12 @@ import { clientPreface, defaults, flags, frameTypes, settingIds, windowBytesMax,
 import { HeaderDecoder, headerBytesMaxDefault, type HeaderField } from './header-decoder.ts';
 import { tableSizeZero } from './header-encoder.ts';
 import { KeepAlivePings, type KeepAlive } from './keep-alive.ts';
-import { Patience, type Waiting } from './patience.ts';
+import { Patience, type Waiting } from './idle-timeouts.ts';
 import { ServerStream, type StreamOwner } from './server-stream.ts';
 import { areTrailers, isWellFormed } from './request-headers.ts';
 import { RecentNumbers } from './recent-numbers.ts';
 import { readSettings, settingsPayload } from './settings.ts';
-import { UntakenAnswers, type Holder } from './untaken-answers.ts';
+import { UntakenAnswers, type Holder } from './response-buffer-limit.ts';
 
 /** The connection's receive window, for the request bodies of all streams. */
 const receiveWindowBytes = 1024 * 1024;

@@ -8,7 +8,7 @@ import type { EndpointSlice } from '../../../generated/types/discovery-v1.ts';
 import type { Server, ServicePortKey } from '../model.ts';
 import type { Watch } from '../route-source.ts';
 import { serversOf, type ClusterView } from './cluster-view.ts';
-import { slim } from './slim.ts';
+import { slim } from './trim-object.ts';
 
 const serviceLabel = 'kubernetes.io/service-name';
 const byService = 'service';

@@ -1,6 +1,6 @@
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { keyOfServicePort, type BackendTls } from '../model.ts';
-import { authoritiesOf, type GatewayView } from './authorities.ts';
+import { authoritiesOf, type GatewayView } from './ca-bundles.ts';
 import type { Finding } from './conditions.ts';
 import type { BackendTlsPolicy } from './types.ts';
 

@@ -1,7 +1,7 @@
 import type { Service } from '../../../generated/types/core-v1.ts';
 import type { Frontend, Route } from '../model.ts';
 import { attachRoute, gatewayControllerName } from './attach-routes.ts';
-import type { GatewayView } from './authorities.ts';
+import type { GatewayView } from './ca-bundles.ts';
 import { checkTlsPolicies } from './backend-tls.ts';
 import { conditionsOf, type Finding } from './conditions.ts';
 import { planServices, type PlannedService, type ServiceOptions } from './gateway-services.ts';

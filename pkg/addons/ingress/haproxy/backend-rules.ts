@@ -1,5 +1,5 @@
 import type { Action, Backend } from '../model.ts';
-import { anyOf, escapeRegex, line, literal, word } from './words.ts';
+import { anyOf, escapeRegex, line, literal, word } from './quoting.ts';
 
 /** Sent when no timeout is wanted: HAProxy warns about a proxy without one. */
 const noTimeoutMs = 24 * 3_600_000;

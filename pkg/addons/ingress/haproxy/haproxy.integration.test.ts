@@ -13,7 +13,7 @@ import { Proxy } from './proxy.ts';
 import { render } from './render.ts';
 import { coversHost, routeTable } from './route-table.ts';
 import { assignSlots, slotCommands, type Slot } from './server-slots.ts';
-import { line, word } from './words.ts';
+import { line, word } from './quoting.ts';
 
 const server = (port: number): Server => ({ address: '10.0.0.1', port });
 const portsOf = (slots: readonly Slot[]): readonly (number | undefined)[] => slots.map((slot) => slot.server?.port);

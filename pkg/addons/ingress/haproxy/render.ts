@@ -4,7 +4,7 @@ import { keyOfServicePort } from '../model.ts';
 import { backendRules } from './backend-rules.ts';
 import { routeTable, type Choice, type Group, type RouteTable, type Row } from './route-table.ts';
 import type { Slot } from './server-slots.ts';
-import { argument, word } from './words.ts';
+import { argument, word } from './quoting.ts';
 
 export interface Rendered {
   /** By file name; `haproxy.cfg` names the others below `directory`. */

@@ -28,7 +28,7 @@ import {
   httpRoutes,
   referenceGrants,
 } from '../gateway/types.ts';
-import { askSocket } from '../haproxy/ask-socket.ts';
+import { askSocket } from '../haproxy/runtime-api.ts';
 import { Proxy } from '../haproxy/proxy.ts';
 import { IngressController } from '../ingress-controller.ts';
 

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { tarCreateFlags, tarEnvironment } from '../../../base/extract-tar.ts';
 import type { Snapshot } from '../../../embedded/control-plane.ts';
-import { exists } from '../../../kubelet/contracts/folder-entries.ts';
+import { exists } from '../../../kubelet/contracts/directory-entries.ts';
 import type { KeyPair } from '../../../pki/certificates.ts';
 import { bufferMember, type NewMember } from '../../../embedded/saved-file/archive.ts';
 import {

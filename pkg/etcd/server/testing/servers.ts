@@ -13,7 +13,7 @@ import { EtcdServer } from '../etcd-server.ts';
 import { forceNewCluster } from '../force-new-cluster.ts';
 import { computeClusterId, type InitialMembers, type Member } from '../../snapshot/membership.ts';
 import type { Sessions } from '../access-rules.ts';
-import { createRules } from '../../wings.ts';
+import { createRules } from '../../optional-services.ts';
 import { RequestIds } from '../request-id.ts';
 
 const clock = new SystemClock();

@@ -8,7 +8,7 @@ import type { NodeServiceCapability_RPC_Type as Capability, VolumeCapability } f
 import type { PersistentVolume, Pod, SecretReference } from '../../../generated/types/core-v1.ts';
 import type { CSIDriver } from '../../../generated/types/storage-v1.ts';
 import { type ClusterObjects, objectFreshMs } from '../../cluster/cluster-objects.ts';
-import { removeIfEmpty } from '../../contracts/folder-entries.ts';
+import { removeIfEmpty } from '../../contracts/directory-entries.ts';
 import { KubeletError } from '../../contracts/kubelet-error.ts';
 import type { PodRefusal } from '../../pod/admission.ts';
 import { podUid } from '../../contracts/labels.ts';
@@ -17,7 +17,7 @@ import { driverDeviceRecord, linkDevice, unlinkDevice } from '../device-links.ts
 import type { Mounter } from '../mounts.ts';
 import { ownVolume } from '../ownership.ts';
 import { secretContents } from '../payload.ts';
-import { Turns } from '../../contracts/turns.ts';
+import { Turns } from '../../contracts/keyed-mutex.ts';
 import type { CsiDriver } from './csi-driver.ts';
 import type { CsiDrivers } from './csi-drivers.ts';
 import { assertLifecycle, type CsiSource, givesToGroup, podContext, volumeCapability } from './csi-source.ts';

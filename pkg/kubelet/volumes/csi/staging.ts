@@ -4,7 +4,7 @@ import { isNotFound } from '../../../base/errors.ts';
 import { isTemporaryName, replaceFile } from '../../../base/replace-file.ts';
 import { CriError } from '../../../cri/client/cri-error.ts';
 import type { NodeStageVolumeRequest } from '../../../generated/grpc/csi.ts';
-import { entriesIn } from '../../contracts/folder-entries.ts';
+import { entriesIn } from '../../contracts/directory-entries.ts';
 import type { CsiDriver } from './csi-driver.ts';
 
 export const recordFile = 'vol_data.json';

@@ -1,7 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { errorCode, isNotFound } from '../../../base/errors.ts';
-import { entriesIn } from '../../contracts/folder-entries.ts';
+import { entriesIn } from '../../contracts/directory-entries.ts';
 import { driverDeviceRecord, type PodDevice } from '../device-links.ts';
 import { recordFile } from './staging.ts';
 

@@ -4,15 +4,15 @@ import { createRegistry } from '../base/metrics.ts';
 import { GrpcServer } from '../transport/grpc/grpc-server.ts';
 import type { MemberConfig } from './config.ts';
 import type { PeerTraffic } from './peer/peer-traffic.ts';
-import { listenAt } from './refusals.ts';
+import { listenAt } from './startup-errors.ts';
 import { ClientPort } from './rpc/client-port.ts';
 import { ClientTls } from './rpc/client-tls.ts';
 import { addHealthService } from './rpc/health-service.ts';
-import { httpPages } from './rpc/http-pages.ts';
+import { httpPages } from './rpc/http-endpoints.ts';
 import type { RpcMember } from './rpc/member.ts';
 import { registerMetrics } from './rpc/metrics.ts';
 import { addClientServices } from './rpc/services.ts';
-import { clientMethods, createGateway } from './wings.ts';
+import { clientMethods, createGateway } from './optional-services.ts';
 
 /** Bytes by which a request on the wire may exceed --max-request-bytes, as in upstream. */
 const grpcOverheadBytes = 512 * 1024;

@@ -1,5 +1,5 @@
 import { type CpuList, cpuList } from './cpu-list.ts';
-import { countGroups, type Processor, type ProcessorGroup, threadsPerCore } from './processor.ts';
+import { countGroups, type Processor, type ProcessorGroup, threadsPerCore } from './cpu.ts';
 
 /**
  * Returns the groups of the last kind, sorted within those of the kinds before it. At each level, groups with the

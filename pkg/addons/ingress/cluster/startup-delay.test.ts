@@ -1,7 +1,7 @@
 import { formatTime } from '../../../api/meta/time.ts';
 import { VirtualClock } from '../../../base/clock.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
-import { leaveStartAlone } from './leave-start-alone.ts';
+import { leaveStartAlone } from './startup-delay.ts';
 
 const { signal } = new AbortController();
 

@@ -10,7 +10,7 @@ import {
   type RightsCaller,
   type RightsOutcome,
   type RightsStep,
-} from './rights-scenario.ts';
+} from './permission-scenario.ts';
 import type { TestServer } from './test-servers.ts';
 
 type Request = Pick<RightsStep, 'service' | 'method' | 'request'>;

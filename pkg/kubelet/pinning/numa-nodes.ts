@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { parseCpuList } from './cpu-list.ts';
-import { hugePages } from '../host/machine.ts';
+import { hugePages } from '../host/host-info.ts';
 import { readSystemFile } from './system-files.ts';
 
 /** A part of the machine's memory, with the processors that are close to it. */

@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { parseCpuList } from './cpu-list.ts';
-import type { Processor } from './processor.ts';
+import type { Processor } from './cpu.ts';
 import { namesIn, readSystemFile } from './system-files.ts';
 
 /** Returns the lowest processor that shares the last-level cache; undefined if the kernel lists none. */

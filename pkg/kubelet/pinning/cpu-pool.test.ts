@@ -1,8 +1,8 @@
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
-import { processors } from '../testing/processors.ts';
+import { processors } from '../testing/cpus.ts';
 import { formatCpuList, parseCpuList } from './cpu-list.ts';
 import { cpuOptions } from './cpu-options.ts';
-import { ProcessorPool, reservedProcessors } from './processor-pool.ts';
+import { ProcessorPool, reservedProcessors } from './cpu-pool.ts';
 
 const container = (name: string, cpu: string, more: Partial<Container> = {}): Container => {
   const amounts = { cpu, memory: '64Mi' };

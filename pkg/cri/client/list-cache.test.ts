@@ -1,6 +1,6 @@
 import protobuf from 'protobufjs/light.js';
 import { criDescriptor } from '../../generated/grpc/cri.ts';
-import { KnownList } from './known-list.ts';
+import { KnownList } from './list-cache.ts';
 
 const root = protobuf.Root.fromJSON(criDescriptor as protobuf.INamespace);
 

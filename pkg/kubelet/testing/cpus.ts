@@ -1,4 +1,4 @@
-import type { Processor } from '../pinning/processor.ts';
+import type { Processor } from '../pinning/cpu.ts';
 
 /**
  * A machine with equal parts; one socket for each `nodesPerSocket` NUMA nodes, one cache for each node. The second

@@ -1,7 +1,7 @@
-import { processors } from '../testing/processors.ts';
+import { processors } from '../testing/cpus.ts';
 import { formatCpuList, parseCpuList } from './cpu-list.ts';
-import { spreadProcessors } from './spread-processors.ts';
-import { takeProcessors } from './take-processors.ts';
+import { spreadProcessors } from './spread-cpus.ts';
+import { takeProcessors } from './take-cpus.ts';
 
 /** Two sockets of 4 cores with 2 threads: 0-3,8-11 and 4-7,12-15. */
 const server = processors({ nodes: 2, cores: 4, threads: 2 });

@@ -1,5 +1,5 @@
 import type { Pod } from '../../generated/types/core-v1.ts';
-import type { FollowedKind } from '../cluster/followed-objects.ts';
+import type { FollowedKind } from '../cluster/watched-objects.ts';
 
 /** Whether the pod has files from this ConfigMap or Secret of its namespace. */
 export function showsObject({ spec }: Pod, kind: FollowedKind, name: string): boolean {

@@ -1,5 +1,5 @@
 import type { ContainerStatus, Pod } from '../../generated/types/core-v1.ts';
-import { endedStatuses, withBoundedMessages } from './reported-endings.ts';
+import { endedStatuses, withBoundedMessages } from './terminated-statuses.ts';
 
 const pod = (names: readonly string[], initNames: readonly string[] = []): Pod => ({
   apiVersion: 'v1',

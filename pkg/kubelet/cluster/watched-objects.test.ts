@@ -6,7 +6,7 @@ import { configMaps } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
 import { MemoryTransport } from '../../client/testing/memory-transport.ts';
 import { advanceSeconds } from '../../client/testing/virtual-time.ts';
-import { FollowedObjects } from './followed-objects.ts';
+import { FollowedObjects } from './watched-objects.ts';
 
 const deps = { clock: new VirtualClock(), random: new SeededRandom(1), logger: silentLogger };
 const server = new FakeApiServer(deps);

@@ -1,6 +1,6 @@
 import { testIdempotence } from '../base/testing/idempotence.ts';
 import { Iptables, type RunProgram } from '../iptables/iptables.ts';
-import { mortalRun } from '../iptables/testing/mortal-run.ts';
+import { mortalRun } from '../iptables/testing/faulty-runner.ts';
 import { IptablesWriter } from './iptables/iptables-writer.ts';
 import { IpvsWriter } from './ipvs/ipvs-writer.ts';
 import { NftablesWriter } from './nftables/nftables-writer.ts';

@@ -11,7 +11,7 @@ import { type FaultyRun, never } from '../base/testing/faulty-run.ts';
 import { createCa, createCertificate } from '../pki/certificates.ts';
 import { Iptables } from '../iptables/iptables.ts';
 import { MemoryTables } from '../iptables/testing/memory-tables.ts';
-import { mortalRun } from '../iptables/testing/mortal-run.ts';
+import { mortalRun } from '../iptables/testing/faulty-runner.ts';
 import { rotateLogs } from './logs/log-rotation.ts';
 import { certifiedClientConfig, storePair } from './node/client-certificate.ts';
 import { PacketRules } from './node/packet-rules.ts';

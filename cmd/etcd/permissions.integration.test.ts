@@ -1,6 +1,6 @@
 import { gatewayRoutes } from '../../pkg/etcd/gateway/routes.ts';
-import { byGrpc, byHttp, callLine, outcomes } from './rights-calls.ts';
-import { rightsSteps } from './rights-scenario.ts';
+import { byGrpc, byHttp, callLine, outcomes } from './permission-calls.ts';
+import { rightsSteps } from './permission-scenario.ts';
 import { realEtcdPresent, TestServer } from './test-servers.ts';
 
 describe('who may call each RPC, by gRPC and over HTTP', () => {

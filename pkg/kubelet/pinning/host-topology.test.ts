@@ -1,8 +1,8 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { machineNodes } from './machine-nodes.ts';
-import { machineProcessors } from './machine-processors.ts';
+import { machineNodes } from './numa-nodes.ts';
+import { machineProcessors } from './host-cpus.ts';
 
 let folder: string;
 beforeEach(async () => {

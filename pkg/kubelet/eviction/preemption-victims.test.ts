@@ -1,5 +1,5 @@
 import type { Pod } from '../../generated/types/core-v1.ts';
-import { podsToPreempt } from './preempted.ts';
+import { podsToPreempt } from './preemption-victims.ts';
 
 type Amounts = Readonly<Record<string, string>>;
 

@@ -14,7 +14,7 @@ import { MemoryTransport } from '../../client/testing/memory-transport.ts';
 import { advanceSeconds } from '../../client/testing/virtual-time.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 import { Iptables } from '../../iptables/iptables.ts';
-import { mortalRun } from '../../iptables/testing/mortal-run.ts';
+import { mortalRun } from '../../iptables/testing/faulty-runner.ts';
 import { NodeNetwork } from './node-network.ts';
 import { Kernel } from './testing/kernel.ts';
 

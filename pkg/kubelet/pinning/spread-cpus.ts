@@ -1,6 +1,6 @@
 import { commonCpus, type CpuList, cpuList } from './cpu-list.ts';
-import type { Processor } from './processor.ts';
-import { takeProcessors } from './take-processors.ts';
+import type { Processor } from './cpu.ts';
+import { takeProcessors } from './take-cpus.ts';
 
 /** All choices of `size` elements, in their order. */
 function* combinations<T>(items: readonly T[], size: number): Generator<readonly T[]> {

@@ -1,6 +1,6 @@
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import type { PodCgroups } from '../cgroups/pod-cgroups.ts';
-import type { DiskUse, MachineInfo, MachineUsage } from '../host/machine.ts';
+import type { DiskUse, MachineInfo, MachineUsage } from '../host/host-info.ts';
 import type { Supplies, Supply } from '../node/thresholds.ts';
 
 export interface NodeSuppliesDeps {

@@ -8,9 +8,9 @@ import type { CpuOptions } from './cpu-options.ts';
 import type { Demand } from '../pod/device-provider.ts';
 import { PlacementError } from './placement-error.ts';
 import { leftByInit, mostAtOnce } from './pod-shares.ts';
-import { type Processor, threadsPerCore } from './processor.ts';
-import { spreadProcessors } from './spread-processors.ts';
-import { takeProcessors } from './take-processors.ts';
+import { type Processor, threadsPerCore } from './cpu.ts';
+import { spreadProcessors } from './spread-cpus.ts';
+import { takeProcessors } from './take-cpus.ts';
 
 /** Whether the pod has resources of its own beside those of its containers: nothing is pinned for it then. */
 export function hasPodResources({ spec: { resources } }: Pod): boolean {

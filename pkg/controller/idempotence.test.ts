@@ -1,13 +1,13 @@
 import { testComponentIdempotence } from '../client/testing/idempotence/component-idempotence.ts';
 import { controllers } from './registry.ts';
-import { accountTrials } from './testing/twice/account-trials.ts';
-import { cleanupTrials } from './testing/twice/cleanup-trials.ts';
-import { type ControllerTrial, managerOf } from './testing/twice/controller-trial.ts';
-import { networkTrials } from './testing/twice/network-trials.ts';
-import { nodeTrials } from './testing/twice/node-trials.ts';
-import { usualOptions } from './testing/twice/options.ts';
-import { storageTrials } from './testing/twice/storage-trials.ts';
-import { workloadTrials } from './testing/twice/workload-trials.ts';
+import { accountTrials } from './testing/idempotence/account-trials.ts';
+import { cleanupTrials } from './testing/idempotence/cleanup-trials.ts';
+import { type ControllerTrial, managerOf } from './testing/idempotence/controller-trial.ts';
+import { networkTrials } from './testing/idempotence/network-trials.ts';
+import { nodeTrials } from './testing/idempotence/node-trials.ts';
+import { usualOptions } from './testing/idempotence/options.ts';
+import { storageTrials } from './testing/idempotence/storage-trials.ts';
+import { workloadTrials } from './testing/idempotence/workload-trials.ts';
 
 const trials = {
   ...workloadTrials,

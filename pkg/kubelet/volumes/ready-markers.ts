@@ -1,6 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { entriesIn, exists } from '../contracts/folder-entries.ts';
+import { entriesIn, exists } from '../contracts/directory-entries.ts';
 
 /**
  * A volume that was set up completely has an empty file in its pod's folder, where upstream's kubelet has the one of an

@@ -1,5 +1,5 @@
 import { createServer } from 'node:net';
-import { listenAt, openMemberFiles } from './refusals.ts';
+import { listenAt, openMemberFiles } from './startup-errors.ts';
 
 test('reports a port in use with its flag and a remedy', async () => {
   const first = createServer();

@@ -7,7 +7,7 @@ import { snapshotSource } from '../snapshot/snapshot-directory.ts';
 import type { FileSystem } from '../wal/file-system.ts';
 import { readSegments } from '../wal/wal-reader.ts';
 import { replay } from '../wal/wal-replay.ts';
-import { formatIn, readUpstreamData, walOf } from './found-data.ts';
+import { formatIn, readUpstreamData, walOf } from './existing-data.ts';
 import { isBeingInstalled } from './install.ts';
 
 /** The data of another member of the same cluster, on the same machine. */

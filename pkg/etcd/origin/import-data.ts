@@ -4,14 +4,14 @@ import { errorMessage } from '../../base/errors.ts';
 import type { Logger } from '../../base/log.ts';
 import { OptionError } from '../../base/options.ts';
 import type { MemberConfig } from '../config.ts';
-import { writeBegun } from '../server/begun-record.ts';
+import { writeBegun } from '../server/bootstrap-marker.ts';
 import type { InitialMembers } from '../snapshot/membership.ts';
 import { raisedStore, restoredMark, restoredState } from '../snapshot/restore-directory.ts';
 import type { FileSystem } from '../wal/file-system.ts';
 import type { WalIdentity } from '../wal/wal-replay.ts';
-import { formatIn, nameIn, readOwnData, readUpstreamData, walOf, type FoundData } from './found-data.ts';
+import { formatIn, nameIn, readOwnData, readUpstreamData, walOf, type FoundData } from './existing-data.ts';
 import { finishInstallation, installMember, type DirectoryFileSystem } from './install.ts';
-import { placeOf, readNeighbour, type Neighbour } from './neighbours.ts';
+import { placeOf, readNeighbour, type Neighbour } from './sibling-directories.ts';
 
 /** Attempts to read a neighbour's files, which it may be writing at the same time. */
 const readAttempts = 5;
