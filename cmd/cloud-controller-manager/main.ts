@@ -12,7 +12,7 @@ import { InformerSet } from '../../pkg/client/informer-set.ts';
 import { localControllers, type CloudController } from '../../pkg/addons/cloud/controllers.ts';
 import { clientConfig } from '../kube-controller-manager/config.ts';
 import { healthService, lead } from '../kube-controller-manager/serving.ts';
-import { optionRows, programName } from './options.ts';
+import { optionRows, componentName } from './options.ts';
 
 function selected(options: Options): readonly CloudController[] {
   const provider = options.string('cloud-provider');
@@ -53,15 +53,15 @@ async function runCloud(
 async function run(options: Options, logger: Logger, signal: AbortSignal): Promise<void> {
   const controllers = selected(options);
   const deps: ClientDependencies = { clock: new SystemClock(), random: new SystemRandom(), logger };
-  const client = connectClient({ ...clientConfig(options, process.env), userAgent: programName }, deps);
+  const client = connectClient({ ...clientConfig(options, process.env), userAgent: componentName }, deps);
   const onLeading = (stop: AbortSignal): Promise<void> => runCloud(client, controllers, deps, stop);
   const manager = {
-    name: programName,
+    name: componentName,
     run: (stop: AbortSignal) =>
       options.bool('leader-elect') ? lead(options, client, onLeading, deps, stop) : onLeading(stop),
   };
   try {
-    await runServices([...(await healthService(programName, options, deps)), manager], signal);
+    await runServices([...(await healthService(componentName, options, deps)), manager], signal);
   } finally {
     client.close();
   }
@@ -70,7 +70,7 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
 export async function main(argv: readonly string[]): Promise<void> {
   const prose =
     'Runs the loops of a cloud provider. kube-controller-manager runs them itself unless it has --cloud-provider=external.';
-  const options = parseOptions({ name: programName, version: 'Kubernetes v1.36.2', prose, rows: optionRows }, argv);
-  const logger = createLogger(programName, options.int('v') >= 4 ? 'debug' : 'info');
+  const options = parseOptions({ name: componentName, version: 'Kubernetes v1.36.2', prose, rows: optionRows }, argv);
+  const logger = createLogger(componentName, options.int('v') >= 4 ? 'debug' : 'info');
   await runMain(logger, (signal) => run(options, logger, signal));
 }

@@ -4,7 +4,7 @@ import { accessRows } from '../kube-controller-manager/access.ts';
 import { optionRows as managerRows } from '../kube-controller-manager/options.ts';
 
 /** Also the name of the Lease. */
-export const programName = 'cloud-controller-manager';
+export const componentName = 'cloud-controller-manager';
 const shared = /^(kubeconfig|master|leader-elect.*|bind-address|secure-port|tls-cert-file|tls-private-key-file|v)$/;
 export const optionRows: readonly OptionRow[] = [
   { name: 'cloud-provider', type: 'string', default: 'local', prose: 'The provider; there is one: local.' },
@@ -17,7 +17,7 @@ export const optionRows: readonly OptionRow[] = [
     .filter((row) => shared.test(row.name))
     .map((row): OptionRow => {
       if (row.name === 'secure-port') return { ...row, default: '10258' };
-      return row.name === 'leader-elect-resource-name' ? { ...row, default: programName } : row;
+      return row.name === 'leader-elect-resource-name' ? { ...row, default: componentName } : row;
     }),
   ...accessRows,
 ];

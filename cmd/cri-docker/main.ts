@@ -7,7 +7,7 @@ import { OptionError, parseOptions, type OptionRow } from '../../pkg/base/option
 import { socketPath } from '../../pkg/cri/client/cri-channel.ts';
 import { CriServer } from '../../pkg/cri/docker/cri-server.ts';
 import { Runtime } from '../../pkg/cri/docker/runtime.ts';
-import { readSite } from '../../pkg/cri/docker/host-environment.ts';
+import { readHostEnvironment } from '../../pkg/cri/docker/host-environment.ts';
 
 const rows: readonly OptionRow[] = [
   {
@@ -79,15 +79,15 @@ export async function main(argv: readonly string[]): Promise<void> {
     const docker = new Docker({ socketPath: socketPath(options.string('docker-endpoint')) });
     const runtime = new Runtime({
       docker,
-      site: readSite(options.string('pod-infra-container-image')),
+      environment: readHostEnvironment(options.string('pod-infra-container-image')),
       imageMirror: options.optional('image-mirror'),
       isMirrorOptional: options.bool('image-mirror-optional'),
       network: {
-        configFolder: options.string('cni-conf-dir'),
-        pluginFolders: options.list('cni-bin-dir'),
-        cacheFolder: options.string('cni-cache-dir'),
+        configDirectory: options.string('cni-conf-dir'),
+        pluginDirectories: options.list('cni-bin-dir'),
+        cacheDirectory: options.string('cni-cache-dir'),
       },
-      stateFolder: options.string('state-dir'),
+      stateDir: options.string('state-dir'),
       streamingAddress: address,
       streamingPort: Number(port),
       clock,

@@ -96,6 +96,6 @@ export async function pullImage(options: Options, runtime: Runtime): Promise<voi
     : options.has('creds')
       ? { username, password: password.join(':') }
       : undefined;
-  const answer = await runtime.call<PullImageResponse>('PullImage', { image: { image }, ...(auth && { auth }) });
-  process.stdout.write(`Image is up to date for ${answer.image_ref}\n`);
+  const response = await runtime.call<PullImageResponse>('PullImage', { image: { image }, ...(auth && { auth }) });
+  process.stdout.write(`Image is up to date for ${response.image_ref}\n`);
 }

@@ -1,7 +1,7 @@
 import { parseOptions } from '../../pkg/base/options.ts';
 import { splitCommandLine } from './command-line.ts';
 import { describe as describeStatus } from './inspect.ts';
-import { choose, imageNames, processorPercent } from './lists.ts';
+import { choose, imageNames, cpuPercent } from './lists.ts';
 import { globalRows, optionRows } from './options.ts';
 import { ago, formatTable, protoJson, shortId, size } from './print.ts';
 import { exitCode } from './streams.ts';
@@ -97,8 +97,8 @@ test('an image has a row for each name', () => {
 
 test('half a second of work in a second is 50 percent', () => {
   const at = (timestamp: number, used: number) => ({ cpu: { timestamp, usage_core_nano_seconds: { value: used } } });
-  expect(processorPercent(at(0, 0), at(1e9, 5e8))).toBe(50);
-  expect(processorPercent(undefined, at(1e9, 5e8))).toBe(0);
+  expect(cpuPercent(at(0, 0), at(1e9, 5e8))).toBe(50);
+  expect(cpuPercent(undefined, at(1e9, 5e8))).toBe(0);
 });
 
 test("the command's exit code becomes crictl's", () => {

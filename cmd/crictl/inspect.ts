@@ -33,10 +33,10 @@ export function needArguments(options: Options, what: string): readonly string[]
 async function print(
   options: Options,
   names: readonly string[],
-  ask: (name: string) => Promise<Verbose>,
+  request: (name: string) => Promise<Verbose>,
 ): Promise<void> {
   const found: object[] = [];
-  for (const name of names) found.push(describe(await ask(name)));
+  for (const name of names) found.push(describe(await request(name)));
   process.stdout.write(formatObject(found.length === 1 ? found[0] : found, options.string('output')));
 }
 
@@ -68,10 +68,10 @@ export function showStatus(options: Options, runtime: Runtime): Promise<void> {
 }
 
 export async function showVersion(_: Options, runtime: Runtime): Promise<void> {
-  const answer = await runtime.call<VersionResponse>('Version');
-  process.stdout.write(`Version:  ${answer.version}
-RuntimeName:  ${answer.runtime_name}
-RuntimeVersion:  ${answer.runtime_version}
-RuntimeApiVersion:  ${answer.runtime_api_version}
+  const response = await runtime.call<VersionResponse>('Version');
+  process.stdout.write(`Version:  ${response.version}
+RuntimeName:  ${response.runtime_name}
+RuntimeVersion:  ${response.runtime_version}
+RuntimeApiVersion:  ${response.runtime_api_version}
 `);
 }

@@ -170,7 +170,7 @@ export async function listImages(options: Options, runtime: Runtime): Promise<vo
 }
 
 /** Percent of one processor between two looks at the same container. */
-export function processorPercent(before: ContainerStats | undefined, after: ContainerStats): number {
+export function cpuPercent(before: ContainerStats | undefined, after: ContainerStats): number {
   const used = (row?: ContainerStats): number => Number(row?.cpu?.usage_core_nano_seconds?.value ?? 0);
   const elapsed = Number(after.cpu?.timestamp ?? 0) - Number(before?.cpu?.timestamp ?? 0);
   return before === undefined || elapsed <= 0 ? 0 : ((used(after) - used(before)) / elapsed) * 100;
@@ -179,16 +179,16 @@ export function processorPercent(before: ContainerStats | undefined, after: Cont
 export async function listStats(options: Options, runtime: Runtime): Promise<void> {
   const filter = { id: options.string('id'), pod_sandbox_id: options.string('pod') };
   const request = { filter: { ...filter, label_selector: Object.fromEntries(options.map('label')) } };
-  const look = async (): Promise<readonly ContainerStats[]> =>
+  const check = async (): Promise<readonly ContainerStats[]> =>
     (await runtime.call<ListContainerStatsResponse>('ListContainerStats', request)).stats ?? [];
   const before = new Map<string | undefined, ContainerStats>();
   if (options.string('output') === 'table') {
-    for (const row of await look()) before.set(row.attributes?.id, row);
+    for (const row of await check()) before.set(row.attributes?.id, row);
     await sleep(runtime.clock, options.int('seconds') * 1000);
   }
   const { containers = [] } = await runtime.call<ListContainersResponse>('ListContainers');
   const running = new Set(containers.filter(({ state }) => state === 'CONTAINER_RUNNING').map(({ id }) => id));
-  const rows = (await look()).filter(({ attributes }) => options.bool('all') || running.has(attributes?.id));
+  const rows = (await check()).filter(({ attributes }) => options.bool('all') || running.has(attributes?.id));
   const bytes = (field?: { readonly value?: unknown }): string => size(Number(field?.value ?? 0));
   const format = options.string('output');
   process.stdout.write(
@@ -199,7 +199,7 @@ export async function listStats(options: Options, runtime: Runtime): Promise<voi
           rows.map((row) => [
             shortId(row.attributes?.id ?? ''),
             row.attributes?.metadata?.name ?? '',
-            processorPercent(before.get(row.attributes?.id), row).toFixed(2),
+            cpuPercent(before.get(row.attributes?.id), row).toFixed(2),
             bytes(row.memory?.working_set_bytes),
             bytes(row.writable_layer?.used_bytes),
             String(row.writable_layer?.inodes_used?.value ?? 0),

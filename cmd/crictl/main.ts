@@ -65,7 +65,7 @@ const verbs: Readonly<Record<string, Verb>> = {
 const otherNames: Readonly<Record<string, string>> = { image: 'images', img: 'images', i: 'info', e: 'exec' };
 
 /** Commands of upstream's that make pods beside the kubelet, which removes them at once. */
-const refused: Readonly<Record<string, string>> = {
+const rejected: Readonly<Record<string, string>> = {
   run: 'the kubelet removes pods that it does not know; use kubectl run, or a manifest in /etc/kubernetes/manifests',
   runp: 'the kubelet removes pods that it does not know; use kubectl run, or a manifest in /etc/kubernetes/manifests',
   create: 'the kubelet removes containers that it does not know; use kubectl run',
@@ -94,7 +94,7 @@ export async function main(argv: readonly string[]): Promise<void> {
   if (verb === undefined) {
     if (line.global.includes('--version')) process.stdout.write(`crictl version v${version}\n`);
     else if (name === '' || name === 'help' || name === 'h') process.stdout.write(usage());
-    else if (Object.hasOwn(refused, name)) throw new OptionError(`${name} is not supported: ${refused[name]}`);
+    else if (Object.hasOwn(rejected, name)) throw new OptionError(`${name} is not supported: ${rejected[name]}`);
     else throw new OptionError(`unknown command "${name}"; "crictl --help" lists them`);
     return;
   }

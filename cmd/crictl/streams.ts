@@ -35,14 +35,14 @@ export async function attach(options: Options, runtime: Runtime): Promise<void> 
 /** The exit code in a Status, which the runtime sends when the command has ended. Throws when there is none. */
 export function exitCode(text: string): number {
   if (text === '') throw new Error('the runtime ended the stream');
-  const answer = JSON.parse(text) as {
+  const response = JSON.parse(text) as {
     readonly status?: string;
     readonly message?: string;
     readonly details?: { readonly causes?: readonly { readonly reason?: string; readonly message?: string }[] };
   };
-  if (answer.status === 'Success') return 0;
-  const code = answer.details?.causes?.find(({ reason }) => reason === 'ExitCode')?.message;
-  if (code === undefined) throw new Error(answer.message ?? 'the command failed');
+  if (response.status === 'Success') return 0;
+  const code = response.details?.causes?.find(({ reason }) => reason === 'ExitCode')?.message;
+  if (code === undefined) throw new Error(response.message ?? 'the command failed');
   return Number(code);
 }
 
@@ -63,12 +63,13 @@ async function connect(url: string, streams: Streams): Promise<number> {
     path: `${pathname}${search}`,
     headers,
   } as const;
-  const answer = await readUpgrade(nodeOutgoing().upgrade({ ...request, tls: 'none' }), (err) => err.message);
-  if (answer.kind === 'refused') throw new Error(`the runtime refuses the stream: ${answer.status} ${answer.body}`);
+  const response = await readUpgrade(nodeOutgoing().upgrade({ ...request, tls: 'none' }), (err) => err.message);
+  if (response.kind === 'refused')
+    throw new Error(`the runtime refuses the stream: ${response.status} ${response.body}`);
   const raw = streams.tty && process.stdin.isTTY;
   if (raw) process.stdin.setRawMode(true);
   try {
-    return exitCode(await new Promise<string>((resolve, reject) => join(answer, streams, resolve, reject)));
+    return exitCode(await new Promise<string>((resolve, reject) => join(response, streams, resolve, reject)));
   } finally {
     if (raw) process.stdin.setRawMode(false);
     process.stdin.destroy();
@@ -103,12 +104,12 @@ function join(
   if (streams.stderr) receive('stderr', (payload) => process.stderr.write(payload));
   if (streams.tty) {
     const resize = send('resize');
-    const tellSize = (): void => {
+    const reportSize = (): void => {
       const { columns: Width, rows: Height } = process.stdout;
       if (process.stdout.isTTY) resize.write(Buffer.from(JSON.stringify({ Width, Height })));
     };
-    tellSize();
-    process.stdout.on('resize', tellSize);
+    reportSize();
+    process.stdout.on('resize', reportSize);
   }
   if (stdin === undefined) return;
   spdy.onDrain(() => process.stdin.resume());
@@ -129,9 +130,9 @@ function sinceMs(text: string, nowMs: number): number | undefined {
 export async function showLogs(options: Options, runtime: Runtime): Promise<void> {
   const [id, ...more] = needArguments(options, 'id of a container; "crictl ps -a" lists them');
   if (more.length > 0) throw new OptionError(`one container at a time: "${more.join(' ')}" is too much`);
-  const ask = async (): Promise<NonNullable<ContainerStatusResponse['status']>> =>
+  const query = async (): Promise<NonNullable<ContainerStatusResponse['status']>> =>
     (await runtime.call<ContainerStatusResponse>('ContainerStatus', { container_id: id })).status ?? {};
-  const { log_path: path = '', metadata } = await ask();
+  const { log_path: path = '', metadata } = await query();
   if (path === '') throw new Error('the container has no log file');
   const attempt = (metadata?.attempt ?? 0) - 1;
   if (options.bool('previous') && attempt < 0) throw new Error('there was no container before this one');
@@ -146,7 +147,7 @@ export async function showLogs(options: Options, runtime: Runtime): Promise<void
       limitBytes: limit > 0 ? limit : undefined,
       sinceMs: sinceMs(options.string('since'), runtime.clock.nowMs()),
     },
-    { clock: runtime.clock, running: async () => (await ask()).state === 'CONTAINER_RUNNING' },
+    { clock: runtime.clock, running: async () => (await query()).state === 'CONTAINER_RUNNING' },
     new AbortController().signal,
   );
   for await (const { bytes } of log) process.stdout.write(bytes);

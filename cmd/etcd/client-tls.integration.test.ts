@@ -98,13 +98,13 @@ type Call = (
 
 function callOnce<T>(
   server: TestServer,
-  authority: Authority,
+  ca: Authority,
   certificate: string,
   service: string,
   method: string,
   request: object,
 ): Promise<T> {
-  const read = (name: string): Buffer => readFileSync(authority.file(name));
+  const read = (name: string): Buffer => readFileSync(ca.file(name));
   const client: Client = new (makeGenericClientConstructor(serviceDefinition(service), service))(
     server.endpoint,
     credentials.createSsl(read('ca.crt'), read(`${certificate}.key`), read(`${certificate}.crt`)),
@@ -126,28 +126,28 @@ function callOnce<T>(
 const key = Buffer.from('k');
 
 (present ? describe : describe.skip)('TLS for clients', () => {
-  let authority: Authority;
+  let ca: Authority;
   let server: TestServer;
   beforeAll(async () => {
-    authority = new Authority();
-    authority.issue('server', 'server', 'IP:127.0.0.1');
-    authority.issue('root', 'root', 'DNS:good.example');
-    authority.issue('guest', 'guest', 'DNS:good.example');
-    authority.issue('revoked', 'root', 'DNS:good.example');
-    authority.issue('stranger', 'root', 'DNS:bad.example');
-    authority.revoke('revoked');
+    ca = new Authority();
+    ca.issue('server', 'server', 'IP:127.0.0.1');
+    ca.issue('root', 'root', 'DNS:good.example');
+    ca.issue('guest', 'guest', 'DNS:good.example');
+    ca.issue('revoked', 'root', 'DNS:good.example');
+    ca.issue('stranger', 'root', 'DNS:bad.example');
+    ca.revoke('revoked');
     server = await TestServer.start(
       'ours',
       [
         '--cert-file',
-        authority.file('server.crt'),
+        ca.file('server.crt'),
         '--key-file',
-        authority.file('server.key'),
+        ca.file('server.key'),
         '--trusted-ca-file',
-        authority.file('ca.crt'),
+        ca.file('ca.crt'),
         '--client-cert-auth',
         '--client-crl-file',
-        authority.file('crl.pem'),
+        ca.file('crl.pem'),
         '--client-cert-allowed-hostname',
         'good.example',
         '--tls-min-version',
@@ -160,13 +160,13 @@ const key = Buffer.from('k');
   });
   afterAll(async () => {
     await server.destroy();
-    rmSync(authority.directory, { recursive: true });
+    rmSync(ca.directory, { recursive: true });
   });
 
   test('refuses revoked certificates, those for another name, and old versions of TLS', async () => {
-    await callOnce(server, authority, 'root', 'etcdserverpb.KV', 'Put', { key, value: key });
-    await expect(callOnce(server, authority, 'revoked', 'etcdserverpb.KV', 'Range', { key })).rejects.toThrow();
-    await expect(callOnce(server, authority, 'stranger', 'etcdserverpb.KV', 'Range', { key })).rejects.toThrow();
+    await callOnce(server, ca, 'root', 'etcdserverpb.KV', 'Put', { key, value: key });
+    await expect(callOnce(server, ca, 'revoked', 'etcdserverpb.KV', 'Range', { key })).rejects.toThrow();
+    await expect(callOnce(server, ca, 'stranger', 'etcdserverpb.KV', 'Range', { key })).rejects.toThrow();
     const failure = await new Promise<Error>((resolve, reject) => {
       const socket = connect(
         { port: server.clientPort, host: '127.0.0.1', rejectUnauthorized: false, maxVersion: 'TLSv1.2' },
@@ -178,7 +178,7 @@ const key = Buffer.from('k');
   });
 
   test('serves browsers and curl, which offer HTTP/2 and HTTP/1.1', async () => {
-    const read = (name: string): Buffer => readFileSync(authority.file(name));
+    const read = (name: string): Buffer => readFileSync(ca.file(name));
     const page = await new Promise<string>((resolve, reject) => {
       const options = {
         host: '127.0.0.1',
@@ -199,7 +199,7 @@ const key = Buffer.from('k');
 
   test('with auth enabled, the common name of the certificate is the user', async () => {
     const auth = (method: string, request: object): Promise<unknown> =>
-      callOnce(server, authority, 'root', 'etcdserverpb.Auth', method, request);
+      callOnce(server, ca, 'root', 'etcdserverpb.Auth', method, request);
     await auth('UserAdd', { name: 'root', options: { no_password: true } });
     await auth('UserGrantRole', { user: 'root', role: 'root' });
     await auth('RoleAdd', { name: 'reader' });
@@ -208,13 +208,13 @@ const key = Buffer.from('k');
     await auth('UserGrantRole', { user: 'guest', role: 'reader' });
     await auth('AuthEnable', {});
     try {
-      expect(await callOnce(server, authority, 'guest', 'etcdserverpb.KV', 'Range', { key })).toMatchObject({
+      expect(await callOnce(server, ca, 'guest', 'etcdserverpb.KV', 'Range', { key })).toMatchObject({
         count: '1',
       });
-      await expect(callOnce(server, authority, 'guest', 'etcdserverpb.KV', 'Put', { key, value: key })).rejects.toThrow(
+      await expect(callOnce(server, ca, 'guest', 'etcdserverpb.KV', 'Put', { key, value: key })).rejects.toThrow(
         'permission denied',
       );
-      await callOnce(server, authority, 'root', 'etcdserverpb.KV', 'Put', { key, value: key });
+      await callOnce(server, ca, 'root', 'etcdserverpb.KV', 'Put', { key, value: key });
     } finally {
       await auth('AuthDisable', {});
     }
@@ -227,9 +227,9 @@ const key = Buffer.from('k');
           {
             port: server.clientPort,
             host: '127.0.0.1',
-            ca: readFileSync(authority.file('ca.crt')),
-            cert: readFileSync(authority.file('root.crt')),
-            key: readFileSync(authority.file('root.key')),
+            ca: readFileSync(ca.file('ca.crt')),
+            cert: readFileSync(ca.file('root.crt')),
+            key: readFileSync(ca.file('root.key')),
           },
           () => {
             resolve(socket.getPeerCertificate().serialNumber);
@@ -239,14 +239,14 @@ const key = Buffer.from('k');
         socket.on('error', reject);
       });
     const before = await serial();
-    copyFileSync(authority.file('server.crt'), authority.file('old.crt'));
-    authority.issue('server', 'server', 'IP:127.0.0.1');
-    authority.revoke('guest');
-    appendFileSync(authority.file('crl.pem'), '\n');
+    copyFileSync(ca.file('server.crt'), ca.file('old.crt'));
+    ca.issue('server', 'server', 'IP:127.0.0.1');
+    ca.revoke('guest');
+    appendFileSync(ca.file('crl.pem'), '\n');
     await eventually(async () => {
       expect(await serial()).not.toBe(before);
     });
-    await expect(callOnce(server, authority, 'guest', 'etcdserverpb.KV', 'Range', { key })).rejects.toThrow();
-    await callOnce(server, authority, 'root', 'etcdserverpb.KV', 'Range', { key });
+    await expect(callOnce(server, ca, 'guest', 'etcdserverpb.KV', 'Range', { key })).rejects.toThrow();
+    await callOnce(server, ca, 'root', 'etcdserverpb.KV', 'Range', { key });
   });
 });

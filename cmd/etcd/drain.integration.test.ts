@@ -27,12 +27,12 @@ test('a member completes its present requests before it stops', async () => {
         () => 'held',
         (err: Error) => err.message,
       );
-      const said: string[] = [];
+      const printed: string[] = [];
       let stopped = false;
       const write = async (i: number): Promise<void> => {
         while (!stopped)
           await kv.call('Put', { key: Buffer.from(`k${i}`), value: Buffer.alloc(100) }).catch((err: Error) => {
-            said.push(err.message);
+            printed.push(err.message);
             stopped = true;
           });
       };
@@ -41,8 +41,8 @@ test('a member completes its present requests before it stops', async () => {
       await cluster.end(member, 'SIGTERM');
       stopped = true;
       await Promise.all(writers);
-      expect(said.filter((text) => !text.includes('UNAVAILABLE') && !text.includes('DEADLINE'))).toEqual([]);
-      expect(said.filter((text) => text.includes('cancel') || text.includes('leader changed'))).toEqual([]);
+      expect(printed.filter((text) => !text.includes('UNAVAILABLE') && !text.includes('DEADLINE'))).toEqual([]);
+      expect(printed.filter((text) => text.includes('cancel') || text.includes('leader changed'))).toEqual([]);
       expect(await waiting).toContain('etcdserver: server stopped');
       cluster.start(member);
     }

@@ -109,7 +109,7 @@ for (const tools of [tools34, tools35])
       });
 
       test('elections', async () => {
-        const said = await Promise.all(
+        const printed = await Promise.all(
           [real, ours].map(async (server) => {
             const leader = spawn(tools.etcdctl, ['--endpoints', server.endpoint, 'elect', 'e', 'me'], {
               env: environment,
@@ -134,7 +134,7 @@ for (const tools of [tools34, tools35])
             return `${observed}/${gone}`;
           }),
         );
-        expect(said[1]).toBe(said[0]);
+        expect(printed[1]).toBe(printed[0]);
       });
     },
   );

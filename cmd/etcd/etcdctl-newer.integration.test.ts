@@ -14,7 +14,7 @@ import { tools35 } from './test-tools.ts';
 (tools35.present ? describe : describe.skip)('etcdctl 3.5, in every format', () => {
   let real: TestServer;
   let ours: TestServer;
-  const both = <T>(ask: (server: TestServer) => Promise<T>): Promise<T[]> => Promise.all([real, ours].map(ask));
+  const both = <T>(request: (server: TestServer) => Promise<T>): Promise<T[]> => Promise.all([real, ours].map(request));
   const say = async (server: TestServer, ...args: readonly string[]): Promise<string> => {
     const { code, stdout, stderr } = await runEtcdctl(tools35, server, args);
     return `${stdout.toString()}${stderr
@@ -41,7 +41,7 @@ import { tools35 } from './test-tools.ts';
   });
 
   test('adds a learner, tries to promote it, updates its address and removes it', async () => {
-    const said = await both(async (server) => {
+    const printed = await both(async (server) => {
       const lines: string[] = [await say(server, 'member', 'add', 'l1', '--learner', '--peer-urls=http://127.0.0.1:1')];
       // Upstream's environment for the new member lists the members by their ids, which are random.
       lines[0] = (lines[0] ?? '').replace(
@@ -72,7 +72,7 @@ import { tools35 } from './test-tools.ts';
       lines[3] = (lines[3] ?? '').replace(/member ID already exist$|Peer URLs already exists$/m, 'exists');
       return lines.map((line) => normalize(line, server).replace(/\b[0-9a-f]{12,16}\b/g, 'ID')).join('\n');
     });
-    expect(said[1]).toBe(said[0]);
+    expect(printed[1]).toBe(printed[0]);
   });
 
   test.each([
@@ -103,9 +103,9 @@ import { tools35 } from './test-tools.ts';
   ] as const)('watch: %s', async (_, args, input, marks, linesMin) => {
     // etcdctl writes an event in several pieces: only when both outputs agree is it known that both are whole.
     const watches = await both(async (server) => {
-      const begun = await runEtcdctl(tools35, server, ['put', 'w0', 'begin', '-w', 'json']);
+      const started = await runEtcdctl(tools35, server, ['put', 'w0', 'begin', '-w', 'json']);
       const from =
-        Number((JSON.parse(begun.stdout.toString()) as { header: { revision: number } }).header.revision) + 1;
+        Number((JSON.parse(started.stdout.toString()) as { header: { revision: number } }).header.revision) + 1;
       for (const words of [
         ['put', 'w1', 'one'],
         ['put', 'w1', 'two'],
@@ -149,7 +149,7 @@ import { tools35 } from './test-tools.ts';
   });
 
   test('saves a snapshot and prints its status', async () => {
-    const said = await both(async (server) => {
+    const printed = await both(async (server) => {
       const file = path.join(server.directory, 'saved.db');
       const saved = (await say(server, 'snapshot', 'save', file)).replace(file, 'FILE');
       const bytes = readFileSync(file);
@@ -173,7 +173,7 @@ import { tools35 } from './test-tools.ts';
           ),
       };
     });
-    expect(said[1]).toEqual(said[0]);
-    expect(said[1]).toMatchObject({ status: 0, behind: 0 });
+    expect(printed[1]).toEqual(printed[0]);
+    expect(printed[1]).toMatchObject({ status: 0, behind: 0 });
   });
 });

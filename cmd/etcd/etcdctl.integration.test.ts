@@ -15,8 +15,8 @@ async function makeCertificates(
 ): Promise<{ readonly ca: string; readonly cert: string; readonly key: string }> {
   const notBeforeMs = Date.now() - 3_600_000;
   const notAfterMs = Date.now() + 3_600_000;
-  const authority = await createCa('etcd-ca', notBeforeMs, notAfterMs);
-  const leaf = await createCertificate(authority, {
+  const ca = await createCa('etcd-ca', notBeforeMs, notAfterMs);
+  const leaf = await createCertificate(ca, {
     commonName: 'm',
     ipAddresses: ['127.0.0.1'],
     dnsNames: ['localhost'],
@@ -29,7 +29,7 @@ async function makeCertificates(
     cert: path.join(directory, 'm.crt'),
     key: path.join(directory, 'm.key'),
   };
-  writeFileSync(files.ca, authority.certPem);
+  writeFileSync(files.ca, ca.certPem);
   writeFileSync(files.cert, leaf.certPem);
   writeFileSync(files.key, leaf.keyPem);
   return files;

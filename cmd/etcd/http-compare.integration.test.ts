@@ -44,7 +44,8 @@ function comparable(text: string, server: TestServer): string {
   let real: TestServer;
   let ours: TestServer;
   let tokens: Map<TestServer, string>;
-  const both = <T>(ask: (server: TestServer) => Promise<T>): Promise<[T, T]> => Promise.all([ask(real), ask(ours)]);
+  const both = <T>(request: (server: TestServer) => Promise<T>): Promise<[T, T]> =>
+    Promise.all([request(real), request(ours)]);
   beforeAll(async () => {
     [real, ours] = await Promise.all([
       TestServer.start('real', [], 'http', tools35),
@@ -56,7 +57,7 @@ function comparable(text: string, server: TestServer): string {
     await Promise.all([real, ours].map((server) => server?.destroy()));
   });
 
-  async function ask(server: TestServer, step: HttpStep): Promise<string> {
+  async function request(server: TestServer, step: HttpStep): Promise<string> {
     const headers =
       step.token === undefined ? {} : { authorization: step.token === 'own' ? (tokens.get(server) ?? '') : step.token };
     const body =
@@ -76,14 +77,14 @@ function comparable(text: string, server: TestServer): string {
   test('unary requests', async () => {
     const pairs = [];
     for (const step of httpRequests) {
-      const [told, said] = await both((server) => ask(server, step));
-      pairs.push({ asked: `${step.path} ${JSON.stringify(step.body)}`, real: told, ours: said });
+      const [reported, printed] = await both((server) => request(server, step));
+      pairs.push({ asked: `${step.path} ${JSON.stringify(step.body)}`, real: reported, ours: printed });
     }
     expect(differences(pairs)).toBe('');
   });
 
   test('a watch', async () => {
-    const [told, said] = await both(async (server) => {
+    const [reported, printed] = await both(async (server) => {
       const over = new AbortController();
       const body = [
         '{"create_request":{"key":"dw==","range_end":"eA==","prev_kv":true,"watch_id":"5"}}',
@@ -111,13 +112,13 @@ function comparable(text: string, server: TestServer): string {
       }
       return `${response.status} ${response.headers.get('content-type')}\n${comparable(lines.join('\n'), server)}`;
     });
-    expect(said).toBe(told);
+    expect(printed).toBe(reported);
   });
 
   test('gRPC health checks', async () => {
-    const [told, said] = await both(async (server) => {
+    const [reported, printed] = await both(async (server) => {
       const client = new Client(server.endpoint, credentials.createInsecure());
-      const ask = (method: string, name: string): Promise<string> =>
+      const request = (method: string, name: string): Promise<string> =>
         new Promise((resolve) => {
           const [path, encode, decode] = [
             `/grpc.health.v1.Health/${method}`,
@@ -134,14 +135,14 @@ function comparable(text: string, server: TestServer): string {
             });
           }
         });
-      const answers = await Promise.all(
-        ['Check', 'Watch'].flatMap((method) => ['', 'nobody'].map((name) => ask(method, name))),
+      const responses = await Promise.all(
+        ['Check', 'Watch'].flatMap((method) => ['', 'nobody'].map((name) => request(method, name))),
       );
       client.close();
-      return answers;
+      return responses;
     });
-    expect(said).toEqual(told);
-    expect(said).toEqual(['0801', '5 NOT_FOUND: unknown service', '0801', '0803']);
+    expect(printed).toEqual(reported);
+    expect(printed).toEqual(['0801', '5 NOT_FOUND: unknown service', '0801', '0803']);
   });
 
   test("has every metric of upstream's etcd, or a reason for its absence", async () => {

@@ -7,11 +7,11 @@ beforeAll(async () => {
 afterAll(() => server.destroy());
 
 async function post(route: string, body: object): Promise<Readonly<Record<string, string>>> {
-  const answer = await fetch(`http://127.0.0.1:${server.clientPort}/v3/${route}`, {
+  const response = await fetch(`http://127.0.0.1:${server.clientPort}/v3/${route}`, {
     method: 'POST',
     body: JSON.stringify(body),
   });
-  return (await answer.json()) as Readonly<Record<string, string>>;
+  return (await response.json()) as Readonly<Record<string, string>>;
 }
 const grant = async (seconds: number): Promise<string> => (await post('lease/grant', { TTL: seconds }))['ID'] ?? '';
 

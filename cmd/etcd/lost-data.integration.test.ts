@@ -27,7 +27,7 @@ function ctl(members: readonly TestMember[], ...args: readonly string[]): string
   return stdout;
 }
 /** Waits until the member has ended, and returns the last line of its log. */
-async function refusal(member: TestMember): Promise<string> {
+async function rejection(member: TestMember): Promise<string> {
   const child = member.process;
   if (child !== undefined && child.exitCode === null && child.signalCode === null)
     await new Promise((resolve) => {
@@ -52,7 +52,7 @@ describeReal('a single member', () => {
       renameSync(disk, `${disk}-unmounted`);
       mkdirSync(disk);
       cluster.start(e1, ...flags);
-      expect(await refusal(e1)).toMatch(/disk\/wal has no log, but \S+\/e1\/member\/begun shows .* mount that disk/);
+      expect(await rejection(e1)).toMatch(/disk\/wal has no log, but \S+\/e1\/member\/begun shows .* mount that disk/);
       rmSync(disk, { recursive: true });
       renameSync(`${disk}-unmounted`, disk);
       cluster.start(e1, ...flags);
@@ -85,10 +85,10 @@ describeReal('a single member', () => {
       writeSync(file, Buffer.from([0xff]), 0, 1, 40);
       closeSync(file);
       cluster.start(e1, ...flags);
-      expect(await refusal(e1)).toContain(`${first}: the record at offset 0 is damaged`);
+      expect(await rejection(e1)).toContain(`${first}: the record at offset 0 is damaged`);
       renameSync(data, `${data}-unmounted`);
       cluster.start(e1, ...flags);
-      expect(await refusal(e1)).toMatch(/above\/e1 is empty, but \S+\/e1\.begun shows .* remove that file$/);
+      expect(await rejection(e1)).toMatch(/above\/e1 is empty, but \S+\/e1\.begun shows .* remove that file$/);
     },
     testMaxMs,
   );
@@ -118,7 +118,7 @@ describeReal('a voter that lost its disk', () => {
         return Promise.resolve();
       });
       cluster.start(e2, '--initial-cluster-state', 'existing');
-      expect(await refusal(e2)).toMatch(/has already been bootstrapped|start a majority of the others first/);
+      expect(await rejection(e2)).toMatch(/has already been bootstrapped|start a majority of the others first/);
       cluster.start(e1);
       await eventually(() => Promise.resolve(ctl([e1], 'get', 'k')));
       for (const state of ['existing', 'new']) {
@@ -129,7 +129,7 @@ describeReal('a voter that lost its disk', () => {
           '--initial-cluster-state',
           state,
         );
-        expect(await refusal(e2)).toMatch(/has already been bootstrapped.* member remove.* member add/);
+        expect(await rejection(e2)).toMatch(/has already been bootstrapped.* member remove.* member add/);
       }
       const id = /^(\w+), started, e2,/m.exec(ctl([e1], 'member', 'list'))?.[1] ?? '';
       ctl([e1], 'member', 'remove', id);

@@ -7,17 +7,17 @@ import {
   callers,
   leaseOfA,
   leaseOfZ,
-  type RightsCaller,
-  type RightsOutcome,
-  type RightsStep,
+  type PermissionCaller,
+  type PermissionOutcome,
+  type PermissionStep,
 } from './permission-scenario.ts';
 import type { TestServer } from './test-servers.ts';
 
-type Request = Pick<RightsStep, 'service' | 'method' | 'request'>;
+type Request = Pick<PermissionStep, 'service' | 'method' | 'request'>;
 type Ask = (server: TestServer, request: Request, token: string) => Promise<string>;
 
 /** A request without a response counts as neither served nor refused. */
-const patienceMs = 5000;
+const timeoutMs = 5000;
 
 /** Resolves with the text of the first response or of the error. */
 export const byGrpc: Ask = async (server, { service, method, request }, token) => {
@@ -28,7 +28,7 @@ export const byGrpc: Ask = async (server, { service, method, request }, token) =
   );
   const metadata = new Metadata();
   if (token !== '') metadata.set('token', token);
-  const options = { deadline: Date.now() + patienceMs };
+  const options = { deadline: Date.now() + timeoutMs };
   try {
     return await new Promise<string>((resolve) => {
       const failed = (cause: ServiceError): void => resolve(cause.details);
@@ -61,7 +61,7 @@ export const byHttp: Ask = async (server, { service, method, request }, token) =
     `a route to ${method}`,
   )[0];
   const over = new AbortController();
-  const timer = setTimeout(() => over.abort(), patienceMs);
+  const timer = setTimeout(() => over.abort(), timeoutMs);
   try {
     const response = await fetch(`http://${server.endpoint}${route}`, {
       method: 'POST',
@@ -79,7 +79,7 @@ export const byHttp: Ask = async (server, { service, method, request }, token) =
   }
 };
 
-function outcomeOf(text: string): RightsOutcome {
+function outcomeOf(text: string): PermissionOutcome {
   if (/user name is empty/.test(text)) return 'no user';
   if (/permission denied/.test(text)) return 'denied';
   return /unknown (method|service)|invalid auth token|Deadline/i.test(text) ? 'unknown' : 'served';
@@ -117,9 +117,9 @@ async function addLeases(server: TestServer, token: string): Promise<void> {
 }
 
 /** Returns a line for each step, with the outcomes for all callers. */
-export async function outcomes(server: TestServer, ask: Ask, steps: readonly RightsStep[]): Promise<string[]> {
+export async function outcomes(server: TestServer, query: Ask, steps: readonly PermissionStep[]): Promise<string[]> {
   await addUsers(server);
-  const tokens: Record<RightsCaller, string> = {
+  const tokens: Record<PermissionCaller, string> = {
     nobody: '',
     plain: await login(server, 'plain'),
     part: await login(server, 'part'),
@@ -128,17 +128,17 @@ export async function outcomes(server: TestServer, ask: Ask, steps: readonly Rig
   await addLeases(server, tokens.root);
   const lines: string[] = [];
   for (const step of steps) {
-    const found: RightsOutcome[] = [];
+    const found: PermissionOutcome[] = [];
     for (const caller of callers) {
       // Other requests may have revoked a lease or moved its key.
       if (step.service === 'etcdserverpb.Lease') await addLeases(server, tokens.root);
-      found.push(outcomeOf(await ask(server, step, tokens[caller])));
+      found.push(outcomeOf(await query(server, step, tokens[caller])));
     }
     lines.push(callLine(step, found));
   }
   return lines;
 }
 
-export function callLine({ method, request }: RightsStep, found: readonly RightsOutcome[]): string {
+export function callLine({ method, request }: PermissionStep, found: readonly PermissionOutcome[]): string {
   return `${method} ${JSON.stringify(request)}: ${found.join(', ')}`;
 }

@@ -2,14 +2,19 @@
  * What etcd does with a request while auth is enabled: serves it, or refuses it because there is no user or because the
  * user lacks a permission. Errors that have nothing to do with permissions count as served.
  */
-export type RightsOutcome = 'served' | 'no user' | 'denied' | 'unknown';
+export type PermissionOutcome = 'served' | 'no user' | 'denied' | 'unknown';
 
 /** The callers: without credentials, with a user without roles, with one that has [a, b), and with root. */
 export const callers = ['nobody', 'plain', 'part', 'root'] as const;
-export type RightsCaller = (typeof callers)[number];
-type Outcomes = readonly [nobody: RightsOutcome, plain: RightsOutcome, part: RightsOutcome, root: RightsOutcome];
+export type PermissionCaller = (typeof callers)[number];
+type Outcomes = readonly [
+  nobody: PermissionOutcome,
+  plain: PermissionOutcome,
+  part: PermissionOutcome,
+  root: PermissionOutcome,
+];
 
-export interface RightsStep {
+export interface PermissionStep {
   readonly service: string;
   readonly method: string;
   readonly request: object;
@@ -33,7 +38,7 @@ export const leaseOfZ = '7';
 
 const steps =
   (service: string) =>
-  (method: string, request: object, expected: Outcomes, in34?: Outcomes | 'absent'): RightsStep => ({
+  (method: string, request: object, expected: Outcomes, in34?: Outcomes | 'absent'): PermissionStep => ({
     service,
     method,
     request,
@@ -50,7 +55,7 @@ const election = steps('v3electionpb.Election');
 const watch = steps('etcdserverpb.Watch');
 const leader = { name: Buffer.from('a-vote'), key: Buffer.from('a-vote/8'), rev: '1', lease: leaseOfA };
 
-export const rightsSteps: readonly RightsStep[] = [
+export const permissionSteps: readonly PermissionStep[] = [
   kv('Range', { key: a }, owner),
   kv('Range', { key: z }, rootOnly),
   kv('Range', { key: a, range_end: Buffer.from([0]) }, rootOnly),

@@ -1,6 +1,6 @@
 import { gatewayRoutes } from '../../pkg/etcd/gateway/routes.ts';
 import { byGrpc, byHttp, callLine, outcomes } from './permission-calls.ts';
-import { rightsSteps } from './permission-scenario.ts';
+import { permissionSteps } from './permission-scenario.ts';
 import { realEtcdPresent, TestServer } from './test-servers.ts';
 
 describe('who may call each RPC, by gRPC and over HTTP', () => {
@@ -10,13 +10,13 @@ describe('who may call each RPC, by gRPC and over HTTP', () => {
   // The last request of the steps disables auth, so they can be repeated.
   test('of our etcd, as in 3.6.14', async () => {
     server = await TestServer.start('ours', ['--bcrypt-cost', '4']);
-    const wanted = rightsSteps.map((step) => callLine(step, step.expected));
-    expect(await outcomes(server, byGrpc, rightsSteps)).toEqual(wanted);
-    expect(await outcomes(server, byHttp, rightsSteps)).toEqual(wanted);
+    const wanted = permissionSteps.map((step) => callLine(step, step.expected));
+    expect(await outcomes(server, byGrpc, permissionSteps)).toEqual(wanted);
+    expect(await outcomes(server, byHttp, permissionSteps)).toEqual(wanted);
   });
   (realEtcdPresent ? test : test.skip)('of etcd 3.4, which the table describes too', async () => {
     server = await TestServer.start('real', ['--bcrypt-cost', '4']);
-    const steps = rightsSteps.flatMap((step) =>
+    const steps = permissionSteps.flatMap((step) =>
       step.in34 === 'absent' ? [] : [{ ...step, expected: step.in34 ?? step.expected }],
     );
     // It has no route to HashKV.
@@ -27,6 +27,6 @@ describe('who may call each RPC, by gRPC and over HTTP', () => {
 });
 
 test('the table has all RPCs', () => {
-  const asked = new Set(rightsSteps.map(({ service, method }) => `${service}/${method}`));
-  expect(asked).toEqual(new Set([...gatewayRoutes.values()].map(([service, method]) => `${service}/${method}`)));
+  const requested = new Set(permissionSteps.map(({ service, method }) => `${service}/${method}`));
+  expect(requested).toEqual(new Set([...gatewayRoutes.values()].map(([service, method]) => `${service}/${method}`)));
 });

@@ -28,34 +28,34 @@ afterAll(async () => {
 });
 
 function run(command: readonly string[], ...args: readonly string[]): string {
-  const [program = '', ...first] = command;
-  const { status, stdout, stderr } = spawnSync(program, [...first, ...args], {
+  const [executable = '', ...first] = command;
+  const { status, stdout, stderr } = spawnSync(executable, [...first, ...args], {
     encoding: 'utf8',
     env: { ...process.env, ETCDCTL_API: '3' },
   });
-  if (status !== 0) throw new Error(`${program} ${args.join(' ')}: ${stderr}`);
+  if (status !== 0) throw new Error(`${executable} ${args.join(' ')}: ${stderr}`);
   return stdout;
 }
 function ctl(members: readonly TestMember[], ...args: readonly string[]): string {
   const endpoints = members.map((member) => cluster.url(member.clientPort)).join();
   return run([tools34.etcdctl], '--endpoints', endpoints, '--command-timeout=5s', ...args);
 }
-function restore(command: readonly string[], folder: string, how: 'once' | 'for each member'): void {
+function restore(command: readonly string[], directory: string, how: 'once' | 'for each member'): void {
   const snapshot = path.join(cluster.directory, 'backup.db');
   if (how === 'once') {
-    run(command, 'snapshot', 'restore', snapshot, `--data-dir=${folder}`);
+    run(command, 'snapshot', 'restore', snapshot, `--data-dir=${directory}`);
     return;
   }
   for (const { name, peerPort } of cluster.members)
     run(
       command,
-      ...['snapshot', 'restore', snapshot, `--data-dir=${path.join(folder, name)}`, `--name=${name}`],
+      ...['snapshot', 'restore', snapshot, `--data-dir=${path.join(directory, name)}`, `--name=${name}`],
       `--initial-cluster=${cluster.members.map((one) => `${one.name}=${cluster.url(one.peerPort)}`).join()}`,
       `--initial-advertise-peer-urls=${cluster.url(peerPort)}`,
     );
 }
-function start(folder: string, members: readonly TestMember[]): void {
-  for (const member of members) cluster.start(member, '--data-dir', path.join(folder, member.name), ...bump);
+function start(directory: string, members: readonly TestMember[]): void {
+  for (const member of members) cluster.start(member, '--data-dir', path.join(directory, member.name), ...bump);
 }
 async function names(storage: Storage): Promise<string> {
   const { items } = await storage.list(contractPods, { match: 'latest' });
@@ -108,9 +108,9 @@ async function endOfWatch(storage: Storage, revision: number): Promise<unknown> 
       const watching = endOfWatch(storage, seen);
       await Promise.all(members.map((member) => cluster.end(member, 'SIGKILL')));
 
-      const folder = path.join(cluster.directory, `restored-${i}`);
-      restore(command, folder, how);
-      start(folder, [first, second]);
+      const directory = path.join(cluster.directory, `restored-${i}`);
+      restore(command, directory, how);
+      start(directory, [first, second]);
       const next = await eventually(() => create(storage, 'next'));
       expect(next).toBeGreaterThan(seen + 1);
       expect(await names(storage)).toBe('kept,next');
@@ -118,7 +118,7 @@ async function endOfWatch(storage: Storage, revision: number): Promise<unknown> 
       expect(() => ctl([first], 'get', 'k', `--rev=${seen}`)).toThrow('has been compacted');
 
       // A member that begins later comes to the same revisions.
-      start(folder, [third]);
+      start(directory, [third]);
       const held = await eventually(() => {
         const hashes = ctl(members, 'endpoint', 'hashkv', `--rev=${next}`).trim().split('\n');
         return Promise.resolve(hashes.map((line) => must(line.split(', ')[1], 'a hash')));

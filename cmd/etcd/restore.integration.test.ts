@@ -31,8 +31,8 @@ function ctl(members: readonly TestMember[], ...args: readonly string[]): string
     ...args,
   );
 }
-function start(folder: string, members: readonly TestMember[] = cluster.members, ...flags: readonly string[]): void {
-  for (const member of members) cluster.start(member, '--data-dir', path.join(folder, member.name), ...flags);
+function start(directory: string, members: readonly TestMember[] = cluster.members, ...flags: readonly string[]): void {
+  for (const member of members) cluster.start(member, '--data-dir', path.join(directory, member.name), ...flags);
 }
 async function stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
   await Promise.all(cluster.members.map((member) => cluster.end(member, signal)));
@@ -66,7 +66,7 @@ async function heldByEach(): Promise<readonly { readonly revision: number; reado
     ),
   );
 }
-async function refusal(member: TestMember): Promise<string> {
+async function rejection(member: TestMember): Promise<string> {
   const child = member.process;
   if (child !== undefined && child.exitCode === null)
     await new Promise((resolve) => {
@@ -108,10 +108,10 @@ describeReal('restored as it is taught', () => {
   test.each(restorers)(
     'restored once by %s into the parent folder: all three members start with the data',
     async (name, command) => {
-      const folder = path.join(cluster.directory, `above-${name.replace(/\W/g, '-')}`);
-      const [program = '', ...first] = command();
-      run(program, ...first, 'snapshot', 'restore', snapshot, `--data-dir=${folder}`);
-      start(folder, cluster.members, '--restored-bump-revision', '1000');
+      const directory = path.join(cluster.directory, `above-${name.replace(/\W/g, '-')}`);
+      const [executable = '', ...first] = command();
+      run(executable, ...first, 'snapshot', 'restore', snapshot, `--data-dir=${directory}`);
+      start(directory, cluster.members, '--restored-bump-revision', '1000');
       const held = await heldByEach();
       expect(new Set(held.map(({ keys }) => keys))).toEqual(new Set(['k1\none\nk2\ntwo\n']));
       expect(new Set(held.map(({ revision }) => revision)).size).toBe(1);
@@ -125,7 +125,7 @@ describeReal('restored as it is taught', () => {
       expect(() => ctl(cluster.members, 'get', 'k1', '--rev=20')).toThrow('has been compacted');
       ctl(cluster.members, 'put', 'k3', 'anew');
       await stop('SIGKILL');
-      start(folder);
+      start(directory);
       expect(new Set((await heldByEach()).map(({ keys }) => keys))).toEqual(new Set(['k1\none\nk2\ntwo\nk3\nanew\n']));
     },
     testMaxMs,
@@ -134,19 +134,19 @@ describeReal('restored as it is taught', () => {
   test.each(restorers.slice(0, 2))(
     'restored for each member by %s: each converts its directory',
     async (name, command) => {
-      const folder = path.join(cluster.directory, `each-${name.replace(/\W/g, '-')}`);
-      const [program = '', ...first] = command();
+      const directory = path.join(cluster.directory, `each-${name.replace(/\W/g, '-')}`);
+      const [executable = '', ...first] = command();
       for (const member of cluster.members)
         run(
-          program,
+          executable,
           ...first,
           'snapshot',
           'restore',
           snapshot,
-          `--data-dir=${path.join(folder, member.name)}`,
+          `--data-dir=${path.join(directory, member.name)}`,
           ...flagsOf(member),
         );
-      start(folder);
+      start(directory);
       const held = await heldByEach();
       expect(held.map(({ keys }) => keys)).toEqual(Array(3).fill('k1\none\nk2\ntwo\n'));
       expect(new Set(held.map(({ revision }) => revision))).toEqual(new Set([3]));
@@ -182,10 +182,10 @@ describeReal('restored on two machines of three', () => {
 
 describeReal('never empty where there was data', () => {
   let number = 0;
-  let folder: string;
+  let directory: string;
   beforeEach(() => {
-    folder = path.join(cluster.directory, `refused-${number++}`);
-    mkdirSync(folder);
+    directory = path.join(cluster.directory, `refused-${number++}`);
+    mkdirSync(directory);
   });
   const [e1, e2] = [
     (): TestMember => cluster.members[0] as TestMember,
@@ -195,18 +195,25 @@ describeReal('never empty where there was data', () => {
   test(
     'restored for one member only',
     async () => {
-      run(tools34.etcdctl, 'snapshot', 'restore', snapshot, `--data-dir=${path.join(folder, 'e1')}`, ...flagsOf(e1()));
-      start(folder, [e2()]);
-      expect(await refusal(e2())).toMatch(
+      run(
+        tools34.etcdctl,
+        'snapshot',
+        'restore',
+        snapshot,
+        `--data-dir=${path.join(directory, 'e1')}`,
+        ...flagsOf(e1()),
+      );
+      start(directory, [e2()]);
+      expect(await rejection(e2())).toMatch(
         /e2 is empty, but \S+\/e1 holds data that was restored from a snapshot: restore the same snapshot for "e2" too, or only once, into \S+, from which all members begin$/,
       );
-      start(folder, [e1()]);
+      start(directory, [e1()]);
       await eventually(() => {
         expect(cluster.log(e1())).toContain('converted the data directory of another etcd');
         return Promise.resolve();
       }, leaderTimeoutMs);
-      start(folder, [e2()]);
-      expect(await refusal(e2())).toContain('restored from a snapshot');
+      start(directory, [e2()]);
+      expect(await rejection(e2())).toContain('restored from a snapshot');
     },
     testMaxMs,
   );
@@ -214,9 +221,9 @@ describeReal('never empty where there was data', () => {
   test(
     'restored for a member of another name',
     async () => {
-      run(tools34.etcdctl, 'snapshot', 'restore', snapshot, `--data-dir=${path.join(folder, 'e1')}`);
-      start(folder, [e1()]);
-      expect(await refusal(e1())).toMatch(
+      run(tools34.etcdctl, 'snapshot', 'restore', snapshot, `--data-dir=${path.join(directory, 'e1')}`);
+      start(directory, [e1()]);
+      expect(await rejection(e1())).toMatch(
         /was restored for a member named "default", and this one is "e1": restore it with --name=e1 .*, or restore once into \S+, from which all members begin$/,
       );
     },
@@ -226,8 +233,8 @@ describeReal('never empty where there was data', () => {
   test(
     'an unfinished restore, and invalid files',
     async () => {
-      run(tools34.etcdctl, 'snapshot', 'restore', snapshot, `--data-dir=${path.join(folder, 'whole')}`);
-      const cases: readonly (readonly [change: (member: string) => void, said: RegExp])[] = [
+      run(tools34.etcdctl, 'snapshot', 'restore', snapshot, `--data-dir=${path.join(directory, 'whole')}`);
+      const cases: readonly (readonly [change: (member: string) => void, printed: RegExp])[] = [
         [
           (member) => rmSync(path.join(member, 'wal'), { recursive: true }),
           /without its log, member\/wal: an incomplete restore/,
@@ -245,18 +252,18 @@ describeReal('never empty where there was data', () => {
           /is the inside of a data directory/,
         ],
       ];
-      for (const [i, [change, said]] of cases.entries()) {
-        const parent = path.join(folder, `case-${i}`);
-        cpSync(path.join(folder, 'whole'), parent, { recursive: true });
+      for (const [i, [change, printed]] of cases.entries()) {
+        const parent = path.join(directory, `case-${i}`);
+        cpSync(path.join(directory, 'whole'), parent, { recursive: true });
         change(path.join(parent, 'member'));
         start(parent, [e1()]);
-        expect(await refusal(e1())).toMatch(said);
+        expect(await rejection(e1())).toMatch(printed);
         expect(existsSync(path.join(parent, 'e1', 'member', 'wal'))).toBe(false);
       }
-      mkdirSync(path.join(folder, 'e1'));
-      cpSync(snapshot, path.join(folder, 'e1', 'snap.db'));
-      start(folder, [e1()]);
-      expect(await refusal(e1())).toMatch(
+      mkdirSync(path.join(directory, 'e1'));
+      cpSync(snapshot, path.join(directory, 'e1', 'snap.db'));
+      start(directory, [e1()]);
+      expect(await rejection(e1())).toMatch(
         /holds snap.db, from which no member can start: a snapshot is restored first/,
       );
     },
@@ -266,13 +273,13 @@ describeReal('never empty where there was data', () => {
   test(
     'a former member has lost its directory, and no other member runs',
     async () => {
-      cpSync(path.join(cluster.directory, 'first'), folder, { recursive: true });
-      rmSync(path.join(folder, 'e2'), { recursive: true });
-      start(folder, [e2()]);
-      expect(await refusal(e2())).toMatch(
+      cpSync(path.join(cluster.directory, 'first'), directory, { recursive: true });
+      rmSync(path.join(directory, 'e2'), { recursive: true });
+      start(directory, [e2()]);
+      expect(await rejection(e2())).toMatch(
         /e2 is empty, but \S+ shows that "e2" has run in this cluster: its data is lost; remove the member/,
       );
-      expect(readdirSync(path.join(folder, 'e2'))).toEqual([]);
+      expect(readdirSync(path.join(directory, 'e2'))).toEqual([]);
     },
     testMaxMs,
   );

@@ -25,7 +25,7 @@ async function call<T>(port: number, service: string, method: string, request: o
   }
 }
 
-const refused = (port: number, service: string, method: string, request: object): Promise<string> =>
+const rejected = (port: number, service: string, method: string, request: object): Promise<string> =>
   call(port, service, method, request).then(
     () => 'taken',
     (err: Error) => err.message,
@@ -91,13 +91,13 @@ describe('limits for clients', () => {
         .request({ ':path': '/etcdserverpb.KV/Range', ':method': 'POST', 'content-type': 'application/grpc' })
         .on('error', () => undefined)
         .end();
-      const told = await new Promise<number | undefined>((resolve) => {
+      const reported = await new Promise<number | undefined>((resolve) => {
         session.on('remoteSettings', (settings) => {
           if (settings.maxConcurrentStreams !== undefined && settings.maxConcurrentStreams < 1000)
             resolve(settings.maxConcurrentStreams);
         });
       });
-      expect(told).toBe(3);
+      expect(reported).toBe(3);
     } finally {
       session.destroy();
     }
@@ -169,10 +169,10 @@ describe('an exceeded quota', () => {
   test('refuses writes until compaction, defragmentation and disarming of the alarm', async () => {
     const { clientPort: port } = server;
     const value = Buffer.alloc(64 * 1024, 1);
-    let said = 'taken';
-    for (let i = 0; i < 100 && said === 'taken'; i++)
-      said = await refused(port, 'KV', 'Put', { key: bytes('big'), value });
-    expect(said).toContain('8 RESOURCE_EXHAUSTED: etcdserver: mvcc: database space exceeded');
+    let printed = 'taken';
+    for (let i = 0; i < 100 && printed === 'taken'; i++)
+      printed = await rejected(port, 'KV', 'Put', { key: bytes('big'), value });
+    expect(printed).toContain('8 RESOURCE_EXHAUSTED: etcdserver: mvcc: database space exceeded');
     const alarms = await eventually(async () => {
       const found = (await call<AlarmResponse>(port, 'Maintenance', 'Alarm', { action: 'GET' })).alarms ?? [];
       if (found.length === 0) throw new Error('no alarm yet');
@@ -184,17 +184,17 @@ describe('an exceeded quota', () => {
       ['KV', 'Txn', { success: [{ request_put: { key: bytes('small') } }] }],
       ['Lease', 'LeaseGrant', { TTL: 10 }],
     ] as const)
-      expect(await refused(port, service, method, request)).toContain('database space exceeded');
+      expect(await rejected(port, service, method, request)).toContain('database space exceeded');
     // Reads and operations that free space still work.
     const { header } = await call<RangeResponse>(port, 'KV', 'Range', { key: bytes('big') });
     expect((await get(port, '/health', {})).code).toBe(503);
     await call(port, 'KV', 'Compact', { revision: header?.revision, physical: true });
     await call(port, 'Maintenance', 'Defragment', {});
-    expect(await refused(port, 'KV', 'Put', { key: bytes('small'), value: bytes('1') })).toContain(
+    expect(await rejected(port, 'KV', 'Put', { key: bytes('small'), value: bytes('1') })).toContain(
       'database space exceeded',
     );
     await call(port, 'Maintenance', 'Alarm', { action: 'DEACTIVATE', alarm: 'NOSPACE', memberID: alarms[0]?.memberID });
-    expect(await refused(port, 'KV', 'Put', { key: bytes('small'), value: bytes('1') })).toBe('taken');
+    expect(await rejected(port, 'KV', 'Put', { key: bytes('small'), value: bytes('1') })).toBe('taken');
     expect((await get(port, '/health', {})).code).toBe(200);
   });
 
@@ -211,14 +211,14 @@ describe('an exceeded quota', () => {
       ['Lease', 'LeaseGrant', { TTL: 5 }],
       ['Lease', 'LeaseRevoke', { ID: 1 }],
     ] as const)
-      expect([method, await refused(port, service, method, request)]).toEqual([
+      expect([method, await rejected(port, service, method, request)]).toEqual([
         method,
         '15 DATA_LOSS: etcdserver: corrupt cluster',
       ]);
     expect((await call<StatusResponse>(port, 'Maintenance', 'Status', {})).errors?.join()).toContain('CORRUPT');
     expect((await get(port, '/readyz', {})).body).toContain('data_corruption');
     await call(port, 'Maintenance', 'Alarm', { action: 'DEACTIVATE', alarm: 'CORRUPT', memberID });
-    expect(await refused(port, 'KV', 'Range', { key: bytes('a') })).toBe('taken');
+    expect(await rejected(port, 'KV', 'Range', { key: bytes('a') })).toBe('taken');
   });
 });
 
@@ -257,7 +257,7 @@ test('a learner serves only requests without consensus', async () => {
       ['Maintenance', 'HashKV', {}],
       ['Auth', 'AuthStatus', {}],
     ] as const)
-      expect([method, await refused(e2.clientPort, service, method, request)]).toEqual([
+      expect([method, await rejected(e2.clientPort, service, method, request)]).toEqual([
         method,
         '9 FAILED_PRECONDITION: etcdserver: rpc not supported for learner',
       ]);
@@ -265,7 +265,7 @@ test('a learner serves only requests without consensus', async () => {
     expect(
       (await call<RangeResponse>(e2.clientPort, 'KV', 'Range', { key: bytes('a'), serializable: true })).kvs,
     ).toHaveLength(1);
-    expect(await refused(e2.clientPort, 'Maintenance', 'MoveLeader', { targetID: 1 })).toContain(
+    expect(await rejected(e2.clientPort, 'Maintenance', 'MoveLeader', { targetID: 1 })).toContain(
       'rpc not supported for learner',
     );
   } finally {

@@ -29,7 +29,7 @@ describe('members that are paused and resumed', () => {
   });
   afterAll(() => cluster.destroy());
 
-  async function ask<T>(
+  async function query<T>(
     member: TestMember,
     service: string,
     method: string,
@@ -47,7 +47,7 @@ describe('members that are paused and resumed', () => {
   async function agreed(): Promise<View> {
     const views = await Promise.all(
       cluster.members.map(async (member): Promise<View> => {
-        const { leader, raftTerm: term } = await ask<StatusResponse>(member, 'Maintenance', 'Status', {});
+        const { leader, raftTerm: term } = await query<StatusResponse>(member, 'Maintenance', 'Status', {});
         return { leader: String(leader ?? 0), term: String(term) };
       }),
     );
@@ -61,7 +61,7 @@ describe('members that are paused and resumed', () => {
   };
   async function memberOf(id: string): Promise<TestMember> {
     for (const member of cluster.members)
-      if (String((await ask<StatusResponse>(member, 'Maintenance', 'Status', {})).header?.member_id) === id)
+      if (String((await query<StatusResponse>(member, 'Maintenance', 'Status', {})).header?.member_id) === id)
         return member;
     throw new Error(`nobody is ${id}`);
   }
@@ -72,20 +72,20 @@ describe('members that are paused and resumed', () => {
   test('all: the leader and connections persist, a lease keeps its ttl, and a request gets a response', async () => {
     const before = await agreed();
     const [member] = cluster.members as [TestMember];
-    (await ask(member, 'Lease', 'LeaseGrant', { ID: '77', TTL: '5' })) satisfies LeaseGrantResponse;
+    (await query(member, 'Lease', 'LeaseGrant', { ID: '77', TTL: '5' })) satisfies LeaseGrantResponse;
     signal(cluster.members, 'SIGSTOP');
-    const pending = ask<PutResponse>(member, 'KV', 'Put', { key: Buffer.from('a'), value: Buffer.from('b') }, 30_000);
+    const pending = query<PutResponse>(member, 'KV', 'Put', { key: Buffer.from('a'), value: Buffer.from('b') }, 30_000);
     await delay(stoppedMs);
     signal(cluster.members, 'SIGCONT');
     expect(Number((await pending).header?.revision)).toBe(2);
     expect(
-      Number((await ask<LeaseTimeToLiveResponse>(member, 'Lease', 'LeaseTimeToLive', { ID: '77' })).TTL),
+      Number((await query<LeaseTimeToLiveResponse>(member, 'Lease', 'LeaseTimeToLive', { ID: '77' })).TTL),
     ).toBeGreaterThan(0);
     await delay(1000);
     expect(await eventually(agreed)).toEqual(before);
     expect(losses()).toBe(0);
     await eventually(async () =>
-      expect((await ask<LeaseTimeToLiveResponse>(member, 'Lease', 'LeaseTimeToLive', { ID: '77' })).TTL).toBe('-1'),
+      expect((await query<LeaseTimeToLiveResponse>(member, 'Lease', 'LeaseTimeToLive', { ID: '77' })).TTL).toBe('-1'),
     );
   });
 
@@ -96,9 +96,9 @@ describe('members that are paused and resumed', () => {
     signal([follower], 'SIGSTOP');
     const began = Date.now();
     while (Date.now() - began < stoppedMs)
-      await ask(leader, 'KV', 'Put', { key: Buffer.from('a'), value: Buffer.from('c') });
+      await query(leader, 'KV', 'Put', { key: Buffer.from('a'), value: Buffer.from('c') });
     signal([follower], 'SIGCONT');
-    await ask(follower, 'KV', 'Put', { key: Buffer.from('a'), value: Buffer.from('d') }, 10_000);
+    await query(follower, 'KV', 'Put', { key: Buffer.from('a'), value: Buffer.from('d') }, 10_000);
     await delay(1000);
     expect(await eventually(agreed)).toEqual(before);
     expect(losses()).toBe(0);
@@ -110,7 +110,7 @@ describe('members that are paused and resumed', () => {
     const [other] = cluster.members.filter((member) => member !== leader) as [TestMember];
     signal([leader], 'SIGSTOP');
     const after = await eventually(async () => {
-      const { leader: id, raftTerm: term } = await ask<StatusResponse>(other, 'Maintenance', 'Status', {});
+      const { leader: id, raftTerm: term } = await query<StatusResponse>(other, 'Maintenance', 'Status', {});
       if (id === undefined || id === before.leader || id === '0') throw new Error('nobody leads');
       return { leader: String(id), term: String(term) };
     });

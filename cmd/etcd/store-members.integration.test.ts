@@ -26,7 +26,7 @@ describe('what the members of a store tell', () => {
     await cluster.destroy();
   });
 
-  async function look(expected: (all: readonly StoreMember[]) => void): Promise<readonly StoreMember[]> {
+  async function check(expected: (all: readonly StoreMember[]) => void): Promise<readonly StoreMember[]> {
     return eventually(async () => {
       const view = await members.look();
       expected(view.members);
@@ -35,7 +35,7 @@ describe('what the members of a store tell', () => {
   }
 
   test('the same log, one leader, and votes', async () => {
-    const all = await look((found) => {
+    const all = await check((found) => {
       expect(found.map(({ name }) => name)).toEqual(['e1', 'e2', 'e3']);
       const logs = new Set(found.map(({ raft }) => JSON.stringify(raft?.entries)));
       expect([...logs]).toEqual([expect.stringMatching(/^\[\[/)]);
@@ -57,7 +57,7 @@ describe('what the members of a store tell', () => {
     const [, second, third] = cluster.members;
     await cluster.end(must(second, 'a member'), 'SIGKILL');
     await cluster.end(must(third, 'a member'), 'SIGKILL');
-    const all = await look((found) => {
+    const all = await check((found) => {
       expect(found.find(({ name }) => name === 'e1')?.status?.leader).toBe('');
     });
     expect(all.filter(({ status }) => status === undefined).map(({ name }) => name)).toEqual(['e2', 'e3']);

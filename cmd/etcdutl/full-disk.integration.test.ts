@@ -47,17 +47,17 @@ testAsRoot('a full disk raises NOSPACE: only reads work until there is space, an
     await eventually(() => put(0));
     fill();
     let acknowledged = 0;
-    let refusal = '';
-    for (let i = 1; i < 60 && refusal === ''; i++)
+    let rejection = '';
+    for (let i = 1; i < 60 && rejection === ''; i++)
       await put(i).then(
         () => {
           acknowledged = i;
         },
         (err: unknown) => {
-          refusal = String(err);
+          rejection = String(err);
         },
       );
-    expect(refusal).toContain('etcdserver: mvcc: database space exceeded');
+    expect(rejection).toContain('etcdserver: mvcc: database space exceeded');
     expect(acknowledged).toBeGreaterThan(5);
     await eventually(async () =>
       expect((await maintenance.call<AlarmResponse>('Alarm', {})).alarms).toEqual([

@@ -83,17 +83,17 @@ export async function main(argv: readonly string[]): Promise<void> {
   const { name, rest } = findCommand(argv);
   const command = commands[name];
   if (command === undefined) {
-    const asked =
+    const requested =
       argv.includes('--help') || argv.includes('-h') || name === 'help' || (name === '' && argv.length === 0);
-    if (!asked && name !== 'snapshot') process.stderr.write(`Error: unknown command "${name}" for "etcdutl"\n`);
-    (asked || name === 'snapshot' ? process.stdout : process.stderr).write(usage());
-    process.exitCode = asked || name === 'snapshot' ? 0 : 1;
+    if (!requested && name !== 'snapshot') process.stderr.write(`Error: unknown command "${name}" for "etcdutl"\n`);
+    (requested || name === 'snapshot' ? process.stdout : process.stderr).write(usage());
+    process.exitCode = requested || name === 'snapshot' ? 0 : 1;
     return;
   }
-  const refused = command.rows.length === 0 && name !== 'version';
+  const rejected = command.rows.length === 0 && name !== 'version';
   const options = parseOptions(
     { name: `etcdutl ${name}`, version, prose: command.prose, usage: command.usage, rows: command.rows },
-    refused ? rest.filter((word) => word === '--help' || word === '-h') : rest,
+    rejected ? rest.filter((word) => word === '--help' || word === '-h') : rest,
   );
   try {
     await command.run(options);

@@ -64,8 +64,8 @@ export function loadUsers(etcdctl: string, endpoint: string): void {
 }
 
 /** Runs a program and returns its output; throws an Error with the output when it fails. */
-export function runLoad(program: string, args: readonly string[]): string {
-  const result = spawnSync(program, args, {
+export function runLoad(command: string, args: readonly string[]): string {
+  const result = spawnSync(command, args, {
     encoding: 'utf8',
     env: { ...process.env, ETCDCTL_API: '3' },
     timeout: 60_000,
@@ -73,7 +73,7 @@ export function runLoad(program: string, args: readonly string[]): string {
   });
   if (result.status !== 0)
     throw new Error(
-      `${program} ${args.join(' ')} ended with ${result.status ?? result.signal}: ${result.stdout}${result.stderr}`,
+      `${command} ${args.join(' ')} ended with ${result.status ?? result.signal}: ${result.stdout}${result.stderr}`,
     );
   return result.stdout;
 }

@@ -68,11 +68,11 @@ export class TestServer {
     ];
   }
   start(): void {
-    const [program = '', ...first] = this.command;
+    const [executable = '', ...first] = this.command;
     mkdirSync(path.dirname(this.dataDirectory), { recursive: true });
     const log = openSync(this.logFile, 'a');
     this.#process = spawn(
-      program,
+      executable,
       [
         ...first,
         ...this.restoreFlags,

@@ -11,10 +11,10 @@ import { connectClient } from '../../pkg/client/connect-client.ts';
 import { EventRecorder } from '../../pkg/client/event-recorder.ts';
 import { inClusterConfig, loadKubeconfig } from '../../pkg/client/kubeconfig.ts';
 import { ClusterState } from '../../pkg/addons/ingress/cluster/cluster-state.ts';
-import { leaveStartAlone } from '../../pkg/addons/ingress/cluster/startup-delay.ts';
+import { waitForClusterStartup } from '../../pkg/addons/ingress/cluster/startup-delay.ts';
 import { GatewayApi, withoutGateways } from '../../pkg/addons/ingress/gateway/gateway-api.ts';
 import { disownGatewayApi, installGatewayApi } from '../../pkg/addons/ingress/gateway/install.ts';
-import { askSocket } from '../../pkg/addons/ingress/haproxy/runtime-api.ts';
+import { callRuntimeApi } from '../../pkg/addons/ingress/haproxy/runtime-api.ts';
 import { Proxy } from '../../pkg/addons/ingress/haproxy/proxy.ts';
 import { IngressController } from '../../pkg/addons/ingress/ingress-controller.ts';
 import type { Certificate } from '../../pkg/addons/ingress/model.ts';
@@ -71,7 +71,7 @@ export async function main(argv: readonly string[]): Promise<void> {
     const kubeconfig = options.string('kubeconfig');
     const config = kubeconfig === '' ? inClusterConfig(process.env) : loadKubeconfig(kubeconfig);
     const client = connectClient({ ...config, userAgent: 'ingress-controller' }, deps);
-    await leaveStartAlone(client, { ...deps, signal });
+    await waitForClusterStartup(client, { ...deps, signal });
     const namespace = options.required('namespace');
     const proxyPods = { namespace, selector: { 'k8s-app': 'ingress' }, firstPort: options.int('gateway-port-min') };
     const isServed = options.bool('gateway-api');
@@ -90,7 +90,7 @@ export async function main(argv: readonly string[]): Promise<void> {
         accessLog: options.bool('access-log'),
         healthPort: options.int('proxy-healthz-port'),
       },
-      { ...deps, ask: askSocket },
+      { ...deps, ask: callRuntimeApi },
     );
     const controller = new IngressController(
       {

@@ -28,7 +28,7 @@ export function controllerOptions(options: Options, client: ClientConfig): Contr
     serviceAccountKeyPem: options.has('service-account-private-key-file')
       ? read(options.string('service-account-private-key-file'), 'service-account-private-key-file')
       : undefined,
-    authorities: authorities(options),
+    authorities: cas(options),
     signingDurationMs: options.durationMs('cluster-signing-duration'),
     endpointsPerSliceMax: options.int('max-endpoints-per-slice'),
     nodeMonitorPeriodMs: options.durationMs('node-monitor-period'),
@@ -58,7 +58,7 @@ const signerFlags: Readonly<Record<string, string>> = {
   'kubernetes.io/legacy-unknown': 'legacy-unknown',
 };
 
-function authorities(options: Options): Readonly<Record<string, KeyPair>> {
+function cas(options: Options): Readonly<Record<string, KeyPair>> {
   const result: Record<string, KeyPair> = {};
   for (const [signer, flag] of Object.entries(signerFlags)) {
     const pair = keyPair(options, `cluster-signing-${flag}`) ?? keyPair(options, 'cluster-signing');

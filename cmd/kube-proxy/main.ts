@@ -17,7 +17,7 @@ import { StepSender } from '../../pkg/client/step-sender.ts';
 import { Informer, keepLabels } from '../../pkg/client/informer.ts';
 import { loadKubeconfig } from '../../pkg/client/kubeconfig.ts';
 import { endpointSlices, nodes, services } from '../../pkg/client/resources.ts';
-import { runSystemProgram } from '../../pkg/iptables/iptables.ts';
+import { runSystemCommand } from '../../pkg/iptables/iptables.ts';
 import { healthReport } from '../../pkg/proxy/health-report.ts';
 import { applyKernelValues, kernelValues, withKernelsOwn } from '../../pkg/proxy/kernel-settings.ts';
 import { Proxy } from '../../pkg/proxy/proxy.ts';
@@ -85,7 +85,7 @@ async function run(options: Options, signal: AbortSignal): Promise<void> {
         nodes: nodeInformer,
         nodeAddresses: interfaceAddresses,
         rules: writerOf(family),
-        run: runSystemProgram,
+        run: runSystemCommand,
         clock,
         logger,
         steps,

@@ -1,6 +1,6 @@
 import type { IpFamily } from '../../pkg/api/addresses.ts';
 import { OptionError } from '../../pkg/base/options.ts';
-import { Iptables, runSystemProgram, type IptablesBackend } from '../../pkg/iptables/iptables.ts';
+import { Iptables, runSystemCommand, type IptablesBackend } from '../../pkg/iptables/iptables.ts';
 import { IptablesWriter } from '../../pkg/proxy/iptables/iptables-writer.ts';
 import { IpvsWriter } from '../../pkg/proxy/ipvs/ipvs-writer.ts';
 import { missingParts, setConnectionTimeouts } from '../../pkg/proxy/ipvs/kernel-support.ts';
@@ -15,7 +15,7 @@ export interface RuleWriters {
   readonly backend: string;
 }
 
-const run = runSystemProgram;
+const run = runSystemCommand;
 
 async function removeLeftovers(writer: RuleWriter): Promise<void> {
   if (await writer.hasLeftovers()) await writer.remove();

@@ -21,7 +21,7 @@ export function percentage(value: JsonValue | undefined): number | undefined {
 }
 
 /** Refuses the fields of a part of the file that are not known there. */
-export function refuseOthers(others: JsonObject, path: string): void {
+export function rejectOthers(others: JsonObject, path: string): void {
   for (const [key, given] of Object.entries(others)) throw unsupported(`${path}.${key}`, given);
 }
 

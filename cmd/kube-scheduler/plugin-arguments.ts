@@ -4,7 +4,7 @@ import { parseDurationMs } from '../../pkg/base/duration.ts';
 import type { NodeAffinity } from '../../pkg/generated/types/core-v1.ts';
 import type { DefaultConstraint } from '../../pkg/scheduler/plugins/pod-topology-spread.ts';
 import type { ProfileSettings } from '../../pkg/scheduler/scheduler-parts.ts';
-import { configError, refuseOthers, unsupported, wholeNumberAt } from './config-error.ts';
+import { configError, rejectOthers, unsupported, wholeNumberAt } from './config-error.ts';
 import { balanceArguments, fitArguments } from './resource-arguments.ts';
 
 type Arguments = Omit<ProfileSettings, 'schedulerName' | 'plugins'>;
@@ -23,7 +23,7 @@ const readers: Readonly<Record<string, (args: JsonObject, path: string) => Argum
   NodeResourcesFit: fitArguments,
   NodeResourcesBalancedAllocation: balanceArguments,
   DefaultPreemption: ({ minCandidateNodesPercentage = 10, minCandidateNodesAbsolute = 100, ...others }, path) => {
-    refuseOthers(others, path);
+    rejectOthers(others, path);
     const percent = wholeNumberAt(minCandidateNodesPercentage, `${path}.minCandidateNodesPercentage`, 100);
     const min = wholeNumberAt(minCandidateNodesAbsolute, `${path}.minCandidateNodesAbsolute`);
     if (percent === 0 && min === 0)
@@ -34,7 +34,7 @@ const readers: Readonly<Record<string, (args: JsonObject, path: string) => Argum
     return { preemptionCandidates: { share: percent / 100, min } };
   },
   DynamicResources: ({ bindingTimeout = '10m', filterTimeout = '10s', ...others }, path) => {
-    refuseOthers(others, path);
+    rejectOthers(others, path);
     const devicesMaxMs = duration(bindingTimeout, `${path}.bindingTimeout`);
     if (devicesMaxMs < 1000) throw configError(`${path}.bindingTimeout`, 'Invalid value: must be at least 1 second');
     // The search for devices ends after a number of steps, whatever their time.
@@ -43,7 +43,7 @@ const readers: Readonly<Record<string, (args: JsonObject, path: string) => Argum
     return { devicesMaxMs };
   },
   InterPodAffinity: ({ hardPodAffinityWeight = 1, ignorePreferredTermsOfExistingPods = false, ...others }, path) => {
-    refuseOthers(others, path);
+    rejectOthers(others, path);
     return {
       affinityScoring: {
         hardPodAffinityWeight: wholeNumberAt(hardPodAffinityWeight, `${path}.hardPodAffinityWeight`, 100),
@@ -52,7 +52,7 @@ const readers: Readonly<Record<string, (args: JsonObject, path: string) => Argum
     };
   },
   NodeAffinity: ({ addedAffinity, ...others }, path) => {
-    refuseOthers(others, path);
+    rejectOthers(others, path);
     if (!isJsonObject(addedAffinity)) return {};
     const affinity = addedAffinity as NodeAffinity;
     const [error] = nodeAffinityErrors(affinity, `${path}.addedAffinity`);
@@ -62,7 +62,7 @@ const readers: Readonly<Record<string, (args: JsonObject, path: string) => Argum
   PodTopologySpread: ({ defaultConstraints, ...fields }, path) => {
     const rows = jsonObjects(defaultConstraints);
     const { defaultingType = rows.length === 0 ? 'System' : 'List', ...others } = fields;
-    refuseOthers(others, path);
+    rejectOthers(others, path);
     if (defaultingType === 'System') {
       if (rows.length === 0) return {};
       throw configError(`${path}.defaultingType`, 'when .defaultingType is System, .defaultConstraints must be empty');
@@ -71,7 +71,7 @@ const readers: Readonly<Record<string, (args: JsonObject, path: string) => Argum
     return { defaultConstraints: rows.map((row, i) => constraintOf(row, `${path}.defaultConstraints[${i}]`)) };
   },
   VolumeBinding: ({ bindTimeoutSeconds = 600, ...others }, path) => {
-    refuseOthers(others, path);
+    rejectOthers(others, path);
     return { volumesMaxMs: wholeNumberAt(bindTimeoutSeconds, `${path}.bindTimeoutSeconds`) * 1000 };
   },
 };
@@ -88,7 +88,7 @@ function constraintOf(
   { maxSkew, topologyKey, whenUnsatisfiable, ...others }: JsonObject,
   path: string,
 ): DefaultConstraint {
-  refuseOthers(others, path);
+  rejectOthers(others, path);
   if (typeof maxSkew !== 'number' || maxSkew < 1 || typeof topologyKey !== 'string')
     throw configError(path, 'a constraint has a topologyKey and a maxSkew greater than zero');
   if (whenUnsatisfiable !== 'DoNotSchedule' && whenUnsatisfiable !== 'ScheduleAnyway')

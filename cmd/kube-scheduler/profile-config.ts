@@ -59,7 +59,7 @@ function readPlugins(value: JsonValue | undefined, path: string): Pick<ProfileSe
         `plugins can be chosen for ${['multiPoint', ...extensionPoints, 'postFilter'].join(', ')} only`,
       );
   const plugins: PluginChanges = rest;
-  refuseHalves(plugins, path);
+  rejectIncomplete(plugins, path);
   return { plugins, ...(isOn(sets, 'postFilter', preemption) ? {} : { preempts: false }) };
 }
 
@@ -78,7 +78,7 @@ function readSet(value: JsonValue | undefined, path: string): PluginSet {
 }
 
 /** Refuses what would leave a plugin with half of what it needs. */
-function refuseHalves(changes: PluginChanges, path: string): void {
+function rejectIncomplete(changes: PluginChanges, path: string): void {
   for (const name of binding)
     if (!isOn(changes, 'filter', name) || !isOn(changes, 'preFilter', name))
       throw configError(path, `${name} cannot be turned off: nothing else binds the claims of pods`);

@@ -2,12 +2,12 @@ import { isExtendedResource } from '../../pkg/api/kinds/core/resource-names.ts';
 import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../pkg/base/json.ts';
 import type { PluginSettings } from '../../pkg/scheduler/plugins/registry.ts';
 import type { ScoringStrategy } from '../../pkg/scheduler/plugins/resource-scoring.ts';
-import { configError, refuseOthers, textsAt, unsupported } from './config-error.ts';
+import { configError, rejectOthers, textsAt, unsupported } from './config-error.ts';
 
 /** Reads the arguments of NodeResourcesFit. */
 export function fitArguments(args: JsonObject, path: string): PluginSettings {
   const { scoringStrategy, ignoredResources, ignoredResourceGroups, ...others } = args;
-  refuseOthers(others, path);
+  rejectOthers(others, path);
   const names = new Set(textsAt(ignoredResources, `${path}.ignoredResources`));
   const groups = new Set(textsAt(ignoredResourceGroups, `${path}.ignoredResourceGroups`));
   for (const group of groups)
@@ -28,7 +28,7 @@ export function fitArguments(args: JsonObject, path: string): PluginSettings {
 
 /** Reads the arguments of NodeResourcesBalancedAllocation. */
 export function balanceArguments({ resources, ...others }: JsonObject, path: string): PluginSettings {
-  refuseOthers(others, path);
+  rejectOthers(others, path);
   const names = jsonObjects(resources).map(({ name, weight = 1 }, i) => {
     if (typeof name !== 'string') throw configError(`${path}.resources[${i}].name`, 'Required value');
     if (weight !== 1) throw configError(`${path}.resources[${i}].weight`, 'Invalid value: must be 1');
@@ -46,7 +46,7 @@ function strategyOf(
   { type = 'LeastAllocated', resources, requestedToCapacityRatio, ...others }: JsonObject,
   path: string,
 ): ScoringStrategy {
-  refuseOthers(others, path);
+  rejectOthers(others, path);
   const known = strategies.find((each) => each === type);
   if (known === undefined) throw unsupported(`${path}.type`, type);
   const rows = jsonObjects(resources).map(({ name, weight = 1 }, i) => {

@@ -35,18 +35,18 @@ import {
   blockDeviceName,
   diskUse,
   hasAppArmor,
-  machinePressures,
+  hostPressures,
   nodeAddresses,
   nodeArchitecture,
   processIds,
-  readMachine,
+  readHostInfo,
 } from '../../pkg/kubelet/host/host-info.ts';
 import { assertKernelFlags } from '../../pkg/kubelet/node/kernel-flags.ts';
 import { networkCounters } from '../../pkg/kubelet/host/network-counters.ts';
 import type { NodeIdentity } from '../../pkg/kubelet/node/node-registration.ts';
 import { ServingRotation } from '../../pkg/kubelet/node/serving-rotation.ts';
-import { machineNodes } from '../../pkg/kubelet/pinning/numa-nodes.ts';
-import { machineProcessors } from '../../pkg/kubelet/pinning/host-cpus.ts';
+import { numaNodes } from '../../pkg/kubelet/pinning/numa-nodes.ts';
+import { hostCpus } from '../../pkg/kubelet/pinning/host-cpus.ts';
 import { PacketRules } from '../../pkg/kubelet/node/packet-rules.ts';
 import { countOpenFiles } from '../../pkg/kubelet/host/open-files.ts';
 import { SystemCgroups } from '../../pkg/kubelet/host/system-cgroups.ts';
@@ -65,11 +65,11 @@ import { settings } from './settings.ts';
 /** Upstream's place, whatever the folder of the logs themselves is. */
 const logLinksDir = '/var/log/containers';
 
-type MachineDeps = Pick<
+type HostDeps = Pick<
   KubeletDeps,
-  | 'machine'
+  | 'hostInfo'
   | 'usage'
-  | 'processors'
+  | 'cpus'
   | 'numaNodes'
   | 'cgroups'
   | 'mappedIds'
@@ -109,7 +109,7 @@ function registryCredentials(
   if ((config === '') !== (binDir === ''))
     throw new OptionError('--image-credential-provider-config and --image-credential-provider-bin-dir go together');
   const providers = new CredentialProviders(config === '' ? [] : readProviderConfig(config ?? '', binDir ?? ''), deps);
-  const folders = [options.string('root-dir'), process.cwd(), path.join(homedir(), '.docker'), '/.docker'];
+  const directories = [options.string('root-dir'), process.cwd(), path.join(homedir(), '.docker'), '/.docker'];
   const host = new HostImages(deps);
   // On a node that is its own host, Docker's configuration can name credential helpers.
   const ofHelpers = async (image: string): Promise<readonly AuthConfig[]> => {
@@ -119,7 +119,7 @@ function registryCredentials(
   };
   return async (image) => {
     const sources = [
-      nodeCredentials(folders, image),
+      nodeCredentials(directories, image),
       providers.credentials(image),
       host.credentials(image),
       ofHelpers(image),
@@ -129,29 +129,29 @@ function registryCredentials(
 }
 
 /** Returns this machine as the kubelet measures and uses it. */
-function thisMachine(options: Options, config: KubeletSettings, nodeName: string, logger: Logger): MachineDeps {
+function thisHost(options: Options, config: KubeletSettings, nodeName: string, logger: Logger): HostDeps {
   const cpus = options.optional('machine-cpus');
   const memory = options.optional('machine-memory');
-  const machine = readMachine(options.string('root-dir'), {
+  const hostInfo = readHostInfo(options.string('root-dir'), {
     nodeName,
     cpuMilli: cpus === undefined ? undefined : Number(quantityToMilli(cpus)),
     memoryBytes: memory === undefined ? undefined : Number(quantityToInteger(memory)),
   });
   const systemCgroups = new SystemCgroups(config.containerRuntimeEndpoint);
   return {
-    machine,
+    hostInfo,
     usage: {
       availableMemoryBytes,
       diskUse,
       processIds,
       networkCounters,
-      pressures: machinePressures,
+      pressures: hostPressures,
       deviceName: blockDeviceName,
       openFiles: countOpenFiles,
       systemCgroups: () => systemCgroups.names(),
     },
-    processors: () => machineProcessors(),
-    numaNodes: () => machineNodes(machine.memoryBytes),
+    cpus: () => hostCpus(),
+    numaNodes: () => numaNodes(hostInfo.memoryBytes),
     cgroups: config.cgroupsPerQos ? new CgroupTree({ logger }) : new ProcessGroups(new SystemClock()),
     mappedIds: config.inUserNamespace ? countMappedIds(readFileSync('/proc/self/uid_map', 'utf8')) : undefined,
     sendSignal: (pid, signal) => {
@@ -189,7 +189,7 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
   const cri = new CriClient(config.containerRuntimeEndpoint, { clock });
   const steps = new StepSender(deps);
   const kubelet = new Kubelet({
-    ...thisMachine(options, config, node.name, logger),
+    ...thisHost(options, config, node.name, logger),
     settings: config,
     identity: node,
     addresses,

@@ -98,7 +98,7 @@ async function run(options: Options, signal: AbortSignal): Promise<void> {
       port: options.int('kubelet-port'),
       useStatusPort: options.bool('kubelet-use-node-status-port'),
       insecure: options.bool('kubelet-insecure-tls'),
-      authorityFile: options.optional('kubelet-certificate-authority'),
+      caPath: options.optional('kubelet-certificate-authority'),
     },
     { ...deps, connect: connectClient },
   );

@@ -10,7 +10,7 @@ import { connectClient } from '../../pkg/client/connect-client.ts';
 import { Informer } from '../../pkg/client/informer.ts';
 import { loadKubeconfig } from '../../pkg/client/kubeconfig.ts';
 import { nodes } from '../../pkg/client/resources.ts';
-import { Iptables, runSystemProgram, type IptablesBackend } from '../../pkg/iptables/iptables.ts';
+import { Iptables, runSystemCommand, type IptablesBackend } from '../../pkg/iptables/iptables.ts';
 import { BurstLimiter } from '../../pkg/addons/pod-network/burst-limiter.ts';
 import { cniNetworkName } from '../../pkg/addons/pod-network/cni-config.ts';
 import { defaultMtu } from '../../pkg/addons/pod-network/default-mtu.ts';
@@ -87,7 +87,7 @@ export async function main(argv: readonly string[]): Promise<void> {
       client,
       nodes: informer,
       attachments,
-      run: runSystemProgram,
+      run: runSystemCommand,
     });
     const network = new NodeNetwork(
       {
@@ -101,8 +101,8 @@ export async function main(argv: readonly string[]): Promise<void> {
       {
         client,
         nodes: informer,
-        iptables: (family) => new Iptables(backend, runSystemProgram, family),
-        run: runSystemProgram,
+        iptables: (family) => new Iptables(backend, runSystemCommand, family),
+        run: runSystemCommand,
         hasPolicies: () => policies.hasPolicies,
         clock,
         logger,
@@ -114,7 +114,7 @@ export async function main(argv: readonly string[]): Promise<void> {
       checks: { sync: () => network.problem, policies: () => policies.problem },
       registry: createRegistry(),
     });
-    const bursts = new BurstLimiter({ attachments: attachments(), run: runSystemProgram, clock, logger });
+    const bursts = new BurstLimiter({ attachments: attachments(), run: runSystemCommand, clock, logger });
     await runServices(
       [health, { name: 'nodes', run: (stop) => informer.run(stop) }, network, policies, bursts],
       signal,

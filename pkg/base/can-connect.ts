@@ -4,11 +4,11 @@ import { connect, type NetConnectOpts } from 'node:net';
 export function canConnect(place: NetConnectOpts): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(place);
-    const tell = (answer: boolean): void => {
+    const notify = (response: boolean): void => {
       socket.destroy();
-      resolve(answer);
+      resolve(response);
     };
-    socket.once('connect', () => tell(true));
-    for (const event of ['error', 'timeout']) socket.once(event, () => tell(false));
+    socket.once('connect', () => notify(true));
+    for (const event of ['error', 'timeout']) socket.once(event, () => notify(false));
   });
 }

@@ -27,15 +27,15 @@ interface Started {
   readonly kill: () => void;
 }
 
-function start([program = '', ...args]: readonly string[], signal?: AbortSignal): Started {
-  const child = spawn(program, args, { env: tarEnvironment(), ...(signal !== undefined && { signal }) });
+function start([executable = '', ...args]: readonly string[], signal?: AbortSignal): Started {
+  const child = spawn(executable, args, { env: tarEnvironment(), ...(signal !== undefined && { signal }) });
   let stderr = '';
   child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr += text.slice(0, 2000 - stderr.length)));
   const ended = new Promise<Error | undefined>((resolve) => {
     let failure: Error | undefined;
     child.on('error', (error) => (failure = error));
     child.on('close', (code) =>
-      resolve(failure ?? (code === 0 ? undefined : new Error(stderr.trim() || `${program} was killed`))),
+      resolve(failure ?? (code === 0 ? undefined : new Error(stderr.trim() || `${executable} was killed`))),
     );
   });
   const kill = (): void => {

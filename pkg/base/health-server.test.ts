@@ -22,7 +22,7 @@ test('a page is served only under the path that was allowed', async () => {
   const running = server.run(stop.signal);
   const statusOf = (path: string): Promise<number | undefined> =>
     new Promise((resolve, reject) => {
-      request({ host: '127.0.0.1', port, path, agent: false }, (answer) => resolve(answer.resume().statusCode))
+      request({ host: '127.0.0.1', port, path, agent: false }, (reply) => resolve(reply.resume().statusCode))
         .on('error', reject)
         .end();
     });

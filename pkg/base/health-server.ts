@@ -62,7 +62,7 @@ export class HealthServer implements Runnable {
   }
   async run(signal: AbortSignal): Promise<void> {
     const listener: RequestListener = (request, response) => {
-      void this.#answer(request, response).catch(() => response.destroy());
+      void this.#respond(request, response).catch(() => response.destroy());
     };
     const { tls, port, address, admission } = this.#options;
     const kept = { ...httpLimits, keepAliveTimeout: idleConnectionMs };
@@ -81,12 +81,12 @@ export class HealthServer implements Runnable {
       server.close(() => resolve());
     });
   }
-  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  async #respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
     response.setHeader('date', httpDate());
-    const refusal = await this.#options.admission?.(request);
-    if (refusal !== undefined) {
-      const headers = { 'content-type': refusal.contentType, 'x-content-type-options': 'nosniff' };
-      response.writeHead(refusal.status, headers).end(refusal.body);
+    const rejection = await this.#options.admission?.(request);
+    if (rejection !== undefined) {
+      const headers = { 'content-type': rejection.contentType, 'x-content-type-options': 'nosniff' };
+      response.writeHead(rejection.status, headers).end(rejection.body);
       return;
     }
     const url = new URL(request.url ?? '/', 'http://localhost');
@@ -101,7 +101,7 @@ export class HealthServer implements Runnable {
         endInChunks(response, Buffer.from(text));
       }
     } else if (page === 'healthz' || page === 'livez' || page === 'readyz') {
-      await this.#answerHealth(page, check, url.searchParams.has('verbose'), response);
+      await this.#serveHealth(page, check, url.searchParams.has('verbose'), response);
     } else if (this.#options.extra?.(request, response) !== true) notFound(response);
   }
   /** Returns the text of a page of metrics: /metrics, /metrics/slis, or one of `moreMetrics`. */
@@ -109,7 +109,7 @@ export class HealthServer implements Runnable {
     if (page === '') return registry.metrics();
     return page === 'slis' ? this.#counts.page() : this.#options.moreMetrics?.[page]?.metrics();
   }
-  async #answerHealth(
+  async #serveHealth(
     page: string,
     only: string | undefined,
     verbose: boolean,

@@ -14,12 +14,12 @@ interface Rig {
 }
 
 /** Makes a request whose client does not read; resolves when the server has answered it with `answer`. */
-function asked(answer: (response: ServerResponse) => void, request: string): Promise<Rig> {
+function requested(reply: (response: ServerResponse) => void, request: string): Promise<Rig> {
   return new Promise((resolve) => {
     const server = createServer({ ...httpLimits });
     endStalledClients(server);
     server.on('request', ({ socket }, response) => {
-      answer(response);
+      reply(response);
       const stop = async (): Promise<void> => {
         client.destroy();
         await new Promise((done) => {
@@ -50,8 +50,8 @@ it.each<[string, boolean, (response: ServerResponse) => void, string]>([
     'POST / HTTP/1.1\r\nhost: a\r\ntransfer-encoding: chunked\r\n\r\n',
   ],
   ['a handler that is still at work', false, () => undefined, get],
-])('when nothing moves for a minute: %s', async (_, ends, answer, request) => {
-  const { socket, stop } = await asked(answer, request);
+])('when nothing moves for a minute: %s', async (_, ends, reply, request) => {
+  const { socket, stop } = await requested(reply, request);
   // What Node reports of a socket that has been quiet for `server.timeout`.
   expect(socket.timeout).toBe(60_000);
   socket.emit('timeout');
@@ -81,7 +81,7 @@ it('leaves upgraded connections alone, however quiet they are', async () => {
 });
 
 it('gives a long answer whole, and no faster than its client takes it', async () => {
-  const { client, socket, response, stop } = await asked((each) => endInChunks(each, long), get);
+  const { client, socket, response, stop } = await requested((each) => endInChunks(each, long), get);
   expect(response.writableEnded).toBe(false);
   expect(socket.writableLength).toBeLessThan(256 * 1024);
   let bytes = 0;

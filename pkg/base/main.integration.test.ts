@@ -6,8 +6,8 @@ import { buildSync } from 'esbuild';
 
 /** Runs two programs in a process of their own; the first does `work` and ends, the second runs until it is stopped. */
 function runBoth(work: string): { readonly status: number | null; readonly stdout: string } {
-  const folder = mkdtempSync(path.join(tmpdir(), 'main-'));
-  const outfile = path.join(folder, 'both.cjs');
+  const directory = mkdtempSync(path.join(tmpdir(), 'main-'));
+  const outfile = path.join(directory, 'both.cjs');
   const contents = `import { runMain } from './main.ts';
 import { silentLogger } from './log.ts';
 void runMain(silentLogger, async () => { ${work} });
@@ -27,7 +27,7 @@ void runMain(silentLogger, async (signal) => {
     });
     return spawnSync(process.execPath, [outfile], { encoding: 'utf8' });
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 }
 

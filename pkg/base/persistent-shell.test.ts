@@ -24,9 +24,9 @@ test('long outputs of programs that run at the same time do not mix', async () =
 });
 
 test('a program is the one on the PATH, although the shell has one of that name', async () => {
-  const [folder, before] = [mkdtempSync(path.join(tmpdir(), 'programs-')), process.env['PATH']];
-  writeFileSync(path.join(folder, 'true'), '#!/bin/sh\necho "the program $1"\n', { mode: 0o755 });
-  process.env['PATH'] = `${folder}:${before ?? ''}`;
+  const [directory, before] = [mkdtempSync(path.join(tmpdir(), 'programs-')), process.env['PATH']];
+  writeFileSync(path.join(directory, 'true'), '#!/bin/sh\necho "the program $1"\n', { mode: 0o755 });
+  process.env['PATH'] = `${directory}:${before ?? ''}`;
   try {
     expect(await new PersistentShell().run('true', ['itself'])).toMatchObject({
       code: 0,
@@ -34,6 +34,6 @@ test('a program is the one on the PATH, although the shell has one of that name'
     });
   } finally {
     process.env['PATH'] = before;
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 });

@@ -43,40 +43,40 @@ export function shellQuote(word: string): string {
  */
 export class PersistentShell {
   #shell: Shell | undefined;
-  #folder: string | undefined;
+  #directory: string | undefined;
   readonly #free: number[] = [];
-  readonly #places = new Map<string, string>();
+  readonly #paths = new Map<string, string>();
   #slots = 0;
 
   /** Rejects only when the shell itself ends. */
-  run(program: string, args: readonly string[], input = ''): Promise<ShellResult> {
-    const folder = (this.#folder ??= ownFolder());
+  run(command: string, args: readonly string[], input = ''): Promise<ShellResult> {
+    const directory = (this.#directory ??= privateDirectory());
     const slot = this.#free.pop() ?? this.#slots++;
-    const file = path.join(folder, String(slot));
+    const file = path.join(directory, String(slot));
     if (input !== '') writeFileSync(`${file}.in`, input);
     const files = `< ${input === '' ? '/dev/null' : shellQuote(`${file}.in`)} > ${shellQuote(`${file}.out`)} 2> ${shellQuote(`${file}.err`)}`;
     return new Promise((resolve, reject) => {
-      this.#shell ??= this.#start(folder);
+      this.#shell ??= this.#start(directory);
       this.#shell.pending.set(slot, { input, resolve, reject });
       this.#shell.answers.ref();
       // "jobs" collects the processes that have ended since.
       this.#shell.stdin.write(
-        `jobs > /dev/null; (${[this.#placeOf(program), ...args].map(shellQuote).join(' ')} ${files}; printf '%d %d\\0' ${slot} $?) &\n`,
+        `jobs > /dev/null; (${[this.#placeOf(command), ...args].map(shellQuote).join(' ')} ${files}; printf '%d %d\\0' ${slot} $?) &\n`,
       );
     });
   }
 
   /** A shell has programs of its own. In Debian's busybox that is another `ip`, too; a path leads to no such program. */
-  #placeOf(program: string): string {
-    const known = this.#places.get(program);
-    if (known !== undefined || program.includes('/')) return known ?? program;
-    const files = (process.env['PATH'] ?? '').split(':').map((folder) => path.join(folder, program));
+  #placeOf(command: string): string {
+    const known = this.#paths.get(command);
+    if (known !== undefined || command.includes('/')) return known ?? command;
+    const files = (process.env['PATH'] ?? '').split(':').map((directory) => path.join(directory, command));
     const found = files.find(isExecutable);
-    if (found !== undefined) this.#places.set(program, found);
-    return found ?? program;
+    if (found !== undefined) this.#paths.set(command, found);
+    return found ?? command;
   }
 
-  #start(folder: string): Shell {
+  #start(directory: string): Shell {
     const child = spawn('/bin/sh', [], { stdio: ['pipe', 'pipe', 'ignore'], env: { ...process.env, LC_ALL: 'C' } });
     const shell: Shell = { stdin: child.stdin, answers: child.stdout as Socket, pending: new Map() };
     const leave = (): void => {
@@ -86,7 +86,7 @@ export class PersistentShell {
     child.stdout.setEncoding('utf8').on('data', (text: string) => {
       const answers = (rest + text).split('\0');
       rest = answers.pop() ?? '';
-      for (const answer of answers) this.#settle(shell, answer);
+      for (const response of answers) this.#settle(shell, response);
     });
     child.once('error', leave).once('exit', leave);
     child.stdin.on('error', leave);
@@ -97,17 +97,17 @@ export class PersistentShell {
     child.unref();
     (child.stdin as Socket).unref();
     // It ends after this process, however that does.
-    child.stdin.write(`trap 'rm -rf ${folder}' EXIT\n`);
+    child.stdin.write(`trap 'rm -rf ${directory}' EXIT\n`);
     return shell;
   }
 
-  #settle({ pending, answers }: Shell, answer: string): void {
-    const [slot = -1, code = 127] = answer.split(' ').map(Number);
+  #settle({ pending, answers }: Shell, response: string): void {
+    const [slot = -1, code = 127] = response.split(' ').map(Number);
     const found = pending.get(slot);
     if (found === undefined) return;
     pending.delete(slot);
     if (pending.size === 0) answers.unref();
-    const file = path.join(this.#folder ?? '', String(slot));
+    const file = path.join(this.#directory ?? '', String(slot));
     const [stdout, stderr] = [readFileSync(`${file}.out`, 'utf8'), readFileSync(`${file}.err`, 'utf8')];
     for (const [kind, text] of Object.entries({ in: found.input, out: stdout, err: stderr }))
       if (text.length > keptChars) truncateSync(`${file}.${kind}`);
@@ -129,7 +129,7 @@ function isExecutable(file: string): boolean {
  * In /run if possible, which is in memory and ends with the machine or container: one whose power goes leaves nothing.
  * Only root can write there, and not in every container.
  */
-function ownFolder(): string {
+function privateDirectory(): string {
   try {
     return mkdtempSync('/run/commands-');
   } catch {

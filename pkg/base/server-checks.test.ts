@@ -4,18 +4,18 @@ import type { AddressInfo } from 'node:net';
 import { createCa, createCertificate } from '../pki/certificates.ts';
 import { checkServerName, serverChecks } from './server-checks.ts';
 
-const life = { notBeforeMs: Date.now() - 3_600_000, notAfterMs: Date.now() + 3_600_000 };
-const authority = createCa('ca', life.notBeforeMs, life.notAfterMs);
+const faultyRun = { notBeforeMs: Date.now() - 3_600_000, notAfterMs: Date.now() + 3_600_000 };
+const ca = createCa('ca', faultyRun.notBeforeMs, faultyRun.notAfterMs);
 
 async function fault(
   host: string,
   names: { dnsNames?: string[]; ipAddresses?: string[] },
 ): Promise<string | undefined> {
-  const pair = await createCertificate(await authority, {
+  const pair = await createCertificate(await ca, {
     commonName: 'hook.example.com',
     usages: ['server auth'],
     ...names,
-    ...life,
+    ...faultyRun,
   });
   return checkServerName(host, { raw: new X509Certificate(pair.certPem).raw })?.message;
 }
@@ -54,25 +54,25 @@ test.each([
 });
 
 test('an authority that another one has signed can be trusted by itself', async () => {
-  const middle = await createCertificate(await authority, {
+  const middle = await createCertificate(await ca, {
     commonName: 'department',
     usages: ['server auth'],
     dnsNames: ['localhost'],
-    ...life,
+    ...faultyRun,
   });
   const server = createServer({ cert: middle.certPem, key: middle.keyPem }, (_, response) => response.end('hello'));
   await new Promise<void>((resolve) => {
     server.listen(0, '127.0.0.1', resolve);
   });
   const { port } = server.address() as AddressInfo;
-  const ask = (checks: object) =>
+  const request = (checks: object) =>
     new Promise<unknown>((resolve) => {
       const options = { host: '127.0.0.1', port, servername: 'localhost', agent: false, ca: middle.certPem, ...checks };
       get(options, (response) => resolve(response.resume().statusCode)).on('error', (err) => resolve(err.message));
     });
-  const answers = [await ask({}), await ask(serverChecks)];
+  const responses = [await request({}), await request(serverChecks)];
   await new Promise((resolve) => {
     server.close(resolve);
   });
-  expect(answers).toEqual(['unable to verify the first certificate', 200]);
+  expect(responses).toEqual(['unable to verify the first certificate', 200]);
 });

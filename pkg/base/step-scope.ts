@@ -13,14 +13,14 @@ export function stepTimeMs(clock: Clock): number {
 }
 
 /** 0 for an answer that is no object, such as a Status. */
-function revisionOf(answer: unknown): number {
-  const object = answer as { readonly metadata?: { readonly resourceVersion?: string } } | undefined;
+function revisionOf(response: unknown): number {
+  const object = response as { readonly metadata?: { readonly resourceVersion?: string } } | undefined;
   return Number(object?.metadata?.resourceVersion ?? 0);
 }
 
 function listen(): void {
-  workListener.answered = (method, answer) => {
-    const revision = method === 'GET' ? 0 : revisionOf(answer);
+  workListener.answered = (method, response) => {
+    const revision = method === 'GET' ? 0 : revisionOf(response);
     if (revision > 0) workListener.follower?.current()?.wrote.push(revision);
   };
   workListener.called = (name, tookMs) => void workListener.follower?.current()?.parts.push({ name, tookMs });

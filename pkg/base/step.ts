@@ -52,7 +52,7 @@ export interface StepRecorder {
   readonly wanted: boolean;
   note(step: Step): void;
   /** Calls `tell` whenever a page begins to follow, until the signal aborts: for what is known already. */
-  onWanted(tell: () => void, signal: AbortSignal): void;
+  onWanted(notify: () => void, signal: AbortSignal): void;
 }
 
 /** One line of `/debug/steps`. */

@@ -20,7 +20,7 @@ export interface WorkTracker {
  * container runtime. Undefined until a page follows the steps.
  */
 export const workListener: {
-  answered: ((method: string, answer: unknown) => void) | undefined;
+  answered: ((method: string, response: unknown) => void) | undefined;
   called: ((method: string, tookMs: number) => void) | undefined;
   /** Set where a program starts (`node-follower.ts`). Absent, as in a browser: steps do not have what they wrote. */
   follower: WorkTracker | undefined;

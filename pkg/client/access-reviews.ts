@@ -62,7 +62,7 @@ export class AccessReviews {
     const key = sha256(token).toString('base64');
     const known = this.#users.get(key);
     if (known !== undefined) return known;
-    const answer = (await this.#post('/apis/authentication.k8s.io/v1/tokenreviews', {
+    const response = (await this.#post('/apis/authentication.k8s.io/v1/tokenreviews', {
       apiVersion: 'authentication.k8s.io/v1',
       kind: 'TokenReview',
       spec: { token },
@@ -72,8 +72,8 @@ export class AccessReviews {
         user?: { username?: string; uid?: string; groups?: string[]; extra?: Record<string, string[]> };
       };
     };
-    const found = answer.status?.user;
-    if (answer.status?.authenticated !== true || found === undefined) return undefined;
+    const found = response.status?.user;
+    if (response.status?.authenticated !== true || found === undefined) return undefined;
     const user: RequestUser = {
       name: found.username ?? '',
       groups: found.groups ?? [],
@@ -97,7 +97,7 @@ export class AccessReviews {
     const key = JSON.stringify([user, attributes]);
     const known = this.#decisions.get(key);
     if (known !== undefined) return known;
-    const answer = (await this.#post('/apis/authorization.k8s.io/v1/subjectaccessreviews', {
+    const response = (await this.#post('/apis/authorization.k8s.io/v1/subjectaccessreviews', {
       apiVersion: 'authorization.k8s.io/v1',
       kind: 'SubjectAccessReview',
       spec: {
@@ -108,7 +108,7 @@ export class AccessReviews {
         ...attributes,
       },
     })) as { status?: { allowed?: boolean; reason?: string } };
-    const decision = { allowed: answer.status?.allowed === true, reason: answer.status?.reason ?? '' };
+    const decision = { allowed: response.status?.allowed === true, reason: response.status?.reason ?? '' };
     this.#decisions.set(key, decision, decision.allowed ? this.#lifetimes.allowedMs : this.#lifetimes.deniedMs);
     return decision;
   }

@@ -175,8 +175,8 @@ describe('events', () => {
 });
 
 describe('kubeconfig', () => {
-  const folder = mkdtempSync(path.join(tmpdir(), 'kubeconfig-'));
-  afterAll(() => rmSync(folder, { recursive: true }));
+  const directory = mkdtempSync(path.join(tmpdir(), 'kubeconfig-'));
+  afterAll(() => rmSync(directory, { recursive: true }));
   const text = (user: string): string => `
 current-context: c
 clusters: [{name: k, cluster: {server: "https://h:6443/", certificate-authority-data: ${Buffer.from('CA').toString('base64')}}}]
@@ -185,14 +185,14 @@ users: [{name: u, user: ${user}}]`;
 
   test('inline and file credentials; files are relative to the kubeconfig', () => {
     writeFileSync(
-      path.join(folder, 'config'),
+      path.join(directory, 'config'),
       text('{client-certificate: pki/c.pem, client-key-data: S0VZ, tokenFile: /t}'),
     );
-    expect(loadKubeconfig(path.join(folder, 'config'))).toEqual({
+    expect(loadKubeconfig(path.join(directory, 'config'))).toEqual({
       server: 'https://h:6443',
       namespace: 'ns',
       ca: { kind: 'inline', text: 'CA' },
-      cert: { kind: 'file', path: path.join(folder, 'pki/c.pem') },
+      cert: { kind: 'file', path: path.join(directory, 'pki/c.pem') },
       key: { kind: 'inline', text: 'KEY' },
       token: { kind: 'file', path: '/t' },
     });
@@ -215,11 +215,11 @@ users: [{name: u, user: ${user}}]`;
   });
 
   test('in a pod: environment and mounted files; elsewhere an error names what is missing', () => {
-    writeFileSync(path.join(folder, 'token'), 't');
-    writeFileSync(path.join(folder, 'namespace'), 'ns\n');
+    writeFileSync(path.join(directory, 'token'), 't');
+    writeFileSync(path.join(directory, 'namespace'), 'ns\n');
     expect(
-      inClusterConfig({ KUBERNETES_SERVICE_HOST: 'fd00::1', KUBERNETES_SERVICE_PORT: '443' }, folder),
+      inClusterConfig({ KUBERNETES_SERVICE_HOST: 'fd00::1', KUBERNETES_SERVICE_PORT: '443' }, directory),
     ).toMatchObject({ server: 'https://[fd00::1]:443', namespace: 'ns', token: { kind: 'file' } });
-    expect(() => inClusterConfig({}, folder)).toThrow('not in a pod');
+    expect(() => inClusterConfig({}, directory)).toThrow('not in a pod');
   });
 });

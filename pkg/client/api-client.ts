@@ -164,7 +164,7 @@ export class ApiClient {
     { namespace, ...query }: ListQuery = {},
     options?: RequestOptions,
   ): Promise<ListResponse<T>> {
-    const answer = (await this.#json({
+    const reply = (await this.#json({
       method: 'GET',
       path: collectionPath(resource, namespace),
       query,
@@ -175,9 +175,9 @@ export class ApiClient {
     // The items of most lists have no type, and those with nothing but metadata have another one.
     const typed = (item: T): T => ('kind' in item ? { ...item, ...typeMeta } : { ...typeMeta, ...(item as T) });
     return {
-      items: (answer.items ?? []).map(typed),
-      resourceVersion: answer.metadata?.resourceVersion ?? '',
-      ...((answer.metadata?.continue ?? '') === '' ? {} : { continue: answer.metadata?.continue as string }),
+      items: (reply.items ?? []).map(typed),
+      resourceVersion: reply.metadata?.resourceVersion ?? '',
+      ...((reply.metadata?.continue ?? '') === '' ? {} : { continue: reply.metadata?.continue as string }),
     };
   }
 
@@ -378,9 +378,9 @@ export class ApiClient {
       const text = await readText(response);
       if (response.status < 200 || response.status > 299)
         throw errorFromResponse(response.status, text, response.header('retry-after'));
-      const answer = response.header('content-type')?.includes('json') === true ? (readJson(text) as unknown) : text;
-      workListener.answered?.(call.method, answer);
-      return answer;
+      const reply = response.header('content-type')?.includes('json') === true ? (readJson(text) as unknown) : text;
+      workListener.answered?.(call.method, reply);
+      return reply;
     } finally {
       timer.cancel();
       link.unlink();

@@ -31,15 +31,15 @@ export class ClientError extends Error {
   constructor(
     code: ClientErrorCode,
     message: string,
-    answer: { status: number; reason: string; details?: Status['details']; retryAfterSeconds?: number | undefined },
+    response: { status: number; reason: string; details?: Status['details']; retryAfterSeconds?: number | undefined },
     options?: ErrorOptions,
   ) {
     super(message, options);
     this.code = code;
-    this.status = answer.status;
-    this.reason = answer.reason;
-    this.details = answer.details;
-    this.retryAfterSeconds = answer.retryAfterSeconds;
+    this.status = response.status;
+    this.reason = response.reason;
+    this.details = response.details;
+    this.retryAfterSeconds = response.retryAfterSeconds;
   }
 }
 
@@ -74,21 +74,21 @@ const codeOfStatus: Readonly<Record<number, ClientErrorCode>> = {
 
 /** Converts an error response. `body` is a Status or any other text. */
 export function errorFromResponse(status: number, body: string, retryAfter: string | undefined): ClientError {
-  const answer = parseStatus(body);
-  const reason = answer?.reason ?? '';
-  const seconds = retryAfter === undefined ? answer?.details?.retryAfterSeconds : Number(retryAfter);
-  const message = answer?.message ?? (body.trim().slice(0, 1000) || `the server answered ${status}`);
+  const response = parseStatus(body);
+  const reason = response?.reason ?? '';
+  const seconds = retryAfter === undefined ? response?.details?.retryAfterSeconds : Number(retryAfter);
+  const message = response?.message ?? (body.trim().slice(0, 1000) || `the server answered ${status}`);
   return new ClientError(codeOfReason[reason] ?? codeOfStatus[status] ?? 'other', message, {
     status,
     reason,
-    details: answer?.details,
+    details: response?.details,
     retryAfterSeconds: Number.isFinite(seconds) ? seconds : undefined,
   });
 }
 
 /** Converts the Status of an ERROR event of a watch. */
-export function errorFromStatus(answer: Status): ClientError {
-  return errorFromResponse(answer.code ?? 500, jsonText(answer), undefined);
+export function errorFromStatus(response: Status): ClientError {
+  return errorFromResponse(response.code ?? 500, jsonText(response), undefined);
 }
 
 /** The error for a request without a response: refused, reset, timed out. */

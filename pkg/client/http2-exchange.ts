@@ -25,7 +25,7 @@ export class Http2Exchange extends ClientStream implements AsyncIterableIterator
   readonly #method: string;
   readonly #signal: AbortSignal;
   readonly #isBinary: boolean;
-  #answer: Settler<TransportResponse> | undefined;
+  #respond: Settler<TransportResponse> | undefined;
   #reader: Settler<IteratorResult<string, undefined>> | undefined;
   /** For a character whose bytes came apart. */
   #decoder: StringDecoder | undefined;
@@ -52,7 +52,7 @@ export class Http2Exchange extends ClientStream implements AsyncIterableIterator
     // An aborted signal calls no listener that is added now.
     if (this.#signal.aborted) return Promise.reject(this.#signal.reason as Error);
     return new Promise((resolve, reject) => {
-      this.#answer = { resolve, reject };
+      this.#respond = { resolve, reject };
       this.#signal.addEventListener('abort', this.#abort);
       this.#connection.open(this);
     });
@@ -69,16 +69,16 @@ export class Http2Exchange extends ClientStream implements AsyncIterableIterator
     const header = (name: string): string | undefined => headers(name)[0];
     const status = Number(header(':status'));
     // Interim answers come before the answer, and trailers after it.
-    if (status < 200 || this.#answer === undefined) return;
+    if (status < 200 || this.#respond === undefined) return;
     const length = header('content-length');
     if (length !== undefined && this.#method !== 'HEAD') this.#announcedBytes = Number(length);
-    this.#answer.resolve({ status, header, headers, body: this, ...(this.#isBinary && { isBinary: true }) });
-    this.#answer = undefined;
+    this.#respond.resolve({ status, header, headers, body: this, ...(this.#isBinary && { isBinary: true }) });
+    this.#respond = undefined;
   }
   takeData(bytes: Buffer): void {
     this.#receivedBytes += bytes.length;
     this.#unread += this.#isBinary ? bytes.toString('latin1') : this.#textOf(bytes);
-    if (this.#unread !== '') this.#tell();
+    if (this.#unread !== '') this.#report();
   }
   #textOf(bytes: Buffer): string {
     const isCut = (bytes.at(-1) ?? 0) >= 0x80;
@@ -86,12 +86,12 @@ export class Http2Exchange extends ClientStream implements AsyncIterableIterator
     return this.#decoder === undefined ? bytes.toString('utf8') : this.#decoder.write(bytes);
   }
   takeEnd(): void {
-    if (this.#answer !== undefined) this.lose('the server ended the stream without an answer', true);
+    if (this.#respond !== undefined) this.lose('the server ended the stream without an answer', true);
     else if ((this.#announcedBytes ?? this.#receivedBytes) === this.#receivedBytes) this.#finish('whole');
     else this.lose(`${this.#receivedBytes} of ${this.#announcedBytes} bytes came`, true);
   }
   lose(reason: string, sent: boolean): void {
-    const when = this.#answer === undefined ? ' while reading the answer' : '';
+    const when = this.#respond === undefined ? ' while reading the answer' : '';
     const lost = `${this.#method}: the connection was lost${when}: ${reason}`;
     this.#finish({ reason: sent ? connectionError(lost) : new StreamRefused(reason) });
   }
@@ -104,7 +104,7 @@ export class Http2Exchange extends ClientStream implements AsyncIterableIterator
   next(): Promise<IteratorResult<string, undefined>> {
     return new Promise((resolve, reject) => {
       this.#reader = { resolve, reject };
-      this.#tell();
+      this.#report();
     });
   }
   return(): Promise<IteratorResult<string, undefined>> {
@@ -113,7 +113,7 @@ export class Http2Exchange extends ClientStream implements AsyncIterableIterator
     return Promise.resolve({ done: true, value: undefined });
   }
 
-  #tell(): void {
+  #report(): void {
     const reader = this.#reader;
     if (reader === undefined || (this.#unread === '' && this.#end === undefined)) return;
     this.#reader = undefined;
@@ -129,9 +129,9 @@ export class Http2Exchange extends ClientStream implements AsyncIterableIterator
     if (this.#end !== undefined) return;
     this.#end = end;
     this.#signal.removeEventListener('abort', this.#abort);
-    if (end !== 'whole') this.#answer?.reject(end.reason);
-    this.#answer = undefined;
-    this.#tell();
+    if (end !== 'whole') this.#respond?.reject(end.reason);
+    this.#respond = undefined;
+    this.#report();
   }
   readonly #abort = (): void => {
     this.#unread = '';

@@ -14,15 +14,15 @@ const pingTimeoutMs = 10_000;
  */
 export class Http2Session {
   readonly #connection: ClientConnection;
-  readonly #authority: string;
+  readonly #ca: string;
   readonly #socket: TLSSocket;
   readonly #clock: Clock;
   #usable = true;
   #bytesRead = 0;
   #timer: Timer | undefined;
 
-  constructor(authority: string, socket: TLSSocket, clock: Clock, ended: () => void) {
-    this.#authority = authority;
+  constructor(ca: string, socket: TLSSocket, clock: Clock, ended: () => void) {
+    this.#ca = ca;
     this.#socket = socket;
     this.#clock = clock;
     this.#connection = new ClientConnection(socket, {
@@ -48,7 +48,7 @@ export class Http2Session {
 
   send(request: TransportRequest): Promise<TransportResponse> {
     if (!this.#usable) return Promise.reject(new StreamRefused('the connection is closing'));
-    return new Http2Exchange(this.#connection, this.#authority, request).send();
+    return new Http2Exchange(this.#connection, this.#ca, request).send();
   }
 
   /** Closes the connection. Requests in flight fail as if the connection was lost. */

@@ -19,22 +19,22 @@ import { until } from './testing/until.ts';
 const clock = new SystemClock();
 const deps = { clock, random: new SeededRandom(1), logger: silentLogger };
 const span = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2120, 0) };
-let authority: KeyPair;
+let ca: KeyPair;
 let serving: KeyPair;
-let folder: string;
+let directory: string;
 
 beforeAll(async () => {
-  authority = await createCa('test-ca', span.notBeforeMs, span.notAfterMs);
-  serving = await createCertificate(authority, {
+  ca = await createCa('test-ca', span.notBeforeMs, span.notAfterMs);
+  serving = await createCertificate(ca, {
     commonName: 'server',
     ipAddresses: ['127.0.0.1'],
     dnsNames: ['localhost'],
     usages: ['server auth'],
     ...span,
   });
-  folder = mkdtempSync(path.join(tmpdir(), 'client-'));
+  directory = mkdtempSync(path.join(tmpdir(), 'client-'));
 });
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 interface Http2Rig {
   readonly server: Http2SecureServer;
@@ -51,7 +51,7 @@ async function http2Server(port = 0): Promise<Http2Rig> {
   const server = createSecureServer({
     cert: serving.certPem,
     key: serving.keyPem,
-    ca: authority.certPem,
+    ca: ca.certPem,
     requestCert: true,
     rejectUnauthorized: false,
   });
@@ -97,17 +97,17 @@ test('a server that is slow to answer the handshake is waited for: it would have
   });
   const server = `https://127.0.0.1:${(gate.address() as AddressInfo).port}`;
   const client = connectClient({ server, ca: inlineCa() }, { ...deps, clock: virtual });
-  const answer = client.list(nodes, {}, { deadlineMs: 120_000 });
+  const reply = client.list(nodes, {}, { deadlineMs: 120_000 });
   await until(clock, 'the connection', () => held.length > 0);
   await virtual.advanceAsync(30_000);
   rig.server.emit('connection', held[0]);
-  expect((await answer).items).toEqual([]);
+  expect((await reply).items).toEqual([]);
   client.close();
   gate.close();
   await close(rig);
 });
 
-const inlineCa = (): { kind: 'inline'; text: string } => ({ kind: 'inline', text: authority.certPem });
+const inlineCa = (): { kind: 'inline'; text: string } => ({ kind: 'inline', text: ca.certPem });
 
 describe('TLS transport', () => {
   test('a finished answer needs no further frame', async () => {
@@ -226,7 +226,7 @@ describe('TLS transport', () => {
 
   test('a request that the server has refused or not seen is sent again', async () => {
     const rig = await http2Server();
-    const [answer] = rig.server.listeners('stream') as ((...args: readonly unknown[]) => void)[];
+    const [reply] = rig.server.listeners('stream') as ((...args: readonly unknown[]) => void)[];
     rig.server.removeAllListeners('stream');
     let tries = 0;
     rig.server.on('stream', (stream, ...rest) => {
@@ -234,7 +234,7 @@ describe('TLS transport', () => {
       stream.on('error', () => undefined);
       if (tries === 1) stream.close(constants.NGHTTP2_REFUSED_STREAM);
       else if (tries === 2) stream.session?.goaway(constants.NGHTTP2_NO_ERROR, 1);
-      else answer?.(stream, ...rest);
+      else reply?.(stream, ...rest);
     });
     const client = connectClient({ server: rig.url, ca: inlineCa() }, deps);
     expect((await client.list(nodes)).items).toEqual([]);
@@ -262,15 +262,15 @@ describe('TLS transport', () => {
   test('watches that begin together get a second connection when the first is full', async () => {
     const rig = await http2Server();
     rig.server.updateSettings({ maxConcurrentStreams: 100 });
-    const begun = new Set<string>();
-    rig.server.on('stream', (_stream, headers) => begun.add(String(headers[':path'])));
+    const started = new Set<string>();
+    rig.server.on('stream', (_stream, headers) => started.add(String(headers[':path'])));
     const client = connectClient({ server: rig.url, ca: inlineCa() }, deps);
     const end = new AbortController();
     const watches = Array.from({ length: 130 }, async (_, i) => {
       const events = client.watch(nodes, { resourceVersion: String(i + 1) }, { signal: end.signal });
       for await (const _event of events) continue;
     });
-    await until(clock, 'all watches', () => begun.size === watches.length);
+    await until(clock, 'all watches', () => started.size === watches.length);
     expect(rig.sessions.size).toBe(2);
     end.abort('enough');
     expect(new Set((await Promise.allSettled(watches)).map(({ status }) => status))).toEqual(new Set(['rejected']));
@@ -344,9 +344,9 @@ describe('TLS transport', () => {
 
   test('a rotated client certificate is used by the next request and closes watches of the old one', async () => {
     const rig = await http2Server();
-    const certFile = path.join(folder, 'client.pem');
+    const certFile = path.join(directory, 'client.pem');
     const write = async (commonName: string): Promise<void> => {
-      const pair = await createCertificate(authority, { commonName, usages: ['client auth'], ...span });
+      const pair = await createCertificate(ca, { commonName, usages: ['client auth'], ...span });
       writeFileSync(`${certFile}.new`, pair.certPem + pair.keyPem);
       renameSync(`${certFile}.new`, certFile);
     };

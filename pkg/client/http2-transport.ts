@@ -42,7 +42,7 @@ export class TlsTransport implements Transport {
   }
 
   async send(request: TransportRequest): Promise<TransportResponse> {
-    for (let refusals = 0; ; refusals++) {
+    for (let rejections = 0; ; rejections++) {
       let carrier = await this.#carrier(request.signal);
       // Others that waited for the same new connection may have filled it, with watches that never end.
       while (carrier instanceof Http2Session && carrier.isFull) carrier = await this.#carrier(request.signal);
@@ -50,7 +50,7 @@ export class TlsTransport implements Transport {
         return await carrier.send(request);
       } catch (err) {
         if (!(err instanceof StreamRefused)) throw err;
-        if (refusals >= refusalsMax) throw connectionError(`${request.method}: ${err.message}`, err);
+        if (rejections >= refusalsMax) throw connectionError(`${request.method}: ${err.message}`, err);
       }
     }
   }

@@ -85,18 +85,18 @@ describe('informer', () => {
         },
       });
       const informer = new Informer(rig.client, configMaps, {}, { ...rig.deps, logger });
-      const heard: string[] = [];
+      const received: string[] = [];
       informer.onChange(() => {
         throw new TypeError('a bug');
       });
-      informer.onChange(({ kind, object }) => heard.push(`${kind} ${object.metadata.name ?? ''}`));
+      informer.onChange(({ kind, object }) => received.push(`${kind} ${object.metadata.name ?? ''}`));
       const running = informer.run(rig.stop.signal);
       await informer.waitForSync();
       rig.put('a', 'red');
-      await until(clock, 'the second listener hears of it', () => heard.length > 0);
+      await until(clock, 'the second listener hears of it', () => received.length > 0);
       rig.stop.abort(new Error('test over'));
       await running;
-      expect(heard).toEqual(['added a']);
+      expect(received).toEqual(['added a']);
       expect(errors).toEqual(['a listener of this informer failed']);
     });
   });

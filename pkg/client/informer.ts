@@ -107,7 +107,7 @@ export class Informer<T extends ApiObject> implements Runnable {
 
   onChange(listener: (event: InformerEvent<T>) => void): void {
     this.#listeners.push(listener);
-    for (const object of this.#objects.values()) this.#tell(listener, { kind: 'added', object });
+    for (const object of this.#objects.values()) this.#report(listener, { kind: 'added', object });
   }
 
   async waitForSync({ signal }: { readonly signal?: AbortSignal } = {}): Promise<void> {
@@ -168,10 +168,10 @@ export class Informer<T extends ApiObject> implements Runnable {
   }
 
   #notify(events: readonly InformerEvent<T>[]): void {
-    for (const event of events) for (const listener of this.#listeners) this.#tell(listener, event);
+    for (const event of events) for (const listener of this.#listeners) this.#report(listener, event);
   }
 
-  #tell(listener: (event: InformerEvent<T>) => void, event: InformerEvent<T>): void {
+  #report(listener: (event: InformerEvent<T>) => void, event: InformerEvent<T>): void {
     try {
       listener(event);
     } catch (err) {

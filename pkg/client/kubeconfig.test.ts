@@ -29,11 +29,11 @@ test.each([
 });
 
 test('reports why a file cannot be read', () => {
-  let told = '';
+  let reported = '';
   try {
     loadKubeconfig(saved(Buffer.from('name: Z\u00fcrich', 'latin1')));
   } catch (err) {
-    told = errorMessage(err);
+    reported = errorMessage(err);
   }
-  expect(told).toContain('save it with the encoding UTF-8');
+  expect(reported).toContain('save it with the encoding UTF-8');
 });

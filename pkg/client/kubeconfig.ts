@@ -98,7 +98,7 @@ export function parseKubeconfig(
   if (cluster?.server === undefined)
     throw new KubeconfigError('malformed', `kubeconfig ${file}: no cluster "${chosen.cluster ?? ''}" with a server`);
   const user = config.users?.find((entry) => entry.name === chosen.user)?.user ?? {};
-  refuseUnsupported(file, cluster, user);
+  rejectUnsupported(file, cluster, user);
   const base = path.dirname(path.resolve(file));
   const source = (data: string | undefined, name: string | undefined): TextSource | undefined => {
     if (data !== undefined && data !== '')
@@ -123,15 +123,15 @@ function tokenSource(user: User, base: string): TextSource | undefined {
   return user.token === undefined || user.token === '' ? undefined : { kind: 'inline', text: user.token };
 }
 
-function refuseUnsupported(file: string, cluster: Cluster, user: User): void {
-  const refused = [
+function rejectUnsupported(file: string, cluster: Cluster, user: User): void {
+  const rejected = [
     [user.exec, 'exec credential plugins'],
     [user['auth-provider'], 'auth-provider'],
     [user.username, 'basic authentication'],
     [user.as, 'impersonation'],
     [cluster['proxy-url'], 'proxy-url'],
   ] as const;
-  for (const [value, name] of refused) {
+  for (const [value, name] of rejected) {
     if (value !== undefined && value !== null)
       throw new KubeconfigError(
         'unsupported',
@@ -140,7 +140,7 @@ function refuseUnsupported(file: string, cluster: Cluster, user: User): void {
   }
 }
 
-const serviceAccountFolder = '/var/run/secrets/kubernetes.io/serviceaccount';
+const serviceAccountDirectory = '/var/run/secrets/kubernetes.io/serviceaccount';
 
 /**
  * Returns the configuration for a process in a pod, from the environment and the mounted service account. Throws
@@ -148,21 +148,21 @@ const serviceAccountFolder = '/var/run/secrets/kubernetes.io/serviceaccount';
  */
 export function inClusterConfig(
   environment: Readonly<Record<string, string | undefined>>,
-  folder: string = serviceAccountFolder,
+  directory: string = serviceAccountDirectory,
 ): ClientConfig {
   const host = environment['KUBERNETES_SERVICE_HOST'];
   const port = environment['KUBERNETES_SERVICE_PORT'];
-  const token = path.join(folder, 'token');
+  const token = path.join(directory, 'token');
   if (host === undefined || port === undefined || !existsSync(token)) {
     throw new KubeconfigError(
       'unreadable',
       'not in a pod: KUBERNETES_SERVICE_HOST, KUBERNETES_SERVICE_PORT and a mounted service account token are needed',
     );
   }
-  const namespaceFile = path.join(folder, 'namespace');
+  const namespaceFile = path.join(directory, 'namespace');
   return withoutUndefined({
     server: `https://${host.includes(':') ? `[${host}]` : host}:${port}`,
-    ca: { kind: 'file' as const, path: path.join(folder, 'ca.crt') },
+    ca: { kind: 'file' as const, path: path.join(directory, 'ca.crt') },
     token: { kind: 'file' as const, path: token },
     namespace: existsSync(namespaceFile) ? readFileSync(namespaceFile, 'utf8').trim() : undefined,
   });

@@ -81,14 +81,14 @@ const holder = (server: FakeApiServer): string | undefined => server.get(leases,
 
 test('a server that comes up after a minute has a leader within half a second', async () => {
   const virtual = new VirtualClock();
-  const answer = (lease: Lease): Promise<Lease> =>
+  const response = (lease: Lease): Promise<Lease> =>
     virtual.nowMs() < 60_000
       ? Promise.reject(new ClientError('unavailable', 'connection refused', { status: 0, reason: '' }))
       : Promise.resolve(lease);
   const free: Lease = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata: {}, spec: {} };
   const client = {
-    get: () => answer(free),
-    update: (_: unknown, lease: Lease) => answer(lease),
+    get: () => response(free),
+    update: (_: unknown, lease: Lease) => response(lease),
   } as unknown as ApiClient;
   const stop = new AbortController();
   let leading = false;
@@ -194,8 +194,8 @@ test('a leader may be killed at any of its writes: another one follows when its 
   const run = { seconds: 30, others: () => undefined };
   for (let killedAtWrite = 1; killedAtWrite <= 5; killedAtWrite++) {
     const world = new MemoryCluster();
-    const life = new FaultyRun('no files', { killedAtWrite });
-    await life.live(() => world.run({ ...run, program: candidate('a') }, life));
+    const faultyRun = new FaultyRun('no files', { killedAtWrite });
+    await faultyRun.live(() => world.run({ ...run, program: candidate('a') }, faultyRun));
     const killedAtMs = world.clock.nowMs();
     leadsFrom.length = 0;
     await world.run({ ...run, program: candidate('b') }, new FaultyRun('no files'));

@@ -37,9 +37,9 @@ export class StepSender implements StepRecorder {
     return { name: 'steps', run: (signal) => this.#listen(client, signal) };
   }
 
-  onWanted(tell: () => void, signal: AbortSignal): void {
-    this.#began.add(tell);
-    signal.addEventListener('abort', () => this.#began.delete(tell), { once: true });
+  onWanted(notify: () => void, signal: AbortSignal): void {
+    this.#began.add(notify);
+    signal.addEventListener('abort', () => this.#began.delete(notify), { once: true });
   }
 
   note(step: Step): void {
@@ -73,7 +73,7 @@ export class StepSender implements StepRecorder {
       this.#waiting = [];
       stopTracing();
     }
-    if (begins) for (const tell of this.#began) tell();
+    if (begins) for (const notify of this.#began) notify();
   }
 
   async #send(): Promise<void> {

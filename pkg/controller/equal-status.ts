@@ -27,7 +27,7 @@ function withoutEmpty(value: unknown): unknown {
  * Removes members with empty values (zero, false, empty text, list or map), which the API server's encoder omits.
  * `keep` names members that are always written.
  */
-export function withoutEmptyMembers<T extends object>(status: T, keep: readonly string[] = []): T {
+export function withoutEmptyFields<T extends object>(status: T, keep: readonly string[] = []): T {
   const members = Object.entries(status).filter(
     ([name, value]) => keep.includes(name) || withoutEmpty(value) !== undefined,
   );

@@ -4,7 +4,7 @@ import { ClientError } from '../client/client-error.ts';
 import type { ControllerContext } from './contracts.ts';
 import { ControllerLoop } from './loop.ts';
 
-function refusal(cause: string): ClientError {
+function rejection(cause: string): ClientError {
   return new ClientError('forbidden', 'no', {
     status: 403,
     reason: 'Forbidden',
@@ -21,7 +21,7 @@ test('a key is not tried again because its namespace is being deleted, but after
     waitFor: [],
     reconcile: async (key) => {
       tried.push(key);
-      return Promise.reject(refusal(key));
+      return Promise.reject(rejection(key));
     },
   });
   const stop = new AbortController();

@@ -23,7 +23,7 @@ export function podsToDelete(
   if (count >= candidates.length) return candidates;
   const crowd = new Map<string | undefined, number>();
   for (const { spec } of related.filter(isPodActive)) crowd.set(spec.nodeName, (crowd.get(spec.nodeName) ?? 0) + 1);
-  const neighbours = ({ spec }: Pod): number => crowd.get(spec.nodeName) ?? 0;
+  const siblings = ({ spec }: Pod): number => crowd.get(spec.nodeName) ?? 0;
   const byAge = (since: (pod: Pod) => number | undefined): DeletionOrder => {
     return (a, b) => {
       const [atMs, otherMs] = [since(a), since(b)];
@@ -40,7 +40,7 @@ export function podsToDelete(
       (a, b) =>
         leastUsedFirst(a, b) ||
         deletionCost(a) - deletionCost(b) ||
-        neighbours(b) - neighbours(a) ||
+        siblings(b) - siblings(a) ||
         byReadiness(a, b) ||
         mostRestartsFirst(a, b) ||
         byCreation(a, b),

@@ -68,10 +68,10 @@ export class ServiceAccountClients {
       metadata: {},
       spec: { expirationSeconds: lifetimeSeconds },
     };
-    const ask = (): Promise<TokenRequest> =>
+    const request = (): Promise<TokenRequest> =>
       this.#manager.createSubresource<TokenRequest>(serviceAccounts, { namespace, name: account }, 'token', body);
     try {
-      return await ask();
+      return await request();
     } catch (err) {
       if (!hasCode(err, 'notFound')) throw err;
     }
@@ -80,6 +80,6 @@ export class ServiceAccountClients {
       .catch((err: unknown) => {
         if (!hasCode(err, 'alreadyExists')) throw err;
       });
-    return ask();
+    return request();
   }
 }

@@ -8,7 +8,7 @@ import { listenAt } from './startup-errors.ts';
 import { ClientPort } from './rpc/client-port.ts';
 import { ClientTls } from './rpc/client-tls.ts';
 import { addHealthService } from './rpc/health-service.ts';
-import { httpPages } from './rpc/http-endpoints.ts';
+import { httpEndpoints } from './rpc/http-endpoints.ts';
 import type { RpcMember } from './rpc/member.ts';
 import { registerMetrics } from './rpc/metrics.ts';
 import { addClientServices } from './rpc/services.ts';
@@ -18,7 +18,7 @@ import { clientMethods, createGateway } from './optional-services.ts';
 const grpcOverheadBytes = 512 * 1024;
 
 /** The ports for clients, health probes and metrics collectors. */
-export interface ClientSide {
+export interface ClientListeners {
   /**
    * Accepts no new connections or calls, sends GOAWAY to clients, and resolves when pending calls have been answered.
    */
@@ -26,11 +26,11 @@ export interface ClientSide {
   close(): Promise<void>;
 }
 
-export async function openClientSide(
+export async function openClientListeners(
   config: MemberConfig,
   member: RpcMember,
   { clock, logger, traffic }: { readonly clock: Clock; readonly logger: Logger; readonly traffic: PeerTraffic },
-): Promise<ClientSide> {
+): Promise<ClientListeners> {
   const { client } = config;
   const grpc = new GrpcServer({
     clock,
@@ -46,8 +46,8 @@ export async function openClientSide(
   registerMetrics(registry, member);
   registry.register(...traffic.instruments, member.counters.handling);
   const pages = { member, registry, cors: client.cors, hostWhitelist: client.hostWhitelist };
-  const clients = httpPages({ ...pages, ...(client.gateway ? { gateway: createGateway(member) } : {}) });
-  const probes = httpPages(pages);
+  const clients = httpEndpoints({ ...pages, ...(client.gateway ? { gateway: createGateway(member) } : {}) });
+  const probes = httpEndpoints(pages);
   const open = async (url: URL, withGrpc: boolean): Promise<ClientPort> => {
     const tls = url.protocol === 'https:' ? { tls: new ClientTls(config.clientTls, client.tlsRules) } : {};
     const address = { host: url.hostname.replace(/^\[|\]$/g, ''), port: Number(url.port === '' ? 2379 : url.port) };

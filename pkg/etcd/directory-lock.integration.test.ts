@@ -26,13 +26,13 @@ async function waitFor(
   signal?: AbortSignal,
 ): Promise<readonly [Promise<unknown>]> {
   let taken: Promise<unknown> = Promise.resolve();
-  const said = await new Promise<string>((resolve) => {
+  const printed = await new Promise<string>((resolve) => {
     taken = take(optionsWith(resolve, signal)).then((lock) => {
       resolve('the lock was free');
       return lock;
     });
   });
-  expect(said).toContain('is in use by another etcd process');
+  expect(printed).toContain('is in use by another etcd process');
   return [taken];
 }
 
@@ -85,8 +85,8 @@ async function waitFor(
   test('a killed process leaves no lock', async () => {
     const data = path.join(root, 'killed');
     mkdirSync(data);
-    const program = `require('node:net').createServer().listen(${JSON.stringify(path.join(data, 'lock-1'))}, () => console.log('held'))`;
-    const child = spawn(process.execPath, ['-e', program], { stdio: ['ignore', 'pipe', 'inherit'] });
+    const command = `require('node:net').createServer().listen(${JSON.stringify(path.join(data, 'lock-1'))}, () => console.log('held'))`;
+    const child = spawn(process.execPath, ['-e', command], { stdio: ['ignore', 'pipe', 'inherit'] });
     await new Promise((resolve) => {
       child.stdout.once('data', resolve);
     });
@@ -111,14 +111,14 @@ test.each([
   const data = path.join(root, `mode-${mode}`);
   mkdirSync(data);
   chmodSync(data, mode);
-  const said: string[] = [];
+  const printed: string[] = [];
   const lock = await lockDirectory(
     'data-dir',
     data,
-    optionsWith((message) => said.push(message)),
+    optionsWith((message) => printed.push(message)),
   );
   await lock?.release();
-  expect(said.filter((message) => message.startsWith('other users have permissions'))).toHaveLength(warnings);
+  expect(printed.filter((message) => message.startsWith('other users have permissions'))).toHaveLength(warnings);
 });
 
 test('reports an unusable directory', async () => {

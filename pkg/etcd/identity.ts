@@ -4,21 +4,21 @@ import { must } from '../base/assert.ts';
 import { OptionError } from '../base/options.ts';
 import { requireOwnEntry } from './cluster-config.ts';
 import type { MemberConfig } from './config.ts';
-import { askRemoteCluster } from './peer/remote-cluster.ts';
-import { requireBegunLog } from './server/bootstrap-marker.ts';
+import { fetchRemoteCluster } from './peer/remote-cluster.ts';
+import { assertLogMatchesMarker } from './server/bootstrap-marker.ts';
 import { identityInLog } from './server/bootstrap.ts';
 import { RemovedError } from './server/etcd-server.ts';
 import {
   identifyInCluster,
   JoinError,
-  refuseEmptyBootstrap,
-  refuseLostData,
-  refuseSecondBootstrap,
-  refuseUncertain,
+  rejectEmptyBootstrap,
+  rejectLostData,
+  rejectSecondBootstrap,
+  rejectUncertain,
   type RemoteCluster,
 } from './server/join.ts';
 import { computeMemberId, initialMembersOf, type InitialMembers, type Member } from './snapshot/membership.ts';
-import { beginFromNeighbours, recordBeginning, takeOverDirectory, type BeginningOptions } from './origin/import-data.ts';
+import { importFromSiblings, recordImport, takeOverDirectory, type ImportOptions } from './origin/import-data.ts';
 
 /** Present in the data directory of a member that was removed from its cluster. */
 const removedName = 'removed';
@@ -34,7 +34,7 @@ export interface MemberIdentity {
   readonly knownMembers: readonly Member[];
 }
 
-export interface IdentityOptions extends BeginningOptions {
+export interface IdentityOptions extends ImportOptions {
   readonly credentialsFor: (url: string) => ChannelCredentials;
 }
 
@@ -54,9 +54,9 @@ export async function resolveIdentity(options: IdentityOptions): Promise<MemberI
   await takeOverDirectory(options);
   const initialMembers = initialMembersOf(cluster.initialCluster, cluster.token);
   const known = identityInLog(files, walDirectory);
-  requireBegunLog(files, dataDirectory, walDirectory, known);
+  assertLogMatchesMarker(files, dataDirectory, walDirectory, known);
   if (known !== undefined) {
-    await recordBeginning(options, known);
+    await recordImport(options, known);
     // A member that has joined since is not an initial one, also when the cluster was founded under these flags.
     const isInitial =
       initialMembers.clusterId === known.clusterId && initialMembers.members.some(({ id }) => id === known.memberId);
@@ -81,7 +81,7 @@ function urlsOfOthers({ cluster, name }: MemberConfig): string[] {
 }
 
 /** Returns undefined when no member answers, or none that is in contact with a majority. */
-async function ask(
+async function request(
   { config, credentialsFor, clock }: IdentityOptions,
   responseMaxMs: number,
   isAgreed = false,
@@ -89,7 +89,7 @@ async function ask(
   const urls = urlsOfOthers(config);
   if (urls.length === 0) return undefined;
   try {
-    return await askRemoteCluster({ urls, credentialsFor, clock, responseMaxMs, isAgreed });
+    return await fetchRemoteCluster({ urls, credentialsFor, clock, responseMaxMs, isAgreed });
   } catch (cause) {
     if (cause instanceof JoinError) return undefined;
     throw cause;
@@ -104,12 +104,12 @@ async function join(options: IdentityOptions): Promise<MemberIdentity> {
       'unreachable',
       '--initial-cluster-state=existing needs the other members in --initial-cluster; "member add" prints what to give',
     );
-  const first = await askRemoteCluster({ urls, credentialsFor, clock, responseMaxMs: joinLookupMs });
+  const first = await fetchRemoteCluster({ urls, credentialsFor, clock, responseMaxMs: joinLookupMs });
   // The first member of a cluster has no majority without the second, and knows all that was ever acknowledged.
-  const remote = first.members.length <= 2 ? first : await ask(options, joinLookupMs, true);
+  const remote = first.members.length <= 2 ? first : await request(options, joinLookupMs, true);
   const self = identifyInCluster(config.name, config.cluster.initialCluster, remote ?? first);
-  if (self.clientUrls.length > 0) refuseLostData(self.id);
-  if (remote === undefined) refuseUncertain(self.id);
+  if (self.clientUrls.length > 0) rejectLostData(self.id);
+  if (remote === undefined) rejectUncertain(self.id);
   logger.info(
     { member: self.id.toString(16), cluster: remote.clusterId.toString(16), learner: self.isLearner },
     'joining an existing cluster',
@@ -126,25 +126,25 @@ async function bootstrap(options: IdentityOptions, initialMembers: InitialMember
   const own = must(config.cluster.initialCluster.get(config.name), 'the flags name this member');
   const memberId = computeMemberId(own, config.cluster.token);
   // Normally no other member runs yet when a cluster starts.
-  const remote = await ask(options, bootstrapLookupMs);
+  const remote = await request(options, bootstrapLookupMs);
   if (remote !== undefined) {
-    refuseSecondBootstrap(memberId, remote, initialMembers.clusterId);
-    await refuseUnlessNew(options, memberId, remote, initialMembers.clusterId);
+    rejectSecondBootstrap(memberId, remote, initialMembers.clusterId);
+    await rejectUnlessNew(options, memberId, remote, initialMembers.clusterId);
   }
-  if (!(await beginFromNeighbours(options, memberId, initialMembers)) && remote !== undefined)
-    refuseEmptyBootstrap(remote, initialMembers.clusterId);
+  if (!(await importFromSiblings(options, memberId, initialMembers)) && remote !== undefined)
+    rejectEmptyBootstrap(remote, initialMembers.clusterId);
   return { memberId, initialMembers, knownMembers: [] };
 }
 
 /** A cluster whose members have published their names has run. Only a majority knows all that have. */
-async function refuseUnlessNew(
+async function rejectUnlessNew(
   options: IdentityOptions,
   memberId: bigint,
   remote: RemoteCluster,
   clusterId: bigint,
 ): Promise<void> {
   if (remote.clusterId !== clusterId || remote.members.every((member) => member.clientUrls.length === 0)) return;
-  const agreed = await ask(options, joinLookupMs, true);
-  if (agreed === undefined) refuseUncertain(memberId);
-  refuseSecondBootstrap(memberId, agreed, clusterId);
+  const agreed = await request(options, joinLookupMs, true);
+  if (agreed === undefined) rejectUncertain(memberId);
+  rejectSecondBootstrap(memberId, agreed, clusterId);
 }

@@ -12,13 +12,13 @@ import { lockMember } from './directory-lock.ts';
 import { collectWhenMemberIdle } from './idle-collection.ts';
 import { removedMarker, resolveIdentity } from './identity.ts';
 import { peerMessageBytesMax, type PeerIdentity } from './wire/definitions.ts';
-import { askPeerHash } from './peer/peer-hash.ts';
+import { fetchPeerHash } from './peer/peer-hash.ts';
 import { dialPeer, PeerPort, peerCredentials } from './peer/peer-port.ts';
 import { addPeerService } from './peer/peer-service.ts';
 import { PeerStreams } from './peer/peer-stream.ts';
 import { PeerTraffic } from './peer/peer-traffic.ts';
 import { PeerTransport } from './peer/peer-transport.ts';
-import { openClientSide, type ClientSide } from './client-listeners.ts';
+import { openClientListeners, type ClientListeners } from './client-listeners.ts';
 import { listenAt, openMemberFiles } from './startup-errors.ts';
 import { RunningClock } from './running-clock.ts';
 import type { RpcMember } from './rpc/member.ts';
@@ -108,17 +108,18 @@ export class EtcdMember implements Runnable {
       server.node.hastenElection(0);
     const background = linkSignal(signal);
     const ends = [aborted(signal), server.node.failure, server.removed];
-    let clients: ClientSide | undefined;
+    let clients: ClientListeners | undefined;
     const jobs: Promise<void>[] = [];
     try {
       const check = new CorruptionCheck({
         server,
-        askHash: askPeerHash((url) => peerCredentials(url, config.peerTls), clock),
+        fetchHash: fetchPeerHash((url) => peerCredentials(url, config.peerTls), clock),
       });
       if (config.cluster.initialCorruptCheck)
         await Promise.race([check.initial({ signal: background.signal }), ...ends]);
       await Promise.race([raiseRestored(server, config.restoredBumpRevision, { signal: background.signal }), ...ends]);
-      if (!signal.aborted) clients = await openClientSide(config, member, { clock, logger, traffic: opened.traffic });
+      if (!signal.aborted)
+        clients = await openClientListeners(config, member, { clock, logger, traffic: opened.traffic });
       jobs.push(
         collectWhenMemberIdle(server, clock, { signal: background.signal }),
         publishMember(server, config.name, config.advertiseClientUrls, { signal: background.signal }),

@@ -1,16 +1,16 @@
 import { describe, expect, test } from '@jest/globals';
-import { insertion, Iptables, IptablesError, type RunProgram } from './iptables.ts';
+import { insertion, Iptables, IptablesError, type CommandRunner } from './iptables.ts';
 
 /** Returns a stand-in for the iptables programs with these results; other programs fail as missing. */
 function programs(
-  answers: Readonly<Record<string, { readonly code?: number; readonly stdout?: string; readonly stderr?: string }>>,
+  responses: Readonly<Record<string, { readonly code?: number; readonly stdout?: string; readonly stderr?: string }>>,
   calls: string[][] = [],
-): RunProgram {
-  return (program, args) => {
-    calls.push([program, ...args]);
-    const answer = answers[program];
-    if (answer === undefined) return Promise.reject(new IptablesError('missing-program', `cannot run ${program}`));
-    return Promise.resolve({ code: 0, stdout: '', stderr: '', ...answer });
+): CommandRunner {
+  return (command, args) => {
+    calls.push([command, ...args]);
+    const response = responses[command];
+    if (response === undefined) return Promise.reject(new IptablesError('missing-program', `cannot run ${command}`));
+    return Promise.resolve({ code: 0, stdout: '', stderr: '', ...response });
   };
 }
 

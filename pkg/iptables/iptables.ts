@@ -20,17 +20,17 @@ export class IptablesError extends Error {
 }
 
 /** Runs one of the iptables programs. Tests replace it with recorded results. */
-export type RunProgram = (program: string, args: readonly string[], input: string) => Promise<ShellResult>;
+export type CommandRunner = (command: string, args: readonly string[], input: string) => Promise<ShellResult>;
 
 const shell = new PersistentShell();
 
 /** The programs end with 1 if there is no such rule or chain, and with 2 if there is no chain to jump to. */
 const notThere = 2;
 
-export const runSystemProgram: RunProgram = async (program, args, input) => {
-  const result = await shell.run(program, args, input);
+export const runSystemCommand: CommandRunner = async (command, args, input) => {
+  const result = await shell.run(command, args, input);
   if (result.code === 127)
-    throw new IptablesError('missing-program', `cannot run ${program}; is the package iptables installed?`);
+    throw new IptablesError('missing-program', `cannot run ${command}; is the package iptables installed?`);
   return result;
 };
 
@@ -76,22 +76,22 @@ export class Rounds<T> {
 /** Manages the rules of one address family through one backend. Every call waits up to 5 s for the xtables lock. */
 export class Iptables {
   readonly backend: IptablesBackend | 'default';
-  readonly #run: RunProgram;
-  readonly #program: string;
+  readonly #run: CommandRunner;
+  readonly #command: string;
   /** With `default`, the programs without a backend in their name: on a machine, but not in a container, they are right. */
   constructor(
     backend: IptablesBackend | 'default',
-    run: RunProgram = runSystemProgram,
+    run: CommandRunner = runSystemCommand,
     family: 'IPv4' | 'IPv6' = 'IPv4',
   ) {
     this.backend = backend;
     this.#run = run;
-    this.#program = `${family === 'IPv4' ? 'iptables' : 'ip6tables'}${backend === 'default' ? '' : `-${backend}`}`;
+    this.#command = `${family === 'IPv4' ? 'iptables' : 'ip6tables'}${backend === 'default' ? '' : `-${backend}`}`;
   }
 
   /** Returns whether the program is installed and the kernel supports its tables. */
   async isUsable(): Promise<boolean> {
-    const { code } = await this.#run(`${this.#program}-save`, ['-t', 'nat'], '').catch(() => ({ code: 1 }));
+    const { code } = await this.#run(`${this.#command}-save`, ['-t', 'nat'], '').catch(() => ({ code: 1 }));
     return code === 0;
   }
 
@@ -99,7 +99,7 @@ export class Iptables {
    * Returns the backend that has the rules of kube-proxy, or else the kubelet's hint, or else more rules than the other
    * one; nft when both are empty. Using both at once loses packets.
    */
-  static async detect(run: RunProgram = runSystemProgram): Promise<IptablesBackend> {
+  static async detect(run: CommandRunner = runSystemCommand): Promise<IptablesBackend> {
     const weight = async (backend: IptablesBackend): Promise<number> => {
       const { code, stdout } = await run(`iptables-${backend}-save`, [], '').catch(() => ({
         code: 1,
@@ -127,7 +127,7 @@ export class Iptables {
    * program's error message.
    */
   async restore(input: string): Promise<void> {
-    const { code, stderr } = await this.#run(`${this.#program}-restore`, ['-w', '5', '--noflush', '--counters'], input);
+    const { code, stderr } = await this.#run(`${this.#command}-restore`, ['-w', '5', '--noflush', '--counters'], input);
     if (code === 0) return;
     const line = /line:? (\d+)/.exec(stderr)?.[1];
     const at = line === undefined ? '' : ` at "${input.split('\n')[Number(line) - 1] ?? ''}"`;
@@ -136,7 +136,7 @@ export class Iptables {
 
   async #save(table?: IptablesTable): Promise<readonly string[]> {
     const args = table === undefined ? [] : ['-t', table];
-    const { code, stdout, stderr } = await this.#run(`${this.#program}-save`, args, '');
+    const { code, stdout, stderr } = await this.#run(`${this.#command}-save`, args, '');
     if (code !== 0) throw new IptablesError('command-failed', `iptables-save: ${stderr.trim()}`);
     return stdout.split('\n');
   }
@@ -157,7 +157,7 @@ export class Iptables {
 
   /** Throws if the program could not look, as when others hold the lock: a rule that is there would be added again. */
   async #finds(args: readonly string[]): Promise<boolean> {
-    const { code, stderr } = await this.#run(this.#program, args, '');
+    const { code, stderr } = await this.#run(this.#command, args, '');
     if (code > notThere) throw new IptablesError('command-failed', `iptables ${args.join(' ')}: ${stderr.trim()}`);
     return code === 0;
   }
@@ -171,7 +171,7 @@ export class Iptables {
   ): Promise<void> {
     if (await this.hasRule(table, from, rule)) return;
     const { code, stderr } = await this.#run(
-      this.#program,
+      this.#command,
       ['-w', '5', '-t', table, position === 'first' ? '-I' : '-A', from, ...rule],
       '',
     );
@@ -199,7 +199,7 @@ export class Iptables {
 
   /** Removes the rule; does nothing if it does not exist. */
   async removeJump(table: IptablesTable, from: string, rule: readonly string[]): Promise<void> {
-    await this.#run(this.#program, ['-w', '5', '-t', table, '-D', from, ...rule], '');
+    await this.#run(this.#command, ['-w', '5', '-t', table, '-D', from, ...rule], '');
   }
 
   async hasChain(table: IptablesTable, chain: string): Promise<boolean> {

@@ -1,4 +1,4 @@
-import type { RunProgram } from './iptables.ts';
+import type { CommandRunner } from './iptables.ts';
 
 export class NftablesError extends Error {
   override readonly name = 'NftablesError';
@@ -110,7 +110,7 @@ export function tableChanges(where: string, applied: NftTable, wanted: NftTable)
 }
 
 /** Applies the commands completely or not at all. Throws NftablesError with the program's first messages. */
-export async function runNft(run: RunProgram, commands: string): Promise<void> {
+export async function runNft(run: CommandRunner, commands: string): Promise<void> {
   const { code, stderr } = await run('nft', ['-f', '-'], commands);
   if (code !== 0) throw new NftablesError(`nft rejected the rules: ${stderr.trim().split('\n').slice(0, 3).join(' ')}`);
 }

@@ -11,7 +11,7 @@ import { type FaultyRun, never } from '../base/testing/faulty-run.ts';
 import { createCa, createCertificate } from '../pki/certificates.ts';
 import { Iptables } from '../iptables/iptables.ts';
 import { MemoryTables } from '../iptables/testing/memory-tables.ts';
-import { mortalRun } from '../iptables/testing/faulty-runner.ts';
+import { faultyRunner } from '../iptables/testing/faulty-runner.ts';
 import { rotateLogs } from './logs/log-rotation.ts';
 import { certifiedClientConfig, storePair } from './node/client-certificate.ts';
 import { PacketRules } from './node/packet-rules.ts';
@@ -26,9 +26,9 @@ const certificateOf = (folder: string): X509Certificate =>
 
 /** A certificate of the company, which does not name the node's address. */
 async function putOwnPair(folder: string): Promise<void> {
-  const authority = await createCa('Example Company', nowMs, nowMs + 1e9);
+  const ca = await createCa('Example Company', nowMs, nowMs + 1e9);
   const names = { commonName: 'w1', dnsNames: ['w1'], ipAddresses: [], usages: ['server auth'] as const };
-  const pair = await createCertificate(authority, { ...names, notBeforeMs: nowMs, notAfterMs: nowMs + 1e9 });
+  const pair = await createCertificate(ca, { ...names, notBeforeMs: nowMs, notAfterMs: nowMs + 1e9 });
   writeFileSync(path.join(folder, 'kubelet.key'), pair.keyPem);
   writeFileSync(path.join(folder, 'kubelet.crt'), pair.certPem);
 }
@@ -49,9 +49,9 @@ testIdempotence('the certificate of the port of the kubelet', {
 });
 
 async function clientPair(fromMs: number): Promise<{ readonly certPem: string; readonly keyPem: string }> {
-  const authority = await createCa('kubernetes', fromMs, nowMs + 1e10);
+  const ca = await createCa('kubernetes', fromMs, nowMs + 1e10);
   const names = { commonName: 'system:node:w1', dnsNames: [], ipAddresses: [], usages: ['client auth'] as const };
-  return createCertificate(authority, { ...names, notBeforeMs: fromMs, notAfterMs: nowMs + 1e10 });
+  return createCertificate(ca, { ...names, notBeforeMs: fromMs, notAfterMs: nowMs + 1e10 });
 }
 
 /** A kubeconfig with a certificate in it, as `kubeadm init` and administrators write it. */
@@ -78,10 +78,10 @@ testIdempotence('the certificate by which the kubelet reaches the API server', {
   },
   folder: (folder) => folder,
   run: async (folder) => {
-    const places = { certDir: path.join(folder, 'pki'), nodeName: 'w1', bootstrapKubeconfig: '' };
+    const paths = { certDir: path.join(folder, 'pki'), nodeName: 'w1', bootstrapKubeconfig: '' };
     const deps = { clock: new VirtualClock(nowMs), random: new SeededRandom(1), logger: silentLogger };
     const kubeconfig = path.join(folder, 'kubelet.conf');
-    await certifiedClientConfig({ ...places, kubeconfig }, { rotates: true }, deps, new AbortController().signal);
+    await certifiedClientConfig({ ...paths, kubeconfig }, { rotates: true }, deps, new AbortController().signal);
   },
   outcome: (folder) => {
     const { validFrom, subject } = new X509Certificate(readFileSync(linkIn(folder)));
@@ -105,12 +105,12 @@ interface Logs {
 const logOf = ({ folder }: Logs): string => path.join(folder, '0.log');
 
 /** Rotates the log of a container. The runtime has opened it under its name, and opens that name again on request. */
-async function rotate(logs: Logs, life: FaultyRun): Promise<void> {
+async function rotate(logs: Logs, faultyRun: FaultyRun): Promise<void> {
   const log = logOf(logs);
   const container = { id: 'c', name: 'c', state: 'CONTAINER_RUNNING', logPath: log } as RuntimeContainer;
   const state = { uid: 'u', name: 'p', namespace: 'n', sandboxes: [], containers: [container] } as PodRuntimeState;
   const reopenContainerLog = async (): Promise<void> => {
-    if (!life.write()) return never;
+    if (!faultyRun.write()) return never;
     if (!existsSync(log)) writeFileSync(log, '');
     logs.open = log;
   };
@@ -147,12 +147,12 @@ const iptables = (tables: MemoryTables, line: string): unknown => tables.run('ip
 testIdempotence('the packet rules that other programs expect of a kubelet', {
   world: () => new MemoryTables(),
   folder: () => '/nowhere',
-  run: async (tables, life) => {
+  run: async (tables, faultyRun) => {
     const clock = new VirtualClock(nowMs);
-    const run = mortalRun(async (program, args, input) => {
-      const result = tables.run(program, args, input);
-      return result === undefined ? Promise.reject(new Error(`there is no ${program}`)) : Promise.resolve(result);
-    }, life);
+    const run = faultyRunner(async (command, args, input) => {
+      const result = tables.run(command, args, input);
+      return result === undefined ? Promise.reject(new Error(`there is no ${command}`)) : Promise.resolve(result);
+    }, faultyRun);
     const stop = new AbortController();
     const running = new PacketRules(new Iptables('nft', run), { clock, logger: silentLogger }).run(stop.signal);
     await clock.advanceAsync(120_000);

@@ -10,7 +10,7 @@ import { KubeletRig } from './testing/kubelet-rig.ts';
 jest.setTimeout(600_000);
 
 const stepSeconds = 0.2;
-const lifeSeconds = 3;
+const lifetimeSeconds = 3;
 
 const container = (name: string, more: object = {}): Container => ({ name, image: 'busybox:1', ...more });
 const data: readonly Volume[] = [{ name: 'data', emptyDir: {} }];
@@ -23,24 +23,24 @@ class Lives {
   readonly rig = new KubeletRig();
   #playing = Promise.resolve();
 
-  async run(life: FaultyRun): Promise<void> {
+  async run(faultyRun: FaultyRun): Promise<void> {
     const { rig } = this;
     await this.#playing;
     rig.server.cutWatches();
-    rig.startKubelet(life);
-    for (let passed = 0; passed < lifeSeconds && !life.wasKilled; passed += stepSeconds) {
+    rig.startKubelet(faultyRun);
+    for (let passed = 0; passed < lifetimeSeconds && !faultyRun.wasKilled; passed += stepSeconds) {
       this.#playing = rig.advanceSeconds(stepSeconds);
       await this.#playing;
       for (const name of finite)
         if (rig.runtime.named(name)[0]?.state === 'CONTAINER_RUNNING') rig.runtime.exit(name, 0);
     }
-    if (!life.wasKilled) await rig.stopKubelet();
+    if (!faultyRun.wasKilled) await rig.stopKubelet();
   }
 
   get folder(): string {
     return path.join(this.rig.folder, 'pods');
   }
-  get dataFolder(): string {
+  get dataDir(): string {
     return path.join(this.folder, this.rig.pod('web')?.metadata.uid ?? '', 'volumes/kubernetes.io~empty-dir/data');
   }
   /** The logs that collectors find. */
@@ -57,8 +57,8 @@ class Lives {
       // Nothing runs twice that needs to run once.
       starts: [...this.rig.runtime.starts].sort(),
       pods: this.rig.server.all(pods).map((pod) => [pod.metadata.name, pod.status?.phase, ...states(pod)]),
-      files: existsSync(this.dataFolder)
-        ? readdirSync(this.dataFolder).map((name) => [name, readFileSync(path.join(this.dataFolder, name), 'utf8')])
+      files: existsSync(this.dataDir)
+        ? readdirSync(this.dataDir).map((name) => [name, readFileSync(path.join(this.dataDir, name), 'utf8')])
         : undefined,
       folders: readdirSync(this.folder).length,
       links: this.rig.runtime.running.filter(({ logPath }) => this.#linked.has(logPath)).length,
@@ -79,9 +79,9 @@ async function node(...specs: NamedSpecs): Promise<Lives> {
 testIdempotence<Lives>('a pod that runs on, and one that runs once', {
   world: async () => node(['web', { volumes: data }], ['job', { restartPolicy: 'Never' }]),
   folder: ({ rig }) => rig.folder,
-  run: async (lives, life) => lives.run(life),
+  run: async (lives, faultyRun) => lives.run(faultyRun),
   outcome: ({ outcome }) => outcome,
-  changes: { 'files of an emptyDir': ({ dataFolder }) => writeFileSync(path.join(dataFolder, 'mine'), 'x') },
+  changes: { 'files of an emptyDir': ({ dataDir }) => writeFileSync(path.join(dataDir, 'mine'), 'x') },
   end: async ({ rig }) => rig.end(),
 });
 
@@ -136,9 +136,9 @@ test.each(Object.entries(changes))(
     const after = async (killedAtWrite?: number): Promise<unknown> => {
       const lives = await node(...specs);
       const run = async (limits = {}): Promise<boolean> => {
-        const life = new FaultyRun(noFolder, limits);
-        await life.live(async () => lives.run(life));
-        return life.wasKilled;
+        const faultyRun = new FaultyRun(noFolder, limits);
+        await faultyRun.live(async () => lives.run(faultyRun));
+        return faultyRun.wasKilled;
       };
       await run();
       await change(lives.rig);

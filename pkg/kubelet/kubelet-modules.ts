@@ -10,7 +10,7 @@ import { StatusWriter } from './cluster/status-writer.ts';
 import { PodEvents } from './contracts/events.ts';
 import { podUid } from './contracts/labels.ts';
 import { NodeDevices } from './devices/node-devices.ts';
-import { NodeSupplies } from './eviction/signal-observations.ts';
+import { SignalObserver } from './eviction/signal-observations.ts';
 import { PressureWatch } from './eviction/pressure-watch.ts';
 import { ImageCollector } from './images/image-collector.ts';
 import { ImagePuller } from './images/image-puller.ts';
@@ -66,7 +66,7 @@ const startsAtOnceMin = 2;
  * What a kubelet consists of, from the ground up. Each function adds a floor to those `below`: what a part uses exists
  * before it. Only triggers go up, by `PodTriggers`.
  */
-export function buildFloors(deps: KubeletDeps): KubeletParts {
+export function buildModules(deps: KubeletDeps): KubeletParts {
   const ground = layGround(deps);
   const observed = observeNode(deps, ground);
   const withGrants = makeGrants(deps, observed);
@@ -113,15 +113,15 @@ interface Observed extends Ground {
 
 /** Throws if the node's cgroups or its swap cannot be used with these settings. */
 function observeNode(deps: KubeletDeps, below: Ground): Observed {
-  const { settings, machine, cri, clock, logger, rootDir, addresses, cgroups: tree } = deps;
+  const { settings, hostInfo, cri, clock, logger, rootDir, addresses, cgroups: tree } = deps;
   const { triggers, events } = below;
   assertUsableCgroups(tree, settings);
-  assertUsableSwap(machine, settings);
-  const { allocatable } = nodeResources(settings, machine);
+  assertUsableSwap(hostInfo, settings);
+  const { allocatable } = nodeResources(settings, hostInfo);
   const cgroups = new PodCgroups(
     tree,
     {
-      allocatable: { cpuMilli: milliCpu(allocatable), memoryBytes: podsMemoryBytes(settings, machine) },
+      allocatable: { cpuMilli: milliCpu(allocatable), memoryBytes: podsMemoryBytes(settings, hostInfo) },
       limitMemory: settings.limitPods,
       cpuQuota: settings.cpuCfsQuota,
       pidsLimit: settings.podPidsLimit,
@@ -139,7 +139,7 @@ function observeNode(deps: KubeletDeps, below: Ground): Observed {
     hostIp,
     onChange: triggers.probeChanged,
   });
-  const pressures = new PressureWatch(new NodeSupplies({ ...deps, cgroups }), settings, clock);
+  const pressures = new PressureWatch(new SignalObserver({ ...deps, cgroups }), settings, clock);
   const shutdownState: ShutdownState = { isShuttingDown: false };
   const agent = new NodeAgent({
     ...deps,
@@ -166,14 +166,14 @@ interface WithGrants extends Observed {
 }
 
 function makeGrants(deps: KubeletDeps, below: Observed): WithGrants {
-  const { settings, machine, clock, logger, rootDir, cri } = deps;
+  const { settings, hostInfo, clock, logger, rootDir, cri } = deps;
   const { triggers, events, records, objects, cache, agent } = below;
   const allocations = new PodAllocations({
-    podFolder: (uid) => path.join(rootDir, 'pods', uid),
+    podDir: (uid) => path.join(rootDir, 'pods', uid),
     clock,
     events,
     logger,
-    allocatable: nodeResources(settings, machine).allocatable,
+    allocatable: nodeResources(settings, hostInfo).allocatable,
     resizeRules: { fixed: fixedResources(settings.pinning), limitedSwap: swapForPodsBytes(deps) > 0 },
   });
   const devices = new NodeDevices({
@@ -193,13 +193,13 @@ function makeGrants(deps: KubeletDeps, below: Observed): WithGrants {
     ...deps,
     settings: settings.pinning,
     reservedMilli: reserved('cpu', settings.systemReserved, settings.kubeReserved),
-    keptMemoryBytes: keptMemoryBytes(settings, machine),
+    keptMemoryBytes: keptMemoryBytes(settings, hostInfo),
     devices: devices.ofPods,
     cache,
     activePods: () => (areAllPodsKnown(below) ? new Set(records.active().map(podUid)) : undefined),
   });
   const userNamespaces = new UserNamespaces({
-    podsFolder: path.join(rootDir, 'pods'),
+    podsDir: path.join(rootDir, 'pods'),
     idsPerPod: settings.idsPerPod,
     podsMax: settings.maxPods,
     ids: deps.subordinateIds,
@@ -209,8 +209,8 @@ function makeGrants(deps: KubeletDeps, below: Observed): WithGrants {
 }
 
 /** The swap that pods share. */
-function swapForPodsBytes({ settings, machine }: KubeletDeps): number {
-  return settings.limitedSwap ? swapCapacityBytes(machine) : 0;
+function swapForPodsBytes({ settings, hostInfo }: KubeletDeps): number {
+  return settings.limitedSwap ? swapCapacityBytes(hostInfo) : 0;
 }
 
 /** The files that containers see: images and volumes. */
@@ -257,7 +257,7 @@ function makeFiles(deps: KubeletDeps, below: WithGrants): WithFiles {
     onChange: (inUse) => agent.volumesChanged(inUse),
     isReported: (name) => agent.reportsInUse(name),
     events,
-    reject: (pod, refusal) => triggers.end(podUid(pod), refusal),
+    reject: (pod, rejection) => triggers.end(podUid(pod), rejection),
   });
   const volumes = new PodVolumes({
     ...deps,
@@ -278,7 +278,7 @@ interface WithWorkers extends WithFiles {
 }
 
 function makeWorkers(deps: KubeletDeps, below: WithFiles): WithWorkers {
-  const { cri, settings, machine } = deps;
+  const { cri, settings, hostInfo } = deps;
   const { devices, stopping, triggers } = below;
   const killer = new ContainerKiller({ ...deps, events: below.events, stopping: stopping.signal });
   const runtime = makeRuntime(deps, below, killer);
@@ -295,7 +295,7 @@ function makeWorkers(deps: KubeletDeps, below: WithFiles): WithWorkers {
     node: nodeView({
       ...deps,
       ...below,
-      allocatable: nodeResources(settings, machine).allocatable,
+      allocatable: nodeResources(settings, hostInfo).allocatable,
       isPluginResource: (name) => devices.manages(name),
     }),
   });
@@ -309,14 +309,14 @@ function savedAtMs(rootDir: string): number | undefined {
 }
 
 function makeRuntime(deps: KubeletDeps, below: WithFiles, killer: ContainerKiller): PodRuntime {
-  const { cri, clock, settings, machine, rootDir, cgroups: tree } = deps;
+  const { cri, clock, settings, hostInfo, rootDir, cgroups: tree } = deps;
   const { cgroups, cache, stopping, prober, devices } = below;
-  const swap = { memoryBytes: machine.memoryBytes, swapBytes: swapForPodsBytes(deps) };
+  const swap = { memoryBytes: hostInfo.memoryBytes, swapBytes: swapForPodsBytes(deps) };
   const rules: ResourceRules = {
-    memoryCapacityBytes: machine.memoryBytes,
+    memoryCapacityBytes: hostInfo.memoryBytes,
     cpuQuota: settings.cpuCfsQuota,
     oomGroup: tree.version === 2 && !settings.singleProcessOomKill,
-    hugePageSizes: [...(machine.hugePages?.keys() ?? [])],
+    hugePageSizes: [...(hostInfo.hugePages?.keys() ?? [])],
     swapBytes: (pod, container) => (cgroups.limitsSwap ? swapShareBytes(pod, container, swap) : undefined),
   };
   return new PodRuntime({
@@ -326,7 +326,7 @@ function makeRuntime(deps: KubeletDeps, below: WithFiles, killer: ContainerKille
     probes: prober,
     stopping: stopping.signal,
     logsDir: settings.podLogsDir,
-    gate: new StartGate(clock, Math.max(startsAtOnceMin, Math.round(machine.cpuMilli / 1000))),
+    gate: new StartGate(clock, Math.max(startsAtOnceMin, Math.round(hostInfo.cpuMilli / 1000))),
     rules,
     devices: devices.ofPods,
     resizer: new PodResizer({ cri, cgroups, cache, rules }),

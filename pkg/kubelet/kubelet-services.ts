@@ -19,7 +19,7 @@ import { servingCertificateLeft } from './contracts/instruments.ts';
 import { selfSignedPair, type ServingPair } from './server/serving-certificate.ts';
 import { CpuRates, resourceMetrics, scrapeError, statsSummary } from './server/stats-summary.ts';
 
-export interface ServerPlaces {
+export interface ServerPaths {
   readonly certDir: string;
   readonly clock: Clock;
   readonly random: Random;
@@ -27,18 +27,18 @@ export interface ServerPlaces {
 }
 
 /** Returns the servers of a kubelet: the API on 10250, the local health check on 10248, and the status pages if they have a port. */
-export async function kubeletServices(kubelet: Kubelet, places: ServerPlaces): Promise<readonly Runnable[]> {
+export async function kubeletServices(kubelet: Kubelet, paths: ServerPaths): Promise<readonly Runnable[]> {
   const { settings, identity, cri } = kubelet.deps;
-  const { clock, logger } = places;
-  const pair = await servingPair(kubelet, places);
+  const { clock, logger } = paths;
+  const pair = await servingPair(kubelet, paths);
   const counts = new HealthMetrics();
-  const view = serverView(kubelet, places, counts);
+  const view = serverView(kubelet, paths, counts);
   const auth = new RequestAuth(settings, identity.name, { client: () => kubelet.parts.api.client, clock });
   const clientCa = (): string | undefined =>
     settings.clientCaFile === '' ? undefined : readFileSync(settings.clientCaFile, 'utf8');
   const { address, port, tlsLimits, debuggingHandlers, logQuery } = settings;
-  const logFolder = settings.logHandler ? '/var/log' : undefined;
-  const options = { address, port, pair, clientCa, tlsLimits, debuggingHandlers, logFolder, logQuery };
+  const logDir = settings.logHandler ? '/var/log' : undefined;
+  const options = { address, port, pair, clientCa, tlsLimits, debuggingHandlers, logDir, logQuery };
   const services: Runnable[] = settings.enableServer
     ? [new KubeletServer(options, { view, auth, cri, clock, logger })]
     : [];
@@ -57,7 +57,7 @@ export async function kubeletServices(kubelet: Kubelet, places: ServerPlaces): P
 }
 
 /** Returns what reads the certificate to serve with: one from the files of the settings, or the kubelet's own. */
-async function servingPair(kubelet: Kubelet, { certDir, clock }: ServerPlaces): Promise<() => ServingPair> {
+async function servingPair(kubelet: Kubelet, { certDir, clock }: ServerPaths): Promise<() => ServingPair> {
   const { settings, identity, addresses } = kubelet.deps;
   const own =
     settings.tlsCertFile !== '' && settings.tlsPrivateKeyFile !== ''
@@ -79,7 +79,7 @@ async function servingPair(kubelet: Kubelet, { certDir, clock }: ServerPlaces): 
   };
 }
 
-function serverView(kubelet: Kubelet, { clock, logger }: ServerPlaces, counts: HealthMetrics): ServerView {
+function serverView(kubelet: Kubelet, { clock, logger }: ServerPaths, counts: HealthMetrics): ServerView {
   const { workers, cache, prober } = kubelet.parts;
   const rates = new CpuRates();
   let metrics: Promise<{ metrics(): Promise<string> }> | undefined;
@@ -116,7 +116,7 @@ function serverView(kubelet: Kubelet, { clock, logger }: ServerPlaces, counts: H
       },
       cadvisor: async () => {
         const [details, holdings] = [await usage.details(), await usage.holdings()];
-        const figures = { containers: containers(), machine: kubelet.deps.machine, details, holdings };
+        const figures = { containers: containers(), hostInfo: kubelet.deps.hostInfo, details, holdings };
         return containerMetrics(await usage.now(), figures);
       },
       slis: () => counts.page(),

@@ -31,13 +31,13 @@ test('what a container uses is read from its cgroup, or else asked of the runtim
   rig.run('web');
   await rig.until('it is ready', () => rig.isReady('web'));
   const usage = new KubeletUsage(rig.kubelet, rig.clock, 60_000);
-  const asked = jest.spyOn(rig.runtime, 'listContainerStats');
+  const requested = jest.spyOn(rig.runtime, 'listContainerStats');
   const [fromRuntime] = (await usage.resources()).stats;
-  expect(asked).toHaveBeenCalledTimes(1);
+  expect(requested).toHaveBeenCalledTimes(1);
   const id = rig.runtime.named('web')[0]?.id ?? '';
   rig.cgroups.used.set(id, { ...noUsage, cpuNs: 3e9, memoryBytes: 50, workingSetBytes: 40 });
   const [fromCgroup] = (await usage.resources()).stats;
-  expect(asked).toHaveBeenCalledTimes(1);
+  expect(requested).toHaveBeenCalledTimes(1);
   expect(fromCgroup).toMatchObject({ containerId: id, cpuNs: 3e9, usageBytes: 50, workingSetBytes: 40 });
   for (const name of ['pod.namespace', 'pod.name', 'pod.uid', 'container.name'].map((word) => `io.kubernetes.${word}`))
     expect(fromCgroup?.labels[name]).toBe(fromRuntime?.labels[name]);
@@ -50,9 +50,9 @@ test('the logs of each container, and what the programs of the node use', async 
   rig.run('web');
   await rig.until('it is ready', () => rig.isReady('web'));
   const [container] = rig.runtime.named('web');
-  const folder = path.join(rig.folder, 'logs', `default_web_${rig.pod('web')?.metadata.uid}`, 'web');
-  mkdirSync(folder, { recursive: true });
-  writeFileSync(path.join(folder, '0.log'), Buffer.alloc(50_000, 'x'));
+  const directory = path.join(rig.folder, 'logs', `default_web_${rig.pod('web')?.metadata.uid}`, 'web');
+  mkdirSync(directory, { recursive: true });
+  writeFileSync(path.join(directory, '0.log'), Buffer.alloc(50_000, 'x'));
   const used = { ...noUsage, cpuNs: 3, memoryBytes: 2, workingSetBytes: 1 };
   await rig.cgroups.ensure('/system/kubelet', {});
   rig.cgroups.used.set('/system/kubelet', used);

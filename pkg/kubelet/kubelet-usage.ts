@@ -22,7 +22,7 @@ import {
 } from './contracts/labels.ts';
 import { isRunning } from './pod/runtime-state.ts';
 import { containerAmounts } from './pod/resources.ts';
-import { podLogFolder } from './pod/sandbox-config.ts';
+import { podLogDirectory } from './pod/sandbox-config.ts';
 import { type ClaimUsage, measureContents, VolumeUsage } from './volumes/volume-usage.ts';
 import type { ContainerHoldings } from './server/container-metrics.ts';
 import {
@@ -109,7 +109,7 @@ export class KubeletUsage {
       parts: { workers, cache, cgroups },
     } = this.#kubelet;
     const found = new Map<string, SwapUsage>();
-    if (swapCapacityBytes(deps.machine) === 0) return found;
+    if (swapCapacityBytes(deps.hostInfo) === 0) return found;
     found.set('node', await deps.cgroups.swap('/'));
     for (const pod of workers.pods()) {
       const running = cache.get(podUid(pod)).containers.filter(isRunning);
@@ -211,7 +211,7 @@ export class KubeletUsage {
     const logs = new Map<string, DiskAmount>();
     for (const pod of workers.pods())
       for (const { id, name } of cache.get(podUid(pod)).containers.filter(isRunning))
-        logs.set(id, await diskAmount(path.join(settings.podLogsDir, podLogFolder(pod), name)));
+        logs.set(id, await diskAmount(path.join(settings.podLogsDir, podLogDirectory(pod), name)));
     return {
       logs,
       logDisk: usage.diskUse(settings.podLogsDir),
@@ -232,14 +232,14 @@ export class KubeletUsage {
       from: Pick<PodCgroups, 'swap' | 'total' | 'pressures'>,
     ): Promise<readonly SystemUsage[]> => {
       try {
-        const swap = swapCapacityBytes(deps.machine) === 0 ? undefined : await from.swap();
+        const swap = swapCapacityBytes(deps.hostInfo) === 0 ? undefined : await from.swap();
         return [{ name, ...(await from.total()), swap, pressures: await from.pressures() }];
       } catch {
         // It has no cgroup of its own.
         return [];
       }
     };
-    const program = async (name: 'kubelet' | 'runtime'): Promise<readonly SystemUsage[]> => {
+    const command = async (name: 'kubelet' | 'runtime'): Promise<readonly SystemUsage[]> => {
       const group = names[name];
       if (group === undefined) return [];
       const { cgroups: tree } = deps;
@@ -251,8 +251,8 @@ export class KubeletUsage {
     };
     const pods = await read('pods', cgroups);
     return [
-      ...(await program('kubelet')),
-      ...(await program('runtime')),
+      ...(await command('kubelet')),
+      ...(await command('runtime')),
       ...pods.map((each) => ({ ...each, memoryLimitBytes: cgroups.memoryLimitBytes })),
     ];
   }
@@ -263,7 +263,7 @@ export class KubeletUsage {
   }
 
   async #node(): Promise<NodeUsage> {
-    const { machine, rootDir, identity, cgroups, usage } = this.#kubelet.deps;
+    const { hostInfo, rootDir, identity, cgroups, usage } = this.#kubelet.deps;
     const { capacityBytes, availableBytes, inodes, freeInodes } = usage.diskUse(rootDir);
     const { cpuNs, memoryBytes: usageBytes, ...memory } = await cgroups.usage('/');
     const nowMs = this.#clock.nowMs();
@@ -272,7 +272,7 @@ export class KubeletUsage {
       nowMs,
       startMs: nowMs - uptime() * 1000,
       cpuNs,
-      memory: { totalBytes: machine.memoryBytes, usageBytes, ...memory },
+      memory: { totalBytes: hostInfo.memoryBytes, usageBytes, ...memory },
       disk: { capacityBytes, availableBytes, inodes, freeInodes },
       networks: usage.networkCounters('self'),
       pressures: usage.pressures(),

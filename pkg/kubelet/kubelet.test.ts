@@ -237,8 +237,8 @@ describe('the cgroup driver', () => {
   const systemd: SliceUnits = {
     start: async (slice, limits) => {
       const parts = slice.replace('.slice', '').split('-');
-      const folders = parts.map((_, index) => `/${parts.slice(0, index + 1).join('-')}.slice`);
-      return rig.cgroups.ensure(folders.join(''), limits);
+      const directories = parts.map((_, index) => `/${parts.slice(0, index + 1).join('-')}.slice`);
+      return rig.cgroups.ensure(directories.join(''), limits);
     },
     change: async () => Promise.resolve(),
     stop: async () => Promise.resolve(),

@@ -5,7 +5,7 @@ import { type Runnable, runServices } from '../base/lifecycle.ts';
 import type { Pod } from '../generated/types/core-v1.ts';
 import { cgroupDriver } from './cgroups/cgroup-driver.ts';
 import { podUid } from './contracts/labels.ts';
-import { areAllPodsKnown, buildFloors, type KubeletParts } from './kubelet-modules.ts';
+import { areAllPodsKnown, buildModules, type KubeletParts } from './kubelet-modules.ts';
 import { RuntimeEvents } from './observed/runtime-events.ts';
 import { StaticPods } from './sources/static-pods.ts';
 import type { KubeletDeps } from './work/kubelet-deps.ts';
@@ -22,7 +22,7 @@ export class Kubelet implements Runnable {
   readonly parts: KubeletParts;
   constructor(deps: KubeletDeps) {
     this.deps = deps;
-    this.parts = buildFloors(deps);
+    this.parts = buildModules(deps);
   }
 
   /** Starts the pods of the present manifests, and ends those of removed ones. */

@@ -85,16 +85,16 @@ test('a sandbox whose pause process has died is stopped before its successor sta
 test('logs go with their containers and pods, and a new instance never appends to an old log', async () => {
   const logs = path.join(rig.folder, 'logs');
   await run({});
-  const folder = path.dirname(rig.runtime.named('p')[0]?.logPath ?? '');
+  const directory = path.dirname(rig.runtime.named('p')[0]?.logPath ?? '');
   for (const count of [1, 2, 3]) {
     rig.runtime.exit('p', 1);
     await rig.until('it has restarted', () => statusOf('p')?.restartCount === count && statusOf('p')?.ready === true);
   }
-  expect(await readdir(folder)).toEqual(['2.log', '3.log']);
-  await writeFile(path.join(folder, '7.log.20261120-140000.gz'), '');
+  expect(await readdir(directory)).toEqual(['2.log', '3.log']);
+  await writeFile(path.join(directory, '7.log.20261120-140000.gz'), '');
   await mkdir(path.join(logs, 'default_gone_uid'));
   await wipeRuntime();
   await rig.until('it runs again', () => statusOf('p')?.restartCount === 8);
   await rig.advanceSeconds(30);
-  expect(await readdir(logs)).toEqual([path.basename(path.dirname(folder))]);
+  expect(await readdir(logs)).toEqual([path.basename(path.dirname(directory))]);
 });

@@ -75,19 +75,19 @@ export async function createCa(
     ...alternativeNames([commonName]),
   ];
   const content = { subject: name, issuer: name, publicKey: key, notBeforeMs, notAfterMs, extensions };
-  const authority = { certPem: certificate(content, privateKey), keyPem: privateKeyPem(privateKey) };
-  issuers.set(authority, { name, id, key: privateKey });
-  return authority;
+  const ca = { certPem: certificate(content, privateKey), keyPem: privateKeyPem(privateKey) };
+  issuers.set(ca, { name, id, key: privateKey });
+  return ca;
 }
 
 /** Creates a key and a leaf certificate signed by `authority`. */
-export async function createCertificate(authority: KeyPair, request: CertificateRequest): Promise<KeyPair> {
+export async function createCertificate(ca: KeyPair, request: CertificateRequest): Promise<KeyPair> {
   const { publicKey, privateKey } = await generateKeys(request.keyAlgorithm);
   const subject = writeSubject({ commonName: request.commonName, organizations: request.organizations ?? [] });
   const names = alternativeNames(request.dnsNames, request.ipAddresses);
   const grant = { ...request, usages: [...tlsUsages, ...request.usages] };
   return {
-    certPem: issued(authority, grant, subject, publicKeyInfo(publicKey), names),
+    certPem: issued(ca, grant, subject, publicKeyInfo(publicKey), names),
     keyPem: privateKeyPem(privateKey),
   };
 }
@@ -95,11 +95,11 @@ export async function createCertificate(authority: KeyPair, request: Certificate
 /**
  * Issues a certificate for a PEM request: subject and names come from the request, usages and lifetime from `grant`.
  */
-export function signRequest(authority: KeyPair, csrPem: string, grant: CertificateTerms): string {
+export function signRequest(ca: KeyPair, csrPem: string, grant: CertificateTerms): string {
   const request = readRequest(csrPem);
   const wanted = wantedBy(request);
   const names = alternativeNames(wanted.dnsNames, wanted.ipAddresses);
-  return issued(authority, grant, writeSubject(wanted), bytesRead(request.publicKey), names);
+  return issued(ca, grant, writeSubject(wanted), bytesRead(request.publicKey), names);
 }
 
 const yearMs = 365 * 24 * 3_600_000;
@@ -110,25 +110,25 @@ export async function createSelfSigned(
   nowMs: number,
 ): Promise<{ readonly cert: string; readonly key: string }> {
   const span = { notBeforeMs: nowMs - 3_600_000, notAfterMs: nowMs + yearMs };
-  const authority = await createCa(`${name}-ca`, span.notBeforeMs, span.notAfterMs);
-  const leaf = await createCertificate(authority, {
+  const ca = await createCa(`${name}-ca`, span.notBeforeMs, span.notAfterMs);
+  const leaf = await createCertificate(ca, {
     commonName: name,
     dnsNames: ['localhost', name],
     ipAddresses: ['127.0.0.1'],
     usages: ['server auth'],
     ...span,
   });
-  return { cert: leaf.certPem + authority.certPem, key: leaf.keyPem };
+  return { cert: leaf.certPem + ca.certPem, key: leaf.keyPem };
 }
 
 function issued(
-  authority: KeyPair,
+  ca: KeyPair,
   { usages, notBeforeMs, notAfterMs }: CertificateTerms,
   subject: Uint8Array,
   publicKey: Uint8Array,
   names: readonly Extension[],
 ): string {
-  const { name, id, key } = issuers.get(authority) ?? issuerOf(authority);
+  const { name, id, key } = issuers.get(ca) ?? issuerOf(ca);
   const extensions: Extension[] = [
     ...usageExtensions(usages),
     { oid: oids.basicConstraints, critical: true, value: sequence() },

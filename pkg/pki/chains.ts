@@ -38,7 +38,7 @@ export function validChains(
   { usage, chainMax }: { readonly usage: string; readonly chainMax: number },
 ): readonly ChainValidity[] {
   const first = linkOf(certificate);
-  const known = authorities.some((authority) => authority.fingerprint256 === certificate.fingerprint256);
+  const known = authorities.some((ca) => ca.fingerprint256 === certificate.fingerprint256);
   const search = { authorities, sent: sentIssuers(certificate, chainMax), signaturesLeft: signatureChecksMax };
   const chains = known ? [[first]] : extend([first], search);
   return chains.filter((chain) => isSound(chain, usage)).map(validityOf);

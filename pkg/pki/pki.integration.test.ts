@@ -24,10 +24,10 @@ const identity = {
 };
 
 test.each(algorithms)('a leaf verifies against its authority and names its user: %s', async (keyAlgorithm) => {
-  const authority = await createCa('kubernetes', lifetime.notBeforeMs, lifetime.notAfterMs, keyAlgorithm);
-  const leaf = await createCertificate(authority, { ...identity, keyAlgorithm, usages: ['client auth'], ...lifetime });
+  const ca = await createCa('kubernetes', lifetime.notBeforeMs, lifetime.notAfterMs, keyAlgorithm);
+  const leaf = await createCertificate(ca, { ...identity, keyAlgorithm, usages: ['client auth'], ...lifetime });
   const cert = new X509Certificate(leaf.certPem);
-  const issuer = new X509Certificate(authority.certPem);
+  const issuer = new X509Certificate(ca.certPem);
   expect([cert.verify(issuer.publicKey), cert.checkIssued(issuer), issuer.ca, cert.ca]).toEqual([
     true,
     true,
@@ -41,11 +41,11 @@ test.each(algorithms)('a leaf verifies against its authority and names its user:
 
 test('openssl accepts a serving certificate for its purpose, and no other', async () => {
   const { cert } = await createSelfSigned('kube-scheduler', Date.now());
-  const [leaf = '', authority = ''] = cert.split(/(?<=-----END CERTIFICATE-----\n)/);
+  const [leaf = '', ca = ''] = cert.split(/(?<=-----END CERTIFICATE-----\n)/);
   const dir = mkdtempSync(path.join(tmpdir(), 'pki-'));
   try {
     writeFileSync(path.join(dir, 'leaf'), leaf);
-    writeFileSync(path.join(dir, 'ca'), authority);
+    writeFileSync(path.join(dir, 'ca'), ca);
     const check = (purpose: string): string => {
       const args = [
         'verify',
@@ -74,17 +74,17 @@ test.each(algorithms)('a request is read as another library reads it, and signed
   expect(await theirs.verify()).toBe(true);
   expect(theirs.subjectName.getField('CN')).toEqual([identity.commonName]);
   expect(parseSigningRequest(csrPem)).toEqual({ ...identity, emailAddresses: [], uris: [] });
-  const authority = await createCa('kubernetes', lifetime.notBeforeMs, lifetime.notAfterMs);
-  const cert = new X509Certificate(signRequest(authority, csrPem, { usages: ['server auth'], ...lifetime }));
-  expect(cert.verify(new X509Certificate(authority.certPem).publicKey)).toBe(true);
+  const ca = await createCa('kubernetes', lifetime.notBeforeMs, lifetime.notAfterMs);
+  const cert = new X509Certificate(signRequest(ca, csrPem, { usages: ['server auth'], ...lifetime }));
+  expect(cert.verify(new X509Certificate(ca.certPem).publicKey)).toBe(true);
   expect([cert.checkHost('w1'), cert.checkIP('192.168.1.101')]).toEqual(['w1', '192.168.1.101']);
 });
 
 test('a certificate has exactly the usages that are granted', async () => {
-  const authority = await createCa('kubernetes', lifetime.notBeforeMs, lifetime.notAfterMs);
+  const ca = await createCa('kubernetes', lifetime.notBeforeMs, lifetime.notAfterMs);
   const { csrPem } = await createSigningRequest(identity);
   const signed = (usages: readonly KeyUsage[]): x509.X509Certificate =>
-    new x509.X509Certificate(signRequest(authority, csrPem, { usages, ...lifetime }));
+    new x509.X509Certificate(signRequest(ca, csrPem, { usages, ...lifetime }));
   const cert = signed(['client auth', 's/mime', 'digital signature', 'signing', 'decipher only']);
   const { digitalSignature, decipherOnly } = x509.KeyUsageFlags;
   expect(cert.getExtension(x509.KeyUsagesExtension)?.usages).toBe(digitalSignature | decipherOnly);

@@ -29,12 +29,12 @@ async function make(
   commonName: string,
   extensions: readonly Extension[],
   issuer?: Made,
-  lifeMs = 3_600_000,
+  lifetimeMs = 3_600_000,
 ): Promise<Made> {
   const { publicKey, privateKey: key } = await generateKeys();
   const name = commonName === '' ? sequence() : writeSubject({ commonName, organizations: [] });
   const by = issuer ?? { name, key };
-  const validity = sequence(time(Date.now() - 3_600_000), time(Date.now() + lifeMs));
+  const validity = sequence(time(Date.now() - 3_600_000), time(Date.now() + lifetimeMs));
   const head = [numberedList(0, integer(Buffer.of(2))), integer(Buffer.of(7)), writeAlgorithm(by.key)];
   const content = sequence(
     ...head,
@@ -74,17 +74,17 @@ async function verdicts(chain: readonly Made[], ca: string): Promise<readonly st
   });
   await once(server, 'listening');
   const address = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
-  const answer = (socket: TLSSocket, text: string): Promise<string> => {
+  const response = (socket: TLSSocket, text: string): Promise<string> => {
     socket.write(text);
     return once(socket, 'data')
       .then(String)
       .finally(() => socket.destroy());
   };
-  const ofServer = await answer(connectVerified({ ...address, ca }), 'secret').then(
+  const ofServer = await response(connectVerified({ ...address, ca }), 'secret').then(
     () => 'ok',
     (err: Error) => err.message,
   );
-  const ofClient = await answer(connect({ ...address, ...filesOf(chain), rejectUnauthorized: false }), '.');
+  const ofClient = await response(connect({ ...address, ...filesOf(chain), rejectUnauthorized: false }), '.');
   await new Promise((resolve) => {
     server.close(resolve);
   });

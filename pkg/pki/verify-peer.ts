@@ -61,10 +61,10 @@ function chainsOf(certificate: X509Certificate, ca: Bundle, usage: string): read
   const key = [usage, digest, ...sent].join(' ');
   let chains = results.get(key);
   if (chains !== undefined) return chains;
-  const authorities = bundles.get(digest) ?? readBundle(text);
-  bundles.set(digest, authorities);
+  const cas = bundles.get(digest) ?? readBundle(text);
+  bundles.set(digest, cas);
   try {
-    chains = validChains(certificate, authorities, { usage, chainMax });
+    chains = validChains(certificate, cas, { usage, chainMax });
   } catch {
     // OpenSSL has read it, but it is not what RFC 5280 describes.
     chains = [];

@@ -7,17 +7,17 @@ test('reports the number of local backends to load balancers, and closes with th
   let healthy = true;
   const ports = new HealthPorts(silentLogger, () => healthy);
   const port = await freePort();
-  const ask = async (): Promise<readonly unknown[]> => {
+  const request = async (): Promise<readonly unknown[]> => {
     const response = await fetch(`http://127.0.0.1:${port}/`);
     return [response.status, response.headers.get('x-load-balancing-endpoint-weight'), await response.json()];
   };
   const body = { service: { namespace: 'default', name: 'web' }, localEndpoints: 2, serviceProxyHealthy: true };
   await ports.update(new Map([[port, { service: 'default/web', count: 2 }]]), ['127.0.0.1']);
-  expect(await ask()).toEqual([200, '2', body]);
+  expect(await request()).toEqual([200, '2', body]);
   await ports.update(new Map([[port, { service: 'default/web', count: 0 }]]), ['127.0.0.1']);
-  expect(await ask()).toEqual([503, '0', { ...body, localEndpoints: 0 }]);
+  expect(await request()).toEqual([503, '0', { ...body, localEndpoints: 0 }]);
   healthy = false;
-  expect((await ask())[2]).toMatchObject({ serviceProxyHealthy: false });
+  expect((await request())[2]).toMatchObject({ serviceProxyHealthy: false });
   await ports.update(new Map(), ['127.0.0.1']);
   await expect(fetch(`http://127.0.0.1:${port}/`)).rejects.toThrow();
 });

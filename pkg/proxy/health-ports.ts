@@ -43,7 +43,7 @@ export class HealthPorts {
   }
 
   async #listen(port: number, state: LocalBackends, addresses: readonly string[]): Promise<void> {
-    const servers = addresses.map(() => createServer(httpLimits, (_, response) => this.#answer(port, response)));
+    const servers = addresses.map(() => createServer(httpLimits, (_, response) => this.#respond(port, response)));
     servers.forEach(endStalledClients);
     try {
       await Promise.all(
@@ -78,7 +78,7 @@ export class HealthPorts {
     );
   }
 
-  #answer(port: number, response: ServerResponse): void {
+  #respond(port: number, response: ServerResponse): void {
     const { service = '', count = 0 } = this.#open.get(port)?.state ?? {};
     const healthy = this.#isHealthy();
     const [namespace, name] = service.split('/');

@@ -1,6 +1,6 @@
 import { testIdempotence } from '../base/testing/idempotence.ts';
-import { Iptables, type RunProgram } from '../iptables/iptables.ts';
-import { mortalRun } from '../iptables/testing/faulty-runner.ts';
+import { Iptables, type CommandRunner } from '../iptables/iptables.ts';
+import { faultyRunner } from '../iptables/testing/faulty-runner.ts';
 import { IptablesWriter } from './iptables/iptables-writer.ts';
 import { IpvsWriter } from './ipvs/ipvs-writer.ts';
 import { NftablesWriter } from './nftables/nftables-writer.ts';
@@ -16,7 +16,7 @@ interface Node {
   problem: string | undefined;
 }
 
-const writers: Readonly<Record<string, (run: RunProgram) => RuleWriter>> = {
+const writers: Readonly<Record<string, (run: CommandRunner) => RuleWriter>> = {
   iptables: (run) => new IptablesWriter(new Iptables('nft', run)),
   nftables: (run) => new NftablesWriter(run, 'IPv4'),
   ipvs: (run) =>
@@ -24,18 +24,18 @@ const writers: Readonly<Record<string, (run: RunProgram) => RuleWriter>> = {
 };
 
 const command = async (kernel: MemoryKernel, line: string): Promise<unknown> => {
-  const [program = '', ...args] = line.split(' ');
-  return kernel.run(program, args, '');
+  const [executable = '', ...args] = line.split(' ');
+  return kernel.run(executable, args, '');
 };
 
 describe.each(Object.entries(writers))('%s', (_, writerOf) => {
   testIdempotence<Node>('the rules of Services', {
     world: () => ({ kernel: new MemoryKernel(), services: new Set([1, 2]), problem: undefined }),
     folder: () => '/nowhere',
-    run: async (node, life) => {
+    run: async (node, faultyRun) => {
       const rig = new ProxyRig();
       for (const index of node.services) rig.serve(index);
-      rig.start('IPv4', writerOf(mortalRun(node.kernel.run, life)));
+      rig.start('IPv4', writerOf(faultyRunner(node.kernel.run, faultyRun)));
       await rig.advanceSeconds(5);
       node.problem = rig.problem;
       await rig.end();

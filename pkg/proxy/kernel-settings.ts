@@ -53,7 +53,7 @@ export function kernelValues(
     ['net/ipv4/conf/all/arp_ignore', '1', mode === 'ipvs' && ipvs.strictArp],
     ['net/ipv4/conf/all/arp_announce', '2', mode === 'ipvs' && ipvs.strictArp],
   ];
-  return wanted.filter(([, , asked]) => asked).map(([name, value]) => [name, value]);
+  return wanted.filter(([, , requested]) => requested).map(([name, value]) => [name, value]);
 }
 
 /**

@@ -9,11 +9,11 @@ import type { Informer, InformerEvent } from '../client/informer.ts';
 import { ipFamily, type IpFamily } from '../api/addresses.ts';
 import type { Node, Service } from '../generated/types/core-v1.ts';
 import type { EndpointSlice } from '../generated/types/discovery-v1.ts';
-import type { RunProgram } from '../iptables/iptables.ts';
+import type { CommandRunner } from '../iptables/iptables.ts';
 import { staleFlows } from './conntrack.ts';
 import { HealthPorts, type LocalBackends } from './health-ports.ts';
 import type { ProxyHealth } from './health-report.ts';
-import { noteRules } from './trace-rules.ts';
+import { traceRules } from './trace-rules.ts';
 import { renderOptions, viewpoint } from './node-view.ts';
 import type { RenderOptions } from './render-options.ts';
 import type { RuleWriter } from './rule-writer.ts';
@@ -31,7 +31,7 @@ export interface ProxyDependencies {
   readonly nodeAddresses: () => readonly string[];
   readonly rules: RuleWriter;
   /** Runs conntrack. */
-  readonly run: RunProgram;
+  readonly run: CommandRunner;
   readonly clock: Clock;
   readonly logger: Logger;
   /** Absent: pages do not show the steps of this proxy. */
@@ -98,7 +98,7 @@ export class Proxy implements Runnable {
   /** The options of the rules that were written last. */
   #written: RenderOptions | undefined;
   #rewriteDueMs = 0;
-  #lookDueMs = 0;
+  #checkDueMs = 0;
   /** Whether an earlier process left rules; undefined until the first round has looked. */
   #leftovers: boolean | undefined;
   #lastSuccessMs: number | undefined;
@@ -107,7 +107,7 @@ export class Proxy implements Runnable {
   /** Why the last round failed; undefined: it succeeded, or there was none. */
   #lastError: string | undefined;
   /** Revisions of slices that are not in the kernel yet; only while a page follows the cluster. */
-  readonly #heard: number[] = [];
+  readonly #received: number[] = [];
   constructor(options: ProxyOptions, deps: ProxyDependencies) {
     this.name = `proxy ${options.family}`;
     this.#config = options;
@@ -147,7 +147,7 @@ export class Proxy implements Runnable {
     });
     const beganMs = clock.nowMs();
     slices.onChange((event) => {
-      if (this.#deps.steps?.wanted === true) this.#heard.push(Number(event.object.metadata.resourceVersion));
+      if (this.#deps.steps?.wanted === true) this.#received.push(Number(event.object.metadata.resourceVersion));
       for (const slice of [event.object, event.previous])
         if (slice !== undefined) this.#ports.touch(serviceKeyOf(slice));
       this.#noteTrigger(event, beganMs);
@@ -215,7 +215,7 @@ export class Proxy implements Runnable {
     const { clock, logger } = this.#deps;
     const { family, nodeName } = this.#config;
     const startMs = clock.monotonicMs();
-    const heard = this.#heard.splice(0);
+    const received = this.#received.splice(0);
     const node = this.#deps.nodes.get(nodeName);
     const options = this.#currentOptions(node);
     const changes = this.#ports.update(viewpoint(nodeName, node, family));
@@ -233,7 +233,7 @@ export class Proxy implements Runnable {
     for (const [table, count] of Object.entries(this.#deps.rules.ruleCounts)) ruleCounts.set([table, family], count);
     const tookMs = clock.monotonicMs() - startMs;
     syncTimes.observeMs(tookMs, [family]);
-    if (changed) noteRules(this.#deps, `kube-proxy ${nodeName}`, heard, tookMs);
+    if (changed) traceRules(this.#deps, `kube-proxy ${nodeName}`, received, tookMs);
     if (changed) logger.debug({ family, changedPorts: changes.came.length, rewriteAll, tookMs }, 'synced rules');
   }
 
@@ -247,7 +247,7 @@ export class Proxy implements Runnable {
     if (!changed) await rules.dropEnded?.();
     if (rewriteAll) {
       this.#rewriteDueMs = clock.monotonicMs() + rules.rewritePeriodMs;
-      this.#lookDueMs = clock.monotonicMs() + this.#config.settings.syncPeriodMs;
+      this.#checkDueMs = clock.monotonicMs() + this.#config.settings.syncPeriodMs;
     }
     return changed;
   }
@@ -264,8 +264,8 @@ export class Proxy implements Runnable {
   /** Checks at most once in a sync period, so that a burst of changes does not start more processes. */
   async #wasFlushed(): Promise<boolean> {
     const { clock, rules, logger } = this.#deps;
-    if (clock.monotonicMs() < this.#lookDueMs) return false;
-    this.#lookDueMs = clock.monotonicMs() + this.#config.settings.syncPeriodMs;
+    if (clock.monotonicMs() < this.#checkDueMs) return false;
+    this.#checkDueMs = clock.monotonicMs() + this.#config.settings.syncPeriodMs;
     if (await rules.isIntact()) return false;
     logger.warn(
       { family: this.#config.family },

@@ -6,14 +6,14 @@ import { stepTimeMs } from '../base/step-scope.ts';
  * Notes for a page that follows the cluster that the kernel has new rules, once for each EndpointSlice that changed
  * them.
  */
-export function noteRules(
+export function traceRules(
   { steps, clock }: { readonly steps?: StepRecorder | undefined; readonly clock: Clock },
   process: string,
-  heard: readonly number[],
+  received: readonly number[],
   tookMs: number,
 ): void {
   if (steps?.wanted !== true) return;
   const at = stepTimeMs(clock) - tookMs;
-  for (const revision of heard)
+  for (const revision of received)
     steps.note({ at, tookMs, process, source: 'pkg/proxy/proxy.ts#sync', name: 'syncProxyRules', heard: revision });
 }

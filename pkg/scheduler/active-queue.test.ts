@@ -11,7 +11,7 @@ function entry(key: string, priority: number, addedMs: number): QueuedPod {
     spec: { containers: [], priority },
     status: {},
   };
-  return { key, pod, attempts: 0, addedMs, refusedBy: [] };
+  return { key, pod, attempts: 0, addedMs, rejectedBy: [] };
 }
 
 test('entries come by priority, then by age, however they were added, replaced and removed', () => {

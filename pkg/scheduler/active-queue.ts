@@ -6,7 +6,7 @@ export interface QueuedPod {
   readonly attempts: number;
   readonly addedMs: number;
   /** Plugins that rejected it last time; empty if none did. */
-  readonly refusedBy: readonly string[];
+  readonly rejectedBy: readonly string[];
 }
 
 interface Item {

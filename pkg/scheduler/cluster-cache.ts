@@ -33,7 +33,7 @@ export class ClusterCache {
   readonly #others: Pick<Snapshot, 'namespaceLabels' | 'serviceSelectors' | 'volumes'>;
   /** The nodes of the last snapshot, and which of them are outdated. */
   #states: NodeState[] = [];
-  readonly #places = new Map<string, number>();
+  readonly #paths = new Map<string, number>();
   readonly #stale = new Set<string>();
   #reordered = true;
   readonly #index = new PodIndex();
@@ -140,7 +140,7 @@ export class ClusterCache {
     const reordered = this.#reordered;
     if (reordered) this.#reorder();
     for (const name of this.#stale) {
-      const [place, node] = [this.#places.get(name), this.#nodes.get(name)];
+      const [place, node] = [this.#paths.get(name), this.#nodes.get(name)];
       if (place !== undefined && node !== undefined)
         this.#states[place] = new NodeState(node, [...(this.#byNode.get(name)?.values() ?? [])], place);
     }
@@ -148,13 +148,13 @@ export class ClusterCache {
     if (reordered) this.#index.reset(this.#states);
     else
       for (const { pod, nodeName, by } of this.#moves) {
-        const place = this.#places.get(nodeName);
+        const place = this.#paths.get(nodeName);
         if (place !== undefined) this.#index.change(pod, place, by);
       }
     if (this.#moves.length > 0) this.#moves = [];
-    const [states, places] = [this.#states, this.#places];
+    const [states, paths] = [this.#states, this.#paths];
     const get = (name: string): NodeState | undefined => {
-      const place = places.get(name);
+      const place = paths.get(name);
       return place === undefined ? undefined : states[place];
     };
     return {
@@ -196,13 +196,13 @@ export class ClusterCache {
       columns.flatMap((column) => column[row] ?? []),
     ).flat();
     const known = this.#states;
-    const places = new Map(this.#places);
-    this.#places.clear();
+    const paths = new Map(this.#paths);
+    this.#paths.clear();
     this.#domains.clear();
     this.#imageCounts.clear();
     this.#states = names.map((name, place) => {
-      this.#places.set(name, place);
-      const state = places.get(name) === place ? known[place] : undefined;
+      this.#paths.set(name, place);
+      const state = paths.get(name) === place ? known[place] : undefined;
       if (state === undefined) this.#stale.add(name);
       return state ?? new NodeState(this.#nodes.get(name) as Node, [], place);
     });

@@ -3,7 +3,7 @@ import { SeededRandom } from '../base/random.ts';
 import type { Node, NodeSpec, Pod, PodSpec } from '../generated/types/core-v1.ts';
 import type { PodDisruptionBudget } from '../generated/types/policy-v1.ts';
 import { ClusterCache } from './cluster-cache.ts';
-import { enoughNodes, refusalMessage, scheduleOne, type CycleResult } from './cycle.ts';
+import { enoughNodes, unschedulableMessage, scheduleOne, type CycleResult } from './cycle.ts';
 import { podsViolatingBudgets } from './disruption-budgets.ts';
 import { planPreemption, type PreemptionResult } from './preemption.ts';
 import { defaultPlugins } from './plugins/registry.ts';
@@ -48,7 +48,7 @@ function decide(cache: ClusterCache, wanted: Pod): CycleResult {
 function message(cache: ClusterCache, wanted: Pod): string {
   const result = decide(cache, wanted);
   if (result.kind === 'chosen') return `chosen: ${result.nodeName}`;
-  return refusalMessage(result.nodeCount, result.explanation.refusals, result.everywhere);
+  return unschedulableMessage(result.nodeCount, result.explanation.refusals, result.everywhere);
 }
 
 const controlPlane = node('m-k8s', {

@@ -1,7 +1,7 @@
 import type { Random } from '../base/random.ts';
 import { randomInt } from '../base/random.ts';
 import type { Pod } from '../generated/types/core-v1.ts';
-import type { NodeRefusal, Plugin, PluginState, Snapshot, WeightedPlugin } from './framework/framework.ts';
+import type { NodeRejection, Plugin, PluginState, Snapshot, WeightedPlugin } from './framework/framework.ts';
 import type { StepTimer } from './instruments.ts';
 import type { NodeState } from './framework/node-state.ts';
 
@@ -13,7 +13,7 @@ export interface Scores {
 
 /** Why nodes were rejected, by their place, and the scores of the others. */
 export interface Explanation {
-  readonly refusals: ReadonlyMap<number, NodeRefusal>;
+  readonly refusals: ReadonlyMap<number, NodeRejection>;
   readonly scores: Scores;
 }
 
@@ -44,7 +44,7 @@ export type CycleResult =
       readonly explanation: Explanation;
       readonly checkedCount: number;
       readonly prepared?: PreparedPod;
-      readonly everywhere?: NodeRefusal;
+      readonly everywhere?: NodeRejection;
     };
 
 /** With fewer nodes, all are compared. */
@@ -99,7 +99,7 @@ export function scheduleOne(
   ended?.('PreFilter', 'Success');
   // Preemption made room for this pod there: use that node if the pod fits.
   const nominated = snapshot.get(snapshot.nominations.nodeOf(pod) ?? '');
-  if (nominated !== undefined && nodeRefusalOf(prepared, nominated) === undefined) {
+  if (nominated !== undefined && nodeRejectionOf(prepared, nominated) === undefined) {
     ended?.('Filter', 'Success');
     return {
       kind: 'chosen',
@@ -123,7 +123,7 @@ function prepare(
   pod: Pod,
   snapshot: Snapshot,
   plugins: readonly WeightedPlugin[],
-): PreparedPod | { readonly verdict: NodeRefusal } {
+): PreparedPod | { readonly verdict: NodeRejection } {
   const filters: PreparedFilter[] = [];
   for (const { plugin } of plugins) {
     const { state, verdict, skip } = plugin.preFilter?.(pod, snapshot) ?? {};
@@ -139,23 +139,23 @@ function search(
   enough: number,
 ): {
   readonly fitting: readonly NodeState[];
-  readonly refusals: ReadonlyMap<number, NodeRefusal>;
+  readonly refusals: ReadonlyMap<number, NodeRejection>;
   readonly checkedCount: number;
-  readonly everywhere?: NodeRefusal;
+  readonly everywhere?: NodeRejection;
 } {
   const { nodes } = prepared.snapshot;
-  const refusals = new Map<number, NodeRefusal>();
+  const refusals = new Map<number, NodeRejection>();
   const fitting: NodeState[] = [];
   let checkedCount = 0;
   for (; checkedCount < nodes.length && fitting.length < enough; checkedCount++) {
     const node = nodes[(from + checkedCount) % nodes.length] as NodeState;
-    const refusal = nodeRefusalOf(prepared, node);
-    if (refusal?.isForAll === true) {
-      const all = new Map(nodes.map(({ place }) => [place, refusal]));
-      return { fitting: [], refusals: all, checkedCount, everywhere: refusal };
+    const rejection = nodeRejectionOf(prepared, node);
+    if (rejection?.isForAll === true) {
+      const all = new Map(nodes.map(({ place }) => [place, rejection]));
+      return { fitting: [], refusals: all, checkedCount, everywhere: rejection };
     }
-    if (refusal === undefined) fitting.push(node);
-    else refusals.set(node.place, refusal);
+    if (rejection === undefined) fitting.push(node);
+    else refusals.set(node.place, rejection);
   }
   return { fitting, refusals, checkedCount };
 }
@@ -165,7 +165,7 @@ function search(
  * to the node that are at least as important, so that their room stays reserved; and also without them, because they
  * may never arrive and the pod's affinity may depend on them.
  */
-export function nodeRefusalOf(prepared: PreparedPod, node: NodeState): NodeRefusal | undefined {
+export function nodeRejectionOf(prepared: PreparedPod, node: NodeState): NodeRejection | undefined {
   const { pod, snapshot } = prepared;
   const nominated = snapshot.nominations.on(node.name);
   if (nominated.length === 0) return filterNode(prepared, node);
@@ -178,7 +178,7 @@ export function nodeRefusalOf(prepared: PreparedPod, node: NodeState): NodeRefus
 }
 
 /** Returns the verdict of the first plugin that rejects the node, in upstream's order. */
-function filterNode({ pod, snapshot, filters }: PreparedPod, node: NodeState): NodeRefusal | undefined {
+function filterNode({ pod, snapshot, filters }: PreparedPod, node: NodeState): NodeRejection | undefined {
   for (const { filter, state } of filters) {
     const verdict = filter(pod, node, state, snapshot);
     if (verdict.kind !== 'fits') return verdict;
@@ -187,7 +187,7 @@ function filterNode({ pod, snapshot, filters }: PreparedPod, node: NodeState): N
 }
 
 /** All refusals of the first `nodesMax` nodes, by node and plugin: for people, a cycle needs only the first of each node. */
-export function allRefusals(
+export function allRejections(
   pod: Pod,
   snapshot: Snapshot,
   plugins: readonly WeightedPlugin[],
@@ -199,12 +199,12 @@ export function allRefusals(
     const { plugin, reasons } = prepared.verdict;
     return Object.fromEntries(nodes.map(({ name }) => [name, { [plugin]: reasons }]));
   }
-  const refused = nodes.map((node) => {
+  const rejected = nodes.map((node) => {
     const verdicts = prepared.filters.map(({ filter, state }) => filter(pod, node, state, snapshot));
     const refusals = verdicts.flatMap((verdict) => (verdict.kind === 'fits' ? [] : [verdict]));
     return [node.name, Object.fromEntries(refusals.map(({ plugin, reasons }) => [plugin, reasons]))] as const;
   });
-  return Object.fromEntries(refused.filter(([, refusals]) => Object.keys(refusals).length > 0));
+  return Object.fromEntries(rejected.filter(([, refusals]) => Object.keys(refusals).length > 0));
 }
 
 /** Returns copies of the state as if `pods` were added to the node (1) or removed from it (-1). */
@@ -268,10 +268,10 @@ function best(nodes: readonly NodeState[], totals: readonly number[], random: Ra
 }
 
 /** Upstream's message: "0/3 nodes are available: 1 node(s) ..., 2 Insufficient cpu." */
-export function refusalMessage(
+export function unschedulableMessage(
   nodeCount: number,
-  refusals: ReadonlyMap<number, NodeRefusal>,
-  everywhere?: NodeRefusal,
+  refusals: ReadonlyMap<number, NodeRejection>,
+  everywhere?: NodeRejection,
 ): string {
   if (nodeCount === 0) return 'no nodes available to schedule pods';
   // Rejected before any node was checked: upstream then also tries to deallocate device claims and appends that result.
@@ -281,9 +281,9 @@ export function refusalMessage(
 }
 
 /** Counts the nodes that each reason stands for: "1 node(s) ..., 2 Insufficient cpu". */
-export function countedReasons(refusals: Iterable<Pick<NodeRefusal, 'reasons'>>): string {
-  const nodes = new Map<Pick<NodeRefusal, 'reasons'>, number>();
-  for (const refusal of refusals) nodes.set(refusal, (nodes.get(refusal) ?? 0) + 1);
+export function countedReasons(refusals: Iterable<Pick<NodeRejection, 'reasons'>>): string {
+  const nodes = new Map<Pick<NodeRejection, 'reasons'>, number>();
+  for (const rejection of refusals) nodes.set(rejection, (nodes.get(rejection) ?? 0) + 1);
   const counts = new Map<string, number>();
   for (const [{ reasons }, count] of nodes)
     for (const reason of reasons) counts.set(reason, (counts.get(reason) ?? 0) + count);

@@ -1,5 +1,5 @@
 import type { Explanation } from './cycle.ts';
-import type { NodeRefusal } from './framework/framework.ts';
+import type { NodeRejection } from './framework/framework.ts';
 import type { NodeState } from './framework/node-state.ts';
 
 /** The number of pods whose last cycle is kept; the oldest are removed first. */
@@ -11,7 +11,7 @@ interface Kept {
   readonly message: string;
   /** The names of all nodes by their place; one list for many pods. */
   readonly names: readonly string[];
-  readonly refused: readonly { readonly refusal: NodeRefusal; readonly places: Uint32Array }[];
+  readonly refused: readonly { readonly refusal: NodeRejection; readonly places: Uint32Array }[];
   readonly scored: Uint32Array;
   readonly points: ReadonlyMap<string, Int16Array>;
 }
@@ -21,21 +21,21 @@ export interface PodExplanation {
   readonly atMs: number;
   readonly message: string;
   /** By name of the node. */
-  readonly refusals: Readonly<Record<string, NodeRefusal>>;
+  readonly refusals: Readonly<Record<string, NodeRejection>>;
   /** By name of the node, then by plugin. */
   readonly scores: Readonly<Record<string, Readonly<Record<string, number>>>>;
 }
 
-interface RefusedNodes {
-  readonly refusal: NodeRefusal;
+interface RejectedNodes {
+  readonly refusal: NodeRejection;
   readonly places: number[];
 }
 
 /** Puts nodes with the same refusal together. Most have the very same object, so that few texts are made and compared. */
-function grouped(refusals: ReadonlyMap<number, NodeRefusal>): Kept['refused'] {
-  const byText = new Map<string, RefusedNodes>();
-  const known = new Map<NodeRefusal, RefusedNodes>();
-  const groupOf = (refusal: NodeRefusal): RefusedNodes => {
+function grouped(refusals: ReadonlyMap<number, NodeRejection>): Kept['refused'] {
+  const byText = new Map<string, RejectedNodes>();
+  const known = new Map<NodeRejection, RejectedNodes>();
+  const groupOf = (refusal: NodeRejection): RejectedNodes => {
     const text = `${refusal.kind} ${refusal.plugin} ${refusal.reasons.join()}`;
     const group = byText.get(text) ?? { refusal, places: [] };
     byText.set(text, group);

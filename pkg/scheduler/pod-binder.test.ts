@@ -53,7 +53,7 @@ test('no more than fifty bindings are under way, however slow the server is', as
   expect([answers.length, hasRoom]).toEqual([50, false]);
   answers.shift()?.();
   await waiting;
-  for (const answer of answers) answer();
+  for (const response of answers) response();
   await binder.idle();
   expect(told).toHaveLength(50);
 });

@@ -5,7 +5,7 @@ import { pods as podResource } from '../client/resources.ts';
 import type { Pod } from '../generated/types/core-v1.ts';
 import { StepTimer } from './instruments.ts';
 import type { VolumePlan } from './plugins/volume-binding.ts';
-import { persistently } from './with-retries.ts';
+import { withRetries } from './with-retries.ts';
 import type { ClaimPlan, DeviceClaims } from './framework/device-claims.ts';
 import type { PodEvents } from './framework/pod-events.ts';
 import { schedulerOf } from './framework/profile.ts';
@@ -112,7 +112,7 @@ export class PodBinder {
     const bind = (): Promise<unknown> =>
       client.createSubresource(podResource, { namespace, name }, 'binding', binding, { signal });
     try {
-      await persistently(clock, bind, { signal });
+      await withRetries(clock, bind, { signal });
     } catch (err) {
       return signal.aborted ? undefined : errorMessage(err);
     }

@@ -1,7 +1,7 @@
 import type { Pod } from '../generated/types/core-v1.ts';
 import type { PodDisruptionBudget } from '../generated/types/policy-v1.ts';
-import { countedReasons, priorityOf, nodeRefusalOf, withMoved, type PreparedPod } from './cycle.ts';
-import type { NodeRefusal } from './framework/framework.ts';
+import { countedReasons, priorityOf, nodeRejectionOf, withMoved, type PreparedPod } from './cycle.ts';
+import type { NodeRejection } from './framework/framework.ts';
 import { podsViolatingBudgets } from './disruption-budgets.ts';
 import type { NodeState } from './framework/node-state.ts';
 import type { PreemptionCandidates } from './framework/profile.ts';
@@ -15,7 +15,7 @@ export interface PreemptionPlan {
 export interface PreemptionInput {
   /** The state of the cycle that found no node. */
   readonly prepared: PreparedPod;
-  readonly refusals: ReadonlyMap<number, NodeRefusal>;
+  readonly refusals: ReadonlyMap<number, NodeRejection>;
   readonly budgets: readonly PodDisruptionBudget[];
   /** Whether this scheduler has already requested the pod's deletion. */
   readonly leaving: (pod: Pod) => boolean;
@@ -56,7 +56,7 @@ export function planPreemption(input: PreemptionInput): PreemptionResult {
 /** Returns the nodes where evictions make room, and for all others that were tried why they do not. */
 export function preemptionCandidates(input: PreemptionInput): {
   readonly candidates: readonly PreemptionCandidate[];
-  readonly failed: readonly Pick<NodeRefusal, 'reasons'>[];
+  readonly failed: readonly Pick<NodeRejection, 'reasons'>[];
 } {
   const {
     prepared: { snapshot },
@@ -68,7 +68,7 @@ export function preemptionCandidates(input: PreemptionInput): {
   const enough = Math.min(helpful.length, Math.max(min, Math.floor(helpful.length * share)));
   const failed = Array.from(
     { length: snapshot.nodes.length - helpful.length },
-    (): Pick<NodeRefusal, 'reasons'> => unhelpful,
+    (): Pick<NodeRejection, 'reasons'> => unhelpful,
   );
   const candidates: PreemptionCandidate[] = [];
   for (let tried = 0; tried < helpful.length; tried++) {
@@ -107,18 +107,18 @@ function isPreempted({ metadata, status }: Pod): boolean {
 function victimsOn(
   node: NodeState,
   { prepared, budgets }: PreemptionInput,
-): PreemptionCandidate | Pick<NodeRefusal, 'reasons'> {
+): PreemptionCandidate | Pick<NodeRejection, 'reasons'> {
   const lower = node.pods.filter((other) => priorityOf(other) < priorityOf(prepared.pod)).sort(byImportance);
   if (lower.length === 0) return noVictims;
   let without = withMoved(prepared, node, lower, -1);
-  const refusal = nodeRefusalOf(without.prepared, without.node);
-  if (refusal !== undefined) return refusal;
+  const rejection = nodeRejectionOf(without.prepared, without.node);
+  if (rejection !== undefined) return rejection;
   // Keep as many pods as still fit: first those that would violate a budget, then the most important ones.
   const violating = podsViolatingBudgets(lower, budgets);
   const victims = new Set<Pod>();
   for (const other of [...lower.filter((pod) => violating.has(pod)), ...lower.filter((pod) => !violating.has(pod))]) {
     const back = withMoved(without.prepared, without.node, [other], 1);
-    if (nodeRefusalOf(back.prepared, back.node) === undefined) without = back;
+    if (nodeRejectionOf(back.prepared, back.node) === undefined) without = back;
     else victims.add(other);
   }
   if (victims.size === 0) return noVictims;

@@ -10,19 +10,19 @@ import { pods as podResource } from '../client/resources.ts';
 import type { Namespace, Node, Pod, PodCondition, Service } from '../generated/types/core-v1.ts';
 import type { PodDisruptionBudget } from '../generated/types/policy-v1.ts';
 import { ClusterCache } from './cluster-cache.ts';
-import { priorityOf, refusalMessage, scheduleOne, type CycleResult } from './cycle.ts';
+import { priorityOf, unschedulableMessage, scheduleOne, type CycleResult } from './cycle.ts';
 import { Explanations, type PodExplanation } from './explanations.ts';
 import type { DeviceClaims } from './framework/device-claims.ts';
 import type { Snapshot } from './framework/framework.ts';
 import { podAmounts } from './framework/node-state.ts';
-import { persistently } from './with-retries.ts';
+import { withRetries } from './with-retries.ts';
 import { PodBinder } from './pod-binder.ts';
 import type { PodEvents } from './framework/pod-events.ts';
 import { Evictions } from './evictions.ts';
 import { planPreemption, type PreemptionResult } from './preemption.ts';
 import { schedulerOf, type Profile } from './framework/profile.ts';
 import type { QueuedPod } from './active-queue.ts';
-import { keptStep, noteDecision } from './scheduling-steps.ts';
+import { keptStep, traceDecision } from './scheduling-steps.ts';
 import { SchedulingQueue } from './scheduling-queue.ts';
 import {
   attempts,
@@ -103,7 +103,7 @@ export class Scheduler implements Runnable {
         initialBackoffMs: backoffMs.initial,
         maxBackoffMs: backoffMs.max,
         unschedulableMaxMs: 300_000,
-        worthRetry: (event, refusedBy) => worthRetry(plugins, event, refusedBy),
+        worthRetry: (event, rejectedBy) => worthRetry(plugins, event, rejectedBy),
       },
       deps.clock,
     );
@@ -121,7 +121,7 @@ export class Scheduler implements Runnable {
    * Notes the last decisions for a page that begins to follow now: all that pods wait for, and why others are where
    * they are.
    */
-  #tellKept(): void {
+  #reportKept(): void {
     for (const key of this.#explanations.keys()) {
       const kept = this.#explanations.get(key);
       if (kept !== undefined) this.#deps.steps?.note(keptStep(key, kept));
@@ -137,7 +137,7 @@ export class Scheduler implements Runnable {
     const plugins = this.#profiles.get(schedulerOf(pod))?.plugins ?? [];
     const kept = this.#explanations.get(key);
     if (kept === undefined) return;
-    noteDecision(steps, clock, { pod, snapshot, plugins, tookMs: clock.monotonicMs() - startMs, explanation: kept });
+    traceDecision(steps, clock, { pod, snapshot, plugins, tookMs: clock.monotonicMs() - startMs, explanation: kept });
   }
 
   /** All pods that have not ended. */
@@ -152,7 +152,7 @@ export class Scheduler implements Runnable {
   async run(signal: AbortSignal): Promise<void> {
     const { informers } = this.#deps;
     this.#follow();
-    this.#deps.steps?.onWanted(() => this.#tellKept(), signal);
+    this.#deps.steps?.onWanted(() => this.#reportKept(), signal);
     pendingPods.sizes = () => ({ ...this.#queue.sizes, gated: this.#gatedCount() });
     await Promise.all(
       Object.values(informers).map((informer: Pick<Informer<Pod>, 'waitForSync'>) => informer.waitForSync({ signal })),
@@ -308,7 +308,7 @@ export class Scheduler implements Runnable {
       );
     } else {
       record('unschedulable');
-      this.#refuse(current, result, snapshot, profile, steps, startMs);
+      this.#reject(current, result, snapshot, profile, steps, startMs);
     }
   }
 
@@ -324,7 +324,7 @@ export class Scheduler implements Runnable {
     this.#queue.failed(entry, current);
   }
 
-  #refuse(
+  #reject(
     pod: Pod,
     result: Extract<CycleResult, { readonly kind: 'none' }>,
     snapshot: Snapshot,
@@ -335,7 +335,7 @@ export class Scheduler implements Runnable {
     const { events, informers } = this.#deps;
     const key = keyOf(pod);
     const { refusals } = result.explanation;
-    let message = refusalMessage(result.nodeCount, refusals, result.everywhere);
+    let message = unschedulableMessage(result.nodeCount, refusals, result.everywhere);
     const preemption =
       result.nodeCount === 0 || result.prepared === undefined || profile.preempts === false
         ? undefined
@@ -357,7 +357,7 @@ export class Scheduler implements Runnable {
     if (preemption !== undefined && preemption.message !== '')
       message += ` ${released.message}, preemption: ${preemption.message}`;
     this.#explain(pod, result, message, snapshot, startMs);
-    this.#queue.refused(key, pod, refusedBy(refusals));
+    this.#queue.refused(key, pod, rejectedBy(refusals));
     events.record(pod, { type: 'Warning', reason: 'FailedScheduling', note: message, action: 'Scheduling' });
     const pushedOut = this.#nominate(pod, preemption);
     this.#enqueueWrite(key, () => this.#writeUnschedulable(pod, message, preemption));
@@ -422,15 +422,15 @@ export class Scheduler implements Runnable {
     const { clock, client } = this.#deps;
     const body = { metadata: { uid: pod.metadata.uid }, status };
     // Cluster autoscalers read this condition, and the pod may not be tried again for minutes.
-    await persistently(clock, async () => {
+    await withRetries(clock, async () => {
       if (this.#cache.isAssumed(keyOf(pod))) return;
       await client.patch(podResource, splitKey(keyOf(pod)), { type: 'strategic', body, subresource: 'status' });
     });
   }
 }
 
-function refusedBy(refusals: ReadonlyMap<number, { readonly plugin: string }>): readonly string[] {
-  const names = [...new Set([...refusals.values()].map((refusal) => refusal.plugin))];
+function rejectedBy(refusals: ReadonlyMap<number, { readonly plugin: string }>): readonly string[] {
+  const names = [...new Set([...refusals.values()].map((rejection) => rejection.plugin))];
   // If there is no node, retry when one is added: that is the event NodeName subscribes to.
   return names.length > 0 ? names : ['NodeName'];
 }

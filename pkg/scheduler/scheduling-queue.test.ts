@@ -14,7 +14,7 @@ function make(): { readonly clock: VirtualClock; readonly queue: SchedulingQueue
       initialBackoffMs: 1000,
       maxBackoffMs: 10_000,
       unschedulableMaxMs: 300_000,
-      worthRetry: (event, refusedBy) => event === 'node-added' && refusedBy.includes('NodeName'),
+      worthRetry: (event, rejectedBy) => event === 'node-added' && rejectedBy.includes('NodeName'),
     },
     clock,
   );

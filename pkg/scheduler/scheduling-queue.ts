@@ -11,7 +11,7 @@ export interface QueueOptions {
   /** An unschedulable pod is retried after this time even without an event. */
   readonly unschedulableMaxMs: number;
   /** Whether an event may help a pod that these plugins rejected. */
-  readonly worthRetry: (event: ClusterEvent, refusedBy: readonly string[]) => boolean;
+  readonly worthRetry: (event: ClusterEvent, rejectedBy: readonly string[]) => boolean;
 }
 
 /** Why a pod enters a queue, in upstream's words. Some of its events are one event here. */
@@ -50,7 +50,7 @@ export class SchedulingQueue {
   readonly #active = new ActiveQueue();
   readonly #backoff = new Map<string, { readonly entry: QueuedPod; readonly timer: Timer }>();
   /** Pods of `#backoff` that may be tried before their time. */
-  readonly #refused = new ActiveQueue();
+  readonly #rejected = new ActiveQueue();
   readonly #unschedulable = new Map<string, Unschedulable>();
   readonly #inFlight = new Map<string, { readonly entry: QueuedPod; readonly events: ClusterEvent[] }>();
   #wake: (() => void) | undefined;
@@ -65,7 +65,10 @@ export class SchedulingQueue {
 
   add(key: string, pod: Pod): void {
     this.remove(key);
-    this.#activate({ key, pod, attempts: 0, addedMs: this.#clock.monotonicMs(), refusedBy: [] }, 'UnschedulablePodAdd');
+    this.#activate(
+      { key, pod, attempts: 0, addedMs: this.#clock.monotonicMs(), rejectedBy: [] },
+      'UnschedulablePodAdd',
+    );
   }
 
   /** Updates a waiting pod. A changed spec makes an unschedulable pod retry; a status change alone does not. */
@@ -74,12 +77,12 @@ export class SchedulingQueue {
     if (active !== undefined) this.#active.set({ ...active, pod });
     const waiting = this.#backoff.get(key);
     if (waiting !== undefined) this.#backoff.set(key, { ...waiting, entry: { ...waiting.entry, pod } });
-    const refused = this.#unschedulable.get(key);
-    if (refused !== undefined) {
-      this.#unschedulable.set(key, { ...refused, entry: { ...refused.entry, pod } });
+    const rejected = this.#unschedulable.get(key);
+    if (rejected !== undefined) {
+      this.#unschedulable.set(key, { ...rejected, entry: { ...rejected.entry, pod } });
       if (specChanged) this.#release(key, 'UnschedulablePodUpdate');
     }
-    if (active === undefined && waiting === undefined && refused === undefined && !this.#inFlight.has(key))
+    if (active === undefined && waiting === undefined && rejected === undefined && !this.#inFlight.has(key))
       this.add(key, pod);
   }
 
@@ -94,7 +97,7 @@ export class SchedulingQueue {
   event(event: ClusterEvent): void {
     for (const { events } of this.#inFlight.values()) events.push(event);
     for (const [key, { entry }] of this.#unschedulable)
-      if (this.#options.worthRetry(event, entry.refusedBy)) this.#release(key, eventNames[event]);
+      if (this.#options.worthRetry(event, entry.rejectedBy)) this.#release(key, eventNames[event]);
   }
 
   /** Returns the next pod, or undefined if the signal aborts first. The pod is in flight until `refused` or `done`. */
@@ -129,14 +132,14 @@ export class SchedulingQueue {
     this.#inFlight.delete(key);
   }
 
-  /** Call when no node fits, or with an empty `refusedBy` after an error: the pod is tried again later. */
-  refused(key: string, pod: Pod, refusedBy: readonly string[]): void {
+  /** Call when no node fits, or with an empty `rejectedBy` after an error: the pod is tried again later. */
+  refused(key: string, pod: Pod, rejectedBy: readonly string[]): void {
     const flight = this.#inFlight.get(key);
     if (flight === undefined) return;
     this.#inFlight.delete(key);
-    const entry: QueuedPod = { ...flight.entry, pod, attempts: flight.entry.attempts + 1, refusedBy };
+    const entry: QueuedPod = { ...flight.entry, pod, attempts: flight.entry.attempts + 1, rejectedBy };
     this.#unschedulable.set(key, { entry, sinceMs: this.#clock.monotonicMs() });
-    if (refusedBy.length === 0 || flight.events.some((event) => this.#options.worthRetry(event, refusedBy)))
+    if (rejectedBy.length === 0 || flight.events.some((event) => this.#options.worthRetry(event, rejectedBy)))
       this.#release(key, failure);
     else incomingPods.add(['unschedulable', failure]);
   }
@@ -144,7 +147,7 @@ export class SchedulingQueue {
   /** Call when a pod could not be bound: it is tried again after its back-off. */
   failed(entry: QueuedPod, pod: Pod): void {
     this.remove(entry.key);
-    const next = { ...entry, pod, attempts: entry.attempts + 1, refusedBy: [] };
+    const next = { ...entry, pod, attempts: entry.attempts + 1, rejectedBy: [] };
     this.#unschedulable.set(entry.key, { entry: next, sinceMs: this.#clock.monotonicMs() });
     this.#release(entry.key, failure);
   }
@@ -153,7 +156,7 @@ export class SchedulingQueue {
   retry(key: string): void {
     const held = this.#unschedulable.get(key);
     if (held === undefined) return;
-    this.#unschedulable.set(key, { ...held, entry: { ...held.entry, refusedBy: [] } });
+    this.#unschedulable.set(key, { ...held, entry: { ...held.entry, rejectedBy: [] } });
     this.#release(key, 'ForceActivate');
   }
 
@@ -180,13 +183,13 @@ export class SchedulingQueue {
     });
     this.#backoff.set(key, { entry: held.entry, timer });
     incomingPods.add(['backoff', event]);
-    if (held.entry.refusedBy.length === 0) return;
-    this.#refused.set(held.entry);
+    if (held.entry.rejectedBy.length === 0) return;
+    this.#rejected.set(held.entry);
     this.#wake?.();
   }
 
   #takeRefused(): QueuedPod | undefined {
-    const next = this.#refused.take();
+    const next = this.#rejected.take();
     if (next === undefined) return undefined;
     incomingPods.add(['active', 'PopFromBackoffQ']);
     return this.#endBackoff(next.key);
@@ -196,7 +199,7 @@ export class SchedulingQueue {
     const waiting = this.#backoff.get(key);
     waiting?.timer.cancel();
     this.#backoff.delete(key);
-    this.#refused.delete(key);
+    this.#rejected.delete(key);
     return waiting?.entry;
   }
 

@@ -3,7 +3,7 @@ import { stepTimeMs } from '../base/step-scope.ts';
 import type { Clock } from '../base/clock.ts';
 import { keyOf } from '../client/resource.ts';
 import type { Pod } from '../generated/types/core-v1.ts';
-import { allRefusals } from './cycle.ts';
+import { allRejections } from './cycle.ts';
 import type { PodExplanation } from './explanations.ts';
 import type { Snapshot, WeightedPlugin } from './framework/framework.ts';
 
@@ -40,10 +40,10 @@ interface Decision {
 }
 
 /** Notes one cycle with all refusals of each node. A cycle itself stops at the first, so this asks the filters again. */
-export function noteDecision(notes: StepRecorder, clock: Clock, decision: Decision): void {
+export function traceDecision(notes: StepRecorder, clock: Clock, decision: Decision): void {
   const { pod, snapshot, plugins, tookMs, explanation } = decision;
   const { message, scores } = explanation;
-  const refusals: SchedulingOutcome['refusals'] = allRefusals(pod, snapshot, plugins, nodesMax);
+  const refusals: SchedulingOutcome['refusals'] = allRejections(pod, snapshot, plugins, nodesMax);
   notes.note({
     ...stepOf(keyOf(pod)),
     at: stepTimeMs(clock) - tookMs,

@@ -86,13 +86,13 @@ test('binding fails if the provisioner gives up or the volume was taken by anoth
     };
     binder.assume(plan);
     const binding = binder.bind(pod, plan, signal);
-    const refused = expect(binding).rejects.toThrow('the provisioner could not make a volume for this node');
+    const rejected = expect(binding).rejects.toThrow('the provisioner could not make a volume for this node');
     while (server.get(persistentVolumeClaims, 'x/c')?.metadata.annotations === undefined)
       await new Promise((resolve) => {
         setTimeout(resolve, 5);
       });
     server.change(persistentVolumeClaims, 'x/c', (one) => ({ ...one, metadata: { ...one.metadata, annotations: {} } }));
-    await refused;
+    await rejected;
     const volume = informers.volumes.get('v');
     const late = {
       volumes: volume === undefined ? [] : [reservedFor(volume, claim)],
@@ -166,10 +166,10 @@ test.each([
     const { server, binder, informers } = rig;
     const volumes = [reservedFor(informers.volumes.get('v') as PersistentVolume, claimIn(rig))];
     const binding = binder.bind(pod, { volumes, claims: [], nodeName: 'w1', reaches: () => true }, signal);
-    const refused = expect(binding).rejects.toThrow('ClaimRef got reset for pv "v"');
+    const rejected = expect(binding).rejects.toThrow('ClaimRef got reset for pv "v"');
     while (informers.volumes.get('v')?.spec.claimRef === undefined) await passed(5);
     act(server);
-    await refused;
+    await rejected;
   });
 });
 
@@ -183,7 +183,7 @@ test('a pod does not go to a node that its new volume does not reach', async () 
       nodeName: 'w1',
       reaches: () => false,
     };
-    const refused = expect(binder.bind(pod, plan, signal)).rejects.toThrow(
+    const rejected = expect(binder.bind(pod, plan, signal)).rejects.toThrow(
       `pv "v" node affinity doesn't match node "w1"`,
     );
     while (server.get(persistentVolumeClaims, 'x/c')?.metadata.annotations === undefined)
@@ -195,6 +195,6 @@ test('a pod does not go to a node that its new volume does not reach', async () 
       spec: { ...claim.spec, volumeName: 'v' },
       status: { phase: 'Bound' as const },
     }));
-    await refused;
+    await rejected;
   });
 });

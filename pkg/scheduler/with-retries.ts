@@ -8,7 +8,7 @@ const pauseMs = 100;
  * Sends a request again, a few times, when it failed for a reason that may pass: a server that restarts, or that has too
  * much to do. Rejects with the last failure.
  */
-export async function persistently<T>(
+export async function withRetries<T>(
   clock: Clock,
   send: () => Promise<T>,
   { signal }: { readonly signal?: AbortSignal } = {},

@@ -45,7 +45,7 @@ export const internalCode = 13;
  * The two ways of clients to a member, gRPC and the HTTP gateway, as the product serves them: only the sockets are
  * missing. A call that `signal` ends is one whose client has gone.
  */
-export class ClientSide {
+export class ClientListeners {
   readonly #handlers = new Map<string, CallHandler>();
   readonly #gateway: JsonGateway;
   constructor(member: RpcMember) {

@@ -25,7 +25,7 @@ import { SnapshotDirectory } from '../../pkg/etcd/snapshot/snapshot-directory.ts
 import type { FileSystem } from '../../pkg/etcd/wal/file-system.ts';
 import { WalError } from '../../pkg/etcd/wal/errors.ts';
 import { walExists } from '../../pkg/etcd/wal/wal.ts';
-import { ClientSide } from './client-side.ts';
+import { ClientListeners } from './client-side.ts';
 import { SimSockets } from './directory-sockets.ts';
 import { SimDisk } from './disk.ts';
 import { leaseStream } from './lease-stream.ts';
@@ -67,7 +67,7 @@ export interface Process {
   readonly rpc: RpcMember;
   readonly encoder: EventEncoder;
   /** The ways of clients that know only the protocol. */
-  readonly clients: () => ClientSide;
+  readonly clients: () => ClientListeners;
 }
 
 /** Hooks that change the parts of a member before they are used, for deliberate bugs. */
@@ -281,7 +281,7 @@ export class SimMember {
       version: 'sim',
       progressIntervalMs: 1500,
     };
-    let clients: ClientSide | undefined;
+    let clients: ClientListeners | undefined;
     this.process = {
       life,
       lock,
@@ -292,7 +292,7 @@ export class SimMember {
       server,
       rpc,
       encoder: new EventEncoder(),
-      clients: () => (clients ??= new ClientSide(rpc)),
+      clients: () => (clients ??= new ClientListeners(rpc)),
     };
     observer.watchServer(this, server);
     server.node.failure.catch((cause: unknown) => this.#died(life, cause));

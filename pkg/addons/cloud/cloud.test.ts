@@ -138,13 +138,13 @@ test('a Service loses the addresses that its load balancer no longer has', async
 test('a Service gets an address, which moves when its machine no longer answers, and is free again afterwards', async () => {
   const { clock, server, transport, context } = rig();
   const down = new Set<string>();
-  const asked: string[] = [];
+  const requested: string[] = [];
   const provider = new LocalProvider(context.informers.informer(services), silentLogger);
   provider.follow(context.informers.informer(configMaps, { namespace: 'kube-system' }));
   const running = [
     new ServiceController(context, provider),
     new AddressAnnouncer(context, (ip, port) => {
-      asked.push(`${ip}:${port}`);
+      requested.push(`${ip}:${port}`);
       return Promise.resolve(!down.has(ip));
     }),
   ];
@@ -160,7 +160,7 @@ test('a Service gets an address, which moves when its machine no longer answers,
   await advanceSeconds(clock, 5);
   // Without a pool, Services without a class wait for another program.
   expect(addressOf(server, 'web')).toBeUndefined();
-  expect(asked).toEqual([]);
+  expect(requested).toEqual([]);
 
   const metadata = { name: poolName, namespace: 'kube-system' };
   server.seed(configMaps, { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { addresses: '10.0.0.200' } });
@@ -168,9 +168,9 @@ test('a Service gets an address, which moves when its machine no longer answers,
   expect([addressOf(server, 'web'), addressOf(server, 'other')]).toEqual(['10.0.0.200', undefined]);
   expect(announcers(server)).toEqual({ w1: '10.0.0.200' });
   transport.takeCalls();
-  asked.length = 0;
+  requested.length = 0;
   await advanceSeconds(clock, 60);
-  expect(new Set(asked)).toEqual(new Set(['10.0.0.1:10256']));
+  expect(new Set(requested)).toEqual(new Set(['10.0.0.1:10256']));
   expect(Object.keys(transport.takeCalls()).filter((call) => !call.startsWith('watch'))).toEqual([]);
 
   down.add('10.0.0.1');

@@ -11,13 +11,13 @@ const probeTimeoutMs = 1_000;
 
 const probeHealth: ProbeHealth = (host, port) =>
   new Promise((resolve) => {
-    const ask = request({ host, port, path: '/healthz', timeout: probeTimeoutMs, agent: false }, (answer) => {
-      answer.resume();
-      resolve(answer.statusCode === 200);
+    const query = request({ host, port, path: '/healthz', timeout: probeTimeoutMs, agent: false }, (response) => {
+      response.resume();
+      resolve(response.statusCode === 200);
     });
-    ask.on('timeout', () => ask.destroy(new Error('timed out')));
-    ask.on('error', () => resolve(false));
-    ask.end();
+    query.on('timeout', () => query.destroy(new Error('timed out')));
+    query.on('error', () => resolve(false));
+    query.end();
   });
 
 export interface CloudController {

@@ -4,21 +4,21 @@ import { hasCode } from '../../client/client-error.ts';
 import { nodes } from '../../client/resources.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 import type { CloudContext } from './contracts.ts';
-import type { InstanceMetadata, Machines } from './provider.ts';
+import type { InstanceMetadata, Instances } from './provider.ts';
 
 /** The taint that a kubelet with --cloud-provider=external puts on its node. */
 const uninitialized = 'node.cloudprovider.kubernetes.io/uninitialized';
-const lookAgainMs = 5_000;
+const recheckMs = 5_000;
 
 /** Writes what the provider knows into nodes that wait for it, and deletes nodes whose machines are gone. */
 export class NodeController implements Runnable {
   readonly name = 'cloud-node-controller';
   readonly #context: CloudContext;
-  readonly #machines: Machines;
+  readonly #instances: Instances;
   readonly #queue: WorkQueue;
-  constructor(context: CloudContext, machines: Machines) {
+  constructor(context: CloudContext, instances: Instances) {
     this.#context = context;
-    this.#machines = machines;
+    this.#instances = instances;
     this.#queue = new WorkQueue({ name: this.name, clock: context.clock, logger: context.logger, workers: 2 });
     context.informers.informer(nodes).onChange(({ kind, object }) => {
       if (kind !== 'deleted' && (isWaiting(object) || !isReady(object))) this.#queue.add(object.metadata.name ?? '');
@@ -31,11 +31,11 @@ export class NodeController implements Runnable {
     await this.#queue.run(async (name) => {
       const node = informer.get(name);
       if (node === undefined || !(isWaiting(node) || !isReady(node))) return {};
-      const facts = await this.#machines.find(node);
+      const facts = await this.#instances.find(node);
       if (isWaiting(node)) {
         if (facts !== undefined) await this.#initialize(node, facts);
       } else if (facts === undefined) await this.#remove(node);
-      return { requeueAfterMs: lookAgainMs };
+      return { requeueAfterMs: recheckMs };
     }, signal);
   }
 

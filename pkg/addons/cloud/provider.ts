@@ -9,7 +9,7 @@ export interface InstanceMetadata {
   readonly region?: string;
 }
 
-export interface Machines {
+export interface Instances {
   /** Returns undefined when there is no such machine any more. Throws when the provider does not know. */
   find(node: Node): Promise<InstanceMetadata | undefined>;
 }
@@ -48,7 +48,7 @@ export interface Balancers {
 /** A cloud, as the controllers use it. A part that a provider lacks is absent, and its controller does not run. */
 export interface CloudProvider {
   readonly name: string;
-  readonly machines?: Machines;
+  readonly instances?: Instances;
   readonly routes?: Routes;
   readonly balancers?: Balancers;
 }

@@ -140,7 +140,7 @@ describe('a server on real sockets', () => {
     });
   }
 
-  async function ask(
+  async function request(
     name: string,
     type = 'A',
     transport: 'udp' | 'tcp' = 'udp',
@@ -179,26 +179,26 @@ describe('a server on real sockets', () => {
 
   test('answers over UDP and TCP, with the case of the question', async () => {
     for (const transport of ['udp', 'tcp'] as const) {
-      const answer = await ask('Web.default.svc.cluster.local', 'A', transport);
-      expect(answer.answers).toMatchObject([
+      const reply = await request('Web.default.svc.cluster.local', 'A', transport);
+      expect(reply.answers).toMatchObject([
         { name: 'Web.default.svc.cluster.local', type: 'A', ttl: 5, data: '10.96.0.7' },
       ]);
     }
   });
 
   test('the name of a new Service resolves at once, although NXDOMAIN was returned a moment ago', async () => {
-    expect((await ask('new.default.svc.cluster.local')).rcode).toBe('NXDOMAIN');
+    expect((await request('new.default.svc.cluster.local')).rcode).toBe('NXDOMAIN');
     addService('new', '10.96.0.8');
     await until(
       clock,
       'the new name',
-      async () => addresses(await ask('new.default.svc.cluster.local'))[0] === '10.96.0.8',
+      async () => addresses(await request('new.default.svc.cluster.local'))[0] === '10.96.0.8',
     );
     api.remove(services, 'default/new');
     await until(
       clock,
       'the name is gone with the Service',
-      async () => (await ask('new.default.svc.cluster.local')).rcode === 'NXDOMAIN',
+      async () => (await request('new.default.svc.cluster.local')).rcode === 'NXDOMAIN',
     );
   });
 
@@ -213,18 +213,18 @@ describe('a server on real sockets', () => {
     await until(
       clock,
       'the endpoints',
-      async () => (await ask('many.default.svc.cluster.local', 'A', 'tcp')).answers?.length === 100,
+      async () => (await request('many.default.svc.cluster.local', 'A', 'tcp')).answers?.length === 100,
     );
-    const plain = await ask('many.default.svc.cluster.local');
+    const plain = await request('many.default.svc.cluster.local');
     expect(plain.flag_tc).toBe(true);
     // 12 bytes of header, 36 of question, 16 for each address.
     expect(plain.answers).toHaveLength(29);
-    expect((await ask('many.default.svc.cluster.local', 'A', 'udp', 4096)).answers).toHaveLength(73);
+    expect((await request('many.default.svc.cluster.local', 'A', 'udp', 4096)).answers).toHaveLength(73);
     const firsts = new Set<unknown>();
     await until(
       clock,
       'another order',
-      async () => firsts.add(addresses(await ask('many.default.svc.cluster.local', 'A', 'tcp'))[0]).size > 5,
+      async () => firsts.add(addresses(await request('many.default.svc.cluster.local', 'A', 'tcp'))[0]).size > 5,
     );
   });
 
@@ -247,7 +247,7 @@ describe('a server on real sockets', () => {
     await until(
       clock,
       'the Service',
-      async () => addresses(await ask('late.default.svc.cluster.local'))[0] === '10.96.0.9',
+      async () => addresses(await request('late.default.svc.cluster.local'))[0] === '10.96.0.9',
     );
     api.change(endpointSlices, 'default/late-1', (slice) => ({
       ...slice,
@@ -257,15 +257,15 @@ describe('a server on real sockets', () => {
       clock,
       'the reverse name',
       async () =>
-        addresses(await ask('1.0.20.172.in-addr.arpa', 'PTR'))[0] === '172-20-0-1.late.default.svc.cluster.local',
+        addresses(await request('1.0.20.172.in-addr.arpa', 'PTR'))[0] === '172-20-0-1.late.default.svc.cluster.local',
     );
   });
 
   test('answers of other resolvers are cached, with a decreasing TTL', async () => {
-    expect(addresses(await ask('example.org'))).toEqual(['192.0.2.9']);
-    const asked = other.asked;
-    expect((await ask('EXAMPLE.org')).answers).toMatchObject([{ name: 'EXAMPLE.org', data: '192.0.2.9' }]);
-    expect(other.asked).toBe(asked);
+    expect(addresses(await request('example.org'))).toEqual(['192.0.2.9']);
+    const requested = other.asked;
+    expect((await request('EXAMPLE.org')).answers).toMatchObject([{ name: 'EXAMPLE.org', data: '192.0.2.9' }]);
+    expect(other.asked).toBe(requested);
   });
 
   test("counts queries under upstream's names", async () => {
@@ -276,11 +276,11 @@ describe('a server on real sockets', () => {
 
   test('a malformed message is answered with FORMERR; a response is not answered', async () => {
     const broken = Buffer.from([0x12, 0x34, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0, 70, 1, 2]);
-    const answer = await systemExchange(clock)({ address: '127.0.0.1', port }, broken, 'udp', {
+    const reply = await systemExchange(clock)({ address: '127.0.0.1', port }, broken, 'udp', {
       timeoutMs: 5000,
       signal: never,
     });
-    expect(decode(answer)).toMatchObject({ id: 0x1234, rcode: 'FORMERR' });
+    expect(decode(reply)).toMatchObject({ id: 0x1234, rcode: 'FORMERR' });
     const response = encode({
       type: 'response',
       id: 1,
@@ -296,8 +296,8 @@ describe('a server on real sockets', () => {
     await until(clock, 'the failed reload', async () =>
       (await (await fetch(`http://127.0.0.1:${http}/metrics`)).text()).includes('coredns_reload_failed_total 1'),
     );
-    expect(addresses(await ask('web.default.svc.cluster.local'))).toEqual(['10.96.0.7']);
+    expect(addresses(await request('web.default.svc.cluster.local'))).toEqual(['10.96.0.7']);
     writeFileSync(corefile, text('hosts /dev/null {\n 192.0.2.77 printer.example\n fallthrough\n }'));
-    await until(clock, 'the new Corefile', async () => addresses(await ask('printer.example'))[0] === '192.0.2.77');
+    await until(clock, 'the new Corefile', async () => addresses(await request('printer.example'))[0] === '192.0.2.77');
   });
 });

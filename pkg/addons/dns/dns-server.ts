@@ -9,7 +9,7 @@ import type { ClusterSources } from './cluster/cluster-sources.ts';
 import type { ClusterSource } from './corefile/kubernetes-options.ts';
 import type { LoadedCorefile } from './corefile/load.ts';
 import type { ServerConfig } from './corefile/server-config.ts';
-import type { AskResolver } from './plugins/forward.ts';
+import type { QueryUpstream } from './plugins/forward.ts';
 import type { Responder } from './server/responder.ts';
 import { DnsMetrics } from './server/dns-metrics.ts';
 import { followHostsFile } from './server/hosts-file.ts';
@@ -21,7 +21,7 @@ export interface DnsServerDependencies {
   /** Reads the current Corefile. */
   readonly load: () => LoadedCorefile;
   readonly sources: ClusterSources;
-  readonly exchange: AskResolver;
+  readonly exchange: QueryUpstream;
   readonly ownAddresses: readonly string[];
   readonly clock: Clock;
   readonly random: Random;

@@ -62,13 +62,13 @@ class TranscriptRunner {
       .map((line) => {
         if (line === 'not yet synced') this.#cluster.synced = false;
         else if (line.startsWith('options ')) this.#options = this.#read(line.slice(8));
-        else if (!this.#cluster.add(line)) return this.#ask(line);
+        else if (!this.#cluster.add(line)) return this.#request(line);
         return 'ok';
       })
       .join('\n');
   }
 
-  #ask(line: string): string {
+  #request(line: string): string {
     const zone = new ClusterZone(this.#options, this.#cluster, ['172.16.0.2']);
     const resolve: Resolve = (other) =>
       zone.answer(other, resolve) ?? {

@@ -7,7 +7,7 @@ import type { ClusterState } from './cluster/cluster-state.ts';
 import { writeIngresses } from './cluster/write-status.ts';
 import { backendsOf } from './haproxy/render.ts';
 import type { Proxy } from './haproxy/proxy.ts';
-import type { IngressFault } from './ingress/plan-ingresses.ts';
+import type { IngressProblem } from './ingress/plan-ingresses.ts';
 import type { Certificate, ProxyModel } from './model.ts';
 import { planIngressFrontend, type IngressPorts } from './plan.ts';
 import type { RouteSource } from './route-source.ts';
@@ -88,7 +88,7 @@ export class IngressController implements LifecycleService {
   }
 
   /** Each fault is an event once, and again when it comes back. */
-  #report(faults: readonly IngressFault[]): void {
+  #report(faults: readonly IngressProblem[]): void {
     const found = new Map(faults.map((fault) => [faultKey(fault), fault]));
     for (const [key, { ingress, reason, message }] of found)
       if (!this.#reported.has(key)) this.#deps.events.record(ingress, { type: 'Warning', reason, message });
@@ -96,7 +96,7 @@ export class IngressController implements LifecycleService {
   }
 }
 
-function faultKey({ ingress, reason, message }: IngressFault): string {
+function faultKey({ ingress, reason, message }: IngressProblem): string {
   const { uid = '' } = (ingress satisfies Ingress).metadata;
   return `${uid} ${reason} ${message}`;
 }

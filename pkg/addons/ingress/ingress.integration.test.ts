@@ -173,15 +173,15 @@ async function served(path: string, wanted: string, host?: string): Promise<void
     await served('/', 'web /');
     const headers = { host: 'shop.example.com', connection: 'Upgrade', upgrade: 'echo' };
     const echoed = await new Promise((resolve, reject) => {
-      const asked = request({ host: '127.0.0.1', port: rig.http, path: '/', headers }).once('error', reject);
-      asked.once('upgrade', (_, socket) => {
+      const requested = request({ host: '127.0.0.1', port: rig.http, path: '/', headers }).once('error', reject);
+      requested.once('upgrade', (_, socket) => {
         socket.once('data', (data: Buffer) => {
           socket.destroy();
           resolve(data.toString());
         });
         socket.write('hello');
       });
-      asked.end();
+      requested.end();
     });
     expect(echoed).toBe('hello');
 
@@ -224,11 +224,11 @@ async function served(path: string, wanted: string, host?: string): Promise<void
     ingress({ name: 'shop', spec: { rules: [rule('shop.example.com', row('/', 'web'))] } });
     await served('/', 'web /');
     const failed: string[] = [];
-    let asked = 0;
+    let requested = 0;
     let changing = true;
     const clients = Array.from({ length: 4 }, async () => {
       while (changing) {
-        asked++;
+        requested++;
         const got = await route('/').catch(String);
         if (got !== 'web /') failed.push(got);
       }
@@ -238,8 +238,8 @@ async function served(path: string, wanted: string, host?: string): Promise<void
       rig.setEndpoints('shop', 'web', ports);
       if (round % 4 === 3)
         ingress({ name: `more-${round}`, spec: { rules: [rule(`more-${round}.example.com`, row('/', 'api'))] } });
-      const before = asked;
-      await rig.until('some answers', () => asked >= before + 12);
+      const before = requested;
+      await rig.until('some answers', () => requested >= before + 12);
     }
     changing = false;
     await Promise.all(clients);

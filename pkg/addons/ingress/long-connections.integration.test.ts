@@ -53,7 +53,7 @@ async function startGreeter(
 ): Promise<{ readonly port: number; readonly end: () => Promise<void> }> {
   const server = new Server();
   server.addService(greeter, {
-    hello: (call: { request: string }, reply: (err: null, answer: string) => void) =>
+    hello: (call: { request: string }, reply: (err: null, response: string) => void) =>
       reply(null, `${name}: hello ${call.request}`),
     chat: (call: NodeJS.ReadWriteStream) => call.on('data', (text) => call.write(text)).on('end', () => call.end()),
   });
@@ -78,8 +78,8 @@ function dial(port: number, host: string, access: ChannelCredentials): Client {
 const hello = (client: Client, text: string): Promise<string> =>
   new Promise((resolve) => {
     const deadline = Date.now() + 30_000;
-    client.makeUnaryRequest('/greeter/Hello', asBytes, asText, text, { deadline }, (err, answer) =>
-      resolve(err === null ? (answer ?? '') : `${status[err.code]}: ${err.details}`),
+    client.makeUnaryRequest('/greeter/Hello', asBytes, asText, text, { deadline }, (err, response) =>
+      resolve(err === null ? (response ?? '') : `${status[err.code]}: ${err.details}`),
     );
   });
 
@@ -120,22 +120,22 @@ const hello = (client: Client, text: string): Promise<string> =>
       socket = await open().catch(() => undefined);
       return socket !== undefined;
     });
-    const said = (what: string | Buffer): Promise<string> =>
+    const printed = (what: string | Buffer): Promise<string> =>
       new Promise((resolve, reject) => {
         socket?.once('message', (text) => resolve(String(text))).once('close', () => reject(new Error('closed')));
         socket?.send(what);
       });
-    expect(await said('one')).toBe('/room?a=b one');
-    expect(await said(Buffer.alloc(200_000, 'x'))).toHaveLength(200_000);
+    expect(await printed('one')).toBe('/room?a=b one');
+    expect(await printed(Buffer.alloc(200_000, 'x'))).toHaveLength(200_000);
     rig.setEndpoints('shop', 'echo', [await rig.listen('other')]);
     route('more', 'echo');
     await rig.until('both changes are in effect', async () => {
-      const answers = [];
+      const responses = [];
       for (const host of ['echo.example.com', 'more.example.com'])
-        answers.push((await rig.ask({ port: rig.http, host }).catch(() => undefined))?.backend);
-      return answers.join() === 'other,other';
+        responses.push((await rig.ask({ port: rig.http, host }).catch(() => undefined))?.backend);
+      return responses.join() === 'other,other';
     });
-    expect(await said('two')).toBe('/room?a=b two');
+    expect(await printed('two')).toBe('/room?a=b two');
     socket?.terminate();
   });
 
@@ -178,27 +178,27 @@ const hello = (client: Client, text: string): Promise<string> =>
     route('greeter', 'greeter', { 'nginx.ingress.kubernetes.io/backend-protocol': 'GRPC' });
     const client = dial(rig.http, 'greeter.example.com', credentials.createInsecure());
     await rig.until('it answers', async () => (await hello(client, 'you')) === 'first: hello you');
-    const answers: string[] = [];
+    const responses: string[] = [];
     let changing = true;
     const callers = Array.from({ length: 4 }, async () => {
-      while (changing) answers.push(await hello(client, 'you'));
+      while (changing) responses.push(await hello(client, 'you'));
     });
     const wanted = ['first: hello you'];
     for (let round = 0; round < 12; round++) {
       const next = await startGreeter(`server ${round}`);
-      const answer = `server ${round}: hello you`;
-      wanted.push(answer);
+      const response = `server ${round}: hello you`;
+      wanted.push(response);
       rig.setEndpoints('shop', 'greeter', [current.port, next.port]);
       if (round % 4 === 3) route(`more-${round}`, 'greeter');
-      await rig.until(`${answer} is heard`, () => answers.includes(answer));
+      await rig.until(`${response} is heard`, () => responses.includes(response));
       rig.setEndpoints('shop', 'greeter', [next.port]);
       // A server ends when it is asked no more, as with a preStop hook.
-      await rig.until(`${answer} is all that is heard`, () => answers.slice(-20).every((row) => row === answer));
+      await rig.until(`${response} is all that is heard`, () => responses.slice(-20).every((row) => row === response));
       await current.end();
       current = next;
     }
     changing = false;
     await Promise.all(callers);
-    expect([...new Set(answers)]).toEqual(wanted);
+    expect([...new Set(responses)]).toEqual(wanted);
   });
 });

@@ -1,7 +1,7 @@
 import type { Ingress, IngressClass } from '../../generated/types/networking-v1.ts';
 import type { ClusterView } from './cluster/cluster-view.ts';
 import { isServed } from './ingress/ingress-classes.ts';
-import { planIngresses, type IngressFault } from './ingress/plan-ingresses.ts';
+import { planIngresses, type IngressProblem } from './ingress/plan-ingresses.ts';
 import type { Certificate, Frontend } from './model.ts';
 
 export interface IngressPorts {
@@ -12,7 +12,7 @@ export interface IngressPorts {
 export interface IngressFrontend {
   readonly frontend: Frontend;
   readonly served: readonly Ingress[];
-  readonly faults: readonly IngressFault[];
+  readonly faults: readonly IngressProblem[];
 }
 
 /** The frontend that all Ingresses share. `fallback` is for clients that ask for a host without a certificate. */

@@ -13,7 +13,7 @@ export interface KubeletAccess {
   /** Do not verify serving certificates. */
   readonly insecure: boolean;
   /** PEM file; undefined for the authorities of the API server. */
-  readonly authorityFile: string | undefined;
+  readonly caPath: string | undefined;
 }
 
 const deadlineMs = 10_000;
@@ -54,8 +54,8 @@ export function kubeletReader(
       );
     if (client?.config.server !== server) {
       client?.close();
-      const { authorityFile, insecure } = access;
-      const ca = authorityFile === undefined ? config.ca : ({ kind: 'file', path: authorityFile } as const);
+      const { caPath, insecure } = access;
+      const ca = caPath === undefined ? config.ca : ({ kind: 'file', path: caPath } as const);
       client = connect(
         { ...config, server, ...(ca !== undefined && { ca }), ...(insecure && { insecureSkipVerify: true }) },
         deps,

@@ -25,7 +25,7 @@ export interface MetricsSources {
   readonly pods: MeasuredObjects;
 }
 
-export interface MetricsAnswer {
+export interface MetricsResponse {
   readonly status: number;
   readonly body: JsonObject;
 }
@@ -88,12 +88,12 @@ const pages: Readonly<Record<string, JsonObject>> = {
 };
 
 /** A page of discovery, which everyone may read. */
-export function discoveryPage(path: string): JsonObject | undefined {
+export function discoveryDocument(path: string): JsonObject | undefined {
   const key = path.replace(/\/$/, '');
   return Object.hasOwn(pages, key) ? pages[key] : undefined;
 }
 
-export function failedAnswer(status: number, reason: string, message: string): MetricsAnswer {
+export function errorResponse(status: number, reason: string, message: string): MetricsResponse {
   return {
     status,
     body: { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure', message, reason, code: status },
@@ -143,15 +143,15 @@ function tableOf(items: readonly JsonObject[]): JsonObject {
 }
 
 /** Answers a request that is allowed. */
-export function answerMetrics(
+export function serveMetrics(
   { resource, name, namespace }: MetricsRequest,
   query: URLSearchParams,
   accept: string,
   sources: MetricsSources,
-): MetricsAnswer {
+): MetricsResponse {
   const objects = sources[resource];
   const measure = resource === 'nodes' ? nodeMetrics : podMetrics;
-  const respond = (items: readonly JsonObject[], body: JsonObject): MetricsAnswer => ({
+  const respond = (items: readonly JsonObject[], body: JsonObject): MetricsResponse => ({
     status: 200,
     body: accept.includes('as=Table') ? tableOf(items) : body,
   });
@@ -161,10 +161,10 @@ export function answerMetrics(
     const item = found && measure(found.metadata, sources.store);
     if (item !== undefined) return respond([item], item);
     const plural = resource === 'nodes' ? 'nodemetrics' : 'podmetrics';
-    return failedAnswer(404, 'NotFound', `${plural}.${metricsGroup} "${key}" not found`);
+    return errorResponse(404, 'NotFound', `${plural}.${metricsGroup} "${key}" not found`);
   }
   if (query.get('watch') === 'true' || query.get('watch') === '1')
-    return failedAnswer(405, 'MethodNotAllowed', 'metrics are not watched: list them again');
+    return errorResponse(405, 'MethodNotAllowed', 'metrics are not watched: list them again');
   try {
     const labels = parseLabelSelector(query.get('labelSelector') ?? '');
     const fields = parseFieldSelector(query.get('fieldSelector') ?? '');
@@ -182,6 +182,6 @@ export function answerMetrics(
     const kind = resource === 'nodes' ? 'NodeMetricsList' : 'PodMetricsList';
     return respond(items, { kind, apiVersion, metadata: {}, items });
   } catch (err) {
-    return failedAnswer(400, 'BadRequest', errorMessage(err));
+    return errorResponse(400, 'BadRequest', errorMessage(err));
   }
 }

@@ -1,11 +1,11 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { errorMessage } from '../../base/errors.ts';
 import {
-  answerMetrics,
-  discoveryPage,
-  failedAnswer,
+  serveMetrics,
+  discoveryDocument,
+  errorResponse,
   parseMetricsPath,
-  type MetricsAnswer,
+  type MetricsResponse,
   type MetricsSources,
 } from './metrics-api.ts';
 
@@ -20,27 +20,28 @@ export class MetricsServer {
   take(request: IncomingMessage, response: ServerResponse): boolean {
     const url = new URL(request.url ?? '/', 'https://localhost');
     if (url.pathname !== '/apis' && !url.pathname.startsWith('/apis/')) return false;
-    const { status, body } = this.#answerOrFail(url, request);
+    const { status, body } = this.#respondOrFail(url, request);
     response.writeHead(status, { 'content-type': 'application/json' });
     response.end(`${JSON.stringify(body)}\n`);
     return true;
   }
 
-  #answerOrFail(url: URL, request: IncomingMessage): MetricsAnswer {
+  #respondOrFail(url: URL, request: IncomingMessage): MetricsResponse {
     try {
       return this.answer(url, request);
     } catch (err) {
-      return failedAnswer(500, 'InternalError', errorMessage(err));
+      return errorResponse(500, 'InternalError', errorMessage(err));
     }
   }
 
-  answer(url: URL, { method, headers }: Pick<IncomingMessage, 'method' | 'headers'>): MetricsAnswer {
-    const page = discoveryPage(url.pathname);
+  answer(url: URL, { method, headers }: Pick<IncomingMessage, 'method' | 'headers'>): MetricsResponse {
+    const page = discoveryDocument(url.pathname);
     if (page !== undefined) return { status: 200, body: page };
-    const asked = parseMetricsPath(url.pathname);
-    if (asked === undefined) return failedAnswer(404, 'NotFound', 'the server could not find the requested resource');
+    const requested = parseMetricsPath(url.pathname);
+    if (requested === undefined)
+      return errorResponse(404, 'NotFound', 'the server could not find the requested resource');
     if (method !== 'GET' && method !== 'HEAD')
-      return failedAnswer(405, 'MethodNotAllowed', 'the server does not allow this method on the requested resource');
-    return answerMetrics(asked, url.searchParams, headers.accept ?? '', this.#sources);
+      return errorResponse(405, 'MethodNotAllowed', 'the server does not allow this method on the requested resource');
+    return serveMetrics(requested, url.searchParams, headers.accept ?? '', this.#sources);
   }
 }

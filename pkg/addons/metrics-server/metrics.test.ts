@@ -10,7 +10,7 @@ import { MemoryTransport } from '../../client/testing/memory-transport.ts';
 import { advanceSeconds } from '../../client/testing/virtual-time.ts';
 import type { Node, Pod } from '../../generated/types/core-v1.ts';
 import { kubeletReader, kubeletUrl } from './kubelet-reader.ts';
-import { answerMetrics } from './metrics-api.ts';
+import { serveMetrics } from './metrics-api.ts';
 import { MetricsServer } from './metrics-server.ts';
 import { parseResourceSamples } from './resource-samples.ts';
 import { Scraper } from './scraper.ts';
@@ -88,11 +88,9 @@ test('a kubelet is asked at its best address and port', () => {
       daemonEndpoints: { kubeletEndpoint: { Port: 1234 } },
     },
   } as unknown as Node;
-  expect(kubeletUrl(node, { ...access, authorityFile: undefined })).toBe('https://[fd00::1]:1234');
-  expect(kubeletUrl(node, { ...access, authorityFile: undefined, useStatusPort: false })).toBe(
-    'https://[fd00::1]:10250',
-  );
-  expect(() => kubeletUrl(node, { ...access, authorityFile: undefined, addressTypes: ['ExternalIP'] })).toThrow(
+  expect(kubeletUrl(node, { ...access, caPath: undefined })).toBe('https://[fd00::1]:1234');
+  expect(kubeletUrl(node, { ...access, caPath: undefined, useStatusPort: false })).toBe('https://[fd00::1]:10250');
+  expect(() => kubeletUrl(node, { ...access, caPath: undefined, addressTypes: ['ExternalIP'] })).toThrow(
     'node w1 has no address of the types ExternalIP',
   );
 });
@@ -105,19 +103,15 @@ test('a node has one connection, which ends with the node', async () => {
     return { config, raw, close: () => open.delete(config.server) } as unknown as ApiClient;
   });
   const deps = { clock, random: new SeededRandom(1), logger: silentLogger };
-  const read = kubeletReader(
-    { server: '' } as ClientConfig,
-    { ...access, authorityFile: undefined },
-    { ...deps, connect },
-  );
+  const read = kubeletReader({ server: '' } as ClientConfig, { ...access, caPath: undefined }, { ...deps, connect });
   const at = (address: string): Node =>
     ({ metadata: { name: 'w1' }, status: { addresses: [{ type: 'InternalIP', address }] } }) as unknown as Node;
-  for (const life of [new AbortController(), new AbortController()]) {
-    await read(at('192.0.2.1'), life.signal);
-    await read(at('192.0.2.1'), life.signal);
-    await read(at('192.0.2.2'), life.signal);
+  for (const faultyRun of [new AbortController(), new AbortController()]) {
+    await read(at('192.0.2.1'), faultyRun.signal);
+    await read(at('192.0.2.1'), faultyRun.signal);
+    await read(at('192.0.2.2'), faultyRun.signal);
     expect([...open]).toEqual(['https://192.0.2.2:10250']);
-    life.abort();
+    faultyRun.abort();
     expect(open.size).toBe(0);
   }
   expect(connect).toHaveBeenCalledTimes(4);
@@ -193,8 +187,8 @@ test('the table adds what the containers of a pod use, in whatever units', () =>
   ]);
   const pod = { metadata: { namespace: 'shop', name: 'web' } };
   const sources = { store: { pod: () => containers }, pods: { list: () => [pod], get: () => pod } };
-  const asked = { resource: 'pods', namespace: 'shop', name: undefined } as const;
-  expect(answerMetrics(asked, new URLSearchParams(), 'as=Table', sources as never).body).toMatchObject({
+  const requested = { resource: 'pods', namespace: 'shop', name: undefined } as const;
+  expect(serveMetrics(requested, new URLSearchParams(), 'as=Table', sources as never).body).toMatchObject({
     rows: [{ cells: ['web', '200m', '2560Ki', '15s'] }],
   });
 });

@@ -20,11 +20,11 @@ test('adds what is assigned, removes only what is ours, and tells the neighbours
   const calls: string[] = [];
   const later = { isFirst: false };
   const run = (
-    program: string,
+    command: string,
     args: readonly string[],
     input: string,
   ): Promise<{ code: number; stdout: string; stderr: string }> => {
-    calls.push([program, ...args, input].join(' ').trim());
+    calls.push([command, ...args, input].join(' ').trim());
     return Promise.resolve({ code: 0, stdout: shown, stderr: '' });
   };
   expect(await syncBalancerAddresses(self('192.168.1.200'), run, later)).toEqual([]);

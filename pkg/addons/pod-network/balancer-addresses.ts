@@ -1,5 +1,5 @@
 import type { Node } from '../../generated/types/core-v1.ts';
-import type { RunProgram } from '../../iptables/iptables.ts';
+import type { CommandRunner } from '../../iptables/iptables.ts';
 import { internalAddress } from './routes.ts';
 
 /** Written by the controller that assigns load-balancer addresses to machines (pkg/addons/cloud). */
@@ -38,7 +38,7 @@ export function parseAddresses(
  */
 export async function syncBalancerAddresses(
   self: Node,
-  run: RunProgram,
+  run: CommandRunner,
   { isFirst }: { readonly isFirst: boolean },
 ): Promise<readonly string[]> {
   const wanted = assignedAddresses(self);

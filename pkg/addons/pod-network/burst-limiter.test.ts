@@ -3,7 +3,7 @@ import { runServices } from '../../base/lifecycle.ts';
 import { silentLogger } from '../../base/log.ts';
 import { aborted } from '../../base/signals.ts';
 import { advanceSeconds } from '../../client/testing/virtual-time.ts';
-import type { RunProgram } from '../../iptables/iptables.ts';
+import type { CommandRunner } from '../../iptables/iptables.ts';
 import { burstBytes, BurstLimiter } from './burst-limiter.ts';
 import { parseResult, type Attachments, type PodAttachment } from './policy/cni-results.ts';
 
@@ -53,11 +53,11 @@ test('changes each burst once, tries again after a failure, and runs nothing for
     list: () => attached,
     onChange: (listener) => (notify = listener),
   };
-  let answer = { code: 0, stdout: '', stderr: '' };
+  let response = { code: 0, stdout: '', stderr: '' };
   const commands: string[] = [];
-  const run: RunProgram = (program, _, input) => {
-    commands.push(`${program} ${input.trim()}`);
-    return Promise.resolve(answer);
+  const run: CommandRunner = (executable, _, input) => {
+    commands.push(`${executable} ${input.trim()}`);
+    return Promise.resolve(response);
   };
   const stop = new AbortController();
   const running = runServices([new BurstLimiter({ attachments, run, clock, logger: silentLogger })], stop.signal);
@@ -73,9 +73,9 @@ test('changes each burst once, tries again after a failure, and runs nothing for
   expect(await change(slow)).toEqual([command]);
   expect(await change(slow, result('a', {}))).toEqual([]);
 
-  answer = { code: 1, stdout: '', stderr: 'RTNETLINK answers: Device or resource busy\nCommand failed -:1\n' };
+  response = { code: 1, stdout: '', stderr: 'RTNETLINK answers: Device or resource busy\nCommand failed -:1\n' };
   expect((await change(result('c', { IngressRate: 10_000_000 }))).length).toBeGreaterThan(1);
-  answer = { code: 1, stdout: '', stderr: 'Cannot find device "vethc"\nCommand failed -:1\n' };
+  response = { code: 1, stdout: '', stderr: 'Cannot find device "vethc"\nCommand failed -:1\n' };
   await advanceSeconds(clock, 10);
   commands.splice(0);
   await advanceSeconds(clock, 600);

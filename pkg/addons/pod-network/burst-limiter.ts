@@ -2,13 +2,13 @@ import type { Clock } from '../../base/clock.ts';
 import { type Runnable, runServices } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import { WorkQueue } from '../../base/workqueue.ts';
-import type { RunProgram } from '../../iptables/iptables.ts';
+import type { CommandRunner } from '../../iptables/iptables.ts';
 import type { Attachments, BandwidthLimit } from './policy/cni-results.ts';
 
 export interface BurstLimiterDependencies {
   readonly attachments: Attachments;
   /** Runs tc. */
-  readonly run: RunProgram;
+  readonly run: CommandRunner;
   readonly clock: Clock;
   readonly logger: Logger;
 }

@@ -14,7 +14,7 @@ import { MemoryTransport } from '../../client/testing/memory-transport.ts';
 import { advanceSeconds } from '../../client/testing/virtual-time.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 import { Iptables } from '../../iptables/iptables.ts';
-import { mortalRun } from '../../iptables/testing/faulty-runner.ts';
+import { faultyRunner } from '../../iptables/testing/faulty-runner.ts';
 import { NodeNetwork } from './node-network.ts';
 import { Kernel } from './testing/kernel.ts';
 
@@ -32,7 +32,7 @@ const machine = (index: number, annotations = {}): Node => ({
   status: { addresses: [{ type: 'InternalIP', address: `192.168.1.10${index}` }] },
 });
 
-async function run(world: World, life: FaultyRun, hasPolicies: boolean): Promise<void> {
+async function run(world: World, faultyRun: FaultyRun, hasPolicies: boolean): Promise<void> {
   const clock = new VirtualClock(Date.parse('2026-11-20T14:00:00Z'));
   const deps = { clock, random: new SeededRandom(3), logger: silentLogger };
   const server = new FakeApiServer(deps);
@@ -40,7 +40,7 @@ async function run(world: World, life: FaultyRun, hasPolicies: boolean): Promise
   for (const index of [2, 3]) server.seed(nodes, machine(index));
   const client = new MemoryTransport(server).client(deps);
   const informer = new Informer(client, nodes, {}, deps);
-  const program = mortalRun(world.kernel.run, life);
+  const command = faultyRunner(world.kernel.run, faultyRun);
   const network = new NodeNetwork(
     {
       nodeName: 'w1',
@@ -55,8 +55,8 @@ async function run(world: World, life: FaultyRun, hasPolicies: boolean): Promise
       hasPolicies: () => hasPolicies,
       client,
       nodes: informer,
-      iptables: () => new Iptables('nft', program),
-      run: program,
+      iptables: () => new Iptables('nft', command),
+      run: command,
     },
   );
   const stop = new AbortController();
@@ -84,7 +84,7 @@ describe.each([false, true])('with policies: %s', (hasPolicies) => {
   testIdempotence<World>('the network of pods', {
     world: () => ({ folder: mkdtempSync(path.join(tmpdir(), 'network-')), kernel: new Kernel(), problem: undefined }),
     folder: ({ folder }) => folder,
-    run: async (world, life) => run(world, life, hasPolicies),
+    run: async (world, faultyRun) => run(world, faultyRun, hasPolicies),
     outcome,
     // They are left alone in the same way with policies.
     changes: hasPolicies

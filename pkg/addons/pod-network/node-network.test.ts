@@ -12,7 +12,7 @@ import { AbortListenerCounter } from '../../client/testing/abort-listener-counte
 import { MemoryTransport } from '../../client/testing/memory-transport.ts';
 import { advanceSeconds } from '../../client/testing/virtual-time.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
-import { Iptables, type RunProgram } from '../../iptables/iptables.ts';
+import { Iptables, type CommandRunner } from '../../iptables/iptables.ts';
 import { cniConfigName } from './cni-config.ts';
 import { NodeNetwork } from './node-network.ts';
 import { Kernel } from './testing/kernel.ts';
@@ -21,14 +21,14 @@ import { Kernel } from './testing/kernel.ts';
 const minute = 60;
 
 let signals: AbortListenerCounter;
-let folder: string;
+let directory: string;
 beforeEach(async () => {
   signals = new AbortListenerCounter();
-  folder = await mkdtemp(path.join(tmpdir(), 'cni-'));
+  directory = await mkdtemp(path.join(tmpdir(), 'cni-'));
 });
 afterEach(async () => {
   signals.restore();
-  await rm(folder, { recursive: true, force: true });
+  await rm(directory, { recursive: true, force: true });
 });
 
 function node(index: number): Node {
@@ -49,17 +49,17 @@ test('a route that the kernel refuses does not keep the node from having pods', 
   const client = new MemoryTransport(server).client(deps);
   const kernel = new Kernel();
   const informer = new Informer(client, nodes, {}, deps);
-  const run: RunProgram = async (program, args, input) =>
+  const run: CommandRunner = async (command, args, input) =>
     args.join(' ') === '-force -batch -'
       ? Promise.resolve({ code: 1, stdout: '', stderr: 'Nexthop has invalid gateway.\n' })
-      : kernel.run(program, args, input);
+      : kernel.run(command, args, input);
   const network = new NodeNetwork(
     {
       nodeName: 'w1',
       clusterCidrs: ['172.16.0.0/16'],
       tunnel: 'never',
-      cniConfDir: folder,
-      bootDir: path.join(folder, 'boot'),
+      cniConfDir: directory,
+      bootDir: path.join(directory, 'boot'),
       mtu: 1500,
     },
     { ...deps, hasPolicies: () => false, client, nodes: informer, iptables: () => new Iptables('nft', run), run },
@@ -69,7 +69,7 @@ test('a route that the kernel refuses does not keep the node from having pods', 
   const running = runServices([informer, network], stop.signal);
   await advanceSeconds(clock, 10);
   expect(network.problem).toBe('ip rejected a route: Nexthop has invalid gateway.');
-  expect((await lstat(path.join(folder, cniConfigName))).isFile()).toBe(true);
+  expect((await lstat(path.join(directory, cniConfigName))).isFile()).toBe(true);
   expect(server.get(nodes, 'w1')?.status.conditions).toMatchObject([{ type: 'NetworkUnavailable', status: 'False' }]);
   stop.abort(new Error('test over'));
   await running;
@@ -89,8 +89,8 @@ test('writes nothing in ten minutes without changes; detects a new node and remo
       nodeName: 'w1',
       clusterCidrs: ['172.16.0.0/16'],
       tunnel: 'auto',
-      cniConfDir: folder,
-      bootDir: path.join(folder, 'boot'),
+      cniConfDir: directory,
+      bootDir: path.join(directory, 'boot'),
       mtu: 1500,
     },
     {
@@ -121,7 +121,7 @@ test('writes nothing in ten minutes without changes; detects a new node and remo
   });
   expect([...kernel.routes.keys()]).toEqual(['172.16.2.0/24', '172.16.3.0/24']);
   expect(kernel.rules.length).toBe(5);
-  const config = await stat(path.join(folder, cniConfigName));
+  const config = await stat(path.join(directory, cniConfigName));
   const listeners = signals.most;
 
   for (let second = 10; second <= 10 * minute; second += 10) {
@@ -132,7 +132,7 @@ test('writes nothing in ten minutes without changes; detects a new node and remo
   expect(calls).toEqual({});
   // Routes and one rule are looked for every 30 s.
   expect(kernel.takeCalls()).toEqual({ 'ip -4 route show': 20, 'iptables-nft -C': 20 });
-  expect((await stat(path.join(folder, cniConfigName))).ctimeMs).toBe(config.ctimeMs);
+  expect((await stat(path.join(directory, cniConfigName))).ctimeMs).toBe(config.ctimeMs);
   expect(signals.most).toBe(listeners);
 
   // How a node is reached is remembered; one without a route is asked for again, alone.
@@ -153,10 +153,10 @@ test('writes nothing in ten minutes without changes; detects a new node and remo
 
   hasPolicies = true;
   await advanceSeconds(clock, 30);
-  expect(await readlink(path.join(folder, cniConfigName))).toBe(path.join(folder, 'boot', cniConfigName));
+  expect(await readlink(path.join(directory, cniConfigName))).toBe(path.join(directory, 'boot', cniConfigName));
   hasPolicies = false;
   await advanceSeconds(clock, 30);
-  expect((await lstat(path.join(folder, cniConfigName))).isFile()).toBe(true);
+  expect((await lstat(path.join(directory, cniConfigName))).isFile()).toBe(true);
   stop.abort(new Error('test over'));
   await running;
   expect(clock.pendingTimers).toBe(0);

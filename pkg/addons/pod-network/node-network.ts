@@ -12,7 +12,7 @@ import type { ApiClient } from '../../client/api-client.ts';
 import type { Informer, InformerEvent } from '../../client/informer.ts';
 import { nodes as nodeResource } from '../../client/resources.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
-import { type Iptables, Rounds, type RunProgram } from '../../iptables/iptables.ts';
+import { type Iptables, Rounds, type CommandRunner } from '../../iptables/iptables.ts';
 import { assignedAddresses, syncBalancerAddresses } from './balancer-addresses.ts';
 import { bridgeIsStale, bridgeName, cniConfig, cniConfigName } from './cni-config.ts';
 import { type ClusterRule, jumps, ownRules, restoreText } from './cluster-rules.ts';
@@ -44,7 +44,7 @@ export interface NodeNetworkDependencies {
   readonly client: ApiClient;
   readonly nodes: Informer<Node>;
   readonly iptables: (family: IpFamily) => Iptables;
-  readonly run: RunProgram;
+  readonly run: CommandRunner;
   /** Whether the cluster has network policies. */
   readonly hasPolicies: () => boolean;
   readonly clock: Clock;

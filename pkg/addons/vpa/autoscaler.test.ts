@@ -233,8 +233,8 @@ describe('admission', () => {
       object: object as never,
       ...more,
     });
-  const patchOf = (answer: { readonly patch?: string | undefined } | undefined): unknown =>
-    JSON.parse(Buffer.from(answer?.patch ?? 'W10=', 'base64').toString('utf8'));
+  const patchOf = (response: { readonly patch?: string | undefined } | undefined): unknown =>
+    JSON.parse(Buffer.from(response?.patch ?? 'W10=', 'base64').toString('utf8'));
   const newPod = (): object => ({ ...rig.pods()[0], metadata: { ...rig.pods()[0]?.metadata, name: undefined } });
 
   test('a new pod gets the recommendation, and says from whom', async () => {
@@ -270,8 +270,8 @@ describe('admission', () => {
     const judge = async (spec: object): Promise<readonly string[]> => {
       const targetRef = { kind: 'Deployment', name: 'web' };
       const object = { metadata: { name: 'x' }, spec: { targetRef, ...spec } };
-      const answer = await review(object, { resource });
-      return [String(answer?.allowed), answer?.status?.message ?? '', ...(answer?.warnings ?? [])];
+      const response = await review(object, { resource });
+      return [String(response?.allowed), response?.status?.message ?? '', ...(response?.warnings ?? [])];
     };
     expect(await judge(mode('Recreate'))).toEqual(['true', '']);
     expect(await judge(mode('Auto'))).toEqual([

@@ -106,15 +106,15 @@ beforeAll(async () => {
   );
   const { cert: _cert, key: _key, ...anonymous } = config;
   client = connectClient({ ...anonymous, token: { kind: 'inline', text: status.token } }, deps);
-  const life = { notBeforeMs: clock.nowMs() - 60_000, notAfterMs: clock.nowMs() + 3_600_000 };
-  const authority = await createCa('webhook', life.notBeforeMs, life.notAfterMs);
-  const { certPem, keyPem } = await createCertificate(authority, {
+  const faultyRun = { notBeforeMs: clock.nowMs() - 60_000, notAfterMs: clock.nowMs() + 3_600_000 };
+  const ca = await createCa('webhook', faultyRun.notBeforeMs, faultyRun.notAfterMs);
+  const { certPem, keyPem } = await createCertificate(ca, {
     commonName: 'localhost',
     dnsNames: ['localhost'],
     usages: ['server auth'],
-    ...life,
+    ...faultyRun,
   });
-  const { reviewer, services } = vpaRoles(client, { ca: authority.certPem, intervalMs: 300 }, deps);
+  const { reviewer, services } = vpaRoles(client, { ca: ca.certPem, intervalMs: 300 }, deps);
   const server = new HealthServer({
     address: '127.0.0.1',
     port,

@@ -122,7 +122,7 @@ describe('the rights', () => {
   test('suffice for every request of a busy hour', () => {
     const rules = objectOf('ClusterRole')['rules'] as unknown as readonly PolicyRule[];
     const verbs: Readonly<Record<string, string>> = { POST: 'create', PATCH: 'patch', PUT: 'update', DELETE: 'delete' };
-    const asked = [...new Set(rig.api.requests)].flatMap((line) => {
+    const requested = [...new Set(rig.api.requests)].flatMap((line) => {
       const [method = '', url = ''] = line.split(' ');
       const parts = url.split('/').slice(1);
       const [group = '', rest] = parts[0] === 'api' ? ['', parts.slice(2)] : [parts[1], parts.slice(3)];
@@ -131,7 +131,7 @@ describe('the rights', () => {
       const reads = name === undefined ? ['list'] : ['get'];
       return (verbs[method] === undefined ? reads : [verbs[method]]).map((verb) => ({ group, resource, verb }));
     });
-    const refused = asked.filter(
+    const rejected = requested.filter(
       ({ group, resource, verb }) =>
         !rules.some(
           (rule) =>
@@ -140,8 +140,8 @@ describe('the rights', () => {
             rule.verbs.includes(verb),
         ),
     );
-    expect(refused).toEqual([]);
-    const used = new Set(asked.map(({ resource, verb }) => `${verb} ${resource}`));
+    expect(rejected).toEqual([]);
+    const used = new Set(requested.map(({ resource, verb }) => `${verb} ${resource}`));
     for (const call of ['patch pods/resize', 'create pods/eviction', 'get deployments', 'create events'])
       expect(used).toContain(call);
   });

@@ -17,7 +17,7 @@ import type { Random } from '../../base/random.ts';
 import { FrameWriter } from '../../transport/http2/frames.ts';
 import { exchangeOn } from '../../transport/http2/http-exchange.ts';
 import { ServerConnection } from '../../transport/http2/server-connection.ts';
-import { UntakenAnswers } from '../../transport/http2/response-buffer-limit.ts';
+import { ResponseBufferLimit } from '../../transport/http2/response-buffer-limit.ts';
 import type { HttpRequest, HttpResponse } from '../contracts/http.ts';
 import type { TlsLimits } from '../../base/tls-limits.ts';
 import type { Incoming } from './incoming.ts';
@@ -112,7 +112,7 @@ export class Listener implements Runnable {
   readonly #named = new NamedCertificates();
   readonly #connections = new Set<ServerConnection>();
   readonly #writer = new FrameWriter();
-  readonly #untaken = new UntakenAnswers();
+  readonly #untaken = new ResponseBufferLimit();
   readonly #stopping = new AbortController();
   #server: Server | undefined;
   /** With `tlsAtFirstClient`, until somebody connects. */

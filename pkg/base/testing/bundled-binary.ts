@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'no
 import path from 'node:path';
 
 const root = path.resolve(__dirname, '../../..');
-const folder = path.join(root, '.cache/test-programs');
+const directory = path.join(root, '.cache/test-programs');
 
 /** Those that this test file has looked at. */
 const known = new Set<string>();
@@ -29,11 +29,11 @@ function isFresh(record: string): boolean {
  * ends: the esbuild that a test imports keeps hundreds of megabytes until the last test has run.
  */
 export function bundledBinary(name: string): string {
-  const [file, record] = [path.join(folder, `${name}.cjs`), path.join(folder, `${name}.json`)];
+  const [file, record] = [path.join(directory, `${name}.cjs`), path.join(directory, `${name}.json`)];
   if (known.has(name)) return file;
   known.add(name);
   if (isFresh(record)) return file;
-  mkdirSync(folder, { recursive: true });
+  mkdirSync(directory, { recursive: true });
   const startedMs = Date.now();
   // Several test files may do the same at once.
   const [fresh, meta] = [`${file}.${process.pid}`, `${record}.${process.pid}`];
@@ -41,9 +41,9 @@ export function bundledBinary(name: string): string {
   const absent = ['cpu-features', 'bufferutil', 'utf-8-validate', '*.node'].map((module) => `--external:${module}`);
   // "coxswain" starts by itself; the others export what it calls.
   const footer = name === 'coxswain' ? [] : ['--footer:js=module.exports.main(process.argv.slice(2));'];
-  const program = require.resolve('esbuild/bin/esbuild');
+  const command = require.resolve('esbuild/bin/esbuild');
   execFileSync(
-    program,
+    command,
     [`cmd/${name}/main.ts`, ...flags, ...absent, ...footer, `--outfile=${fresh}`, `--metafile=${meta}`],
     { cwd: root, stdio: ['ignore', 'ignore', 'inherit'] },
   );

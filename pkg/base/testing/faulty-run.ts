@@ -18,7 +18,7 @@ export interface FaultPlan {
  * requests and programs that are called, ask `write` and `read` first.
  */
 export class FaultyRun {
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #limits: FaultPlan;
   #writes = 0;
   #reads = 0;
@@ -29,8 +29,8 @@ export class FaultyRun {
   readonly #killed = new Promise<void>((resolve) => {
     this.#onKill = resolve;
   });
-  constructor(folder: string, limits: FaultPlan = {}) {
-    this.#folder = folder;
+  constructor(directory: string, limits: FaultPlan = {}) {
+    this.#directory = directory;
     this.#limits = limits;
   }
 
@@ -74,7 +74,7 @@ export class FaultyRun {
 
   isAbout(args: readonly unknown[]): boolean {
     const paths = args.slice(0, 2).filter((arg) => typeof arg === 'string' || Buffer.isBuffer(arg));
-    return paths.some((each) => String(each).startsWith(this.#folder) || isInOpenDirectory(each));
+    return paths.some((each) => String(each).startsWith(this.#directory) || isInOpenDirectory(each));
   }
 }
 
@@ -127,30 +127,30 @@ function watchFiles(): void {
 }
 
 async function calledLater(name: string, call: Call, args: unknown[]): Promise<unknown> {
-  const life = lives.getStore();
-  if (life === undefined || !life.isAbout(args)) return call(...args);
-  life.call(`${name} ${String(args[0])}`);
+  const faultyRun = lives.getStore();
+  if (faultyRun === undefined || !faultyRun.isAbout(args)) return call(...args);
+  faultyRun.call(`${name} ${String(args[0])}`);
   if (isRead(name, args)) {
-    if (!life.read()) throw diskFault(name);
-  } else if (!life.write()) {
+    if (!faultyRun.read()) throw diskFault(name);
+  } else if (!faultyRun.write()) {
     tear(name, args);
     // The walk must end, to close its directories.
     if (isInOpenDirectory(args[0])) throw new Error('killed');
     return never;
   }
   const result = await call(...args);
-  if (name === 'open' && !isRead(name, args)) watchHandle(result as Record<string, Call>, life);
+  if (name === 'open' && !isRead(name, args)) watchHandle(result as Record<string, Call>, faultyRun);
   return result;
 }
 
 function callerAtOnce(name: string, call: Call): Call {
   return (...args) => {
-    const life = lives.getStore();
-    if (life === undefined || !life.isAbout(args)) return call(...args);
-    life.call(`${name} ${String(args[0])}`);
+    const faultyRun = lives.getStore();
+    if (faultyRun === undefined || !faultyRun.isAbout(args)) return call(...args);
+    faultyRun.call(`${name} ${String(args[0])}`);
     if (isRead(name, args)) {
-      if (!life.read()) throw diskFault(name);
-    } else if (!life.write()) {
+      if (!faultyRun.read()) throw diskFault(name);
+    } else if (!faultyRun.write()) {
       tear(name, args);
       throw new Error('killed');
     }
@@ -173,20 +173,20 @@ function diskFault(name: string): Error {
 const torn = new WeakSet<FaultyRun>();
 const wholeWrite = fs.writeFileSync;
 function tear(name: string, [path, content]: readonly unknown[]): void {
-  const life = lives.getStore();
-  if (life === undefined || torn.has(life)) return;
-  torn.add(life);
+  const faultyRun = lives.getStore();
+  if (faultyRun === undefined || torn.has(faultyRun)) return;
+  torn.add(faultyRun);
   if (name !== 'writeFile' || typeof path !== 'string' || typeof content !== 'string') return;
   wholeWrite(path, content.slice(0, content.length / 2));
 }
 
-function watchHandle(handle: Record<string, Call>, life: FaultyRun): void {
+function watchHandle(handle: Record<string, Call>, faultyRun: FaultyRun): void {
   for (const name of ['appendFile', 'chmod', 'sync', 'truncate', 'write', 'writeFile', 'writev']) {
     const call = handle[name]?.bind(handle);
     if (call === undefined) continue;
     handle[name] = async (...args) => {
-      life.call(name);
-      if (life.write()) return call(...args);
+      faultyRun.call(name);
+      if (faultyRun.write()) return call(...args);
       // The kernel closes the files of a killed process.
       await handle['close']?.();
       return never;

@@ -6,10 +6,10 @@ import { testIdempotence } from './idempotence.ts';
 import { FaultyRun } from './faulty-run.ts';
 
 const world = (): string => mkdtempSync(path.join(tmpdir(), 'twice-'));
-const end = (folder: string): void => rmSync(folder, { recursive: true });
-const contentOf = (folder: string): object =>
+const end = (directory: string): void => rmSync(directory, { recursive: true });
+const contentOf = (directory: string): object =>
   Object.fromEntries(
-    readdirSync(folder, { recursive: true, withFileTypes: true })
+    readdirSync(directory, { recursive: true, withFileTypes: true })
       .filter((entry) => entry.isFile() && !entry.name.endsWith('.new'))
       .map((entry) => [entry.name, readFileSync(path.join(entry.parentPath, entry.name), 'utf8')]),
   );
@@ -17,12 +17,12 @@ const contentOf = (folder: string): object =>
 testIdempotence('settings that are written whole, and once', {
   world,
   end,
-  folder: (folder) => folder,
+  folder: (directory) => directory,
   outcome: contentOf,
-  run: async (folder) => {
-    await mkdir(path.join(folder, 'etc'), { recursive: true });
+  run: async (directory) => {
+    await mkdir(path.join(directory, 'etc'), { recursive: true });
     for (const name of ['a', 'b']) {
-      const file = path.join(folder, 'etc', name);
+      const file = path.join(directory, 'etc', name);
       const present = await readFile(file, 'utf8').catch((err: unknown) => {
         if ((err as NodeJS.ErrnoException).code !== 'ENOENT') throw err;
         return undefined;
@@ -32,34 +32,34 @@ testIdempotence('settings that are written whole, and once', {
       await rename(`${file}.new`, file);
     }
   },
-  changes: { a: (folder) => writeFileSync(path.join(folder, 'etc', 'a'), 'mine') },
+  changes: { a: (directory) => writeFileSync(path.join(directory, 'etc', 'a'), 'mine') },
 });
 
 test('who is killed leaves half a file, and does nothing more', async () => {
-  const folder = world();
-  const life = new FaultyRun(folder, { killedAtWrite: 1 });
+  const directory = world();
+  const faultyRun = new FaultyRun(directory, { killedAtWrite: 1 });
   const steps: string[] = [];
-  await life.live(async () => {
-    await writeFile(path.join(folder, 'first'), 'whole');
+  await faultyRun.live(async () => {
+    await writeFile(path.join(directory, 'first'), 'whole');
     steps.push('first');
-    await writeFile(path.join(folder, 'second'), 'whole!');
+    await writeFile(path.join(directory, 'second'), 'whole!');
     steps.push('second');
   });
   expect(steps).toEqual(['first']);
-  expect(contentOf(folder)).toEqual({ first: 'whole', second: 'who' });
-  expect(life.wasKilled).toBe(true);
-  end(folder);
+  expect(contentOf(directory)).toEqual({ first: 'whole', second: 'who' });
+  expect(faultyRun.wasKilled).toBe(true);
+  end(directory);
 });
 
 test('a read fails once, with the error of a broken disk', async () => {
-  const folder = world();
-  writeFileSync(path.join(folder, 'a'), 'b');
-  const life = new FaultyRun(folder, { failedRead: 0 });
-  const read = async (): Promise<string> => readFile(path.join(folder, 'a'), 'utf8');
-  await life.live(async () => {
+  const directory = world();
+  writeFileSync(path.join(directory, 'a'), 'b');
+  const faultyRun = new FaultyRun(directory, { failedRead: 0 });
+  const read = async (): Promise<string> => readFile(path.join(directory, 'a'), 'utf8');
+  await faultyRun.live(async () => {
     await expect(read()).rejects.toMatchObject({ code: 'EIO' });
     expect(await read()).toBe('b');
   });
-  expect(existsSync(folder)).toBe(true);
-  end(folder);
+  expect(existsSync(directory)).toBe(true);
+  end(directory);
 });

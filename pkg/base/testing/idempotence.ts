@@ -8,7 +8,7 @@ export interface SetUp<World> {
   /** The folder whose files count as the world's. */
   readonly folder: (world: World) => string;
   /** One run, as a process makes it that has just started: it knows only what it finds in the world. */
-  readonly run: (world: World, life: FaultyRun) => Promise<unknown>;
+  readonly run: (world: World, faultyRun: FaultyRun) => Promise<unknown>;
   /** What the user has in the end, without what each run may choose anew, such as times and serial numbers. */
   readonly outcome: (world: World) => unknown;
   /** What each world has of its own and no later run may replace, such as keys. */
@@ -18,7 +18,7 @@ export interface SetUp<World> {
   /** What users change, and the next run sets back on purpose. */
   readonly undone?: Readonly<Record<string, (world: World) => unknown>>;
   /** A first run that ends without an error has done everything, also when a read has failed. */
-  readonly tellsFailures?: true;
+  readonly reportsFailures?: true;
   /** Also fails each I/O call of the first run once, reads and writes alike. */
   readonly failsEachCall?: true;
   readonly end?: (world: World) => unknown;
@@ -41,11 +41,11 @@ export function testIdempotence<World>(title: string, setUp: SetUp<World>): void
       for (const world of worlds.splice(0)) await setUp.end?.(world);
     });
     const run = async (world: World, limits?: FaultPlan): Promise<FaultyRun> => {
-      const life = new FaultyRun(setUp.folder(world), limits);
-      const ended = life.live(async () => setUp.run(world, life));
+      const faultyRun = new FaultyRun(setUp.folder(world), limits);
+      const ended = faultyRun.live(async () => setUp.run(world, faultyRun));
       // A failed read may end the run, with an error that names it.
       await (limits?.failedRead === undefined ? ended : ended.catch(() => undefined));
-      return life;
+      return faultyRun;
     };
     const made = async (): Promise<World> => {
       const world = await setUp.world();
@@ -93,8 +93,8 @@ export function testIdempotence<World>(title: string, setUp: SetUp<World>): void
       let killedAtWrite = 0;
       for (; ; killedAtWrite++) {
         const world = await made();
-        const life = await run(world, { killedAtWrite });
-        if (!life.wasKilled) break;
+        const faultyRun = await run(world, { killedAtWrite });
+        if (!faultyRun.wasKilled) break;
         await run(world);
         expectSame({ killedAtWrite, outcome: await setUp.outcome(world) }, { killedAtWrite, outcome: expected });
       }
@@ -108,29 +108,29 @@ export function testIdempotence<World>(title: string, setUp: SetUp<World>): void
         const expected = await setUp.outcome(whole);
         for (let failedCall = 0; ; failedCall++) {
           const world = await made();
-          const life = new FaultyRun(setUp.folder(world), { failedCall });
-          await life.live(async () => setUp.run(world, life)).catch(async () => run(world));
-          const { failure } = life;
+          const faultyRun = new FaultyRun(setUp.folder(world), { failedCall });
+          await faultyRun.live(async () => setUp.run(world, faultyRun)).catch(async () => run(world));
+          const { failure } = faultyRun;
           if (failure === undefined) return;
           expectSame({ failure, outcome: await setUp.outcome(world) }, { failure, outcome: expected });
         }
       });
 
-    if (setUp.tellsFailures === true)
+    if (setUp.reportsFailures === true)
       test('a first run whose read fails tells it, or has done everything', async () => {
         const whole = await made();
         await run(whole);
         const expected = await setUp.outcome(whole);
         for (let failedRead = 0; ; failedRead++) {
           const world = await made();
-          const life = new FaultyRun(setUp.folder(world), { failedRead });
-          const hasSucceeded = await life
-            .live(async () => setUp.run(world, life))
+          const faultyRun = new FaultyRun(setUp.folder(world), { failedRead });
+          const hasSucceeded = await faultyRun
+            .live(async () => setUp.run(world, faultyRun))
             .then(
               () => true,
               () => false,
             );
-          if (!life.readFailed) return;
+          if (!faultyRun.readFailed) return;
           if (!hasSucceeded) await run(world);
           expectSame({ failedRead, outcome: await setUp.outcome(world) }, { failedRead, outcome: expected });
         }
@@ -142,8 +142,8 @@ export function testIdempotence<World>(title: string, setUp: SetUp<World>): void
         for (let failedRead = 0; ; failedRead++) {
           const world = await changed(change);
           const expected = await stateOf(world);
-          const life = await run(world, { failedRead });
-          if (!life.readFailed) return;
+          const faultyRun = await run(world, { failedRead });
+          if (!faultyRun.readFailed) return;
           await run(world);
           expectSame({ failedRead, state: await stateOf(world) }, { failedRead, state: expected });
         }
@@ -156,8 +156,8 @@ export function testIdempotence<World>(title: string, setUp: SetUp<World>): void
         for (let killedAtWrite = 0; ; killedAtWrite++) {
           const world = await changed(change);
           const expected = await stateOf(world);
-          const life = await run(world, { killedAtWrite });
-          if (!life.wasKilled) return;
+          const faultyRun = await run(world, { killedAtWrite });
+          if (!faultyRun.wasKilled) return;
           await run(world);
           expectSame({ killedAtWrite, state: await stateOf(world) }, { killedAtWrite, state: expected });
         }

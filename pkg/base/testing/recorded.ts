@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
 
-const folder = path.resolve(__dirname, '../../../test/recorded');
+const directory = path.resolve(__dirname, '../../../test/recorded');
 
 /** Name of a table in test/recorded/facts, such as "flags". */
 export function recordedFacts<T>(name: string): T {
@@ -18,5 +18,5 @@ export function recordedScenarios<T extends { readonly name: string }>(): readon
 }
 
 function unpacked(file: string): string {
-  return gunzipSync(readFileSync(path.join(folder, file))).toString();
+  return gunzipSync(readFileSync(path.join(directory, file))).toString();
 }

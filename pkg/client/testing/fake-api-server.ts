@@ -266,9 +266,9 @@ export class FakeApiServer {
 
   #watch(response: FakeResponse, { collection, namespace }: Target, query: URLSearchParams): void {
     const matches = matcherOf(namespace, query);
-    const asked = query.get('resourceVersion') ?? '';
-    const initial = query.get('sendInitialEvents') === 'true' || asked === '' || asked === '0';
-    const missed = initial ? [] : this.store.eventsAfter(collection, Number(asked));
+    const requested = query.get('resourceVersion') ?? '';
+    const initial = query.get('sendInitialEvents') === 'true' || requested === '' || requested === '0';
+    const missed = initial ? [] : this.store.eventsAfter(collection, Number(requested));
     response.writeHead(200, { 'content-type': 'application/json', 'transfer-encoding': 'chunked' });
     response.flushHeaders();
     const send = (event: StoredEvent): void => writeEvent(response, event, matches);

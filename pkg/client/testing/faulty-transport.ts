@@ -6,16 +6,16 @@ import type { Transport, TransportRequest, TransportResponse } from '../transpor
 /** The requests of a program that may be killed, or whose reads may fail. */
 export class FaultyTransport implements Transport {
   readonly #transport: Transport;
-  readonly #life: FaultyRun;
-  constructor(transport: Transport, life: FaultyRun) {
+  readonly #faultyRun: FaultyRun;
+  constructor(transport: Transport, faultyRun: FaultyRun) {
     this.#transport = transport;
-    this.#life = life;
+    this.#faultyRun = faultyRun;
   }
 
   send(request: TransportRequest): Promise<TransportResponse> {
     if (request.method === 'GET') {
-      if (!this.#life.read()) return Promise.reject(connectionError('the connection was lost'));
-    } else if (!this.#life.write()) return never;
+      if (!this.#faultyRun.read()) return Promise.reject(connectionError('the connection was lost'));
+    } else if (!this.#faultyRun.write()) return never;
     return this.#transport.send(request);
   }
 

@@ -12,10 +12,10 @@ import type { ObjectReference } from '../../generated/types/core-v1.ts';
 import { controllerIndex, controllerIndexValues } from '../claim.ts';
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
 import { creationSkew } from '../instruments.ts';
-import { equalStatus, withoutEmptyMembers } from '../equal-status.ts';
+import { equalStatus, withoutEmptyFields } from '../equal-status.ts';
 import { ControllerLoop, enqueueChanges } from '../loop.ts';
 import { controllerReferenceTo, isNamespaceTerminating } from '../pod-control.ts';
-import { missedTimes, nextLookMs } from './missed-times.ts';
+import { missedTimes, nextSyncMs } from './missed-times.ts';
 import { parseSchedule, type Schedule } from './schedule.ts';
 import { ZoneClock } from './zone-clock.ts';
 
@@ -53,7 +53,7 @@ export const cronJobController: ControllerFactory = (context) => {
 function waitOf({ metadata, spec, status }: CronJob, nowMs: number): number | undefined {
   const lastMs = parseTime(status?.lastScheduleTime ?? metadata.creationTimestamp) ?? 0;
   try {
-    return nextLookMs(parseSchedule(spec.schedule, spec.timeZone), lastMs, nowMs);
+    return nextSyncMs(parseSchedule(spec.schedule, spec.timeZone), lastMs, nowMs);
   } catch {
     return 0;
   }
@@ -98,7 +98,7 @@ class CronJobSync {
   }
 
   async #writeStatus(signal: AbortSignal): Promise<void> {
-    const changed = { ...this.#cron, status: withoutEmptyMembers(this.#status) };
+    const changed = { ...this.#cron, status: withoutEmptyFields(this.#status) };
     this.#cron = await this.#context.client.update(cronJobs, changed, { subresource: 'status', signal });
   }
 
@@ -123,7 +123,7 @@ class CronJobSync {
     const dueMs = this.#due(schedule, nowMs);
     if (dueMs === 'never') return undefined;
     if (dueMs !== undefined && !(await this.#start(dueMs, signal))) return undefined;
-    return nextLookMs(schedule, this.#lastMs(), nowMs);
+    return nextSyncMs(schedule, this.#lastMs(), nowMs);
   }
 
   #record(type: 'Normal' | 'Warning', reason: string, message: string): void {

@@ -39,7 +39,7 @@ export function missedTimes(schedule: Schedule, earliestMs: number, nowMs: numbe
 const lateMs = 100;
 
 /** Returns after how long to look again, by the last time that was scheduled; undefined when there is none to come. */
-export function nextLookMs(schedule: Schedule, earliestMs: number, nowMs: number): number | undefined {
+export function nextSyncMs(schedule: Schedule, earliestMs: number, nowMs: number): number | undefined {
   const { latestMs, missed } = missedTimes(schedule, earliestMs, nowMs);
   const next = nextTime(schedule, latestMs ?? (missed === 'none' ? earliestMs : nowMs));
   return next === undefined ? undefined : next - nowMs + lateMs;

@@ -7,12 +7,12 @@ import type { Node } from '../../generated/types/core-v1.ts';
 import { withRig } from '../testing/rig.ts';
 import { csrCleaningController, csrSigningController } from './csr-controllers.ts';
 import { expiryMs } from './csr-state.ts';
-import { approvalPermissions, servesOwnAddresses, signers, signingFault } from './recognize.ts';
+import { approvalPermissions, servesOwnAddresses, signers, validateForSigner } from './recognize.ts';
 
 const hourMs = 3_600_000;
-let authority: KeyPair;
+let ca: KeyPair;
 beforeAll(async () => {
-  authority = await createCa('kubernetes', Date.UTC(2020, 0), Date.UTC(2120, 0));
+  ca = await createCa('kubernetes', Date.UTC(2020, 0), Date.UTC(2120, 0));
 });
 
 async function request(
@@ -40,7 +40,7 @@ const approved = { conditions: [{ type: 'Approved', status: 'True', lastUpdateTi
 
 test("approved requests are signed; a request that violates its signer's rules fails with a reason; unapproved requests wait", async () => {
   await withRig(
-    [csrSigningController({ authorities: { [signers.kubeletClient]: authority }, durationMs: 24 * hourMs })],
+    [csrSigningController({ authorities: { [signers.kubeletClient]: ca }, durationMs: 24 * hourMs })],
     async (rig) => {
       rig.server.seed(certificateSigningRequests, {
         ...(await request('good', kubelet, { expirationSeconds: 3600 })),
@@ -61,7 +61,7 @@ test("approved requests are signed; a request that violates its signer's rules f
       ).toString();
       const cert = new X509Certificate(pem);
       expect(cert.subject).toBe('O=system:nodes\nCN=system:node:w1');
-      expect(cert.verify(new X509Certificate(authority.certPem).publicKey)).toBe(true);
+      expect(cert.verify(new X509Certificate(ca.certPem).publicKey)).toBe(true);
       // A short life counts from now; the certificate begins to be valid five minutes earlier.
       expect(Date.parse(cert.validTo) - Date.parse(cert.validFrom)).toBe(hourMs + 300_000);
       await rig.until(
@@ -164,5 +164,5 @@ test.each([
     emailAddresses: [],
     uris: [],
   };
-  expect(signingFault({ request: '', signerName, usages }, parsed)).toBe(fault);
+  expect(validateForSigner({ request: '', signerName, usages }, parsed)).toBe(fault);
 });

@@ -16,7 +16,7 @@ import type { ControllerContext, ControllerFactory } from '../contracts.ts';
 import { ControllerLoop, enqueueChanges } from '../loop.ts';
 import { grantFor } from './grant.ts';
 import { expiryMs, isDecided, isIssued, pemOf, requestCondition } from './csr-state.ts';
-import { approvalPermissions, requestingNode, servesOwnAddresses, signers, signingFault } from './recognize.ts';
+import { approvalPermissions, requestingNode, servesOwnAddresses, signers, validateForSigner } from './recognize.ts';
 
 /**
  * Approves certificate requests of kubelets: client certificates when a SubjectAccessReview allows it, and serving
@@ -151,9 +151,9 @@ export const csrSigningController =
           requestCondition(csr, 'Failed') !== undefined
         )
           return;
-        const authority = options.authorities[csr.spec.signerName];
-        if (authority === undefined) return;
-        const outcome = await sign(context, csr, authority, options.durationMs);
+        const ca = options.authorities[csr.spec.signerName];
+        if (ca === undefined) return;
+        const outcome = await sign(context, csr, ca, options.durationMs);
         const status =
           'fault' in outcome
             ? {
@@ -172,7 +172,7 @@ export const csrSigningController =
 async function sign(
   context: ControllerContext,
   csr: CertificateSigningRequest,
-  authority: KeyPair,
+  ca: KeyPair,
   durationMs: number,
 ): Promise<{ readonly certPem: string } | { readonly fault: string }> {
   let parsed: ParsedSigningRequest;
@@ -181,11 +181,11 @@ async function sign(
   } catch (err) {
     return { fault: `unable to parse csr "${csr.metadata.name ?? ''}": ${errorMessage(err)}` };
   }
-  const fault = signingFault(csr.spec, parsed);
+  const fault = validateForSigner(csr.spec, parsed);
   if (fault !== undefined) return { fault };
-  const authorityEndMs = Date.parse(new X509Certificate(authority.certPem).validTo);
-  const grant = grantFor(csr.spec, { durationMs, authorityEndMs, nowMs: context.clock.nowMs() });
-  return { certPem: signRequest(authority, pemOf(csr), grant) };
+  const caExpiryMs = Date.parse(new X509Certificate(ca.certPem).validTo);
+  const grant = grantFor(csr.spec, { durationMs, caExpiryMs, nowMs: context.clock.nowMs() });
+  return { certPem: signRequest(ca, pemOf(csr), grant) };
 }
 
 function failedCondition(message: string, nowMs: number): CertificateSigningRequestCondition {

@@ -5,31 +5,29 @@ import type { CertificateTerms } from '../../pki/certificates.ts';
 export interface SignerTimes {
   /** The longest life of a certificate, and the one of those who ask for none. */
   readonly durationMs: number;
-  readonly authorityEndMs: number;
+  readonly caExpiryMs: number;
   readonly nowMs: number;
 }
 
 /** Certificates begin to be valid a while ago, for clocks that are late. */
 const backdateMs = 300_000;
-const lifeMinMs = 600_000;
+const lifetimeMinMs = 600_000;
 /** A certificate that lives shorter than this has its whole life from now on. */
 const shortMs = 8 * 3_600_000;
 
 /** Returns what a certificate is good for, and when. Throws if the authority has expired, or will before it is used. */
 export function grantFor(
   { expirationSeconds, usages = [] }: CertificateSigningRequestSpec,
-  { durationMs, authorityEndMs, nowMs }: SignerTimes,
+  { durationMs, caExpiryMs, nowMs }: SignerTimes,
 ): CertificateTerms {
-  const wantedMs = expirationSeconds === undefined ? durationMs : Math.max(lifeMinMs, expirationSeconds * 1000);
-  const lifeMs = Math.min(wantedMs, durationMs);
+  const wantedMs = expirationSeconds === undefined ? durationMs : Math.max(lifetimeMinMs, expirationSeconds * 1000);
+  const lifetimeMs = Math.min(wantedMs, durationMs);
   const notBeforeMs = nowMs - backdateMs;
-  if (nowMs >= authorityEndMs) {
+  if (nowMs >= caExpiryMs) {
     const why =
-      notBeforeMs >= authorityEndMs
-        ? 'the signer has expired'
-        : 'refusing to sign a certificate that expired in the past';
-    throw new Error(`${why}: NotAfter=${formatTime(authorityEndMs).replace('T', ' ').replace('Z', ' +0000 UTC')}`);
+      notBeforeMs >= caExpiryMs ? 'the signer has expired' : 'refusing to sign a certificate that expired in the past';
+    throw new Error(`${why}: NotAfter=${formatTime(caExpiryMs).replace('T', ' ').replace('Z', ' +0000 UTC')}`);
   }
-  const endMs = lifeMs < shortMs ? nowMs + lifeMs : notBeforeMs + lifeMs;
-  return { usages, notBeforeMs, notAfterMs: Math.min(endMs, authorityEndMs) };
+  const endMs = lifetimeMs < shortMs ? nowMs + lifetimeMs : notBeforeMs + lifetimeMs;
+  return { usages, notBeforeMs, notAfterMs: Math.min(endMs, caExpiryMs) };
 }

@@ -31,7 +31,7 @@ function hasNodeSubject(request: ParsedSigningRequest): boolean {
 }
 
 /** Returns why the request is not a valid one for a kubelet's client certificate; undefined when it is valid. */
-export function kubeletClientFault(
+export function validateKubeletClientCsr(
   spec: CertificateSigningRequestSpec,
   request: ParsedSigningRequest,
 ): string | undefined {
@@ -45,7 +45,7 @@ export function kubeletClientFault(
   return usagesFault(spec, clientUsages);
 }
 
-export function kubeletServingFault(
+export function validateKubeletServingCsr(
   spec: CertificateSigningRequestSpec,
   request: ParsedSigningRequest,
 ): string | undefined {
@@ -58,12 +58,15 @@ export function kubeletServingFault(
 }
 
 /** Returns why the signer refuses the request; undefined when it accepts it. */
-export function signingFault(spec: CertificateSigningRequestSpec, request: ParsedSigningRequest): string | undefined {
+export function validateForSigner(
+  spec: CertificateSigningRequestSpec,
+  request: ParsedSigningRequest,
+): string | undefined {
   switch (spec.signerName) {
     case signers.kubeletClient:
-      return kubeletClientFault(spec, request);
+      return validateKubeletClientCsr(spec, request);
     case signers.kubeletServing:
-      return kubeletServingFault(spec, request);
+      return validateKubeletServingCsr(spec, request);
     case signers.client:
       return clientCertificateError(spec);
     default:
@@ -85,7 +88,7 @@ export function approvalPermissions(
   spec: CertificateSigningRequestSpec,
   request: ParsedSigningRequest,
 ): readonly ('selfnodeclient' | 'nodeclient')[] {
-  if (spec.signerName !== signers.kubeletClient || kubeletClientFault(spec, request) !== undefined) return [];
+  if (spec.signerName !== signers.kubeletClient || validateKubeletClientCsr(spec, request) !== undefined) return [];
   return spec.username === request.commonName ? ['selfnodeclient', 'nodeclient'] : ['nodeclient'];
 }
 
@@ -97,7 +100,7 @@ export function servesOwnAddresses(
 ): boolean {
   if (
     spec.signerName !== signers.kubeletServing ||
-    kubeletServingFault(spec, request) !== undefined ||
+    validateKubeletServingCsr(spec, request) !== undefined ||
     !hasNodeSubject(request)
   )
     return false;

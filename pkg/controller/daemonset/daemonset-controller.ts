@@ -25,7 +25,7 @@ import {
 import { ControllerLoop, enqueueChanges, forgetDeleted } from '../loop.ts';
 import { followPods } from '../owned-pods.ts';
 import { isNamespaceTerminating, PodControl } from '../pod-control.ts';
-import { equalStatus, withoutEmptyMembers } from '../equal-status.ts';
+import { equalStatus, withoutEmptyFields } from '../equal-status.ts';
 import { slowStart } from '../slow-start.ts';
 import { daemonPod, nodeOfDaemonPod } from './daemon-pods.ts';
 import { FailedPods } from './failed-pods.ts';
@@ -262,7 +262,7 @@ class DaemonSetController implements Runnable {
     if (equalStatus(status, set.status)) return;
     const body = {
       ...set,
-      status: withoutEmptyMembers(status, [
+      status: withoutEmptyFields(status, [
         'currentNumberScheduled',
         'numberMisscheduled',
         'desiredNumberScheduled',

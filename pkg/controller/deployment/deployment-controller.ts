@@ -13,7 +13,7 @@ import type { ObjectMeta } from '../../generated/types/meta-v1.ts';
 import { claimObjects, controllerIndex, controllerIndexValues } from '../claim.ts';
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
 import { ControllerLoop, enqueueChanges } from '../loop.ts';
-import { equalStatus, withoutEmptyMembers } from '../equal-status.ts';
+import { equalStatus, withoutEmptyFields } from '../equal-status.ts';
 import { isNamespaceTerminating } from '../pod-control.ts';
 import {
   countStatus,
@@ -90,7 +90,7 @@ class DeploymentController implements Runnable {
   async #reconcile(key: string, signal: AbortSignal): Promise<ReconcileResult | void> {
     const deployment = this.#deployments.get(key);
     if (deployment === undefined) return undefined;
-    if (isEmptySelector(deployment.spec.selector)) return this.#refuseEmptySelector(deployment, signal);
+    if (isEmptySelector(deployment.spec.selector)) return this.#rejectEmptySelector(deployment, signal);
     const owned = await claimObjects(
       {
         client: this.#context.client,
@@ -284,7 +284,7 @@ class DeploymentController implements Runnable {
         deployments,
         {
           ...deployment,
-          status: withoutEmptyMembers(status, ['terminatingReplicas']),
+          status: withoutEmptyFields(status, ['terminatingReplicas']),
           metadata: { ...deployment.metadata, annotations },
         },
         { subresource: 'status', signal },
@@ -317,7 +317,7 @@ class DeploymentController implements Runnable {
     await this.#context.client
       .update(
         deployments,
-        { ...deployment, status: withoutEmptyMembers(status, ['terminatingReplicas']) },
+        { ...deployment, status: withoutEmptyFields(status, ['terminatingReplicas']) },
         { subresource: 'status', signal },
       )
       .catch((err: unknown) => {
@@ -325,7 +325,7 @@ class DeploymentController implements Runnable {
       });
   }
 
-  async #refuseEmptySelector(deployment: Deployment, signal: AbortSignal): Promise<void> {
+  async #rejectEmptySelector(deployment: Deployment, signal: AbortSignal): Promise<void> {
     this.#context.recorder(this.name).record(deployment, {
       type: 'Warning',
       reason: 'SelectingAll',

@@ -80,12 +80,12 @@ test('a pod that was not disrupted after all loses the mark', async () => {
 
 test('a custom resource counts with the replicas of its scale', async () => {
   const owner = { apiVersion: 'example.com/v1', kind: 'Rollout', name: 'r', uid: 'u', controller: true };
-  const answers: Readonly<Record<string, unknown>> = {
+  const responses: Readonly<Record<string, unknown>> = {
     '/apis/example.com/v1': { resources: [{ name: 'rollouts', kind: 'Rollout' }, { name: 'rollouts/scale' }] },
     '/apis/example.com/v1/namespaces/ns/rollouts/r/scale': { metadata: { uid: 'u' }, spec: { replicas: 7 } },
   };
   const scale = new ExpectedScale({
-    client: { raw: async (_: string, path: string) => answers[path] },
+    client: { raw: async (_: string, path: string) => responses[path] },
     informers: { informer: () => ({ get: () => undefined }) },
   } as unknown as ControllerContext);
   const owned = { metadata: { name: 'p', namespace: 'ns', ownerReferences: [owner] } } as unknown as Pod;

@@ -87,16 +87,16 @@ test('both address families get hints', async () => {
 
 test('a heartbeat of a node looks at no Service, its readiness only at those with the annotation, its zone at all', () => {
   const all = [service(auto), { ...service({}), metadata: { namespace: 'x', name: 'other' } } as Service];
-  let [looks, tell] = [0, (_: InformerEvent<Node>): void => undefined];
+  let [looks, notify] = [0, (_: InformerEvent<Node>): void => undefined];
   const added: string[] = [];
   enqueueServicesOfNodes(
     { list: () => (looks++, all) } as unknown as Informer<Service>,
-    { onChange: (listener: typeof tell) => (tell = listener) } as unknown as Informer<Node>,
+    { onChange: (listener: typeof notify) => (notify = listener) } as unknown as Informer<Node>,
     { add: (key: string) => added.push(key) } as unknown as WorkQueue,
   );
   const after = (object: Node): string => {
     added.length = 0;
-    tell({ kind: 'updated', object, previous: node('a') });
+    notify({ kind: 'updated', object, previous: node('a') });
     return added.join();
   };
   const beat = { type: 'Ready', status: 'True', lastHeartbeatTime: '2030-01-01T00:00:00Z' };

@@ -3,7 +3,7 @@ import type { Informer } from '../../client/informer.ts';
 import { keyOf } from '../../client/resource.ts';
 import type { Node, Service } from '../../generated/types/core-v1.ts';
 import type { AddressType } from './service-pods.ts';
-import { capacityChanged, zoneShares, type HintsRefusal, type ZoneShares } from './zone-capacity.ts';
+import { capacityChanged, zoneShares, type HintsDisabled, type ZoneShares } from './zone-capacity.ts';
 import { wantsZoneHints, withZoneHints, type PlacedEndpoints } from './zone-hints.ts';
 
 const enabled = 'Topology Aware Hints has been enabled';
@@ -17,9 +17,9 @@ export class TopologyHints {
   readonly #nodes: Informer<Node>;
   readonly #events: EventRecorder;
   /** Undefined: to be computed from the nodes again. */
-  #shares: ZoneShares | HintsRefusal | undefined;
+  #shares: ZoneShares | HintsDisabled | undefined;
   /** Key of the Service and address type -> the last event's text. */
-  readonly #told = new Map<string, string>();
+  readonly #reported = new Map<string, string>();
   /** Keys of the Services that have hints: one event is enough for both address types. */
   readonly #hinted = new Set<string>();
   constructor(nodes: Informer<Node>, events: EventRecorder) {
@@ -36,15 +36,15 @@ export class TopologyHints {
     const id = idOf(key, type);
     if (!wantsZoneHints(service)) {
       if (this.#hinted.delete(key)) this.#record(service, type, disabled);
-      this.#told.delete(id);
+      this.#reported.delete(id);
       return slices;
     }
     this.#shares ??= zoneShares(this.#nodes.list());
     const hinted = 'refusal' in this.#shares ? this.#shares : withZoneHints(slices, this.#shares);
     const text = 'refusal' in hinted ? hinted.refusal : enabled;
-    const isTold = this.#told.get(id) === text || (text === enabled && this.#hinted.has(key));
+    const isTold = this.#reported.get(id) === text || (text === enabled && this.#hinted.has(key));
     if (!isTold) this.#record(service, type, text);
-    this.#told.set(id, text);
+    this.#reported.set(id, text);
     if ('refusal' in hinted) {
       this.#hinted.delete(key);
       return slices;
@@ -55,7 +55,7 @@ export class TopologyHints {
 
   forget(key: string): void {
     this.#hinted.delete(key);
-    for (const type of ['IPv4', 'IPv6'] as const) this.#told.delete(idOf(key, type));
+    for (const type of ['IPv4', 'IPv6'] as const) this.#reported.delete(idOf(key, type));
   }
 
   #record(service: Service, type: AddressType, text: string): void {

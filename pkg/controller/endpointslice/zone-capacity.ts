@@ -6,7 +6,7 @@ import type { Node } from '../../generated/types/core-v1.ts';
 export type ZoneShares = ReadonlyMap<string, number>;
 
 /** Why endpoints get no zone hints, in upstream's words. */
-export interface HintsRefusal {
+export interface HintsDisabled {
   readonly refusal: string;
 }
 
@@ -34,7 +34,7 @@ export function capacityChanged(node: Node, previous: Node | undefined): boolean
  * A single node without a zone or CPU is enough for a refusal: the shares of all zones would be wrong. Upstream gives
  * the same reason when there is only one zone.
  */
-export function zoneShares(nodes: readonly Node[]): ZoneShares | HintsRefusal {
+export function zoneShares(nodes: readonly Node[]): ZoneShares | HintsDisabled {
   const capacities = nodes.flatMap((node) => nodeCapacity(node) ?? []);
   const isComplete = capacities.every(({ zone, cpu }) => zone !== '' && !isZeroQuantity(cpu));
   const milli = new Map<string, number>();

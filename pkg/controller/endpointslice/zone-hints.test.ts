@@ -1,7 +1,7 @@
 import { SeededRandom } from '../../base/random.ts';
 import type { Node, Service } from '../../generated/types/core-v1.ts';
 import type { Endpoint } from '../../generated/types/discovery-v1.ts';
-import { capacityChanged, zoneShares, type HintsRefusal, type ZoneShares } from './zone-capacity.ts';
+import { capacityChanged, zoneShares, type HintsDisabled, type ZoneShares } from './zone-capacity.ts';
 import { wantsZoneHints, withZoneHints, type PlacedEndpoints } from './zone-hints.ts';
 
 const endpoint = (name: string, zone: string, ready = true): Endpoint =>
@@ -13,7 +13,7 @@ const slice = (zones: string, id = ''): PlacedEndpoints => ({
     .split(' ')
     .map((zone, index) => endpoint(`${id}${index}`, zone.replace(/[-!]/, ''), !/!/.test(zone))),
 });
-const shown = (slices: readonly PlacedEndpoints[] | HintsRefusal): string =>
+const shown = (slices: readonly PlacedEndpoints[] | HintsDisabled): string =>
   'refusal' in slices
     ? slices.refusal
     : slices
@@ -22,7 +22,7 @@ const shown = (slices: readonly PlacedEndpoints[] | HintsRefusal): string =>
 const shares = (values: Readonly<Record<string, number>>): ZoneShares => new Map(Object.entries(values));
 const halves = shares({ a: 0.5, b: 0.5 });
 /** What the next sync sees: the hints are in the slices, and the endpoints come anew from pods. */
-const next = (before: readonly PlacedEndpoints[] | HintsRefusal): readonly PlacedEndpoints[] =>
+const next = (before: readonly PlacedEndpoints[] | HintsDisabled): readonly PlacedEndpoints[] =>
   'refusal' in before
     ? []
     : before.map(({ endpoints }) => ({

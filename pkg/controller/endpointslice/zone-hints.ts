@@ -1,7 +1,7 @@
 import { sameTyped } from '../../base/same-json.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
 import type { Endpoint } from '../../generated/types/discovery-v1.ts';
-import type { HintsRefusal, ZoneShares } from './zone-capacity.ts';
+import type { HintsDisabled, ZoneShares } from './zone-capacity.ts';
 
 /** How much more traffic than its fair part an endpoint may get because of the hints. */
 const overloadMax = 0.2;
@@ -50,7 +50,7 @@ export function sameButHints(left: readonly Endpoint[], right: readonly Endpoint
 export function withZoneHints<T extends PlacedEndpoints>(
   slices: readonly T[],
   shares: ZoneShares,
-): readonly T[] | HintsRefusal {
+): readonly T[] | HintsDisabled {
   const ready = slices.flatMap(({ endpoints }) => endpoints.filter(isReady));
   const quotas = zoneQuotas(shares, ready.length);
   if ('refusal' in quotas) return quotas;
@@ -68,7 +68,7 @@ export function withZoneHints<T extends PlacedEndpoints>(
   }));
 }
 
-function zoneQuotas(shares: ZoneShares, total: number): Quotas | HintsRefusal {
+function zoneQuotas(shares: ZoneShares, total: number): Quotas | HintsDisabled {
   const counts = `(${total} endpoints, ${shares.size} zones)`;
   if (total < shares.size) return { refusal: `Insufficient number of endpoints ${counts}` };
   const rows = [...shares].map(([zone, share]) => {

@@ -138,18 +138,18 @@ class GarbageCollector implements Runnable {
 
   /** Asks for an owner that was not observed yet, by each name that its dependents have for it. */
   async #lookFor(uid: string, signal: AbortSignal): Promise<ReconcileResult | void> {
-    const answers = await Promise.allSettled(
+    const responses = await Promise.allSettled(
       this.#graph.claims(uid).map(({ reference, namespace }) => this.#ownerState(reference, namespace, signal)),
     );
     // Dependents that name it wrongly were added when it was observed.
     if (this.#graph.node(uid)?.virtual !== true) return;
-    const absent = answers.filter((answer) => answer.status === 'fulfilled' && answer.value === 'dangling');
-    if (absent.length === answers.length) {
+    const absent = responses.filter((response) => response.status === 'fulfilled' && response.value === 'dangling');
+    if (absent.length === responses.length) {
       this.#enqueue(this.#graph.forget(uid));
       return;
     }
     if (absent.length > 0) for (const dependent of this.#graph.dependentsOf(uid)) this.#checks.add(dependent.uid);
-    for (const answer of answers) if (answer.status === 'rejected') throw answer.reason;
+    for (const response of responses) if (response.status === 'rejected') throw response.reason;
     return { requeueAfterMs: unobservedPollMs };
   }
 

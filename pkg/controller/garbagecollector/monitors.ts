@@ -12,7 +12,7 @@ import { apiVersionOf, type ApiObject, type Resource } from '../../client/resour
 const ignored = new Set(['/events', 'events.k8s.io/events']);
 const discoveryPeriodMs = 10_000;
 /** What is not known after this time is not waited for: an aggregated API server may be down for long. */
-const patienceMs = 30_000;
+const timeoutMs = 30_000;
 
 interface Monitor {
   readonly informer: Informer<ApiObject>;
@@ -64,7 +64,7 @@ export class Monitors {
   }
 
   #isOverdue(startedMs: number): boolean {
-    return this.#sources.deps.clock.monotonicMs() - startedMs > patienceMs;
+    return this.#sources.deps.clock.monotonicMs() - startedMs > timeoutMs;
   }
 
   async run(signal: AbortSignal): Promise<void> {

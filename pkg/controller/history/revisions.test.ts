@@ -29,7 +29,7 @@ function recorded(): { readonly client: ApiClient; readonly sent: string[] } {
     return {
       status: 200,
       header: () => 'application/json',
-      body: (async function* answer() {
+      body: (async function* response() {
         yield body;
       })(),
     } as never;

@@ -74,15 +74,15 @@ test('three completions with a parallelism of two: every success counts once, ev
 
 test('a job with more pods than are made at once never tells of more than there are', async () => {
   await withRig([jobController], async (rig) => {
-    const told: string[] = [];
+    const reported: string[] = [];
     rig.server.store.collection('batch', 'v1', 'jobs').watchers.add(({ object }) => {
       const { active = 0 } = (object as unknown as Job).status;
       const present = rig.server.all(pods).length;
-      if (active > present) told.push(`${String(active)} of ${String(present)}`);
+      if (active > present) reported.push(`${String(active)} of ${String(present)}`);
     });
     rig.server.seed(jobs, work({ parallelism: 502, completions: 502 }));
     await rig.until('all run', () => status(rig).active === 502);
-    expect(told).toEqual([]);
+    expect(reported).toEqual([]);
   });
 });
 
@@ -91,7 +91,7 @@ test('an orphaned pod is adopted again and still counts; released pods and pods 
     rig.server.seed(jobs, work({ parallelism: 2, completions: 2 }));
     await rig.until('two run', () => rig.server.all(pods).length === 2);
     const [first = '', second = ''] = rig.server.all(pods).map(({ metadata }) => `x/${metadata.name ?? ''}`);
-    const look = (key: string): string => {
+    const check = (key: string): string => {
       const { ownerReferences = [], finalizers = [] } = rig.server.get(pods, key)?.metadata ?? {};
       return [...ownerReferences.map(({ kind }) => kind), ...finalizers].join(' ');
     };
@@ -103,9 +103,9 @@ test('an orphaned pod is adopted again and still counts; released pods and pods 
       );
     };
     orphan(first);
-    await rig.until('adopted, with the finalizer again', () => look(first) === 'Job batch.kubernetes.io/job-tracking');
+    await rig.until('adopted, with the finalizer again', () => check(first) === 'Job batch.kubernetes.io/job-tracking');
     rig.server.change(pods, first, (old) => ({ ...old, metadata: { ...old.metadata, labels: {} } }));
-    await rig.until('released and replaced', () => look(first) === '' && rig.server.all(pods).length === 3);
+    await rig.until('released and replaced', () => check(first) === '' && rig.server.all(pods).length === 3);
     const mine = rig.server
       .all(pods)
       .map(({ metadata }) => `x/${metadata.name ?? ''}`)
@@ -114,7 +114,7 @@ test('an orphaned pod is adopted again and still counts; released pods and pods 
     rig.server.change(jobs, 'x/j', (old) => ({ ...old, metadata: { ...old.metadata, finalizers: ['orphan'] } }));
     rig.server.remove(jobs, 'x/j');
     for (const key of mine) orphan(key);
-    await rig.until('finalizers removed', () => mine.every((key) => look(key) === ''));
+    await rig.until('finalizers removed', () => mine.every((key) => check(key) === ''));
   });
 });
 

@@ -17,7 +17,7 @@ import { ControllerLoop, enqueueChanges, forgetDeleted } from '../loop.ts';
 import { followPods, ownerKey } from '../owned-pods.ts';
 import { OwnWrites } from '../own-writes.ts';
 import { isNamespaceTerminating, PodControl, podFromTemplate } from '../pod-control.ts';
-import { equalStatus, withoutEmptyMembers } from '../equal-status.ts';
+import { equalStatus, withoutEmptyFields } from '../equal-status.ts';
 import { slowStart } from '../slow-start.ts';
 import type { FailureStreak } from './backoff.ts';
 import { indexAnnotation } from './index-failures.ts';
@@ -245,7 +245,7 @@ class JobController implements Runnable {
   }
 
   async #writeStatus(job: Job, plan: JobPlan, signal: AbortSignal): Promise<void> {
-    const status = withoutEmptyMembers(plan.status, [
+    const status = withoutEmptyFields(plan.status, [
       'ready',
       'terminating',
       'uncountedTerminatedPods',

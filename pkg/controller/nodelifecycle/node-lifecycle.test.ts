@@ -255,7 +255,7 @@ test('conflicts neither repeat the event of a lost node nor keep other pods from
   for (const name of ['a', 'b', 'c']) server.seed(pods, pod(name, 'n'));
   const stop = new AbortController();
   const running = runServices([informers, controller], stop.signal);
-  const told = (): readonly string[] =>
+  const reported = (): readonly string[] =>
     server
       .all(events)
       .filter(({ reason }) => reason === 'NodeNotReady')
@@ -264,9 +264,9 @@ test('conflicts neither repeat the event of a lost node nor keep other pods from
   await until(deps.clock, 'the node is known', () => server.all(events).length === 1);
   transport.conflicts.set('update pods/status', 2);
   server.change(nodes, 'n', (old) => ({ ...old, status: { conditions: [ready('False')] } }));
-  await until(deps.clock, 'all are told', () => told().length === 4);
+  await until(deps.clock, 'all are told', () => reported().length === 4);
   stop.abort();
   await running;
-  expect(told()).toEqual(['a 1', 'b 1', 'c 1', 'n 1']);
+  expect(reported()).toEqual(['a 1', 'b 1', 'c 1', 'n 1']);
   expect(server.all(pods).map(({ status }) => status.conditions?.[0]?.status)).toEqual(['False', 'False', 'False']);
 });

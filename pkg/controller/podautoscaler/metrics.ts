@@ -111,12 +111,12 @@ async function readMetrics(
   const path = `/apis/metrics.k8s.io/v1beta1/namespaces/${encodeURIComponent(namespace)}/pods?labelSelector=${encodeURIComponent(selector)}`;
   const unavailable = (why: string): MetricUnavailable =>
     new MetricUnavailable(`unable to get metrics for resource ${resource}: ${why}`);
-  const answer = await client.raw<PodMetricsList>('GET', path, undefined, { signal }).catch((err: unknown) => {
+  const response = await client.raw<PodMetricsList>('GET', path, undefined, { signal }).catch((err: unknown) => {
     if (signal.aborted) throw err;
     throw unavailable(
       `unable to fetch metrics from resource metrics API: ${hasCode(err, 'notFound') ? 'the server could not find the requested resource (get pods.metrics.k8s.io)' : errorMessage(err)}`,
     );
   });
-  if (answer.items.length === 0) throw unavailable('no metrics returned from resource metrics API');
-  return answer.items;
+  if (response.items.length === 0) throw unavailable('no metrics returned from resource metrics API');
+  return response.items;
 }

@@ -43,7 +43,7 @@ async function customMetric(
   metric: MetricIdentifier,
   { below, labelSelector }: { readonly below: string; readonly labelSelector?: string },
 ): Promise<MetricValueList> {
-  let answer: MetricValueList;
+  let response: MetricValueList;
   try {
     const group = await client.raw<APIGroup>('GET', `/apis/${customGroup}`, undefined, { signal }).catch((err) => {
       if (hasCode(err, 'notFound')) throw new Error(`no custom metrics API (${customGroup}) registered`);
@@ -52,12 +52,12 @@ async function customMetric(
     const root = `/apis/${group.preferredVersion?.groupVersion ?? `${customGroup}/v1beta2`}`;
     const path = `${root}/namespaces/${encodeURIComponent(query.namespace)}/${below}/${encodeURIComponent(metric.name)}`;
     const text = queryText({ labelSelector, metricLabelSelector: selectorQuery(metric) });
-    answer = await client.raw<MetricValueList>('GET', path + text, undefined, { signal });
+    response = await client.raw<MetricValueList>('GET', path + text, undefined, { signal });
   } catch (err) {
     if (signal.aborted) throw err;
     throw new Error('unable to fetch metrics from custom metrics API', { cause: err });
   }
-  return answer;
+  return response;
 }
 
 function identifier(metric: MetricIdentifier): MetricIdentifier {
@@ -107,13 +107,13 @@ export async function objectProposal(asker: Asker, source: Source<'object'>): Pr
   const { query } = asker;
   const { kind, name } = describedObject;
   try {
-    const ask = async (): Promise<MetricValueList> =>
+    const request = async (): Promise<MetricValueList> =>
       kind === 'Namespace'
         ? customMetric(asker, metric, { below: 'metrics' })
         : customMetric(asker, metric, {
             below: `${(await targetKind(asker.client, describedObject, asker.signal)).resource}/${encodeURIComponent(name)}`,
           });
-    const { items } = await ask().catch((err: unknown) => {
+    const { items } = await request().catch((err: unknown) => {
       throw new Error(
         `unable to get metric ${metric.name}: ${kind} on ${query.namespace} ${name}/${errorMessage(err)}`,
       );
@@ -146,7 +146,7 @@ export async function externalProposal(asker: Asker, { metric, target }: Source<
   const selected = selectorQuery(metric);
   try {
     const path = `/apis/${externalGroup}/v1beta1/namespaces/${encodeURIComponent(query.namespace)}/${encodeURIComponent(metric.name)}`;
-    const answer = await client
+    const response = await client
       .raw<ExternalMetricValueList>('GET', path + queryText({ labelSelector: selected }), undefined, { signal })
       .catch((err: unknown) => {
         const why = hasCode(err, 'notFound')
@@ -154,8 +154,8 @@ export async function externalProposal(asker: Asker, { metric, target }: Source<
           : errorMessage(err);
         throw new Error(`unable to fetch metrics from external metrics API: ${why}`);
       });
-    if (answer.items.length === 0) throw new Error('no metrics returned from external metrics API');
-    const milli = answer.items.reduce((sum, { value }) => sum + quantityToMilli(value), 0n);
+    if (response.items.length === 0) throw new Error('no metrics returned from external metrics API');
+    const milli = response.items.reduce((sum, { value }) => sum + quantityToMilli(value), 0n);
     const replicas = replicasForTotal({ ...query, milli, target });
     const current = currentValue(target, milli, query.present);
     const status = { type: 'External', external: { metric: identifier(metric), current } };

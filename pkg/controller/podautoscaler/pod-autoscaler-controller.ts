@@ -7,7 +7,7 @@ import type { HorizontalPodAutoscaler, HorizontalPodAutoscalerStatus } from '../
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
 import { ControllerLoop, forgetDeleted } from '../loop.ts';
-import { equalStatus, withoutEmptyMembers } from '../equal-status.ts';
+import { equalStatus, withoutEmptyFields } from '../equal-status.ts';
 import { scalePath } from '../served-kind.ts';
 import type { MetricProposal, MetricQuery } from './metric-proposal.ts';
 import { proposalOf } from './metrics.ts';
@@ -60,7 +60,7 @@ class AutoscalerSync {
   }
 
   async write(status: Partial<HorizontalPodAutoscalerStatus>, signal: AbortSignal): Promise<void> {
-    const next = withoutEmptyMembers({ ...this.autoscaler.status, ...status, conditions: this.#conditions }, [
+    const next = withoutEmptyFields({ ...this.autoscaler.status, ...status, conditions: this.#conditions }, [
       'desiredReplicas',
     ]);
     if (equalStatus(next, this.autoscaler.status)) return;

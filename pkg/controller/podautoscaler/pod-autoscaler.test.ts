@@ -123,13 +123,13 @@ describe('metrics of other APIs', () => {
       value,
     })),
   });
-  const asked: string[] = [];
+  const requested: string[] = [];
   /** Answers each path that starts with a key; the rest is not found. */
-  const client = (answers: Readonly<Record<string, object>>): ApiClient =>
+  const client = (responses: Readonly<Record<string, object>>): ApiClient =>
     ({
       raw: (_: string, path: string) => {
-        asked.push(decodeURIComponent(path));
-        const key = Object.keys(answers).find((start) => path.startsWith(start));
+        requested.push(decodeURIComponent(path));
+        const key = Object.keys(responses).find((start) => path.startsWith(start));
         return key === undefined
           ? Promise.reject(
               new ClientError('notFound', 'the server could not find the requested resource', {
@@ -137,7 +137,7 @@ describe('metrics of other APIs', () => {
                 reason: 'NotFound',
               }),
             )
-          : Promise.resolve(answers[key]);
+          : Promise.resolve(responses[key]);
       },
     }) as unknown as ApiClient;
   const query = {
@@ -148,8 +148,8 @@ describe('metrics of other APIs', () => {
     selector: 'app=web',
     pods: [pod('p0'), pod('p1')],
   };
-  const propose = (metric: object, answers: Readonly<Record<string, object>>) =>
-    proposalOf(client(answers), metric as MetricSpec, query, new AbortController().signal);
+  const propose = (metric: object, responses: Readonly<Record<string, object>>) =>
+    proposalOf(client(responses), metric as MetricSpec, query, new AbortController().signal);
   const custom = { '/apis/custom.metrics.k8s.io/v1beta2/': items(['30', '10']), '/apis/custom.metrics.k8s.io': {} };
   const deployments = { resources: [{ name: 'deployments', kind: 'Deployment' }] };
   const target = { type: 'AverageValue', averageValue: '5' };
@@ -185,10 +185,10 @@ describe('metrics of other APIs', () => {
       'external metric queue(&LabelSelector{MatchLabels:map[string]string{q: a,},MatchExpressions:[]LabelSelectorRequirement{},})',
       '/apis/external.metrics.k8s.io/v1beta1/namespaces/shop/queue?labelSelector=q=a',
     ],
-  ])('%s', async (_, metric, answers, replicas, name, path) => {
-    asked.length = 0;
-    expect(await propose(metric, answers)).toMatchObject({ kind: 'replicas', replicas, name });
-    expect(asked.at(-1)).toBe(path);
+  ])('%s', async (_, metric, responses, replicas, name, path) => {
+    requested.length = 0;
+    expect(await propose(metric, responses)).toMatchObject({ kind: 'replicas', replicas, name });
+    expect(requested.at(-1)).toBe(path);
   });
 
   test('an API that is not there is named', async () => {

@@ -4,7 +4,7 @@ import { errorMessage } from '../../base/errors.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 
 /** Why an autoscaler has no pods of its own; the text of its event and its condition. */
-export interface SelectorFault {
+export interface SelectorProblem {
   readonly event: 'SelectorRequired' | 'InvalidSelector' | 'AmbiguousSelector';
   readonly message: string;
   readonly condition: { readonly reason: string; readonly message: string };
@@ -31,14 +31,14 @@ export class PodSelectors {
   }
 
   /** Returns the pods of an autoscaler, which are among `all` of its namespace, unless it shares them with others. */
-  select(key: string, selector: string, all: readonly Pod[]): readonly Pod[] | SelectorFault {
+  select(key: string, selector: string, all: readonly Pod[]): readonly Pod[] | SelectorProblem {
     if (selector === '')
       return {
         event: 'SelectorRequired',
         message: 'selector is required',
         condition: { reason: 'InvalidSelector', message: "the HPA target's scale is missing a selector" },
       };
-    const fault = (event: 'InvalidSelector' | 'AmbiguousSelector', message: string): SelectorFault => ({
+    const fault = (event: 'InvalidSelector' | 'AmbiguousSelector', message: string): SelectorProblem => ({
       event,
       message,
       condition: { reason: event, message },

@@ -51,10 +51,10 @@ export function replicasFor(query: UsageQuery): ReplicaCount {
     throw new MetricUnavailable('did not receive metrics for targeted pods (pods might be unready)');
   const { compare, assumed } = goalOf(query);
   const first = compare(usage);
-  const answer = (replicas: number): ReplicaCount => ({ ...first, replicas });
+  const response = (replicas: number): ReplicaCount => ({ ...first, replicas });
   const growsBesideUnready = unready.length > 0 && first.ratio > 1;
   if (!growsBesideUnready && missing.length === 0)
-    return answer(isWithin(tolerance, first.ratio) ? current : Math.ceil(first.ratio * ready));
+    return response(isWithin(tolerance, first.ratio) ? current : Math.ceil(first.ratio * ready));
   if (first.ratio !== 1) for (const name of missing) usage.set(name, first.ratio < 1 ? assumed(name) : 0n);
   if (growsBesideUnready) for (const name of unready) usage.set(name, 0n);
   const { ratio } = compare(usage);
@@ -64,7 +64,7 @@ export function replicasFor(query: UsageQuery): ReplicaCount {
     (first.ratio > 1 && ratio < 1) ||
     (ratio < 1 && replicas > current) ||
     (ratio > 1 && replicas < current);
-  return answer(isReversed || isWithin(tolerance, ratio) ? current : replicas);
+  return response(isReversed || isWithin(tolerance, ratio) ? current : replicas);
 }
 
 const nameOf = (pod: Pod): string => pod.metadata.name ?? '';

@@ -16,7 +16,7 @@ import { ControllerLoop, enqueueChanges, forgetDeleted } from '../loop.ts';
 import { followPods } from '../owned-pods.ts';
 import { isNamespaceTerminating, PodControl, podFromTemplate } from '../pod-control.ts';
 import { podsToDelete } from '../pod-ranking.ts';
-import { equalStatus, withoutEmptyMembers } from '../equal-status.ts';
+import { equalStatus, withoutEmptyFields } from '../equal-status.ts';
 import { slowStart } from '../slow-start.ts';
 import type { ReplicaOwner } from './replica-owner.ts';
 import { nextAvailabilityMs, replicaStatus, type ReplicaFailure } from './status.ts';
@@ -190,7 +190,7 @@ export class ReplicaController<T extends ApiObject> implements Runnable {
     try {
       await this.#context.client.update(
         this.#kind.resource,
-        { ...object, status: withoutEmptyMembers(status, ['replicas', 'terminatingReplicas']) } as T,
+        { ...object, status: withoutEmptyFields(status, ['replicas', 'terminatingReplicas']) } as T,
         { subresource: 'status', signal },
       );
     } catch (err) {

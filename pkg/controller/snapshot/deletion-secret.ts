@@ -2,14 +2,14 @@ import { checkDns1123Label, checkDns1123Subdomain } from '../../api/names.ts';
 import type { ApiObject } from '../../client/resource.ts';
 
 /** How the parameters of a class name the Secret, and what stands for names in it. */
-export interface SecretWords {
+export interface SecretKeys {
   readonly parameter: 'snapshotter' | 'group-snapshotter';
   readonly kind: 'volumesnapshot' | 'volumegroupsnapshot';
 }
-export const snapshotWords: SecretWords = { parameter: 'snapshotter', kind: 'volumesnapshot' };
-export const groupWords: SecretWords = { parameter: 'group-snapshotter', kind: 'volumegroupsnapshot' };
+export const snapshotSecretKeys: SecretKeys = { parameter: 'snapshotter', kind: 'volumesnapshot' };
+export const groupSecretKeys: SecretKeys = { parameter: 'group-snapshotter', kind: 'volumegroupsnapshot' };
 
-export interface SecretPlace {
+export interface SecretLocation {
   readonly namespace: string;
   readonly name: string;
 }
@@ -22,8 +22,8 @@ export function deletionSecret(
   parameters: Readonly<Record<string, string>> = {},
   { metadata }: ApiObject,
   contentName: string,
-  { parameter, kind }: SecretWords,
-): SecretPlace | string | undefined {
+  { parameter, kind }: SecretKeys,
+): SecretLocation | string | undefined {
   const [name, namespace] = ['name', 'namespace'].map(
     (part) => parameters[`csi.storage.k8s.io/${parameter}-secret-${part}`],
   );
@@ -33,13 +33,13 @@ export function deletionSecret(
     return wrong('either name and namespace for Snapshotter secrets specified, Both must be specified');
   if (name === '' || namespace === '')
     return wrong('Snapshotter secrets specified in parameters but value of either namespace or name is empty');
-  const places = {
+  const paths = {
     [`${kind}content.name`]: contentName,
     [`${kind}.namespace`]: metadata.namespace ?? '',
   };
   const found = {
-    namespace: resolve(namespace, places),
-    name: resolve(name, { ...places, [`${kind}.name`]: metadata.name ?? '' }),
+    namespace: resolve(namespace, paths),
+    name: resolve(name, { ...paths, [`${kind}.name`]: metadata.name ?? '' }),
   };
   for (const [template, resolved, check, what] of [
     [namespace, found.namespace, checkDns1123Label, 'namespace'],

@@ -150,7 +150,7 @@ class FolderSnapshotter {
   async #forget(content: VolumeSnapshotContent, signal: AbortSignal): Promise<void> {
     // The volume may be gone by now.
     const place = parseSnapshotHandle(content.status?.snapshotHandle ?? '') ?? this.#place(content);
-    if (typeof place !== 'string') await this.syncFolder(place.folder, signal);
+    if (typeof place !== 'string') await this.syncDir(place.folder, signal);
   }
 
   async #delete(content: VolumeSnapshotContent, signal: AbortSignal): Promise<void> {
@@ -176,32 +176,32 @@ class FolderSnapshotter {
   }
 
   /** Clears what a node has answered about a folder when no content waits for it. */
-  async syncFolder(folder: string, signal: AbortSignal): Promise<void> {
-    for (const node of this.#requests.nodesWith(folder)) {
-      const { copy, removal } = workOn(node, folder);
+  async syncDir(directory: string, signal: AbortSignal): Promise<void> {
+    for (const node of this.#requests.nodesWith(directory)) {
+      const { copy, removal } = workOn(node, directory);
       if (removal === 'done' || (removal === undefined && copy?.state.kind !== 'requested'))
-        await this.#requests.clear(node, folder, signal);
+        await this.#requests.clear(node, directory, signal);
     }
   }
 
-  watch(addContent: (name: string) => void, addFolder: (folder: string) => void): void {
+  watch(addContent: (name: string) => void, addFolder: (directory: string) => void): void {
     const folderOf = (content: VolumeSnapshotContent): string | undefined =>
       parseSnapshotHandle(content.status?.snapshotHandle ?? content.spec.source.snapshotHandle ?? '')?.folder ??
       `snapshot-${content.spec.volumeSnapshotRef.uid ?? ''}`;
     this.#contents.onChange(({ object, kind }) => {
       if (!isOurs(object)) return;
-      const folder = folderOf(object);
+      const directory = folderOf(object);
       if (kind !== 'deleted') addContent(object.metadata.name ?? '');
-      else if (folder !== undefined) addFolder(folder);
+      else if (directory !== undefined) addFolder(directory);
     });
     this.#classes.onChange(({ object }) => {
       if (object.driver !== folderProvisioner) return;
       for (const content of this.#contents.list()) if (isOurs(content)) addContent(content.metadata.name ?? '');
     });
-    this.#requests.watch((folder) => {
-      if (!isSnapshotFolderName(folder)) return;
-      const owner = this.#contents.list().find((content) => isOurs(content) && folderOf(content) === folder);
-      if (owner === undefined) addFolder(folder);
+    this.#requests.watch((directory) => {
+      if (!isSnapshotFolderName(directory)) return;
+      const owner = this.#contents.list().find((content) => isOurs(content) && folderOf(content) === directory);
+      if (owner === undefined) addFolder(directory);
       else addContent(owner.metadata.name ?? '');
     });
   }
@@ -215,7 +215,7 @@ export const folderSnapshotterController: ControllerFactory = (context): Runnabl
     waitFor: snapshotter.informers,
     reconcile: async (key, signal) => {
       const [kind, rest] = [key.slice(0, 2), key.slice(2)];
-      await (kind === 'c:' ? snapshotter.syncContent(rest, signal) : snapshotter.syncFolder(rest, signal)).catch(
+      await (kind === 'c:' ? snapshotter.syncContent(rest, signal) : snapshotter.syncDir(rest, signal)).catch(
         (err: unknown) => {
           if (!hasCode(err, 'notFound')) throw err;
         },
@@ -224,7 +224,7 @@ export const folderSnapshotterController: ControllerFactory = (context): Runnabl
   });
   snapshotter.watch(
     (name) => loop.queue.add(`c:${name}`),
-    (folder) => loop.queue.add(`f:${folder}`),
+    (directory) => loop.queue.add(`f:${directory}`),
   );
   return { name: loop.name, run: (signal) => runServices([served, loop], signal) };
 };

@@ -3,7 +3,7 @@ import { referenceTo } from '../../client/event-recorder.ts';
 import type { Informer } from '../../client/informer.ts';
 import { keyOf, type NewObject } from '../../client/resource.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../generated/types/core-v1.ts';
-import { deletionSecret, groupWords } from './deletion-secret.ts';
+import { deletionSecret, groupSecretKeys } from './deletion-secret.ts';
 import {
   groupContentNameOf,
   groupSecretName,
@@ -45,7 +45,7 @@ export function newGroupContent(
   if (other !== undefined)
     return `group snapshot class ${className} is for the driver ${driver}, but the volume ${other.volume.metadata.name ?? ''} is of ${other.driver}`;
   const name = groupContentNameOf(group);
-  const secret = deletionSecret(parameters, group, name, groupWords);
+  const secret = deletionSecret(parameters, group, name, groupSecretKeys);
   if (typeof secret === 'string') return secret;
   const annotations = secret && { [groupSecretName]: secret.name, [groupSecretNamespace]: secret.namespace };
   return {

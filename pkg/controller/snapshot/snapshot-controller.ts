@@ -6,7 +6,7 @@ import { keyOf, type NewObject } from '../../client/resource.ts';
 import { persistentVolumeClaims, persistentVolumes } from '../../client/resources.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../generated/types/core-v1.ts';
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
-import { deletionSecret, snapshotWords } from './deletion-secret.ts';
+import { deletionSecret, snapshotSecretKeys } from './deletion-secret.ts';
 import { groupSnapshotService } from './group-controller.ts';
 import { kindsLoop } from './kinds-loop.ts';
 import { ServedInformers } from './served-informers.ts';
@@ -299,7 +299,7 @@ function newContent(
   if (driver !== source.driver)
     return `snapshot class ${className} is for the driver ${driver}, but the volume is of ${source.driver}`;
   const name = contentNameOf(snapshot);
-  const secret = deletionSecret(parameters, snapshot, name, snapshotWords);
+  const secret = deletionSecret(parameters, snapshot, name, snapshotSecretKeys);
   if (typeof secret === 'string') return secret;
   const annotations = secret && { [deletionSecretName]: secret.name, [deletionSecretNamespace]: secret.namespace };
   return {

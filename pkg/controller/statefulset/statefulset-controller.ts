@@ -15,7 +15,7 @@ import { ensureRevision, expiredRevisions, removeRevisions, revisionHashLabel } 
 import { ControllerLoop, enqueueChanges, forgetDeleted } from '../loop.ts';
 import { followPods, ownerKey } from '../owned-pods.ts';
 import { isNamespaceTerminating } from '../pod-control.ts';
-import { equalStatus, withoutEmptyMembers } from '../equal-status.ts';
+import { equalStatus, withoutEmptyFields } from '../equal-status.ts';
 import { slowStart } from '../slow-start.ts';
 import { ordinalOf, statefulStatus, statefulSteps, type StatefulStep, type StatefulView } from './plan.ts';
 import { StatefulPodControl } from './stateful-pod-control.ts';
@@ -222,7 +222,7 @@ class StatefulSetController implements Runnable {
     await this.#context.client
       .update(
         statefulSets,
-        { ...set, status: withoutEmptyMembers(status, ['replicas', 'availableReplicas', 'collisionCount']) },
+        { ...set, status: withoutEmptyFields(status, ['replicas', 'availableReplicas', 'collisionCount']) },
         { subresource: 'status', signal },
       )
       .catch((err: unknown) => {

@@ -37,24 +37,24 @@ const kubelets: ControllerFactory = ({ informers, client }) => {
   informers.informer(nodes).onChange(({ object, kind }) => {
     if (kind === 'deleted') return;
     const removals = removalsOf(object.metadata.annotations);
-    const answers = Object.fromEntries([
-      ...[...removals].flatMap(([folder, state]) =>
-        state === 'requested' ? [[removalAnnotation(folder), 'done']] : [],
+    const responses = Object.fromEntries([
+      ...[...removals].flatMap(([directory, state]) =>
+        state === 'requested' ? [[removalAnnotation(directory), 'done']] : [],
       ),
-      ...[...copiesOf(object.metadata.annotations)].flatMap(([folder, { source, state }]) => {
-        if (state.kind !== 'requested' || removals.has(folder)) return [];
-        const answer =
+      ...[...copiesOf(object.metadata.annotations)].flatMap(([directory, { source, state }]) => {
+        if (state.kind !== 'requested' || removals.has(directory)) return [];
+        const response =
           source === 'pvc-full'
             ? { kind: 'failed' as const, message: 'cp: No space left on device' }
             : { kind: 'done' as const, atMs: copiedAtMs };
-        return [[copyAnnotation(folder), copyText({ source, state: answer })]];
+        return [[copyAnnotation(directory), copyText({ source, state: response })]];
       }),
     ]) as Readonly<Record<string, string>>;
-    if (Object.keys(answers).length > 0)
+    if (Object.keys(responses).length > 0)
       void client.patch(
         nodes,
         { name: object.metadata.name ?? '' },
-        { type: 'merge', body: { metadata: { annotations: answers } } },
+        { type: 'merge', body: { metadata: { annotations: responses } } },
       );
   });
   return {
@@ -70,7 +70,7 @@ const kubelets: ControllerFactory = ({ informers, client }) => {
 export function seedBoundClaim(rig: ControllerRig, name: string, volumeSpec?: object, size = '1Gi'): void {
   const [volume, claimRef] = [`pvc-${name}`, { kind: 'PersistentVolumeClaim', namespace: 'ns', name, uid: name }];
   const affinity = { key: 'kubernetes.io/hostname', operator: 'In', values: ['w1'] };
-  const folder = {
+  const directory = {
     local: { path: `/var/lib/coxswain/volumes/${volume}` },
     nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [affinity] }] } },
   };
@@ -82,7 +82,7 @@ export function seedBoundClaim(rig: ControllerRig, name: string, volumeSpec?: ob
       name: volume,
       ...(volumeSpec === undefined && { annotations: { [provisionedBy]: folderProvisioner } }),
     },
-    spec: { ...common, capacity: { storage: size }, claimRef, ...(volumeSpec ?? folder) },
+    spec: { ...common, capacity: { storage: size }, claimRef, ...(volumeSpec ?? directory) },
     status: { phase: 'Bound' },
   });
   rig.server.seed(persistentVolumeClaims, {

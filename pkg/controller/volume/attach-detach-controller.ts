@@ -120,7 +120,7 @@ class AttachDetach {
     for (const attachment of plan.detach) await this.#detach(attachment, signal);
     for (const node of plan.attach) await this.#attach(volumeFor(node), driver, node, signal);
     for (const node of plan.blocked)
-      this.#tell(users, node, 'Warning', 'FailedAttachVolume', multiAttachError(volumeFor(node), node, users));
+      this.#notify(users, node, 'Warning', 'FailedAttachVolume', multiAttachError(volumeFor(node), node, users));
     return plan.waiting.length > 0 ? unmountWaitMs : undefined;
   }
 
@@ -151,7 +151,7 @@ class AttachDetach {
       });
   }
 
-  #tell(users: readonly Pod[], node: string, type: 'Normal' | 'Warning', reason: string, message: string): void {
+  #notify(users: readonly Pod[], node: string, type: 'Normal' | 'Warning', reason: string, message: string): void {
     for (const pod of users) if (pod.spec.nodeName === node) this.#events.record(pod, { type, reason, message });
   }
 
@@ -183,7 +183,7 @@ class AttachDetach {
     const [name, { nodeName }] = [volume.metadata.name ?? '', now.spec];
     const problem = now.status?.attachError?.message;
     if (now.status?.attached === true && before?.status?.attached !== true)
-      this.#tell(
+      this.#notify(
         this.#users(volume),
         nodeName,
         'Normal',
@@ -191,7 +191,7 @@ class AttachDetach {
         `AttachVolume.Attach succeeded for volume "${name}" `,
       );
     else if (problem !== undefined && problem !== before?.status?.attachError?.message)
-      this.#tell(
+      this.#notify(
         this.#users(volume),
         nodeName,
         'Warning',

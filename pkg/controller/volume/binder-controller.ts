@@ -122,7 +122,7 @@ class Binder {
         message: `no volume plugin matched name: ${noProvisioner}`,
       });
     } else {
-      await this.#askProvisioner(claim, found.provisioner, signal);
+      await this.#requestProvisioning(claim, found.provisioner, signal);
     }
   }
 
@@ -141,7 +141,7 @@ class Binder {
     };
   }
 
-  async #askProvisioner(claim: PersistentVolumeClaim, provisioner: string, signal: AbortSignal): Promise<void> {
+  async #requestProvisioning(claim: PersistentVolumeClaim, provisioner: string, signal: AbortSignal): Promise<void> {
     // This process is the provisioner itself, which records its own events.
     if (provisioner !== folderProvisioner)
       this.#recorder.record(claim, {
@@ -149,11 +149,11 @@ class Binder {
         reason: 'ExternalProvisioning',
         message: `Waiting for a volume to be created either by the external provisioner '${provisioner}' or manually by the system administrator. If volume creation is delayed, please verify that the provisioner is running and correctly registered.`,
       });
-    const asked = Object.fromEntries(provisionerAnnotations.map((name) => [name, provisioner]));
-    if (Object.entries(asked).every(([name, value]) => claim.metadata.annotations?.[name] === value)) return;
+    const requested = Object.fromEntries(provisionerAnnotations.map((name) => [name, provisioner]));
+    if (Object.entries(requested).every(([name, value]) => claim.metadata.annotations?.[name] === value)) return;
     await this.#context.client.update(
       persistentVolumeClaims,
-      { ...claim, metadata: { ...claim.metadata, annotations: { ...claim.metadata.annotations, ...asked } } },
+      { ...claim, metadata: { ...claim.metadata, annotations: { ...claim.metadata.annotations, ...requested } } },
       { signal },
     );
   }
@@ -234,14 +234,14 @@ class Binder {
       enqueueClaim(keyOf(claim));
       return;
     }
-    const tell = (object: PersistentVolume | PersistentVolumeClaim, what: string): void =>
+    const notify = (object: PersistentVolume | PersistentVolumeClaim, what: string): void =>
       this.#recorder.record(object, {
         type: 'Warning',
         reason: 'VolumeMismatch',
         message: `Cannot bind PersistentVolume ${what} due to incompatible volumeMode.`,
       });
-    tell(volume, `to requested PersistentVolumeClaim "${claim.metadata.name ?? ''}"`);
-    tell(claim, `"${volume.metadata.name ?? ''}" to requested PersistentVolumeClaim`);
+    notify(volume, `to requested PersistentVolumeClaim "${claim.metadata.name ?? ''}"`);
+    notify(claim, `"${volume.metadata.name ?? ''}" to requested PersistentVolumeClaim`);
   }
 
   /**

@@ -19,7 +19,7 @@ import type { ControllerContext, ControllerFactory } from '../contracts.ts';
 import { ControllerLoop } from '../loop.ts';
 import { FolderRequests, workOn } from './folder-requests.ts';
 import { cloneOf, dataSourceOf, type FolderSource, FolderSources } from './folder-sources.ts';
-import { folderRefusal, folderVolume, volumeHostname } from './folder-volume.ts';
+import { unsupportedClaimReason, folderVolume, volumeHostname } from './folder-volume.ts';
 
 /**
  * Makes, expands and deletes the volumes of classes with the provisioner `coxswain.local/folder`. The kubelet of the
@@ -68,22 +68,22 @@ class FolderProvisioner {
     const hasSource = dataSourceOf(claim) !== undefined;
     if (selected === undefined && isDelayed && !hasSource) return;
     if (this.#volumes.get(folderVolumeName(claim)) !== undefined) return;
-    const refusal = isDelayed
-      ? folderRefusal(claim, storageClass)
+    const rejection = isDelayed
+      ? unsupportedClaimReason(claim, storageClass)
       : 'the class needs volumeBindingMode: WaitForFirstConsumer, because a folder is on the node of its first pod';
-    if (refusal !== undefined) this.#refuse(claim, refusal);
+    if (rejection !== undefined) this.#reject(claim, rejection);
     else if (hasSource) await this.#restore(claim, storageClass, signal);
     else {
       const node = this.#nodes.get(selected ?? '');
       if (node !== undefined) await this.#create(claim, storageClass, node, signal);
       else {
-        this.#refuse(claim, `node "${selected ?? ''}" not found`);
-        await this.#askForNode(claim, signal);
+        this.#reject(claim, `node "${selected ?? ''}" not found`);
+        await this.#requestNode(claim, signal);
       }
     }
   }
 
-  #refuse(claim: PersistentVolumeClaim, why: string): void {
+  #reject(claim: PersistentVolumeClaim, why: string): void {
     this.#events.record(claim, {
       type: 'Warning',
       reason: 'ProvisioningFailed',
@@ -94,24 +94,24 @@ class FolderProvisioner {
   /** Has the data copied, then makes the volume. Throws while the source is not ready, so that it is looked at again. */
   async #restore(claim: PersistentVolumeClaim, storageClass: StorageClass, signal: AbortSignal): Promise<void> {
     const name = folderVolumeName(claim);
-    const [asked] = this.#requests.nodesWith(name);
-    if (asked === undefined) {
-      await this.#askForCopy(claim, name, signal);
+    const [requested] = this.#requests.nodesWith(name);
+    if (requested === undefined) {
+      await this.#requestCopy(claim, name, signal);
       return;
     }
-    const { copy } = workOn(asked, name);
-    if (copy?.state.kind === 'failed') this.#refuse(claim, copy.state.message);
-    else if (copy?.state.kind === 'done') await this.#create(claim, storageClass, asked, signal);
+    const { copy } = workOn(requested, name);
+    if (copy?.state.kind === 'failed') this.#reject(claim, copy.state.message);
+    else if (copy?.state.kind === 'done') await this.#create(claim, storageClass, requested, signal);
   }
 
-  async #askForCopy(claim: PersistentVolumeClaim, name: string, signal: AbortSignal): Promise<void> {
+  async #requestCopy(claim: PersistentVolumeClaim, name: string, signal: AbortSignal): Promise<void> {
     const { hostname, folder } = await this.#sources.find(claim, signal).catch((err: unknown) => {
-      this.#refuse(claim, errorMessage(err));
+      this.#reject(claim, errorMessage(err));
       throw err;
     });
     const node = this.#requests.nodeOf(hostname);
     if (node === undefined) {
-      this.#refuse(claim, `node "${hostname}", which has the data, not found`);
+      this.#reject(claim, `node "${hostname}", which has the data, not found`);
       return;
     }
     await this.#sources.protect(claim, signal);
@@ -137,7 +137,7 @@ class FolderProvisioner {
   }
 
   /** Without the annotation the scheduler chooses a node again. */
-  async #askForNode(claim: PersistentVolumeClaim, signal: AbortSignal): Promise<void> {
+  async #requestNode(claim: PersistentVolumeClaim, signal: AbortSignal): Promise<void> {
     const { [selectedNodeAnnotation]: _, ...annotations } = claim.metadata.annotations ?? {};
     const metadata = { ...claim.metadata, annotations };
     await this.#context.client.update(persistentVolumeClaims, { ...claim, metadata }, { signal });

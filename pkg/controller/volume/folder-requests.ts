@@ -26,9 +26,9 @@ export class FolderRequests {
   }
 
   /** Returns the nodes that were asked for anything about the folder. */
-  nodesWith(folder: string): readonly Node[] {
+  nodesWith(directory: string): readonly Node[] {
     return this.#nodes.list().filter((node) => {
-      const { copy, removal } = workOn(node, folder);
+      const { copy, removal } = workOn(node, directory);
       return copy !== undefined || removal !== undefined;
     });
   }
@@ -42,13 +42,17 @@ export class FolderRequests {
   }
 
   /** Ends a copy that is being made. */
-  async remove(node: Node, folder: string, signal: AbortSignal): Promise<void> {
-    await this.#annotate(node, { [removalAnnotation(folder)]: 'requested', [copyAnnotation(folder)]: null }, signal);
+  async remove(node: Node, directory: string, signal: AbortSignal): Promise<void> {
+    await this.#annotate(
+      node,
+      { [removalAnnotation(directory)]: 'requested', [copyAnnotation(directory)]: null },
+      signal,
+    );
   }
 
   /** Forgets what was asked and answered. */
-  async clear(node: Node, folder: string, signal: AbortSignal): Promise<void> {
-    await this.#annotate(node, { [removalAnnotation(folder)]: null, [copyAnnotation(folder)]: null }, signal);
+  async clear(node: Node, directory: string, signal: AbortSignal): Promise<void> {
+    await this.#annotate(node, { [removalAnnotation(directory)]: null, [copyAnnotation(directory)]: null }, signal);
   }
 
   async #annotate(
@@ -61,17 +65,20 @@ export class FolderRequests {
   }
 
   /** Calls `changed` with each folder about which a node was asked something or answered. */
-  watch(changed: (folder: string) => void): void {
+  watch(changed: (directory: string) => void): void {
     this.#nodes.onChange(({ object, previous }) => {
       const [before, now] = [previous?.metadata.annotations, object.metadata.annotations];
-      const folders = [before, now].flatMap((each) => [...removalsOf(each).keys(), ...copiesOf(each).keys()]);
+      const directories = [before, now].flatMap((each) => [...removalsOf(each).keys(), ...copiesOf(each).keys()]);
       const differs = (annotation: string): boolean => before?.[annotation] !== now?.[annotation];
-      for (const folder of new Set(folders))
-        if (differs(removalAnnotation(folder)) || differs(copyAnnotation(folder))) changed(folder);
+      for (const directory of new Set(directories))
+        if (differs(removalAnnotation(directory)) || differs(copyAnnotation(directory))) changed(directory);
     });
   }
 }
 
-export function workOn({ metadata }: Node, folder: string): FolderWork {
-  return { copy: copiesOf(metadata.annotations).get(folder), removal: removalsOf(metadata.annotations).get(folder) };
+export function workOn({ metadata }: Node, directory: string): FolderWork {
+  return {
+    copy: copiesOf(metadata.annotations).get(directory),
+    removal: removalsOf(metadata.annotations).get(directory),
+  };
 }

@@ -14,7 +14,10 @@ export const hostnameLabel = 'kubernetes.io/hostname';
 const modes = ['ReadWriteOnce', 'ReadWriteOncePod'];
 
 /** Returns why a folder on one node cannot serve the claim, or undefined if it can. */
-export function folderRefusal({ spec }: PersistentVolumeClaim, { parameters }: StorageClass): string | undefined {
+export function unsupportedClaimReason(
+  { spec }: PersistentVolumeClaim,
+  { parameters }: StorageClass,
+): string | undefined {
   const [parameter] = Object.keys(parameters ?? {});
   if (parameter !== undefined) return `unknown parameter "${parameter}": ${folderProvisioner} takes none`;
   const mode = spec.accessModes?.find((each) => !modes.includes(each));

@@ -64,7 +64,7 @@ test('a runtime that is away fails calls at once, and is found when it comes bac
   // The end of the old connection may be read a moment later.
   while (
     await version(channel).then(
-      (answer: { readonly runtime_name?: string }) => answer.runtime_name !== 'second',
+      (response: { readonly runtime_name?: string }) => response.runtime_name !== 'second',
       () => true,
     )
   );
@@ -106,20 +106,20 @@ test('a stream gives each message when it comes, until it ends or breaks', async
     },
   });
   const channel = open();
-  const heard: unknown[] = [];
+  const received: unknown[] = [];
   const listen = (): Promise<void> =>
     channel.receive<{ readonly container_id: string }>('RuntimeService', 'GetContainerEvents', ({ container_id: id }) =>
-      heard.push(id),
+      received.push(id),
     );
   const first = listen();
-  while (heard.length < 2) await new Promise((resolve) => setImmediate(resolve));
+  while (received.length < 2) await new Promise((resolve) => setImmediate(resolve));
   say('c');
-  while (heard.length < 3) await new Promise((resolve) => setImmediate(resolve));
+  while (received.length < 3) await new Promise((resolve) => setImmediate(resolve));
   end();
   await first;
-  expect(heard).toEqual(['a', 'b', 'c']);
+  expect(received).toEqual(['a', 'b', 'c']);
   const second = listen();
-  while (heard.length < 5) await new Promise((resolve) => setImmediate(resolve));
+  while (received.length < 5) await new Promise((resolve) => setImmediate(resolve));
   await Promise.all([expect(second).rejects.toMatchObject({ code: 'unavailable' }), stop()]);
   stop = () => Promise.resolve();
 });

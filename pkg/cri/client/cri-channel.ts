@@ -47,7 +47,7 @@ export interface ReceiveOptions extends CallOptions {
 }
 
 /** Makes the result of a call from the bytes of its answer, which `decode` decodes. */
-export type ReadAnswer<Response, Result> = (bytes: Uint8Array, decode: () => Response) => Result;
+export type ResponseDecoder<Response, Result> = (bytes: Uint8Array, decode: () => Response) => Result;
 
 /** Parses `unix:///run/containerd/containerd.sock` or a plain path. Throws CriError badAddress otherwise. */
 export function socketPath(endpoint: string): string {
@@ -94,11 +94,11 @@ export class CriChannel {
     request: object,
     timeoutMs: number,
     { signal }: CallOptions = {},
-    read: ReadAnswer<Response, Result> = (_, decode) => decode() as unknown as Result,
+    read: ResponseDecoder<Response, Result> = (_, decode) => decode() as unknown as Result,
   ): Promise<Result> {
     const { encoded, decode } = this.#codec<Response>(service, method, request);
-    const answer = await this.#start(service, method, encoded, { signal, timeoutMs });
-    return read(answer, () => decode(answer));
+    const response = await this.#start(service, method, encoded, { signal, timeoutMs });
+    return read(response, () => decode(response));
   }
 
   /**

@@ -21,7 +21,7 @@ import { Counter, Histogram, exponentialBounds, published } from '../../base/ins
 import { workListener } from '../../base/work-listener.ts';
 import { CriChannel, type CallOptions } from './cri-channel.ts';
 import { CriError, isCriError } from './cri-error.ts';
-import { KnownList } from './list-cache.ts';
+import { ListCache } from './list-cache.ts';
 import type {
   AuthConfig,
   Container,
@@ -100,8 +100,8 @@ export class CriClient {
   readonly #channel: CriChannel;
   readonly #timeouts: CriTimeouts;
   readonly #clock: Clock;
-  readonly #sandboxes = new KnownList<readonly Sandbox[]>(3);
-  readonly #containers = new KnownList<readonly Container[]>(6);
+  readonly #sandboxes = new ListCache<readonly Sandbox[]>(3);
+  readonly #containers = new ListCache<readonly Container[]>(6);
   constructor(endpoint: string, deps: { readonly clock: Clock; readonly timeouts?: CriTimeouts }) {
     this.#channel = new CriChannel(endpoint, deps.clock);
     this.#timeouts = deps.timeouts ?? defaultCriTimeouts;
@@ -127,12 +127,12 @@ export class CriClient {
         if (!succeeded) operationErrors.add(labels);
         return labels;
       },
-      workListener.called === undefined ? call : () => this.#told(method, call),
+      workListener.called === undefined ? call : () => this.#reported(method, call),
     );
   }
 
   /** Tells what changes something, with upstream's name of the span. */
-  async #told<T>(method: string, call: () => Promise<T>): Promise<T> {
+  async #reported<T>(method: string, call: () => Promise<T>): Promise<T> {
     const startMs = this.#clock.monotonicMs();
     try {
       return await call();
@@ -161,8 +161,8 @@ export class CriClient {
     return { runtimeName: name ?? '', runtimeVersion: version ?? '' };
   }
   async status(options?: CallOptions): Promise<RuntimeStatus> {
-    const answer = await this.#query<StatusResponse>('Status', {}, options);
-    const { status, runtime_handlers: handlers, features: known } = answer;
+    const response = await this.#query<StatusResponse>('Status', {}, options);
+    const { status, runtime_handlers: handlers, features: known } = response;
     return {
       conditions: (status?.conditions ?? []).map((row) => ({
         type: row.type ?? '',
@@ -217,13 +217,13 @@ export class CriClient {
 
   /** Creates the pod's namespaces and network. Returns the sandbox's id. */
   async runPodSandbox(config: SandboxConfig, runtimeHandler = '', options?: CallOptions): Promise<string> {
-    const answer = await this.#change<RunPodSandboxResponse>(
+    const response = await this.#change<RunPodSandboxResponse>(
       'RunPodSandbox',
       { config, runtime_handler: runtimeHandler },
       options,
       this.#timeouts.changeMs,
     );
-    return answer.pod_sandbox_id ?? '';
+    return response.pod_sandbox_id ?? '';
   }
   async stopPodSandbox(id: string, options?: CallOptions): Promise<void> {
     await ignoreNotFound(this.#change('StopPodSandbox', { pod_sandbox_id: id }, options));
@@ -254,8 +254,8 @@ export class CriClient {
   /** Lists what has these labels. Only the list of everything is remembered, which the kubelet asks for every second. */
   async #list<Response, Item>(
     method: string,
-    itemsOf: (answer: Response) => readonly Item[],
-    known: KnownList<readonly Item[]>,
+    itemsOf: (response: Response) => readonly Item[],
+    known: ListCache<readonly Item[]>,
     labels: Readonly<Record<string, string>>,
     options?: CallOptions,
   ): Promise<readonly Item[]> {
@@ -344,11 +344,11 @@ export class CriClient {
     options?: CallOptions,
   ): Promise<ExecResult> {
     const request = { container_id: id, cmd: command, timeout: timeoutSeconds };
-    const answer = await this.#change<ExecSyncResponse>('ExecSync', request, options, timeoutSeconds * 1000);
+    const response = await this.#change<ExecSyncResponse>('ExecSync', request, options, timeoutSeconds * 1000);
     return {
-      stdout: Buffer.from(answer.stdout ?? ''),
-      stderr: Buffer.from(answer.stderr ?? ''),
-      exitCode: answer.exit_code ?? 0,
+      stdout: Buffer.from(response.stdout ?? ''),
+      stderr: Buffer.from(response.stderr ?? ''),
+      exitCode: response.exit_code ?? 0,
     };
   }
   /** Returns the URL for the streaming connection; it can be used once. */
@@ -380,8 +380,8 @@ export class CriClient {
   }
   /** Returns undefined if the node does not have the image. */
   async imageStatus(image: string, options?: CallOptions): Promise<Image | undefined> {
-    const answer = await this.#image<ImageStatusResponse>('ImageStatus', { image: { image } }, options);
-    return answer.image === undefined || answer.image === null ? undefined : readImage(answer.image);
+    const response = await this.#image<ImageStatusResponse>('ImageStatus', { image: { image } }, options);
+    return response.image === undefined || response.image === null ? undefined : readImage(response.image);
   }
   /**
    * Returns the chain id that identifies all layers of the image, or undefined if the image does not exist or the
@@ -414,8 +414,8 @@ export class CriClient {
     await ignoreNotFound(this.#image('RemoveImage', { image: { image } }, options, this.#timeouts.changeMs));
   }
   async imageFilesystems(options?: CallOptions): Promise<readonly FilesystemUsage[]> {
-    const answer = await this.#image<ImageFsInfoResponse>('ImageFsInfo', {}, options);
-    return (answer.image_filesystems ?? []).map((row) => ({
+    const response = await this.#image<ImageFsInfoResponse>('ImageFsInfo', {}, options);
+    return (response.image_filesystems ?? []).map((row) => ({
       mountpoint: row.fs_id?.mountpoint ?? '',
       timestampNs: Number(row.timestamp ?? 0),
       usedBytes: Number(row.used_bytes?.value ?? 0),

@@ -7,15 +7,15 @@ import { GrpcServer } from '../../transport/grpc/grpc-server.ts';
 import { CriClient } from './cri-client.ts';
 import { EventClient } from './event-client.ts';
 
-let folder: string;
+let directory: string;
 let socket: string;
 let grpc: GrpcServer;
 let server: Server;
 let cri: CriClient;
 let client: EventClient;
 beforeEach(async () => {
-  folder = await mkdtemp(path.join(tmpdir(), 'events-'));
-  socket = path.join(folder, 'cri.sock');
+  directory = await mkdtemp(path.join(tmpdir(), 'events-'));
+  socket = path.join(directory, 'cri.sock');
   grpc = new GrpcServer({ clock: new SystemClock(), messageBytesMax: 2 ** 20, streamsMax: 10 });
   server = createServer((connection) => grpc.serve(connection));
   await new Promise<void>((resolve) => {
@@ -31,17 +31,17 @@ afterEach(async () => {
   await new Promise((resolve) => {
     server.close(resolve);
   });
-  await rm(folder, { recursive: true });
+  await rm(directory, { recursive: true });
 });
 
 test.each([
   ["containerd's own", '/containerd.services.events.v1.Events/Subscribe', '/tasks/delete'],
   ["CRI's, if the runtime has no others", '/runtime.v1.RuntimeService/GetContainerEvents', ''],
 ])('events are %s', async (_, method, filter) => {
-  let asked = '';
+  let requested = '';
   grpc.handle(method, (call) => ({
     message: (bytes) => {
-      asked = bytes.toString();
+      requested = bytes.toString();
       void call.send(Buffer.alloc(0));
       void call.send(Buffer.alloc(0)).then(() => call.finish(Buffer.alloc(0)));
     },
@@ -52,7 +52,7 @@ test.each([
     events++;
   });
   expect(events).toBe(3);
-  expect(asked).toContain(filter);
+  expect(requested).toContain(filter);
 });
 
 test('a runtime without events says so', async () => {

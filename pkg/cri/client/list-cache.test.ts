@@ -1,11 +1,11 @@
 import protobuf from 'protobufjs/light.js';
 import { criDescriptor } from '../../generated/grpc/cri.ts';
-import { KnownList } from './list-cache.ts';
+import { ListCache } from './list-cache.ts';
 
 const root = protobuf.Root.fromJSON(criDescriptor as protobuf.INamespace);
 
 /** The answer of a runtime, with its items and their labels in this order. */
-function answer(type: string, field: string, items: readonly (readonly [id: string, state: number])[]): Uint8Array {
+function response(type: string, field: string, items: readonly (readonly [id: string, state: number])[]): Uint8Array {
   const found = root.lookupType(`runtime.v1.${type}`);
   return found
     .encode(
@@ -34,10 +34,10 @@ test.each([
   ['ListContainersResponse', 'containers', 6],
   ['ListPodSandboxResponse', 'items', 3],
 ])('%s is decoded only when something has changed', (type, field, stateField) => {
-  const list = new KnownList<number>(stateField);
+  const list = new ListCache<number>(stateField);
   let decoded = 0;
   const read = (...items: readonly (readonly [string, number])[]): number =>
-    list.read(answer(type, field, items), () => ++decoded);
+    list.read(response(type, field, items), () => ++decoded);
   expect(read(['x', 1], ['y', 1])).toBe(1);
   expect(read(['y', 1], ['x', 1])).toBe(1);
   expect(read(['y', 1], ['x', 0])).toBe(2);

@@ -10,7 +10,7 @@ const firstField = (1 << 3) | 2;
  *
  * The bytes themselves cannot be compared: containerd lists in another order each time, and so it does with labels.
  */
-export class KnownList<Answer> {
+export class ListCache<Answer> {
   readonly #stateTag: number;
   #known: { readonly states: string; readonly answer: Answer } | undefined;
   /** `stateField` is the number of the field `state` in an item. All else in an item never changes. */

@@ -20,7 +20,7 @@ import type { ContainerLogs } from './logs/container-logs.ts';
 import type { ContainerRecord } from './record.ts';
 import { ifFound, isRuntimeError, RuntimeError, runtimeError } from './runtime-error.ts';
 import { ignoreStopped, type Sandboxes } from './sandboxes.ts';
-import type { Site } from './host-environment.ts';
+import type { HostEnvironment } from './host-environment.ts';
 import { nanoseconds } from './timestamps.ts';
 
 export interface ContainerDeps {
@@ -30,7 +30,7 @@ export interface ContainerDeps {
   readonly images: Images;
   readonly imageMounts: ImageMounts;
   readonly logs: ContainerLogs;
-  readonly site: Site;
+  readonly environment: HostEnvironment;
   readonly nowNs: () => string;
 }
 
@@ -59,7 +59,7 @@ export class Containers {
     config,
     sandbox_config: pod,
   }: CreateContainerRequest): Promise<string> {
-    const { docker, images, listing, sandboxes, site } = this.#deps;
+    const { docker, images, listing, sandboxes, environment } = this.#deps;
     if ((config?.metadata?.name ?? '') === '')
       throw new RuntimeError('invalid', 'container config must include metadata');
     const sandbox = await sandboxes.get(sandboxId);
@@ -67,13 +67,13 @@ export class Containers {
       throw new RuntimeError('precondition', `sandbox container "${sandbox.id}" is not running`);
     const image = await images.find(config?.image?.image ?? '');
     if (image === undefined) throw new RuntimeError('notFound', `image "${config?.image?.image ?? ''}" not found`);
-    const logFolder = pod?.log_directory ?? sandbox.record.logDirectory;
+    const logDir = pod?.log_directory ?? sandbox.record.logDirectory;
     const record: ContainerRecord = {
       kind: 'container',
       metadata: config?.metadata ?? {},
       sandboxId: sandbox.id,
       image: config?.image ?? {},
-      logPath: (config?.log_path ?? '') === '' || logFolder === '' ? '' : path.join(logFolder, config?.log_path ?? ''),
+      logPath: (config?.log_path ?? '') === '' || logDir === '' ? '' : path.join(logDir, config?.log_path ?? ''),
       tty: config?.tty === true,
       labels: config?.labels ?? {},
       annotations: config?.annotations ?? {},
@@ -82,7 +82,7 @@ export class Containers {
     const mounts = await this.#mounts(config ?? {});
     const parts = { record, sandbox: sandbox.record, image: image.Id, mounts };
     try {
-      return (await createContainer(docker, site, () => containerOptions(config ?? {}, parts, site))).id;
+      return (await createContainer(docker, environment, () => containerOptions(config ?? {}, parts, environment))).id;
     } catch (err) {
       if (isRuntimeError(err, 'precondition'))
         throw new RuntimeError('exists', runtimeError(err).message, { cause: err });
@@ -232,7 +232,7 @@ export class Containers {
         readonly: !mount.RW,
       })),
       log_path: record.logPath,
-      resources: { linux: limits(found.HostConfig, this.#deps.site) },
+      resources: { linux: limits(found.HostConfig, this.#deps.environment) },
       stop_signal: (found.Config as { readonly StopSignal?: string }).StopSignal as ContainerStatus['stop_signal'],
     };
     return { status, pid: engine.Pid };
@@ -240,7 +240,7 @@ export class Containers {
 
   async update({ container_id: id = '', linux }: UpdateContainerResourcesRequest): Promise<void> {
     const row = await this.get(id);
-    const { OomScoreAdj: _fixed, ...config } = resourceConfig(linux, this.#deps.site);
+    const { OomScoreAdj: _fixed, ...config } = resourceConfig(linux, this.#deps.environment);
     // Zero leaves a limit as it is.
     const changes = Object.fromEntries(Object.entries(config).filter(([, value]) => value !== 0 && value !== ''));
     try {
@@ -260,7 +260,7 @@ function ending(
   return { exit_code: state.ExitCode, reason, message: state.Error };
 }
 
-function limits(config: Docker.HostConfig, { memoryBytes }: Site): LinuxContainerResources {
+function limits(config: Docker.HostConfig, { memoryBytes }: HostEnvironment): LinuxContainerResources {
   return {
     cpu_period: config.CpuPeriod ?? 0,
     cpu_quota: config.CpuQuota ?? 0,

@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
 import { runtimeError } from './runtime-error.ts';
-import type { Site } from './host-environment.ts';
+import type { HostEnvironment } from './host-environment.ts';
 
 /** An engine has no other way to say it. */
 const unknownCapability = /unknown capability: "(?:CAP_)?([A-Z_]+)"/;
@@ -11,7 +11,7 @@ const unknownCapability = /unknown capability: "(?:CAP_)?([A-Z_]+)"/;
  */
 export async function createContainer(
   docker: Pick<Docker, 'createContainer'>,
-  site: Site,
+  environment: HostEnvironment,
   makeOptions: () => Docker.ContainerCreateOptions,
 ): Promise<Docker.Container> {
   for (;;)
@@ -19,7 +19,7 @@ export async function createContainer(
       return await docker.createContainer(makeOptions());
     } catch (err) {
       const name = unknownCapability.exec(runtimeError(err).message)?.[1];
-      if (name === undefined || site.unknownCapabilities.has(name)) throw err;
-      site.unknownCapabilities.add(name);
+      if (name === undefined || environment.unknownCapabilities.has(name)) throw err;
+      environment.unknownCapabilities.add(name);
     }
 }

@@ -3,7 +3,7 @@ import type { ContainerConfig, NamespaceOption, PodSandboxConfig } from '../../g
 import { resourceConfig, securityConfig, userOf, type DockerMount } from './host-config.ts';
 import { dockerLabels, dockerName, type ContainerRecord, type SandboxRecord } from './record.ts';
 import { RuntimeError } from './runtime-error.ts';
-import type { Site } from './host-environment.ts';
+import type { HostEnvironment } from './host-environment.ts';
 
 /**
  * Docker keeps this much of the output, from which the log in CRI's format is written: what a container prints while
@@ -12,14 +12,18 @@ import type { Site } from './host-environment.ts';
 const engineLog = { Type: 'json-file', Config: { 'max-size': '10m', 'max-file': '2' } };
 
 /** Sandboxes without Docker's network: the pod's is made by CNI plugins in the sandbox's namespace. */
-export function sandboxOptions(config: PodSandboxConfig, record: SandboxRecord, site: Site): ContainerCreateOptions {
+export function sandboxOptions(
+  config: PodSandboxConfig,
+  record: SandboxRecord,
+  environment: HostEnvironment,
+): ContainerCreateOptions {
   const context = config.linux?.security_context;
   const onHost = record.namespaces.network === 'NODE';
   const user = userOf(context?.run_as_user, context?.run_as_group, undefined);
   const dns = config.dns_config;
   const host: HostConfig = {
-    ...resourceConfig(config.linux?.resources ?? { cpu_shares: 2, oom_score_adj: -998 }, site),
-    ...securityConfig(context, site),
+    ...resourceConfig(config.linux?.resources ?? { cpu_shares: 2, oom_score_adj: -998 }, environment),
+    ...securityConfig(context, environment),
     NetworkMode: onHost ? 'host' : 'none',
     IpcMode: record.namespaces.ipc === 'NODE' ? 'host' : 'shareable',
     ...(record.namespaces.pid === 'NODE' ? { PidMode: 'host' } : {}),
@@ -38,7 +42,7 @@ export function sandboxOptions(config: PodSandboxConfig, record: SandboxRecord, 
   };
   return {
     name: dockerName(record.metadata),
-    Image: site.pauseImage,
+    Image: environment.pauseImage,
     ...(onHost || (config.hostname ?? '') === '' ? {} : { Hostname: config.hostname ?? '' }),
     ...(user === undefined ? {} : { User: user }),
     Labels: dockerLabels(record),
@@ -54,14 +58,18 @@ export interface ContainerParts {
   readonly mounts: readonly DockerMount[];
 }
 
-export function containerOptions(config: ContainerConfig, parts: ContainerParts, site: Site): ContainerCreateOptions {
+export function containerOptions(
+  config: ContainerConfig,
+  parts: ContainerParts,
+  environment: HostEnvironment,
+): ContainerCreateOptions {
   const { record, sandbox, image, mounts } = parts;
   const context = config.linux?.security_context;
   if ((config.CDI_devices ?? []).length > 0) throw new RuntimeError('unimplemented', 'CDI devices are not supported');
-  const security = securityConfig(context, site);
+  const security = securityConfig(context, environment);
   const user = userOf(context?.run_as_user, context?.run_as_group, context?.run_as_username);
   const host: HostConfig = {
-    ...resourceConfig(config.linux?.resources, site),
+    ...resourceConfig(config.linux?.resources, environment),
     ...security,
     ...namespaceConfig(context?.namespace_options ?? sandbox.namespaces, record.sandboxId),
     ...(sandbox.cgroupParent === '' ? {} : { CgroupParent: sandbox.cgroupParent }),

@@ -9,11 +9,11 @@ import { pluginInput } from './network/plugins.ts';
 import { addressesOf } from './network/pod-network.ts';
 import { PullProgress } from './pull-progress.ts';
 import { dockerName, readRecord, type ContainerRecord, type SandboxRecord } from './record.ts';
-import { missingCapabilities, type Site } from './host-environment.ts';
+import { missingCapabilities, type HostEnvironment } from './host-environment.ts';
 import { readInterfaces } from './stats.ts';
 import { nanoseconds } from './timestamps.ts';
 
-const site: Site = {
+const environment: HostEnvironment = {
   pauseImage: 'pause',
   missingCapabilities: [],
   unknownCapabilities: new Set(),
@@ -56,7 +56,7 @@ const at = (second: number): string => `2026-01-01T00:00:0${second}.000000001Z`;
 
 describe('what Docker is asked for', () => {
   test('a sandbox leaves the network to CNI, keeps its record in a label, and has no search domains of the machine', () => {
-    const options = sandboxOptions({ hostname: 'web', dns_config: { servers: ['10.96.0.10'] } }, sandbox, site);
+    const options = sandboxOptions({ hostname: 'web', dns_config: { servers: ['10.96.0.10'] } }, sandbox, environment);
     expect(options).toMatchObject({
       name: 'k8s_POD_web_default_u1_0',
       Hostname: 'web',
@@ -64,23 +64,23 @@ describe('what Docker is asked for', () => {
     });
     expect(readRecord(options.Labels)).toEqual(sandbox);
     const onHost = { ...sandbox, namespaces: { network: 'NODE', pid: 'NODE', ipc: 'NODE' } } as const;
-    const host = sandboxOptions({ hostname: 'web' }, onHost, site);
+    const host = sandboxOptions({ hostname: 'web' }, onHost, environment);
     expect(host).not.toHaveProperty('Hostname');
     expect(host.HostConfig).toMatchObject({ NetworkMode: 'host', PidMode: 'host', IpcMode: 'host' });
   });
 
   test('a container joins the namespaces of its sandbox, and one for debugging the processes of its target', () => {
-    const plain = containerOptions({}, parts, site);
+    const plain = containerOptions({}, parts, environment);
     expect(plain.HostConfig).toMatchObject({ NetworkMode: 'container:abc', IpcMode: 'container:abc', PidMode: '' });
     const options = { network: 'POD', pid: 'TARGET', ipc: 'POD', target_id: 'def' } as const;
-    const debug = containerOptions({ linux: { security_context: { namespace_options: options } } }, parts, site);
+    const debug = containerOptions({ linux: { security_context: { namespace_options: options } } }, parts, environment);
     expect(debug.HostConfig?.PidMode).toBe('container:def');
   });
 
   test('privileged means everything that root has on this machine', () => {
     const config = { linux: { security_context: { privileged: true } } };
-    expect(containerOptions(config, parts, site).HostConfig).toMatchObject({ Privileged: true });
-    const poor = { ...site, missingCapabilities: ['SYS_RESOURCE'] };
+    expect(containerOptions(config, parts, environment).HostConfig).toMatchObject({ Privileged: true });
+    const poor = { ...environment, missingCapabilities: ['SYS_RESOURCE'] };
     expect(containerOptions(config, parts, poor).HostConfig).toMatchObject({
       CapAdd: expect.not.arrayContaining(['SYS_RESOURCE']),
       CapDrop: ['ALL'],
@@ -92,8 +92,11 @@ describe('what Docker is asked for', () => {
 
   test('security profiles: absent is unconfined, a local one is sent with its content', () => {
     const seccomp = (profile: object | undefined): unknown =>
-      containerOptions({ linux: { security_context: profile === undefined ? {} : { seccomp: profile } } }, parts, site)
-        .HostConfig?.SecurityOpt;
+      containerOptions(
+        { linux: { security_context: profile === undefined ? {} : { seccomp: profile } } },
+        parts,
+        environment,
+      ).HostConfig?.SecurityOpt;
     expect(seccomp(undefined)).toEqual(['seccomp=unconfined']);
     expect(seccomp({ profile_type: 'RuntimeDefault' })).toEqual([]);
     expect(seccomp({ profile_type: 'Localhost', localhost_ref: '/p.json' })).toEqual(['seccomp={"a":1}']);
@@ -101,7 +104,8 @@ describe('what Docker is asked for', () => {
 
   test('swap is limited as the kubelet says, also without a memory limit', () => {
     const swap = (linux: object): unknown => {
-      const { Memory, MemorySwap } = containerOptions({ linux: { resources: linux } }, parts, site).HostConfig ?? {};
+      const { Memory, MemorySwap } =
+        containerOptions({ linux: { resources: linux } }, parts, environment).HostConfig ?? {};
       return [Memory, MemorySwap];
     };
     expect(swap({ memory_limit_in_bytes: '200' })).toEqual([200, 200]);
@@ -111,10 +115,11 @@ describe('what Docker is asked for', () => {
   });
 
   test('what Docker cannot do is refused', () => {
-    const security = (security_context: object) => () => containerOptions({ linux: { security_context } }, parts, site);
+    const security = (security_context: object) => () =>
+      containerOptions({ linux: { security_context } }, parts, environment);
     expect(security({ supplemental_groups_policy: 'Strict' })).toThrow('Strict is not supported');
     expect(security({ run_as_group: { value: 1 } })).toThrow('user group is specified without user');
-    expect(() => containerOptions({ CDI_devices: [{ name: 'x' }] }, parts, site)).toThrow('CDI devices');
+    expect(() => containerOptions({ CDI_devices: [{ name: 'x' }] }, parts, environment)).toThrow('CDI devices');
   });
 
   test('names keep to what Docker accepts', () => {

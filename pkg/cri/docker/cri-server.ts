@@ -58,11 +58,11 @@ export class CriServer implements Runnable {
         const controller = new AbortController();
         return {
           message: (bytes) => {
-            const answer = async (): Promise<void> => {
+            const reply = async (): Promise<void> => {
               const result = await call(request.toObject(request.decode(bytes), readAs) as never, controller.signal);
               open.finish(Buffer.from(response.encode(response.fromObject(result)).finish()));
             };
-            answer().catch((err: unknown) => this.#fail(open, name, err));
+            reply().catch((err: unknown) => this.#fail(open, name, err));
           },
           closed: () => controller.abort(),
         };
@@ -105,7 +105,7 @@ export class CriServer implements Runnable {
 
   async run(signal: AbortSignal): Promise<void> {
     await mkdir(path.dirname(this.#socket), { recursive: true });
-    if (await answers(this.#socket)) throw new Error(`another process serves ${this.#socket}`);
+    if (await responses(this.#socket)) throw new Error(`another process serves ${this.#socket}`);
     await rm(this.#socket, { force: true });
     const server = createServer((socket) => this.#grpc.serve(socket));
     await new Promise<void>((resolve, reject) => {
@@ -122,7 +122,7 @@ export class CriServer implements Runnable {
   }
 }
 
-function answers(socket: string): Promise<boolean> {
+function responses(socket: string): Promise<boolean> {
   return new Promise((resolve) => {
     const client = connect(socket, () => {
       client.destroy();

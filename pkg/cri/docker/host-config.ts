@@ -8,16 +8,19 @@ import type {
   SecurityProfile,
 } from '../../generated/grpc/cri.ts';
 import { RuntimeError } from './runtime-error.ts';
-import { otherCapabilities, type Site } from './host-environment.ts';
+import { otherCapabilities, type HostEnvironment } from './host-environment.ts';
 
 const localhostPrefix = 'localhost/';
 
 /** Docker 20.10 ignores what is zero. */
-export function resourceConfig(resources: LinuxContainerResources | undefined, site: Site): HostConfig {
+export function resourceConfig(
+  resources: LinuxContainerResources | undefined,
+  environment: HostEnvironment,
+): HostConfig {
   if (resources === undefined) return {};
   const swap = resources.unified?.['memory.swap.max'];
   // Docker limits the swap only together with the memory; that of the whole machine is no limit.
-  const memory = Number(resources.memory_limit_in_bytes ?? 0) || (swap === undefined ? 0 : site.memoryBytes);
+  const memory = Number(resources.memory_limit_in_bytes ?? 0) || (swap === undefined ? 0 : environment.memoryBytes);
   const hugePages = (resources.hugepage_limits ?? []).filter(({ limit }) => Number(limit ?? 0) > 0);
   if (hugePages.length > 0) throw new RuntimeError('unimplemented', 'Docker cannot limit huge pages');
   return {
@@ -30,14 +33,14 @@ export function resourceConfig(resources: LinuxContainerResources | undefined, s
     // Without a value, Docker grants as much swap again.
     MemorySwap:
       swap === undefined ? Number(resources.memory_swap_limit_in_bytes ?? 0) || memory : memory + Number(swap),
-    OomScoreAdj: Math.max(Number(resources.oom_score_adj ?? 0), site.oomScoreMin),
+    OomScoreAdj: Math.max(Number(resources.oom_score_adj ?? 0), environment.oomScoreMin),
   };
 }
 
 type SecurityContext = LinuxContainerSecurityContext & LinuxSandboxSecurityContext;
 
 /** Capabilities, profiles, groups and paths of a container or a sandbox. */
-export function securityConfig(context: SecurityContext | undefined, site: Site): HostConfig {
+export function securityConfig(context: SecurityContext | undefined, environment: HostEnvironment): HostConfig {
   if (context?.supplemental_groups_policy === 'Strict')
     throw new RuntimeError(
       'unimplemented',
@@ -47,17 +50,17 @@ export function securityConfig(context: SecurityContext | undefined, site: Site)
     ReadonlyRootfs: context?.readonly_rootfs === true,
     GroupAdd: (context?.supplemental_groups ?? []).map(String),
   };
-  if (context?.privileged === true) return { ...common, ...privilegedConfig(site) };
+  if (context?.privileged === true) return { ...common, ...privilegedConfig(environment) };
   const { seccomp, seccomp_profile_path: seccompPath, apparmor, apparmor_profile: apparmorProfile } = context ?? {};
   const { add_capabilities: add = [], drop_capabilities: drop = [] } = context?.capabilities ?? {};
   const names = (list: readonly string[]): string[] => list.map((name) => name.toUpperCase().replace(/^CAP_/, ''));
-  const { CapAdd, CapDrop } = capabilities(names(add), names(drop), site);
+  const { CapAdd, CapDrop } = capabilities(names(add), names(drop), environment);
   return {
     ...common,
     CapAdd,
     CapDrop,
     SecurityOpt: [
-      ...seccompOption(seccomp ?? profileOfPath(seccompPath), site),
+      ...seccompOption(seccomp ?? profileOfPath(seccompPath), environment),
       ...apparmorOption(apparmor ?? profileOfPath(apparmorProfile)),
       ...selinuxOptions(context),
       ...(context?.no_new_privs === true ? ['no-new-privileges'] : []),
@@ -75,21 +78,21 @@ export function securityConfig(context: SecurityContext | undefined, site: Site)
 function capabilities(
   add: readonly string[],
   drop: readonly string[],
-  { missingCapabilities: missing, unknownCapabilities: unknown }: Site,
+  { missingCapabilities: missing, unknownCapabilities: unknown }: HostEnvironment,
 ): { CapAdd: string[]; CapDrop: string[] } {
   if (!add.includes('ALL') || missing.length === 0) return { CapAdd: [...add], CapDrop: [...drop] };
   return { CapAdd: [...otherCapabilities([...missing, ...unknown, ...drop])], CapDrop: ['ALL'] };
 }
 
 /** Everything that Docker's privileged mode gives, except what root itself lacks on this machine. */
-function privilegedConfig(site: Site): HostConfig {
-  if (site.missingCapabilities.length === 0) return { Privileged: true };
+function privilegedConfig(environment: HostEnvironment): HostConfig {
+  if (environment.missingCapabilities.length === 0) return { Privileged: true };
   return {
-    ...capabilities(['ALL'], [], site),
+    ...capabilities(['ALL'], [], environment),
     SecurityOpt: ['seccomp=unconfined', 'apparmor=unconfined', 'label=disable'],
     MaskedPaths: [],
     ReadonlyPaths: [],
-    Devices: site
+    Devices: environment
       .devices()
       .map((device) => ({ PathOnHost: device, PathInContainer: device, CgroupPermissions: 'rwm' })),
     DeviceCgroupRules: ['a *:* rwm'],
@@ -115,12 +118,12 @@ function localReference(profile: SecurityProfile): string {
   return (profile.localhost_ref ?? '').replace(localhostPrefix, '');
 }
 
-function seccompOption(profile: SecurityProfile | undefined, site: Site): readonly string[] {
+function seccompOption(profile: SecurityProfile | undefined, environment: HostEnvironment): readonly string[] {
   if (profile === undefined || profile.profile_type === 'Unconfined') return ['seccomp=unconfined'];
   if (profile.profile_type !== 'Localhost') return [];
   const file = localReference(profile);
   try {
-    return [`seccomp=${JSON.stringify(JSON.parse(site.readProfile(file)))}`];
+    return [`seccomp=${JSON.stringify(JSON.parse(environment.readProfile(file)))}`];
   } catch (cause) {
     throw new RuntimeError('invalid', `cannot load seccomp profile "${file}": ${(cause as Error).message}`, { cause });
   }

@@ -3,7 +3,7 @@ import { totalmem } from 'node:os';
 import path from 'node:path';
 
 /** What the machine allows, and what this runtime was told. */
-export interface Site {
+export interface HostEnvironment {
   readonly pauseImage: string;
   /** Capabilities that root does not have here, as in most containers. Docker's own privileged mode fails without them. */
   readonly missingCapabilities: readonly string[];
@@ -37,16 +37,16 @@ export function otherCapabilities(missing: readonly string[]): readonly string[]
 /** Every container has these of its own. */
 const ownDevices = new Set(['pts', 'shm', 'fd', 'mqueue', 'console', 'ptmx']);
 
-function listDevices(folder: string): readonly string[] {
-  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
+function listDevices(directory: string): readonly string[] {
+  return readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {
     if (ownDevices.has(entry.name)) return [];
-    const file = path.join(folder, entry.name);
+    const file = path.join(directory, entry.name);
     if (entry.isDirectory()) return listDevices(file);
     return entry.isCharacterDevice() || entry.isBlockDevice() ? [file] : [];
   });
 }
 
-export function readSite(pauseImage: string): Site {
+export function readHostEnvironment(pauseImage: string): HostEnvironment {
   const status = readFileSync('/proc/self/status', 'utf8');
   const bounding = BigInt(`0x${/^CapBnd:\s*([0-9a-f]+)/m.exec(status)?.[1] ?? 'ffffffffffffffff'}`);
   const missing = missingCapabilities(bounding, Number(readFileSync('/proc/sys/kernel/cap_last_cap', 'utf8')));

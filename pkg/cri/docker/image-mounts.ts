@@ -14,12 +14,12 @@ const run = promisify(execFile);
  * is overlay2, the image's layers are mounted here. Newer engines keep images in containerd, and mount them themselves.
  */
 export class ImageMounts {
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #images: Images;
   /** Views that are being mounted, by image. */
   readonly #pending = new Map<string, Promise<void>>();
-  constructor(folder: string, images: Images) {
-    this.#folder = folder;
+  constructor(directory: string, images: Images) {
+    this.#directory = directory;
     this.#images = images;
   }
 
@@ -37,7 +37,7 @@ export class ImageMounts {
         ReadOnly: true,
         ...(subPath === '' ? {} : { ImageOptions: { Subpath: subPath } }),
       };
-    const view = path.join(this.#folder, image.Id.replace('sha256:', ''));
+    const view = path.join(this.#directory, image.Id.replace('sha256:', ''));
     const mounting =
       this.#pending.get(view) ?? mountLayers(view, [upper, ...(lower === undefined ? [] : lower.split(':'))]);
     this.#pending.set(view, mounting);
@@ -50,15 +50,15 @@ export class ImageMounts {
 
   /** Unmounts the view of an image that is removed. */
   async release(imageId: string): Promise<void> {
-    const view = path.join(this.#folder, imageId.replace('sha256:', ''));
+    const view = path.join(this.#directory, imageId.replace('sha256:', ''));
     if (!(await isMounted(view))) return;
     await run('umount', ['--lazy', view]);
     await rmdir(view).catch(() => undefined);
   }
 }
 
-async function isMounted(folder: string): Promise<boolean> {
-  return (await readFile('/proc/self/mountinfo', 'utf8')).includes(` ${folder} `);
+async function isMounted(directory: string): Promise<boolean> {
+  return (await readFile('/proc/self/mountinfo', 'utf8')).includes(` ${directory} `);
 }
 
 async function mountLayers(view: string, layers: readonly string[]): Promise<void> {

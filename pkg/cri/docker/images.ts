@@ -124,10 +124,10 @@ export class Images {
 
   /** Returns the image's id. */
   async pull({ image, auth }: PullImageRequest, signal: AbortSignal | undefined): Promise<string> {
-    const asked = image?.image ?? '';
-    const full = normalizeImage(asked);
+    const requested = image?.image ?? '';
+    const full = normalizeImage(requested);
     if (full === undefined)
-      throw new RuntimeError('invalid', `failed to parse image reference "${asked}": invalid reference format`);
+      throw new RuntimeError('invalid', `failed to parse image reference "${requested}": invalid reference format`);
     const source = this.#atMirror(full);
     const progress = new PullProgress();
     this.#pulls.set(full, progress);
@@ -140,7 +140,7 @@ export class Images {
       for await (const chunk of stream) {
         const lines = (rest + String(chunk)).split('\n');
         rest = lines.pop() ?? '';
-        for (const line of lines) if (line.trim() !== '') take(JSON.parse(line) as PullLine, progress, asked);
+        for (const line of lines) if (line.trim() !== '') take(JSON.parse(line) as PullLine, progress, requested);
       }
       if (fromImage !== full) await this.#rename(fromImage, full);
     };

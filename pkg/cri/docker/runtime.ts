@@ -9,19 +9,19 @@ import { Listing } from './listing.ts';
 import { ContainerLogs } from './logs/container-logs.ts';
 import { PodNetwork, type PodNetworkOptions } from './network/pod-network.ts';
 import { Sandboxes } from './sandboxes.ts';
-import type { Site } from './host-environment.ts';
+import type { HostEnvironment } from './host-environment.ts';
 import { Stats } from './stats.ts';
 import { StreamingServer } from './streaming/streaming-server.ts';
 
 export interface RuntimeOptions {
   readonly docker: Docker;
-  readonly site: Site;
+  readonly environment: HostEnvironment;
   readonly network: PodNetworkOptions;
   readonly imageMirror: string | undefined;
   /** Images that the mirror does not have come from their own registries. */
   readonly isMirrorOptional?: boolean;
   /** For views of images. */
-  readonly stateFolder: string;
+  readonly stateDir: string;
   readonly streamingAddress: string;
   readonly streamingPort: number;
   readonly clock: Clock;
@@ -45,18 +45,18 @@ export class Runtime {
   readonly streaming: StreamingServer;
 
   constructor(options: RuntimeOptions) {
-    const { docker, site, clock, logger, signal } = options;
+    const { docker, environment, clock, logger, signal } = options;
     const nowNs = (): string => `${Math.floor(clock.nowMs())}000000`;
     this.docker = docker;
     this.listing = new Listing(docker, { clock, logger });
     this.network = new PodNetwork(options.network);
-    this.images = new Images(docker, clock, options.imageMirror, site.pauseImage, options.isMirrorOptional);
-    this.imageMounts = new ImageMounts(options.stateFolder, this.images);
+    this.images = new Images(docker, clock, options.imageMirror, environment.pauseImage, options.isMirrorOptional);
+    this.imageMounts = new ImageMounts(options.stateDir, this.images);
     this.logs = new ContainerLogs(docker, { clock, logger, signal });
     const { listing, network, images, imageMounts, logs } = this;
-    this.sandboxes = new Sandboxes({ docker, listing, network, images, site, nowNs });
+    this.sandboxes = new Sandboxes({ docker, listing, network, images, environment, nowNs });
     const { sandboxes } = this;
-    this.containers = new Containers({ docker, listing, sandboxes, images, imageMounts, logs, site, nowNs });
+    this.containers = new Containers({ docker, listing, sandboxes, images, imageMounts, logs, environment, nowNs });
     this.commands = new Commands(docker, clock);
     this.stats = new Stats({ docker, clock, listing, sandboxes, containers: this.containers });
     this.streaming = new StreamingServer(options.streamingAddress, options.streamingPort, { clock, logger });

@@ -17,14 +17,14 @@ import { podBandwidth } from './network/bandwidth.ts';
 import type { PodNetwork } from './network/pod-network.ts';
 import type { SandboxRecord } from './record.ts';
 import { ifFound, isRuntimeError, RuntimeError, runtimeError } from './runtime-error.ts';
-import type { Site } from './host-environment.ts';
+import type { HostEnvironment } from './host-environment.ts';
 
 export interface SandboxDeps {
   readonly docker: Docker;
   readonly listing: Listing;
   readonly network: PodNetwork;
   readonly images: Images;
-  readonly site: Site;
+  readonly environment: HostEnvironment;
   readonly nowNs: () => string;
 }
 
@@ -38,8 +38,8 @@ export class Sandboxes {
   async run({ config, runtime_handler: runtimeHandler = '' }: RunPodSandboxRequest): Promise<string> {
     if ((config?.metadata?.name ?? '') === '')
       throw new RuntimeError('invalid', 'sandbox config must include metadata');
-    const { docker, images, listing, site } = this.#deps;
-    await images.ensure(site.pauseImage);
+    const { docker, images, listing, environment } = this.#deps;
+    await images.ensure(environment.pauseImage);
     const record: SandboxRecord = {
       kind: 'sandbox',
       metadata: config?.metadata ?? {},
@@ -53,7 +53,7 @@ export class Sandboxes {
     };
     let id: string | undefined;
     try {
-      const container = await this.#create(() => sandboxOptions(config ?? {}, record, site));
+      const container = await this.#create(() => sandboxOptions(config ?? {}, record, environment));
       id = container.id;
       await container.start();
       if (record.namespaces.network !== 'NODE') await this.#connect(id, config ?? {});
@@ -72,9 +72,9 @@ export class Sandboxes {
 
   /** An attempt that ended between its creation and its network still holds its name. */
   async #create(makeOptions: () => Docker.ContainerCreateOptions): Promise<Docker.Container> {
-    const { docker, network, site } = this.#deps;
+    const { docker, network, environment } = this.#deps;
     try {
-      return await createContainer(docker, site, makeOptions);
+      return await createContainer(docker, environment, makeOptions);
     } catch (err) {
       if (!isRuntimeError(err, 'precondition')) throw err;
       const options = makeOptions();

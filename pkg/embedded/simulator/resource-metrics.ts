@@ -3,10 +3,10 @@ import type { OutgoingRequest } from '../../apiserver/contracts/outgoing.ts';
 import type { FunctionAnswer } from '../../apiserver/outgoing/function-outgoing.ts';
 import type { Node, Pod } from '../../generated/types/core-v1.ts';
 import {
-  answerMetrics,
-  discoveryPage,
-  failedAnswer as failure,
-  type MetricsAnswer,
+  serveMetrics,
+  discoveryDocument,
+  errorResponse as failure,
+  type MetricsResponse,
   parseMetricsPath,
 } from '../../addons/metrics-server/metrics-api.ts';
 import type { NodeSample, UsagePoint } from '../../addons/metrics-server/resource-samples.ts';
@@ -69,9 +69,9 @@ export function handleMetricsRequest(
   cluster: MeasuredCluster,
 ): FunctionAnswer {
   const url = new URL(path, 'https://metrics');
-  const page = discoveryPage(url.pathname);
+  const page = discoveryDocument(url.pathname);
   const asked = parseMetricsPath(url.pathname);
-  const answer = ((): MetricsAnswer => {
+  const answer = ((): MetricsResponse => {
     if (page !== undefined) return { status: 200, body: page };
     if (asked === undefined || method !== 'GET')
       return failure(404, 'NotFound', 'the server could not find the requested resource');
@@ -88,7 +88,7 @@ export function handleMetricsRequest(
         (metadata) => `${metadata.namespace ?? ''}/${metadata.name ?? ''}`,
       ),
     };
-    return answerMetrics(asked, url.searchParams, String(headers['accept'] ?? ''), sources);
+    return serveMetrics(asked, url.searchParams, String(headers['accept'] ?? ''), sources);
   })();
   return {
     status: answer.status,

@@ -7,7 +7,7 @@ import { ImageError } from '../../kubelet/images/image-puller.ts';
 import { computeActions, type ContainerKill, type PodActions } from '../../kubelet/pod/actions.ts';
 import { withForeignConditions } from '../../kubelet/pod/conditions.ts';
 import { CrashBackoff } from '../../kubelet/pod/crash-backoff.ts';
-import type { PodEnding } from '../../kubelet/pod/termination.ts';
+import type { PodTermination } from '../../kubelet/pod/termination.ts';
 import { type PodAmounts, podAmountsOf as amountsOf } from '../../kubelet/pod/allocated-resources.ts';
 import {
   latestContainer,
@@ -49,7 +49,7 @@ export class SimulatedPod {
   #held: PodAmounts = { containers: {} };
   #status: PodStatus | undefined;
   #stage: Stage = 'syncing';
-  #failure: PodEnding | undefined;
+  #failure: PodTermination | undefined;
   #resizeProblem: PodCondition | undefined;
   #isAdopted = false;
   #resolveFirstStep: () => void = () => undefined;

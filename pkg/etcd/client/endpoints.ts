@@ -111,7 +111,7 @@ export class Endpoints {
         give();
       });
       let settled = false;
-      const look = (): void => {
+      const check = (): void => {
         const state = channel.getConnectivityState(true);
         if (settled) return;
         if (
@@ -125,9 +125,9 @@ export class Endpoints {
           else give();
           return;
         }
-        channel.watchConnectivityState(state, Infinity, look);
+        channel.watchConnectivityState(state, Infinity, check);
       };
-      look();
+      check();
     });
   }
   close(): void {

@@ -124,7 +124,7 @@ export class EtcdClient {
       request.newestOnly === true
         ? ({ sort_order: 'DESCEND', sort_target: 'MOD', keys_only: true, limit: 1 } as const)
         : {};
-    const answer = await this.#call(
+    const reply = await this.#call(
       wire.range(),
       {
         key: Buffer.from(request.key),
@@ -137,10 +137,10 @@ export class EtcdClient {
       { ...options, read: true },
     );
     return {
-      items: (answer.kvs ?? []).map(keyValue),
-      more: answer.more ?? false,
-      count: Number(answer.count ?? 0),
-      revision: Number(answer.header?.revision ?? 0),
+      items: (reply.kvs ?? []).map(keyValue),
+      more: reply.more ?? false,
+      count: Number(reply.count ?? 0),
+      revision: Number(reply.header?.revision ?? 0),
     };
   }
 
@@ -150,30 +150,30 @@ export class EtcdClient {
       success: txn.success.map(operation),
       failure: txn.failure.map(operation),
     };
-    const answer = await this.#call(wire.txn(), request, { ...options, read: false });
-    const found = (answer.responses ?? []).flatMap((response) =>
+    const reply = await this.#call(wire.txn(), request, { ...options, read: false });
+    const found = (reply.responses ?? []).flatMap((response) =>
       response.response_range === undefined ? [] : [response.response_range.kvs?.[0]],
     );
     return {
-      succeeded: answer.succeeded ?? false,
-      revision: Number(answer.header?.revision ?? 0),
+      succeeded: reply.succeeded ?? false,
+      revision: Number(reply.header?.revision ?? 0),
       found: found.map((item) => (item === undefined ? undefined : keyValue(item))),
     };
   }
 
   /** Reads several keys at the same revision; missing keys are omitted. */
   async readKeys(keys: readonly string[], options: EtcdCallOptions = {}): Promise<readonly KeyValue[]> {
-    const answer = await this.#call(
+    const reply = await this.#call(
       wire.txn(),
       { success: keys.map((key) => ({ request_range: { key: Buffer.from(key) } })) },
       { ...options, read: true },
     );
-    return (answer.responses ?? []).flatMap(({ response_range: found }) => (found?.kvs ?? []).map(keyValue));
+    return (reply.responses ?? []).flatMap(({ response_range: found }) => (found?.kvs ?? []).map(keyValue));
   }
 
   /** Counts the keys below several prefixes, each of which ends with a slash. */
   async countKeys(prefixes: readonly string[], options: EtcdCallOptions = {}): Promise<readonly number[]> {
-    const answer = await this.#call(
+    const reply = await this.#call(
       wire.txn(),
       {
         success: prefixes.map((prefix) => {
@@ -183,7 +183,7 @@ export class EtcdClient {
       },
       { ...options, read: true },
     );
-    return (answer.responses ?? []).map(({ response_range: found }) => Number(found?.count ?? 0));
+    return (reply.responses ?? []).map(({ response_range: found }) => Number(found?.count ?? 0));
   }
 
   /** The bytes that the database of one member takes on its disk. */
@@ -196,8 +196,8 @@ export class EtcdClient {
    * because a duplicate lease simply expires.
    */
   async leaseGrant(ttlSeconds: number, options: EtcdCallOptions = {}): Promise<bigint> {
-    const answer = await this.#call(wire.leaseGrant(), { TTL: ttlSeconds, ID: 0 }, { ...options, read: true });
-    return BigInt(answer.ID ?? 0);
+    const reply = await this.#call(wire.leaseGrant(), { TTL: ttlSeconds, ID: 0 }, { ...options, read: true });
+    return BigInt(reply.ID ?? 0);
   }
 
   /**
@@ -205,8 +205,8 @@ export class EtcdClient {
    * request is a call like any other.
    */
   async leaseKeepAlive(id: bigint, options: EtcdCallOptions = {}): Promise<boolean> {
-    const answer = await this.#call(wire.leaseKeepAlive(), { ID: id.toString() }, { ...options, read: true });
-    return Number(answer.TTL ?? 0) > 0;
+    const reply = await this.#call(wire.leaseKeepAlive(), { ID: id.toString() }, { ...options, read: true });
+    return Number(reply.TTL ?? 0) > 0;
   }
 
   async compact(revision: number, options: EtcdCallOptions = {}): Promise<void> {
@@ -215,10 +215,10 @@ export class EtcdClient {
 
   /** Returns the versions of the members that respond. */
   async versions(options: EtcdCallOptions = {}): Promise<readonly string[]> {
-    const answers = await Promise.allSettled(
+    const responses = await Promise.allSettled(
       this.#endpoints.all.map((endpoint) => memberStatus(endpoint, options.timeoutMs ?? 2_000, options.signal)),
     );
-    return answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value.version ?? ''] : []));
+    return responses.flatMap((reply) => (reply.status === 'fulfilled' ? [reply.value.version ?? ''] : []));
   }
 
   /** Delivers every change of the range from `startRevision` on, once and in order, until cancelled or compacted. */
@@ -255,10 +255,10 @@ export class EtcdClient {
         const untilMs = options.read
           ? Math.min(deadlineMs, this.#clock.monotonicMs() + readAttemptTimeoutMs)
           : deadlineMs;
-        const answer = await this.#attempt(endpoint, called, request, untilMs, options.signal);
+        const reply = await this.#attempt(endpoint, called, request, untilMs, options.signal);
         this.#endpoints.answered(endpoint);
         this.#leader.remind();
-        return answer;
+        return reply;
       } catch (err) {
         if (!(err instanceof EtcdError) || !err.transient) throw err;
         this.#endpoints.failed(endpoint, err.message);
@@ -276,13 +276,13 @@ export class EtcdClient {
     untilMs: number,
     signal: AbortSignal | undefined,
   ): Promise<A> {
-    const answer = await endpoint.calls.call({
+    const reply = await endpoint.calls.call({
       path: called.path,
       request: called.requestSerialize(request),
       timeoutMs: Math.max(1, untilMs - this.#clock.monotonicMs()),
       signal,
     });
-    return called.responseDeserialize(answer);
+    return called.responseDeserialize(reply);
   }
 }
 

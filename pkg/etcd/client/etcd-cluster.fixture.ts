@@ -56,9 +56,9 @@ export class EtcdCluster {
   }
   startMember(index: number): void {
     const member = must(this.#members[index], 'a member');
-    const [program = '', ...first] = command;
+    const [executable = '', ...first] = command;
     member.child = spawn(
-      program,
+      executable,
       [
         ...first,
         '--name',

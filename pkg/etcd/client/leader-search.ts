@@ -4,7 +4,7 @@ import { memberStatus } from './member-status.ts';
 
 const periodMs = 60_000;
 /** How long one member may take to answer. */
-const answerMaxMs = 500;
+const responseTimeoutMs = 500;
 
 /**
  * Makes the leader the member that is used: through another one each write and each read takes two more messages, and a
@@ -30,16 +30,16 @@ export class LeaderSearch {
   look(): Promise<void> {
     if (this.#endpoints.count === 1) return Promise.resolve();
     this.#dueMs = this.#clock.monotonicMs() + periodMs;
-    return (this.#looking ??= this.#look().finally(() => {
+    return (this.#looking ??= this.#check().finally(() => {
       this.#looking = undefined;
     }));
   }
 
-  async #look(): Promise<void> {
+  async #check(): Promise<void> {
     const present = this.#endpoints.pick();
     let leader: unknown;
     for (const endpoint of [present, ...this.#endpoints.all.filter((other) => other !== present)]) {
-      const status = await memberStatus(endpoint, answerMaxMs).catch(() => undefined);
+      const status = await memberStatus(endpoint, responseTimeoutMs).catch(() => undefined);
       if (status === undefined) continue;
       leader ??= status.leader;
       if (status.header?.member_id !== leader) continue;

@@ -7,7 +7,7 @@ import { memberStatus } from './member-status.ts';
 import { method } from './wire.ts';
 
 /** How long one member may take to answer: one that is cut off does not. */
-const answerMaxMs = 1000;
+const responseTimeoutMs = 1000;
 /** Those who ask within this time get the same answer. */
 const sameAnswerMs = 200;
 
@@ -48,7 +48,7 @@ export class StoreMembers {
     const { clock } = this.#options;
     const nowMs = clock.monotonicMs();
     if (this.#last === undefined || nowMs - this.#last.askedAtMs >= sameAnswerMs)
-      this.#last = { askedAtMs: nowMs, view: this.#look() };
+      this.#last = { askedAtMs: nowMs, view: this.#check() };
     return this.#last.view;
   }
 
@@ -56,9 +56,9 @@ export class StoreMembers {
     for (const calls of this.#calls.values()) calls.close();
   }
 
-  async #look(): Promise<EtcdClusterStatus> {
+  async #check(): Promise<EtcdClusterStatus> {
     this.#known = (await this.#list()) ?? this.#known;
-    const members = await Promise.all(this.#known.map((member) => this.#ask(member)));
+    const members = await Promise.all(this.#known.map((member) => this.#request(member)));
     return { at: this.#options.clock.nowMs(), members };
   }
 
@@ -82,12 +82,12 @@ export class StoreMembers {
     const request = requestSerialize({ linearizable: false });
     const addresses = new Set([...this.#options.endpoints, ...this.#known.map(({ url }) => url)]);
     for (const address of addresses) {
-      const call = { path, request, timeoutMs: answerMaxMs, signal: undefined };
-      const answer = await this.#callsOf(address)
+      const call = { path, request, timeoutMs: responseTimeoutMs, signal: undefined };
+      const response = await this.#callsOf(address)
         .call(call)
         .catch(() => undefined);
-      if (answer === undefined) continue;
-      return (responseDeserialize(answer).members ?? [])
+      if (response === undefined) continue;
+      return (responseDeserialize(response).members ?? [])
         .map(({ ID, name, clientURLs, isLearner }) => ({
           id: hexadecimal(ID),
           name: name ?? '',
@@ -99,12 +99,12 @@ export class StoreMembers {
     return undefined;
   }
 
-  async #ask({ id, name, isLearner, url }: KnownMember): Promise<StoreMember> {
+  async #request({ id, name, isLearner, url }: KnownMember): Promise<StoreMember> {
     // One that has never started has no address yet.
     if (url === '') return { id, name, isLearner };
     const calls = this.#callsOf(url);
     const [status, raft] = await Promise.all([
-      memberStatus({ calls }, answerMaxMs).catch(() => undefined),
+      memberStatus({ calls }, responseTimeoutMs).catch(() => undefined),
       raftStateOf(calls).catch(() => undefined),
     ]);
     if (status === undefined) return { id, name, isLearner };
@@ -125,6 +125,6 @@ export class StoreMembers {
 }
 
 async function raftStateOf(calls: MemberCalls): Promise<RaftState> {
-  const call = { path: raftStatePath, request: Buffer.from('{}'), timeoutMs: answerMaxMs, signal: undefined };
+  const call = { path: raftStatePath, request: Buffer.from('{}'), timeoutMs: responseTimeoutMs, signal: undefined };
   return JSON.parse((await calls.call(call)).toString()) as RaftState;
 }

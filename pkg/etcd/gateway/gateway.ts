@@ -55,13 +55,13 @@ export class JsonGateway {
       calls.set(response, () => {
         if (calls.delete(response)) sendFailure(response, new EtcdError('stopped'));
       });
-    this.#answer(service, method, request, response, over.signal)
+    this.#respond(service, method, request, response, over.signal)
       .catch((cause: unknown) => sendFailure(response, cause))
       .finally(() => calls.delete(response));
     return true;
   }
 
-  async #answer(
+  async #respond(
     service: string,
     method: string,
     request: IncomingMessage,

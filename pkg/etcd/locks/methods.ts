@@ -16,8 +16,8 @@ function textOnly<Request, Response>(rpc: UnaryRpc<Request, Response>): UnaryRpc
     try {
       return await rpc(member, request, caller, context);
     } catch (cause) {
-      const refusal = etcdErrorOf(cause);
-      throw refusal.code === 'canceled' ? refusal : new TextOnlyError(refusal);
+      const rejection = etcdErrorOf(cause);
+      throw rejection.code === 'canceled' ? rejection : new TextOnlyError(rejection);
     }
   };
 }

@@ -118,7 +118,7 @@ describe('Store', () => {
     fc.assert(
       fc.property(fc.array(command, { maxLength: 60 }), (commands) => {
         const store = newStore();
-        const said = (state: ReturnType<Store['capture']>): string[] =>
+        const printed = (state: ReturnType<Store['capture']>): string[] =>
           [...state.versions].map((version) => `${version.key} ${version.modRevision} ${version.value.toString()}`);
         const captured: { readonly state: ReturnType<Store['capture']>; readonly then: readonly string[] }[] = [];
         for (const one of commands) {
@@ -128,10 +128,10 @@ describe('Store', () => {
             store.compact(store.revision);
           else if (one.kind === 'capture') {
             const state = store.capture();
-            captured.push({ state, then: said(state) });
+            captured.push({ state, then: printed(state) });
           }
         }
-        for (const { state, then } of captured) expect(said(state)).toEqual(then);
+        for (const { state, then } of captured) expect(printed(state)).toEqual(then);
       }),
       { numRuns: 300 },
     );

@@ -4,20 +4,20 @@ import { errorMessage } from '../../base/errors.ts';
 import type { Logger } from '../../base/log.ts';
 import { OptionError } from '../../base/options.ts';
 import type { MemberConfig } from '../config.ts';
-import { writeBegun } from '../server/bootstrap-marker.ts';
+import { writeBootstrapMarker } from '../server/bootstrap-marker.ts';
 import type { InitialMembers } from '../snapshot/membership.ts';
 import { raisedStore, restoredMark, restoredState } from '../snapshot/restore-directory.ts';
 import type { FileSystem } from '../wal/file-system.ts';
 import type { WalIdentity } from '../wal/wal-replay.ts';
 import { formatIn, nameIn, readOwnData, readUpstreamData, walOf, type FoundData } from './existing-data.ts';
 import { finishInstallation, installMember, type DirectoryFileSystem } from './install.ts';
-import { placeOf, readNeighbour, type Neighbour } from './sibling-directories.ts';
+import { placeOf, readSibling, type Sibling } from './sibling-directories.ts';
 
 /** Attempts to read a neighbour's files, which it may be writing at the same time. */
 const readAttempts = 5;
 const readRetryMs = 100;
 
-export interface BeginningOptions {
+export interface ImportOptions {
   readonly config: MemberConfig;
   readonly files: DirectoryFileSystem;
   readonly clock: Clock;
@@ -39,7 +39,7 @@ async function refusing<T>(dataDirectory: string, work: () => T | Promise<T>): P
  * run, however it ended. Keys, history, leases, users, members, ids and the end of the log are kept. Throws OptionError
  * when anything would be lost.
  */
-export async function takeOverDirectory({ config, files, logger, pause }: BeginningOptions): Promise<void> {
+export async function takeOverDirectory({ config, files, logger, pause }: ImportOptions): Promise<void> {
   const { dataDirectory, walDirectory, name } = config;
   finishInstallation(files, dataDirectory);
   if (formatIn(files, dataDirectory, walDirectory) !== 'upstream') return;
@@ -88,37 +88,37 @@ export async function takeOverDirectory({ config, files, logger, pause }: Beginn
  * when there is no other data. Throws OptionError when other members have data: this one would silently join empty, and
  * two empty members would outvote the one with the data.
  */
-export async function beginFromNeighbours(
-  options: BeginningOptions,
+export async function importFromSiblings(
+  options: ImportOptions,
   memberId: bigint,
   initialMembers: InitialMembers,
 ): Promise<boolean> {
   const { config, files } = options;
   const { dataDirectory, walDirectory, name } = config;
   // A log without an identity is left over from an interrupted first start.
-  if (formatIn(files, dataDirectory, walDirectory) === undefined) refuseUnknownFiles(files, dataDirectory);
+  if (formatIn(files, dataDirectory, walDirectory) === undefined) rejectUnknownFiles(files, dataDirectory);
   const place = placeOf(dataDirectory, name);
   if (place === undefined) return false;
-  const neighbours: Neighbour[] = [];
+  const siblings: Sibling[] = [];
   for (const other of config.cluster.initialCluster.keys()) {
-    const neighbour = other === name ? undefined : await readWithRetry(options, other, place.of(other));
-    if (neighbour !== undefined) neighbours.push(neighbour);
+    const sibling = other === name ? undefined : await readWithRetry(options, other, place.of(other));
+    if (sibling !== undefined) siblings.push(sibling);
   }
-  const informed = neighbours.find((one) => one.knows(memberId));
+  const informed = siblings.find((one) => one.knows(memberId));
   if (informed !== undefined) {
     throw new OptionError(
       `--data-dir=${dataDirectory} is empty, but ${informed.dataDirectory} shows that "${name}" has run in this cluster: its data is lost; ` +
         'remove the member from the cluster (etcdctl member remove), add it again, and start it with --initial-cluster-state=existing',
     );
   }
-  refuseMemberFiles(files, place.parent);
+  rejectMemberFiles(files, place.parent);
   const source = formatIn(files, place.parent);
-  const foreign = neighbours.find(
+  const foreign = siblings.find(
     (one) => !one.isRestored || (one.clusterId !== undefined && one.clusterId !== initialMembers.clusterId),
   );
-  const restored = neighbours.find((one) => one.isRestored);
+  const restored = siblings.find((one) => one.isRestored);
   if (source !== undefined) {
-    refuseSecondBeginning(files, dataDirectory, place.parent);
+    rejectSecondImport(files, dataDirectory, place.parent);
     if (foreign !== undefined)
       throw new OptionError(
         `--data-dir=${dataDirectory} is empty, ${place.parent}/member holds data to begin from, and ${foreign.dataDirectory} data of another cluster: remove the one that should not be used`,
@@ -147,22 +147,22 @@ export async function beginFromNeighbours(
 }
 
 /** Beside the directory of a member that began from restored data above it, as that data is old from then on. */
-function beginningFile(dataDirectory: string): string {
+function importMarkerFile(dataDirectory: string): string {
   return `${path.resolve(dataDirectory)}.begun`;
 }
 
 /** Records that a member has begun from the data above its directory, if there is any. */
-export async function recordBeginning(
-  { config: { dataDirectory, name, walDirectory }, files }: Pick<BeginningOptions, 'config' | 'files'>,
+export async function recordImport(
+  { config: { dataDirectory, name, walDirectory }, files }: Pick<ImportOptions, 'config' | 'files'>,
   identity: WalIdentity,
 ): Promise<void> {
   const place = placeOf(dataDirectory, name);
   if (place !== undefined && formatIn(files, place.parent) !== undefined)
-    await writeBegun(files, beginningFile(dataDirectory), { ...identity, walDirectory });
+    await writeBootstrapMarker(files, importMarkerFile(dataDirectory), { ...identity, walDirectory });
 }
 
-function refuseSecondBeginning(files: FileSystem, dataDirectory: string, parent: string): void {
-  const file = beginningFile(dataDirectory);
+function rejectSecondImport(files: FileSystem, dataDirectory: string, parent: string): void {
+  const file = importMarkerFile(dataDirectory);
   if (files.exists(file))
     throw new OptionError(
       `--data-dir=${dataDirectory} is empty, but ${file} shows that this member began from the data in ${parent} before and has run since: ` +
@@ -174,15 +174,15 @@ function refuseSecondBeginning(files: FileSystem, dataDirectory: string, parent:
  * Refuses a directory that contains snapshots or logs but no member's data: they were probably put there to be
  * restored, and an empty member would ignore them.
  */
-function refuseUnknownFiles(files: FileSystem, dataDirectory: string): void {
-  refuseMemberFiles(files, dataDirectory);
+function rejectUnknownFiles(files: FileSystem, dataDirectory: string): void {
+  rejectMemberFiles(files, dataDirectory);
   const odd = [
     ...files.list(dataDirectory).filter((name) => /\.(db|snap|wal)$/.test(name)),
-    ...['snap', 'wal'].flatMap((folder) =>
+    ...['snap', 'wal'].flatMap((dir) =>
       files
-        .list(path.join(dataDirectory, 'member', folder))
+        .list(path.join(dataDirectory, 'member', dir))
         .filter((name) => !name.endsWith('.tmp'))
-        .map((name) => path.join('member', folder, name)),
+        .map((name) => path.join('member', dir, name)),
     ),
   ][0];
   if (odd !== undefined)
@@ -190,7 +190,7 @@ function refuseUnknownFiles(files: FileSystem, dataDirectory: string): void {
       `--data-dir=${dataDirectory} holds ${odd}, from which no member can start: a snapshot is restored first (etcdctl snapshot restore FILE --data-dir=NEW), into a directory of its own`,
     );
 }
-function refuseMemberFiles(files: FileSystem, directory: string): void {
+function rejectMemberFiles(files: FileSystem, directory: string): void {
   if (
     !files.exists(path.join(directory, 'snap', 'db')) &&
     !files.list(path.join(directory, 'wal')).some((name) => name.endsWith('.wal'))
@@ -202,23 +202,23 @@ function refuseMemberFiles(files: FileSystem, directory: string): void {
 }
 
 async function readWithRetry(
-  { files, clock }: BeginningOptions,
+  { files, clock }: ImportOptions,
   name: string,
   dataDirectory: string,
-): Promise<Neighbour | undefined> {
+): Promise<Sibling | undefined> {
   for (let left = readAttempts - 1; left > 0; left--) {
     try {
-      return readNeighbour(files, name, dataDirectory);
+      return readSibling(files, name, dataDirectory);
     } catch {
       // The files are being written or are damaged; the last attempt reports the error.
       await sleep(clock, readRetryMs);
     }
   }
-  return refusing(dataDirectory, () => readNeighbour(files, name, dataDirectory));
+  return refusing(dataDirectory, () => readSibling(files, name, dataDirectory));
 }
 
 async function seed(
-  { config, files, logger, pause }: BeginningOptions,
+  { config, files, logger, pause }: ImportOptions,
   found: FoundData,
   from: string,
   memberId: bigint,
@@ -233,7 +233,7 @@ async function seed(
       { logger, pause },
     ),
   );
-  await recordBeginning({ config, files }, { clusterId: initialMembers.clusterId, memberId });
+  await recordImport({ config, files }, { clusterId: initialMembers.clusterId, memberId });
   logger.info(
     {
       from,

@@ -11,7 +11,7 @@ import { formatIn, readUpstreamData, walOf } from './existing-data.ts';
 import { isBeingInstalled } from './install.ts';
 
 /** The data of another member of the same cluster, on the same machine. */
-export interface Neighbour {
+export interface Sibling {
   readonly name: string;
   readonly dataDirectory: string;
   /** Undefined when it is not known yet. */
@@ -41,7 +41,7 @@ export function placeOf(
  * Reads the data directory of another member. Returns undefined when it has no data. Throws WalError or SnapshotError
  * when it cannot be read, possibly because it is being written.
  */
-export function readNeighbour(files: FileSystem, name: string, dataDirectory: string): Neighbour | undefined {
+export function readSibling(files: FileSystem, name: string, dataDirectory: string): Sibling | undefined {
   const format = formatIn(files, dataDirectory);
   if (format === undefined)
     return isBeingInstalled(files, dataDirectory)

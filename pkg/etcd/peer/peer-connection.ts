@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { frameMessage, MessageReader } from '../../transport/grpc/message-reader.ts';
-import { peerGreeting, peerMessageBytesMax, type PeerRefusal } from '../wire/definitions.ts';
+import { peerGreeting, peerMessageBytesMax, type PeerRejection } from '../wire/definitions.ts';
 import { decodeReply, encodePeerFrame, type PeerFrame, type PeerReply } from '../wire/raft-codec.ts';
 
 /**
@@ -16,7 +16,7 @@ const connectTimeoutMs = 2000;
 const welcomeTimeoutMs = 30_000;
 
 /** refused: no process listens on the port. unreachable: no response, or the connection broke. */
-export type ConnectionEnd = PeerRefusal | 'refused' | 'unreachable';
+export type ConnectionEnd = PeerRejection | 'refused' | 'unreachable';
 
 export interface PeerConnectionOptions {
   readonly url: string;

@@ -2,8 +2,8 @@ import { Client, type ChannelCredentials } from '@grpc/grpc-js';
 import { must } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { HashKVRequest, HashKVResponse } from '../../generated/grpc/etcd.ts';
-import { askPeer, type UnaryMethod } from '../server/leader-forwarding.ts';
-import type { AskHash, PeerHash } from '../server/corruption.ts';
+import { callPeer, type UnaryMethod } from '../server/leader-forwarding.ts';
+import type { FetchHash, PeerHash } from '../server/corruption.ts';
 import { numberOf } from '../server/wire-values.ts';
 import { codec } from '../wire/codec.ts';
 
@@ -19,7 +19,7 @@ const responseMaxMs = 10_000;
  * Requests hashes from other members over separate connections, because the usual ones may not exist yet when a member
  * starts.
  */
-export function askPeerHash(credentialsFor: (url: string) => ChannelCredentials, clock: Clock): AskHash {
+export function fetchPeerHash(credentialsFor: (url: string) => ChannelCredentials, clock: Clock): FetchHash {
   return async (member, revision): Promise<PeerHash> => {
     const url = must(member.peerUrls[0], 'a member has peer URLs');
     const client = new Client(new URL(url).host, credentialsFor(url), {
@@ -27,13 +27,13 @@ export function askPeerHash(credentialsFor: (url: string) => ChannelCredentials,
       'grpc.enable_retries': 0,
     });
     try {
-      const answer = await askPeer(client, hashMethod, { revision }, new Date(clock.nowMs() + responseMaxMs));
+      const response = await callPeer(client, hashMethod, { revision }, new Date(clock.nowMs() + responseMaxMs));
       return {
         member: member.id,
-        hash: answer.hash ?? 0,
-        compactRevision: numberOf(answer.compact_revision),
-        revision: numberOf(answer.hash_revision),
-        currentRevision: numberOf(answer.header?.revision),
+        hash: response.hash ?? 0,
+        compactRevision: numberOf(response.compact_revision),
+        revision: numberOf(response.hash_revision),
+        currentRevision: numberOf(response.header?.revision),
       };
     } finally {
       client.close();

@@ -17,7 +17,7 @@ const notAfterMs = Date.now() + 3_600_000;
 
 describe('PeerPort over TLS', () => {
   let directory: string;
-  let authority: KeyPair;
+  let ca: KeyPair;
   let port: PeerPort;
   let number: number;
   let clock: VirtualClock;
@@ -34,7 +34,7 @@ describe('PeerPort over TLS', () => {
     child: () => logger,
   };
   const leaf = (commonName: string, dnsNames: readonly string[] = ['localhost']): Promise<KeyPair> =>
-    createCertificate(authority, {
+    createCertificate(ca, {
       commonName,
       dnsNames: [...dnsNames],
       ipAddresses: ['127.0.0.1'],
@@ -68,7 +68,7 @@ describe('PeerPort over TLS', () => {
       const socket = connect({
         host: '127.0.0.1',
         port: number,
-        ca: authority.certPem,
+        ca: ca.certPem,
         ALPNProtocols: ['h2'],
         ...(pair === undefined ? {} : { cert: pair.certPem, key: pair.keyPem }),
       });
@@ -88,8 +88,8 @@ describe('PeerPort over TLS', () => {
   }
   beforeAll(async () => {
     directory = mkdtempSync(path.join(tmpdir(), 'peer-port-'));
-    authority = await createCa('etcd-ca', notBeforeMs, notAfterMs);
-    writeFileSync(file('ca.crt'), authority.certPem);
+    ca = await createCa('etcd-ca', notBeforeMs, notAfterMs);
+    writeFileSync(file('ca.crt'), ca.certPem);
     writeOwn(await leaf('first'));
   });
   afterAll(() => rmSync(directory, { recursive: true, force: true }));

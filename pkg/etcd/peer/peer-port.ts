@@ -47,7 +47,7 @@ export class PeerPort {
   readonly #options: PeerPortOptions;
   readonly #server: NetServer;
   readonly #sockets = new Set<Socket>();
-  readonly #refused = new Set<string>();
+  readonly #rejected = new Set<string>();
   #timer: Timer | undefined;
   #ca: SecureContextOptions['ca'];
   #stamp = '';
@@ -83,12 +83,12 @@ export class PeerPort {
         ALPNProtocols: ['h2'],
       },
       (socket) => {
-        const wrong = this.#refusal(socket);
+        const wrong = this.#rejection(socket);
         if (wrong === undefined) take(socket);
-        else this.#refuse(socket, wrong);
+        else this.#reject(socket, wrong);
       },
     );
-    server.on('tlsClientError', (err, socket) => this.#refuse(socket, err.message));
+    server.on('tlsClientError', (err, socket) => this.#reject(socket, err.message));
     this.#server = server;
     this.#renewLater(server);
   }
@@ -108,7 +108,7 @@ export class PeerPort {
     await closed;
   }
 
-  #refusal(socket: TLSSocket): string | undefined {
+  #rejection(socket: TLSSocket): string | undefined {
     const { rule, tls } = this.#options;
     const fault = tls.clientCertAuth && this.#ca !== undefined ? clientCertificateError(socket, this.#ca) : undefined;
     if (fault !== undefined) return fault.message;
@@ -124,10 +124,10 @@ export class PeerPort {
       return `the certificate (${certificate.subjectaltname ?? 'without names'}) is not valid for any of --peer-cert-allowed-hostname`;
     return undefined;
   }
-  #refuse(socket: Socket, reason: string): void {
+  #reject(socket: Socket, reason: string): void {
     const once = `${socket.remoteAddress}/${reason}`;
-    if (!this.#refused.has(once) && this.#refused.size < refusedMax) {
-      this.#refused.add(once);
+    if (!this.#rejected.has(once) && this.#rejected.size < refusedMax) {
+      this.#rejected.add(once);
       this.#options.logger.warn({ address: socket.remoteAddress, reason }, 'refused a connection to the peer port');
     }
     socket.destroy();
@@ -160,14 +160,14 @@ export class PeerPort {
 
 /** Determines the protocol from the first bytes, which the client sends in both protocols. */
 function sniff(socket: Socket, raft: () => void, grpc: () => void): void {
-  const heard = endIfSilent(socket);
+  const observed = endIfSilent(socket);
   let received: Buffer = Buffer.alloc(0);
   const take = (chunk: Buffer): void => {
     received = Buffer.concat([received, chunk]);
     const length = Math.min(received.length, peerGreeting.length);
     const isRaft = received.subarray(0, length).equals(peerGreeting.subarray(0, length));
     if (isRaft && length < peerGreeting.length) return;
-    heard();
+    observed();
     socket.off('data', take);
     socket.pause();
     const rest = isRaft ? received.subarray(length) : received;

@@ -3,7 +3,7 @@ import { errorMessage } from '../../base/errors.ts';
 import type { Logger } from '../../base/log.ts';
 import { frameMessage, MessageReader } from '../../transport/grpc/message-reader.ts';
 import type { Message } from '../raft/types.ts';
-import { peerMessageBytesMax, type PeerIdentity, type PeerRefusal } from '../wire/definitions.ts';
+import { peerMessageBytesMax, type PeerIdentity, type PeerRejection } from '../wire/definitions.ts';
 import { decodePeerFrame, encodePeerReply, type PeerFrame, type PeerReply } from '../wire/raft-codec.ts';
 
 export interface PeerStreamOptions {
@@ -26,7 +26,7 @@ const refusedMax = 64;
  */
 export class PeerStreams {
   readonly #options: PeerStreamOptions;
-  readonly #refused = new Set<string>();
+  readonly #rejected = new Set<string>();
   constructor(options: PeerStreamOptions) {
     this.#options = options;
   }
@@ -59,10 +59,10 @@ export class PeerStreams {
   #handleFrame(socket: Socket, peer: Sender, frame: PeerFrame): void {
     const { identity, isRemoved, onHello, receive } = this.#options;
     if (frame.kind === 'hello') {
-      const refusal = refuseHello(frame, this.#options);
-      if (refusal !== undefined) return this.#refuse(socket, peer, frame.from, refusal);
+      const rejection = rejectHello(frame, this.#options);
+      if (rejection !== undefined) return this.#reject(socket, peer, frame.from, rejection);
       peer.id = frame.from;
-      for (const once of this.#refused) if (once.startsWith(`${frame.from}/`)) this.#refused.delete(once);
+      for (const once of this.#rejected) if (once.startsWith(`${frame.from}/`)) this.#rejected.delete(once);
       onHello(frame.from, frame.peerUrls, socket);
       reply(socket, { kind: 'welcome' });
     } else if (peer.id === undefined) {
@@ -71,17 +71,17 @@ export class PeerStreams {
       reply(socket, { kind: 'pong', sequence: frame.sequence });
       this.#options.onPing(peer.id);
     } else if (isRemoved(peer.id)) {
-      return this.#refuse(socket, peer, peer.id, removedRefusal(peer.id));
+      return this.#reject(socket, peer, peer.id, removedRefusal(peer.id));
     } else {
       for (const message of frame.messages) if (message.to === identity.memberId) receive(message);
     }
     return undefined;
   }
-  #refuse(socket: Socket, peer: Sender, from: bigint, { reason, text }: Refusal): void {
+  #reject(socket: Socket, peer: Sender, from: bigint, { reason, text }: Refusal): void {
     peer.id = undefined;
     const once = `${from}/${reason}`;
-    if (!this.#refused.has(once) && this.#refused.size < refusedMax) {
-      this.#refused.add(once);
+    if (!this.#rejected.has(once) && this.#rejected.size < refusedMax) {
+      this.#rejected.add(once);
       this.#options.logger.warn(
         { peer: from.toString(16), address: socket.remoteAddress, reason, message: text },
         'refused a peer',
@@ -102,7 +102,7 @@ function reply(socket: Socket, content: PeerReply): void {
 }
 
 interface Refusal {
-  readonly reason: PeerRefusal;
+  readonly reason: PeerRejection;
   readonly text: string;
 }
 
@@ -114,7 +114,7 @@ function majorOf(version: string): string {
   return version.split('.', 1)[0] ?? '';
 }
 
-function refuseHello(hello: PeerFrame & { readonly kind: 'hello' }, options: PeerStreamOptions): Refusal | undefined {
+function rejectHello(hello: PeerFrame & { readonly kind: 'hello' }, options: PeerStreamOptions): Refusal | undefined {
   const { clusterId, memberId, version } = options.identity;
   if (hello.clusterId !== clusterId)
     return {

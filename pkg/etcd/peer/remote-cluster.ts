@@ -2,7 +2,7 @@ import { Client, type ChannelCredentials } from '@grpc/grpc-js';
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { MemberListRequest, MemberListResponse } from '../../generated/grpc/etcd.ts';
-import { askPeer, type UnaryMethod } from '../server/leader-forwarding.ts';
+import { callPeer, type UnaryMethod } from '../server/leader-forwarding.ts';
 import { JoinError, type RemoteCluster } from '../server/join.ts';
 import { codec } from '../wire/codec.ts';
 
@@ -25,7 +25,7 @@ export interface RemoteClusterOptions {
  * Requests the members of a cluster from all URLs and returns the first response. Rejects with JoinError unreachable
  * and the error of each URL.
  */
-export async function askRemoteCluster({
+export async function fetchRemoteCluster({
   urls,
   credentialsFor,
   clock,
@@ -33,14 +33,14 @@ export async function askRemoteCluster({
   isAgreed = false,
 }: RemoteClusterOptions): Promise<RemoteCluster> {
   const failures: string[] = [];
-  const asked = urls.map(async (url) => {
+  const requested = urls.map(async (url) => {
     const client = new Client(new URL(url).host, credentialsFor(url), {
       'grpc.use_local_subchannel_pool': 1,
       'grpc.enable_retries': 0,
     });
     try {
       const deadline = new Date(clock.nowMs() + responseMaxMs);
-      return remoteClusterOf(await askPeer(client, memberListMethod, { linearizable: isAgreed }, deadline));
+      return remoteClusterOf(await callPeer(client, memberListMethod, { linearizable: isAgreed }, deadline));
     } catch (cause) {
       failures.push(`${url}: ${errorMessage(cause)}`);
       throw cause;
@@ -49,7 +49,7 @@ export async function askRemoteCluster({
     }
   });
   try {
-    return await Promise.any(asked);
+    return await Promise.any(requested);
   } catch (cause) {
     throw new JoinError(
       'unreachable',

@@ -40,11 +40,11 @@ export function streamSnapshot({
       snapshotMethod.path,
       snapshotMethod.requestSerialize,
       snapshotMethod.responseDeserialize,
-      (err, answer) => {
+      (err, response) => {
         ended = true;
         if (err !== null) reject(err);
-        else if (answer?.accepted === true) resolve();
-        else reject(new Error(answer?.reason ?? 'refused'));
+        else if (response?.accepted === true) resolve();
+        else reject(new Error(response?.reason ?? 'refused'));
       },
     );
     const write = async (chunk: SnapshotChunk): Promise<void> => {

@@ -3,7 +3,7 @@ import { majorityIndex, majorityVote, type VoteResult } from './quorum.ts';
 import type { ConfChange, ConfChangeSet, ConfState, MemberId } from './types.ts';
 
 /** The reason why a change cannot be applied to a configuration. */
-export type ConfChangeRefusal = 'alreadyJoint' | 'notJoint' | 'noVoterLeft';
+export type ConfChangeRejection = 'alreadyJoint' | 'notJoint' | 'noVoterLeft';
 
 /** Returns a single change as a set of one. */
 export function asSet(change: ConfChange | ConfChangeSet): ConfChangeSet {
@@ -99,7 +99,7 @@ export class Configuration {
    * Returns the configuration after the change, or the reason why it cannot be applied. Member 0 marks a change that
    * the application has voided.
    */
-  changed({ changes, transition }: ConfChangeSet): Configuration | ConfChangeRefusal {
+  changed({ changes, transition }: ConfChangeSet): Configuration | ConfChangeRejection {
     if (changes.length === 0 && transition === 'auto') return this.isJoint ? this.#left() : 'notJoint';
     if (this.isJoint) return 'alreadyJoint';
     const joint = transition !== 'auto' || changes.length > 1;

@@ -95,14 +95,14 @@ export class Progress {
    * Records that the member refused an append after `refused`; the logs may match at `hint`. Returns false for a stale
    * response.
    */
-  refused(refused: number, hint: number): boolean {
+  refused(rejected: number, hint: number): boolean {
     if (this.state === 'replicate') {
-      if (refused <= this.match) return false;
+      if (rejected <= this.match) return false;
       this.next = this.match + 1;
       return true;
     }
-    if (this.next - 1 !== refused) return false;
-    this.next = Math.max(Math.min(refused, hint + 1), this.match + 1);
+    if (this.next - 1 !== rejected) return false;
+    this.next = Math.max(Math.min(rejected, hint + 1), this.match + 1);
     this.paused = false;
     return true;
   }

@@ -1,5 +1,5 @@
 import { assert } from '../../base/assert.ts';
-import { asSet, type ConfChangeRefusal } from './configuration.ts';
+import { asSet, type ConfChangeRejection } from './configuration.ts';
 import { RaftCore } from './core.ts';
 import { leadConfiguration, ownStable, propose, transferLeader } from './step-leader.ts';
 import { step } from './step.ts';
@@ -188,7 +188,7 @@ export class Raft {
   }
 
   /** Returns the reason why `change` cannot be applied to the present configuration; undefined when it can. */
-  refusal(change: ConfChange | ConfChangeSet): ConfChangeRefusal | undefined {
+  refusal(change: ConfChange | ConfChangeSet): ConfChangeRejection | undefined {
     const after = this.#core.conf.changed(asSet(change));
     return typeof after === 'string' ? after : undefined;
   }

@@ -22,7 +22,7 @@ export function stepLeader(core: RaftCore, message: Message): void {
   if (progress === undefined) return;
   progress.recentActive = true;
   if (message.type === 'heartbeatResponse') heartbeatResponse(core, message, progress);
-  else if (message.reject) refused(core, message, progress);
+  else if (message.reject) rejected(core, message, progress);
   else accepted(core, message, progress);
 }
 
@@ -79,7 +79,7 @@ function heartbeatResponse(core: RaftCore, message: Message, progress: Progress)
 
 // --- replication
 
-function refused(core: RaftCore, message: Message, progress: Progress): void {
+function rejected(core: RaftCore, message: Message, progress: Progress): void {
   // The follower returns a term and an index at or below which its log may match. Skip all of our later terms at once.
   const hint =
     message.logTerm > 0 ? core.log.findConflict(message.rejectHint, message.logTerm).index : message.rejectHint;

@@ -88,15 +88,15 @@ class Cluster {
     tick: ([id, times]) => {
       for (let i = 0; i < Number(times ?? 1); i++) this.#raft(id).tick();
     },
-    propose: ([id, data]) => this.#say(this.#raft(id).propose(Buffer.from(data ?? ''))),
+    propose: ([id, data]) => this.#report(this.#raft(id).propose(Buffer.from(data ?? ''))),
     change: ([id, ...words]) =>
-      this.#say(this.#raft(id).propose(Buffer.from(words[0] === 'leave' ? '' : words.join(' ')), 'confChange')),
-    read: ([id, context]) => this.#say(this.#raft(id).readIndex(context ?? '')),
-    transfer: ([id, to]) => this.#say(this.#raft(id).transferLeader(BigInt(to ?? 0))),
+      this.#report(this.#raft(id).propose(Buffer.from(words[0] === 'leave' ? '' : words.join(' ')), 'confChange')),
+    read: ([id, context]) => this.#report(this.#raft(id).readIndex(context ?? '')),
+    transfer: ([id, to]) => this.#report(this.#raft(id).transferLeader(BigInt(to ?? 0))),
     compact: ([id, index]) => this.#raft(id).compact(Number(index)),
     report: ([id, member, end]) => this.#raft(id).reportSnapshot(BigInt(member ?? 0), end === 'arrived'),
     gone: ([id, member]) =>
-      this.#say(this.#raft(id).reportGone(BigInt(member ?? 0)) ? 'follows nobody now' : 'changes nothing'),
+      this.#report(this.#raft(id).reportGone(BigInt(member ?? 0)) ? 'follows nobody now' : 'changes nothing'),
     unreachable: ([id, member]) => this.#raft(id).reportUnreachable(BigInt(member ?? 0)),
     crash: ([id]) => this.#crash(BigInt(id ?? 0)),
     'crash-without-commit': ([id]) => {
@@ -125,7 +125,7 @@ class Cluster {
     status: () => this.#status(),
     progress: ([id]) => this.#progress(id),
   };
-  #say(line: string): void {
+  #report(line: string): void {
     this.#out.push(line);
   }
   #of(id: MemberId): Member {
@@ -164,7 +164,7 @@ class Cluster {
     const member = this.#of(id);
     const ready = member.raft.ready();
     this.#send(ready.messages);
-    for (const read of ready.readStates) this.#say(`${id} may read ${read.context} at ${read.index}`);
+    for (const read of ready.readStates) this.#report(`${id} may read ${read.context} at ${read.index}`);
     if (ready.persist !== undefined) this.#write(id, member, ready.persist);
     for (const entry of ready.committed) this.#apply(id, member, entry);
     if (withSync) this.#sync(id);
@@ -177,15 +177,15 @@ class Cluster {
       entries.length === 0 ? '' : ` entries ${entries.map(describeEntry).join(' ')}`,
       hardState === undefined ? '' : ` term ${hardState.term} vote ${hardState.vote} commit ${hardState.commit}`,
     ];
-    if (parts.some((part) => part !== '')) this.#say(`${id} writes${parts.join('')}`);
+    if (parts.some((part) => part !== '')) this.#report(`${id} writes${parts.join('')}`);
   }
   #apply(id: MemberId, member: Member, entry: Entry): void {
-    this.#say(`${id} applies ${describeEntry(entry)}`);
+    this.#report(`${id} applies ${describeEntry(entry)}`);
     if (entry.type === 'confChange') {
       const change = changeOf(entry.data.toString());
-      const refusal = member.raft.refusal(change);
-      this.#say(
-        `${id} ${refusal === undefined ? `now has ${describeConf(member.raft.applyConfChange(change))}` : `refuses the change: ${refusal}`}`,
+      const rejection = member.raft.refusal(change);
+      this.#report(
+        `${id} ${rejection === undefined ? `now has ${describeConf(member.raft.applyConfChange(change))}` : `refuses the change: ${rejection}`}`,
       );
     }
     member.raft.applied(entry.index);
@@ -206,7 +206,7 @@ class Cluster {
   }
   #send(messages: readonly Message[]): void {
     for (const message of messages) {
-      this.#say(describeMessage(message));
+      this.#report(describeMessage(message));
       this.#wire.push(message);
     }
   }
@@ -216,7 +216,7 @@ class Cluster {
     for (const message of wire) {
       const link = `${message.from}-${message.to}`;
       if (this.#slow.has(link)) continue;
-      if (this.#cut.has(link)) this.#say(`lost: ${describeMessage(message)}`);
+      if (this.#cut.has(link)) this.#report(`lost: ${describeMessage(message)}`);
       else this.#members.get(message.to)?.raft.step(message);
     }
   }
@@ -227,19 +227,19 @@ class Cluster {
       for (const [id] of busy) this.#turn(id, true);
       this.#deliver();
     }
-    this.#say('does not settle');
+    this.#report('does not settle');
   }
   #status(): void {
     for (const [id, { raft }] of this.#members) {
       const { role, term, leader, commit, applied, firstIndex, lastIndex } = raft.status();
-      this.#say(
+      this.#report(
         `${id} ${role} term ${term} leader ${leader} commit ${commit} applied ${applied} log ${firstIndex}..${lastIndex}`,
       );
     }
   }
   #progress(id: string | undefined): void {
     for (const one of this.#raft(id).describeProgress()) {
-      this.#say(
+      this.#report(
         `${one.member} ${one.isLearner ? 'learner ' : ''}${one.state}${one.paused ? ' paused' : ''} match ${one.match} next ${one.next} inflight ${one.inflight}${one.recentActive ? '' : ' silent'}`,
       );
     }

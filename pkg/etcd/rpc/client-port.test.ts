@@ -14,10 +14,11 @@ const firstWindowBytes = 65_535;
 async function farAway(port: number): Promise<NetServer> {
   const relay = createServer((near) => {
     const far = dial(port, '127.0.0.1');
-    let said = 0;
+    let printed = 0;
     near.on('data', (chunk: Buffer) => {
-      if (said <= firstWindowBytes && said + chunk.length > firstWindowBytes) setTimeout(() => far.pipe(near), 50);
-      said += chunk.length;
+      if (printed <= firstWindowBytes && printed + chunk.length > firstWindowBytes)
+        setTimeout(() => far.pipe(near), 50);
+      printed += chunk.length;
       far.write(chunk);
     });
     near.on('error', () => far.destroy());
@@ -46,7 +47,7 @@ it('serves a client that fills the window before it has received the settings', 
   const relay = await farAway(await port.listen());
   const client = connect(`http://127.0.0.1:${(relay.address() as AddressInfo).port}`);
   client.on('error', () => undefined);
-  const ask = (): Promise<unknown> =>
+  const request = (): Promise<unknown> =>
     new Promise((resolve, reject) => {
       const stream = client.request({
         ':method': 'POST',
@@ -61,12 +62,12 @@ it('serves a client that fills the window before it has received the settings', 
       stream.end(Buffer.alloc(10_000));
     });
   try {
-    expect(new Set(await Promise.all(Array.from({ length: 32 }, ask)))).toEqual(new Set(['12']));
+    expect(new Set(await Promise.all(Array.from({ length: 32 }, request)))).toEqual(new Set(['12']));
     // The connection must still work after the exchange of settings.
     await new Promise((resolve) => {
       client.ping(resolve);
     });
-    expect(await ask()).toBe('12');
+    expect(await request()).toBe('12');
   } finally {
     client.destroy();
     grpc.destroy();

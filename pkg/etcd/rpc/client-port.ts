@@ -140,9 +140,9 @@ export class ClientPort {
   }
   #sniff(socket: Socket): void {
     this.#track(socket);
-    const heard = endIfSilent(socket);
+    const received = endIfSilent(socket);
     socket.once('data', (chunk: Buffer) => {
-      heard();
+      received();
       socket.pause();
       socket.unshift(chunk);
       if (this.#options.grpc !== undefined && chunk.toString('latin1', 0, http2Preface.length) === http2Preface)

@@ -1,6 +1,6 @@
 import type { MemberPromoteRequest, MemberPromoteResponse } from '../../generated/grpc/etcd.ts';
 import type { Caller } from '../server/access-rules.ts';
-import { askPeer, type UnaryMethod } from '../server/leader-forwarding.ts';
+import { callPeer, type UnaryMethod } from '../server/leader-forwarding.ts';
 import { ClusterChanges } from '../server/cluster-changes.ts';
 import { bigintOf } from '../server/wire-values.ts';
 import { codec } from '../wire/codec.ts';
@@ -23,7 +23,7 @@ export async function memberPromote(
   try {
     await member.atLeader.run(
       () => memberPromoteHere(member, request),
-      (client, deadline) => askPeer(client, promoteMethod, request, deadline),
+      (client, deadline) => callPeer(client, promoteMethod, request, deadline),
     );
   } catch (cause) {
     member.counters.failedPromotions++;

@@ -3,7 +3,7 @@ import { noMember } from '../raft/types.ts';
 import type { RpcMember } from './member.ts';
 import { isLearner } from './unary.ts';
 
-export interface PageQuery {
+export interface EndpointQuery {
   readonly verbose: boolean;
   readonly excluded: readonly string[];
   /** Limits the checks to these; empty for all. */
@@ -46,7 +46,7 @@ export class MemberHealthChecks {
   async page(
     page: 'livez' | 'readyz',
     only: string | undefined,
-    query: PageQuery,
+    query: EndpointQuery,
   ): Promise<{ readonly code: number; readonly text: string }> {
     const checks = Object.entries(this.#checks[page]).filter(
       ([name]) =>

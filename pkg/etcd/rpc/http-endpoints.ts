@@ -9,7 +9,7 @@ export interface PathServer {
   serve(path: string, request: IncomingMessage, response: ServerResponse): boolean;
 }
 
-export interface PageOptions {
+export interface HttpEndpointOptions {
   readonly member: RpcMember;
   readonly registry: Registry;
   /** Origins allowed by CORS; '*' allows any. */
@@ -23,18 +23,18 @@ export interface PageOptions {
 }
 
 /** Serves /health, /livez, /readyz, /metrics, /version and the paths of the gateway. */
-export function httpPages(options: PageOptions): RequestListener {
+export function httpEndpoints(options: HttpEndpointOptions): RequestListener {
   const checks = new MemberHealthChecks(options.member);
   return (request, response) => {
-    answer(options, checks, request, response).catch((cause: unknown) => {
+    reply(options, checks, request, response).catch((cause: unknown) => {
       response.statusCode = 500;
       response.end(`${errorMessage(cause)}\n`);
     });
   };
 }
 
-async function answer(
-  options: PageOptions,
+async function reply(
+  options: HttpEndpointOptions,
   checks: MemberHealthChecks,
   request: IncomingMessage,
   response: ServerResponse,
@@ -54,7 +54,7 @@ async function answer(
 }
 
 async function answerPage(
-  { member, registry }: PageOptions,
+  { member, registry }: HttpEndpointOptions,
   checks: MemberHealthChecks,
   url: URL,
   request: IncomingMessage,

@@ -4,7 +4,7 @@ import { findKeys, rangeKeys } from '../server/apply-kv.ts';
 import { checkRangeRequest } from '../server/check-request.ts';
 import type { EtcdServer } from '../server/etcd-server.ts';
 import { checkRangeAccess } from '../server/permissions.ts';
-import { refuseCorrupt } from '../server/state-machine.ts';
+import { rejectCorrupt } from '../server/state-machine.ts';
 import type { RpcMember } from './member.ts';
 import { encodeRange } from './range-encoding.ts';
 
@@ -39,7 +39,7 @@ async function readWhenAllowed<T>(
   checkRangeRequest(request);
   if (request.serializable !== true) await server.linearize();
   const { auth, alarms } = server.state;
-  refuseCorrupt(alarms);
+  rejectCorrupt(alarms);
   checkRangeAccess(auth, caller, request);
   return read();
 }

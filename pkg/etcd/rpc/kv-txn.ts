@@ -4,7 +4,7 @@ import { isReadOnly, isSerializable, runReadOnlyTxn } from '../server/apply-txn.
 import { checkTxnRequest } from '../server/check-request.ts';
 import { checkTxnAccess } from '../server/permissions.ts';
 import { checkQuota, txnCost } from '../server/quota.ts';
-import { refuseCorrupt } from '../server/state-machine.ts';
+import { rejectCorrupt } from '../server/state-machine.ts';
 import type { RpcMember } from './member.ts';
 
 /** Runs a transaction. A read-only one is served like a range request, without a log entry. */
@@ -12,7 +12,7 @@ export async function txn({ server }: RpcMember, request: TxnRequest, caller: Ca
   checkTxnRequest(request, server.options.limits.txnOpsMax);
   if (isReadOnly(request)) {
     if (!isSerializable(request)) await server.linearize();
-    refuseCorrupt(server.state.alarms);
+    rejectCorrupt(server.state.alarms);
     checkTxnAccess(server.state, caller, request);
     const response = runReadOnlyTxn(server.state.store, request);
     return { ...response, header: server.header(Number(response.header?.revision)) };

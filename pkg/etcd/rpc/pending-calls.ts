@@ -8,17 +8,17 @@ const flushMaxMs = 200;
 const pollMs = 5;
 
 /** The functions that refuse a call, by an object that belongs to the call. */
-export type RefuseByCall = TransientMap<object, () => void>;
+export type RejectCall = TransientMap<object, () => void>;
 
 /** The unary calls that are not answered yet. */
 export class PendingCalls {
   /** Calls that complete without waiting for other clients. */
-  readonly independent: RefuseByCall = new TransientMap();
+  readonly independent: RejectCall = new TransientMap();
   /** Calls that wait for another client, possibly forever. */
-  readonly waiting: RefuseByCall = new TransientMap();
+  readonly waiting: RejectCall = new TransientMap();
 
   /** Returns the map that calls of `method` belong to. */
-  kindOf(method: string): RefuseByCall {
+  kindOf(method: string): RejectCall {
     return method === 'Lock' || method === 'Campaign' ? this.waiting : this.independent;
   }
 

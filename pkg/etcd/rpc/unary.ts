@@ -31,8 +31,8 @@ export interface CallContext {
 /** Converts an error to a gRPC status; no other place does. */
 export function grpcError(cause: unknown): Partial<ServiceError> {
   try {
-    const refusal = etcdErrorOf(cause);
-    return { code: refusal.grpcStatus, details: refusal.message };
+    const rejection = etcdErrorOf(cause);
+    return { code: rejection.grpcStatus, details: rejection.message };
   } catch (bug) {
     return { code: status.INTERNAL, details: errorMessage(bug) };
   }
@@ -148,7 +148,7 @@ export function clientUnary(
   return (call) => {
     const credentials = (): CallerCredentials => credentialsOf(call);
     const context = new CallerContext(credentials);
-    let asked = false;
+    let requested = false;
     const refuse = (cause: unknown): void => {
       const { code = status.UNKNOWN, details = '' } = grpcError(cause);
       context.answered = true;
@@ -176,13 +176,13 @@ export function clientUnary(
     };
     return {
       message: (bytes) => {
-        const request = asked ? undefined : decodeRequest(call, method, bytes);
+        const request = requested ? undefined : decodeRequest(call, method, bytes);
         if (request === undefined) return;
-        asked = true;
+        requested = true;
         serve(request);
       },
       end: () => {
-        if (!asked) call.fail(status.INTERNAL, 'the call has no request message');
+        if (!requested) call.fail(status.INTERNAL, 'the call has no request message');
       },
       closed: () => context.close(),
     };

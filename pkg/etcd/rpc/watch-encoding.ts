@@ -86,9 +86,9 @@ export class SharedResponse {
   /** Returns the response for one watcher. `id` is a whole number from 0 on. */
   to(id: number): WritableMessage {
     const idBytes = id === 0 ? 0 : varintBytes(id);
-    return new WatcherResponse((this.#withRoom[idBytes] ??= this.#leaveRoom(idBytes)), this.#header.length, id);
+    return new WatcherResponse((this.#withRoom[idBytes] ??= this.#reserveSpace(idBytes)), this.#header.length, id);
   }
-  #leaveRoom(idBytes: number): Buffer {
+  #reserveSpace(idBytes: number): Buffer {
     const id = idBytes === 0 ? Buffer.alloc(0) : Buffer.alloc(1 + idBytes, watchIdTag);
     return Buffer.concat([this.#header, id, this.#event]);
   }

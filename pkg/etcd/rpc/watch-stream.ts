@@ -6,7 +6,7 @@ import type { WritableMessage } from '../../transport/grpc/message-reader.ts';
 import type { Caller } from '../server/access-rules.ts';
 import type { WatchEvent, Watcher } from '../mvcc/watch-hub.ts';
 import { EtcdError } from '../wire/errors.ts';
-import { refuseCorrupt } from '../server/state-machine.ts';
+import { rejectCorrupt } from '../server/state-machine.ts';
 import { checkRangeAccess } from '../server/permissions.ts';
 import { bytesOf, clampedNumberOf, keyRangeOf, numberOf } from '../server/wire-values.ts';
 import type { RpcMember } from './member.ts';
@@ -131,20 +131,20 @@ export class WatchStream {
   #serve(request: WatchRequest, caller: Caller | string | undefined): void {
     if (request.create_request !== undefined) this.#create(request.create_request, caller);
     else if (request.cancel_request !== undefined) this.#cancel(numberOf(request.cancel_request.watch_id));
-    else if (request.progress_request !== undefined) this.#answerProgress();
+    else if (request.progress_request !== undefined) this.#sendProgress();
   }
 
   #create(request: WatchCreateRequest, caller: Caller | string | undefined): void {
     const { hub, state } = this.#member.server;
     const key = bytesOf(request.key);
     const range = keyRangeOf(key.length === 0 ? Buffer.from([0]) : key, request.range_end);
-    refuseCorrupt(state.alarms);
-    const refusal = this.#refusalOf(request, caller);
-    if (refusal !== undefined) return this.#refuse(refusal);
-    if (range.end !== undefined && range.end !== '' && range.key >= range.end) return this.#refuse(emptyRange);
-    if (clampedNumberOf(request.start_revision) < 0) return this.#refuse(new EtcdError('compacted').message);
+    rejectCorrupt(state.alarms);
+    const rejection = this.#rejectionOf(request, caller);
+    if (rejection !== undefined) return this.#reject(rejection);
+    if (range.end !== undefined && range.end !== '' && range.key >= range.end) return this.#reject(emptyRange);
+    if (clampedNumberOf(request.start_revision) < 0) return this.#reject(new EtcdError('compacted').message);
     const id = this.#chooseId(numberOf(request.watch_id));
-    if (id === undefined) return this.#refuse(duplicateId);
+    if (id === undefined) return this.#reject(duplicateId);
     const filters = request.filters ?? [];
     const own: OwnWatcher = {
       watcher: undefined,
@@ -162,7 +162,7 @@ export class WatchStream {
       noDelete: filters.includes('NODELETE'),
     };
     own.watcher = hub.watch(options, {
-      ready: () => this.#closed || this.#hasRoom(),
+      ready: () => this.#closed || this.#hasCapacity(),
       deliver: (revision, events) => this.#deliver(id, own, revision, events, request.fragment === true),
       compacted: (compactRevision) => {
         this.#forget(id);
@@ -173,7 +173,7 @@ export class WatchStream {
     if (own.watcher.state === 'behind') this.#member.server.scheduleCatchUp();
   }
   /** Returns an error text when the caller may not watch the range: that of the whole gRPC error, as in upstream. */
-  #refusalOf(request: WatchCreateRequest, caller: Caller | string | undefined): string | undefined {
+  #rejectionOf(request: WatchCreateRequest, caller: Caller | string | undefined): string | undefined {
     const { auth } = this.#member.server.state;
     if (!auth.enabled) return undefined;
     if (typeof caller === 'string') return caller;
@@ -188,12 +188,12 @@ export class WatchStream {
       return refusalText(cause);
     }
   }
-  #refuse(reason: string): void {
+  #reject(reason: string): void {
     this.#write({ watch_id: streamId, created: true, canceled: true, cancel_reason: reason });
   }
   /** Returns undefined when the client chose an id that is in use. */
-  #chooseId(asked: number): number | undefined {
-    if (asked !== 0) return this.#watchers.has(asked) ? undefined : asked;
+  #chooseId(requested: number): number | undefined {
+    if (requested !== 0) return this.#watchers.has(requested) ? undefined : requested;
     while (this.#watchers.has(this.#nextId)) this.#nextId++;
     return this.#nextId++;
   }
@@ -210,7 +210,7 @@ export class WatchStream {
 
   #deliver(id: number, own: OwnWatcher, revision: number, events: readonly WatchEvent[], fragment: boolean): boolean {
     if (this.#closed) return true;
-    if (!this.#hasRoom()) return false;
+    if (!this.#hasCapacity()) return false;
     own.quietSinceMs = this.#nowMs();
     this.#member.counters.eventsSent += events.length;
     const [event] = events;
@@ -228,24 +228,24 @@ export class WatchStream {
     );
     return true;
   }
-  #hasRoom(): boolean {
+  #hasCapacity(): boolean {
     return this.#waiting < waitingMax && this.#waitingBytes < waitingBytesMax;
   }
   #drained(): void {
     const { hub } = this.#member.server;
     for (const { watcher } of this.#watchers.values())
       if (watcher?.state === 'behind' && hub.resume(watcher)) this.#member.server.scheduleCatchUp();
-    if (this.#progressAsked) this.#answerProgress();
+    if (this.#progressAsked) this.#sendProgress();
   }
   /**
    * Sends a progress notification as soon as no watcher of the stream is behind. Without watchers none is sent, as in
    * upstream.
    */
-  #answerProgress(): void {
+  #sendProgress(): void {
     this.#progressAsked = [...this.#watchers.values()].some(({ watcher }) => watcher?.state === 'behind');
     if (this.#progressAsked)
       this.#member.server.options.clock.after(10, () => {
-        if (this.#progressAsked && !this.#closed) this.#answerProgress();
+        if (this.#progressAsked && !this.#closed) this.#sendProgress();
       });
     else if (this.#watchers.size > 0) this.#write({ watch_id: streamId });
   }

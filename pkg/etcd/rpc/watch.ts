@@ -80,7 +80,7 @@ export interface ServedWatch {
 /** Receives the encoded responses of a watch stream. */
 export interface WatchOutlet {
   write(response: WritableMessage, sent: ResponsesSent): void;
-  fail(refusal: Partial<ServiceError>): void;
+  fail(rejection: Partial<ServiceError>): void;
 }
 
 /** Starts a watch stream. Returns undefined when it is refused, after calling `outlet.fail`. */
@@ -112,9 +112,9 @@ export function serveWatch(
         outlet.write(response, sent);
       },
       fail: (cause) => {
-        const refusal = grpcError(cause);
-        end(refusal.code ?? status.UNKNOWN);
-        outlet.fail(refusal);
+        const rejection = grpcError(cause);
+        end(rejection.code ?? status.UNKNOWN);
+        outlet.fail(rejection);
       },
     },
     caller,

@@ -5,8 +5,8 @@ const hour = 3_600_000;
 function run(retentionMs: number, looks: number): { readonly at: number; readonly revision: number }[] {
   const plan = new PeriodicPlan(retentionMs, 0);
   const done: { at: number; revision: number }[] = [];
-  for (let look = 1; look <= looks; look++) {
-    const nowMs = look * plan.intervalMs;
+  for (let check = 1; check <= looks; check++) {
+    const nowMs = check * plan.intervalMs;
     // One revision per minute.
     const due = plan.due(Math.floor(nowMs / 60_000), nowMs);
     if (due === undefined) continue;

@@ -7,17 +7,17 @@ import type { WalIdentity } from '../wal/wal-replay.ts';
  * Shows that a member has data, and where its log is. Without this file, a log on a disk that is not mounted could not be
  * distinguished from that of a new member. Releases that do not know it ignore it.
  */
-export interface BegunRecord extends WalIdentity {
+export interface BootstrapMarker extends WalIdentity {
   readonly walDirectory: string;
 }
 
 /** The record in the data directory of a member. */
-export function creationFlagsFile(dataDirectory: string): string {
+export function bootstrapMarkerFile(dataDirectory: string): string {
   return path.join(dataDirectory, 'member', 'begun');
 }
 
 /** Returns undefined when there is none. Throws WalError corrupt when it cannot be understood. */
-export function readBegun(files: FileSystem, file: string): BegunRecord | undefined {
+export function readBootstrapMarker(files: FileSystem, file: string): BootstrapMarker | undefined {
   if (!files.exists(file)) return undefined;
   try {
     const { cluster, member, wal } = JSON.parse(files.read(file).toString()) as Readonly<Record<string, string>>;
@@ -36,8 +36,8 @@ export function readBegun(files: FileSystem, file: string): BegunRecord | undefi
  * Writes the record unless it is there already. It is durable, and complete or absent, when this resolves. A full disk has
  * none until a later start: the member must run for clients to delete keys.
  */
-export async function writeBegun(files: FileSystem, file: string, record: BegunRecord): Promise<void> {
-  const known = readBegun(files, file);
+export async function writeBootstrapMarker(files: FileSystem, file: string, record: BootstrapMarker): Promise<void> {
+  const known = readBootstrapMarker(files, file);
   if (
     known?.memberId === record.memberId &&
     known.clusterId === record.clusterId &&
@@ -75,23 +75,24 @@ async function writeWhole(files: FileSystem, file: string, bytes: Buffer): Promi
  * Throws WalError when the member of a data directory has had a log and `identity`, that of the log which is there now,
  * is missing or another one's.
  */
-export function requireBegunLog(
+export function assertLogMatchesMarker(
   files: FileSystem,
   dataDirectory: string,
   walDirectory: string,
   identity: WalIdentity | undefined,
 ): void {
-  const file = creationFlagsFile(dataDirectory);
-  const begun = readBegun(files, file);
-  if (begun === undefined || (begun.memberId === identity?.memberId && begun.clusterId === identity.clusterId)) return;
+  const file = bootstrapMarkerFile(dataDirectory);
+  const started = readBootstrapMarker(files, file);
+  if (started === undefined || (started.memberId === identity?.memberId && started.clusterId === identity.clusterId))
+    return;
   if (identity !== undefined)
     throw new WalError(
       'wrongMember',
-      `${walDirectory} is the log of member ${identity.memberId.toString(16)}, but ${file} shows that this data directory belongs to member ${begun.memberId.toString(16)}, whose log was in ${begun.walDirectory}: give the --wal-dir and the --data-dir of one member`,
+      `${walDirectory} is the log of member ${identity.memberId.toString(16)}, but ${file} shows that this data directory belongs to member ${started.memberId.toString(16)}, whose log was in ${started.walDirectory}: give the --wal-dir and the --data-dir of one member`,
     );
   throw new WalError(
     'corrupt',
-    `${walDirectory} has no log, but ${file} shows that this member has run, with its log in ${begun.walDirectory}: mount that disk, or give the --wal-dir that it had. ` +
+    `${walDirectory} has no log, but ${file} shows that this member has run, with its log in ${started.walDirectory}: mount that disk, or give the --wal-dir that it had. ` +
       'If the log is lost, remove the member from the cluster (etcdctl member remove), add it again, and start it with --initial-cluster-state=existing and an empty --data-dir; the last member of a cluster is restored from a snapshot',
   );
 }

@@ -31,8 +31,8 @@ export class ClusterChanges {
     };
     await this.#server.linearize();
     if (strictReconfigCheck) {
-      if (!isLearner && !this.#enoughStartedToAdd()) throw this.#refusal('notEnoughStarted', 'add');
-      if (this.#healthy().length < this.#voters().length) throw this.#refusal('unhealthy', 'add');
+      if (!isLearner && !this.#enoughStartedToAdd()) throw this.#rejection('notEnoughStarted', 'add');
+      if (this.#healthy().length < this.#voters().length) throw this.#rejection('unhealthy', 'add');
     }
     await this.#server.proposeMemberChange({ kind: 'add', member, learnersMax });
     return member;
@@ -63,11 +63,11 @@ export class ClusterChanges {
     if (learner === undefined) throw new EtcdError('memberNotFound');
     const own = progress.find((one) => one.member === this.#server.memberId);
     if (learner.match < (own?.match ?? this.#server.status.lastIndex) * readyFraction)
-      throw this.#refusal('learnerNotReady', 'promote');
+      throw this.#rejection('learnerNotReady', 'promote');
     const started =
       this.#voters().filter(isStarted).length + (this.#server.state.membership.get(id)?.name === '' ? 0 : 1);
     if (this.#server.options.strictReconfigCheck && started < quorumOf(this.#voters().length + 1))
-      throw this.#refusal('notEnoughStarted', 'promote');
+      throw this.#rejection('notEnoughStarted', 'promote');
     await this.#server.proposeMemberChange({ kind: 'promote', id });
   }
 
@@ -90,12 +90,12 @@ export class ClusterChanges {
   }
   #checkRemoval(id: bigint): void {
     const rest = this.#voters().filter((member) => member.id !== id);
-    if (rest.filter(isStarted).length < quorumOf(rest.length)) throw this.#refusal('notEnoughStarted', 'remove');
+    if (rest.filter(isStarted).length < quorumOf(rest.length)) throw this.#rejection('notEnoughStarted', 'remove');
     // Removing a disconnected member does not reduce the healthy ones.
     if (id !== this.#server.memberId && this.#server.options.transport.connectedSinceMs(id) === undefined) return;
-    if (this.#healthy().length - 1 < quorumOf(rest.length)) throw this.#refusal('unhealthy', 'remove');
+    if (this.#healthy().length - 1 < quorumOf(rest.length)) throw this.#rejection('unhealthy', 'remove');
   }
-  #refusal(code: 'notEnoughStarted' | 'unhealthy' | 'learnerNotReady', change: string): EtcdError {
+  #rejection(code: 'notEnoughStarted' | 'unhealthy' | 'learnerNotReady', change: string): EtcdError {
     const voters = this.#voters();
     const healthy = new Set(this.#healthy().map((member) => member.id));
     const rows = voters.map(

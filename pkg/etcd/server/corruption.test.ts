@@ -43,12 +43,12 @@ function cluster(
       disk: { restored: { hardState: { term: 1, vote: 0n, commit: 5 } } },
     },
   };
-  const askHash = async ({ id }: { readonly id: bigint }, revision: number): Promise<PeerHash> => {
+  const fetchHash = async ({ id }: { readonly id: bigint }, revision: number): Promise<PeerHash> => {
     const store = others.get(id);
     if (store === undefined) throw new Error('connection refused');
     return { ...(await hashUpTo(store, revision)), member: id, currentRevision: store.revision };
   };
-  return { check: new CorruptionCheck({ server, askHash }), raised };
+  return { check: new CorruptionCheck({ server, fetchHash }), raised };
 }
 const good = (): Store => storeWith(['a', '1'], ['b', '2']);
 const bad = (): Store => storeWith(['a', '1'], ['b', 'X']);

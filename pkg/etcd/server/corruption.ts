@@ -16,7 +16,7 @@ export interface PeerHash extends KvHash {
 }
 
 /** Requests the hash of a member at a revision. Rejects when the member does not respond or cannot compute it. */
-export type AskHash = (member: Member, revision: number) => Promise<PeerHash>;
+export type FetchHash = (member: Member, revision: number) => Promise<PeerHash>;
 
 export class CorruptionError extends Error {
   override readonly name = 'CorruptionError';
@@ -34,7 +34,7 @@ export type CheckedServer = Pick<EtcdServer, 'memberId' | 'isLeader' | 'appliedI
 
 export interface CorruptionCheckOptions {
   readonly server: CheckedServer;
-  readonly askHash: AskHash;
+  readonly fetchHash: FetchHash;
 }
 
 /**
@@ -43,10 +43,10 @@ export interface CorruptionCheckOptions {
  */
 export class CorruptionCheck {
   readonly #server: CheckedServer;
-  readonly #askHash: AskHash;
-  constructor({ server, askHash }: CorruptionCheckOptions) {
+  readonly #fetchHash: FetchHash;
+  constructor({ server, fetchHash }: CorruptionCheckOptions) {
     this.#server = server;
-    this.#askHash = askHash;
+    this.#fetchHash = fetchHash;
   }
 
   /**
@@ -116,9 +116,9 @@ export class CorruptionCheck {
   async #peerHashes(revision: number): Promise<PeerHash[]> {
     const { logger } = this.#server.options;
     const others = this.#server.state.membership.list().filter((member) => member.id !== this.#server.memberId);
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       others.map((member) =>
-        this.#askHash(member, revision).catch((cause: unknown) => {
+        this.#fetchHash(member, revision).catch((cause: unknown) => {
           logger.warn(
             { member: member.id.toString(16), revision, err: errorMessage(cause) },
             'a member is omitted from the corruption check',
@@ -127,7 +127,7 @@ export class CorruptionCheck {
         }),
       ),
     );
-    return answers.flatMap((answer) => answer ?? []);
+    return responses.flatMap((response) => response ?? []);
   }
 }
 

@@ -129,7 +129,7 @@ test('refuses to begin again when the log of a member is gone, or that of anothe
 
 test('opens the data of a release that left no record of its beginning, although the disk is full', async () => {
   const data = path.join(directory, 'full');
-  const begun = path.join(data, 'member', 'begun');
+  const started = path.join(data, 'member', 'begun');
   const openWith = async (disk: FileSystem): Promise<void> => {
     const inData = new SnapshotDirectory({
       directory: path.join(data, 'member', 'snap'),
@@ -141,7 +141,7 @@ test('opens the data of a release that left no record of its beginning, although
     await (await openDisk(data, inData, { ...options, segmentBytes: 16 * 1024 })).wal.close();
   };
   await openWith(files);
-  rmSync(begun);
+  rmSync(started);
   const full = new NodeFileSystem();
   full.create = (file) => ({
     ...files.create(file),
@@ -149,7 +149,7 @@ test('opens the data of a release that left no record of its beginning, although
   });
   await openWith(full);
   await full.close();
-  expect(readdirSync(path.dirname(begun)).sort()).toEqual(['snap', 'wal']);
+  expect(readdirSync(path.dirname(started)).sort()).toEqual(['snap', 'wal']);
   await openWith(files);
-  expect(existsSync(begun)).toBe(true);
+  expect(existsSync(started)).toBe(true);
 });

@@ -7,7 +7,7 @@ import { WalError } from '../wal/errors.ts';
 import type { FileSystem } from '../wal/file-system.ts';
 import { Wal, walExists } from '../wal/wal.ts';
 import type { WalIdentity } from '../wal/wal-replay.ts';
-import { creationFlagsFile, requireBegunLog, writeBegun } from './bootstrap-marker.ts';
+import { bootstrapMarkerFile, assertLogMatchesMarker, writeBootstrapMarker } from './bootstrap-marker.ts';
 import { bootstrapState, identityInLog } from './bootstrap.ts';
 import type { InitialMembers } from '../snapshot/membership.ts';
 
@@ -42,9 +42,9 @@ export async function openDisk(
 ): Promise<OpenedDisk> {
   const { files, identity } = options;
   const walDirectory = options.walDirectory ?? path.join(dataDirectory, 'member', 'wal');
-  requireBegunLog(files, dataDirectory, walDirectory, identityInLog(files, walDirectory));
+  assertLogMatchesMarker(files, dataDirectory, walDirectory, identityInLog(files, walDirectory));
   const opened = await openLog(dataDirectory, walDirectory, snapshots, options);
-  await writeBegun(files, creationFlagsFile(dataDirectory), { ...identity, walDirectory });
+  await writeBootstrapMarker(files, bootstrapMarkerFile(dataDirectory), { ...identity, walDirectory });
   return opened;
 }
 

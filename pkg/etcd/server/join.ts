@@ -72,17 +72,17 @@ export function identifyInCluster(
  * Refuses to bootstrap an initial member without data when its cluster already runs: it has lost its disk. Starting it
  * again could give it a second vote in a past decision, so it must join as a new member.
  */
-export function refuseSecondBootstrap(memberId: bigint, remote: RemoteCluster, clusterId: bigint): void {
+export function rejectSecondBootstrap(memberId: bigint, remote: RemoteCluster, clusterId: bigint): void {
   if (remote.clusterId !== clusterId) return;
   const known = remote.members.find((member) => member.id === memberId);
-  if (known === undefined || known.clientUrls.length > 0) refuseLostData(memberId);
+  if (known === undefined || known.clientUrls.length > 0) rejectLostData(memberId);
 }
 
 /**
  * Refuses a member without data under an id that has run already. Together with members that were down, it could outvote
  * those that know what it has acknowledged.
  */
-export function refuseLostData(memberId: bigint): never {
+export function rejectLostData(memberId: bigint): never {
   throw new JoinError(
     'bootstrapped',
     `member ${memberId.toString(16)} has already been bootstrapped, and this data directory does not have its data: ${replaceIt}`,
@@ -90,7 +90,7 @@ export function refuseLostData(memberId: bigint): never {
 }
 
 /** The members that answer are a minority, and may not know that this one has run. */
-export function refuseUncertain(memberId: bigint): never {
+export function rejectUncertain(memberId: bigint): never {
   throw new JoinError(
     'uncertain',
     `this data directory is empty, and too few members of the cluster answer to know whether member ${memberId.toString(16)} has run before: start a majority of the others first. If it has run, ${replaceIt}`,
@@ -101,7 +101,7 @@ export function refuseUncertain(memberId: bigint): never {
  * Refuses to bootstrap an initial member without data when another was restored from a snapshot: two empty members
  * would outvote that one, and its data would be lost.
  */
-export function refuseEmptyBootstrap(remote: RemoteCluster, clusterId: bigint): void {
+export function rejectEmptyBootstrap(remote: RemoteCluster, clusterId: bigint): void {
   if (remote.clusterId !== clusterId || !remote.isRestored) return;
   throw new JoinError(
     'bootstrapped',

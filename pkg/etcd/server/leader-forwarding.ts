@@ -33,9 +33,10 @@ export class AtLeader {
       try {
         if (client !== undefined) return await there(client, new Date(clock.nowMs() + leaderTimeoutMs));
       } catch (cause) {
-        const refusal = errorCodeOfText((cause as Partial<ServiceError>).details ?? '');
+        const rejection = errorCodeOfText((cause as Partial<ServiceError>).details ?? '');
         // Another member is becoming the leader: retry there.
-        if (refusal !== undefined && refusal !== 'notLeader' && refusal !== 'noLeader') throw new EtcdError(refusal);
+        if (rejection !== undefined && rejection !== 'notLeader' && rejection !== 'noLeader')
+          throw new EtcdError(rejection);
         failure = cause;
       }
       if (clock.monotonicMs() > deadlineMs) throw new EtcdError('noLeader', undefined, { cause: failure });
@@ -51,7 +52,7 @@ export interface UnaryMethod<Request, Response> {
 }
 
 /** Makes a unary call to another member. Rejects with a ServiceError. */
-export function askPeer<Request, Response>(
+export function callPeer<Request, Response>(
   client: Client,
   method: UnaryMethod<Request, Response>,
   request: Request,

@@ -36,8 +36,8 @@ function granted(): Lessor {
 
 describe('LeaderLeases', () => {
   test('a confirmed leader renews the full ttl', async () => {
-    const answer = await leasesOf(granted(), () => undefined).keepAlive({ ID: '7' }, true);
-    expect(answer.TTL).toBe(5);
+    const response = await leasesOf(granted(), () => undefined).keepAlive({ ID: '7' }, true);
+    expect(response.TTL).toBe(5);
   });
   test('a renewal is in the log before it is confirmed, if the log says that less time is left', async () => {
     const lessor = granted();

@@ -8,7 +8,7 @@ import type {
 import { LeaseError } from '../lease/lessor.ts';
 import { keyBytes } from '../mvcc/types.ts';
 import { codec } from '../wire/codec.ts';
-import { askPeer, leaderTimeoutMs, type AtLeader, type UnaryMethod } from './leader-forwarding.ts';
+import { callPeer, leaderTimeoutMs, type AtLeader, type UnaryMethod } from './leader-forwarding.ts';
 import { EtcdError } from '../wire/errors.ts';
 import type { EtcdServer } from './etcd-server.ts';
 import { RenewalStream } from './renewal-stream.ts';
@@ -43,7 +43,7 @@ export class LeaderLeases {
     const here = (): Promise<LeaseTimeToLiveResponse> => this.#timeToLiveHere(request);
     return local
       ? this.#asLeader(here)
-      : this.#atLeader.run(here, (client, deadline) => askPeer(client, timeToLiveMethod, request, deadline));
+      : this.#atLeader.run(here, (client, deadline) => callPeer(client, timeToLiveMethod, request, deadline));
   }
 
   close(): void {

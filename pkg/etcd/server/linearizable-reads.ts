@@ -78,7 +78,7 @@ export class LinearizableReads {
 
   /** Retries the present round at once. Call it when there is a new leader. */
   askAgain(): void {
-    if (this.#round !== undefined) this.#ask(this.#round);
+    if (this.#round !== undefined) this.#request(this.#round);
   }
 
   stop(): void {
@@ -116,9 +116,9 @@ export class LinearizableReads {
     };
     this.#waiting = [];
     this.#round = round;
-    this.#ask(round);
+    this.#request(round);
   }
-  #ask(round: Round): void {
+  #request(round: Round): void {
     this.#timer?.cancel();
     this.#timer = this.#options.clock.after(retryMs, () => this.#unanswered(round));
     round.asked = this.#options.ask(round.context);
@@ -126,7 +126,7 @@ export class LinearizableReads {
   #unanswered(round: Round): void {
     if (this.#round !== round) return;
     if (this.#options.clock.monotonicMs() - round.startedMs < this.#options.timeoutMs) {
-      this.#ask(round);
+      this.#request(round);
       return;
     }
     this.#round = undefined;

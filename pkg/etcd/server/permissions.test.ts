@@ -89,8 +89,8 @@ describe('an entry of the log', () => {
 
 test('no RPC proposes changes with the rights of the member, except logins', () => {
   const etcd = path.join(__dirname, '..');
-  const calls = ['rpc', 'users', 'locks', 'gateway'].flatMap((folder) =>
-    readdirSync(path.join(etcd, folder)).map((file) => `${folder}/${file}`),
+  const calls = ['rpc', 'users', 'locks', 'gateway'].flatMap((directory) =>
+    readdirSync(path.join(etcd, directory)).map((file) => `${directory}/${file}`),
   );
   const asItself = calls.filter(
     (file) => file.endsWith('.ts') && /server\.propose\(/.test(readFileSync(path.join(etcd, file), 'utf8')),

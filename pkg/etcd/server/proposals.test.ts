@@ -45,8 +45,8 @@ describe('Proposals', () => {
   });
   test('a proposal that only this leader may make is never sent to the next', async () => {
     const made = setUp();
-    const asked = made.proposals.propose({ lease_revoke: { ID: '7' } }, 'once');
-    await expect(asked).rejects.toMatchObject({ code: 'leaderChanged' });
+    const requested = made.proposals.propose({ lease_revoke: { ID: '7' } }, 'once');
+    await expect(requested).rejects.toMatchObject({ code: 'leaderChanged' });
     made.term = 2;
     made.proposals.offerAgain();
     expect(made.taken).toHaveLength(0);
@@ -56,7 +56,7 @@ describe('Proposals', () => {
     const made = setUp();
     made.term = 2;
     const late: string[] = [];
-    const ask = (name: string): void => {
+    const query = (name: string): void => {
       made.proposals
         .propose({ put: { key: Buffer.from(name) } })
         .catch((err: { code: string }) => late.push(`${name} ${err.code}`));
@@ -65,9 +65,9 @@ describe('Proposals', () => {
       made.clock.advance(ms);
       await Promise.resolve();
     };
-    ask('a');
+    query('a');
     await pass(400);
-    ask('b');
+    query('b');
     await pass(599);
     expect(late).toEqual([]);
     await pass(1);
@@ -76,7 +76,7 @@ describe('Proposals', () => {
     expect(made.proposals.count).toBe(1);
     await pass(1);
     expect(late).toEqual(['a timeout', 'b timeout']);
-    ask('c');
+    query('c');
     await pass(1000);
     expect(late).toHaveLength(3);
   });

@@ -109,7 +109,7 @@ export class Proposals {
       this.#pendingBytes += bytes.length;
       this.#timer ??= clock.after(timeoutMs, () => this.#expire());
       pending.term = this.#options.propose(bytes, type);
-      if (pending.term === undefined && offer === 'once') this.#refuse(id, new EtcdError('leaderChanged'));
+      if (pending.term === undefined && offer === 'once') this.#reject(id, new EtcdError('leaderChanged'));
     });
   }
 
@@ -132,13 +132,13 @@ export class Proposals {
    */
   termReached(term: number): void {
     for (const [id, pending] of this.#pending.entries()) {
-      if (pending.term !== undefined && pending.term < term) this.#refuse(id, new EtcdError('leaderChanged'));
+      if (pending.term !== undefined && pending.term < term) this.#reject(id, new EtcdError('leaderChanged'));
     }
   }
 
   stop(): void {
     this.#timer?.cancel();
-    for (const [id] of this.#pending.entries()) this.#refuse(id, new EtcdError('stopped'));
+    for (const [id] of this.#pending.entries()) this.#reject(id, new EtcdError('stopped'));
   }
 
   #expire(): void {
@@ -149,10 +149,10 @@ export class Proposals {
         this.#timer = atTime(this.#options.clock, deadlineMs, () => this.#expire());
         return;
       }
-      this.#refuse(id, new EtcdError('timeout'));
+      this.#reject(id, new EtcdError('timeout'));
     }
   }
-  #refuse(id: string, err: EtcdError): void {
+  #reject(id: string, err: EtcdError): void {
     this.#take(id)?.reject(err);
   }
   #take(id: string): Pending | undefined {

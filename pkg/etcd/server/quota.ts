@@ -1,7 +1,7 @@
 import type { PutRequest, TxnRequest } from '../../generated/grpc/etcd.ts';
 import { EtcdError } from '../wire/errors.ts';
 import type { EtcdServer } from './etcd-server.ts';
-import { refuseWhenFull } from './state-machine.ts';
+import { rejectWhenFull } from './state-machine.ts';
 import { bytesOf } from './wire-values.ts';
 
 /** The estimated size of a put in the database besides its key and value, the same as in upstream. */
@@ -31,7 +31,7 @@ export function checkQuota(server: EtcdServer, requestBytes: number): void {
   const { state, memberId } = server;
   const { limits, disk, logger } = server.options;
   // Refused here, so that it takes no space in the log.
-  refuseWhenFull(state);
+  rejectWhenFull(state);
   if (!disk.wal.hasSpare) throw new EtcdError('noSpace');
   const { databaseBytes } = state.store;
   if (databaseBytes + requestBytes < limits.quotaBytes) return;

@@ -59,7 +59,7 @@ export function applyRequest(
     checkRequestAccess(state, request);
     const changed = state.auth.apply(request, index, sessions);
     if (changed !== undefined) return { header: { revision: state.store.revision }, ...changed };
-    refuseWhenCorrupt(state, request);
+    rejectWhenCorrupt(state, request);
     return apply(state, request, nowMs);
   } catch (cause) {
     return etcdErrorOf(cause);
@@ -82,7 +82,7 @@ function apply(state: ReplicatedState, request: InternalRaftRequest, nowMs: numb
   const { store, lessor, membership } = state;
   if (request.put !== undefined) {
     const { put } = request;
-    refuseWhenFull(state);
+    rejectWhenFull(state);
     checkPut(currentOf(store), lessor, put);
     return store.write((txn) => putKey(txn, lessor, put));
   }
@@ -91,7 +91,7 @@ function apply(state: ReplicatedState, request: InternalRaftRequest, nowMs: numb
     return store.write((txn) => deleteKeys(txn, lessor, deletion));
   }
   if (request.txn !== undefined) {
-    if (mayGrow(request.txn)) refuseWhenFull(state);
+    if (mayGrow(request.txn)) rejectWhenFull(state);
     return runTxn(store, lessor, request.txn);
   }
   if (request.compaction !== undefined) {
@@ -99,7 +99,7 @@ function apply(state: ReplicatedState, request: InternalRaftRequest, nowMs: numb
     return { header: { revision: store.revision } };
   }
   if (request.lease_grant !== undefined) {
-    refuseWhenFull(state);
+    rejectWhenFull(state);
     const lease = lessor.grant(bigintOf(request.lease_grant.ID), Number(request.lease_grant.TTL ?? 0), nowMs);
     return { header: { revision: store.revision }, ID: lease.id.toString(), TTL: lease.ttl };
   }
@@ -130,7 +130,7 @@ function mayGrow(txn: NonNullable<InternalRaftRequest['txn']>): boolean {
   );
 }
 
-export function refuseWhenFull({ alarms }: Pick<ReplicatedState, 'alarms'>): void {
+export function rejectWhenFull({ alarms }: Pick<ReplicatedState, 'alarms'>): void {
   for (const alarm of alarms) if (alarm.endsWith('/NOSPACE')) throw new EtcdError('noSpace');
 }
 
@@ -138,11 +138,11 @@ export function refuseWhenFull({ alarms }: Pick<ReplicatedState, 'alarms'>): voi
  * Throws `corrupt` while a CORRUPT alarm is active: the data may be wrong, and is not served until the alarm is
  * disarmed.
  */
-export function refuseCorrupt(alarms: ReadonlySet<string>): void {
+export function rejectCorrupt(alarms: ReadonlySet<string>): void {
   for (const alarm of alarms) if (alarm.endsWith('/CORRUPT')) throw new EtcdError('corrupt');
 }
 
-function refuseWhenCorrupt({ alarms }: ReplicatedState, request: InternalRaftRequest): void {
+function rejectWhenCorrupt({ alarms }: ReplicatedState, request: InternalRaftRequest): void {
   const touchesKeys =
     request.put ??
     request.delete_range ??
@@ -150,7 +150,7 @@ function refuseWhenCorrupt({ alarms }: ReplicatedState, request: InternalRaftReq
     request.compaction ??
     request.lease_grant ??
     request.lease_revoke;
-  if (touchesKeys !== undefined) refuseCorrupt(alarms);
+  if (touchesKeys !== undefined) rejectCorrupt(alarms);
 }
 
 /** Revokes a lease and deletes its keys in one revision. */

@@ -1,6 +1,6 @@
 import { computeJoinerId, computeMemberId, Membership, type Member, type MemberChange } from './membership.ts';
 import { decodeMemberChange, encodeMemberChange, encodeMemberChanges } from '../server/member-change.ts';
-import { identifyInCluster, refuseEmptyBootstrap, refuseSecondBootstrap, type RemoteCluster } from '../server/join.ts';
+import { identifyInCluster, rejectEmptyBootstrap, rejectSecondBootstrap, type RemoteCluster } from '../server/join.ts';
 
 const member = (id: bigint, rest: Partial<Member> = {}): Member => ({
   id,
@@ -31,7 +31,7 @@ function change(membership: Membership, ...changes: readonly MemberChange[]): vo
 describe('Membership', () => {
   test("refuses invalid changes with upstream's errors", () => {
     const membership = threeMembers();
-    const refusal = (one: MemberChange): string => {
+    const rejection = (one: MemberChange): string => {
       try {
         membership.check(one);
         return 'fine';
@@ -39,15 +39,15 @@ describe('Membership', () => {
         return (err as { code: string }).code;
       }
     };
-    expect(refusal(add(3n))).toBe('memberExists');
-    expect(refusal(add(4n, { peerUrls: ['http://10.0.0.9:2380', 'http://10.0.0.2:2380'] }))).toBe('peerUrlExists');
-    expect(refusal({ kind: 'update', id: 1n, peerUrls: ['http://10.0.0.2:2380'] })).toBe('peerUrlExists');
-    expect(refusal({ kind: 'update', id: 1n, peerUrls: ['http://10.0.0.1:2380'] })).toBe('fine');
-    expect(refusal({ kind: 'promote', id: 1n })).toBe('memberNotLearner');
-    expect(refusal({ kind: 'remove', id: 9n })).toBe('memberNotFound');
+    expect(rejection(add(3n))).toBe('memberExists');
+    expect(rejection(add(4n, { peerUrls: ['http://10.0.0.9:2380', 'http://10.0.0.2:2380'] }))).toBe('peerUrlExists');
+    expect(rejection({ kind: 'update', id: 1n, peerUrls: ['http://10.0.0.2:2380'] })).toBe('peerUrlExists');
+    expect(rejection({ kind: 'update', id: 1n, peerUrls: ['http://10.0.0.1:2380'] })).toBe('fine');
+    expect(rejection({ kind: 'promote', id: 1n })).toBe('memberNotLearner');
+    expect(rejection({ kind: 'remove', id: 9n })).toBe('memberNotFound');
     change(membership, add(4n, { isLearner: true }));
-    expect(refusal(add(5n, { isLearner: true }))).toBe('tooManyLearners');
-    expect(refusal(add(5n, { isLearner: true }, 2))).toBe('fine');
+    expect(rejection(add(5n, { isLearner: true }))).toBe('tooManyLearners');
+    expect(rejection(add(5n, { isLearner: true }, 2))).toBe('fine');
     change(membership, { kind: 'promote', id: 4n });
     expect(membership.voters().map(({ id }) => id)).toEqual([1n, 2n, 3n, 4n]);
   });
@@ -125,16 +125,16 @@ describe('joining', () => {
   });
   test('an initial member that has already started does not bootstrap again', () => {
     const started = { ...remote, members: [member(1n, { clientUrls: ['http://c'] }), member(2n)] };
-    expect(() => refuseSecondBootstrap(1n, started, 5n)).toThrow('member 1 has already been bootstrapped');
-    expect(() => refuseSecondBootstrap(4n, started, 5n)).toThrow('already been bootstrapped');
-    refuseSecondBootstrap(2n, started, 5n);
-    refuseSecondBootstrap(1n, started, 6n);
+    expect(() => rejectSecondBootstrap(1n, started, 5n)).toThrow('member 1 has already been bootstrapped');
+    expect(() => rejectSecondBootstrap(4n, started, 5n)).toThrow('already been bootstrapped');
+    rejectSecondBootstrap(2n, started, 5n);
+    rejectSecondBootstrap(1n, started, 6n);
   });
   test('an empty initial member does not start beside a restored one', () => {
-    expect(() => refuseEmptyBootstrap({ ...remote, isRestored: true }, 5n)).toThrow(
+    expect(() => rejectEmptyBootstrap({ ...remote, isRestored: true }, 5n)).toThrow(
       'restore the same snapshot for this member',
     );
-    refuseEmptyBootstrap({ ...remote, isRestored: true }, 6n);
-    refuseEmptyBootstrap(remote, 5n);
+    rejectEmptyBootstrap({ ...remote, isRestored: true }, 6n);
+    rejectEmptyBootstrap(remote, 5n);
   });
 });

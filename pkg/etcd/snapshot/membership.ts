@@ -117,7 +117,7 @@ export class Membership {
     if (this.#removed.has(id)) throw new EtcdError('memberNotFound');
     if (change.kind === 'add') {
       if (this.#members.has(id)) throw new EtcdError('memberExists');
-      this.#refuseKnownUrls(change.member.peerUrls, id);
+      this.#rejectKnownUrls(change.member.peerUrls, id);
       if (change.member.isLearner && this.list().filter((member) => member.isLearner).length >= change.learnersMax)
         throw new EtcdError('tooManyLearners');
       return;
@@ -125,7 +125,7 @@ export class Membership {
     const member = this.#members.get(id);
     if (member === undefined) throw new EtcdError('memberNotFound');
     if (change.kind === 'promote' && !member.isLearner) throw new EtcdError('memberNotLearner');
-    if (change.kind === 'update') this.#refuseKnownUrls(change.peerUrls, id);
+    if (change.kind === 'update') this.#rejectKnownUrls(change.peerUrls, id);
     if (change.kind === 'remove' && !member.isLearner && this.voters().length === 1)
       throw new EtcdError('notEnoughStarted');
   }
@@ -142,7 +142,7 @@ export class Membership {
       );
     }
   }
-  #refuseKnownUrls(peerUrls: readonly string[], except: bigint): void {
+  #rejectKnownUrls(peerUrls: readonly string[], except: bigint): void {
     const known = new Set(this.list().flatMap((member) => (member.id === except ? [] : member.peerUrls)));
     if (peerUrls.some((url) => known.has(url))) throw new EtcdError('peerUrlExists');
   }

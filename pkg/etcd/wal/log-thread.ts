@@ -12,7 +12,7 @@ const states = { idle: 0, write: 1, end: 2 } as const;
  * so the main thread opens the files. The thread waits on shared memory, because that wakes it faster than a message to
  * its event loop.
  */
-const program = `
+const command = `
 const { parentPort, workerData } = require('node:worker_threads');
 const fs = require('node:fs');
 const control = new Int32Array(workerData.control);
@@ -91,13 +91,13 @@ export class LogThread {
   #start(): Worker {
     const stage = new SharedArrayBuffer(stageBytes);
     this.#stage = Buffer.from(stage);
-    const worker = new Worker(program, {
+    const worker = new Worker(command, {
       eval: true,
       name: 'wal',
       workerData: { control: this.#control.buffer, stage },
       resourceLimits: { maxOldGenerationSizeMb: 16, maxYoungGenerationSizeMb: 4 },
     });
-    worker.on('message', (answer: Answer | number) => this.#answered(answer));
+    worker.on('message', (response: Answer | number) => this.#answered(response));
     worker.on('error', (cause) => this.#fail(new Error("the log's thread failed", { cause })));
     worker.on('exit', () => this.#fail(new Error("the log's thread ended")));
     return worker;
@@ -121,17 +121,20 @@ export class LogThread {
     Atomics.store(this.#control, 0, state);
     Atomics.notify(this.#control, 0);
   }
-  #answered(answer: Answer | number): void {
+  #answered(response: Answer | number): void {
     const write = this.#writes[0];
     if (write === undefined) return;
-    if (typeof answer === 'number') write.tookMs += answer;
-    if (typeof answer === 'number' && write.done < write.bytes.length) {
+    if (typeof response === 'number') write.tookMs += response;
+    if (typeof response === 'number' && write.done < write.bytes.length) {
       this.#next();
       return;
     }
     this.#writes.shift();
-    if (typeof answer === 'number') write.resolve(write.tookMs);
-    else write.reject(Object.assign(new Error(answer.error), answer.code === undefined ? {} : { code: answer.code }));
+    if (typeof response === 'number') write.resolve(write.tookMs);
+    else
+      write.reject(
+        Object.assign(new Error(response.error), response.code === undefined ? {} : { code: response.code }),
+      );
     if (this.#failure === undefined) this.#next();
   }
   #fail(err: Error): void {

@@ -66,7 +66,7 @@ export function storedCodec<T>(name: string): Codec<T> {
         return strict.decode(bytes);
       } catch {
         const reader = protobuf.Reader.create(bytes);
-        reader.stringVerify = () => mendedText(reader.bytes());
+        reader.stringVerify = () => repairedText(reader.bytes());
         return type.toObject(type.decode(reader), shape) as T;
       }
     },
@@ -74,7 +74,7 @@ export function storedCodec<T>(name: string): Codec<T> {
 }
 
 /** Half a surrogate pair was written with three bytes, each of which a decoder would replace by a U+FFFD of its own. */
-function mendedText(bytes: Uint8Array): string {
+function repairedText(bytes: Uint8Array): string {
   const text = Buffer.from(bytes).toString('latin1');
   return Buffer.from(text.replace(/\xed[\xa0-\xbf][\x80-\xbf]/g, '\xef\xbf\xbd'), 'latin1').toString();
 }

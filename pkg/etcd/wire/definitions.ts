@@ -3,7 +3,7 @@ import type { SnapshotAnswer, SnapshotChunk } from '../../generated/grpc/raft.ts
 import { codec } from './codec.ts';
 
 const chunk = codec<SnapshotChunk>('coxswain.raft.SnapshotChunk');
-const answer = codec<SnapshotAnswer>('coxswain.raft.SnapshotAnswer');
+const response = codec<SnapshotAnswer>('coxswain.raft.SnapshotAnswer');
 
 export const snapshotMethod: MethodDefinition<SnapshotChunk, SnapshotAnswer> = {
   path: '/coxswain.raft.Peer/SendSnapshot',
@@ -11,8 +11,8 @@ export const snapshotMethod: MethodDefinition<SnapshotChunk, SnapshotAnswer> = {
   responseStream: false,
   requestSerialize: chunk.encode,
   requestDeserialize: chunk.decode,
-  responseSerialize: answer.encode,
-  responseDeserialize: answer.decode,
+  responseSerialize: response.encode,
+  responseDeserialize: response.decode,
 };
 
 export interface PeerIdentity {
@@ -27,4 +27,4 @@ export const peerGreeting = Buffer.from('coxswain-raft/1\n');
 export const peerMessageBytesMax = 64 * 1024 * 1024;
 
 /** The reason why a member refuses another's connection. */
-export type PeerRefusal = 'removed' | 'cluster' | 'member' | 'version';
+export type PeerRejection = 'removed' | 'cluster' | 'member' | 'version';

@@ -12,7 +12,7 @@ import {
 } from '../raft/types.ts';
 import { messageType } from './codec.ts';
 import { decodeBatch, encodeBatch, messageNumbers } from './batch-codec.ts';
-import type { PeerRefusal } from './definitions.ts';
+import type { PeerRejection } from './definitions.ts';
 
 /** A 64-bit number in the form that protobufjs processes fastest. */
 interface Halves {
@@ -220,7 +220,7 @@ export function decodeAnyFrame(bytes: Uint8Array): PeerFrame {
 export type PeerReply =
   | { readonly kind: 'welcome' }
   | { readonly kind: 'pong'; readonly sequence: number }
-  | { readonly kind: 'refusal'; readonly reason: PeerRefusal; readonly text: string };
+  | { readonly kind: 'refusal'; readonly reason: PeerRejection; readonly text: string };
 
 export function encodePeerReply(reply: PeerReply): Buffer {
   const wire =
@@ -235,7 +235,7 @@ export function encodePeerReply(reply: PeerReply): Buffer {
 export function decodeReply(bytes: Uint8Array): PeerReply {
   const wire = replyType.decode(bytes) as unknown as {
     pong?: { sequence: Wide } | null;
-    refusal?: { reason: PeerRefusal; text: string } | null;
+    refusal?: { reason: PeerRejection; text: string } | null;
   };
   if (wire.refusal) return { kind: 'refusal', reason: wire.refusal.reason, text: wire.refusal.text };
   return wire.pong ? { kind: 'pong', sequence: numberOf(wire.pong.sequence) } : { kind: 'welcome' };

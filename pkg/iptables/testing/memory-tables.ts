@@ -24,10 +24,10 @@ export class MemoryTables {
   #tables = emptyTables();
 
   /** Returns undefined for a program that is not one of iptables. */
-  run(program: string, args: readonly string[], input: string): ShellResult | undefined {
-    if (!/^ip6?tables\b/.test(program)) return undefined;
-    if (program.endsWith('-save')) return done(this.text(args[1]));
-    if (program.endsWith('-restore')) return this.#restore(input);
+  run(command: string, args: readonly string[], input: string): ShellResult | undefined {
+    if (!/^ip6?tables\b/.test(command)) return undefined;
+    if (command.endsWith('-save')) return done(this.text(args[1]));
+    if (command.endsWith('-restore')) return this.#restore(input);
     const [table = '', verb = '', chain = '', ...words] = args.slice(args.indexOf('-t') + 1);
     return this.#change(this.#tables, table, [verb, chain, ...words.map(quoted)].join(' '));
   }

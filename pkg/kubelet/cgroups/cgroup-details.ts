@@ -20,7 +20,7 @@ export interface CgroupDetails {
   readonly devices: readonly DeviceUsage[];
 }
 
-export interface DetailPlaces {
+export interface DetailPaths {
   readonly version: 1 | 2;
   /** The cgroup's folders; undefined for a controller that the kernel does not have. */
   readonly cpu: string | undefined;
@@ -35,13 +35,13 @@ export interface DetailPlaces {
 const tickNs = 1e7;
 
 /** Returns the folder of a container's cgroup: runtimes name it after the id, below systemd with more around it. */
-export function containerFolder(pod: string, containerId: string): string | undefined {
+export function containerDirectory(pod: string, containerId: string): string | undefined {
   const name = readdirSync(pod).find((entry) => entry.includes(containerId));
   return name === undefined ? undefined : path.join(pod, name);
 }
 
 /** Throws ENOENT if the cgroup does not exist. Synchronous, since no disk is involved. */
-export function readDetails({ version, cpu, cpuacct, memory, devices, unified }: DetailPlaces): CgroupDetails {
+export function readDetails({ version, cpu, cpuacct, memory, devices, unified }: DetailPaths): CgroupDetails {
   const [times, stat] = [figures(cpu, 'cpu.stat'), figures(memory, 'memory.stat')];
   const of = (lines: ReadonlyMap<string, number>, name: string): number => lines.get(name) ?? 0;
   const common = {
@@ -80,9 +80,9 @@ function swapOf(file: string): number {
 }
 
 /** Reads a file of lines like "name 12". */
-function figures(folder: string | undefined, file: string): ReadonlyMap<string, number> {
-  if (folder === undefined) return new Map();
-  const lines = readFileSync(path.join(folder, file), 'utf8').split('\n');
+function figures(directory: string | undefined, file: string): ReadonlyMap<string, number> {
+  if (directory === undefined) return new Map();
+  const lines = readFileSync(path.join(directory, file), 'utf8').split('\n');
   return new Map(
     lines.map((line) => {
       const [name = '', value] = line.split(' ');

@@ -15,12 +15,12 @@ afterEach(() => {
 });
 
 /** Folders replace the kernel's hierarchies: written values can be read back. */
-function tree(...mounts: readonly (readonly [folder: string, type: string, options: string])[]): CgroupTree {
-  for (const [folder] of mounts) mkdirSync(path.join(root, folder));
+function tree(...mounts: readonly (readonly [directory: string, type: string, options: string])[]): CgroupTree {
+  for (const [directory] of mounts) mkdirSync(path.join(root, directory));
   const mountinfo = mounts
     .map(
-      ([folder, type, options], index) =>
-        `${index} 1 0:${index} / ${path.join(root, folder)} rw - ${type} ${type} ${options}`,
+      ([directory, type, options], index) =>
+        `${index} 1 0:${index} / ${path.join(root, directory)} rw - ${type} ${type} ${options}`,
     )
     .join('\n');
   return new CgroupTree({ logger: silentLogger, mountinfo, meminfoFile: path.join(root, 'meminfo') });
@@ -34,12 +34,15 @@ test('a cgroup is removed from all hierarchies, including a cgroup2 tree besides
   expect(v1.version).toBe(1);
   expect([...(await v1.children('pods'))].sort()).toEqual(['left', 'one']);
   expect(await v1.remove('pods/one')).toBe(true);
-  expect(['cpu', 'unified'].map((folder) => existsSync(path.join(root, folder, 'pods/one')))).toEqual([false, false]);
+  expect(['cpu', 'unified'].map((directory) => existsSync(path.join(root, directory, 'pods/one')))).toEqual([
+    false,
+    false,
+  ]);
 });
 
 test('limits can be read back, and rejected limits throw', async () => {
   const v1 = tree(['cpu', 'cgroup', 'rw,cpu,cpuacct'], ['memory', 'cgroup', 'rw,memory']);
-  for (const folder of ['cpu/p', 'memory/p']) mkdirSync(path.join(root, folder));
+  for (const directory of ['cpu/p', 'memory/p']) mkdirSync(path.join(root, directory));
   expect([v1.exists('p'), v1.exists('q')]).toEqual([true, false]);
   const limits = { cpuShares: 102, cpuQuotaUs: 0, memoryBytes: 2 ** 20 };
   await v1.set('p', limits);
@@ -68,8 +71,8 @@ test.each([
   const cgroups = tree(['memory', type, 'rw,memory']);
   mkdirSync(path.join(root, 'memory/kubepods'));
   // The kernel makes these files, with cgroup v2.
-  for (const folder of ['memory', 'memory/kubepods'])
-    writeFileSync(path.join(root, folder, 'cgroup.controllers'), 'memory\n');
+  for (const directory of ['memory', 'memory/kubepods'])
+    writeFileSync(path.join(root, directory, 'cgroup.controllers'), 'memory\n');
   const options = {
     allocatable: { cpuMilli: 1000, memoryBytes: 0 },
     limitMemory: true,

@@ -3,10 +3,10 @@ import { mkdir, readFile, rmdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { errorCode } from '../../base/errors.ts';
 import type { Logger } from '../../base/log.ts';
-import { type CgroupDetails, containerFolder, readDetails } from './cgroup-details.ts';
+import { type CgroupDetails, containerDirectory, readDetails } from './cgroup-details.ts';
 import { type CgroupUsage, readUsage } from './cgroup-usage.ts';
 import { type Pressures, readCgroupPressures } from '../host/pressure.ts';
-import { readMachineSwap, readSwap, type SwapUsage } from './swap-usage.ts';
+import { readHostSwap, readSwap, type SwapUsage } from './swap-usage.ts';
 
 /** Limits of one cgroup. Absent limits are not changed. */
 export interface CgroupLimits {
@@ -162,9 +162,9 @@ export class CgroupTree {
   async ensure(name: string, limits: CgroupLimits): Promise<void> {
     await Promise.all(
       this.#hierarchies.map(async (mount) => {
-        const folder = path.join(mount.path, name);
-        if (!existsSync(folder)) {
-          await mkdir(folder, { recursive: true });
+        const directory = path.join(mount.path, name);
+        if (!existsSync(directory)) {
+          await mkdir(directory, { recursive: true });
           if (mount.controllers.includes('cpuset')) await inheritCpuset(mount.path, name);
         }
         if (mount.version === 2) await this.#delegate(mount.path, name);
@@ -190,12 +190,12 @@ export class CgroupTree {
 
   #files(name: string, limits: CgroupLimits): readonly (readonly [string, string])[] {
     return (this.version === 1 ? filesV1(limits) : filesV2(limits)).flatMap(([controller, file, value]) => {
-      const folder = this.#folder(controller, name);
-      return folder === undefined ? [] : [[path.join(folder, file), value] as const];
+      const directory = this.#directory(controller, name);
+      return directory === undefined ? [] : [[path.join(directory, file), value] as const];
     });
   }
 
-  #folder(controller: string, name: string): string | undefined {
+  #directory(controller: string, name: string): string | undefined {
     const mount = this.#hierarchies.find(
       ({ controllers, version }) => version === 2 || controllers.includes(controller),
     );
@@ -226,8 +226,8 @@ export class CgroupTree {
   /** Reads the CPU and memory limits from the kernel; 0 for none. Synchronous inside, since no disk is involved. */
   async read(name: string): Promise<ReadableLimits> {
     const of = (controller: string, file: string): string => {
-      const folder = this.#folder(controller, name);
-      return folder === undefined ? '0' : readFileSync(path.join(folder, file), 'utf8').trim();
+      const directory = this.#directory(controller, name);
+      return directory === undefined ? '0' : readFileSync(path.join(directory, file), 'utf8').trim();
     };
     const [weight, quota, memory] =
       this.version === 1
@@ -245,46 +245,46 @@ export class CgroupTree {
    * does not exist.
    */
   async usage(name: string, containerId?: string): Promise<CgroupUsage> {
-    const folder = (controller: string): string | undefined => {
-      const own = this.#folder(controller, name);
+    const directory = (controller: string): string | undefined => {
+      const own = this.#directory(controller, name);
       if (own === undefined || containerId === undefined) return own;
-      return containerFolder(own, containerId) ?? path.join(own, containerId);
+      return containerDirectory(own, containerId) ?? path.join(own, containerId);
     };
     return readUsage({
       version: this.version,
-      cpu: folder('cpuacct'),
-      memory: folder('memory'),
+      cpu: directory('cpuacct'),
+      memory: directory('memory'),
       meminfo: this.#meminfo,
     });
   }
 
   /** Whether the kernel can limit the swap of this cgroup, and so of others: with v1 it cannot. */
   limitsSwap(name: string): boolean {
-    const folder = this.#folder('memory', name);
-    return this.version === 2 && folder !== undefined && existsSync(path.join(folder, 'memory.swap.max'));
+    const directory = this.#directory('memory', name);
+    return this.version === 2 && directory !== undefined && existsSync(path.join(directory, 'memory.swap.max'));
   }
 
   /** Returns the swap of a cgroup or, with its id, of a container in it; '/' is the whole machine. Rejects if it does not exist. */
   async swap(name: string, containerId?: string): Promise<SwapUsage> {
-    if (name === '/') return readMachineSwap(this.#meminfo);
-    const own = this.#folder('memory', name);
+    if (name === '/') return readHostSwap(this.#meminfo);
+    const own = this.#directory('memory', name);
     return readSwap(
       this.version,
-      own === undefined || containerId === undefined ? own : containerFolder(own, containerId),
+      own === undefined || containerId === undefined ? own : containerDirectory(own, containerId),
     );
   }
 
   /** Returns how the cgroup of a pod or, with its id, of a container used what it has. Rejects if it does not exist. */
   async details(name: string, containerId?: string): Promise<CgroupDetails> {
     const below = (own: string | undefined): string | undefined =>
-      own === undefined || containerId === undefined ? own : containerFolder(own, containerId);
-    const folder = (controller: string): string | undefined => below(this.#folder(controller, name));
+      own === undefined || containerId === undefined ? own : containerDirectory(own, containerId);
+    const directory = (controller: string): string | undefined => below(this.#directory(controller, name));
     return readDetails({
       version: this.version,
-      cpu: folder('cpu'),
-      cpuacct: folder('cpuacct'),
-      memory: folder('memory'),
-      devices: folder('blkio'),
+      cpu: directory('cpu'),
+      cpuacct: directory('cpuacct'),
+      memory: directory('memory'),
+      devices: directory('blkio'),
       unified: this.#unified(name, containerId),
     });
   }
@@ -302,19 +302,19 @@ export class CgroupTree {
   /** Returns the folder in the tree of v2, which can exist beside the controllers of v1. */
   #unified(name: string, containerId: string | undefined): string | undefined {
     const mount = this.#everywhere.find(({ version }) => version === 2);
-    const folder = mount === undefined ? undefined : path.join(mount.path, name);
-    if (folder === undefined || !existsSync(folder)) return undefined;
-    return containerId === undefined ? folder : containerFolder(folder, containerId);
+    const directory = mount === undefined ? undefined : path.join(mount.path, name);
+    if (directory === undefined || !existsSync(directory)) return undefined;
+    return containerId === undefined ? directory : containerDirectory(directory, containerId);
   }
 
   /** Returns the limits and processes of a container, by the cgroup of its pod; undefined if it has ended. */
   async container(name: string, containerId: string): Promise<ContainerCgroup | undefined> {
-    const pod = this.#folder('memory', name) ?? this.#folder('cpu', name) ?? '';
-    const folder = existsSync(pod) ? containerFolder(pod, containerId) : undefined;
-    if (folder === undefined) return undefined;
+    const pod = this.#directory('memory', name) ?? this.#directory('cpu', name) ?? '';
+    const directory = existsSync(pod) ? containerDirectory(pod, containerId) : undefined;
+    if (directory === undefined) return undefined;
     const processes = new Set<number>();
-    await collectProcesses(folder, processes);
-    return { limits: await this.read(path.join(name, path.basename(folder))), processes: [...processes] };
+    await collectProcesses(directory, processes);
+    return { limits: await this.read(path.join(name, path.basename(directory))), processes: [...processes] };
   }
 
   async #write(file: string, value: string): Promise<void> {
@@ -335,7 +335,7 @@ export class CgroupTree {
   /** Returns how many processes the cgroup has, with those below it. The runtime puts them into every hierarchy. */
   async processCount(name: string): Promise<number> {
     const found = new Set<number>();
-    await collectProcesses(this.#folder('memory', name) ?? this.#folder('cpu', name) ?? '', found);
+    await collectProcesses(this.#directory('memory', name) ?? this.#directory('cpu', name) ?? '', found);
     return found.size;
   }
 
@@ -410,9 +410,9 @@ async function inheritCpuset(root: string, name: string): Promise<void> {
 }
 
 /** Synchronous, like all reading here: no disk is involved. */
-function foldersOf(folder: string): readonly string[] {
+function foldersOf(directory: string): readonly string[] {
   try {
-    return readdirSync(folder, { withFileTypes: true })
+    return readdirSync(directory, { withFileTypes: true })
       .filter((entry) => entry.isDirectory())
       .map(({ name }) => name);
   } catch (err) {
@@ -421,10 +421,10 @@ function foldersOf(folder: string): readonly string[] {
   }
 }
 
-async function collectProcesses(folder: string, found: Set<number>): Promise<void> {
-  for (const child of foldersOf(folder)) await collectProcesses(path.join(folder, child), found);
+async function collectProcesses(directory: string, found: Set<number>): Promise<void> {
+  for (const child of foldersOf(directory)) await collectProcesses(path.join(directory, child), found);
   try {
-    for (const line of (await readFile(path.join(folder, 'cgroup.procs'), 'utf8')).split('\n'))
+    for (const line of (await readFile(path.join(directory, 'cgroup.procs'), 'utf8')).split('\n'))
       if (line !== '') found.add(Number(line));
   } catch (err) {
     // ENODEV: it was removed between open and read.
@@ -432,10 +432,10 @@ async function collectProcesses(folder: string, found: Set<number>): Promise<voi
   }
 }
 
-async function removeTree(folder: string): Promise<boolean> {
-  for (const child of foldersOf(folder)) await removeTree(path.join(folder, child));
+async function removeTree(directory: string): Promise<boolean> {
+  for (const child of foldersOf(directory)) await removeTree(path.join(directory, child));
   try {
-    await rmdir(folder);
+    await rmdir(directory);
     return true;
   } catch (err) {
     return errorCode(err) === 'ENOENT';

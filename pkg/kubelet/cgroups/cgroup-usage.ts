@@ -19,7 +19,7 @@ export interface CgroupUsage extends MemoryUsage {
   readonly cpuNs: number;
 }
 
-export interface UsagePlaces {
+export interface UsagePaths {
   readonly version: 1 | 2;
   /** The cgroup's folder with the files of this controller; undefined if the kernel has none. */
   readonly cpu: string | undefined;
@@ -36,11 +36,11 @@ export function figure(text: string, name: string): number {
  * Throws ENOENT if the cgroup does not exist. Synchronous: the kernel makes these files of what it has in memory, in some
  * 20 us each, and to hand a read to a thread costs several times as much.
  */
-export function readUsage(places: UsagePlaces): CgroupUsage {
-  return { cpuNs: readCpu(places), ...readMemory(places) };
+export function readUsage(paths: UsagePaths): CgroupUsage {
+  return { cpuNs: readCpu(paths), ...readMemory(paths) };
 }
 
-function readCpu({ version, cpu }: UsagePlaces): number {
+function readCpu({ version, cpu }: UsagePaths): number {
   if (cpu === undefined) return 0;
   if (version === 1) return Number(readFileSync(path.join(cpu, 'cpuacct.usage'), 'utf8'));
   return figure(readFileSync(path.join(cpu, 'cpu.stat'), 'utf8'), 'usage_usec') * 1000;
@@ -57,7 +57,7 @@ const memoryNames = {
   2: { inactive: 'inactive_file', rss: 'anon', faults: 'pgfault', majorFaults: 'pgmajfault' },
 } as const;
 
-function readMemory({ version, memory, meminfo }: UsagePlaces): MemoryUsage {
+function readMemory({ version, memory, meminfo }: UsagePaths): MemoryUsage {
   if (memory === undefined)
     return { memoryBytes: 0, workingSetBytes: 0, rssBytes: 0, pageFaults: 0, majorPageFaults: 0 };
   const names = memoryNames[version];
@@ -78,7 +78,7 @@ function used(file: string, meminfo: string): number {
   } catch (err) {
     // The root of a cgroup v2 machine has memory.stat only.
     if (!isNotFound(err) || !file.endsWith('memory.current')) throw err;
-    const machine = readFileSync(meminfo, 'utf8');
-    return (figure(machine, 'MemTotal') - figure(machine, 'MemFree')) * 1024;
+    const hostInfo = readFileSync(meminfo, 'utf8');
+    return (figure(hostInfo, 'MemTotal') - figure(hostInfo, 'MemFree')) * 1024;
   }
 }

@@ -12,11 +12,11 @@ export interface DeviceUsage {
 }
 
 /** Without a folder, or in a kernel that does not count, there are no devices. */
-export function readDevices(version: 1 | 2, folder: string | undefined): readonly DeviceUsage[] {
-  if (folder === undefined) return [];
+export function readDevices(version: 1 | 2, directory: string | undefined): readonly DeviceUsage[] {
+  if (directory === undefined) return [];
   const lines = (file: string): readonly (readonly string[])[] =>
-    existsSync(path.join(folder, file))
-      ? readFileSync(path.join(folder, file), 'utf8')
+    existsSync(path.join(directory, file))
+      ? readFileSync(path.join(directory, file), 'utf8')
           .split('\n')
           .map((line) => line.split(' '))
           .filter(([device = '']) => device.includes(':'))

@@ -5,10 +5,10 @@ import { ProcessGroups } from './process-groups.ts';
 
 const root = mkdtempSync(path.join(tmpdir(), 'process-groups-'));
 afterAll(() => rmSync(root, { recursive: true }));
-const places = { proc: path.join(root, 'proc'), tasks: path.join(root, 'tasks') };
+const paths = { proc: path.join(root, 'proc'), tasks: path.join(root, 'tasks') };
 
 function addProcess(pid: number, namespace: string, ticks: number, anonymousKb: number): void {
-  const directory = path.join(places.proc, String(pid));
+  const directory = path.join(paths.proc, String(pid));
   mkdirSync(path.join(directory, 'ns'), { recursive: true });
   symlinkSync(`mnt:[${namespace}]`, path.join(directory, 'ns/mnt'));
   writeFileSync(path.join(directory, 'stat'), `${pid} (a) b) S 1 1 1 0 -1 0 7 0 0 0 ${ticks} ${ticks} 0 0 20 0 1\n`);
@@ -16,10 +16,10 @@ function addProcess(pid: number, namespace: string, ticks: number, anonymousKb: 
 }
 
 function addContainer(id: string, podUid: string, pid: number): void {
-  mkdirSync(path.join(places.tasks, id), { recursive: true });
-  writeFileSync(path.join(places.tasks, id, 'init.pid'), String(pid));
+  mkdirSync(path.join(paths.tasks, id), { recursive: true });
+  writeFileSync(path.join(paths.tasks, id, 'init.pid'), String(pid));
   const config = { annotations: { 'io.kubernetes.cri.sandbox-uid': podUid } };
-  writeFileSync(path.join(places.tasks, id, 'config.json'), JSON.stringify(config));
+  writeFileSync(path.join(paths.tasks, id, 'config.json'), JSON.stringify(config));
 }
 
 test('usage is the sum over processes, and CPU time does not fall when one ends', async () => {
@@ -36,7 +36,7 @@ test('usage is the sum over processes, and CPU time does not fall when one ends'
   ] as const)
     addContainer(id, uid, pid);
   let nowMs = 0;
-  const groups = new ProcessGroups({ monotonicMs: () => nowMs }, places);
+  const groups = new ProcessGroups({ monotonicMs: () => nowMs }, paths);
   const used = async (name: string, id?: string): Promise<readonly number[]> => {
     const { cpuNs, workingSetBytes } = await groups.usage(name, id);
     return [cpuNs / 2e7, workingSetBytes / 1024];
@@ -46,7 +46,7 @@ test('usage is the sum over processes, and CPU time does not fall when one ends'
   expect(await used('/kubepods')).toEqual([15, 15]);
   expect(await used('/')).toEqual([1015, 1015]);
   await expect(used('/kubepods/burstable/podx', 'ended')).rejects.toThrow('has no processes');
-  rmSync(path.join(places.proc, '11'), { recursive: true });
+  rmSync(path.join(paths.proc, '11'), { recursive: true });
   nowMs += 1000;
   expect(await used('/kubepods/burstable/podx', 'a')).toEqual([3, 1]);
 });

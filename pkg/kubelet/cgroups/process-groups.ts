@@ -5,15 +5,15 @@ import type { Pressures } from '../host/pressure.ts';
 import type { CgroupDetails } from './cgroup-details.ts';
 import type { CgroupLimits, ContainerCgroup, ReadableLimits } from './cgroup-tree.ts';
 import { figure, type CgroupUsage } from './cgroup-usage.ts';
-import { readMachineSwap, type SwapUsage } from './swap-usage.ts';
+import { readHostSwap, type SwapUsage } from './swap-usage.ts';
 import type { ManagedCgroups } from './systemd-cgroups.ts';
 
-export interface ProcessPlaces {
+export interface ProcessPaths {
   readonly proc: string;
   /** containerd has a directory here for each container, with its OCI configuration and the ID of its first process. */
   readonly tasks: string;
 }
-const systemPlaces: ProcessPlaces = { proc: '/proc', tasks: '/run/containerd/io.containerd.runtime.v2.task/k8s.io' };
+const systemPaths: ProcessPaths = { proc: '/proc', tasks: '/run/containerd/io.containerd.runtime.v2.task/k8s.io' };
 
 export interface ContainerProcesses {
   readonly id: string;
@@ -37,7 +37,7 @@ function processIds(proc: string): readonly number[] {
 }
 
 /** Finds each running container's processes by its mount namespace, which no two containers share. */
-export function containerProcesses({ proc, tasks }: ProcessPlaces = systemPlaces): readonly ContainerProcesses[] {
+export function containerProcesses({ proc, tasks }: ProcessPaths = systemPaths): readonly ContainerProcesses[] {
   const namespaceOf = (pid: number): string | undefined => unlessGone(() => readlinkSync(`${proc}/${pid}/ns/mnt`));
   const members = new Map<string | undefined, number[]>();
   for (const pid of processIds(proc)) {
@@ -76,15 +76,15 @@ export class ProcessGroups implements ManagedCgroups {
   readonly present = true;
   readonly version = 2;
   readonly #clock: Pick<Clock, 'monotonicMs'>;
-  readonly #places: ProcessPlaces;
+  readonly #paths: ProcessPaths;
   /** Kept so that a resize finds the limits that it set. */
   readonly #limits = new Map<string, ReadableLimits>();
   /** The CPU time of a group never falls, although that of a process disappears with it. */
   readonly #cpuNs = new Map<string, { readonly last: number; readonly total: number }>();
   #listing: { readonly atMs: number; readonly containers: readonly ContainerProcesses[] } | undefined;
-  constructor(clock: Pick<Clock, 'monotonicMs'>, places = systemPlaces) {
+  constructor(clock: Pick<Clock, 'monotonicMs'>, paths = systemPaths) {
     this.#clock = clock;
-    this.#places = places;
+    this.#paths = paths;
   }
 
   exists(name: string): boolean {
@@ -143,7 +143,7 @@ export class ProcessGroups implements ManagedCgroups {
     return { ...usage, cpuNs };
   }
   async swap(name: string, containerId?: string): Promise<SwapUsage> {
-    if (name === '/') return readMachineSwap(`${this.#places.proc}/meminfo`);
+    if (name === '/') return readHostSwap(`${this.#paths.proc}/meminfo`);
     return { usedBytes: this.#measure(name, containerId).swapBytes };
   }
   async details(name: string, containerId?: string): Promise<CgroupDetails> {
@@ -157,7 +157,7 @@ export class ProcessGroups implements ManagedCgroups {
   #containers(): readonly ContainerProcesses[] {
     const atMs = this.#clock.monotonicMs();
     if (this.#listing !== undefined && atMs - this.#listing.atMs < listingMs) return this.#listing.containers;
-    const containers = containerProcesses(this.#places);
+    const containers = containerProcesses(this.#paths);
     this.#listing = { atMs, containers };
     const present = new Set(containers.flatMap(({ id, podUid }) => [id, podUid]));
     for (const key of this.#cpuNs.keys()) if (!key.startsWith('/') && !present.has(key)) this.#cpuNs.delete(key);
@@ -165,7 +165,7 @@ export class ProcessGroups implements ManagedCgroups {
   }
 
   #members(name: string, containerId?: string): readonly number[] {
-    if (name === '/') return processIds(this.#places.proc);
+    if (name === '/') return processIds(this.#paths.proc);
     const uid = podUidOf(name);
     if (uid === undefined && name !== '/kubepods') return [];
     return this.#containers()
@@ -180,7 +180,7 @@ export class ProcessGroups implements ManagedCgroups {
     const sum = { cpuNs: 0, userNs: 0, memoryBytes: 0, rssBytes: 0, swapBytes: 0, pageFaults: 0, majorPageFaults: 0 };
     for (const pid of pids) {
       const read = (file: string): string =>
-        unlessGone(() => readFileSync(`${this.#places.proc}/${pid}/${file}`, 'utf8')) ?? '';
+        unlessGone(() => readFileSync(`${this.#paths.proc}/${pid}/${file}`, 'utf8')) ?? '';
       const [stat, status] = [read('stat'), read('status')];
       const fields = stat.slice(stat.lastIndexOf(') ') + 2).split(' ');
       // As proc(5) numbers them. Each figure is followed by that of the children that the process has waited for.

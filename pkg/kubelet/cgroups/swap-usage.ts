@@ -9,7 +9,7 @@ export interface SwapUsage {
 }
 
 /** Returns what the machine has, and what of it is used. */
-export function readMachineSwap(meminfo: string): SwapUsage {
+export function readHostSwap(meminfo: string): SwapUsage {
   const text = readFileSync(meminfo, 'utf8');
   const bytes = (name: string): number => figure(text, name) * 1024;
   return { usedBytes: bytes('SwapTotal') - bytes('SwapFree'), limitBytes: bytes('SwapTotal') };
@@ -19,12 +19,13 @@ export function readMachineSwap(meminfo: string): SwapUsage {
  * Reads the memory controller's folder of a cgroup. Throws ENOENT if it does not exist. With v1 there is no limit of the
  * swap alone. Synchronous, since no disk is involved.
  */
-export function readSwap(version: 1 | 2, folder: string | undefined): SwapUsage {
-  if (folder === undefined) return { usedBytes: 0, limitBytes: 0 };
-  const read = (file: string): string => readFileSync(path.join(folder, file), 'utf8').trim();
+export function readSwap(version: 1 | 2, directory: string | undefined): SwapUsage {
+  if (directory === undefined) return { usedBytes: 0, limitBytes: 0 };
+  const read = (file: string): string => readFileSync(path.join(directory, file), 'utf8').trim();
   if (version === 1) return { usedBytes: figure(read('memory.stat'), 'total_swap') };
   // A kernel that does not count the swap of cgroups has no such files.
-  if (existsSync(folder) && !existsSync(path.join(folder, 'memory.swap.max'))) return { usedBytes: 0, limitBytes: 0 };
+  if (existsSync(directory) && !existsSync(path.join(directory, 'memory.swap.max')))
+    return { usedBytes: 0, limitBytes: 0 };
   const [used, limit] = [Number(read('memory.swap.current')), read('memory.swap.max')];
   return limit === 'max' ? { usedBytes: used } : { usedBytes: used, limitBytes: Number(limit) };
 }

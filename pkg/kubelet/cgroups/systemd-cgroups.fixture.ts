@@ -16,7 +16,7 @@ const write = (line: string): void => appendFileSync(log, `${line}\n`);
 const root = '/sys/fs/cgroup';
 const pod = '/kubepods/burstable/podab-12';
 const slice = 'kubepods-burstable-podab_12.slice';
-const folder = `/kubepods.slice/kubepods-burstable.slice/${slice}`;
+const directory = `/kubepods.slice/kubepods-burstable.slice/${slice}`;
 
 function property(name: 'ActiveState' | 'CPUQuotaPerSecUSec' | 'TasksMax'): string {
   const service = 'org.freedesktop.systemd1';
@@ -36,11 +36,11 @@ async function main(): Promise<void> {
   const cgroups = new SystemdCgroups(tree, new SystemdUnits(new CommandShell()), new SystemClock());
   for (const name of ['/kubepods', '/kubepods/burstable']) await cgroups.ensure(name, { cpuShares: 2 });
   await cgroups.ensure(pod, { cpuQuotaUs: 25_000, cpuPeriodUs: 100_000, pidsMax: 7 });
-  write(`made ${existsSync(`${root}${folder}`)} ${property('ActiveState')}`);
+  write(`made ${existsSync(`${root}${directory}`)} ${property('ActiveState')}`);
   write(`${property('CPUQuotaPerSecUSec')}, ${property('TasksMax')}`);
   await cgroups.ensure(pod, { pidsMax: 9 });
   write(`changed ${property('TasksMax')}`);
   write(`pods ${(await cgroups.children('/kubepods/burstable')).join()}`);
-  write(`removed ${await cgroups.remove(pod)} ${existsSync(`${root}${folder}`)}`);
+  write(`removed ${await cgroups.remove(pod)} ${existsSync(`${root}${directory}`)}`);
 }
 void main().catch((err: unknown) => write(String(err)));

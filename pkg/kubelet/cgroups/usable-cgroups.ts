@@ -1,6 +1,6 @@
 import type { JsonObject } from '../../base/json.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
-import { type MachineInfo, swapCapacityBytes } from '../host/host-info.ts';
+import { type HostInfo, swapCapacityBytes } from '../host/host-info.ts';
 import type { ManagedCgroups } from './systemd-cgroups.ts';
 
 /** Throws KubeletError if the machine has no cgroups, or not the version that the settings need. */
@@ -37,10 +37,10 @@ export function assertUsableCgroups(
 
 /** Throws KubeletError if the machine has swap and the settings do not allow it. */
 export function assertUsableSwap(
-  machine: Pick<MachineInfo, 'info'>,
+  hostInfo: Pick<HostInfo, 'info'>,
   { failSwapOn }: { readonly failSwapOn: boolean },
 ): void {
-  if (failSwapOn && swapCapacityBytes(machine) > 0)
+  if (failSwapOn && swapCapacityBytes(hostInfo) > 0)
     throw new KubeletError(
       'badConfig',
       'running with swap on is not supported, please disable swap or set --fail-swap-on flag to false',

@@ -23,7 +23,7 @@ import type {
 import type { ResourceClaim } from '../../generated/types/resource-v1.ts';
 import type { RuntimeClass } from '../../generated/types/node-v1.ts';
 import type { CSIDriver, VolumeAttachment } from '../../generated/types/storage-v1.ts';
-import type { FollowedKind, FollowedObjects } from './watched-objects.ts';
+import type { WatchedKind, WatchedObjects } from './watched-objects.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 import { podName, podNamespace, podUid } from '../contracts/labels.ts';
 
@@ -62,14 +62,14 @@ export class ClusterObjects {
   /** Undefined until the kubelet has a certificate, and without an API server. */
   #client: ApiClient | undefined;
   #services: (() => readonly Service[]) | undefined;
-  #followed: Pick<FollowedObjects, 'read'> | undefined;
+  #followed: Pick<WatchedObjects, 'read'> | undefined;
   readonly #kept = new Map<string, Kept<unknown>>();
   readonly #tokens = new Map<string, ServiceAccountToken>();
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  connect(client: ApiClient, services: () => readonly Service[], followed?: Pick<FollowedObjects, 'read'>): void {
+  connect(client: ApiClient, services: () => readonly Service[], followed?: Pick<WatchedObjects, 'read'>): void {
     this.#client = client;
     this.#services = services;
     this.#followed = followed;
@@ -99,7 +99,7 @@ export class ClusterObjects {
 
   /** Reads an object that may be as old as a watch makes it; one for a starting pod is fetched. */
   async #follow<T>(
-    kind: FollowedKind,
+    kind: WatchedKind,
     namespace: string,
     name: string,
     ageMsMax: number,
@@ -213,7 +213,7 @@ export class ClusterObjects {
     )
       return old;
     try {
-      const answer = await client.createSubresource<{ status?: { token?: string; expirationTimestamp?: string } }>(
+      const response = await client.createSubresource<{ status?: { token?: string; expirationTimestamp?: string } }>(
         serviceAccounts,
         { namespace: podNamespace(pod), name: account },
         'token',
@@ -229,12 +229,12 @@ export class ClusterObjects {
         },
         old === undefined ? {} : { deadlineMs: refetchMsMax },
       );
-      const text = answer.status?.token ?? '';
+      const text = response.status?.token ?? '';
       if (text === '') throw new KubeletError('volume', `the API returned no token for service account "${account}"`);
       const token = {
         text,
         madeMs: nowMs,
-        expiresMs: Date.parse(answer.status?.expirationTimestamp ?? '') || nowMs + expirationSeconds * 1000,
+        expiresMs: Date.parse(response.status?.expirationTimestamp ?? '') || nowMs + expirationSeconds * 1000,
       };
       this.#tokens.set(key, token);
       return token;

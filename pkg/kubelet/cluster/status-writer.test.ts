@@ -172,10 +172,12 @@ describe('the status of a node', () => {
   });
 
   test('a heartbeat alone is written only when it is due', () => {
-    const told = { ...from, allocatable: from.capacity };
-    expect(nodeStatusPatch(told, to, false)).toBeUndefined();
+    const reported = { ...from, allocatable: from.capacity };
+    expect(nodeStatusPatch(reported, to, false)).toBeUndefined();
     // The API server does not store empty lists.
-    expect(nodeStatusPatch(told, { ...to, volumesInUse: [] }, false)).toBeUndefined();
-    expect(nodeStatusPatch(told, to, true)).toMatchObject({ conditions: [{ type: 'Ready', lastHeartbeatTime: 'b' }] });
+    expect(nodeStatusPatch(reported, { ...to, volumesInUse: [] }, false)).toBeUndefined();
+    expect(nodeStatusPatch(reported, to, true)).toMatchObject({
+      conditions: [{ type: 'Ready', lastHeartbeatTime: 'b' }],
+    });
   });
 });

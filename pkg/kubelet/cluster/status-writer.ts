@@ -94,7 +94,7 @@ export class StatusWriter implements Runnable {
   /** The result of our last write, used until the informer has a newer object than the one it replaced. */
   readonly #answers = new Map<string, { readonly over: Pod; readonly answer: Pod }>();
   /** How often the last status of a terminated pod was rejected in a row. */
-  readonly #refusals = new Map<string, number>();
+  readonly #rejections = new Map<string, number>();
   /** Pods whose status could not be written because the API was unreachable. Only the first one is retried. */
   readonly #unanswered = new Set<string>();
   #client: ApiClient | undefined;
@@ -142,7 +142,7 @@ export class StatusWriter implements Runnable {
   forget(uid: string): void {
     this.#latest.delete(uid);
     this.#answers.delete(uid);
-    this.#refusals.delete(uid);
+    this.#rejections.delete(uid);
   }
 
   async run(signal: AbortSignal): Promise<void> {
@@ -202,9 +202,9 @@ export class StatusWriter implements Runnable {
     try {
       await this.flush(uid);
     } catch (err) {
-      const refusals = isRefusal(err) ? (this.#refusals.get(uid) ?? 0) + 1 : 0;
-      this.#refusals.set(uid, refusals);
-      if (refusals < refusalsMax) throw err;
+      const rejections = isRefusal(err) ? (this.#rejections.get(uid) ?? 0) + 1 : 0;
+      this.#rejections.set(uid, rejections);
+      if (rejections < refusalsMax) throw err;
       const pod = this.#latest.get(uid)?.pod;
       this.#logger.warn(
         { pod: pod === undefined ? uid : formatPod(pod), cause: errorMessage(err) },

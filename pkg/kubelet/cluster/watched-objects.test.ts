@@ -6,12 +6,12 @@ import { configMaps } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
 import { MemoryTransport } from '../../client/testing/memory-transport.ts';
 import { advanceSeconds } from '../../client/testing/virtual-time.ts';
-import { FollowedObjects } from './watched-objects.ts';
+import { WatchedObjects } from './watched-objects.ts';
 
 const deps = { clock: new VirtualClock(), random: new SeededRandom(1), logger: silentLogger };
 const server = new FakeApiServer(deps);
 const transport = new MemoryTransport(server);
-const objects = new FollowedObjects(transport.client(deps), () => undefined, deps);
+const objects = new WatchedObjects(transport.client(deps), () => undefined, deps);
 afterEach(() => objects.close());
 
 test('while the API is away, only the first reading of an object waits for it', async () => {
@@ -20,13 +20,13 @@ test('while the API is away, only the first reading of an object waits for it', 
   /** How many seconds pass until the object is read. */
   const read = async (): Promise<readonly [seconds: number, found: unknown]> => {
     const startMs = deps.clock.nowMs();
-    let answer: unknown = 'waiting';
+    let response: unknown = 'waiting';
     const reading = objects.read('configMaps', 'a', 'web').then((found) => {
-      answer = found;
+      response = found;
     });
-    while (answer === 'waiting') await advanceSeconds(deps.clock, 1);
+    while (response === 'waiting') await advanceSeconds(deps.clock, 1);
     await reading;
-    return [(deps.clock.nowMs() - startMs) / 1000, answer];
+    return [(deps.clock.nowMs() - startMs) / 1000, response];
   };
   expect((await read())[0]).toBeGreaterThanOrEqual(3);
   const [seconds, found] = await read();

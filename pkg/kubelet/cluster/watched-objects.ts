@@ -10,7 +10,7 @@ const unreadMsMax = 300_000;
 const syncMsMax = 3000;
 
 const resources = { configMaps, secrets };
-export type FollowedKind = keyof typeof resources;
+export type WatchedKind = keyof typeof resources;
 type Followed = ConfigMap | Secret;
 
 interface Watch {
@@ -25,14 +25,14 @@ interface Watch {
  * The ConfigMaps and Secrets that running pods show as files, each with a watch of its own: a node may not read the others.
  * A watch ends when its object was not read for five minutes.
  */
-export class FollowedObjects {
+export class WatchedObjects {
   readonly #client: ApiClient;
   readonly #deps: ClientDependencies;
-  readonly #onChange: (kind: FollowedKind, namespace: string, name: string) => void;
+  readonly #onChange: (kind: WatchedKind, namespace: string, name: string) => void;
   readonly #watches = new Map<string, Watch>();
   constructor(
     client: ApiClient,
-    onChange: (kind: FollowedKind, namespace: string, name: string) => void,
+    onChange: (kind: WatchedKind, namespace: string, name: string) => void,
     deps: ClientDependencies,
   ) {
     this.#client = client;
@@ -42,7 +42,7 @@ export class FollowedObjects {
 
   /** Returns undefined if the object's watch cannot begin now. */
   async read(
-    kind: FollowedKind,
+    kind: WatchedKind,
     namespace: string,
     name: string,
   ): Promise<{ readonly object: Followed | undefined } | undefined> {
@@ -55,7 +55,7 @@ export class FollowedObjects {
     return informer.synced ? { object: informer.get(`${namespace}/${name}`) } : undefined;
   }
 
-  #follow(key: string, kind: FollowedKind, namespace: string, name: string): Watch {
+  #follow(key: string, kind: WatchedKind, namespace: string, name: string): Watch {
     const selection = { namespace, fieldSelector: `metadata.name=${name}` };
     const informer = new Informer<Followed>(this.#client, resources[kind], selection, this.#deps);
     const begun = Promise.race([informer.waitForSync(), sleep(this.#deps.clock, syncMsMax)]);

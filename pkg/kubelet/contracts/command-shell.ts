@@ -9,9 +9,9 @@ export class CommandShell {
   readonly #shell = new PersistentShell();
 
   /** Rejects with KubeletError, with the program's output, if it does not end with 0. */
-  async run(program: string, args: readonly string[]): Promise<void> {
-    const command = [program, ...args].join(' ');
-    const { code, stdout, stderr } = await this.#shell.run(program, args).catch((cause: unknown) => {
+  async run(executable: string, args: readonly string[]): Promise<void> {
+    const command = [executable, ...args].join(' ');
+    const { code, stdout, stderr } = await this.#shell.run(executable, args).catch((cause: unknown) => {
       throw new KubeletError('command', `${command}: ${cause instanceof Error ? cause.message : String(cause)}`, {
         cause,
       });

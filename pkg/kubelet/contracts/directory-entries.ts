@@ -5,9 +5,9 @@ import { errorCode, isNotFound } from '../../base/errors.ts';
  * Returns the names in a folder, none if it does not exist. Rejects if the folder cannot be read: callers remove what is
  * missing from the answer.
  */
-export async function entriesIn(folder: string): Promise<readonly string[]> {
+export async function entriesIn(directory: string): Promise<readonly string[]> {
   try {
-    return await readdir(folder);
+    return await readdir(directory);
   } catch (err) {
     if (isNotFound(err)) return [];
     throw err;
@@ -26,8 +26,8 @@ export async function exists(file: string): Promise<boolean> {
 }
 
 /** Removes a directory that several pods share, unless it still has entries. */
-export async function removeIfEmpty(folder: string): Promise<void> {
-  await rmdir(folder).catch((err: unknown) => {
+export async function removeIfEmpty(directory: string): Promise<void> {
+  await rmdir(directory).catch((err: unknown) => {
     if (!['ENOENT', 'ENOTEMPTY', 'EEXIST', 'EBUSY'].includes(errorCode(err) ?? '')) throw err;
   });
 }

@@ -1,5 +1,5 @@
 /** Runs the work of one key after another, in the order of the calls; other keys do not wait. */
-export class Turns {
+export class KeyedMutex {
   readonly #last = new Map<string, Promise<unknown>>();
 
   async take<T>(key: string, work: () => Promise<T>): Promise<T> {

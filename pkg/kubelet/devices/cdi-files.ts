@@ -4,7 +4,7 @@ import { readYaml } from '../../api/yaml/read-yaml.ts';
 import { errorMessage, isNotFound } from '../../base/errors.ts';
 
 /** Where vendors describe their devices. A device in the second folder replaces one of the same name in the first. */
-export const cdiFolders: readonly string[] = ['/etc/cdi', '/var/run/cdi'];
+export const cdiDirectories: readonly string[] = ['/etc/cdi', '/var/run/cdi'];
 
 /** What a device changes in a container, as far as it is read here. */
 export interface ContainerEdits {
@@ -42,13 +42,13 @@ interface Found {
  */
 export async function cdiEdits(
   names: ReadonlySet<string>,
-  folders: readonly string[],
+  directories: readonly string[],
 ): Promise<readonly ContainerEdits[]> {
   const known = new Map<string, Found | 'ambiguous'>();
   const damaged: string[] = [];
-  for (const folder of folders) {
+  for (const directory of directories) {
     const here = new Set<string>();
-    for (const file of await filesIn(folder, damaged))
+    for (const file of await filesIn(directory, damaged))
       for (const { name, containerEdits = {} } of file.devices ?? []) {
         const full = `${file.kind}=${name}`;
         known.set(full, here.has(full) ? 'ambiguous' : { file, edits: containerEdits });
@@ -68,18 +68,18 @@ export async function cdiEdits(
 }
 
 /** A driver may be writing a file just now: the others count without it. */
-async function filesIn(folder: string, damaged: string[]): Promise<readonly CdiFile[]> {
-  const names = await readdir(folder).catch((err: unknown) => {
+async function filesIn(directory: string, damaged: string[]): Promise<readonly CdiFile[]> {
+  const names = await readdir(directory).catch((err: unknown) => {
     if (isNotFound(err)) return [];
     throw err;
   });
   const files: CdiFile[] = [];
   for (const name of names.filter((each) => /\.(json|yaml)$/.test(each)).sort())
     try {
-      const file = readYaml(await readFile(path.join(folder, name))) as CdiFile | null;
+      const file = readYaml(await readFile(path.join(directory, name))) as CdiFile | null;
       if (file !== null) files.push(file);
     } catch (err) {
-      if (!isNotFound(err)) damaged.push(`${path.join(folder, name)}: ${errorMessage(err)}`);
+      if (!isNotFound(err)) damaged.push(`${path.join(directory, name)}: ${errorMessage(err)}`);
     }
   return files;
 }

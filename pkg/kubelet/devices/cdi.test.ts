@@ -5,19 +5,19 @@ import type { ContainerConfig } from '../../cri/client/messages.ts';
 import { withCdiEdits } from './cdi-config.ts';
 import { cdiEdits } from './cdi-files.ts';
 
-let folder: string;
-let folders: readonly string[];
+let directory: string;
+let directories: readonly string[];
 beforeEach(() => {
-  folder = mkdtempSync(path.join(tmpdir(), 'cdi-'));
-  folders = ['etc', 'run', 'absent'].map((name) => path.join(folder, name));
-  for (const each of folders.slice(0, 2)) mkdirSync(each);
+  directory = mkdtempSync(path.join(tmpdir(), 'cdi-'));
+  directories = ['etc', 'run', 'absent'].map((name) => path.join(directory, name));
+  for (const each of directories.slice(0, 2)) mkdirSync(each);
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 function write(name: string, content: unknown): void {
-  writeFileSync(path.join(folder, name), typeof content === 'string' ? content : JSON.stringify(content));
+  writeFileSync(path.join(directory, name), typeof content === 'string' ? content : JSON.stringify(content));
 }
-const edits = async (...names: readonly string[]): Promise<unknown> => cdiEdits(new Set(names), folders);
+const edits = async (...names: readonly string[]): Promise<unknown> => cdiEdits(new Set(names), directories);
 
 test('devices are found by kind and name, after what their file changes for all', async () => {
   write(

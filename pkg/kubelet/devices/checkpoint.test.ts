@@ -3,13 +3,13 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { decodeResponse, encodeResponse, readCheckpoint, writeCheckpoint } from './checkpoint.ts';
 
-let folder: string;
+let directory: string;
 let file: string;
 beforeEach(async () => {
-  folder = await mkdtemp(path.join(tmpdir(), 'checkpoint-'));
-  file = path.join(folder, 'kubelet_internal_checkpoint');
+  directory = await mkdtemp(path.join(tmpdir(), 'checkpoint-'));
+  file = path.join(directory, 'kubelet_internal_checkpoint');
 });
-afterEach(async () => rm(folder, { recursive: true, force: true }));
+afterEach(async () => rm(directory, { recursive: true, force: true }));
 
 const entry = {
   PodUID: 'bf52b2cd-b611-4e79-86b1-280b283185c3',

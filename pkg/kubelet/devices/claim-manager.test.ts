@@ -26,9 +26,9 @@ const eventually = (what: string, condition: () => boolean): Promise<void> =>
   });
 
 async function driver(version?: 'v1' | 'v1beta1'): Promise<FixtureDraDriver> {
-  const folder = path.join(rig.folder, 'plugins_registry');
-  await eventually('the folder of plugins', () => existsSync(folder));
-  const made = new FixtureDraDriver(folder, driverName, version);
+  const directory = path.join(rig.folder, 'plugins_registry');
+  await eventually('the folder of plugins', () => existsSync(directory));
+  const made = new FixtureDraDriver(directory, driverName, version);
   drivers.push(made);
   made.devices = ({ name }) => [
     { request_names: ['r'], pool_name: 'w1', device_name: 'a', cdi_device_ids: [`${driverName}/gpu=${name ?? ''}`] },
@@ -199,8 +199,8 @@ test.each(['is removed', 'was killed'])('devices of a driver that %s are no long
 });
 
 test("the file has upstream's format", async () => {
-  const folder = await mkdtemp(path.join(tmpdir(), 'claims-'));
-  const file = path.join(folder, 'dra_manager_state');
+  const directory = await mkdtemp(path.join(tmpdir(), 'claims-'));
+  const file = path.join(directory, 'dra_manager_state');
   const claims = [
     {
       ClaimUID: '067798be-454e-4be4-9047-1aa06aea63f7',
@@ -237,6 +237,6 @@ test("the file has upstream's format", async () => {
     const manager = new ClaimManager({ file } as unknown as ClaimManagerDeps);
     await expect(manager.load()).rejects.toThrow('checkpoint is corrupted');
   } finally {
-    await rm(folder, { recursive: true, force: true });
+    await rm(directory, { recursive: true, force: true });
   }
 });

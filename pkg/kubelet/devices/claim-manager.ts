@@ -7,7 +7,7 @@ import type { ClaimResource, DynamicResource } from '../../generated/grpc/kubele
 import type { Container, Pod, PodResourceClaim } from '../../generated/types/core-v1.ts';
 import type { ResourceClaim } from '../../generated/types/resource-v1.ts';
 import { podName, podNamespace, podUid } from '../contracts/labels.ts';
-import { Turns } from '../contracts/keyed-mutex.ts';
+import { KeyedMutex } from '../contracts/keyed-mutex.ts';
 import { type ClaimDevice, type ClaimState, readClaims, writeClaims } from './claim-checkpoint.ts';
 import type { DraDrivers, PreparedDevice } from './dra-drivers.ts';
 
@@ -30,7 +30,7 @@ export interface ClaimManagerDeps {
 export class ClaimManager implements Runnable {
   readonly name = 'resource claims';
   readonly #deps: ClaimManagerDeps;
-  readonly #turns = new Turns();
+  readonly #turns = new KeyedMutex();
   /** By uid. They are on disk before a driver is called, so that no device stays prepared for ever. */
   readonly #claims = new Map<string, ClaimState>();
   /** Claims whose drivers have answered since this kubelet started. */
@@ -117,12 +117,12 @@ export class ClaimManager implements Runnable {
     const drivers = [...names].map((driver) => [driver, this.#deps.drivers.need(driver)] as const);
     if (known?.PodUIDs[podUid(pod)] === undefined) await this.#set(claim);
     if (this.#prepared.has(uid)) return;
-    const answers = new Map<string, { readonly Devices: readonly ClaimDevice[] }>();
+    const responses = new Map<string, { readonly Devices: readonly ClaimDevice[] }>();
     for (const [driver, plugin] of drivers) {
       const devices = await plugin.prepare({ uid, name, namespace });
-      answers.set(driver, { Devices: devices.map(toDevice) });
+      responses.set(driver, { Devices: devices.map(toDevice) });
     }
-    await this.#set({ ...claim, DriverState: Object.fromEntries(answers) });
+    await this.#set({ ...claim, DriverState: Object.fromEntries(responses) });
     this.#prepared.add(uid);
   }
 

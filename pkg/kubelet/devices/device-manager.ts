@@ -9,7 +9,7 @@ import type { Container, Pod, ResourceStatus } from '../../generated/types/core-
 import type { Demand, Place } from '../pod/device-provider.ts';
 import { leftByInit, mostAtOnce } from '../pinning/pod-shares.ts';
 import { podUid } from '../contracts/labels.ts';
-import { Turns } from '../contracts/keyed-mutex.ts';
+import { KeyedMutex } from '../contracts/keyed-mutex.ts';
 import { readCheckpoint, writeCheckpoint } from './checkpoint.ts';
 import { type ContainerDevices, containerDevices } from './container-devices.ts';
 import { byNumaNode, fromEntry, type Grant, toEntry } from './device-grants.ts';
@@ -45,7 +45,7 @@ export interface DeviceManagerDeps {
 export class DeviceManager {
   readonly offers: DeviceOffers;
   readonly #deps: DeviceManagerDeps;
-  readonly #turns = new Turns();
+  readonly #turns = new KeyedMutex();
   #grants: readonly Grant[] = [];
   /** Grants of an earlier kubelet for containers that have not run since: the machine may have other devices by now. */
   readonly #former = new WeakSet<Grant>();

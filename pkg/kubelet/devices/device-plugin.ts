@@ -41,22 +41,22 @@ export class DevicePlugin {
         { available_deviceIDs: available, must_include_deviceIDs: included, allocation_size: count },
       ],
     };
-    const { container_responses: answers } = await this.#channel.call<PreferredAllocationResponse>(
+    const { container_responses: responses } = await this.#channel.call<PreferredAllocationResponse>(
       'GetPreferredAllocation',
       request,
       optionsMs,
     );
-    return answers?.[0]?.deviceIDs ?? [];
+    return responses?.[0]?.deviceIDs ?? [];
   }
   async allocate(ids: readonly string[]): Promise<ContainerAllocateResponse> {
     const request = { container_requests: [{ devices_ids: ids }] };
-    const { container_responses: answers } = await this.#channel.call<AllocateResponse>(
+    const { container_responses: responses } = await this.#channel.call<AllocateResponse>(
       'Allocate',
       request,
       allocateMs,
     );
-    if (answers?.[0] === undefined) throw new Error('no containers return in allocation response');
-    return answers[0];
+    if (responses?.[0] === undefined) throw new Error('no containers return in allocation response');
+    return responses[0];
   }
   async preStart(ids: readonly string[]): Promise<void> {
     await this.#channel.call('PreStartContainer', { devices_ids: ids }, preStartMs);

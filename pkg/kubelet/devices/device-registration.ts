@@ -28,14 +28,14 @@ function assertExtended(resource: string): void {
  */
 export class DeviceRegistration implements Runnable, PluginHandler {
   readonly name = 'device plugins';
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #offers: DeviceOffers;
   readonly #clock: Clock;
   readonly #logger: Logger;
   /** By resource: plugins found by their socket. */
   readonly #found = new Map<string, DevicePlugin>();
-  constructor(folder: string, offers: DeviceOffers, deps: { readonly clock: Clock; readonly logger: Logger }) {
-    this.#folder = folder;
+  constructor(directory: string, offers: DeviceOffers, deps: { readonly clock: Clock; readonly logger: Logger }) {
+    this.#directory = directory;
     this.#offers = offers;
     this.#clock = deps.clock;
     this.#logger = deps.logger;
@@ -43,25 +43,25 @@ export class DeviceRegistration implements Runnable, PluginHandler {
 
   async run(signal: AbortSignal): Promise<void> {
     // Plugins watch their sockets: one that is removed tells its plugin to register with the new kubelet.
-    for (const entry of await readdir(this.#folder, { withFileTypes: true }).catch(() => []))
-      if (entry.isSocket()) await rm(path.join(this.#folder, entry.name), { force: true });
-    const calls = { Register: async (request: RegisterRequest) => this.#answer(request) };
+    for (const entry of await readdir(this.#directory, { withFileTypes: true }).catch(() => []))
+      if (entry.isSocket()) await rm(path.join(this.#directory, entry.name), { force: true });
+    const calls = { Register: async (request: RegisterRequest) => this.#respond(request) };
     await new SocketServer(
-      path.join(this.#folder, socketName),
+      path.join(this.#directory, socketName),
       { name: `${devicePluginVersion}.Registration`, calls },
       { clock: this.#clock },
     ).run(signal);
     this.#offers.close();
   }
 
-  async #answer({ version = '', endpoint = '', resource_name: resource = '' }: RegisterRequest): Promise<object> {
+  async #respond({ version = '', endpoint = '', resource_name: resource = '' }: RegisterRequest): Promise<object> {
     try {
       if (version !== devicePluginVersion)
         throw new Error(
           `requested API version "${version}" is not supported by kubelet. Supported version is ["${devicePluginVersion}"]`,
         );
       assertExtended(resource);
-      await this.#connect(resource, path.join(this.#folder, endpoint));
+      await this.#connect(resource, path.join(this.#directory, endpoint));
       return {};
     } catch (err) {
       this.#logger.warn({ resource, cause: errorMessage(err) }, 'a device plugin was refused');

@@ -44,9 +44,9 @@ export class DraDriver {
       { claims: [claim] },
       callMs,
     );
-    const answer = claims?.[claim.uid ?? ''];
-    this.#check('NodePrepareResources', claim, answer);
-    return answer?.devices ?? [];
+    const response = claims?.[claim.uid ?? ''];
+    this.#check('NodePrepareResources', claim, response);
+    return response?.devices ?? [];
   }
   async unprepare(claim: Claim): Promise<void> {
     const { claims } = await this.#channel.call<NodeUnprepareResourcesResponse>(
@@ -57,9 +57,14 @@ export class DraDriver {
     this.#check('NodeUnprepareResources', claim, claims?.[claim.uid ?? '']);
   }
 
-  #check(call: string, { namespace, name }: Claim, answer: { readonly error?: string | undefined } | undefined): void {
-    if (answer === undefined) throw new Error(`${call} of driver ${this.#name} left out claim ${namespace}/${name}`);
-    if ((answer.error ?? '') !== '') throw new Error(`${call} failed for claim ${namespace}/${name}: ${answer.error}`);
+  #check(
+    call: string,
+    { namespace, name }: Claim,
+    response: { readonly error?: string | undefined } | undefined,
+  ): void {
+    if (response === undefined) throw new Error(`${call} of driver ${this.#name} left out claim ${namespace}/${name}`);
+    if ((response.error ?? '') !== '')
+      throw new Error(`${call} failed for claim ${namespace}/${name}: ${response.error}`);
   }
 
   close(): void {
@@ -111,7 +116,7 @@ export class DraDrivers implements PluginHandler {
       run: async (signal) => {
         while (!signal.aborted) {
           await sleep(this.#clock, restartMs, { signal }).catch(() => undefined);
-          await this.#look();
+          await this.#poll();
           if (signal.aborted || this.#areSlicesKnown) continue;
           await this.#deleteSlices(client, nodeName, signal).catch((err: unknown) => {
             if (!signal.aborted) logger.debug({ cause: errorMessage(err) }, 'cannot delete old device slices');
@@ -122,7 +127,7 @@ export class DraDrivers implements PluginHandler {
   }
 
   /** A driver that was killed is still registered. */
-  async #look(): Promise<void> {
+  async #poll(): Promise<void> {
     for (const [name, driver] of [...this.#drivers]) {
       const isHere = await isListening(driver.endpoint);
       if (this.#drivers.get(name) !== driver) continue;

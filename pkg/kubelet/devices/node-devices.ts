@@ -5,8 +5,8 @@ import type { Logger } from '../../base/log.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { ResourceClaim } from '../../generated/types/resource-v1.ts';
-import { placementRefusal } from '../pinning/placement-error.ts';
-import type { PodRefusal as Refusal } from '../pod/admission.ts';
+import { placementRejection } from '../pinning/placement-error.ts';
+import type { PodRejection as Refusal } from '../pod/admission.ts';
 import { podUid } from '../contracts/labels.ts';
 import type { PluginHandler } from '../plugins/plugin-registry.ts';
 import { SocketServer } from '../plugins/socket-server.ts';
@@ -16,7 +16,7 @@ import { DeviceManager } from './device-manager.ts';
 import { DeviceRegistration } from './device-registration.ts';
 import { DraDrivers } from './dra-drivers.ts';
 import { PodDevices } from './pod-devices.ts';
-import { type ContainerPlaces, podResourcesCalls } from './pod-resources.ts';
+import { type ContainerPinning, podResourcesCalls } from './pod-resources.ts';
 
 export type DeviceAmounts = ReturnType<DeviceManager['offers']['amounts']>;
 
@@ -56,7 +56,7 @@ export class NodeDevices {
     const activePods = (): ReadonlySet<string> | undefined =>
       deps.allPodsKnown() ? new Set(deps.activePods().map(podUid)) : undefined;
     const folder = path.join(rootDir, 'device-plugins');
-    const onLost = (uid: string, cause: Error): void => deps.end(uid, placementRefusal(cause));
+    const onLost = (uid: string, cause: Error): void => deps.end(uid, placementRejection(cause));
     const onChange = (): void => this.#report();
     this.#plugins = new DeviceManager({ ...deps, folder, activePods, onChange, onLost });
     this.#drivers = new DraDrivers(clock);
@@ -79,7 +79,7 @@ export class NodeDevices {
   }
 
   /** Returns the socket that says which devices, processors and memory the pods of this node have. */
-  podResources(places: ContainerPlaces): Runnable {
+  podResources(paths: ContainerPinning): Runnable {
     return new SocketServer(
       path.join(this.#deps.rootDir, 'pod-resources', 'kubelet.sock'),
       {
@@ -88,7 +88,7 @@ export class NodeDevices {
           this.#plugins,
           () => this.#deps.activePods(),
           (pod, container) => this.#claims.resources(pod, container),
-          places,
+          paths,
         ),
       },
       { clock: this.#deps.clock },

@@ -24,9 +24,9 @@ const eventually = (what: string, condition: () => boolean): Promise<void> =>
 const allocatable = (): unknown => rig.server.get(nodes, 'w1')?.status.allocatable?.[resource];
 
 async function startPlugin(): Promise<void> {
-  const folder = path.join(rig.folder, 'device-plugins');
-  await eventually('the kubelet serves', () => existsSync(path.join(folder, 'kubelet.sock')));
-  plugin = new FixtureDevicePlugin(folder, resource, ['a', 'b']);
+  const directory = path.join(rig.folder, 'device-plugins');
+  await eventually('the kubelet serves', () => existsSync(path.join(directory, 'kubelet.sock')));
+  plugin = new FixtureDevicePlugin(directory, resource, ['a', 'b']);
   plugin.answer = (ids) => ({
     envs: { GPU: ids.join(), HOME: '/gpu' },
     mounts: [{ container_path: '/lib/gpu', host_path: '/opt/gpu', read_only: true }],

@@ -1,10 +1,10 @@
 import type { Container, ContainerStatus, Pod, PodStatus } from '../../generated/types/core-v1.ts';
-import type { PodRefusal } from '../pod/admission.ts';
+import type { PodRejection } from '../pod/admission.ts';
 import type { Demand, DeviceAccess, DeviceProvider, Place } from '../pod/device-provider.ts';
-import { placementRefusal } from '../pinning/placement-error.ts';
+import { placementRejection } from '../pinning/placement-error.ts';
 import { podUid } from '../contracts/labels.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
-import { cdiEdits, cdiFolders } from './cdi-files.ts';
+import { cdiEdits, cdiDirectories } from './cdi-files.ts';
 import type { ClaimManager } from './claim-manager.ts';
 import { withDevices } from './container-devices.ts';
 import type { DeviceManager } from './device-manager.ts';
@@ -20,12 +20,12 @@ export class PodDevices implements DeviceProvider {
     this.#runtime = runtime;
   }
 
-  async admit(pod: Pod, place?: Place): Promise<PodRefusal | undefined> {
+  async admit(pod: Pod, place?: Place): Promise<PodRejection | undefined> {
     try {
       await this.#plugins.allocate(pod, place);
       return undefined;
     } catch (err) {
-      return placementRefusal(err);
+      return placementRejection(err);
     }
   }
 
@@ -37,7 +37,7 @@ export class PodDevices implements DeviceProvider {
     const given = await this.#plugins.forContainer(pod, container);
     const cdiDevices = new Set([...given.cdiDevices, ...this.#claims.cdiDevices(pod, container)]);
     const isLookedUp = cdiDevices.size === 0 || (await this.#runtime.looksUpCdi());
-    const edits = isLookedUp ? {} : { cdiEdits: await cdiEdits(cdiDevices, cdiFolders) };
+    const edits = isLookedUp ? {} : { cdiEdits: await cdiEdits(cdiDevices, cdiDirectories) };
     return {
       environment: given.environment,
       addTo: (config) => withDevices(config, { ...given, cdiDevices, ...edits }),

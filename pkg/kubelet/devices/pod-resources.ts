@@ -12,7 +12,7 @@ import type {
 } from '../../generated/grpc/kubelet.ts';
 import type { MemoryBlock } from '../pinning/memory-pool.ts';
 import { podName, podNamespace, podUid } from '../contracts/labels.ts';
-import type { AnswerCall as Answer } from '../plugins/socket-server.ts';
+import type { UnaryHandler as Answer } from '../plugins/socket-server.ts';
 import { byNumaNode } from './device-grants.ts';
 import type { DeviceManager } from './device-manager.ts';
 import { isHealthy } from './device-offers.ts';
@@ -27,7 +27,7 @@ function rows(resource: string, byNode: Readonly<Record<string, readonly string[
 }
 
 /** The processors and memory that belong to one container alone. */
-export interface ContainerPlaces {
+export interface ContainerPinning {
   readonly exclusiveCpus: (pod: Pod, container: Container) => readonly number[];
   /** Those that containers can get. */
   readonly allocatableCpus: readonly number[];
@@ -49,7 +49,7 @@ export function podResourcesCalls(
   /** Pods that have not ended. */
   pods: () => readonly Pod[],
   claimsOf: (pod: Pod, container: Container) => readonly DynamicResource[],
-  places: ContainerPlaces,
+  paths: ContainerPinning,
 ): Readonly<Record<string, Answer>> {
   const resourcesOf = (pod: Pod): PodResources => ({
     name: podName(pod),
@@ -57,16 +57,16 @@ export function podResourcesCalls(
     containers: [...(pod.spec.initContainers ?? []).filter(isSidecar), ...pod.spec.containers].map((container) => ({
       name: container.name,
       devices: devices.grants(podUid(pod), container.name).flatMap(({ resource, byNode }) => rows(resource, byNode)),
-      cpu_ids: places.exclusiveCpus(pod, container),
-      memory: memoryRows(places.memoryOf(pod, container)),
+      cpu_ids: paths.exclusiveCpus(pod, container),
+      memory: memoryRows(paths.memoryOf(pod, container)),
       dynamic_resources: claimsOf(pod, container),
     })),
   });
   return {
     List: (): ListPodResourcesResponse => ({ pod_resources: pods().map(resourcesOf) }),
     GetAllocatableResources: (): AllocatableResourcesResponse => ({
-      cpu_ids: places.allocatableCpus,
-      memory: memoryRows(places.allocatableMemory),
+      cpu_ids: paths.allocatableCpus,
+      memory: memoryRows(paths.allocatableMemory),
       devices: devices.offers
         .resources()
         .flatMap((resource) =>

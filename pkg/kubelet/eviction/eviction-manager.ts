@@ -6,7 +6,7 @@ import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { KubeletSettings } from '../settings/config.ts';
-import type { PodEnding } from '../pod/termination.ts';
+import type { PodTermination } from '../pod/termination.ts';
 import { formatPod, podUid } from '../contracts/labels.ts';
 import { exceededStorage, hasStorageLimits } from '../pod/storage-limits.ts';
 import type { PodEvents } from '../contracts/events.ts';
@@ -34,7 +34,7 @@ export interface EvictionManagerDeps {
   /** The pods that have running containers. */
   readonly pods: () => readonly Pod[];
   /** Returns false if the kubelet ends the pod already. */
-  readonly end: (uid: string, ending: PodEnding) => boolean;
+  readonly end: (uid: string, ending: PodTermination) => boolean;
   /** Whether the pod has ended and gave back everything but its logs. */
   readonly hasEnded: (uid: string) => boolean;
   /** Removes what no running pod needs: ended containers and unused images. */
@@ -129,7 +129,7 @@ export class EvictionManager implements Runnable {
   #evict(
     pod: Pod,
     signal: string,
-    ending: Omit<PodEnding, 'reason'>,
+    ending: Omit<PodTermination, 'reason'>,
     annotations?: Readonly<Record<string, string>>,
   ): string {
     const { end, events, logger } = this.#deps;

@@ -3,8 +3,8 @@ import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/log.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { criticalPreemptions } from '../contracts/instruments.ts';
-import type { PodRefusal, Shortage } from '../pod/admission.ts';
-import type { PodEnding } from '../pod/termination.ts';
+import type { PodRejection, Shortage } from '../pod/admission.ts';
+import type { PodTermination } from '../pod/termination.ts';
 import { formatPod, podUid } from '../contracts/labels.ts';
 import type { PodEvents } from '../contracts/events.ts';
 import { type Missing, missingAfter, podsToPreempt } from './preemption-victims.ts';
@@ -14,7 +14,7 @@ const endSecondsMin = 10;
 const graceFactor = 1.5;
 const defaultGraceSeconds = 30;
 
-const ending: PodEnding = {
+const ending: PodTermination = {
   reason: 'Preempting',
   message: 'Preempted in order to admit critical pod',
   isDisruption: true,
@@ -30,7 +30,7 @@ export interface PreemptionDeps {
   /** Whether the pod gives back what it uses soon anyway. */
   readonly isEnding: (pod: Pod) => boolean;
   /** Returns false if the kubelet ends the pod already. */
-  readonly end: (uid: string, ending: PodEnding) => boolean;
+  readonly end: (uid: string, ending: PodTermination) => boolean;
 }
 
 interface Preempted {
@@ -60,7 +60,7 @@ export class Preemption {
    * Call again until the pod no longer waits. `others` are those that use the node. Returns why the pod cannot start even
    * if all of lower priority end, or undefined.
    */
-  makeRoom(pod: Pod, others: readonly Pod[]): PodRefusal | undefined {
+  makeRoom(pod: Pod, others: readonly Pod[]): PodRejection | undefined {
     const uid = podUid(pod);
     const nowMs = this.#deps.clock.monotonicMs();
     const lacking = isCriticalPod(pod) ? this.#deps.shortages(pod, others) : [];
@@ -111,7 +111,7 @@ function endMsMax({ spec, metadata }: Pod): number {
   return Math.max(endSecondsMin, grace * graceFactor) * 1000;
 }
 
-function unsolvable(left: Missing): PodRefusal {
+function unsolvable(left: Missing): PodRejection {
   const list = [...left].map(([resource, amount]) => `(res: ${resource}, q: ${amount}), `).join('');
   return {
     reason: 'UnexpectedAdmissionError',

@@ -1,5 +1,5 @@
 import type { Pod } from '../../generated/types/core-v1.ts';
-import { pressureRefusal } from './pressure-admission.ts';
+import { pressureRejection } from './pressure-admission.ts';
 
 function pod(spec: Partial<Pod['spec']> = {}): Pod {
   return {
@@ -24,6 +24,6 @@ test.each([
   ['under disk pressure any', { ...none, disk: true }, burstable, message('DiskPressure')],
   ['under several', { ...none, memory: true, pid: true }, tolerant, message('MemoryPressure PIDPressure')],
   ['a critical one', { memory: true, disk: true, pid: true }, critical, undefined],
-])('%s', (_, pressure, wanted, refusal) => {
-  expect(pressureRefusal(wanted, pressure)?.message).toBe(refusal);
+])('%s', (_, pressure, wanted, rejection) => {
+  expect(pressureRejection(wanted, pressure)?.message).toBe(rejection);
 });

@@ -3,7 +3,7 @@ import { sameJson } from '../../base/same-json.ts';
 import type { KubeletSettings } from '../settings/config.ts';
 import { type Judgement, NodePressure, type Pressure } from '../node/node-pressure.ts';
 import type { Supplies } from '../node/thresholds.ts';
-import type { NodeSupplies } from './signal-observations.ts';
+import type { SignalObserver } from './signal-observations.ts';
 
 /** What was found at one look. */
 export interface PressureFinding extends Judgement {
@@ -14,12 +14,12 @@ export interface PressureFinding extends Judgement {
 
 /** Looks at what is left on the node, and remembers which conditions that gives it. Evicting pods is up to others. */
 export class PressureWatch {
-  readonly supplies: NodeSupplies;
+  readonly supplies: SignalObserver;
   readonly #judge: NodePressure;
   /** Undefined before the first look. */
   #pressure: Pressure | undefined;
   constructor(
-    supplies: NodeSupplies,
+    supplies: SignalObserver,
     settings: Pick<KubeletSettings, 'hardThresholds' | 'softThresholds' | 'pressureTransitionMs'>,
     clock: Clock,
   ) {

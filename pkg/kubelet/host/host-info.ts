@@ -11,7 +11,7 @@ import type { SystemCgroupNames } from './system-cgroups.ts';
 export const kubeletVersion = 'v1.36.2';
 
 /** The properties and resources of this machine. */
-export interface MachineInfo {
+export interface HostInfo {
   readonly cpuMilli: number;
   readonly memoryBytes: number;
   readonly diskBytes: number;
@@ -20,7 +20,7 @@ export interface MachineInfo {
   readonly info: Omit<NodeSystemInfo, 'containerRuntimeVersion'>;
 }
 
-export interface MachineOverrides {
+export interface HostOverrides {
   /** For a node in a container that sees the resources of the whole machine. */
   readonly cpuMilli?: number | undefined;
   readonly memoryBytes?: number | undefined;
@@ -55,22 +55,22 @@ export function nodeArchitecture(): string {
 }
 
 /** Reads what an administrator has set aside: folders such as hugepages-2048kB. A kernel without them has no such folder. */
-export function hugePages(folder: string): ReadonlyMap<number, number> {
+export function hugePages(directory: string): ReadonlyMap<number, number> {
   const found = new Map<number, number>();
-  for (const name of existsSync(folder) ? readdirSync(folder) : []) {
+  for (const name of existsSync(directory) ? readdirSync(directory) : []) {
     const pageBytes = Number(/^hugepages-(\d+)kB$/.exec(name)?.[1] ?? 0) * 1024;
-    const bytes = pageBytes * Number(firstLine(path.join(folder, name, 'nr_hugepages')));
+    const bytes = pageBytes * Number(firstLine(path.join(directory, name, 'nr_hugepages')));
     if (bytes > 0) found.set(pageBytes, bytes);
   }
   return found;
 }
 
 /** Returns how much swap the machine has: 0 if it is off. */
-export function swapCapacityBytes({ info }: Pick<MachineInfo, 'info'>): number {
+export function swapCapacityBytes({ info }: Pick<HostInfo, 'info'>): number {
   return info.swap?.capacity ?? 0;
 }
 
-export function readMachine(rootDir: string, overrides: MachineOverrides): MachineInfo {
+export function readHostInfo(rootDir: string, overrides: HostOverrides): HostInfo {
   const disk = statfsSync(rootDir);
   const osRelease = firstLine('/etc/os-release');
   const machineId = firstLine('/etc/machine-id', '/var/lib/dbus/machine-id');
@@ -98,15 +98,15 @@ export function readMachine(rootDir: string, overrides: MachineOverrides): Machi
 }
 
 /** Returns the node's addresses. */
-export function nodeAddresses(asked: readonly string[]): readonly string[] {
+export function nodeAddresses(requested: readonly string[]): readonly string[] {
   const routes = { IPv4: firstLine('/proc/net/route'), IPv6: firstLine('/proc/net/ipv6_route') };
-  return chooseAddresses(asked, { interfaces: networkInterfaces(), routes });
+  return chooseAddresses(requested, { interfaces: networkInterfaces(), routes });
 }
 
 /** The current resource usage of the machine. */
-export interface MachineUsage {
+export interface HostUsage {
   readonly availableMemoryBytes: () => number;
-  readonly diskUse: (folder: string) => DiskUse;
+  readonly diskUse: (directory: string) => DiskUse;
   /** The processes and threads that can still be started, and the most that the kernel allows. */
   readonly processIds: () => { readonly available: number; readonly capacity: number };
   readonly networkCounters: (pid: number | 'self') => readonly NetworkCounters[];
@@ -161,17 +161,17 @@ export function blockDeviceName(device: string): string {
   }
 }
 
-export function machinePressures(): Pressures {
+export function hostPressures(): Pressures {
   return readPressures((resource) => `/proc/pressure/${resource}`);
 }
 
 /** Returns the usage of a file system, 0..1; 0 if it is unknown. */
-export function diskUse(folder: string): DiskUse {
+export function diskUse(directory: string): DiskUse {
   try {
-    const found = statfsSync(folder);
+    const found = statfsSync(directory);
     const total = found.blocks * found.bsize;
     return {
-      device: statSync(folder).dev,
+      device: statSync(directory).dev,
       usedShare: found.blocks === 0 ? 0 : 1 - found.bavail / found.blocks,
       inodes: found.files,
       freeInodes: found.ffree,

@@ -1,11 +1,11 @@
 import type { NetworkInterfaceInfo } from 'node:os';
-import { chooseAddresses, type MachineNetwork } from './node-addresses.ts';
+import { chooseAddresses, type HostNetwork } from './node-addresses.ts';
 
 const row = (address: string, internal = false): NetworkInterfaceInfo =>
   ({ address, internal, family: address.includes(':') ? 'IPv6' : 'IPv4' }) as NetworkInterfaceInfo;
 
 const zeros = '0'.repeat(32);
-const machine: MachineNetwork = {
+const hostInfo: HostNetwork = {
   interfaces: {
     lo: [row('127.0.0.1', true), row('::1', true)],
     eth0: [row('192.0.2.10'), row('fe80::1'), row('2001:db8::10')],
@@ -16,17 +16,17 @@ const machine: MachineNetwork = {
     IPv6: `${zeros} 00 ${zeros} 00 fe80 00000400 eth1\n${zeros} 00 ${zeros} 00 ${zeros} ffffffff lo`,
   },
 };
-const withoutIpv4: MachineNetwork = {
-  interfaces: { lo: machine.interfaces['lo'], eth0: [row('fe80::1'), row('2001:db8::10')] },
+const withoutIpv4: HostNetwork = {
+  interfaces: { lo: hostInfo.interfaces['lo'], eth0: [row('fe80::1'), row('2001:db8::10')] },
   routes: { IPv4: '', IPv6: '' },
 };
 
 test('addresses that were asked for are taken as they are', () => {
-  expect(chooseAddresses(['192.0.2.10', '2001:db8::10'], machine)).toEqual(['192.0.2.10', '2001:db8::10']);
+  expect(chooseAddresses(['192.0.2.10', '2001:db8::10'], hostInfo)).toEqual(['192.0.2.10', '2001:db8::10']);
 });
 
 test('an unspecified address chooses the family, not the address', () => {
-  expect([[], ['0.0.0.0'], ['::']].map((asked) => chooseAddresses(asked, machine))).toEqual([
+  expect([[], ['0.0.0.0'], ['::']].map((requested) => chooseAddresses(requested, hostInfo))).toEqual([
     ['192.0.2.20'],
     ['192.0.2.20'],
     ['2001:db8::20'],
@@ -35,5 +35,5 @@ test('an unspecified address chooses the family, not the address', () => {
 
 test('a machine without IPv4 has its IPv6 address', () => {
   expect(chooseAddresses([], withoutIpv4)).toEqual(['2001:db8::10']);
-  expect(chooseAddresses([], { ...withoutIpv4, interfaces: { lo: machine.interfaces['lo'] } })).toEqual([]);
+  expect(chooseAddresses([], { ...withoutIpv4, interfaces: { lo: hostInfo.interfaces['lo'] } })).toEqual([]);
 });

@@ -2,7 +2,7 @@ import type { NetworkInterfaceInfo } from 'node:os';
 
 type Family = 'IPv4' | 'IPv6';
 
-export interface MachineNetwork {
+export interface HostNetwork {
   readonly interfaces: Readonly<Record<string, readonly NetworkInterfaceInfo[] | undefined>>;
   /** The kernel's tables, as in /proc/net/route and /proc/net/ipv6_route. */
   readonly routes: Readonly<Record<Family, string>>;
@@ -18,14 +18,14 @@ const unspecified = new Map<string, readonly Family[]>([
  * Returns the node's addresses: those that were asked for, else that of the default route's interface, else the first that
  * others can reach. IPv4 comes first, unless `::` was asked for.
  */
-export function chooseAddresses(asked: readonly string[], network: MachineNetwork): readonly string[] {
-  const families = unspecified.get(asked[0] ?? '');
-  if (families === undefined) return asked;
+export function chooseAddresses(requested: readonly string[], network: HostNetwork): readonly string[] {
+  const families = unspecified.get(requested[0] ?? '');
+  if (families === undefined) return requested;
   const found = families.map((family) => addressOf(family, network)).find((address) => address !== undefined);
   return found === undefined ? [] : [found];
 }
 
-function addressOf(family: Family, { interfaces, routes }: MachineNetwork): string | undefined {
+function addressOf(family: Family, { interfaces, routes }: HostNetwork): string | undefined {
   const of = (name: string): string | undefined =>
     interfaces[name]?.find((row) => row.family === family && !row.internal && !/^fe80:/i.test(row.address))?.address;
   return [...defaultDevices(family, routes[family]), ...Object.keys(interfaces)]

@@ -11,11 +11,11 @@ export interface OpenFiles {
 export async function countOpenFiles(pids: readonly number[], procDir = '/proc'): Promise<OpenFiles> {
   let [descriptors, sockets] = [0, 0];
   for (const pid of pids) {
-    const folder = path.join(procDir, String(pid), 'fd');
-    const names = await readdir(folder).catch(() => []);
+    const directory = path.join(procDir, String(pid), 'fd');
+    const names = await readdir(directory).catch(() => []);
     descriptors += names.length;
     for (const name of names) {
-      const target = await readlink(path.join(folder, name)).catch(() => '');
+      const target = await readlink(path.join(directory, name)).catch(() => '');
       if (target.startsWith('socket:')) sockets++;
     }
   }

@@ -19,8 +19,8 @@ export interface WaitingTimes {
 export type Pressures = Readonly<Partial<Record<'cpu' | 'memory' | 'io', WaitingTimes>>>;
 
 /** `folder`: of a cgroup in the tree of v2. */
-export function readCgroupPressures(folder: string | undefined): Pressures {
-  return folder === undefined ? {} : readPressures((resource) => path.join(folder, `${resource}.pressure`));
+export function readCgroupPressures(directory: string | undefined): Pressures {
+  return directory === undefined ? {} : readPressures((resource) => path.join(directory, `${resource}.pressure`));
 }
 
 /** Reads the file of each resource, of a cgroup or of the whole machine. */

@@ -3,20 +3,20 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { SystemCgroups } from './system-cgroups.ts';
 
-let folder: string;
+let directory: string;
 beforeEach(() => {
-  folder = mkdtempSync(path.join(tmpdir(), 'proc-'));
+  directory = mkdtempSync(path.join(tmpdir(), 'proc-'));
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 function runs(pid: string, comm: string, cgroup: string): void {
-  mkdirSync(path.join(folder, pid), { recursive: true });
-  writeFileSync(path.join(folder, pid, 'comm'), `${comm}\n`);
-  writeFileSync(path.join(folder, pid, 'cgroup'), cgroup);
+  mkdirSync(path.join(directory, pid), { recursive: true });
+  writeFileSync(path.join(directory, pid, 'comm'), `${comm}\n`);
+  writeFileSync(path.join(directory, pid, 'cgroup'), cgroup);
 }
 
 test('the cgroups of the kubelet and of the runtime, with v1 and v2, also after the runtime was restarted', () => {
-  const cgroups = new SystemCgroups('unix:///run/containerd/containerd.sock', folder);
+  const cgroups = new SystemCgroups('unix:///run/containerd/containerd.sock', directory);
   runs('self', 'kubelet', '9:cpu:/a\n4:memory:/system.slice/kubelet.service\n0::/b\n');
   runs('70', 'containerd-shim', '0::/system.slice/containerd.service\n');
   expect(cgroups.names()).toEqual({ kubelet: '/system.slice/kubelet.service' });

@@ -7,24 +7,24 @@ import { CredentialProviders } from './credential-providers.ts';
 import { nodeCredentials } from './node-credentials.ts';
 import { readProviderConfig } from './provider-config.ts';
 
-let folder: string;
-beforeEach(() => (folder = mkdtempSync(path.join(tmpdir(), 'providers-'))));
-afterEach(() => rmSync(folder, { recursive: true }));
+let directory: string;
+beforeEach(() => (directory = mkdtempSync(path.join(tmpdir(), 'providers-'))));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 const clock = new VirtualClock();
 const apiVersion = 'credentialprovider.kubelet.k8s.io/v1';
 
 /** A program that notes what it is asked and writes `answer`. */
-function program(name: string, answer: string): void {
-  const file = path.join(folder, name);
+function command(name: string, reply: string): void {
+  const file = path.join(directory, name);
   writeFileSync(
     file,
-    `#!/bin/sh\ncat >> ${folder}/asked; echo " $1 $WHO" >> ${folder}/asked\ncat <<'END'\n${answer}\nEND\n`,
+    `#!/bin/sh\ncat >> ${directory}/asked; echo " $1 $WHO" >> ${directory}/asked\ncat <<'END'\n${reply}\nEND\n`,
   );
   chmodSync(file, 0o755);
 }
 function config(provider: object): string {
-  const file = path.join(folder, 'config.yaml');
+  const file = path.join(directory, 'config.yaml');
   const row = { name: 'vault', matchImages: ['*.example.io'], defaultCacheDuration: '10m', apiVersion, ...provider };
   writeFileSync(
     file,
@@ -33,29 +33,29 @@ function config(provider: object): string {
   return file;
 }
 const providersOf = (file: string): CredentialProviders =>
-  new CredentialProviders(readProviderConfig(file, folder), { clock, logger: silentLogger });
+  new CredentialProviders(readProviderConfig(file, directory), { clock, logger: silentLogger });
 const response = (more: object): string =>
   JSON.stringify({ kind: 'CredentialProviderResponse', apiVersion, cacheKeyType: 'Registry', ...more });
 const auth = { 'a.example.io': { username: 'u', password: 'p' }, 'b.example.io': { username: 'other', password: '' } };
 
 test('a provider is asked once for a registry until its answer is too old', async () => {
-  program('vault', response({ auth }));
+  command('vault', response({ auth }));
   const providers = providersOf(config({ args: ['get'], env: [{ name: 'WHO', value: 'kubelet' }] }));
   const found = [{ username: 'u', password: 'p' }];
   expect(await providers.credentials('a.example.io/app:1')).toEqual(found);
   expect(await providers.credentials('a.example.io/tool:2')).toEqual(found);
   expect(await providers.credentials('elsewhere.io/app:1')).toEqual([]);
   const request = JSON.stringify({ kind: 'CredentialProviderRequest', apiVersion, image: 'a.example.io/app' });
-  expect(readFileSync(`${folder}/asked`, 'utf8')).toBe(`${request} get kubelet\n`);
+  expect(readFileSync(`${directory}/asked`, 'utf8')).toBe(`${request} get kubelet\n`);
   clock.advance(10 * 60_000);
   await providers.credentials('a.example.io/app:1');
-  expect(readFileSync(`${folder}/asked`, 'utf8').trim().split('\n')).toHaveLength(2);
+  expect(readFileSync(`${directory}/asked`, 'utf8').trim().split('\n')).toHaveLength(2);
 });
 
 test('a provider that fails, or answers in another version, has nothing', async () => {
-  program('vault', response({ auth, apiVersion: 'credentialprovider.kubelet.k8s.io/v1beta1' }));
+  command('vault', response({ auth, apiVersion: 'credentialprovider.kubelet.k8s.io/v1beta1' }));
   expect(await providersOf(config({})).credentials('a.example.io/app:1')).toEqual([]);
-  program('vault', 'no answer');
+  command('vault', 'no answer');
   expect(await providersOf(config({})).credentials('a.example.io/app:1')).toEqual([]);
 });
 
@@ -67,8 +67,8 @@ test.each([
   [{ name: 'missing' }, 'missing did not exist'],
   [{ apiversion: 'v1' }, 'providers.apiversion of vault: unknown field'],
 ])('%j is refused: %s', (provider, message) => {
-  program('vault', '');
-  expect(() => readProviderConfig(config(provider), folder)).toThrow(message);
+  command('vault', '');
+  expect(() => readProviderConfig(config(provider), directory)).toThrow(message);
 });
 
 test("the node's own credentials are those of the first config.json, read for each pull", async () => {
@@ -76,21 +76,21 @@ test("the node's own credentials are those of the first config.json, read for ea
     JSON.stringify({
       auths: { 'https://a.example.io/v1/': { auth: Buffer.from(`u:${password}`).toString('base64') } },
     });
-  const folders = [path.join(folder, 'none'), folder];
-  expect(await nodeCredentials(folders, 'a.example.io/app:1')).toEqual([]);
-  writeFileSync(path.join(folder, 'config.json'), login('one'));
-  expect(await nodeCredentials(folders, 'a.example.io/app:1')).toMatchObject([{ username: 'u', password: 'one' }]);
-  writeFileSync(path.join(folder, 'config.json'), login('two'));
-  expect(await nodeCredentials(folders, 'a.example.io/app:1')).toMatchObject([{ password: 'two' }]);
-  expect(await nodeCredentials(folders, 'b.example.io/app:1')).toEqual([]);
+  const directories = [path.join(directory, 'none'), directory];
+  expect(await nodeCredentials(directories, 'a.example.io/app:1')).toEqual([]);
+  writeFileSync(path.join(directory, 'config.json'), login('one'));
+  expect(await nodeCredentials(directories, 'a.example.io/app:1')).toMatchObject([{ username: 'u', password: 'one' }]);
+  writeFileSync(path.join(directory, 'config.json'), login('two'));
+  expect(await nodeCredentials(directories, 'a.example.io/app:1')).toMatchObject([{ password: 'two' }]);
+  expect(await nodeCredentials(directories, 'b.example.io/app:1')).toEqual([]);
 });
 
 test('pods that start together share one run of a provider, whose keys may be URLs or null', async () => {
-  program('vault', response({ auth: { 'https://a.example.io/v2/': auth['a.example.io'], '*.example.io': null } }));
+  command('vault', response({ auth: { 'https://a.example.io/v2/': auth['a.example.io'], '*.example.io': null } }));
   const providers = providersOf(config({}));
   const found = await Promise.all([1, 2, 3].map(() => providers.credentials('a.example.io/app:1')));
   expect(found).toEqual([1, 2, 3].map(() => [{ username: 'u', password: 'p' }]));
-  expect(readFileSync(path.join(folder, 'asked'), 'utf8').trim().split('\n')).toHaveLength(1);
-  program('vault', response({ auth: null }));
+  expect(readFileSync(path.join(directory, 'asked'), 'utf8').trim().split('\n')).toHaveLength(1);
+  command('vault', response({ auth: null }));
   expect(await providers.credentials('c.example.io/app:1')).toEqual([]);
 });

@@ -11,7 +11,7 @@ import type { CredentialProvider } from './provider-config.ts';
 
 /** The limit of upstream: a program may have to repeat a request. */
 const runMsMax = 60_000;
-const answerBytesMax = 1024 * 1024;
+const responseBytesMax = 1024 * 1024;
 
 interface Answer {
   readonly cacheKeyType?: string;
@@ -46,12 +46,12 @@ export class CredentialProviders {
   async credentials(fullName: string): Promise<readonly AuthConfig[]> {
     // As upstream's kubelet asks: one answer is for all versions of an image.
     const image = withoutTag(fullName);
-    const asked = this.#providers.filter(({ matchImages }) =>
+    const requested = this.#providers.filter(({ matchImages }) =>
       matchImages.some((pattern) => matchesImage(pattern, image)),
     );
-    const answers = await Promise.all(
-      asked.map((provider) =>
-        this.#ask(provider, image).catch((err: unknown) => {
+    const responses = await Promise.all(
+      requested.map((provider) =>
+        this.#request(provider, image).catch((err: unknown) => {
           this.#logger.warn(
             { provider: provider.name, image, cause: errorMessage(err) },
             'a credential provider failed',
@@ -60,11 +60,11 @@ export class CredentialProviders {
         }),
       ),
     );
-    const entries = answers.flatMap(({ auth }) => keyringEntries(auth));
+    const entries = responses.flatMap(({ auth }) => keyringEntries(auth));
     return lookUp(entries, image).map(({ auth }) => auth);
   }
 
-  async #ask(provider: CredentialProvider, image: string): Promise<Answer> {
+  async #request(provider: CredentialProvider, image: string): Promise<Answer> {
     const nowMs = this.#clock.nowMs();
     for (const [key, { untilMs }] of this.#cache) if (untilMs <= nowMs) this.#cache.delete(key);
     const keys = { Image: image, Registry: image.split('/')[0] ?? '', Global: '' };
@@ -89,7 +89,7 @@ export class CredentialProviders {
 /** The program gets a CredentialProviderRequest and writes a CredentialProviderResponse, which errors must not repeat. */
 function run({ program, args, env, apiVersion }: CredentialProvider, image: string): Promise<Answer> {
   return new Promise((resolve, reject) => {
-    const limits = { timeout: runMsMax, killSignal: 'SIGKILL' as const, maxBuffer: answerBytesMax };
+    const limits = { timeout: runMsMax, killSignal: 'SIGKILL' as const, maxBuffer: responseBytesMax };
     const options = { env: { ...process.env, ...env }, ...limits };
     const child = execFile(program, args, options, (err, stdout, stderr) => {
       if (err !== null) {

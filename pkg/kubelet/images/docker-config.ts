@@ -91,9 +91,9 @@ export function matchesImage(pattern: string, image: string): boolean {
   const split = (
     name: string,
   ): { readonly labels: readonly string[]; readonly port: string; readonly path: string } => {
-    const [authority = '', ...path] = name.split('/');
-    const port = /:\d+$/.exec(authority)?.[0] ?? '';
-    return { labels: authority.slice(0, authority.length - port.length).split('.'), port, path: path.join('/') };
+    const [ca = '', ...path] = name.split('/');
+    const port = /:\d+$/.exec(ca)?.[0] ?? '';
+    return { labels: ca.slice(0, ca.length - port.length).split('.'), port, path: path.join('/') };
   };
   const [glob, target] = [split(pattern), split(image)];
   return (

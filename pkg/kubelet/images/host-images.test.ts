@@ -12,10 +12,10 @@ import { PodEvents } from '../contracts/events.ts';
 import { HostImages } from './host-images.ts';
 import { ImagePuller } from './image-puller.ts';
 
-const folder = mkdtempSync(path.join(tmpdir(), 'host-images-'));
-const file = path.join(folder, 'images.json');
+const directory = mkdtempSync(path.join(tmpdir(), 'host-images-'));
+const file = path.join(directory, 'images.json');
 const hostImages = new HostImages({ logger: silentLogger }, file);
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 /** Starts a container on a node that has the built-in nginx. A pull gives the image `pulled`, or fails. */
 async function start(

@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { Logger } from '../../base/log.ts';
-import type { MachineUsage } from '../host/host-info.ts';
+import type { HostUsage } from '../host/host-info.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import type { RuntimeCache } from '../observed/runtime-cache.ts';
 import type { PullRecords } from './pull-records.ts';
@@ -12,7 +12,7 @@ export interface ImageCollectorDeps {
     Record<'imageGcHighPercent' | 'imageGcLowPercent' | 'imageMinimumGcAgeMs' | 'imageMaximumGcAgeMs', number>
   >;
   readonly rootDir: string;
-  readonly usage: Pick<MachineUsage, 'diskUse'>;
+  readonly usage: Pick<HostUsage, 'diskUse'>;
   readonly cri: Pick<ContainerRuntime, 'imageFilesystems' | 'listImages' | 'removeImage'>;
   readonly clock: Clock;
   readonly logger: Logger;

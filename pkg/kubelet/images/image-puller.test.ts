@@ -79,22 +79,22 @@ test('the events of a long pull say how much of the image has arrived', async ()
 
 test('a private image on the node is pulled again for a pod with other credentials, and refused without', async () => {
   const clock = new VirtualClock();
-  const folder = mkdtempSync(path.join(tmpdir(), 'image-puller-'));
-  const asked: (string | undefined)[] = [];
+  const directory = mkdtempSync(path.join(tmpdir(), 'image-puller-'));
+  const requested: (string | undefined)[] = [];
   let there: Image | undefined;
   const puller = new ImagePuller(
     {
       clock,
       events: new PodEvents(clock),
       records: new PullRecords(
-        folder,
+        directory,
         { policy: 'NeverVerifyPreloadedImages', allowed: [] },
         { clock, logger: silentLogger },
       ),
       cri: {
         imageStatus: () => Promise.resolve(there),
         pullImage: (_image, auth?: AuthConfig) => {
-          asked.push(auth?.password);
+          requested.push(auth?.password);
           if (auth?.password === 'unsigned') return Promise.reject(criError(2, 'SignatureValidationFailed: no key'));
           if (auth?.password !== 'right') return Promise.reject(criError(2, 'denied'));
           there = { id: 'sha256:1', tags: [], digests: [], username: '', sizeBytes: 1 } as unknown as Image;
@@ -123,14 +123,14 @@ test('a private image on the node is pulled again for a pod with other credentia
   };
   expect(await start('first', 'right')).toBe('sha256:1');
   expect(await start('second', 'right')).toBe('sha256:1');
-  expect(asked).toEqual(['right']);
+  expect(requested).toEqual(['right']);
   expect(await start('stranger')).toBe('ErrImagePull: denied');
   expect(await start('guesser', 'wrong')).toBe('ErrImagePull: denied');
   expect(await start('careless', 'unsigned')).toBe(
     'SignatureValidationFailed: image pull failed for private.example/app:1 because the signature validation failed: no key',
   );
   expect(await start('offline', undefined, 'Never')).toMatch('ErrImageNeverPull');
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 test('a pull is cancelled when no pod waits for it any more, and makes room for the next', async () => {
@@ -149,7 +149,7 @@ test('a pull is cancelled when no pod waits for it any more, and makes room for 
           }),
   };
   const puller = new ImagePuller({ clock, events: new PodEvents(clock), cri }, { parallelMax: 1 });
-  const ask = async (uid: string, image: string, { signal }: AbortController): Promise<string> => {
+  const request = async (uid: string, image: string, { signal }: AbortController): Promise<string> => {
     const pod = { apiVersion: 'v1', kind: 'Pod', status: {}, metadata: { uid }, spec: { containers: [] } } as Pod;
     return puller.ensure(pod, { name: 'app', image }, [], {} as never, { signal }).then(
       ({ ref }) => ref,
@@ -157,18 +157,18 @@ test('a pull is cancelled when no pod waits for it any more, and makes room for 
     );
   };
   const [first, second, third] = [new AbortController(), new AbortController(), new AbortController()];
-  const answers = [ask('1', 'large:1', first), ask('2', 'large:1', second), ask('3', 'small:1', third)];
+  const responses = [request('1', 'large:1', first), request('2', 'large:1', second), request('3', 'small:1', third)];
   await new Promise(setImmediate);
   first.abort(new Error('the first leaves'));
-  expect([await answers[0], cancelled]).toEqual(['the first leaves', []]);
+  expect([await responses[0], cancelled]).toEqual(['the first leaves', []]);
   second.abort(new Error('the second leaves'));
-  expect(await Promise.all(answers)).toEqual(['the first leaves', 'the second leaves', 'sha256:1']);
+  expect(await Promise.all(responses)).toEqual(['the first leaves', 'the second leaves', 'sha256:1']);
   expect(cancelled).toEqual(['docker.io/library/large:1']);
 });
 
 describe('a private image', () => {
-  const folder = mkdtempSync(path.join(tmpdir(), 'image-puller-'));
-  afterAll(() => rmSync(folder, { recursive: true }));
+  const directory = mkdtempSync(path.join(tmpdir(), 'image-puller-'));
+  afterAll(() => rmSync(directory, { recursive: true }));
 
   /** `pull` stands for the registry, and calls `store` to put the image on the node. */
   function nodeWith(
@@ -176,7 +176,7 @@ describe('a private image', () => {
   ): (uid: string, ...auths: readonly AuthConfig[]) => Promise<string> {
     const clock = new VirtualClock();
     const rules = { policy: 'NeverVerifyPreloadedImages', allowed: [] };
-    const records = new PullRecords(mkdtempSync(path.join(folder, 'node')), rules, { clock, logger: silentLogger });
+    const records = new PullRecords(mkdtempSync(path.join(directory, 'node')), rules, { clock, logger: silentLogger });
     let there: Image | undefined;
     const cri = {
       imageStatus: () => Promise.resolve(there),

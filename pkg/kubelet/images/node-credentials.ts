@@ -8,10 +8,10 @@ import { dockerConfigEntries, lookUp } from './docker-config.ts';
  * first. They are in the first of these directories that has a valid config.json, or else a .dockercfg. The file is read
  * for each pull, so that a new password needs no restart.
  */
-export async function nodeCredentials(folders: readonly string[], image: string): Promise<readonly AuthConfig[]> {
+export async function nodeCredentials(directories: readonly string[], image: string): Promise<readonly AuthConfig[]> {
   for (const name of ['config.json', '.dockercfg'])
-    for (const folder of folders) {
-      const text = await readFile(path.join(folder, name), 'utf8').catch(() => '');
+    for (const directory of directories) {
+      const text = await readFile(path.join(directory, name), 'utf8').catch(() => '');
       const entries = dockerConfigEntries(text, name === 'config.json');
       if (entries !== undefined) return lookUp(entries, image).map(({ auth }) => auth);
     }

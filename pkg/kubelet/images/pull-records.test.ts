@@ -7,14 +7,14 @@ import type { Image } from '../../cri/client/messages.ts';
 import { PullRecords, type VerificationRules } from './pull-records.ts';
 import type { PullCredential } from './pull-secrets.ts';
 
-let folder: string;
-beforeEach(() => (folder = mkdtempSync(path.join(tmpdir(), 'pull-records-'))));
-afterEach(() => rmSync(folder, { recursive: true }));
+let directory: string;
+beforeEach(() => (directory = mkdtempSync(path.join(tmpdir(), 'pull-records-'))));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 const clock = new VirtualClock(Date.parse('2026-12-01T00:00:00Z'));
 const records = (rules: Partial<VerificationRules> = {}): PullRecords =>
   new PullRecords(
-    folder,
+    directory,
     { policy: 'NeverVerifyPreloadedImages', allowed: [], ...rules },
     { clock, logger: silentLogger },
   );
@@ -54,7 +54,7 @@ test('an image whose pull was cut off does not count as preloaded', async () => 
   const next = records();
   expect(await next.mayUse(image, 'id', [])).toBe(false);
   await next.begin([{ id: 'id', tags: [image], digests: [] } as unknown as Image]);
-  expect(readdirSync(path.join(folder, 'image_manager/pulling'))).toEqual([]);
+  expect(readdirSync(path.join(directory, 'image_manager/pulling'))).toEqual([]);
   expect(await next.mayUse(image, 'id', [])).toBe(false);
 });
 
@@ -64,8 +64,8 @@ test('a failed pull leaves nothing, a damaged record proves nothing', async () =
   await own.ended(image);
   expect(await own.mayUse(image, 'id', [])).toBe(true);
   await pull(own, 'id', undefined);
-  const [name = ''] = readdirSync(path.join(folder, 'image_manager/pulled'));
-  writeFileSync(path.join(folder, 'image_manager/pulled', name), '{');
+  const [name = ''] = readdirSync(path.join(directory, 'image_manager/pulled'));
+  writeFileSync(path.join(directory, 'image_manager/pulled', name), '{');
   expect(await own.mayUse(image, 'id', [])).toBe(false);
 });
 
@@ -95,7 +95,7 @@ test('pods that pull the same image together may all use it', async () => {
   const own = records();
   const names = Array.from({ length: 20 }, (_, index) => `team-${index}`);
   await Promise.all(names.map((name) => pull(own, 'id', from(name, `password of ${name}`))));
-  expect(readdirSync(path.join(folder, 'image_manager/pulling'))).toEqual([]);
+  expect(readdirSync(path.join(directory, 'image_manager/pulling'))).toEqual([]);
   const later = records();
   for (const name of names) expect(await later.mayUse(image, 'id', [from(name, `password of ${name}`)])).toBe(true);
 });

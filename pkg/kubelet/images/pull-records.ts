@@ -9,7 +9,7 @@ import { formatTime } from '../../api/meta/time.ts';
 import { normalizeImage, withoutTag } from '../../cri/client/image-name.ts';
 import type { AuthConfig, Image } from '../../cri/client/messages.ts';
 import { readStateFile, writeStateFile } from '../contracts/state-file.ts';
-import { Turns } from '../contracts/keyed-mutex.ts';
+import { KeyedMutex } from '../contracts/keyed-mutex.ts';
 import type { PullCredential } from './pull-secrets.ts';
 
 export interface VerificationRules {
@@ -47,20 +47,20 @@ const secretsMax = 100;
  *   pulled/sha256-HASH    who may use an image, by its id
  */
 export class PullRecords {
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #rules: VerificationRules;
   readonly #clock: Clock;
   readonly #logger: Logger;
   /** How many pulls of an image are under way. */
   readonly #pulling = new Map<string, number>();
   /** Pods that start together often pull the same image, and thus change the same files. */
-  readonly #turns = new Turns();
+  readonly #turns = new KeyedMutex();
   constructor(
     rootDir: string,
     rules: VerificationRules,
     { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
   ) {
-    this.#folder = path.join(rootDir, 'image_manager');
+    this.#directory = path.join(rootDir, 'image_manager');
     this.#rules = rules;
     this.#clock = clock;
     this.#logger = logger;
@@ -179,7 +179,7 @@ export class PullRecords {
     return { lastUpdatedTime: formatTime(this.#clock.nowMs()), imageRef };
   }
   #file(kind: 'pulling' | 'pulled', name: string): string {
-    return path.join(this.#folder, kind, `sha256-${sha256(name)}`);
+    return path.join(this.#directory, kind, `sha256-${sha256(name)}`);
   }
   async #write(record: PulledRecord): Promise<void> {
     await this.#store(this.#file('pulled', record.imageRef), { kind: 'ImagePulledRecord', apiVersion, ...record });
@@ -198,13 +198,13 @@ export class PullRecords {
     }
   }
   async #all(kind: 'pulling' | 'pulled'): Promise<readonly object[]> {
-    const folder = path.join(this.#folder, kind);
-    const names = await readdir(folder).catch((err: unknown) => {
+    const directory = path.join(this.#directory, kind);
+    const names = await readdir(directory).catch((err: unknown) => {
       if (isNotFound(err)) return [];
       throw err;
     });
     const rows = names.filter((name) => name.startsWith('sha256-') && !name.endsWith('.new'));
-    const read = rows.map((name) => readStateFile(path.join(folder, name)).catch(() => undefined));
+    const read = rows.map((name) => readStateFile(path.join(directory, name)).catch(() => undefined));
     return (await Promise.all(read)).filter(isJsonObject);
   }
 }
@@ -228,6 +228,6 @@ function withSecret(before: Access | undefined, { auth, secret }: PullCredential
   return { kubernetesSecrets: [...others, { ...secret, credentialHash: hashOf(auth) }] };
 }
 
-function isSameImage(full: string, asked: string): boolean {
-  return full === asked || normalizeImage(full) === normalizeImage(asked);
+function isSameImage(full: string, requested: string): boolean {
+  return full === requested || normalizeImage(full) === normalizeImage(requested);
 }

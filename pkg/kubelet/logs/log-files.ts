@@ -4,13 +4,13 @@ import { entriesIn } from '../contracts/directory-entries.ts';
 
 /** Removes the log of one instance of a container, with its rotated parts. The runtime leaves them. */
 export async function removeLog(file: string): Promise<void> {
-  const [folder, own] = [path.dirname(file), path.basename(file)];
-  for (const name of await entriesIn(folder))
-    if (name === own || name.startsWith(`${own}.`)) await rm(path.join(folder, name), { force: true });
+  const [directory, own] = [path.dirname(file), path.basename(file)];
+  for (const name of await entriesIn(directory))
+    if (name === own || name.startsWith(`${own}.`)) await rm(path.join(directory, name), { force: true });
 }
 
 /** Returns the restart count that follows the logs in a container's log directory; 0 if it has none. */
-export async function nextInstance(folder: string): Promise<number> {
-  const counts = (await entriesIn(folder)).map((name) => Number(/^(\d+)\.log/.exec(name)?.[1] ?? -1));
+export async function nextInstance(directory: string): Promise<number> {
+  const counts = (await entriesIn(directory)).map((name) => Number(/^(\d+)\.log/.exec(name)?.[1] ?? -1));
   return counts.reduce((highest, count) => Math.max(highest, count), -1) + 1;
 }

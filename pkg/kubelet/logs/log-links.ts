@@ -16,32 +16,32 @@ export function logLinkName(pod: Pick<Pod, 'metadata'>, container: string, id: s
 
 /** Creates the link to the log of a started container. */
 export async function linkLog(
-  folder: string,
+  directory: string,
   pod: Pick<Pod, 'metadata'>,
   container: string,
   { id, file }: { readonly id: string; readonly file: string },
 ): Promise<void> {
-  await mkdir(folder, { recursive: true });
-  const link = path.join(folder, logLinkName(pod, container, id));
+  await mkdir(directory, { recursive: true });
+  const link = path.join(directory, logLinkName(pod, container, id));
   await rm(link, { force: true });
   await symlink(file, link);
 }
 
 /** Makes links that a kubelet which was killed just after the start of a container has not made. */
-export async function linkRunning(folder: string, states: readonly PodRuntimeState[]): Promise<void> {
-  const present = new Set(await readdir(folder));
+export async function linkRunning(directory: string, states: readonly PodRuntimeState[]): Promise<void> {
+  const present = new Set(await readdir(directory));
   for (const { name, namespace, containers } of states)
     for (const { name: container, id, logPath: file } of containers.filter(isRunning)) {
       const pod = { metadata: { name, namespace } };
       if (file !== '' && !present.has(logLinkName(pod, container, id)))
-        await linkLog(folder, pod, container, { id, file });
+        await linkLog(directory, pod, container, { id, file });
     }
 }
 
 /** Removes links to logs that no longer exist. */
-export async function removeDeadLinks(folder: string): Promise<void> {
-  for (const name of (await readdir(folder)).filter((entry) => entry.endsWith(ending))) {
-    const link = path.join(folder, name);
+export async function removeDeadLinks(directory: string): Promise<void> {
+  for (const name of (await readdir(directory)).filter((entry) => entry.endsWith(ending))) {
+    const link = path.join(directory, name);
     if ((await lstat(link)).isSymbolicLink() && (await isGone(link))) await rm(link, { force: true });
   }
 }

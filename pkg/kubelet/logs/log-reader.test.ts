@@ -4,13 +4,13 @@ import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
 import { readLog, type LogOptions } from './log-reader.ts';
 
-let folder: string;
+let directory: string;
 let file: string;
 beforeEach(() => {
-  folder = mkdtempSync(path.join(tmpdir(), 'log-'));
-  file = path.join(folder, '0.log');
+  directory = mkdtempSync(path.join(tmpdir(), 'log-'));
+  file = path.join(directory, '0.log');
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 const at = (second: number): string => `2026-11-20T14:00:${String(second).padStart(2, '0')}.000000000Z`;
 

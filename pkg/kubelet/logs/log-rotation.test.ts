@@ -6,13 +6,13 @@ import { VirtualClock } from '../../base/clock.ts';
 import type { PodRuntimeState, RuntimeContainer } from '../pod/runtime-state.ts';
 import { rotateLogs } from './log-rotation.ts';
 
-let folder: string;
+let directory: string;
 let log: string;
 beforeEach(() => {
-  folder = mkdtempSync(path.join(tmpdir(), 'rotation-'));
-  log = path.join(folder, '0.log');
+  directory = mkdtempSync(path.join(tmpdir(), 'rotation-'));
+  log = path.join(directory, '0.log');
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 const state = (over: Partial<RuntimeContainer> = {}): PodRuntimeState => ({
   uid: 'u',
@@ -37,7 +37,7 @@ test('a long log is rotated, the previous one is compressed, and the oldest is r
     writeFileSync(log, `content of ${second} ${body}`);
     await rotate(second);
   }
-  expect(readdirSync(folder).sort()).toEqual(['0.log', '0.log.20261120-140002.gz', '0.log.20261120-140003']);
+  expect(readdirSync(directory).sort()).toEqual(['0.log', '0.log.20261120-140002.gz', '0.log.20261120-140003']);
   expect(gunzipSync(readFileSync(`${log}.20261120-140002.gz`)).toString()).toBe(`content of 2 ${body}`);
   expect(readFileSync(`${log}.20261120-140003`, 'utf8')).toBe(`content of 3 ${body}`);
 });
@@ -45,7 +45,7 @@ test('a long log is rotated, the previous one is compressed, and the oldest is r
 test('a short log is kept, and so is one that the runtime cannot reopen', async () => {
   writeFileSync(log, 'short');
   await rotate(1);
-  expect(readdirSync(folder)).toEqual(['0.log']);
+  expect(readdirSync(directory)).toEqual(['0.log']);
   writeFileSync(log, 'long enough to go');
   await expect(rotate(2, async () => Promise.reject(new Error('away')))).rejects.toThrow('away');
   expect(readFileSync(log, 'utf8')).toBe('long enough to go');
@@ -63,5 +63,5 @@ test('a log that is there twice, because a compression was interrupted at its en
     writeFileSync(`${log}.${name}`, name);
   writeFileSync(log, 'long enough to go');
   await rotate(1);
-  expect(readdirSync(folder).sort()).toEqual(['0.log', '0.log.20261120-135959.gz', '0.log.20261120-140001']);
+  expect(readdirSync(directory).sort()).toEqual(['0.log', '0.log.20261120-135959.gz', '0.log.20261120-140001']);
 });

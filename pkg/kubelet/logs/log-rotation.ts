@@ -53,9 +53,9 @@ export async function rotateLogs(
 }
 
 async function tidyRotated(log: string, filesMax: number): Promise<void> {
-  const folder = path.dirname(log);
+  const directory = path.dirname(log);
   const prefix = `${path.basename(log)}.`;
-  const found = (await readdir(folder)).filter((name) => name.startsWith(prefix)).sort();
+  const found = (await readdir(directory)).filter((name) => name.startsWith(prefix)).sort();
   const rotated = found.filter((name) => !name.endsWith(unfinished));
   // A compressed log whose original is still there was written whole just before a kubelet was killed.
   const copied = rotated.filter((name) => rotated.includes(`${name}.gz`));
@@ -65,8 +65,8 @@ async function tidyRotated(log: string, filesMax: number): Promise<void> {
     ...found.filter((name) => name.endsWith(unfinished)),
     ...rotated.splice(0, Math.max(0, rotated.length - (filesMax - 1))),
   ];
-  for (const name of doomed) await rm(path.join(folder, name), { force: true });
-  for (const name of rotated.slice(0, -1)) if (!name.endsWith('.gz')) await compress(path.join(folder, name));
+  for (const name of doomed) await rm(path.join(directory, name), { force: true });
+  for (const name of rotated.slice(0, -1)) if (!name.endsWith('.gz')) await compress(path.join(directory, name));
 }
 
 /**

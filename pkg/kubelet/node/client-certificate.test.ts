@@ -14,18 +14,18 @@ import { certifiedClientConfig } from './client-certificate.ts';
 
 const day = 24 * 3600_000;
 const deps = { clock: new SystemClock(), random: new SeededRandom(1), logger: silentLogger };
-const folder = mkdtempSync(path.join(tmpdir(), 'client-certificate-'));
-const places = {
-  kubeconfig: path.join(folder, 'kubelet.conf'),
-  bootstrapKubeconfig: path.join(folder, 'bootstrap-kubelet.conf'),
-  certDir: path.join(folder, 'pki'),
+const directory = mkdtempSync(path.join(tmpdir(), 'client-certificate-'));
+const paths = {
+  kubeconfig: path.join(directory, 'kubelet.conf'),
+  bootstrapKubeconfig: path.join(directory, 'bootstrap-kubelet.conf'),
+  certDir: path.join(directory, 'pki'),
   nodeName: 'w1',
 };
 const server = new FakeApiServer(deps);
 beforeAll(async () => server.start());
 afterAll(async () => {
   await server.stop();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
@@ -80,20 +80,20 @@ const endOf = ({ cert }: ClientConfig): number => {
 test('a certificate that has ended is replaced with the help of a new bootstrap kubeconfig', async () => {
   const nowMs = Date.now();
   const [ended, renewed] = [await nodePair(nowMs - 20 * day), await nodePair(nowMs - day)];
-  writeKubeconfig(places.kubeconfig, {
+  writeKubeconfig(paths.kubeconfig, {
     'client-certificate-data': base64(ended.certPem),
     'client-key-data': base64(ended.keyPem),
   });
   const stop = new AbortController();
   const rotating = { rotates: true };
   // Without one, there is nothing else to try.
-  expect(endOf(await certifiedClientConfig(places, rotating, deps, stop.signal))).toBeLessThan(nowMs);
+  expect(endOf(await certifiedClientConfig(paths, rotating, deps, stop.signal))).toBeLessThan(nowMs);
 
-  writeKubeconfig(places.bootstrapKubeconfig, { token: 'abcdef.0123456789abcdef' });
+  writeKubeconfig(paths.bootstrapKubeconfig, { token: 'abcdef.0123456789abcdef' });
   const approved = approve(renewed.certPem, stop.signal);
-  expect(endOf(await certifiedClientConfig(places, rotating, deps, stop.signal))).toBeGreaterThan(nowMs);
+  expect(endOf(await certifiedClientConfig(paths, rotating, deps, stop.signal))).toBeGreaterThan(nowMs);
   stop.abort();
   await approved;
   // A valid one stays: nobody would sign another request.
-  expect(endOf(await certifiedClientConfig(places, rotating, deps, AbortSignal.abort()))).toBeGreaterThan(nowMs);
+  expect(endOf(await certifiedClientConfig(paths, rotating, deps, AbortSignal.abort()))).toBeGreaterThan(nowMs);
 });

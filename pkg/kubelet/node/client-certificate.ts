@@ -15,7 +15,7 @@ import { type ClientConfig, loadKubeconfig, type TextSource } from '../../client
 import { certificateSigningRequests } from '../../client/resources.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 
-export interface CertificatePlaces {
+export interface CertificatePaths {
   readonly kubeconfig: string;
   readonly bootstrapKubeconfig: string;
   readonly certDir: string;
@@ -77,11 +77,11 @@ export async function requestCertificate(
   const untilMs = deps.clock.monotonicMs() + requestMsMax;
   for (let waitMs = pollMs.first; deps.clock.monotonicMs() < untilMs; waitMs = Math.min(waitMs * 1.5, pollMs.most)) {
     const { status } = await client.get(certificateSigningRequests, { name }, { signal });
-    const refused = status?.conditions?.find(({ type }) => type === 'Denied' || type === 'Failed');
-    if (refused !== undefined)
+    const rejected = status?.conditions?.find(({ type }) => type === 'Denied' || type === 'Failed');
+    if (rejected !== undefined)
       throw new KubeletError(
         'badConfig',
-        `certificate request ${name} was rejected: ${refused.type}: ${refused.message ?? ''}`,
+        `certificate request ${name} was rejected: ${rejected.type}: ${rejected.message ?? ''}`,
       );
     if (status?.certificate !== undefined && status.certificate !== '')
       return { certPem: Buffer.from(status.certificate, 'base64').toString('utf8'), keyPem };
@@ -116,21 +116,21 @@ export function storePair(
  * without power, and an administrator has put a new bootstrap kubeconfig on the node.
  */
 export async function certifiedClientConfig(
-  places: CertificatePlaces,
+  paths: CertificatePaths,
   { rotates }: { readonly rotates: boolean },
   deps: CertificateDeps,
   signal: AbortSignal,
 ): Promise<ClientConfig> {
   const load = (): ClientConfig => {
-    const config = loadKubeconfig(places.kubeconfig);
-    return rotates ? withRotatedPair(config, places.certDir, deps.clock.nowMs()) : config;
+    const config = loadKubeconfig(paths.kubeconfig);
+    return rotates ? withRotatedPair(config, paths.certDir, deps.clock.nowMs()) : config;
   };
-  if (existsSync(places.kubeconfig)) {
+  if (existsSync(paths.kubeconfig)) {
     const config = load();
-    if (!hasEnded(config, deps.clock.nowMs()) || !existsSync(places.bootstrapKubeconfig)) return config;
-    deps.logger.warn({ kubeconfig: places.kubeconfig }, 'the client certificate has ended; requesting another one');
+    if (!hasEnded(config, deps.clock.nowMs()) || !existsSync(paths.bootstrapKubeconfig)) return config;
+    deps.logger.warn({ kubeconfig: paths.kubeconfig }, 'the client certificate has ended; requesting another one');
   }
-  await ensureClientCertificate(places, deps, signal);
+  await ensureClientCertificate(paths, deps, signal);
   return load();
 }
 
@@ -143,30 +143,30 @@ function hasEnded({ cert }: ClientConfig, nowMs: number): boolean {
  * or the signal aborts.
  */
 async function ensureClientCertificate(
-  places: CertificatePlaces,
+  paths: CertificatePaths,
   deps: CertificateDeps,
   signal: AbortSignal,
 ): Promise<void> {
-  if (places.bootstrapKubeconfig === '')
+  if (paths.bootstrapKubeconfig === '')
     throw new KubeletError(
       'badConfig',
-      `${places.kubeconfig} does not exist, and there is no --bootstrap-kubeconfig to get one with`,
+      `${paths.kubeconfig} does not exist, and there is no --bootstrap-kubeconfig to get one with`,
     );
   for (;;) {
     signal.throwIfAborted();
     try {
-      const config = loadKubeconfig(places.bootstrapKubeconfig);
+      const config = loadKubeconfig(paths.bootstrapKubeconfig);
       const client = connectClient(config, deps);
       try {
         const pair = await requestCertificate(
           client,
-          { signer: 'kubernetes.io/kube-apiserver-client-kubelet', nodeName: places.nodeName },
+          { signer: 'kubernetes.io/kube-apiserver-client-kubelet', nodeName: paths.nodeName },
           deps,
           signal,
         );
-        const link = storePair(places.certDir, clientStem, pair, deps.clock.nowMs());
-        writeKubeconfig(places.kubeconfig, config.server, config.ca, link);
-        deps.logger.info({ node: places.nodeName }, 'received the client certificate');
+        const link = storePair(paths.certDir, clientStem, pair, deps.clock.nowMs());
+        writeKubeconfig(paths.kubeconfig, config.server, config.ca, link);
+        deps.logger.info({ node: paths.nodeName }, 'received the client certificate');
         return;
       } finally {
         client.close();
@@ -240,17 +240,17 @@ export function rotationTimeMs(certPem: string, random: Random): number {
 export class CertificateRotation implements Runnable {
   readonly name = 'certificate rotation';
   readonly #client: ApiClient;
-  readonly #places: CertificatePlaces;
+  readonly #paths: CertificatePaths;
   readonly #deps: CertificateDeps;
-  constructor(client: ApiClient, places: CertificatePlaces, deps: CertificateDeps) {
+  constructor(client: ApiClient, paths: CertificatePaths, deps: CertificateDeps) {
     this.#client = client;
-    this.#places = places;
+    this.#paths = paths;
     this.#deps = deps;
   }
 
   async run(signal: AbortSignal): Promise<void> {
     const { clock, random, logger } = this.#deps;
-    const link = path.join(this.#places.certDir, clientLink);
+    const link = path.join(this.#paths.certDir, clientLink);
     while (!signal.aborted) {
       try {
         const current = readFileSync(link, 'utf8');
@@ -258,11 +258,11 @@ export class CertificateRotation implements Runnable {
         await sleep(clock, Math.max(0, rotationTimeMs(current, random) - clock.nowMs()), { signal });
         const pair = await requestCertificate(
           this.#client,
-          { signer: 'kubernetes.io/kube-apiserver-client-kubelet', nodeName: this.#places.nodeName },
+          { signer: 'kubernetes.io/kube-apiserver-client-kubelet', nodeName: this.#paths.nodeName },
           this.#deps,
           signal,
         );
-        storePair(this.#places.certDir, clientStem, pair, clock.nowMs());
+        storePair(this.#paths.certDir, clientStem, pair, clock.nowMs());
         logger.info({}, 'replaced the client certificate');
       } catch (err) {
         if (signal.aborted) return;

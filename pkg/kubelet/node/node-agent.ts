@@ -16,9 +16,9 @@ import type { PodEvents } from '../contracts/events.ts';
 import type { RuntimeCache } from '../observed/runtime-cache.ts';
 import { writeStatus } from '../contracts/status-patch.ts';
 import type { Mounter } from '../volumes/mounts.ts';
-import { type MachineInfo, swapCapacityBytes } from '../host/host-info.ts';
+import { type HostInfo, swapCapacityBytes } from '../host/host-info.ts';
 import { nodeChanges } from './node-changes.ts';
-import { correctMachineLabels, nodeStatusPatch, registerNode, type NodeIdentity } from './node-registration.ts';
+import { reconcileHostLabels, nodeStatusPatch, registerNode, type NodeIdentity } from './node-registration.ts';
 import { networkProblem, nodeStatus } from './node-status.ts';
 
 /** Interval between checks while the node is not ready, so that readiness is detected quickly. */
@@ -30,7 +30,7 @@ const unknownStatus: RuntimeStatus = { conditions: [], handlers: [] };
 
 export interface NodeAgentDeps {
   readonly settings: NodeSettings;
-  readonly machine: MachineInfo;
+  readonly hostInfo: HostInfo;
   readonly identity: NodeIdentity;
   readonly addresses: readonly string[];
   readonly cri: Pick<ContainerRuntime, 'listImages' | 'status' | 'version'>;
@@ -90,10 +90,10 @@ export class NodeAgent implements Runnable {
     return this.#node?.metadata.uid ?? '';
   }
   status(): NodeStatus {
-    const { settings, machine, identity, addresses, cache, clock } = this.#deps;
+    const { settings, hostInfo, identity, addresses, cache, clock } = this.#deps;
     const status = nodeStatus({
       settings,
-      machine,
+      hostInfo,
       hostname: identity.hostname,
       addresses,
       runtime: this.#runtime,
@@ -177,13 +177,13 @@ export class NodeAgent implements Runnable {
   /** Registers the node and starts reporting its status. */
   async connect(client: ApiClient, signal: AbortSignal): Promise<Node> {
     if (this.#runtime === undefined) await this.#checkRuntime();
-    const { clock, logger, identity, events, machine, mounter } = this.#deps;
+    const { clock, logger, identity, events, hostInfo, mounter } = this.#deps;
     this.#node = await registerNode(client, identity, () => this.status(), { clock, logger, signal });
     logger.info({ node: identity.name }, 'node is registered');
     events.node(identity.name, 'Normal', 'Starting', 'Starting kubelet.');
-    this.#tell(nodeChanges(undefined, this.status()));
-    this.#tellWhetherSchedulable(this.#node);
-    if (swapCapacityBytes(machine) > 0 && !(await mounter.keepsMemory()))
+    this.#notify(nodeChanges(undefined, this.status()));
+    this.#reportSchedulable(this.#node);
+    if (swapCapacityBytes(hostInfo) > 0 && !(await mounter.keepsMemory()))
       events.node(identity.name, 'Warning', 'PossibleMemoryBackedVolumesOnDisk', swappedVolumes);
     this.#client = client;
     this.#changed = true;
@@ -196,18 +196,18 @@ export class NodeAgent implements Runnable {
   observe(node: Node): void {
     if (this.#node === undefined) return;
     this.#node = node;
-    this.#tellWhetherSchedulable(node);
+    this.#reportSchedulable(node);
   }
 
-  #tell(reasons: readonly string[]): void {
+  #notify(reasons: readonly string[]): void {
     const { events, identity } = this.#deps;
     for (const reason of reasons)
       events.node(identity.name, 'Normal', reason, `Node ${identity.name} status is now: ${reason}`);
   }
 
-  #tellWhetherSchedulable({ spec }: Node): void {
+  #reportSchedulable({ spec }: Node): void {
     const isCordoned = spec.unschedulable === true;
-    if (isCordoned !== this.#isCordoned) this.#tell([isCordoned ? 'NodeNotSchedulable' : 'NodeSchedulable']);
+    if (isCordoned !== this.#isCordoned) this.#notify([isCordoned ? 'NodeNotSchedulable' : 'NodeSchedulable']);
     this.#isCordoned = isCordoned;
   }
 
@@ -252,10 +252,10 @@ export class NodeAgent implements Runnable {
       return changes;
     };
     try {
-      const seen = await correctMachineLabels(client, identity, node);
+      const seen = await reconcileHostLabels(client, identity, node);
       this.#node = await writeStatus(client, { resource: nodes, seen, patch }, { signal, deadlineMs: 10_000 });
       if (written) this.#reportedAtMs = clock.monotonicMs();
-      this.#tell(reasons);
+      this.#notify(reasons);
     } catch (err) {
       if (signal.aborted) return;
       logger.debug({ cause: errorMessage(err) }, 'node status was not written');

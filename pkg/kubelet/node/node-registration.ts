@@ -83,11 +83,11 @@ function newNode(identity: NodeIdentity, status: NodeStatus): Node {
 }
 
 /** Labels that pods are placed by, and whose values the machine itself has. */
-const machineLabels = ['kubernetes.io/arch', 'kubernetes.io/os'];
+const hostLabels = ['kubernetes.io/arch', 'kubernetes.io/os'];
 
 /** Corrects the labels of a registered node that say what its machine is. */
-export async function correctMachineLabels(client: ApiClient, identity: NodeIdentity, node: Node): Promise<Node> {
-  const labels = Object.entries(identity.labels).filter(([key]) => machineLabels.includes(key));
+export async function reconcileHostLabels(client: ApiClient, identity: NodeIdentity, node: Node): Promise<Node> {
+  const labels = Object.entries(identity.labels).filter(([key]) => hostLabels.includes(key));
   return reconcileLabels(client, { ...identity, labels: Object.fromEntries(labels) }, node);
 }
 

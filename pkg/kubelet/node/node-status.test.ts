@@ -3,34 +3,34 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { settingsFrom } from '../settings/config.ts';
 import { containerResources } from '../pod/resources.ts';
-import { hugePages, type MachineInfo } from '../host/host-info.ts';
+import { hugePages, type HostInfo } from '../host/host-info.ts';
 import { nodeResources } from './node-status.ts';
 
-const machine = { cpuMilli: 4000, memoryBytes: 2 ** 33, diskBytes: 2 ** 37, info: {} } as MachineInfo;
+const hostInfo = { cpuMilli: 4000, memoryBytes: 2 ** 33, diskBytes: 2 ** 37, info: {} } as HostInfo;
 
 test('what is reserved, and what the hard thresholds keep free, is not allocatable', () => {
   const settings = settingsFrom({
     kubeReserved: { cpu: '500m', memory: '1Gi', 'ephemeral-storage': '8Gi' },
     evictionHard: { 'memory.available': '12.5%', 'nodefs.available': '25%' },
   });
-  expect(nodeResources(settings, machine).allocatable).toMatchObject({
+  expect(nodeResources(settings, hostInfo).allocatable).toMatchObject({
     cpu: '3500m',
     memory: `${6 * 2 ** 20}Ki`,
     'ephemeral-storage': String(2 ** 37 - 2 ** 35 - 2 ** 33),
   });
-  expect(nodeResources(settingsFrom({}), machine).allocatable['memory']).toBe(`${2 ** 23 - 100 * 1024}Ki`);
+  expect(nodeResources(settingsFrom({}), hostInfo).allocatable['memory']).toBe(`${2 ** 23 - 100 * 1024}Ki`);
 });
 
 test('huge pages are offered, and no longer count as memory', () => {
-  const folder = mkdtempSync(path.join(tmpdir(), 'pages-'));
+  const directory = mkdtempSync(path.join(tmpdir(), 'pages-'));
   for (const [name, count] of Object.entries({ 'hugepages-2048kB': 512, 'hugepages-1048576kB': 0 })) {
-    mkdirSync(path.join(folder, name));
-    writeFileSync(path.join(folder, name, 'nr_hugepages'), `${count}\n`);
+    mkdirSync(path.join(directory, name));
+    writeFileSync(path.join(directory, name, 'nr_hugepages'), `${count}\n`);
   }
-  const pages = hugePages(folder);
-  rmSync(folder, { recursive: true });
+  const pages = hugePages(directory);
+  rmSync(directory, { recursive: true });
   const settings = settingsFrom({ evictionHard: {} });
-  const { capacity, allocatable } = nodeResources(settings, { ...machine, hugePages: pages });
+  const { capacity, allocatable } = nodeResources(settings, { ...hostInfo, hugePages: pages });
   expect([capacity['hugepages-2Mi'], capacity['hugepages-1Gi']]).toEqual(['1Gi', '0']);
   expect([capacity['memory'], allocatable['memory']]).toEqual([`${8 * 2 ** 20}Ki`, `${7 * 2 ** 20}Ki`]);
 
@@ -49,5 +49,5 @@ test.each([
   [{ podsPerCore: 10, maxPods: 20 }, '20'],
   [{ podsPerCore: 0 }, '110'],
 ])('%j: the node takes %s pods', (source, pods) =>
-  expect(nodeResources(settingsFrom(source), machine).capacity['pods']).toBe(pods),
+  expect(nodeResources(settingsFrom(source), hostInfo).capacity['pods']).toBe(pods),
 );

@@ -4,13 +4,13 @@ import { quantityOfInteger, quantityOfMilli } from '../../api/quantity.ts';
 import { type NodeSettings, reserved } from './node-settings.ts';
 import { formatTime } from '../../api/meta/time.ts';
 import { hugePagesName } from '../pod/resources.ts';
-import type { MachineInfo } from '../host/host-info.ts';
+import type { HostInfo } from '../host/host-info.ts';
 import type { Pressure } from './node-pressure.ts';
 import { type Signal, thresholdAmount } from './thresholds.ts';
 
 export interface NodeStatusInputs {
   readonly settings: NodeSettings;
-  readonly machine: MachineInfo;
+  readonly hostInfo: HostInfo;
   readonly hostname: string;
   readonly addresses: readonly string[];
   readonly runtime: RuntimeVersion | undefined;
@@ -29,25 +29,25 @@ export interface NodeStatusInputs {
 /** Returns the node's resources and the part that is allocatable to pods. */
 export function nodeResources(
   settings: NodeSettings,
-  machine: MachineInfo,
+  hostInfo: HostInfo,
 ): { readonly capacity: Record<string, string>; readonly allocatable: Record<string, string> } {
   const kib = (bytes: number): string => `${Math.floor(bytes / 1024)}Ki`;
-  const huge = [...(machine.hugePages ?? [])];
+  const huge = [...(hostInfo.hugePages ?? [])];
   const hugeBytes = huge.reduce((sum, [, bytes]) => sum + bytes, 0);
   const capacity = {
-    cpu: machine.cpuMilli % 1000 === 0 ? String(machine.cpuMilli / 1000) : quantityOfMilli(machine.cpuMilli),
-    'ephemeral-storage': kib(machine.diskBytes),
+    cpu: hostInfo.cpuMilli % 1000 === 0 ? String(hostInfo.cpuMilli / 1000) : quantityOfMilli(hostInfo.cpuMilli),
+    'ephemeral-storage': kib(hostInfo.diskBytes),
     'hugepages-1Gi': '0',
     'hugepages-2Mi': '0',
     ...Object.fromEntries(
       huge.map(([pageBytes, bytes]) => [hugePagesName(pageBytes), quantityOfInteger(bytes, 'BinarySI')]),
     ),
-    memory: kib(machine.memoryBytes),
-    pods: String(podsMax(settings, machine)),
+    memory: kib(hostInfo.memoryBytes),
+    pods: String(podsMax(settings, hostInfo)),
   };
-  const cpu = Math.max(0, machine.cpuMilli - reserved('cpu', settings.systemReserved, settings.kubeReserved));
-  const memory = allocatableOf('memory', 'memory.available', machine.memoryBytes, settings);
-  const disk = allocatableOf('ephemeral-storage', 'nodefs.available', machine.diskBytes, settings);
+  const cpu = Math.max(0, hostInfo.cpuMilli - reserved('cpu', settings.systemReserved, settings.kubeReserved));
+  const memory = allocatableOf('memory', 'memory.available', hostInfo.memoryBytes, settings);
+  const disk = allocatableOf('ephemeral-storage', 'nodefs.available', hostInfo.diskBytes, settings);
   return {
     capacity,
     allocatable: {
@@ -61,7 +61,7 @@ export function nodeResources(
 }
 
 /** Returns the memory that all pods together can use at most, the eviction threshold included. */
-export function podsMemoryBytes({ systemReserved, kubeReserved }: NodeSettings, { memoryBytes }: MachineInfo): number {
+export function podsMemoryBytes({ systemReserved, kubeReserved }: NodeSettings, { memoryBytes }: HostInfo): number {
   return Math.max(0, memoryBytes - reserved('memory', systemReserved, kubeReserved));
 }
 
@@ -79,11 +79,11 @@ function allocatableOf(
 }
 
 /** Returns the memory that pods cannot use. */
-export function keptMemoryBytes(settings: NodeSettings, { memoryBytes }: MachineInfo): number {
+export function keptMemoryBytes(settings: NodeSettings, { memoryBytes }: HostInfo): number {
   return memoryBytes - allocatableOf('memory', 'memory.available', memoryBytes, settings);
 }
 
-function podsMax({ maxPods, podsPerCore }: NodeSettings, { cpuMilli }: MachineInfo): number {
+function podsMax({ maxPods, podsPerCore }: NodeSettings, { cpuMilli }: HostInfo): number {
   return podsPerCore > 0 ? Math.min(maxPods, podsPerCore * Math.ceil(cpuMilli / 1000)) : maxPods;
 }
 
@@ -109,10 +109,10 @@ const unnamedHandlers = ['', 'runc'].map((name) => ({ name, userNamespaces: fals
 
 /** Computes the complete status of the node. Pure. */
 export function nodeStatus(inputs: NodeStatusInputs): NodeStatus {
-  const { settings, machine, runtime, runtimeStatus } = inputs;
+  const { settings, hostInfo, runtime, runtimeStatus } = inputs;
   const images = [...inputs.images].sort((a, b) => b.sizeBytes - a.sizeBytes);
   return {
-    ...nodeResources(settings, machine),
+    ...nodeResources(settings, hostInfo),
     conditions: nodeConditions(inputs),
     addresses: [
       ...inputs.addresses.map((address) => ({ type: 'InternalIP', address })),
@@ -120,7 +120,7 @@ export function nodeStatus(inputs: NodeStatusInputs): NodeStatus {
     ],
     daemonEndpoints: { kubeletEndpoint: { Port: settings.port } },
     nodeInfo: {
-      ...machine.info,
+      ...hostInfo.info,
       containerRuntimeVersion: runtime === undefined ? '' : `${runtime.runtimeName}://${runtime.runtimeVersion}`,
     },
     images: images

@@ -39,12 +39,10 @@ test('the certificate is requested until somebody approves it, and again before 
   const running = new ServingRotation(cluster.client, names, deps).run(stop.signal);
   const sign = async (): Promise<void> => {
     const nowMs = clock.nowMs();
-    const authority = await createCa('ca', nowMs, nowMs + 100 * day * 1000);
+    const ca = await createCa('ca', nowMs, nowMs + 100 * day * 1000);
     const times = { notBeforeMs: nowMs, notAfterMs: nowMs + 10 * day * 1000 };
     const subject = { commonName: 'system:node:w1', dnsNames: ['w1'], ipAddresses: names.addresses };
-    cluster.certificate = (
-      await createCertificate(authority, { ...subject, ...times, usages: ['server auth'] })
-    ).certPem;
+    cluster.certificate = (await createCertificate(ca, { ...subject, ...times, usages: ['server auth'] })).certPem;
   };
 
   // A key is made in real time.

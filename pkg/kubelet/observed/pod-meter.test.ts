@@ -6,23 +6,23 @@ import type { Pod } from '../../generated/types/core-v1.ts';
 import { containerNameLabel } from '../contracts/labels.ts';
 import { diskAmount, noDisk, PodMeter } from './pod-meter.ts';
 
-let folder: string;
+let directory: string;
 beforeEach(() => {
-  folder = mkdtempSync(path.join(tmpdir(), 'meter-'));
+  directory = mkdtempSync(path.join(tmpdir(), 'meter-'));
 });
 afterEach(() => {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 test('a folder counts with everything below it, and without what its links lead to', async () => {
-  const deep = path.join(folder, 'deep');
+  const deep = path.join(directory, 'deep');
   mkdirSync(deep);
   symlinkSync('/usr', path.join(deep, 'link'));
-  expect(await diskAmount(folder)).toMatchObject({ inodes: 3 });
-  expect((await diskAmount(folder)).bytes).toBeLessThan(2 ** 20);
+  expect(await diskAmount(directory)).toMatchObject({ inodes: 3 });
+  expect((await diskAmount(directory)).bytes).toBeLessThan(2 ** 20);
   writeFileSync(path.join(deep, 'file'), Buffer.alloc(2 ** 20 + 1, 1));
-  expect((await diskAmount(folder)).bytes).toBeGreaterThan(2 ** 20);
-  expect(await diskAmount(path.join(folder, 'gone'))).toEqual(noDisk);
+  expect((await diskAmount(directory)).bytes).toBeGreaterThan(2 ** 20);
+  expect(await diskAmount(path.join(directory, 'gone'))).toEqual(noDisk);
 });
 
 test('the logs of a restarted container count once, its writable layers all, and what it writes to /etc/hosts', async () => {
@@ -33,7 +33,7 @@ test('the logs of a restarted container count once, its writable layers all, and
     spec: { containers: [{ name: 'c' }] },
     status: {},
   };
-  mkdirSync(path.join(folder, 'n_p_u/c'), { recursive: true });
+  mkdirSync(path.join(directory, 'n_p_u/c'), { recursive: true });
   const row = { labels: { [containerNameLabel]: 'c' }, writableLayerBytes: 100, writableLayerInodes: 2 };
   const meter = new PodMeter({
     cri: { listContainerStats: async () => Promise.resolve([row, row] as unknown as readonly ContainerStats[]) },
@@ -41,14 +41,14 @@ test('the logs of a restarted container count once, its writable layers all, and
       usage: async () => Promise.reject(new Error('not asked')),
       processCount: async () => Promise.resolve(0),
     },
-    rootDir: folder,
-    logsDir: folder,
+    rootDir: directory,
+    logsDir: directory,
   });
   const { logs, layers, volumes } = await meter.storage(pod);
   expect(layers).toEqual(new Map([['c', { bytes: 200, inodes: 4 }]]));
   expect(logs.get('c')?.inodes).toBe(1);
   expect(volumes.size).toBe(0);
-  mkdirSync(path.join(folder, 'pods/u'), { recursive: true });
-  writeFileSync(path.join(folder, 'pods/u/etc-hosts'), Buffer.alloc(2 ** 20, 1));
+  mkdirSync(path.join(directory, 'pods/u'), { recursive: true });
+  writeFileSync(path.join(directory, 'pods/u/etc-hosts'), Buffer.alloc(2 ** 20, 1));
   expect((await meter.storage(pod)).volumes.get('/etc/hosts')?.bytes).toBeGreaterThanOrEqual(2 ** 20);
 });

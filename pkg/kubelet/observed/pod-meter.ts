@@ -3,7 +3,7 @@ import { measureTree } from '../../base/file-tree.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { PodCgroups } from '../cgroups/pod-cgroups.ts';
 import { containerNameLabel, podUid, podUidLabel } from '../contracts/labels.ts';
-import { podLogFolder } from '../pod/sandbox-config.ts';
+import { podLogDirectory } from '../pod/sandbox-config.ts';
 import { diskVolumes } from '../pod/storage-limits.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 
@@ -76,7 +76,7 @@ export class PodMeter {
       const name = row.labels[containerNameLabel] ?? '';
       const layer = { bytes: row.writableLayerBytes ?? 0, inodes: row.writableLayerInodes ?? 0 };
       layers.set(name, addDisk(layers.get(name), layer));
-      if (!logs.has(name)) logs.set(name, await diskAmount(path.join(logsDir, podLogFolder(pod), name)));
+      if (!logs.has(name)) logs.set(name, await diskAmount(path.join(logsDir, podLogDirectory(pod), name)));
     }
     return { volumes, logs, layers };
   }
@@ -86,6 +86,6 @@ export class PodMeter {
  * Returns the disk usage of a folder and everything below it. Does not follow links; ignores files that disappear
  * meanwhile.
  */
-export async function diskAmount(folder: string): Promise<DiskAmount> {
-  return measureTree(folder);
+export async function diskAmount(directory: string): Promise<DiskAmount> {
+  return measureTree(directory);
 }

@@ -134,10 +134,10 @@ test('a pod that cannot be inspected is named, counts as present, and is tried a
 test('a pod about which the runtime never answers holds the others up for a second, once', async () => {
   const rig = new TwoPods();
   const { cache, clock, changed } = rig;
-  let answer = (): void => undefined;
+  let response = (): void => undefined;
   rig.beforeB = () =>
     new Promise((resolve) => {
-      answer = resolve;
+      response = resolve;
     });
   const first = cache.relist();
   await clock.advanceAsync(1000);
@@ -145,7 +145,7 @@ test('a pod about which the runtime never answers holds the others up for a seco
   rig.state = 'CONTAINER_EXITED';
   await cache.relist();
   expect(changed).toEqual(['a', 'a']);
-  answer();
+  response();
   await clock.advanceAsync(0);
   expect(changed).toEqual(['a', 'a', 'b']);
 });

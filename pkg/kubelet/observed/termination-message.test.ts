@@ -6,14 +6,14 @@ import { messagePathAnnotation } from '../contracts/labels.ts';
 import { terminationMessage } from './termination-message.ts';
 
 test('a long termination message keeps its last 4096 bytes', async () => {
-  const folder = await mkdtemp(path.join(tmpdir(), 'message-'));
-  const file = path.join(folder, 'message');
+  const directory = await mkdtemp(path.join(tmpdir(), 'message-'));
+  const file = path.join(directory, 'message');
   await writeFile(file, `${'x'.repeat(5000)}the cause`);
   const status = {
     annotations: { [messagePathAnnotation]: '/m' },
     mounts: [{ container_path: '/m', host_path: file }],
   };
   const message = await terminationMessage(status as unknown as ContainerStatus);
-  await rm(folder, { recursive: true });
+  await rm(directory, { recursive: true });
   expect(message).toBe('the cause'.padStart(4096, 'x'));
 });

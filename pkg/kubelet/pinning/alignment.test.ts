@@ -11,30 +11,30 @@ const either = hints([0b01, 0b10], [0b11]);
 const [first, second, both] = [hints([0b01], [0b11]), hints([0b10], [0b11]), hints([0b11])];
 
 /** Returns the nodes, `any`, or the reason why the pod is refused. */
-function answer(policy: AlignmentPolicy, lists: readonly Hints[]): unknown {
+function response(policy: AlignmentPolicy, lists: readonly Hints[]): unknown {
   try {
-    return alignedNodes(lists, { policy, machine: [0, 1] }) ?? 'any';
+    return alignedNodes(lists, { policy, topology: [0, 1] }) ?? 'any';
   } catch (err) {
     return (err as { readonly reason?: string }).reason;
   }
 }
 
-const refused = 'TopologyAffinityError';
+const rejected = 'TopologyAffinityError';
 test.each<[string, readonly Hints[], unknown, unknown, unknown]>([
   ['nothing that has a place', [], 'any', 'any', 'any'],
   ['one resource on either node', [either], [0], [0], [0]],
   ['a second one on one node only', [either, second], [1], [1], [1]],
   ['one that does not care', [undefined, second], [1], [1], [1]],
-  ['resources on different nodes', [first, second], [0], refused, refused],
-  ['one that needs both nodes', [both], 'any', 'any', refused],
-  ['one that needs both nodes beside one that does not', [both, either], 'any', refused, refused],
-  ['one that is used up', [[], either], [0], refused, refused],
-  ['one that would fit on one node if nothing was in use', [hints([], [0b11])], 'any', refused, refused],
+  ['resources on different nodes', [first, second], [0], rejected, rejected],
+  ['one that needs both nodes', [both], 'any', 'any', rejected],
+  ['one that needs both nodes beside one that does not', [both, either], 'any', rejected, rejected],
+  ['one that is used up', [[], either], [0], rejected, rejected],
+  ['one that would fit on one node if nothing was in use', [hints([], [0b11])], 'any', rejected, rejected],
 ])('%s', (_, lists, bestEffort, restricted, single) => {
-  expect(answer('best-effort', lists)).toEqual(bestEffort);
-  expect(answer('restricted', lists)).toEqual(restricted);
-  expect(answer('single-numa-node', lists)).toEqual(single);
-  expect(answer('none', lists)).toBe('any');
+  expect(response('best-effort', lists)).toEqual(bestEffort);
+  expect(response('restricted', lists)).toEqual(restricted);
+  expect(response('single-numa-node', lists)).toEqual(single);
+  expect(response('none', lists)).toBe('any');
 });
 
 test('of two pairs of nodes, the closer one is preferred if the options say so', () => {

@@ -8,7 +8,7 @@ export type AlignmentPolicy = 'none' | 'best-effort' | 'restricted' | 'single-nu
 export interface AlignmentRules {
   readonly policy: AlignmentPolicy;
   /** The ids of the machine's NUMA nodes. */
-  readonly machine: readonly number[];
+  readonly topology: readonly number[];
   /** The distance between each two nodes, if near ones are to be preferred. */
   readonly distances?: readonly (readonly number[])[] | undefined;
 }
@@ -19,12 +19,12 @@ export function alignmentRules(
   { nodesMax, preferClosest }: AlignmentOptions,
   numaNodes: () => readonly Pick<NumaNode, 'id' | 'distances'>[],
 ): AlignmentRules {
-  if (policy === 'none') return { policy, machine: [] };
+  if (policy === 'none') return { policy, topology: [] };
   const nodes = numaNodes();
   if (nodes.length > nodesMax) throw new Error(`unsupported on machines with more than ${nodesMax} NUMA Nodes`);
   return {
     policy,
-    machine: nodes.map(({ id }) => id),
+    topology: nodes.map(({ id }) => id),
     distances: preferClosest ? nodes.map(({ distances }) => distances) : undefined,
   };
 }
@@ -67,7 +67,7 @@ function averageDistance(nodes: NodeMask, distances: readonly (readonly number[]
  *   processors: {0} {1} {0,1}     devices: {1} {0,1}     ->  {1}
  */
 export function alignedNodes(hints: readonly Hints[], rules: AlignmentRules): readonly number[] | undefined {
-  const { policy, machine, distances } = rules;
+  const { policy, topology, distances } = rules;
   if (policy === 'none') return undefined;
   const single = policy === 'single-numa-node';
   const lists = hints
@@ -87,11 +87,11 @@ export function alignedNodes(hints: readonly Hints[], rules: AlignmentRules): re
       return sizes.length === 0 ? 0 : Math.min(...sizes);
     }),
   );
-  const all = 2 ** machine.length - 1;
+  const all = 2 ** topology.length - 1;
   const rank = ({ nodes = all, preferred }: Hint): readonly number[] => {
     const size = countNodes(nodes);
     // If they cannot be aligned: as many nodes as needed, then fewer, then more.
-    const misfit = size <= least ? least - size : machine.length + size;
+    const misfit = size <= least ? least - size : topology.length + size;
     return [
       preferred ? 0 : 1,
       preferred ? size : misfit,
@@ -106,5 +106,5 @@ export function alignedNodes(hints: readonly Hints[], rules: AlignmentRules): re
   if (policy !== 'best-effort' && best?.hint.preferred !== true)
     throw new PlacementError('TopologyAffinityError', 'Resources cannot be allocated with Topology locality');
   const nodes = best?.hint.nodes ?? all;
-  return nodes === all ? undefined : nodesOf(nodes, machine);
+  return nodes === all ? undefined : nodesOf(nodes, topology);
 }

@@ -1,8 +1,8 @@
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
-import { processors } from '../testing/cpus.ts';
+import { cpus } from '../testing/cpus.ts';
 import { formatCpuList, parseCpuList } from './cpu-list.ts';
 import { cpuOptions } from './cpu-options.ts';
-import { ProcessorPool, reservedProcessors } from './cpu-pool.ts';
+import { CpuPool, reservedCpuSet } from './cpu-pool.ts';
 
 const container = (name: string, cpu: string, more: Partial<Container> = {}): Container => {
   const amounts = { cpu, memory: '64Mi' };
@@ -11,10 +11,10 @@ const container = (name: string, cpu: string, more: Partial<Container> = {}): Co
 const podOf = (uid: string, containers: readonly Container[], initContainers: readonly Container[] = []): Pod =>
   ({ metadata: { name: uid, uid }, spec: { containers, initContainers } }) as unknown as Pod;
 
-function poolOf({ options = {}, reserved = '0', machine = processors({ cores: 8 }) } = {}): ProcessorPool {
-  return new ProcessorPool({ machine, reserved: parseCpuList(reserved), options: cpuOptions(options) });
+function poolOf({ options = {}, reserved = '0', topology = cpus({ cores: 8 }) } = {}): CpuPool {
+  return new CpuPool({ topology, reserved: parseCpuList(reserved), options: cpuOptions(options) });
 }
-function give(pool: ProcessorPool, pod: Pod, numaNodes?: readonly number[]): Readonly<Record<string, string>> {
+function give(pool: CpuPool, pod: Pod, numaNodes?: readonly number[]): Readonly<Record<string, string>> {
   const all = [...(pod.spec.initContainers ?? []), ...pod.spec.containers];
   return Object.fromEntries(
     all.map((each) => {
@@ -72,13 +72,13 @@ test('strict-cpu-reservation: nothing runs on the reserved processors', () => {
 });
 
 test('processors come from the wanted NUMA nodes first', () => {
-  const pool = poolOf({ machine: processors({ nodes: 2, cores: 4 }) });
+  const pool = poolOf({ topology: cpus({ nodes: 2, cores: 4 }) });
   expect(give(pool, podOf('a', [container('c', '2')]), [1])).toEqual({ c: '4-5' });
   expect(give(pool, podOf('b', [container('c', '3')]), [1])).toEqual({ c: '1,6-7' });
 });
 
 test('full-pcpus-only: whole cores, and none of which a thread is reserved', () => {
-  const pool = poolOf({ options: { 'full-pcpus-only': 'true' }, machine: processors({ cores: 4, threads: 2 }) });
+  const pool = poolOf({ options: { 'full-pcpus-only': 'true' }, topology: cpus({ cores: 4, threads: 2 }) });
   expect(() => give(pool, podOf('a', [container('c', '3')]))).toThrow(
     'SMT Alignment Error: requested 3 cpus not multiple cpus per core = 2',
   );
@@ -89,20 +89,20 @@ test('full-pcpus-only: whole cores, and none of which a thread is reserved', () 
 });
 
 test('as many processors are reserved as the reserved amount needs', () => {
-  const rules = { machine: processors({ cores: 4, threads: 2 }), options: cpuOptions({}) };
-  expect(reservedProcessors(rules, [], 1200)).toEqual([0, 4]);
-  expect(reservedProcessors(rules, [3], 1000)).toEqual([3]);
+  const rules = { topology: cpus({ cores: 4, threads: 2 }), options: cpuOptions({}) };
+  expect(reservedCpuSet(rules, [], 1200)).toEqual([0, 4]);
+  expect(reservedCpuSet(rules, [3], 1000)).toEqual([3]);
   const spread = {
-    machine: processors({ nodes: 2, cores: 4 }),
+    topology: cpus({ nodes: 2, cores: 4 }),
     options: cpuOptions({ 'distribute-cpus-across-numa': 'true' }),
   };
-  expect(reservedProcessors(spread, [], 6000)).toEqual([0, 1, 2, 4, 5, 6]);
-  expect(() => reservedProcessors(rules, [], 0)).toThrow(
+  expect(reservedCpuSet(spread, [], 6000)).toEqual([0, 1, 2, 4, 5, 6]);
+  expect(() => reservedCpuSet(rules, [], 0)).toThrow(
     '[cpumanager] the static policy requires systemreserved.cpu + kubereserved.cpu to be greater than zero',
   );
 });
 
-const stored = (shared: string, own: string): ConstructorParameters<typeof ProcessorPool>[1] => ({
+const stored = (shared: string, own: string): ConstructorParameters<typeof CpuPool>[1] => ({
   shared: parseCpuList(shared),
   exclusive: { a: { c: parseCpuList(own) } },
 });
@@ -115,9 +115,9 @@ test.each([
   ['a processor twice', stored('0-7', '7'), 'pod: a, container: c cpuset: "7" overlaps with default cpuset "0-7"'],
   ['another machine', stored('0-8', '9'), `current set of available CPUs "0-7" doesn't match with CPUs in state "0-9"`],
 ])('assignments of an earlier kubelet are refused with %s', (_, former, message) => {
-  const rules = { machine: processors({ cores: 8 }), reserved: [0], options: cpuOptions({}) };
-  expect(() => new ProcessorPool(rules, former)).toThrow(message);
-  expect(new ProcessorPool(rules, stored('0-4', '5-7')).of('a', 'c')).toEqual([5, 6, 7]);
+  const rules = { topology: cpus({ cores: 8 }), reserved: [0], options: cpuOptions({}) };
+  expect(() => new CpuPool(rules, former)).toThrow(message);
+  expect(new CpuPool(rules, stored('0-4', '5-7')).of('a', 'c')).toEqual([5, 6, 7]);
 });
 
 test.each([

@@ -8,9 +8,9 @@ import type { CpuOptions } from './cpu-options.ts';
 import type { Demand } from '../pod/device-provider.ts';
 import { PlacementError } from './placement-error.ts';
 import { leftByInit, mostAtOnce } from './pod-shares.ts';
-import { type Processor, threadsPerCore } from './cpu.ts';
-import { spreadProcessors } from './spread-cpus.ts';
-import { takeProcessors } from './take-cpus.ts';
+import { type LogicalCpu, threadsPerCore } from './cpu.ts';
+import { spreadCpus } from './spread-cpus.ts';
+import { takeCpus } from './take-cpus.ts';
 
 /** Whether the pod has resources of its own beside those of its containers: nothing is pinned for it then. */
 export function hasPodResources({ spec: { resources } }: Pod): boolean {
@@ -24,19 +24,19 @@ export function exclusiveCount(pod: Pod, container: Container): number {
 }
 
 export interface PoolRules {
-  readonly machine: readonly Processor[];
+  readonly topology: readonly LogicalCpu[];
   /** Processors for the system, which no container gets for itself. */
   readonly reserved: CpuList;
   readonly options: CpuOptions;
 }
 
 /** Returns the processors to reserve: the given ones, or as many as the reserved amount needs. */
-export function reservedProcessors(
-  { machine, options }: Pick<PoolRules, 'machine' | 'options'>,
+export function reservedCpuSet(
+  { topology, options }: Pick<PoolRules, 'topology' | 'options'>,
   given: CpuList,
   reservedMilli: number,
 ): CpuList {
-  const all = cpuList(machine.map(({ id }) => id));
+  const all = cpuList(topology.map(({ id }) => id));
   const count = Math.ceil(reservedMilli / 1000);
   if (count === 0)
     throw new Error(
@@ -45,17 +45,17 @@ export function reservedProcessors(
   if (given.length > 0) return given;
   if (count > all.length)
     throw new Error(`[cpumanager] unable to reserve the required amount of CPUs: ${count} of ${all.length}`);
-  return choose({ machine, options }, all, count);
+  return choose({ topology, options }, all, count);
 }
 
 function choose(
-  { machine, options }: Pick<PoolRules, 'machine' | 'options'>,
+  { topology, options }: Pick<PoolRules, 'topology' | 'options'>,
   available: CpuList,
   count: number,
 ): CpuList {
   return options.spreadNodes
-    ? spreadProcessors(machine, available, count, options.wholeCores ? threadsPerCore(machine) : 1)
-    : takeProcessors(machine, available, count, options);
+    ? spreadCpus(topology, available, count, options.wholeCores ? threadsPerCore(topology) : 1)
+    : takeCpus(topology, available, count, options);
 }
 
 /**
@@ -67,14 +67,14 @@ function choose(
  * An init container that has ended leaves its processors to the next containers of its pod. Every change is complete
  * when a method returns, or did not happen if it throws.
  */
-export class ProcessorPool {
+export class CpuPool {
   readonly rules: PoolRules;
   #assignments: Assignments;
   /** Throws if the assignments of an earlier kubelet do not fit the machine or the rules. */
   constructor(rules: PoolRules, former?: Assignments) {
     this.rules = rules;
     const { reserved, options } = rules;
-    const all = cpuList(rules.machine.map(({ id }) => id));
+    const all = cpuList(rules.topology.map(({ id }) => id));
     const usable = options.strictReservation ? without(all, reserved) : all;
     const isNew = former === undefined || (former.shared.length === 0 && Object.keys(former.exclusive).length === 0);
     this.#assignments = isNew ? { shared: usable, exclusive: {} } : former;
@@ -86,7 +86,7 @@ export class ProcessorPool {
   }
   /** The processors that containers can get for themselves. */
   get allocatable(): CpuList {
-    return without(cpuList(this.rules.machine.map(({ id }) => id)), this.rules.reserved);
+    return without(cpuList(this.rules.topology.map(({ id }) => id)), this.rules.reserved);
   }
   get free(): CpuList {
     return without(this.#assignments.shared, this.rules.reserved);
@@ -105,17 +105,17 @@ export class ProcessorPool {
 
   /** Returns what a container, or the whole pod, wants for itself; undefined if nothing. */
   demand(pod: Pod, container?: Container): Demand | undefined {
-    const { machine } = this.rules;
+    const { topology } = this.rules;
     const count =
       container === undefined ? mostAtOnce(pod, (each) => exclusiveCount(pod, each)) : exclusiveCount(pod, container);
     if (count === 0) return undefined;
     const nodes = (cpus: CpuList): readonly (readonly number[])[] =>
-      machine.filter(({ id }) => cpus.includes(id)).map(({ numaNode }) => [numaNode]);
+      topology.filter(({ id }) => cpus.includes(id)).map(({ numaNode }) => [numaNode]);
     const own = this.#assignments.exclusive[podUid(pod)] ?? {};
     const held = cpuList(container === undefined ? Object.values(own).flat() : (own[container.name] ?? []));
     return {
       count,
-      all: machine.map(({ numaNode }) => [numaNode]),
+      all: topology.map(({ numaNode }) => [numaNode]),
       free: nodes(held.length === 0 ? this.free : held),
       reusable: container === undefined || held.length > 0 ? [] : nodes(this.#reusable(pod, container)),
     };
@@ -131,7 +131,7 @@ export class ProcessorPool {
     if (count === 0 || this.exclusive(uid, container.name) !== undefined) return;
     this.#assertWholeCores(count);
     const available = cpuList([...this.free, ...this.#reusable(pod, container)]);
-    const near = this.rules.machine.filter(({ numaNode }) => numaNodes?.includes(numaNode)).map(({ id }) => id);
+    const near = this.rules.topology.filter(({ numaNode }) => numaNodes?.includes(numaNode)).map(({ id }) => id);
     const close = commonCpus(available, near);
     const first = choose(this.rules, close, Math.min(count, close.length));
     const own = cpuList([...first, ...choose(this.rules, without(available, first), count - first.length)]);
@@ -144,16 +144,16 @@ export class ProcessorPool {
 
   /** With whole cores only, the other threads of a reserved processor's core cannot be given away either. */
   #assertWholeCores(count: number): void {
-    const { machine, reserved, options } = this.rules;
+    const { topology, reserved, options } = this.rules;
     if (!options.wholeCores) return;
-    const threads = threadsPerCore(machine);
+    const threads = threadsPerCore(topology);
     if (count % threads !== 0)
       throw new PlacementError(
         'SMTAlignmentError',
         `SMT Alignment Error: requested ${count} cpus not multiple cpus per core = ${threads}`,
       );
-    const cores = new Set(machine.filter(({ id }) => reserved.includes(id)).map(({ core }) => core));
-    const kept = machine.filter(({ core }) => cores.has(core)).map(({ id }) => id);
+    const cores = new Set(topology.filter(({ id }) => reserved.includes(id)).map(({ core }) => core));
+    const kept = topology.filter(({ core }) => cores.has(core)).map(({ id }) => id);
     const free = without(this.free, kept).length;
     if (count > free)
       throw new PlacementError(

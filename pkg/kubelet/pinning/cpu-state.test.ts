@@ -3,13 +3,13 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { readCpuState, writeCpuState } from './cpu-state.ts';
 
-let folder: string;
+let directory: string;
 let file: string;
 beforeEach(async () => {
-  folder = await mkdtemp(path.join(tmpdir(), 'cpu-state-'));
-  file = path.join(folder, 'cpu_manager_state');
+  directory = await mkdtemp(path.join(tmpdir(), 'cpu-state-'));
+  file = path.join(directory, 'cpu_manager_state');
 });
-afterEach(async () => rm(folder, { recursive: true, force: true }));
+afterEach(async () => rm(directory, { recursive: true, force: true }));
 
 test.each([
   ['without policy', { policyName: 'none', defaultCpuSet: '', checksum: 1353318690 }, { shared: [], exclusive: {} }],

@@ -1,5 +1,5 @@
 /** A processor as the kernel counts them: one hardware thread. The ids of its groups are unique on the machine. */
-export interface Processor {
+export interface LogicalCpu {
   readonly id: number;
   /** The lowest id among the threads of its core. */
   readonly core: number;
@@ -9,12 +9,12 @@ export interface Processor {
   readonly cache: number;
 }
 
-export type ProcessorGroup = Exclude<keyof Processor, 'id'>;
+export type CpuGroup = Exclude<keyof LogicalCpu, 'id'>;
 
-export function countGroups(processors: readonly Processor[], group: ProcessorGroup): number {
-  return new Set(processors.map((processor) => processor[group])).size;
+export function countGroups(cpus: readonly LogicalCpu[], group: CpuGroup): number {
+  return new Set(cpus.map((cpu) => cpu[group])).size;
 }
 /** The number of hardware threads of a core. */
-export function threadsPerCore(processors: readonly Processor[]): number {
-  return Math.floor(processors.length / countGroups(processors, 'core'));
+export function threadsPerCore(cpus: readonly LogicalCpu[]): number {
+  return Math.floor(cpus.length / countGroups(cpus, 'core'));
 }

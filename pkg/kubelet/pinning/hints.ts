@@ -20,11 +20,11 @@ export function countNodes(mask: NodeMask): number {
   return count;
 }
 /** Nodes that the machine does not have are left out. */
-export function nodeMaskOf(ids: readonly number[], machine: readonly number[]): NodeMask {
-  return machine.reduce((mask, id, index) => (ids.includes(id) ? mask | (1 << index) : mask), 0);
+export function nodeMaskOf(ids: readonly number[], topology: readonly number[]): NodeMask {
+  return topology.reduce((mask, id, index) => (ids.includes(id) ? mask | (1 << index) : mask), 0);
 }
-export function nodesOf(mask: NodeMask, machine: readonly number[]): readonly number[] {
-  return machine.filter((_, index) => (mask & (1 << index)) !== 0);
+export function nodesOf(mask: NodeMask, topology: readonly number[]): readonly number[] {
+  return topology.filter((_, index) => (mask & (1 << index)) !== 0);
 }
 /** All sets of these nodes except the empty one. */
 export function* subsets(mask: NodeMask): Generator<NodeMask> {
@@ -36,9 +36,9 @@ export function preferNarrow(masks: readonly NodeMask[], enough: number): readon
   return masks.map((nodes) => ({ nodes, preferred: countNodes(nodes) === enough }));
 }
 
-export function hintsFor({ count, all, free, reusable }: Demand, machine: readonly number[]): readonly Hint[] {
+export function hintsFor({ count, all, free, reusable }: Demand, topology: readonly number[]): readonly Hint[] {
   const [allMasks, freeMasks, reusableMasks] = [all, free, reusable].map((things) =>
-    things.map((ids) => nodeMaskOf(ids, machine)),
+    things.map((ids) => nodeMaskOf(ids, topology)),
   ) as [NodeMask[], NodeMask[], NodeMask[]];
   const on = (things: readonly NodeMask[], nodes: NodeMask): number =>
     things.filter((thing) => (thing & nodes) !== 0).length;

@@ -1,12 +1,12 @@
 import path from 'node:path';
 import { parseCpuList } from './cpu-list.ts';
-import type { Processor } from './cpu.ts';
+import type { LogicalCpu } from './cpu.ts';
 import { namesIn, readSystemFile } from './system-files.ts';
 
 /** Returns the lowest processor that shares the last-level cache; undefined if the kernel lists none. */
-function cacheOf(folder: string): number | undefined {
-  const caches = namesIn(path.join(folder, 'cache'), /^index\d+$/)
-    .map((index) => path.join(folder, 'cache', index))
+function cacheOf(directory: string): number | undefined {
+  const caches = namesIn(path.join(directory, 'cache'), /^index\d+$/)
+    .map((index) => path.join(directory, 'cache', index))
     .filter((cache) => readSystemFile(path.join(cache, 'level')) === '3');
   return caches[0] === undefined
     ? undefined
@@ -14,9 +14,9 @@ function cacheOf(folder: string): number | undefined {
 }
 
 /** Reads the processors that are online from `/sys/devices/system`. A machine without NUMA has one node, 0. */
-export function machineProcessors(systemFolder = '/sys/devices/system'): readonly Processor[] {
-  const cpus = path.join(systemFolder, 'cpu');
-  const nodes = path.join(systemFolder, 'node');
+export function hostCpus(systemDir = '/sys/devices/system'): readonly LogicalCpu[] {
+  const cpus = path.join(systemDir, 'cpu');
+  const nodes = path.join(systemDir, 'node');
   const numaNodes = new Map(
     namesIn(nodes, /^node\d+$/).flatMap((name) =>
       parseCpuList(readSystemFile(path.join(nodes, name, 'cpulist')) ?? '').map(
@@ -25,15 +25,15 @@ export function machineProcessors(systemFolder = '/sys/devices/system'): readonl
     ),
   );
   return parseCpuList(readSystemFile(path.join(cpus, 'online')) ?? '').map((id) => {
-    const folder = path.join(cpus, `cpu${id}`);
-    const topology = path.join(folder, 'topology');
+    const directory = path.join(cpus, `cpu${id}`);
+    const topology = path.join(directory, 'topology');
     const socket = Math.max(0, Number(readSystemFile(path.join(topology, 'physical_package_id')) ?? 0));
     return {
       id,
       core: parseCpuList(readSystemFile(path.join(topology, 'thread_siblings_list')) ?? '')[0] ?? id,
       socket,
       numaNode: numaNodes.get(id) ?? 0,
-      cache: cacheOf(folder) ?? socket,
+      cache: cacheOf(directory) ?? socket,
     };
   });
 }

@@ -1,19 +1,19 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { machineNodes } from './numa-nodes.ts';
-import { machineProcessors } from './host-cpus.ts';
+import { numaNodes } from './numa-nodes.ts';
+import { hostCpus } from './host-cpus.ts';
 
-let folder: string;
+let directory: string;
 beforeEach(async () => {
-  folder = await mkdtemp(path.join(tmpdir(), 'system-'));
+  directory = await mkdtemp(path.join(tmpdir(), 'system-'));
 });
-afterEach(async () => rm(folder, { recursive: true, force: true }));
+afterEach(async () => rm(directory, { recursive: true, force: true }));
 
 async function write(files: Readonly<Record<string, string>>): Promise<void> {
   for (const [name, text] of Object.entries(files)) {
-    await mkdir(path.dirname(path.join(folder, name)), { recursive: true });
-    await writeFile(path.join(folder, name), `${text}\n`);
+    await mkdir(path.dirname(path.join(directory, name)), { recursive: true });
+    await writeFile(path.join(directory, name), `${text}\n`);
   }
 }
 
@@ -31,7 +31,7 @@ test("reads the kernel's files, without processors that are switched off", async
       [`cpu/cpu${id}/cache/index3/level`]: '3',
       [`cpu/cpu${id}/cache/index3/shared_cpu_list`]: `${siblings}`,
     });
-  expect(machineProcessors(folder)).toEqual([
+  expect(hostCpus(directory)).toEqual([
     { id: 0, core: 0, socket: 0, numaNode: 0, cache: 0 },
     { id: 1, core: 1, socket: 1, numaNode: 1, cache: 1 },
     { id: 3, core: 1, socket: 1, numaNode: 1, cache: 1 },
@@ -40,18 +40,18 @@ test("reads the kernel's files, without processors that are switched off", async
 
 test('a virtual machine that tells no topology has one node of single cores', async () => {
   await write({ 'cpu/online': '0-1' });
-  expect(machineProcessors(folder)).toEqual([0, 1].map((id) => ({ id, core: id, socket: 0, numaNode: 0, cache: 0 })));
+  expect(hostCpus(directory)).toEqual([0, 1].map((id) => ({ id, core: id, socket: 0, numaNode: 0, cache: 0 })));
 });
 
 test('reads the memory of NUMA nodes', async () => {
-  expect(machineNodes(1000, folder)).toEqual([{ id: 0, memoryBytes: 1000, hugePages: new Map(), distances: [10] }]);
+  expect(numaNodes(1000, directory)).toEqual([{ id: 0, memoryBytes: 1000, hugePages: new Map(), distances: [10] }]);
   await write({
     'node/online': '0',
     'node/node0/meminfo': 'Node 0 MemTotal:       16 kB\nNode 0 MemFree:        1 kB',
     'node/node0/distance': '10',
     'node/node0/hugepages/hugepages-2048kB/nr_hugepages': '3',
   });
-  expect(machineNodes(1000, folder)).toEqual([
+  expect(numaNodes(1000, directory)).toEqual([
     { id: 0, memoryBytes: 16_384, hugePages: new Map([[2 ** 21, 3 * 2 ** 21]]), distances: [10] },
   ]);
 });

@@ -80,8 +80,8 @@ test('the reservations of all nodes are what the machine keeps from pods', () =>
 });
 
 test("a file of upstream's kubelet is read, ours has its checksum, and another policy is refused", async () => {
-  const folder = await mkdtemp(path.join(tmpdir(), 'memory-state-'));
-  const file = path.join(folder, 'memory_manager_state');
+  const directory = await mkdtemp(path.join(tmpdir(), 'memory-state-'));
+  const file = path.join(directory, 'memory_manager_state');
   try {
     const unused = { policyName: 'None', machineState: {}, checksum: 4236770233 };
     await writeFile(file, JSON.stringify(unused));
@@ -117,7 +117,7 @@ test("a file of upstream's kubelet is read, ours has its checksum, and another p
       entries: pool.assignments,
     });
   } finally {
-    await rm(folder, { recursive: true, force: true });
+    await rm(directory, { recursive: true, force: true });
   }
 });
 

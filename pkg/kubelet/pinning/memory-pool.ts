@@ -83,19 +83,19 @@ export class MemoryPool {
     const size =
       container === undefined ? mostAtOnce(pod, (each) => wantedBytes(pod, each)) : wantedBytes(pod, container);
     if (size === 0) return undefined;
-    const machine = [...this.allocatable.keys()];
+    const topology = [...this.allocatable.keys()];
     const present = Object.entries(this.#assignments[podUid(pod)] ?? {}).find(
       ([name]) => container === undefined || name === container.name,
     );
     if (present !== undefined)
-      return present[1].map(({ numaAffinity }) => ({ nodes: nodeMaskOf(numaAffinity, machine), preferred: true }));
+      return present[1].map(({ numaAffinity }) => ({ nodes: nodeMaskOf(numaAffinity, topology), preferred: true }));
     const nodes = this.nodes();
     const of = (mask: number): readonly NodeMemory[] => nodes.filter((_, index) => (mask & (1 << index)) !== 0);
     const sum = (mask: number, part: 'allocatable' | 'free'): number =>
       of(mask).reduce((total, node) => total + node[part], 0);
-    const large = [...subsets(2 ** machine.length - 1)].filter((mask) => sum(mask, 'allocatable') >= size);
+    const large = [...subsets(2 ** topology.length - 1)].filter((mask) => sum(mask, 'allocatable') >= size);
     const possible = large.filter(
-      (mask) => fitsGroups(of(mask)) && sum(mask, 'free') + this.#left(pod, container, nodesOf(mask, machine)) >= size,
+      (mask) => fitsGroups(of(mask)) && sum(mask, 'free') + this.#left(pod, container, nodesOf(mask, topology)) >= size,
     );
     return preferNarrow(possible, Math.min(...large.map(countNodes)));
   }
@@ -105,8 +105,8 @@ export class MemoryPool {
     const uid = podUid(pod);
     const size = wantedBytes(pod, container);
     if (size === 0 || this.#assignments[uid]?.[container.name] !== undefined) return;
-    const machine = [...this.allocatable.keys()];
-    const mask = nodeMaskOf(wanted, machine);
+    const topology = [...this.allocatable.keys()];
+    const mask = nodeMaskOf(wanted, topology);
     const [best] = (this.hints(pod, container) ?? [])
       .filter(({ nodes = 0 }) => (nodes & mask) === mask)
       .sort((a, b) => Number(b.preferred) - Number(a.preferred) || order(a.nodes ?? 0, b.nodes ?? 0));
@@ -116,7 +116,7 @@ export class MemoryPool {
           ? '[memorymanager] failed to get the default NUMA affinity, no NUMA nodes with enough memory is available'
           : '[memorymanager] failed to find NUMA nodes to extend the current topology hint',
       );
-    const numaAffinity = nodesOf(best.nodes ?? 0, machine);
+    const numaAffinity = nodesOf(best.nodes ?? 0, topology);
     this.#assignments = {
       ...this.#assignments,
       [uid]: {

@@ -43,7 +43,7 @@ export function memoryChecksum(stored: Omit<StoredMemory, 'checksum'>): number {
     ` Reserved:(uint64)${reserved} Free:(uint64)${free}}`;
   const block = ({ numaAffinity, type, size }: MemoryBlock): string =>
     `{NUMAAffinity:([]int)[${numaAffinity.join(' ')}] Type:(v1.ResourceName)${type} Size:(uint64)${size}}`;
-  const machine = mapText(
+  const topology = mapText(
     stored.machineState,
     ({ numberOfAssignments, memoryMap, cells }) =>
       `<*>{NumberOfAssignments:(int)${numberOfAssignments}` +
@@ -54,7 +54,7 @@ export function memoryChecksum(stored: Omit<StoredMemory, 'checksum'>): number {
     mapText(containers, (blocks) => `[${blocks.map(block).join(' ')}]`),
   );
   return fnv1a32(
-    `(*state.MemoryManagerCheckpoint){PolicyName:(string)${stored.policyName} MachineState:(state.NUMANodeMap)${machine}` +
+    `(*state.MemoryManagerCheckpoint){PolicyName:(string)${stored.policyName} MachineState:(state.NUMANodeMap)${topology}` +
       ` Entries:(state.ContainerMemoryAssignments)${entries} Checksum:(checksum.Checksum)0}`,
   );
 }
@@ -119,9 +119,9 @@ export async function readMemoryState(file: string, policy: MemoryPolicy): Promi
 export async function writeMemoryState(
   file: string,
   policyName: MemoryPolicy,
-  machine: MachineState,
+  topology: MachineState,
   entries: MemoryAssignments,
 ): Promise<void> {
-  const data = { policyName, machineState: machine, ...(Object.keys(entries).length === 0 ? {} : { entries }) };
+  const data = { policyName, machineState: topology, ...(Object.keys(entries).length === 0 ? {} : { entries }) };
   await writeStateFile(file, { ...data, checksum: memoryChecksum(data) });
 }

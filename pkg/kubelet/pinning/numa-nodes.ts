@@ -14,12 +14,12 @@ export interface NumaNode {
 }
 
 /** Reads the NUMA nodes from `/sys/devices/system`. A machine without NUMA has one node with all memory. */
-export function machineNodes(memoryBytes: number, systemFolder = '/sys/devices/system'): readonly NumaNode[] {
-  const folder = path.join(systemFolder, 'node');
-  const ids = parseCpuList(readSystemFile(path.join(folder, 'online')) ?? '');
+export function numaNodes(memoryBytes: number, systemDir = '/sys/devices/system'): readonly NumaNode[] {
+  const directory = path.join(systemDir, 'node');
+  const ids = parseCpuList(readSystemFile(path.join(directory, 'online')) ?? '');
   if (ids.length === 0) return [{ id: 0, memoryBytes, hugePages: new Map(), distances: [10] }];
   return ids.map((id) => {
-    const own = path.join(folder, `node${id}`);
+    const own = path.join(directory, `node${id}`);
     const [, total = '0'] = /MemTotal:\s+(\d+) kB/.exec(readSystemFile(path.join(own, 'meminfo')) ?? '') ?? [];
     return {
       id,

@@ -1,5 +1,5 @@
 import { errorMessage } from '../../base/errors.ts';
-import type { PodRefusal } from '../pod/admission.ts';
+import type { PodRejection } from '../pod/admission.ts';
 
 /** Why a pod cannot have what it asks for. `reason` becomes that of its status. */
 export class PlacementError extends Error {
@@ -12,7 +12,7 @@ export class PlacementError extends Error {
 }
 
 /** Returns what the pod's status says about the failure. */
-export function placementRefusal(err: unknown): PodRefusal {
+export function placementRejection(err: unknown): PodRejection {
   return err instanceof PlacementError
     ? { reason: err.reason, message: err.message }
     : {

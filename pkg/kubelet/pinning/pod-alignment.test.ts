@@ -9,7 +9,7 @@ import type { Container } from '../../generated/types/core-v1.ts';
 import { PluginChannel } from '../plugins/plugin-channel.ts';
 import { FixtureDevicePlugin } from '../testing/fixture-device-plugin.ts';
 import { KubeletRig } from '../testing/kubelet-rig.ts';
-import { processors } from '../testing/cpus.ts';
+import { cpus } from '../testing/cpus.ts';
 
 const resource = 'vendor.com/gpu';
 jest.setTimeout(30_000);
@@ -28,12 +28,12 @@ const eventually = (what: string, condition: () => boolean): Promise<void> =>
 async function start(settings: JsonObject): Promise<void> {
   rig = new KubeletRig();
   rig.cpuMilli = 8000;
-  rig.processors = processors({ nodes: 2, cores: 4 });
+  rig.cpus = cpus({ nodes: 2, cores: 4 });
   rig.settings = { cpuManagerPolicy: 'static', reservedSystemCPUs: '0', ...settings };
   await rig.start();
-  const folder = path.join(rig.folder, 'device-plugins');
-  await eventually('the kubelet serves', () => existsSync(path.join(folder, 'kubelet.sock')));
-  plugin = new FixtureDevicePlugin(folder, resource, ['a']);
+  const directory = path.join(rig.folder, 'device-plugins');
+  await eventually('the kubelet serves', () => existsSync(path.join(directory, 'kubelet.sock')));
+  plugin = new FixtureDevicePlugin(directory, resource, ['a']);
   plugin.numaNodes = { a: 1 };
   await plugin.serve();
   await plugin.register();

@@ -1,6 +1,6 @@
 import { commonCpus, type CpuList, cpuList } from './cpu-list.ts';
-import type { Processor } from './cpu.ts';
-import { takeProcessors } from './take-cpus.ts';
+import type { LogicalCpu } from './cpu.ts';
+import { takeCpus } from './take-cpus.ts';
 
 /** All choices of `size` elements, in their order. */
 function* combinations<T>(items: readonly T[], size: number): Generator<readonly T[]> {
@@ -14,25 +14,25 @@ function* combinations<T>(items: readonly T[], size: number): Generator<readonly
  * divided comes from those that have most left, in portions of `portion`. Of several choices, the one counts that
  * leaves the free processors most evenly distributed.
  */
-export function spreadProcessors(
-  machine: readonly Processor[],
+export function spreadCpus(
+  topology: readonly LogicalCpu[],
   available: CpuList,
   count: number,
   portion: number,
 ): CpuList {
-  const nodes = cpuList(machine.map(({ numaNode }) => numaNode))
-    .map((node) => machine.filter(({ numaNode }) => numaNode === node).map(({ id }) => id))
+  const nodes = cpuList(topology.map(({ numaNode }) => numaNode))
+    .map((node) => topology.filter(({ numaNode }) => numaNode === node).map(({ id }) => id))
     .map((ids) => commonCpus(cpuList(ids), available));
-  if (available.length < count || count % portion !== 0) return takeProcessors(machine, available, count);
+  if (available.length < count || count % portion !== 0) return takeCpus(topology, available, count);
   for (let size = 1; size <= Math.min(nodes.length, count / portion); size++) {
     const shares = [...combinations(nodes, size)]
       .flatMap((chosen) => evenShares(chosen, count, portion) ?? [])
       .map((share) => ({ share, left: nodes.map((node) => node.length - (share.get(node) ?? 0)) }))
       .sort((a, b) => squares(a.left) - squares(b.left));
     if (shares[0] !== undefined)
-      return cpuList([...shares[0].share].flatMap(([node, part]) => takeProcessors(machine, node, part)));
+      return cpuList([...shares[0].share].flatMap(([node, part]) => takeCpus(topology, node, part)));
   }
-  return takeProcessors(machine, available, count);
+  return takeCpus(topology, available, count);
 }
 
 /** The sum of what is left is always the same, so the lowest sum of squares is the most even distribution. */

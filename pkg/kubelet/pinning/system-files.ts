@@ -12,9 +12,9 @@ export function readSystemFile(file: string): string | undefined {
 }
 
 /** Returns the matching names in a folder; none if the kernel has no such folder. */
-export function namesIn(folder: string, pattern: RegExp): readonly string[] {
+export function namesIn(directory: string, pattern: RegExp): readonly string[] {
   try {
-    return readdirSync(folder).filter((name) => pattern.test(name));
+    return readdirSync(directory).filter((name) => pattern.test(name));
   } catch (err) {
     if (isNotFound(err)) return [];
     throw err;

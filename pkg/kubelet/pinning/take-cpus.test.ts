@@ -1,10 +1,10 @@
-import { processors } from '../testing/cpus.ts';
+import { cpus } from '../testing/cpus.ts';
 import { formatCpuList, parseCpuList } from './cpu-list.ts';
-import { spreadProcessors } from './spread-cpus.ts';
-import { takeProcessors } from './take-cpus.ts';
+import { spreadCpus } from './spread-cpus.ts';
+import { takeCpus } from './take-cpus.ts';
 
 /** Two sockets of 4 cores with 2 threads: 0-3,8-11 and 4-7,12-15. */
-const server = processors({ nodes: 2, cores: 4, threads: 2 });
+const server = cpus({ nodes: 2, cores: 4, threads: 2 });
 
 test.each([
   ['the threads of one core', '0-15', 2, '0,8'],
@@ -16,26 +16,26 @@ test.each([
   ['what is left, on both sockets', '3,7', 2, '3,7'],
   ['nothing', '0-15', 0, ''],
 ])('takes %s', (_, available, count, expected) => {
-  expect(formatCpuList(takeProcessors(server, parseCpuList(available), count))).toBe(expected);
+  expect(formatCpuList(takeCpus(server, parseCpuList(available), count))).toBe(expected);
 });
 
 test('a NUMA node in a large socket is taken as a whole', () => {
-  const large = processors({ nodes: 4, cores: 2, nodesPerSocket: 2 });
-  expect(takeProcessors(large, parseCpuList('1-7'), 2)).toEqual([2, 3]);
+  const large = cpus({ nodes: 4, cores: 2, nodesPerSocket: 2 });
+  expect(takeCpus(large, parseCpuList('1-7'), 2)).toEqual([2, 3]);
 });
 
 test('too few are no answer', () => {
-  expect(() => takeProcessors(server, [1, 2], 3)).toThrow(
+  expect(() => takeCpus(server, [1, 2], 3)).toThrow(
     'not enough cpus available to satisfy request: requested=3, available=2',
   );
 });
 
 test('a common cache is preferred to what is close otherwise', () => {
-  const cached = processors({ cores: 8, threads: 2, cachesPerNode: 2 });
+  const cached = cpus({ cores: 8, threads: 2, cachesPerNode: 2 });
   const available = parseCpuList('2-7,10-15');
-  expect(formatCpuList(takeProcessors(cached, available, 6))).toBe('2-4,10-12');
-  expect(formatCpuList(takeProcessors(cached, available, 6, { preferCache: true }))).toBe('4-6,12-14');
-  expect(formatCpuList(takeProcessors(cached, available, 3, { preferCache: true }))).toBe('2-3,10');
+  expect(formatCpuList(takeCpus(cached, available, 6))).toBe('2-4,10-12');
+  expect(formatCpuList(takeCpus(cached, available, 6, { preferCache: true }))).toBe('4-6,12-14');
+  expect(formatCpuList(takeCpus(cached, available, 3, { preferCache: true }))).toBe('2-3,10');
 });
 
 test.each([
@@ -44,5 +44,5 @@ test.each([
   ['the odd one from the node that has more left', '0-2,4-15', 9, 1, '0-1,4-6,8-9,12-13'],
   ['whole cores', '0-15', 10, 2, '0-2,4-5,8-10,12-13'],
 ])('distributes %s', (_, available, count, portion, expected) => {
-  expect(formatCpuList(spreadProcessors(server, parseCpuList(available), count, portion))).toBe(expected);
+  expect(formatCpuList(spreadCpus(server, parseCpuList(available), count, portion))).toBe(expected);
 });

@@ -1,20 +1,20 @@
 import { type CpuList, cpuList } from './cpu-list.ts';
-import { countGroups, type Processor, type ProcessorGroup, threadsPerCore } from './cpu.ts';
+import { countGroups, type LogicalCpu, type CpuGroup, threadsPerCore } from './cpu.ts';
 
 /**
  * Returns the groups of the last kind, sorted within those of the kinds before it. At each level, groups with the
  * fewest free processors come first: what is in use already fills up before something whole is broken.
  */
 function groupsOf(
-  free: readonly Processor[],
-  [kind, ...inner]: readonly ProcessorGroup[],
-): readonly (readonly Processor[])[] {
+  free: readonly LogicalCpu[],
+  [kind, ...inner]: readonly CpuGroup[],
+): readonly (readonly LogicalCpu[])[] {
   if (kind === undefined) return [free];
-  const groups = new Map<number, Processor[]>();
-  for (const processor of free) {
-    const group = groups.get(processor[kind]);
-    if (group === undefined) groups.set(processor[kind], [processor]);
-    else group.push(processor);
+  const groups = new Map<number, LogicalCpu[]>();
+  for (const cpu of free) {
+    const group = groups.get(cpu[kind]);
+    if (group === undefined) groups.set(cpu[kind], [cpu]);
+    else group.push(cpu);
   }
   return [...groups]
     .sort(([a, left], [b, right]) => left.length - right.length || a - b)
@@ -26,8 +26,8 @@ function groupsOf(
  * cores, then single threads. `preferCache`: keeps them in as few groups with a common cache as possible. Throws if too
  * few are available.
  */
-export function takeProcessors(
-  machine: readonly Processor[],
+export function takeCpus(
+  topology: readonly LogicalCpu[],
   available: CpuList,
   count: number,
   { preferCache = false }: { readonly preferCache?: boolean } = {},
@@ -35,32 +35,32 @@ export function takeProcessors(
   if (available.length < count)
     throw new Error(`not enough cpus available to satisfy request: requested=${count}, available=${available.length}`);
   // A socket can have several NUMA nodes, or a NUMA node several sockets.
-  const areas: readonly ProcessorGroup[] =
-    countGroups(machine, 'socket') >= countGroups(machine, 'numaNode')
+  const areas: readonly CpuGroup[] =
+    countGroups(topology, 'socket') >= countGroups(topology, 'numaNode')
       ? ['numaNode', 'socket']
       : ['socket', 'numaNode'];
   const isAvailable = new Set(available);
-  let free = machine.filter(({ id }) => isAvailable.has(id));
+  let free = topology.filter(({ id }) => isAvailable.has(id));
   const taken = new Set<number>();
-  const take = (group: readonly Processor[]): void => {
+  const take = (group: readonly LogicalCpu[]): void => {
     for (const { id } of group) taken.add(id);
     free = free.filter(({ id }) => !taken.has(id));
   };
-  const takeWhole = (...kinds: readonly ProcessorGroup[]): void => {
-    const kind = kinds.at(-1) as ProcessorGroup;
+  const takeWhole = (...kinds: readonly CpuGroup[]): void => {
+    const kind = kinds.at(-1) as CpuGroup;
     for (const group of groupsOf(free, kinds)) {
-      const size = machine.filter((processor) => processor[kind] === group[0]?.[kind]).length;
+      const size = topology.filter((cpu) => cpu[kind] === group[0]?.[kind]).length;
       if (group.length === size && taken.size + size <= count) take(group);
     }
   };
   takeWhole(...areas.slice(0, 1));
   takeWhole(...areas);
   if (preferCache) {
-    const caches: readonly ProcessorGroup[] = [...areas.slice(0, areas.indexOf('numaNode') + 1), 'cache'];
+    const caches: readonly CpuGroup[] = [...areas.slice(0, areas.indexOf('numaNode') + 1), 'cache'];
     takeWhole(...caches);
     const missing = count - taken.size;
     const fitting = groupsOf(free, caches)
-      .map((group) => inWholeCores(group, missing, threadsPerCore(machine)))
+      .map((group) => inWholeCores(group, missing, threadsPerCore(topology)))
       .find((part) => part.length === missing);
     take(fitting ?? []);
   }
@@ -74,7 +74,7 @@ export function takeProcessors(
 }
 
 /** Returns the threads of as few cores as have room for `count`; fewer if these cores are partly in use. */
-function inWholeCores(free: readonly Processor[], count: number, threads: number): readonly Processor[] {
+function inWholeCores(free: readonly LogicalCpu[], count: number, threads: number): readonly LogicalCpu[] {
   const cores = new Set(cpuList(free.map(({ core }) => core)).slice(0, Math.ceil(count / threads)));
   return free.filter(({ core }) => cores.has(core)).slice(0, count);
 }

@@ -8,12 +8,12 @@ import { PodAllocations } from './pod-allocations.ts';
 import type { PodRuntimeState } from '../pod/runtime-state.ts';
 import { PodEvents } from '../contracts/events.ts';
 
-let folder: string;
+let directory: string;
 beforeEach(() => {
-  folder = mkdtempSync(path.join(tmpdir(), 'allocations-'));
+  directory = mkdtempSync(path.join(tmpdir(), 'allocations-'));
 });
 afterEach(() => {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 function pod(uid: string, cpu: string, generation = 1, spec: Partial<Pod['spec']> = {}): Pod {
@@ -43,9 +43,9 @@ interface Node {
 /** A node with one CPU. */
 function node(): Node {
   const clock = new VirtualClock();
-  const told = new PodEvents(clock);
+  const reported = new PodEvents(clock);
   const events: string[] = [];
-  told.connect({
+  reported.connect({
     record: ({ name }, { reason, message }) => {
       events.push(`${name} ${reason} ${message}`);
     },
@@ -54,9 +54,9 @@ function node(): Node {
     clock,
     events,
     allocations: new PodAllocations({
-      podFolder: (uid) => path.join(folder, uid),
+      podDir: (uid) => path.join(directory, uid),
       clock,
-      events: told,
+      events: reported,
       logger: silentLogger,
       allocatable: { cpu: '1', memory: '1Gi' },
     }),
@@ -83,12 +83,12 @@ test('a possible resize is allocated, applied and reported; the record survives 
 
   const later = node();
   const conditions = allocations.conditions('a');
-  const asked = { ...pod('a', '900m', 3), status: { conditions } };
-  later.allocations.load(asked);
-  expect(cpuOf(later.allocations.granted(asked))).toBe('200m');
+  const requested = { ...pod('a', '900m', 3), status: { conditions } };
+  later.allocations.load(requested);
+  expect(cpuOf(later.allocations.granted(requested))).toBe('200m');
   expect(later.allocations.held('a').containers['c']?.requests).toEqual({ cpu: '100m' });
   await later.allocations.holdContainer('a', 'c', { requests: { cpu: '200m' }, limits: { cpu: '200m' } });
-  later.allocations.observe(asked, running('a'));
+  later.allocations.observe(requested, running('a'));
   expect(later.allocations.conditions('a')).toEqual([]);
   expect([...events, ...later.events]).toEqual([
     'a ResizeStarted Pod resize started: {"containers":[{"name":"c","resources":{"limits":{"cpu":"200m"},"requests":{"cpu":"200m"}}}],"generation":2}',

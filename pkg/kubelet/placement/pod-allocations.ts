@@ -35,7 +35,7 @@ interface Entry {
 
 export interface PodAllocationsDeps {
   /** The folder of a pod, where its record is stored. */
-  readonly podFolder: (uid: string) => string;
+  readonly podDir: (uid: string) => string;
   readonly clock: Clock;
   readonly events: PodEvents;
   readonly logger: Logger;
@@ -64,7 +64,7 @@ export class PodAllocations {
   }
 
   #read(uid: string): PodRecord | undefined {
-    const file = path.join(this.#deps.podFolder(uid), recordFile);
+    const file = path.join(this.#deps.podDir(uid), recordFile);
     try {
       return JSON.parse(readFileSync(file, 'utf8')) as PodRecord;
     } catch (err) {
@@ -169,22 +169,22 @@ export class PodAllocations {
       entry.conditions = others;
       return pending !== undefined;
     }
-    const refusal = checkResize(
+    const rejection = checkResize(
       { wanted, granted, waitingSince },
       pods.filter((pod) => podUid(pod) !== podUid(wanted)).map((pod) => this.granted(pod)),
       this.#deps.allocatable,
       this.#deps.resizeRules,
     );
     const generation = wanted.metadata.generation ?? 0;
-    if (refusal !== undefined) {
-      const known = pending?.reason === refusal.reason && pending.observedGeneration === generation;
-      if (known && pending.message === refusal.message) return false;
+    if (rejection !== undefined) {
+      const known = pending?.reason === rejection.reason && pending.observedGeneration === generation;
+      if (known && pending.message === rejection.message) return false;
       entry.conditions = {
         ...others,
         pending: this.#condition(
           'PodResizePending',
           generation,
-          refusal,
+          rejection,
           known ? pending.lastTransitionTime : undefined,
         ),
       };
@@ -192,8 +192,8 @@ export class PodAllocations {
         this.#deps.events.pod(
           wanted,
           'Warning',
-          `Resize${refusal.reason}`,
-          resizeMessage(`Pod resize ${refusal.reason}`, wanted, generation, refusal.message),
+          `Resize${rejection.reason}`,
+          resizeMessage(`Pod resize ${rejection.reason}`, wanted, generation, rejection.message),
         );
       return true;
     }
@@ -293,7 +293,7 @@ export class PodAllocations {
     const entry = this.#entries.get(uid);
     if (entry?.unsaved !== true) return;
     entry.unsaved = false;
-    const file = path.join(this.#deps.podFolder(uid), recordFile);
+    const file = path.join(this.#deps.podDir(uid), recordFile);
     await mkdir(path.dirname(file), { recursive: true, mode: 0o750 });
     await writeStateFile(file, entry.record);
   }

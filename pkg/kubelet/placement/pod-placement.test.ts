@@ -3,7 +3,7 @@ import path from 'node:path';
 import { pods } from '../../client/resources.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
 import { KubeletRig } from '../testing/kubelet-rig.ts';
-import { processors } from '../testing/cpus.ts';
+import { cpus } from '../testing/cpus.ts';
 
 jest.setTimeout(30_000);
 let rig: KubeletRig;
@@ -17,24 +17,24 @@ const cpusOf = (name: string): unknown => {
   const [newest] = rig.runtime.named(name);
   return newest?.resources?.cpuset_cpus ?? newest?.config.linux.resources.cpuset_cpus;
 };
-const ask = (name: string, cpu: string): void => rig.run(name, { containers: [container(name, cpu)] });
+const request = (name: string, cpu: string): void => rig.run(name, { containers: [container(name, cpu)] });
 const stateFile = async (): Promise<unknown> =>
   JSON.parse(await readFile(path.join(rig.folder, 'cpu_manager_state'), 'utf8'));
 
 beforeEach(async () => {
   rig = new KubeletRig();
   rig.cpuMilli = 4000;
-  rig.processors = processors({ cores: 4 });
+  rig.cpus = cpus({ cores: 4 });
   rig.settings = { cpuManagerPolicy: 'static', systemReserved: { cpu: '500m' } };
   await rig.start();
 });
 afterEach(async () => rig.end());
 
 test('running containers leave the processors that another one gets, and return when its pod is gone', async () => {
-  ask('small', '100m');
+  request('small', '100m');
   await rig.until('it runs', () => rig.isReady('small'));
   expect(rig.runtime.named('small')[0]?.config.linux.resources.cpuset_cpus).toBe('0-3');
-  ask('large', '2');
+  request('large', '2');
   await rig.until('it runs', () => rig.isReady('large'));
   expect(rig.runtime.named('large')[0]?.config.linux.resources.cpuset_cpus).toBe('1-2');
   expect(cpusOf('small')).toBe('0,3');
@@ -53,7 +53,7 @@ test('a pod for which too few are free fails with the reason', async () => {
   // A kubelet with more processors in its configuration than the machine has.
   rig.cpuMilli = 8000;
   rig.startKubelet();
-  ask('large', '4');
+  request('large', '4');
   await rig.until('it fails', () => rig.pod('large')?.status?.phase === 'Failed');
   expect(rig.pod('large')?.status).toMatchObject({
     reason: 'UnexpectedAdmissionError',
@@ -64,7 +64,7 @@ test('a pod for which too few are free fails with the reason', async () => {
 });
 
 test('the processors of a running container cannot become more or fewer', async () => {
-  ask('large', '2');
+  request('large', '2');
   await rig.until('it runs', () => rig.isReady('large'));
   rig.server.change(
     pods,
@@ -81,11 +81,11 @@ test('the processors of a running container cannot become more or fewer', async 
 });
 
 test('the next kubelet continues with the same processors, and refuses another policy', async () => {
-  ask('large', '2');
+  request('large', '2');
   await rig.until('it runs', () => rig.isReady('large'));
   await rig.stopKubelet();
   rig.startKubelet();
-  ask('next', '1');
+  request('next', '1');
   await rig.until('it runs', () => rig.isReady('next'));
   expect([cpusOf('large'), cpusOf('next')]).toEqual(['1-2', '3']);
   await rig.stopKubelet();
@@ -104,8 +104,8 @@ test('the next kubelet continues with the same processors, and refuses another p
 });
 
 test('the processors of a pod that was deleted without a kubelet are shared again', async () => {
-  ask('small', '100m');
-  ask('large', '2');
+  request('small', '100m');
+  request('large', '2');
   await rig.until('they run', () => rig.isReady('small') && rig.isReady('large'));
   await rig.until('one moves', () => cpusOf('small') === '0,3');
   await rig.stopKubelet();
@@ -117,7 +117,7 @@ test('the processors of a pod that was deleted without a kubelet are shared agai
 
 test('memory comes from the NUMA nodes of the processors, also with the next kubelet', async () => {
   await rig.stopKubelet();
-  rig.processors = processors({ nodes: 2, cores: 2 });
+  rig.cpus = cpus({ nodes: 2, cores: 2 });
   const limits = { memory: '512Mi' };
   rig.settings = {
     cpuManagerPolicy: 'static',
@@ -131,12 +131,12 @@ test('memory comes from the NUMA nodes of the processors, also with the next kub
   await rm(path.join(rig.folder, 'cpu_manager_state'));
   await rm(path.join(rig.folder, 'memory_manager_state'));
   rig.startKubelet();
-  ask('large', '2');
+  request('large', '2');
   await rig.until('it runs', () => rig.isReady('large'));
   expect(rig.runtime.named('large')[0]?.config.linux.resources).toMatchObject({ cpuset_cpus: '2-3', cpuset_mems: '1' });
   await rig.stopKubelet();
   rig.startKubelet();
-  ask('next', '1');
+  request('next', '1');
   await rig.until('it runs', () => rig.isReady('next'));
   expect(rig.runtime.named('next')[0]?.config.linux.resources).toMatchObject({ cpuset_cpus: '1', cpuset_mems: '0' });
 });

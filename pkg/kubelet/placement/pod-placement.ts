@@ -6,13 +6,13 @@ import type { Logger } from '../../base/log.ts';
 import { aborted } from '../../base/signals.ts';
 import type { LinuxResources } from '../../cri/client/messages.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
-import type { PodRefusal } from '../pod/admission.ts';
+import type { PodRejection } from '../pod/admission.ts';
 import type { DeviceProvider, Place } from '../pod/device-provider.ts';
 import { podUid } from '../contracts/labels.ts';
 import { isRunning } from '../pod/runtime-state.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import type { RuntimeCache } from '../observed/runtime-cache.ts';
-import { Turns } from '../contracts/keyed-mutex.ts';
+import { KeyedMutex } from '../contracts/keyed-mutex.ts';
 import { alignedNodes, type AlignmentRules, alignmentRules } from '../pinning/alignment.ts';
 import { type CpuList, cpuList, formatCpuList, without } from '../pinning/cpu-list.ts';
 import { readCpuState, writeCpuState } from '../pinning/cpu-state.ts';
@@ -22,9 +22,9 @@ import type { PinningSettings } from '../pinning/pinning-settings.ts';
 import { MemoryPool, type MemoryBlock } from '../pinning/memory-pool.ts';
 import { allocatableMemory } from '../pinning/memory-reservation.ts';
 import { continues, machineState, readMemoryState, writeMemoryState } from '../pinning/memory-state.ts';
-import { placementRefusal } from '../pinning/placement-error.ts';
-import type { Processor } from '../pinning/cpu.ts';
-import { ProcessorPool, reservedProcessors } from '../pinning/cpu-pool.ts';
+import { placementRejection } from '../pinning/placement-error.ts';
+import type { LogicalCpu } from '../pinning/cpu.ts';
+import { CpuPool, reservedCpuSet } from '../pinning/cpu-pool.ts';
 
 export interface PodPlacementDeps {
   readonly rootDir: string;
@@ -33,7 +33,7 @@ export interface PodPlacementDeps {
   readonly reservedMilli: number;
   /** The memory that pods cannot use. */
   readonly keptMemoryBytes: number;
-  readonly processors: () => readonly Processor[];
+  readonly cpus: () => readonly LogicalCpu[];
   readonly numaNodes: () => readonly NumaNode[];
   readonly devices: Pick<DeviceProvider, 'admit' | 'release' | 'demands'>;
   readonly cri: Pick<ContainerRuntime, 'updateContainerResources'>;
@@ -53,13 +53,13 @@ export class PodPlacement implements Runnable {
   readonly #deps: PodPlacementDeps;
   readonly #file: string;
   readonly #memoryFile: string;
-  readonly #turns = new Turns();
+  readonly #turns = new KeyedMutex();
   /** Undefined: all containers run on all processors. */
-  #pool: ProcessorPool | undefined;
+  #pool: CpuPool | undefined;
   /** Undefined: all containers have memory of all NUMA nodes. */
   #memory: MemoryPool | undefined;
   #numaNodes: readonly NumaNode[] = [];
-  #rules: AlignmentRules = { policy: 'none', machine: [] };
+  #rules: AlignmentRules = { policy: 'none', topology: [] };
   /** The processors that this kubelet has set for containers, by container id. */
   readonly #applied = new Map<string, string>();
   constructor(deps: PodPlacementDeps) {
@@ -70,10 +70,10 @@ export class PodPlacement implements Runnable {
 
   /** Must be called before pods are admitted. Rejects if this node cannot continue with these settings. */
   async load(): Promise<void> {
-    const { settings, processors, reservedMilli } = this.#deps;
+    const { settings, cpus, reservedMilli } = this.#deps;
     const { cpuPolicy, cpuOptions, reservedCpus } = settings;
-    const machine = cpuPolicy === 'none' && reservedCpus.length === 0 ? [] : processors();
-    const online = cpuList(machine.map(({ id }) => id));
+    const topology = cpuPolicy === 'none' && reservedCpus.length === 0 ? [] : cpus();
+    const online = cpuList(topology.map(({ id }) => id));
     if (without(reservedCpus, online).length > 0)
       throw new Error(
         `reserved-cpus: ${formatCpuList(reservedCpus)} is not a subset of online-cpus: ${formatCpuList(online)}`,
@@ -81,8 +81,8 @@ export class PodPlacement implements Runnable {
     this.#rules = alignmentRules(settings.alignment, settings.alignmentOptions, this.#deps.numaNodes);
     const former = await readCpuState(this.#file, cpuPolicy);
     if (cpuPolicy === 'static') {
-      const reserved = reservedProcessors({ machine, options: cpuOptions }, reservedCpus, reservedMilli);
-      this.#pool = new ProcessorPool({ machine, reserved, options: cpuOptions }, former);
+      const reserved = reservedCpuSet({ topology, options: cpuOptions }, reservedCpus, reservedMilli);
+      this.#pool = new CpuPool({ topology, reserved, options: cpuOptions }, former);
     }
     await this.#loadMemory();
     await this.#save();
@@ -132,35 +132,35 @@ export class PodPlacement implements Runnable {
   }
 
   /** Gives a new pod its processors, memory and devices, or returns why it cannot have them. */
-  async admit(pod: Pod): Promise<PodRefusal | undefined> {
+  async admit(pod: Pod): Promise<PodRejection | undefined> {
     const nodesFor = this.#alignment(pod);
     const isOwn = (uid: string): boolean => uid === podUid(pod);
     const before = [this.#pool?.assignments, this.#memory?.assignments];
     this.#releaseInactive();
-    const refusal = await this.#deps.devices.admit(pod, (container) => {
+    const rejection = await this.#deps.devices.admit(pod, (container) => {
       const nodes = nodesFor(container);
       this.#pool?.give(pod, container, nodes);
       this.#memory?.give(pod, container, nodes);
       return nodes;
     });
-    if (refusal !== undefined) this.#release(isOwn);
-    if (this.#pool?.assignments === before[0] && this.#memory?.assignments === before[1]) return refusal;
+    if (rejection !== undefined) this.#release(isOwn);
+    if (this.#pool?.assignments === before[0] && this.#memory?.assignments === before[1]) return rejection;
     try {
       await this.#changed();
-      return refusal;
+      return rejection;
     } catch (err) {
       this.#release(isOwn);
-      return refusal ?? placementRefusal(err);
+      return rejection ?? placementRejection(err);
     }
   }
 
   /** Returns the function that finds the NUMA nodes of one container after another. */
   #alignment(pod: Pod): Place {
     const find = (container?: Container): readonly number[] | undefined => {
-      const { machine } = this.#rules;
+      const { topology } = this.#rules;
       const demands = [this.#pool?.demand(pod, container) ?? [], this.#deps.devices.demands(pod, container)].flat();
       const memory = this.#memory?.hints(pod, container);
-      return alignedNodes([...demands.map((demand) => hintsFor(demand, machine)), memory], this.#rules);
+      return alignedNodes([...demands.map((demand) => hintsFor(demand, topology)), memory], this.#rules);
     };
     if (this.#rules.policy === 'none') return () => undefined;
     if (!this.#deps.settings.alignPods) return find;

@@ -16,8 +16,8 @@ const { Registration } = loadPackageDefinition(fromJSON(csiDescriptor, loaderOpt
   'pluginregistration'
 ] as unknown as { readonly Registration: ServiceClientConstructor };
 
-let folder: string;
-let told: RegistrationStatus[];
+let directory: string;
+let reported: RegistrationStatus[];
 let registered: RegisteredPlugin[];
 let gone: string[];
 /** How many unregistrations fail from now on. */
@@ -28,20 +28,20 @@ const servers: Server[] = [];
 async function plugin(name: string, type: string, socket = name): Promise<Server> {
   const server = new Server();
   server.addService(Registration.service, {
-    GetInfo: (_: unknown, done: (err: null, answer: object) => void) => {
+    GetInfo: (_: unknown, done: (err: null, response: object) => void) => {
       done(null, { type, name, endpoint: '', supported_versions: ['1.0.0'] });
     },
     NotifyRegistrationStatus: (
       { request }: { readonly request: RegistrationStatus },
-      done: (err: null, answer: object) => void,
+      done: (err: null, response: object) => void,
     ) => {
-      told.push(request);
+      reported.push(request);
       done(null, {});
     },
   });
   servers.push(server);
   await new Promise<void>((resolve, reject) => {
-    server.bindAsync(`unix://${folder}/${socket}.sock`, ServerCredentials.createInsecure(), (err) =>
+    server.bindAsync(`unix://${directory}/${socket}.sock`, ServerCredentials.createInsecure(), (err) =>
       err === null ? resolve() : reject(err),
     );
   });
@@ -61,7 +61,9 @@ async function withRegistry(body: () => Promise<void>): Promise<void> {
       return Promise.resolve();
     },
   };
-  const running = new PluginRegistry(folder, { CSIPlugin: handler }, { clock, logger: silentLogger }).run(stop.signal);
+  const running = new PluginRegistry(directory, { CSIPlugin: handler }, { clock, logger: silentLogger }).run(
+    stop.signal,
+  );
   try {
     await body();
   } finally {
@@ -71,26 +73,26 @@ async function withRegistry(body: () => Promise<void>): Promise<void> {
 }
 
 beforeEach(async () => {
-  folder = await mkdtemp(path.join(tmpdir(), 'plugins-'));
-  [told, registered, gone, failures] = [[], [], [], 0];
+  directory = await mkdtemp(path.join(tmpdir(), 'plugins-'));
+  [reported, registered, gone, failures] = [[], [], [], 0];
 });
 afterEach(async () => {
   for (const server of servers.splice(0)) server.forceShutdown();
-  await rm(folder, { recursive: true, force: true });
+  await rm(directory, { recursive: true, force: true });
 });
 
 test('a plugin is registered while its socket is there, whether it comes before the kubelet or after', async () => {
   await plugin('early', 'CSIPlugin');
   await withRegistry(async () => {
-    await until(clock, 'the first', () => told.length === 1);
+    await until(clock, 'the first', () => reported.length === 1);
     const late = await plugin('late', 'CSIPlugin');
-    await until(clock, 'the second', () => told.length === 2);
+    await until(clock, 'the second', () => reported.length === 2);
     expect(registered).toEqual(
-      ['early', 'late'].map((name) => ({ name, endpoint: path.join(folder, `${name}.sock`), versions: ['1.0.0'] })),
+      ['early', 'late'].map((name) => ({ name, endpoint: path.join(directory, `${name}.sock`), versions: ['1.0.0'] })),
     );
-    expect(told.every((status) => status.plugin_registered === true)).toBe(true);
+    expect(reported.every((status) => status.plugin_registered === true)).toBe(true);
     late.forceShutdown();
-    await rm(path.join(folder, 'late.sock'), { force: true });
+    await rm(path.join(directory, 'late.sock'), { force: true });
     await until(clock, 'it is unregistered', () => gone.length === 1);
     expect(gone).toEqual(['late']);
   });
@@ -99,10 +101,10 @@ test('a plugin is registered while its socket is there, whether it comes before 
 test('an unregistration that failed is tried again', async () => {
   const server = await plugin('stubborn', 'CSIPlugin');
   await withRegistry(async () => {
-    await until(clock, 'it is registered', () => told.length === 1);
+    await until(clock, 'it is registered', () => reported.length === 1);
     failures = 2;
     server.forceShutdown();
-    await rm(path.join(folder, 'stubborn.sock'), { force: true });
+    await rm(path.join(directory, 'stubborn.sock'), { force: true });
     await until(clock, 'it is unregistered', () => gone.length === 1);
     expect(failures).toBe(-1);
   });
@@ -111,12 +113,12 @@ test('an unregistration that failed is tried again', async () => {
 test('an update of a plugin that is taken back leaves the old one in use', async () => {
   await plugin('driver', 'CSIPlugin', 'old');
   await withRegistry(async () => {
-    await until(clock, 'the old one', () => told.length === 1);
+    await until(clock, 'the old one', () => reported.length === 1);
     const update = await plugin('driver', 'CSIPlugin', 'new');
-    await until(clock, 'the new one', () => told.length === 2);
+    await until(clock, 'the new one', () => reported.length === 2);
     update.forceShutdown();
-    await rm(path.join(folder, 'new.sock'), { force: true });
-    await until(clock, 'the old one again', () => told.length === 3);
+    await rm(path.join(directory, 'new.sock'), { force: true });
+    await until(clock, 'the old one again', () => reported.length === 3);
     expect(registered.map(({ endpoint }) => path.basename(endpoint))).toEqual(['old.sock', 'new.sock', 'old.sock']);
     expect(gone).toEqual([]);
   });
@@ -125,15 +127,15 @@ test('an update of a plugin that is taken back leaves the old one in use', async
 test('a plugin that is removed before it is back from a restart is unregistered', async () => {
   await plugin('driver', 'CSIPlugin');
   await withRegistry(async () => {
-    await until(clock, 'it is registered', () => told.length === 1);
+    await until(clock, 'it is registered', () => reported.length === 1);
     let calls = 0;
     const starting = createServer((connection) => {
       calls += 1;
       connection.destroy();
     });
-    const socket = path.join(folder, 'driver.sock');
-    await new Promise<void>((resolve) => starting.listen(path.join(folder, '.next'), resolve));
-    await rename(path.join(folder, '.next'), socket);
+    const socket = path.join(directory, 'driver.sock');
+    await new Promise<void>((resolve) => starting.listen(path.join(directory, '.next'), resolve));
+    await rename(path.join(directory, '.next'), socket);
     await until(clock, 'it was called', () => calls > 0);
     await rm(socket);
     await until(clock, 'it is unregistered', () => gone.length === 1);
@@ -144,8 +146,8 @@ test('a plugin that is removed before it is back from a restart is unregistered'
 test('a plugin of an unknown type is told so', async () => {
   await plugin('other', 'FlexPlugin');
   await withRegistry(async () => {
-    await until(clock, 'an answer', () => told.length > 0);
-    expect(told[0]?.error).toContain('this kubelet takes no plugins of type "FlexPlugin"');
+    await until(clock, 'an answer', () => reported.length > 0);
+    expect(reported[0]?.error).toContain('this kubelet takes no plugins of type "FlexPlugin"');
     expect(registered).toEqual([]);
   });
 });

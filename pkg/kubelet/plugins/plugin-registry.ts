@@ -41,7 +41,7 @@ interface Registered {
  */
 export class PluginRegistry implements Runnable {
   readonly name = 'plugin registry';
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #handlers: Readonly<Record<string, PluginHandler>>;
   readonly #clock: Clock;
   readonly #logger: Logger;
@@ -49,12 +49,12 @@ export class PluginRegistry implements Runnable {
   readonly #registered = new Map<string, Registered>();
   readonly #queue: WorkQueue;
   constructor(
-    folder: string,
+    directory: string,
     /** By the type that plugins give: CSIPlugin, DevicePlugin, DRAPlugin. */
     handlers: Readonly<Record<string, PluginHandler>>,
     deps: { readonly clock: Clock; readonly logger: Logger },
   ) {
-    this.#folder = folder;
+    this.#directory = directory;
     this.#handlers = handlers;
     this.#clock = deps.clock;
     this.#logger = deps.logger;
@@ -67,16 +67,16 @@ export class PluginRegistry implements Runnable {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    await mkdir(this.#folder, { recursive: true, mode: 0o750 });
+    await mkdir(this.#directory, { recursive: true, mode: 0o750 });
     const watching = this.#watch(signal);
-    await this.#look();
+    await this.#check();
     await Promise.all([watching, this.#queue.run(async (socket, stop) => this.#sync(socket, stop), signal)]);
   }
 
   async #watch(signal: AbortSignal): Promise<void> {
     const problem = await new Promise<unknown>((resolve) => {
       try {
-        const watcher = watch(this.#folder, { persistent: false, signal }, () => void this.#look());
+        const watcher = watch(this.#directory, { persistent: false, signal }, () => void this.#check());
         watcher.on('error', resolve);
         void aborted(signal).then(() => resolve(undefined));
       } catch (err) {
@@ -84,18 +84,18 @@ export class PluginRegistry implements Runnable {
       }
     });
     if (signal.aborted) return;
-    this.#logger.warn({ folder: this.#folder, cause: errorMessage(problem) }, 'cannot watch the folder of plugins');
+    this.#logger.warn({ folder: this.#directory, cause: errorMessage(problem) }, 'cannot watch the folder of plugins');
     while (!signal.aborted) {
       await sleep(this.#clock, lookMs, { signal }).catch(() => undefined);
-      await this.#look();
+      await this.#check();
     }
   }
 
-  async #look(): Promise<void> {
-    const entries = await readdir(this.#folder, { withFileTypes: true }).catch(() => []);
+  async #check(): Promise<void> {
+    const entries = await readdir(this.#directory, { withFileTypes: true }).catch(() => []);
     const sockets = entries.filter((entry) => entry.isSocket() && !entry.name.startsWith('.'));
     for (const socket of new Set([
-      ...sockets.map(({ name }) => path.join(this.#folder, name)),
+      ...sockets.map(({ name }) => path.join(this.#directory, name)),
       ...this.#registered.keys(),
     ]))
       this.#queue.add(socket);

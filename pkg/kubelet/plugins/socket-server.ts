@@ -15,7 +15,7 @@ const messageBytesMax = 16 * 1024 * 1024;
 const streamsMax = 100;
 
 /** Answers one call. What it throws reaches the client as the call's message. */
-export type AnswerCall = (request: never) => object | Promise<object>;
+export type UnaryHandler = (request: never) => object | Promise<object>;
 
 /** Serves one gRPC service of this kubelet on a unix socket, for plugins and monitoring programs on the machine. */
 export class SocketServer implements Runnable {
@@ -24,7 +24,7 @@ export class SocketServer implements Runnable {
   readonly #grpc: GrpcServer;
   constructor(
     socket: string,
-    service: { readonly name: string; readonly calls: Readonly<Record<string, AnswerCall>> },
+    service: { readonly name: string; readonly calls: Readonly<Record<string, UnaryHandler>> },
     deps: { readonly clock: Clock },
   ) {
     this.name = service.name;

@@ -20,7 +20,7 @@ export interface AdmittingNode {
   readonly appArmor: boolean;
 }
 
-export interface PodRefusal {
+export interface PodRejection {
   readonly reason: string;
   readonly message: string;
 }
@@ -38,7 +38,7 @@ export interface Shortage {
  * Returns the first reason to reject it in upstream's order, or undefined. Resources do not count for critical pods:
  * others end for them.
  */
-export function admitPod(pod: Pod, others: readonly Pod[], node: AdmittingNode): PodRefusal | undefined {
+export function admitPod(pod: Pod, others: readonly Pod[], node: AdmittingNode): PodRejection | undefined {
   const sysctls = sysctlProblem(pod, node.allowedUnsafeSysctls);
   if (sysctls !== undefined) return { reason: 'SysctlForbidden', message: sysctls };
   const { spec, metadata } = pod;
@@ -70,8 +70,8 @@ function needsAppArmor({ spec }: Pod): boolean {
   });
 }
 
-function misfit(pod: Pod, others: readonly Pod[], node: AdmittingNode): PodRefusal | undefined {
-  const failed = (predicate: string, why: string): PodRefusal => ({
+function misfit(pod: Pod, others: readonly Pod[], node: AdmittingNode): PodRejection | undefined {
+  const failed = (predicate: string, why: string): PodRejection => ({
     reason: predicate,
     message: `Predicate ${predicate} failed: ${why}`,
   });
@@ -86,7 +86,7 @@ function misfit(pod: Pod, others: readonly Pod[], node: AdmittingNode): PodRefus
   return undefined;
 }
 
-function outOf(shortage: Shortage | undefined): PodRefusal | undefined {
+function outOf(shortage: Shortage | undefined): PodRejection | undefined {
   if (shortage === undefined) return undefined;
   const { resource, requested, used, capacity } = shortage;
   return {
@@ -130,12 +130,12 @@ function amount(resource: string, quantity = '0'): number {
 }
 
 /** Returns the status of a rejected pod. It lists no containers, since none was created. */
-export function refusedStatus(pod: Pod, refusal: PodRefusal, nowMs: number): PodStatus {
+export function rejectedStatus(pod: Pod, rejection: PodRejection, nowMs: number): PodStatus {
   return {
     ...observedGeneration(pod),
     phase: 'Failed',
-    reason: refusal.reason,
-    message: `Pod was rejected: ${refusal.message}`,
+    reason: rejection.reason,
+    message: `Pod was rejected: ${rejection.message}`,
     startTime: pod.status?.startTime ?? formatTime(nowMs),
     qosClass: qosClass(pod),
   };

@@ -136,12 +136,12 @@ function initializedCondition(inputs: ConditionInputs): Verdict {
     isSidecar(container) ? status.started === true : status.ready,
   );
   if (phase === 'Succeeded' && !unknown) return { type, status: 'True', reason: 'PodCompleted' };
-  const begun = statuses?.some(
+  const started = statuses?.some(
     ({ name, state }) =>
       (state?.running !== undefined || state?.terminated !== undefined) &&
       containers.some((container) => container.name === name),
   );
-  if (begun === true || message === undefined) return { type, status: 'True' };
+  if (started === true || message === undefined) return { type, status: 'True' };
   return { type, status: 'False', reason: 'ContainersNotInitialized', message };
 }
 

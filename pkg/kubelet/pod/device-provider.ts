@@ -1,6 +1,6 @@
 import type { ContainerConfig } from '../../cri/client/messages.ts';
 import type { Container, Pod, PodStatus } from '../../generated/types/core-v1.ts';
-import type { PodRefusal } from './admission.ts';
+import type { PodRejection } from './admission.ts';
 
 /** What a container wants of things that can be counted. Each thing is given as the ids of its NUMA nodes. */
 export interface Demand {
@@ -27,7 +27,7 @@ export interface DeviceProvider {
    * Gives a new pod its devices, or returns why it cannot have them. `place` is called for one container after another,
    * before each gets its devices, and throws if the container has no place on this node.
    */
-  admit(pod: Pod, place?: Place): Promise<PodRefusal | undefined>;
+  admit(pod: Pod, place?: Place): Promise<PodRejection | undefined>;
   /** Returns what a container, or the whole pod, wants of devices that are close to certain NUMA nodes. */
   demands(pod: Pod, container?: Container): readonly Demand[];
   /** Makes ready what the whole pod must have before its sandbox. Rejects with the reason if that fails. */

@@ -1,9 +1,9 @@
 import { milliCpu, memoryBytes, podResources } from './resources.ts';
-import { swapRefusal } from './swap.ts';
+import { swapRejection } from './swap.ts';
 import { qosClass } from '../../api/resources.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 
-export interface ResizeRefusal {
+export interface ResizeRejection {
   /** Deferred: possible later. Infeasible: never possible on this node. */
   readonly reason: 'Deferred' | 'Infeasible';
   readonly message: string;
@@ -29,7 +29,7 @@ export interface ResizeRules {
   readonly limitedSwap?: boolean;
 }
 
-function fixedRefusal({ wanted, granted }: ResizeRequest, fixed: FixedResources): ResizeRefusal | undefined {
+function fixedRefusal({ wanted, granted }: ResizeRequest, fixed: FixedResources): ResizeRejection | undefined {
   if (qosClass(wanted) !== 'Guaranteed') return undefined;
   const requests = (pod: Pod, amount: typeof milliCpu): string =>
     [...(pod.spec.initContainers ?? []), ...pod.spec.containers]
@@ -51,12 +51,12 @@ export function checkResize(
   others: readonly Pod[],
   allocatable: Readonly<Record<string, string>>,
   { fixed = {}, limitedSwap = false }: ResizeRules = {},
-): ResizeRefusal | undefined {
+): ResizeRejection | undefined {
   const { wanted, granted } = request;
-  const swapMessage = limitedSwap ? swapRefusal(wanted, granted) : undefined;
+  const swapMessage = limitedSwap ? swapRejection(wanted, granted) : undefined;
   if (swapMessage !== undefined) return { reason: 'Infeasible', message: swapMessage };
-  const refusal = fixedRefusal(request, fixed);
-  if (refusal !== undefined) return refusal;
+  const rejection = fixedRefusal(request, fixed);
+  if (rejection !== undefined) return rejection;
   const [next, now, used] = [podResources(wanted), podResources(granted), others.map(podResources)];
   const rows = [
     {

@@ -27,7 +27,7 @@ export interface SandboxInputs {
 }
 
 /** Returns namespace_name_uid, the folder of a pod's logs. */
-export function podLogFolder(pod: Pod): string {
+export function podLogDirectory(pod: Pod): string {
   return `${podNamespace(pod)}_${podName(pod)}_${podUid(pod)}`;
 }
 

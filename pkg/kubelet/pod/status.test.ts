@@ -183,18 +183,18 @@ describe('podStatus', () => {
     const held = {
       containers: { c: { requests: { cpu: '100m', memory: '32Mi' }, limits: { cpu: '250m', memory: '128Mi' } } },
     };
-    const told = { cpu_period: 100_000, cpu_quota: 25_000, cpu_shares: 102, memory_limit_in_bytes: 2 ** 27 };
+    const reported = { cpu_period: 100_000, cpu_quota: 25_000, cpu_shares: 102, memory_limit_in_bytes: 2 ** 27 };
     const expected = {
       requests: { cpu: '0.1', memory: '32Mi' },
       limits: { cpu: '250m', memory: '128Mi', 'ephemeral-storage': '1Gi' },
     };
-    for (const row of [container({ resources: told }), container({})]) {
+    for (const row of [container({ resources: reported }), container({})]) {
       expect(status({ pod: sized, held, state: state([row]) }).containerStatuses?.[0]).toMatchObject({
         allocatedResources: resources.requests,
         resources: expected,
       });
     }
-    const found = status({ pod: sized, held, state: state([container({ resources: told })]) });
+    const found = status({ pod: sized, held, state: state([container({ resources: reported })]) });
     expect(found).toMatchObject({
       allocatedResources: { cpu: '100m', memory: '64Mi' },
       resources: { requests: { cpu: '100m', memory: '32Mi' }, limits: { cpu: '250m', memory: '128Mi' } },
@@ -204,7 +204,7 @@ describe('podStatus', () => {
         ?.resources,
     ).toEqual(resources);
     const bare = status({
-      state: state([container({ resources: { ...told, cpu_quota: 0, cpu_shares: 2, memory_limit_in_bytes: 0 } })]),
+      state: state([container({ resources: { ...reported, cpu_quota: 0, cpu_shares: 2, memory_limit_in_bytes: 0 } })]),
     });
     expect([bare.containerStatuses?.[0]?.resources, bare.resources]).toEqual([{}, {}]);
   });

@@ -16,7 +16,7 @@ import { isInitialized, shouldRestart } from './actions.ts';
 import { restartPolicyOf } from '../../api/restart-rules.ts';
 import { formatTime } from '../../api/meta/time.ts';
 import { podConditions } from './conditions.ts';
-import type { PodEnding } from './termination.ts';
+import type { PodTermination } from './termination.ts';
 import { podPhase, type PodPhase } from './phase.ts';
 import { endedStatuses, unknownEnd, withBoundedMessages } from './terminated-statuses.ts';
 import { observedGeneration } from '../contracts/labels.ts';
@@ -45,7 +45,7 @@ export interface StatusInputs {
   /** Whether all containers have exited for good. */
   readonly terminated: boolean;
   /** Set if the kubelet terminated or rejected the pod (deadline, admission, eviction, shutdown). */
-  readonly verdict?: PodEnding;
+  readonly verdict?: PodTermination;
 }
 
 /** Computes the complete status of one pod. Pure. */

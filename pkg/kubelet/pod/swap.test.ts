@@ -1,7 +1,7 @@
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
-import { swapRefusal, swapShareBytes } from './swap.ts';
+import { swapRejection, swapShareBytes } from './swap.ts';
 
-const machine = { memoryBytes: 3 * 2 ** 30, swapBytes: 2 ** 30 };
+const hostInfo = { memoryBytes: 3 * 2 ** 30, swapBytes: 2 ** 30 };
 const container = (request?: string, limit?: string, more: Partial<Container> = {}): Container => ({
   name: 'c',
   resources: {
@@ -18,7 +18,7 @@ const podOf = (containers: readonly Container[], spec: Partial<Pod['spec']> = {}
   status: {},
 });
 const share = (one: Container, spec?: Partial<Pod['spec']>, others: readonly Container[] = []): number =>
-  swapShareBytes(podOf([one, ...others], spec), one, machine);
+  swapShareBytes(podOf([one, ...others], spec), one, hostInfo);
 
 test('a container of a Burstable pod has as much of the swap as it requests of the memory, rounded down', () => {
   expect(share(container('100Mi', '200Mi'))).toBe(34_952_533);
@@ -41,12 +41,12 @@ test('all others have none', () => {
 
 test('a sidecar has its share, too', () => {
   const sidecar = container('100Mi', '200Mi', { name: 's', restartPolicy: 'Always' });
-  expect(swapShareBytes(podOf([container()], { initContainers: [sidecar] }), sidecar, machine)).toBe(34_952_533);
+  expect(swapShareBytes(podOf([container()], { initContainers: [sidecar] }), sidecar, hostInfo)).toBe(34_952_533);
 });
 
 test('a resize that would change the swap of a running container is refused', () => {
   const resize = (before: Container, after: Container): string | undefined =>
-    swapRefusal(podOf([after]), podOf([before]));
+    swapRejection(podOf([after]), podOf([before]));
   const words = 'In-place resize of containers with swap is not supported.';
   expect(resize(container('100Mi', '200Mi'), container('150Mi', '200Mi'))).toBe(words);
   expect(resize(container('100Mi', '100Mi'), container('50Mi', '100Mi'))).toBe(words);

@@ -16,18 +16,18 @@ export function isSwappable(pod: Pod, { resources }: Container): boolean {
 export function swapShareBytes(
   pod: Pod,
   container: Container,
-  machine: { readonly memoryBytes: number; readonly swapBytes: number },
+  hostInfo: { readonly memoryBytes: number; readonly swapBytes: number },
 ): number {
   const request = memoryBytes(container.resources?.requests);
-  if (!isSwappable(pod, container) || request > machine.memoryBytes) return 0;
-  return Math.floor((request / machine.memoryBytes) * machine.swapBytes);
+  if (!isSwappable(pod, container) || request > hostInfo.memoryBytes) return 0;
+  return Math.floor((request / hostInfo.memoryBytes) * hostInfo.swapBytes);
 }
 
 /**
  * Returns why the resize is impossible, in upstream's words, or undefined: the swap of a running container does not
  * follow its memory request. One that restarts for it gets its new part.
  */
-export function swapRefusal(wanted: Pod, granted: Pod): string | undefined {
+export function swapRejection(wanted: Pod, granted: Pod): string | undefined {
   const containers = ({ spec }: Pod): readonly Container[] => [...(spec.initContainers ?? []), ...spec.containers];
   const before = new Map(containers(granted).map((container) => [container.name, container]));
   const isRefused = containers(wanted).some((container) => {

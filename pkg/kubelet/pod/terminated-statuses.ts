@@ -26,9 +26,9 @@ export function endedStatuses(
 ): { readonly init: readonly ContainerStatus[]; readonly main: readonly ContainerStatus[] } {
   const end = (status: ContainerStatus): ContainerStatus =>
     status.state?.terminated === undefined ? { ...status, state: unknownEnd } : status;
-  const begun = Math.max(1, init.findLastIndex(hasRun) + 1);
+  const started = Math.max(1, init.findLastIndex(hasRun) + 1);
   return {
-    init: init.map((status, index) => (index < begun ? end(status) : status)),
+    init: init.map((status, index) => (index < started ? end(status) : status)),
     main: isInitialized(pod, init, main) ? main.map(end) : main,
   };
 }

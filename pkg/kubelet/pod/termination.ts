@@ -1,7 +1,7 @@
-import type { PodRefusal } from './admission.ts';
+import type { PodRejection } from './admission.ts';
 
 /** Why the kubelet ends a running pod, which fails then. */
-export interface PodEnding extends PodRefusal {
+export interface PodTermination extends PodRejection {
   /** Whether the node's state is the cause and not the pod: it gets the condition DisruptionTarget. */
   readonly isDisruption?: boolean;
   /** What that condition says; the message unless set. */

@@ -121,13 +121,13 @@ test('downward values', () => {
 
 test("a container without a limit is told the pod's, and without that the node's", () => {
   const limits = { cpu: '1250m', memory: '64Mi' };
-  const told = (more: Partial<Pod['spec']>, resource: string): string =>
+  const reported = (more: Partial<Pod['spec']>, resource: string): string =>
     resourceValue(pod({ containers: [{ name: 'c' }], ...more }), { resource, containerName: 'c' }, undefined, facts);
-  expect(told({ resources: { limits } }, 'limits.cpu')).toBe('2');
-  expect(told({ resources: { limits } }, 'limits.memory')).toBe(String(64 * 2 ** 20));
-  expect(told({ resources: { limits: { cpu: '1' } } }, 'limits.memory')).toBe(told({}, 'limits.memory'));
+  expect(reported({ resources: { limits } }, 'limits.cpu')).toBe('2');
+  expect(reported({ resources: { limits } }, 'limits.memory')).toBe(String(64 * 2 ** 20));
+  expect(reported({ resources: { limits: { cpu: '1' } } }, 'limits.memory')).toBe(reported({}, 'limits.memory'));
   const zero = { containers: [{ name: 'c', resources: { limits: { memory: '0' } } }], resources: { limits } };
-  expect(told(zero, 'limits.memory')).toBe(String(64 * 2 ** 20));
+  expect(reported(zero, 'limits.memory')).toBe(String(64 * 2 ** 20));
 });
 
 test('a container that did not ask for huge pages is told that it has none', () => {

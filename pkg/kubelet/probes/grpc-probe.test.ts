@@ -66,8 +66,8 @@ test('failed probes do not delay the first successful one', async () => {
     late.close(() => resolve());
   });
   for (let i = 0; i < 3; i++) expect(await grpcProbe('127.0.0.1', port, '', 30)).toMatchObject({ outcome: 'failure' });
-  const [answer] = server.listeners('stream') as ((...args: readonly unknown[]) => void)[];
-  late.on('stream', (...args) => answer?.(...args));
+  const [response] = server.listeners('stream') as ((...args: readonly unknown[]) => void)[];
+  late.on('stream', (...args) => response?.(...args));
   late.on('session', (session) => open.add(session));
   await new Promise<void>((resolve) => {
     late.listen(port, '127.0.0.1', resolve);

@@ -85,7 +85,7 @@ const slowBody = (): Error =>
   new Error('context deadline exceeded (Client.Timeout or context cancellation while reading body)');
 
 function firstRequest({ url, headers: given, userAgent }: HttpGet): Request {
-  const [, authority = '', rest = ''] = /^\w+:\/\/([^/]*)([^#]*)/.exec(url) ?? [];
+  const [, ca = '', rest = ''] = /^\w+:\/\/([^/]*)([^#]*)/.exec(url) ?? [];
   const all = given.map(({ name, value = '' }) => ({
     name: name.toLowerCase().replace(/(?<=^|-)[a-z]/g, (letter) => letter.toUpperCase()),
     value: value.trim(),
@@ -101,7 +101,7 @@ function firstRequest({ url, headers: given, userAgent }: HttpGet): Request {
   return {
     url: new URL(url),
     target: rest.replace(/[^\x21-\x7e]+/g, (text) => encodeURIComponent(text)),
-    host: first('Host') || authority,
+    host: first('Host') || ca,
     headers: [...defaults, ...all.filter(({ name }) => !dropped.includes(name))],
   };
 }

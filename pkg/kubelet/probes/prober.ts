@@ -214,11 +214,11 @@ export class Prober implements ProbeVerdicts {
     if (watched.stopped) return;
     watched.results[resultNames[result.outcome]]++;
     if (result.outcome === 'warning')
-      this.#tell(watched, 'ProbeWarning', `${kindNames[watched.kind]} probe warning: ${result.output}`);
+      this.#report(watched, 'ProbeWarning', `${kindNames[watched.kind]} probe warning: ${result.output}`);
     if (result.outcome === 'failure')
-      this.#tell(watched, 'Unhealthy', `${kindNames[watched.kind]} probe failed: ${result.output}`);
+      this.#report(watched, 'Unhealthy', `${kindNames[watched.kind]} probe failed: ${result.output}`);
     if (result.outcome === 'unknown')
-      this.#tell(
+      this.#report(
         watched,
         'Unhealthy',
         `${kindNames[watched.kind]} probe errored and resulted in unknown state: ${result.output}`,
@@ -237,7 +237,7 @@ export class Prober implements ProbeVerdicts {
     this.#schedule(watched, delayMs);
   }
 
-  #tell(watched: Watched, reason: string, message: string): void {
+  #report(watched: Watched, reason: string, message: string): void {
     this.#events.container(watched.pod, watched.container.name, 'Warning', reason, message);
   }
 

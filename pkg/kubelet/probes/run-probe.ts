@@ -26,13 +26,13 @@ const outputLengthMax = 10 * 1024;
 /** Runs one probe once, within its timeout. Never rejects: what cannot be asked gives an unknown result. */
 export async function runProbe(deps: ProbeDeps, probe: Probe, target: ProbeTarget): Promise<ProbeResult> {
   try {
-    return await ask(deps, probe, target);
+    return await request(deps, probe, target);
   } catch (err) {
     return { outcome: 'unknown', output: errorMessage(err) };
   }
 }
 
-async function ask(
+async function request(
   { cri, clock }: ProbeDeps,
   probe: Probe,
   { containerId, container, podIp }: ProbeTarget,

@@ -76,15 +76,15 @@ async function endPod(
 ): Promise<readonly string[]> {
   const clock = new VirtualClock();
   const calls: string[] = [];
-  const tell = (what: string): number => calls.push(`${clock.nowMs() / 1000} ${what}`);
+  const notify = (what: string): number => calls.push(`${clock.nowMs() / 1000} ${what}`);
   const cri = {
     execSync: async (id: string) => {
-      tell(`hook of ${id}`);
+      notify(`hook of ${id}`);
       await sleep(clock, seconds.hook * 1000);
       return { exitCode: 0, stdout: Buffer.alloc(0), stderr: Buffer.alloc(0) };
     },
     stopContainer: async (id: string, grace: number) => {
-      tell(`stop ${id} within ${grace}`);
+      notify(`stop ${id} within ${grace}`);
       await sleep(clock, Math.min(grace, seconds.exit) * 1000);
     },
   } as unknown as ContainerRuntime;

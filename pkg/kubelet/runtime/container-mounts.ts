@@ -32,7 +32,7 @@ export interface MountInputs {
   readonly volumes: ReadonlyMap<string, string>;
   readonly images: ImageMounts;
   readonly environment: ReadonlyMap<string, string>;
-  readonly podFolder: string;
+  readonly podDir: string;
   readonly hostsFile: string;
   readonly mounter: Mounter;
   readonly random: Random;
@@ -53,8 +53,8 @@ function isReadOnly({ spec }: Pod, name: string): boolean {
  * Returns a copy of a mounted folder in which everything is read-only, also what is mounted below it. Runtimes that
  * could do this are new.
  */
-async function readOnlyTree({ podFolder, mounter }: MountInputs, source: string, name: string): Promise<string> {
-  const target = path.join(podFolder, 'volume-readonly', name);
+async function readOnlyTree({ podDir, mounter }: MountInputs, source: string, name: string): Promise<string> {
+  const target = path.join(podDir, 'volume-readonly', name);
   for (const point of await mounter.below(target)) await mounter.unmount(point);
   if ((await stat(source)).isDirectory()) await mkdir(target, { recursive: true });
   else {
@@ -81,7 +81,7 @@ export function blockDevices({
 
 /** Returns all mounts of one container: its volumes, /etc/hosts, and the file for its termination message. */
 export async function containerMounts(inputs: MountInputs): Promise<readonly Mount[]> {
-  const { pod, container, podFolder } = inputs;
+  const { pod, container, podDir } = inputs;
   const mounts: Mount[] = [];
   for (const [index, mount] of (container.volumeMounts ?? []).entries()) {
     const volume = inputs.volumes.get(mount.name);
@@ -111,7 +111,7 @@ export async function containerMounts(inputs: MountInputs): Promise<readonly Mou
           'volume',
           `ImageVolumeMountFailed: the image of volume "${mount.name}" has no "${subPath}"`,
         );
-      hostPath = path.join(podFolder, 'volume-subpaths', mount.name, container.name, String(index));
+      hostPath = path.join(podDir, 'volume-subpaths', mount.name, container.name, String(index));
       await bindSubPath(volume, subPath, hostPath, inputs.mounter);
     }
     if (mount.recursiveReadOnly === 'Enabled' || mount.recursiveReadOnly === 'IfPossible')
@@ -132,9 +132,9 @@ export async function containerMounts(inputs: MountInputs): Promise<readonly Mou
   }
   const messagePath = container.terminationMessagePath ?? messagePathDefault;
   if (messagePath !== '') {
-    const folder = path.join(podFolder, 'containers', container.name);
-    const file = path.join(folder, inputs.random.bytes(4).toString('hex'));
-    await mkdir(folder, { recursive: true, mode: 0o750 });
+    const directory = path.join(podDir, 'containers', container.name);
+    const file = path.join(directory, inputs.random.bytes(4).toString('hex'));
+    await mkdir(directory, { recursive: true, mode: 0o750 });
     await writeFile(file, '');
     await chmod(file, 0o666);
     mounts.push({ container_path: messagePath, host_path: file });

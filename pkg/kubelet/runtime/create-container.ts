@@ -59,7 +59,7 @@ export interface CreateContainerDeps {
 
 export interface ContainerInputs {
   readonly pod: Pod;
-  readonly podFolder: string;
+  readonly podDir: string;
   readonly volumes: ReadonlyMap<string, string>;
   readonly facts: (podIps: readonly string[]) => NodeFacts;
   readonly pullSecrets: (image: string) => Promise<readonly PullCredential[]>;
@@ -86,15 +86,15 @@ export async function createContainer(
 ): Promise<string> {
   const { pod } = inputs;
   const { events, cri, images } = deps;
-  const tell = (err: unknown): never => {
+  const notify = (err: unknown): never => {
     if (err instanceof ImageError)
       events.containerWaits(pod, container.name, 'Warning', 'Failed', `Error: ${err.code}`);
     throw err;
   };
-  const mountedImages = await imageMounts(deps, inputs, container, config).catch(tell);
+  const mountedImages = await imageMounts(deps, inputs, container, config).catch(notify);
   const image = await images
     .ensure(pod, container, await inputs.pullSecrets(container.image ?? ''), config, inputs)
-    .catch(tell);
+    .catch(notify);
   const ips = readySandbox(state)?.ips ?? [];
   let request;
   try {
@@ -110,7 +110,7 @@ export async function createContainer(
       volumes: inputs.volumes,
       images: mountedImages,
       environment,
-      podFolder: inputs.podFolder,
+      podDir: inputs.podDir,
       hostsFile: await writeHosts(deps, inputs, ips),
       mounter: deps.mounter,
       random: deps.random,
@@ -172,9 +172,9 @@ async function imageMounts(
 }
 
 async function writeHosts(deps: CreateContainerDeps, inputs: ContainerInputs, ips: readonly string[]): Promise<string> {
-  const target = path.join(inputs.podFolder, 'etc-hosts');
+  const target = path.join(inputs.podDir, 'etc-hosts');
   const { hostname, domain } = podHostname(inputs.pod, deps.dns().domain);
-  await mkdir(inputs.podFolder, { recursive: true, mode: 0o750 });
+  await mkdir(inputs.podDir, { recursive: true, mode: 0o750 });
   await writeFile(target, hostsFile(inputs.pod, { ips, hostname, domain, nodeHosts: deps.nodeHosts() }), {
     mode: 0o644,
   });

@@ -14,8 +14,8 @@ test('a container that cannot be removed keeps neither the others nor its pod', 
   const sandboxes = ['new', 'old'].map((id) => ({ id, state: 'SANDBOX_NOTREADY' }));
   const state = { containers: ended, sandboxes } as unknown as PodRuntimeState;
   const removed: string[] = [];
-  const told: unknown[] = [];
-  const logger: Logger = { ...silentLogger, warn: (fields: object) => void told.push(fields) };
+  const reported: unknown[] = [];
+  const logger: Logger = { ...silentLogger, warn: (fields: object) => void reported.push(fields) };
   await removeDeadContainers(state, {
     removeContainer: async (id) => {
       if (id === '2') throw new Error('its shim does not answer');
@@ -26,5 +26,5 @@ test('a container that cannot be removed keeps neither the others nor its pod', 
     logger,
   });
   expect(removed).toEqual(['1', 'old']);
-  expect(told).toEqual([{ id: '2', cause: 'its shim does not answer' }]);
+  expect(reported).toEqual([{ id: '2', cause: 'its shim does not answer' }]);
 });

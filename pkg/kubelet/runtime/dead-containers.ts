@@ -41,7 +41,7 @@ export async function removeDeadContainers(
   },
 ): Promise<void> {
   const { containers, sandboxes } = removableParts(state);
-  const told =
+  const reported =
     (id: string) =>
     (err: unknown): void =>
       logger.warn({ id, cause: errorMessage(err) }, 'an ended container or sandbox cannot be removed');
@@ -54,6 +54,6 @@ export async function removeDeadContainers(
     await removeContainer(id);
   };
   for (const container of state.containers.filter(({ id }) => containers.includes(id)))
-    await remove(container).catch(told(container.id));
-  for (const id of sandboxes) await removeSandbox(id).catch(told(id));
+    await remove(container).catch(reported(container.id));
+  for (const id of sandboxes) await removeSandbox(id).catch(reported(id));
 }

@@ -6,12 +6,12 @@ import type { ClusterObjects } from '../cluster/cluster-objects.ts';
 import type { NodeFacts } from '../pod/downward.ts';
 import { containerEnvironment } from './environment.ts';
 
-const folder = mkdtempSync(path.join(tmpdir(), 'environment-'));
-afterAll(() => rmSync(folder, { recursive: true }));
-const volume = path.join(folder, 'volume');
+const directory = mkdtempSync(path.join(tmpdir(), 'environment-'));
+afterAll(() => rmSync(directory, { recursive: true }));
+const volume = path.join(directory, 'volume');
 mkdirSync(volume);
 writeFileSync(path.join(volume, 'app.env'), "PORT='80'\n");
-writeFileSync(path.join(folder, 'node.env'), "PORT='22'\n");
+writeFileSync(path.join(directory, 'node.env'), "PORT='22'\n");
 symlinkSync('app.env', path.join(volume, 'link'));
 symlinkSync('../node.env', path.join(volume, 'out'));
 

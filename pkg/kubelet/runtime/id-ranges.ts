@@ -11,7 +11,7 @@ export interface IdRange {
 }
 
 const user = 'kubelet';
-const program = 'getsubids';
+const command = 'getsubids';
 
 /** A namespace has all ids that a 16-bit number can name. */
 export const idsPerPodUnit = 65_536;
@@ -24,9 +24,9 @@ export const idsPerPodUnit = 65_536;
 export async function subordinateIds(passwdFile = '/etc/passwd'): Promise<IdRange | undefined> {
   const passwd = await readFile(passwdFile, 'utf8').catch(() => '');
   if (!passwd.split('\n').some((line) => line.startsWith(`${user}:`))) return undefined;
-  const ask = async (what: 'uids' | 'gids', flags: readonly string[]): Promise<string | undefined> => {
+  const request = async (what: 'uids' | 'gids', flags: readonly string[]): Promise<string | undefined> => {
     try {
-      return (await promisify(execFile)(program, [...flags, user])).stdout;
+      return (await promisify(execFile)(command, [...flags, user])).stdout;
     } catch (err) {
       if (errorCode(err) === 'ENOENT') return undefined;
       throw new KubeletError(
@@ -36,7 +36,7 @@ export async function subordinateIds(passwdFile = '/etc/passwd'): Promise<IdRang
       );
     }
   };
-  const [uids, gids] = [await ask('uids', []), await ask('gids', ['-g'])];
+  const [uids, gids] = [await request('uids', []), await request('gids', ['-g'])];
   if (uids === undefined || gids === undefined) return undefined;
   if (uids !== gids) throw new KubeletError('badConfig', `mismatched subuids and subgids for user "${user}"`);
   return parseSubordinateIds(uids);

@@ -65,7 +65,7 @@ export class PodResizer {
       wanted.memoryBytes === present.memoryBytes
     )
       return;
-    await this.#assertRoom(pod, resizes, wanted, present);
+    await this.#assertCapacity(pod, resizes, wanted, present);
     const reached = new Map<string, ContainerAmounts>(resizes.map(({ id, from }) => [id, from]));
     const update = async (part: Part): Promise<void> => {
       for (const resize of inOrder(resizes, part)) {
@@ -104,7 +104,7 @@ export class PodResizer {
   }
 
   /** Throws if a new memory limit is below the current usage: the kernel would kill processes or reject it. */
-  async #assertRoom(
+  async #assertCapacity(
     pod: Pod,
     resizes: readonly ContainerResize[],
     wanted: ReadableLimits,

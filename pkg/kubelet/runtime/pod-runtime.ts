@@ -25,7 +25,7 @@ import {
   type RuntimeContainer,
   runningContainers,
 } from '../pod/runtime-state.ts';
-import { podLogFolder, sandboxConfig } from '../pod/sandbox-config.ts';
+import { podLogDirectory, sandboxConfig } from '../pod/sandbox-config.ts';
 import type { WaitingReason } from '../pod/status.ts';
 import { nextInstance } from '../logs/log-files.ts';
 import { linkLog } from '../logs/log-links.ts';
@@ -248,7 +248,7 @@ export class PodRuntime {
   }
 
   /** Removes containers, sandboxes and logs of a terminated pod. */
-  async remove(state: PodRuntimeState, logFolder: string | undefined): Promise<void> {
+  async remove(state: PodRuntimeState, logDir: string | undefined): Promise<void> {
     const { cri, gate } = this.#deps;
     await Promise.all(state.containers.map(async ({ id }) => gate.run(undefined, async () => cri.removeContainer(id))));
     await Promise.all(
@@ -259,7 +259,7 @@ export class PodRuntime {
         }),
       ),
     );
-    if (logFolder !== undefined) await removeTree(path.join(this.#deps.logsDir, logFolder));
+    if (logDir !== undefined) await removeTree(path.join(this.#deps.logsDir, logDir));
   }
 
   async #sandboxConfig(inputs: SyncInputs, actions: PodActions): Promise<SandboxConfig> {
@@ -269,7 +269,7 @@ export class PodRuntime {
       pod: inputs.pod,
       attempt: actions.attempt,
       cgroupParent: inputs.cgroupParent,
-      logDirectory: path.join(this.#deps.logsDir, podLogFolder(inputs.pod)),
+      logDirectory: path.join(this.#deps.logsDir, podLogDirectory(inputs.pod)),
       dns: podDns(inputs.pod, dns),
       hostname: podHostname(inputs.pod, dns.domain).kernelName,
       userNamespace: await userNamespaces.of(inputs.pod, async () => runtimeHandler(inputs.pod, objects)),

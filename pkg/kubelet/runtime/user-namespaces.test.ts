@@ -16,17 +16,17 @@ const supporting: readonly RuntimeHandler[] = [
   { name: 'runc', userNamespaces: true },
   { name: 'runsc', userNamespaces: false },
 ];
-let podsFolder: string;
+let podsDir: string;
 beforeEach(() => {
-  podsFolder = mkdtempSync(path.join(tmpdir(), 'userns-'));
+  podsDir = mkdtempSync(path.join(tmpdir(), 'userns-'));
 });
 afterEach(() => {
-  rmSync(podsFolder, { recursive: true, force: true });
+  rmSync(podsDir, { recursive: true, force: true });
 });
 
 async function namespaces(ids?: IdRange, idsPerPod = unit, podsMax = 3): Promise<UserNamespaces> {
   const made = new UserNamespaces({
-    podsFolder,
+    podsDir,
     idsPerPod,
     podsMax,
     ids: async () => Promise.resolve(ids),
@@ -56,14 +56,14 @@ describe('the ids of pods', () => {
       unit,
     ]);
     const mapping = [{ hostId: unit, containerId: 0, length: unit }];
-    expect(JSON.parse(readFileSync(path.join(podsFolder, 'a/userns'), 'utf8'))).toEqual({
+    expect(JSON.parse(readFileSync(path.join(podsDir, 'a/userns'), 'utf8'))).toEqual({
       uidMappings: mapping,
       gidMappings: mapping,
     });
     const next = await namespaces();
     expect([await firstId(next, 'c'), await firstId(next, 'b')]).toEqual([3 * unit, 2 * unit]);
     await expect(firstId(next, 'd')).rejects.toThrow('could not find an empty slot to allocate a user namespace');
-    rmSync(path.join(podsFolder, 'a'), { recursive: true });
+    rmSync(path.join(podsDir, 'a'), { recursive: true });
     next.release('a');
     expect(await firstId(next, 'd')).toBe(unit);
   });
@@ -90,13 +90,13 @@ describe('the ids of pods', () => {
       'invalid user namespace configuration of pod a',
     ],
   ])('are never guessed from a file that is broken: %s', async (content, problem) => {
-    mkdirSync(path.join(podsFolder, 'a'));
-    writeFileSync(path.join(podsFolder, 'a/userns'), content);
+    mkdirSync(path.join(podsDir, 'a'));
+    writeFileSync(path.join(podsDir, 'a/userns'), content);
     await expect(namespaces()).rejects.toThrow(problem);
   });
 
   test('come from the user kubelet, if there is one', async () => {
-    const passwd = path.join(podsFolder, 'passwd');
+    const passwd = path.join(podsDir, 'passwd');
     writeFileSync(passwd, 'root:x:0:0:root:/root:/bin/bash\n');
     expect(await subordinateIds(passwd)).toBeUndefined();
     expect(parseSubordinateIds('0: kubelet 65536 7208960\n')).toEqual({ first: 65_536, count: 7_208_960 });

@@ -10,7 +10,7 @@ import { assertUsable, type IdRange } from './id-ranges.ts';
 
 export interface UserNamespacesDeps {
   /** The folder with one folder for each pod. */
-  readonly podsFolder: string;
+  readonly podsDir: string;
   readonly idsPerPod: number;
   readonly podsMax: number;
   /** The ids that pods may have, if the node's administrator chose them. */
@@ -52,10 +52,10 @@ export class UserNamespaces {
 
   /** Reads which ids are taken. Rejects with KubeletError if the node's ids do not suffice for its pods. */
   async load(): Promise<void> {
-    const { podsFolder, idsPerPod, podsMax, ids } = this.#deps;
+    const { podsDir, idsPerPod, podsMax, ids } = this.#deps;
     this.#ids = (await ids()) ?? this.#ids;
     assertUsable(this.#ids, idsPerPod, podsMax);
-    for (const entry of await readdir(podsFolder, { withFileTypes: true }))
+    for (const entry of await readdir(podsDir, { withFileTypes: true }))
       if (entry.isDirectory()) await this.#read(entry.name);
   }
 
@@ -93,7 +93,7 @@ export class UserNamespaces {
   async #read(uid: string): Promise<number | undefined> {
     let found: Mappings | undefined;
     try {
-      found = (await readStateFile(path.join(this.#deps.podsFolder, uid, fileName))) as Mappings | undefined;
+      found = (await readStateFile(path.join(this.#deps.podsDir, uid, fileName))) as Mappings | undefined;
     } catch (err) {
       throw new KubeletError('unsupported', `invalid user namespace mappings file of pod ${uid}: ${errorMessage(err)}`);
     }
@@ -127,7 +127,7 @@ export class UserNamespaces {
   }
 
   async #take(uid: string): Promise<number> {
-    const { podsFolder, idsPerPod } = this.#deps;
+    const { podsDir, idsPerPod } = this.#deps;
     const taken = new Set(this.#firstIds.values());
     let first = this.#ids.first;
     while (taken.has(first)) first += idsPerPod;
@@ -135,10 +135,10 @@ export class UserNamespaces {
       throw new KubeletError('unsupported', 'could not find an empty slot to allocate a user namespace');
     this.#firstIds.set(uid, first);
     const mappings = [{ hostId: first, containerId: 0, length: idsPerPod }];
-    const folder = path.join(podsFolder, uid);
+    const directory = path.join(podsDir, uid);
     try {
-      await mkdir(folder, { recursive: true, mode: 0o750 });
-      await writeStateFile(path.join(folder, fileName), { uidMappings: mappings, gidMappings: mappings });
+      await mkdir(directory, { recursive: true, mode: 0o750 });
+      await writeStateFile(path.join(directory, fileName), { uidMappings: mappings, gidMappings: mappings });
     } catch (err) {
       this.#firstIds.delete(uid);
       throw err;

@@ -47,10 +47,10 @@ test('what a Prometheus reads of a running pod: its container, its cgroup, the n
   const limits = { cpuShares: 512, cpuQuotaUs: 50_000, memoryBytes: 2 ** 20 };
   rig.cgroups.containers.set(id, { limits, processes: [77, 78, 79] });
   const usage = new KubeletUsage(rig.kubelet, rig.clock, 60_000);
-  const machine = { cpuMilli: 2000, memoryBytes: 100 };
+  const hostInfo = { cpuMilli: 2000, memoryBytes: 100 };
   const text = containerMetrics(await usage.now(), {
     containers,
-    machine,
+    hostInfo,
     details: await usage.details(),
     holdings: await usage.holdings(),
   });

@@ -17,7 +17,7 @@ export interface ContainerHoldings extends OpenFiles {
 
 export interface ContainerFigures {
   readonly containers: readonly RuntimeContainer[];
-  readonly machine: { readonly cpuMilli: number; readonly memoryBytes: number };
+  readonly hostInfo: { readonly cpuMilli: number; readonly memoryBytes: number };
   /** By the uid of the pod or the container's id. */
   readonly details: ReadonlyMap<string, CgroupDetails>;
   /** By the container's id. */
@@ -178,7 +178,7 @@ function sampleOf(row: Row, label: string, name: string, value: number): string 
  * Returns /metrics/cadvisor: upstream's names for the figures of the cgroups, the runtime and the network interfaces.
  */
 export function containerMetrics(inputs: UsageInputs, figures: ContainerFigures): string {
-  const { machine } = figures;
+  const { hostInfo } = figures;
   const rows = rowsOf(inputs, figures);
   const samples = (value: (row: Row) => number | undefined, more = ''): readonly string[] =>
     rows.flatMap((row) => {
@@ -232,8 +232,8 @@ export function containerMetrics(inputs: UsageInputs, figures: ContainerFigures)
         rows.flatMap((row) => (row.networks ?? []).map((one) => sampleOf(row, 'interface', one.name, one[counter]))),
       ),
     ),
-    ...metric('machine_cpu_cores', 'gauge', [` ${machine.cpuMilli / 1000}`]),
-    ...metric('machine_memory_bytes', 'gauge', [` ${machine.memoryBytes}`]),
+    ...metric('machine_cpu_cores', 'gauge', [` ${hostInfo.cpuMilli / 1000}`]),
+    ...metric('machine_memory_bytes', 'gauge', [` ${hostInfo.memoryBytes}`]),
     '',
   ].join('\n');
 }

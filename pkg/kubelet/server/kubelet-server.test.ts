@@ -35,15 +35,15 @@ async function serving(
   });
   const [from, until] = [clock.nowMs() - 60_000, clock.nowMs() + 3_600_000];
   const names = { commonName: 'w1', dnsNames: ['w1'], ipAddresses: [address], usages: ['server auth' as const] };
-  const authority = await createCa('ca', from, until);
+  const ca = await createCa('ca', from, until);
   const create = async (): Promise<void> => {
-    pair = await createCertificate(authority, { ...names, notBeforeMs: from, notAfterMs: until });
+    pair = await createCertificate(ca, { ...names, notBeforeMs: from, notAfterMs: until });
   };
   await create();
   renew = create;
   const port = await freePort();
   const { tlsLimits, debuggingHandlers, logHandler, logQuery } = settings;
-  const logFolder = logHandler ? logs : undefined;
+  const logDir = logHandler ? logs : undefined;
   const server = new KubeletServer(
     {
       address,
@@ -52,7 +52,7 @@ async function serving(
       clientCa: () => undefined,
       tlsLimits,
       debuggingHandlers,
-      logFolder,
+      logDir,
       logQuery,
     },
     {
@@ -74,7 +74,7 @@ async function serving(
   }
 }
 
-function ask(port: number, path: string, options: RequestOptions = {}): Promise<string> {
+function request(port: number, path: string, options: RequestOptions = {}): Promise<string> {
   return new Promise((resolve, reject) => {
     get({ host: address, port, path, agent: false, rejectUnauthorized: false, ...options }, (response) => {
       let body = '';
@@ -87,11 +87,11 @@ function ask(port: number, path: string, options: RequestOptions = {}): Promise<
 test('enableDebuggingHandlers: false leaves no way into containers, and the rest of the server as it is', async () => {
   await serving({ enableDebuggingHandlers: false }, async (port) => {
     for (const page of ['containerLogs/default/web/web', 'run/default/web/web', 'exec/default/web/web', 'runningpods/'])
-      expect(await ask(port, `/${page}`)).toBe('405 Debug endpoints are disabled.');
-    expect(await ask(port, '/pods')).toContain('200 {"kind":"PodList"');
+      expect(await request(port, `/${page}`)).toBe('405 Debug endpoints are disabled.');
+    expect(await request(port, '/pods')).toContain('200 {"kind":"PodList"');
   });
   await serving({}, async (port) => {
-    expect(await ask(port, '/containerLogs/default/web/web')).toContain('404 pod "default/web" not found');
+    expect(await request(port, '/containerLogs/default/web/web')).toContain('404 pod "default/web" not found');
   });
 });
 
@@ -104,7 +104,9 @@ test('a container that has ended takes no command, and kubectl hears so in words
   await serving(
     {},
     async (port) => {
-      expect(await ask(port, '/run/default/web/a?cmd=date', { method: 'POST' })).toBe('404 container not found ("a")');
+      expect(await request(port, '/run/default/web/a?cmd=date', { method: 'POST' })).toBe(
+        '404 container not found ("a")',
+      );
     },
     new SystemClock(),
     view,
@@ -116,16 +118,16 @@ test("/logs shows the node's logs, and nothing else of the node", async () => {
   writeFileSync(path.join(logs, 'boot.log'), 'started\n');
   symlinkSync('/etc/passwd', path.join(logs, 'link'));
   await serving({}, async (port) => {
-    expect(await ask(port, '/logs/')).toBe(
+    expect(await request(port, '/logs/')).toBe(
       '200 <pre>\n<a href="boot.log">boot.log</a>\n<a href="link">link</a>\n<a href="pods/">pods/</a>\n</pre>',
     );
-    expect(await ask(port, '/logs/boot.log')).toBe('200 started');
-    expect(await ask(port, '/logs/pods/')).toContain('<a href="a%20b/">a b/</a>');
+    expect(await request(port, '/logs/boot.log')).toBe('200 started');
+    expect(await request(port, '/logs/pods/')).toContain('<a href="a%20b/">a b/</a>');
     for (const file of ['link', '..%2f..%2fetc%2fpasswd', 'none'])
-      expect(await ask(port, `/logs/${file}`)).toMatch(/^404/);
+      expect(await request(port, `/logs/${file}`)).toMatch(/^404/);
   });
   await serving({ enableSystemLogHandler: false }, async (port) => {
-    expect(await ask(port, '/logs/boot.log')).toBe('405 logs endpoint is disabled.');
+    expect(await request(port, '/logs/boot.log')).toBe('405 logs endpoint is disabled.');
   });
 });
 
@@ -133,18 +135,18 @@ test('/logs?query=SERVICE shows the log of a service, where that is allowed', as
   writeFileSync(path.join(logs, 'agent-of-this-test.log'), 'line\n');
   const page = '/logs/?query=agent-of-this-test';
   await serving({ enableSystemLogQuery: true }, async (port) => {
-    expect(await ask(port, page)).toBe('200 line');
-    expect(await ask(port, '/logs/?query')).toBe('400 query: it names no service and no file');
-    expect(await ask(port, '/logs/agent-of-this-test.log')).toBe('200 line');
+    expect(await request(port, page)).toBe('200 line');
+    expect(await request(port, '/logs/?query')).toBe('400 query: it names no service and no file');
+    expect(await request(port, '/logs/agent-of-this-test.log')).toBe('200 line');
   });
   await serving({}, async (port) => {
-    expect(await ask(port, page)).toContain('200 <pre>');
+    expect(await request(port, page)).toContain('200 <pre>');
   });
 });
 
 test('a command may be as long as upstream takes it', async () => {
   await serving({}, async (port) => {
-    expect(await ask(port, `/containerLogs/default/web/web?x=${'a'.repeat(200_000)}`)).toContain('404 pod');
+    expect(await request(port, `/containerLogs/default/web/web?x=${'a'.repeat(200_000)}`)).toContain('404 pod');
   });
 });
 
@@ -173,7 +175,9 @@ test('a serving certificate that was replaced is used for new connections, witho
 
 test('tlsMinVersion refuses older clients', async () => {
   await serving({ tlsMinVersion: 'VersionTLS13' }, async (port) => {
-    await expect(ask(port, '/pods', { maxVersion: 'TLSv1.2' })).rejects.toThrow(/protocol version|ECONNRESET|hang up/);
-    expect(await ask(port, '/pods')).toContain('200');
+    await expect(request(port, '/pods', { maxVersion: 'TLSv1.2' })).rejects.toThrow(
+      /protocol version|ECONNRESET|hang up/,
+    );
+    expect(await request(port, '/pods')).toContain('200');
   });
 });

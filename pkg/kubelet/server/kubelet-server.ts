@@ -20,9 +20,16 @@ import type { RuntimeCache } from '../observed/runtime-cache.ts';
 import { BadRequest, chooseLog, logOptions, sendLog } from './log-request.ts';
 import type { RequestAuth } from './request-auth.ts';
 import type { ServingPair } from './serving-certificate.ts';
-import { answerLogQuery } from './node-log-query.ts';
+import { serveLogQuery } from './node-log-query.ts';
 import { sendNodeLog } from './node-logs.ts';
-import { jsonPage, podList, sendPage, type StatusPage, statusPage, type StatusView } from './status-endpoints.ts';
+import {
+  jsonResponse,
+  podList,
+  sendStatusResponse,
+  type StatusResponse,
+  statusEndpoint,
+  type StatusView,
+} from './status-endpoints.ts';
 import { passThrough } from './streaming-proxy.ts';
 import { noResumption } from '../../pki/verify-peer.ts';
 
@@ -47,7 +54,7 @@ export interface KubeletServerOptions {
   /** Whether to run commands in containers and show their logs. */
   readonly debuggingHandlers: boolean;
   /** The folder whose files /logs shows; undefined for none. */
-  readonly logFolder: string | undefined;
+  readonly logDir: string | undefined;
   /** Whether /logs?query=SERVICE shows the logs of services. */
   readonly logQuery: boolean;
 }
@@ -59,7 +66,7 @@ const headerBytesMax = 1024 * 1024;
 const filesEveryMs = 10_000;
 
 /** What `enableDebuggingHandlers: false` switches off. */
-const debuggingPages = [
+const debuggingPaths = [
   'run',
   'exec',
   'attach',
@@ -128,7 +135,7 @@ export class KubeletServer implements Runnable {
     });
     server.on('tlsClientError', (_err, socket: TLSSocket) => socket.destroy());
     server.on('request', (request, response) => {
-      void this.#answer(request, response);
+      void this.#respond(request, response);
     });
     server.on('upgrade', (request, socket, head) => {
       void this.#upgrade(request, socket, head);
@@ -169,7 +176,7 @@ export class KubeletServer implements Runnable {
     }
   }
 
-  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  async #respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
     response.setHeader('date', httpDate());
     try {
       const verdict = await this.#auth.check(request, this.#clientCa);
@@ -185,7 +192,7 @@ export class KubeletServer implements Runnable {
 
   #assertEnabled({ url = '/' }: IncomingMessage): void {
     const page = decodeURIComponent(new URL(url, 'https://kubelet').pathname.split('/')[1] ?? '');
-    if (!this.#options.debuggingHandlers && debuggingPages.includes(page))
+    if (!this.#options.debuggingHandlers && debuggingPaths.includes(page))
       throw new HttpError(405, 'Debug endpoints are disabled.');
   }
 
@@ -200,8 +207,8 @@ export class KubeletServer implements Runnable {
   async #route(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const url = new URL(request.url ?? '/', 'https://kubelet');
     const [, page = '', ...rest] = url.pathname.split('/').map(decodeURIComponent);
-    const send = (shown: StatusPage): void => sendPage(response, shown);
-    const known = await statusPage(this.#view, [page, ...rest]);
+    const send = (shown: StatusResponse): void => sendStatusResponse(response, shown);
+    const known = await statusEndpoint(this.#view, [page, ...rest]);
     if (known !== undefined) return send(known);
     switch (page) {
       case 'runningpods':
@@ -209,7 +216,7 @@ export class KubeletServer implements Runnable {
           podList(this.#view.pods().filter((pod) => this.#view.cache.get(podUid(pod)).containers.some(isRunning))),
         );
       case 'configz':
-        return send(jsonPage({ kubeletconfig: this.#view.configz }));
+        return send(jsonResponse({ kubeletconfig: this.#view.configz }));
       case 'containerLogs':
         return this.#logs(rest, url.searchParams, response);
       case 'logs':
@@ -257,10 +264,10 @@ export class KubeletServer implements Runnable {
   }
 
   async #nodeLogs(parts: readonly string[], query: URLSearchParams, response: ServerResponse): Promise<void> {
-    const { logFolder, logQuery } = this.#options;
-    if (logFolder === undefined) throw new HttpError(405, 'logs endpoint is disabled.');
-    if (logQuery && (await answerLogQuery(query, logFolder, response))) return;
-    if (!(await sendNodeLog(logFolder, parts, response))) notFound();
+    const { logDir, logQuery } = this.#options;
+    if (logDir === undefined) throw new HttpError(405, 'logs endpoint is disabled.');
+    if (logQuery && (await serveLogQuery(query, logDir, response))) return;
+    if (!(await sendNodeLog(logDir, parts, response))) notFound();
   }
 
   async #runCommand(request: IncomingMessage, parts: readonly string[], query: URLSearchParams): Promise<string> {

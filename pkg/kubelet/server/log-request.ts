@@ -6,7 +6,7 @@ import type { Pod } from '../../generated/types/core-v1.ts';
 import { readLog, type LogOptions } from '../logs/log-reader.ts';
 import { podName, podUid } from '../contracts/labels.ts';
 import type { RuntimeCache } from '../observed/runtime-cache.ts';
-import { podLogFolder } from '../pod/sandbox-config.ts';
+import { podLogDirectory } from '../pod/sandbox-config.ts';
 
 export class BadRequest extends Error {
   readonly code = 400;
@@ -66,7 +66,7 @@ export function chooseLog(
   if (chosen === undefined && status?.state?.terminated !== undefined) {
     // The log outlives the runtime's record, for example in a restored cluster.
     const instance = status.restartCount - (previous ? 1 : 0);
-    const file = path.join(logsDir, podLogFolder(pod), name, `${instance}.log`);
+    const file = path.join(logsDir, podLogDirectory(pod), name, `${instance}.log`);
     if ((previous ? status.lastState : status.state)?.terminated?.containerID !== undefined)
       return { file, running: () => false };
     if (!previous) throw new BadRequest(`container "${name}" in pod "${podName(pod)}" is terminated`);

@@ -4,42 +4,42 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { answerLogQuery, parseLogQuery } from './node-log-query.ts';
+import { serveLogQuery, parseLogQuery } from './node-log-query.ts';
 
-const folder = mkdtempSync(path.join(tmpdir(), 'node-logs-'));
-afterAll(() => rmSync(folder, { recursive: true }));
-const journalctl = path.join(folder, 'journalctl');
+const directory = mkdtempSync(path.join(tmpdir(), 'node-logs-'));
+afterAll(() => rmSync(directory, { recursive: true }));
+const journalctl = path.join(directory, 'journalctl');
 // Knows one service, and repeats what it was asked.
 writeFileSync(
   journalctl,
   '#!/bin/sh\nif [ "$1" = --field=_SYSTEMD_UNIT ]; then echo kubelet.service; else echo "$@"; echo trouble >&2; fi\n',
   { mode: 0o755 },
 );
-mkdirSync(path.join(folder, 'proxy'));
-writeFileSync(path.join(folder, 'proxy/proxy.log'), 'of the proxy\n');
-writeFileSync(path.join(folder, 'boot.log'), 'started\n');
+mkdirSync(path.join(directory, 'proxy'));
+writeFileSync(path.join(directory, 'proxy/proxy.log'), 'of the proxy\n');
+writeFileSync(path.join(directory, 'boot.log'), 'started\n');
 
-async function answer(query: string): Promise<string | false> {
+async function reply(query: string): Promise<string | false> {
   const response = Object.assign(new PassThrough(), { setHeader: () => response }) as unknown as ServerResponse;
   const body = text(response as unknown as PassThrough);
-  return (await answerLogQuery(new URLSearchParams(query), folder, response, journalctl)) ? body : false;
+  return (await serveLogQuery(new URLSearchParams(query), directory, response, journalctl)) ? body : false;
 }
 
 test('services that log to the journal are read there, all others from their files', async () => {
-  expect(await answer('query=kubelet')).toBe('--utc --no-pager --output=short-precise --unit=kubelet\ntrouble\n');
+  expect(await reply('query=kubelet')).toBe('--utc --no-pager --output=short-precise --unit=kubelet\ntrouble\n');
   const chosen = 'boot=0&tailLines=3&pattern=a b&sinceTime=2026-01-31T12:00:00Z&untilTime=2026-01-31T13:00:00Z';
-  expect(await answer(`query=kubelet&${chosen}`)).toContain(
+  expect(await reply(`query=kubelet&${chosen}`)).toContain(
     '--since=@1769860800 --until=@1769864400 --boot=0 --lines=3 --grep=a b --case-sensitive=false --unit=kubelet\n',
   );
-  expect(await answer('query=proxy&query=boot&query=none')).toBe('of the proxy\nstarted\n\nlog not found for none\n');
-  expect(await answer('query=proxy&boot=0')).toContain('query resolved to log files for [proxy]');
+  expect(await reply('query=proxy&query=boot&query=none')).toBe('of the proxy\nstarted\n\nlog not found for none\n');
+  expect(await reply('query=proxy&boot=0')).toContain('query resolved to log files for [proxy]');
 });
 
 test('a path is that of a file', async () => {
-  expect(await answer('query=/boot.log')).toBe('started\n');
-  await expect(answer('query=/none.log')).rejects.toThrow('there is no "/none.log"');
-  await expect(answer('query=../../etc/passwd')).rejects.toThrow('there is no');
-  expect(await answer('')).toBe(false);
+  expect(await reply('query=/boot.log')).toBe('started\n');
+  await expect(reply('query=/none.log')).rejects.toThrow('there is no "/none.log"');
+  await expect(reply('query=../../etc/passwd')).rejects.toThrow('there is no');
+  expect(await reply('')).toBe(false);
 });
 
 test.each([

@@ -90,10 +90,10 @@ async function* outputOf({ stdout, stderr }: ChildProcessByStdio<null, Readable,
   yield* stderr as AsyncIterable<Buffer>;
 }
 
-async function* filesOf(services: readonly string[], folder: string): AsyncGenerator<Buffer | string> {
+async function* filesOf(services: readonly string[], directory: string): AsyncGenerator<Buffer | string> {
   for (const service of services) {
-    const places = [[service], [`${service}.log`], [service, `${service}.log`]];
-    const all = await Promise.all(places.map(async (parts) => findNodeLog(folder, parts)));
+    const paths = [[service], [`${service}.log`], [service, `${service}.log`]];
+    const all = await Promise.all(paths.map(async (parts) => findNodeLog(directory, parts)));
     const found = all.find((place) => place?.stats.isFile() === true);
     if (found === undefined) yield `\nlog not found for ${service}\n`;
     else if (found.stats.size > 0)
@@ -105,16 +105,16 @@ async function* filesOf(services: readonly string[], folder: string): AsyncGener
  * Answers GET /logs?query=NAME with the entries of services in the node's journal, or with their files in the folder of
  * logs; NAME can also be the path of a file there. Returns false if the request has no query. Throws BadRequest.
  */
-export async function answerLogQuery(
+export async function serveLogQuery(
   query: URLSearchParams,
-  folder: string,
+  directory: string,
   response: ServerResponse,
   journalctl = 'journalctl',
 ): Promise<boolean> {
   const wanted = parseLogQuery(query);
   if (wanted === undefined) return false;
   if (wanted.kind === 'file') {
-    if (!(await sendNodeLog(folder, wanted.path.split('/'), response)))
+    if (!(await sendNodeLog(directory, wanted.path.split('/'), response)))
       throw new BadRequest(`query: there is no ${JSON.stringify(wanted.path)} among the node's logs`);
     return true;
   }
@@ -128,7 +128,7 @@ export async function answerLogQuery(
       response.end(
         `\noptions present and query resolved to log files for [${others.join(' ')}]\ntry without specifying options\n`,
       );
-    else await pipeline(filesOf(others, folder), response);
+    else await pipeline(filesOf(others, directory), response);
     return true;
   }
   const flags = ['--utc', '--no-pager', '--output=short-precise', ...choice];

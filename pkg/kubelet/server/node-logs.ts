@@ -15,22 +15,22 @@ const escaped = (text: string): string => text.replace(/[&<>"']/g, (character) =
 
 /** Finds a file or folder below the node's folder of logs. Links that lead out of the folder are not followed. */
 export async function findNodeLog(
-  folder: string,
+  directory: string,
   parts: readonly string[],
 ): Promise<{ readonly file: string; readonly stats: Stats } | undefined> {
-  const file = await realpath(path.join(folder, ...parts)).catch(() => undefined);
-  const root = await realpath(folder);
+  const file = await realpath(path.join(directory, ...parts)).catch(() => undefined);
+  const root = await realpath(directory);
   if (file === undefined || (file !== root && !file.startsWith(`${root}/`))) return undefined;
   return { file, stats: await stat(file) };
 }
 
 /** Answers GET /logs/PATH with a file, or with the links to what is in a folder. Returns false if there is none. */
 export async function sendNodeLog(
-  folder: string,
+  directory: string,
   parts: readonly string[],
   response: ServerResponse,
 ): Promise<boolean> {
-  const found = await findNodeLog(folder, parts);
+  const found = await findNodeLog(directory, parts);
   if (found === undefined) return false;
   const { file, stats } = found;
   if (stats.isDirectory()) {

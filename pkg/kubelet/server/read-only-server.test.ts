@@ -20,22 +20,22 @@ test('readOnlyPort shows health, pods and usage to everybody, and nothing else',
   );
   const stop = new AbortController();
   const running = server.run(stop.signal);
-  const ask = async (page: string, init?: RequestInit): Promise<string> => {
+  const request = async (page: string, init?: RequestInit): Promise<string> => {
     const response = await fetch(`http://${address}:${port}${page}`, init);
     return `${response.status} ${await response.text()}`;
   };
   try {
     await listening(port);
-    expect(await ask('/healthz')).toBe('200 ok');
-    expect(await ask('/pods')).toContain('"name":"web"');
-    expect(await ask('/stats/summary')).toBe('200 {"node":{"nodeName":"w1"}}');
-    expect(await ask('/metrics')).toBe('200 up 1\n');
-    expect(await ask('/metrics/resource')).toBe('500 no usage\n');
+    expect(await request('/healthz')).toBe('200 ok');
+    expect(await request('/pods')).toContain('"name":"web"');
+    expect(await request('/stats/summary')).toBe('200 {"node":{"nodeName":"w1"}}');
+    expect(await request('/metrics')).toBe('200 up 1\n');
+    expect(await request('/metrics/resource')).toBe('500 no usage\n');
     for (const page of ['/configz', '/logs/', '/runningpods/', '/containerLogs/default/web/web', '/metrics/toString'])
-      expect(await ask(page)).toMatch(/^404/);
-    expect(await ask('/run/default/web/web?cmd=id', { method: 'POST' })).toMatch(/^404/);
+      expect(await request(page)).toMatch(/^404/);
+    expect(await request('/run/default/web/web?cmd=id', { method: 'POST' })).toMatch(/^404/);
     problem = 'the runtime does not answer';
-    expect(await ask('/healthz')).toBe(`500 ${problem}\n`);
+    expect(await request('/healthz')).toBe(`500 ${problem}\n`);
   } finally {
     stop.abort(new Error('done'));
     await running;

@@ -3,9 +3,9 @@ import { errorMessage } from '../../base/errors.ts';
 import { endStalledClients, httpLimits } from '../../base/http-limits.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import { aborted } from '../../base/signals.ts';
-import { sendPage, type StatusPage, statusPage, type StatusView } from './status-endpoints.ts';
+import { sendStatusResponse, type StatusResponse, statusEndpoint, type StatusView } from './status-endpoints.ts';
 
-const notFound: StatusPage = { status: 404, type: 'text/plain; charset=utf-8', body: '404 page not found\n' };
+const notFound: StatusResponse = { status: 404, type: 'text/plain; charset=utf-8', body: '404 page not found\n' };
 
 /** Serves the status pages of `readOnlyPort`: plain HTTP, to every client that reaches the port. */
 export class ReadOnlyServer implements Runnable {
@@ -19,7 +19,7 @@ export class ReadOnlyServer implements Runnable {
 
   async run(signal: AbortSignal): Promise<void> {
     const server = createServer(httpLimits, (request, response) => {
-      void this.#answer(request, response);
+      void this.#respond(request, response);
     });
     endStalledClients(server);
     await new Promise<void>((resolve, reject) => {
@@ -33,14 +33,14 @@ export class ReadOnlyServer implements Runnable {
     });
   }
 
-  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    let page: StatusPage;
+  async #respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    let page: StatusResponse;
     try {
       const { pathname } = new URL(request.url ?? '/', 'http://kubelet');
-      page = (await statusPage(this.#view, pathname.split('/').slice(1))) ?? notFound;
+      page = (await statusEndpoint(this.#view, pathname.split('/').slice(1))) ?? notFound;
     } catch (err) {
       page = { ...notFound, status: 500, body: `${errorMessage(err)}\n` };
     }
-    sendPage(response, page);
+    sendStatusResponse(response, page);
   }
 }

@@ -10,7 +10,7 @@ export interface ServingPair {
   readonly key: string;
 }
 
-const lifeMs = 365 * 24 * 3600 * 1000;
+const lifetimeMs = 365 * 24 * 3600 * 1000;
 
 /** The issuer of the certificates that a kubelet makes for itself, here and upstream. */
 const ownIssuer = /^CN=.*-ca@\d+$/;
@@ -38,17 +38,17 @@ export async function selfSignedPair(
   // Loaded on demand, to save memory.
   const { createCa, createCertificate } = await import('../../pki/certificates.ts');
   const nowMs = clock.nowMs();
-  const authority = await createCa(`${nodeName}-ca@${Math.floor(nowMs / 1000)}`, nowMs - 3_600_000, nowMs + lifeMs);
-  const pair = await createCertificate(authority, {
+  const ca = await createCa(`${nodeName}-ca@${Math.floor(nowMs / 1000)}`, nowMs - 3_600_000, nowMs + lifetimeMs);
+  const pair = await createCertificate(ca, {
     commonName: `${nodeName}@${Math.floor(nowMs / 1000)}`,
     dnsNames: [nodeName],
     ipAddresses: addresses,
     usages: ['server auth'],
     notBeforeMs: nowMs - 3_600_000,
-    notAfterMs: nowMs + lifeMs,
+    notAfterMs: nowMs + lifetimeMs,
   });
   mkdirSync(certDir, { recursive: true, mode: 0o755 });
-  const cert = `${pair.certPem}${authority.certPem}`;
+  const cert = `${pair.certPem}${ca.certPem}`;
   replaceFileSync(keyFile, pair.keyPem, { mode: 0o600 });
   replaceFileSync(certFile, cert, { mode: 0o644 });
   return { cert, key: pair.keyPem };

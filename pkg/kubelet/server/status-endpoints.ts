@@ -13,39 +13,39 @@ export interface StatusView {
   health(): string | undefined;
 }
 
-export interface StatusPage {
+export interface StatusResponse {
   readonly status: number;
   readonly type: 'application/json' | 'text/plain; charset=utf-8';
   readonly body: string;
 }
 
-export function sendPage(response: ServerResponse, { status, type, body }: StatusPage): void {
+export function sendStatusResponse(response: ServerResponse, { status, type, body }: StatusResponse): void {
   response.statusCode = status;
   response.setHeader('content-type', type);
   endInChunks(response, Buffer.from(body));
 }
 
-const text = (body: string, status = 200): StatusPage => ({ status, type: 'text/plain; charset=utf-8', body });
-export const jsonPage = (value: object): StatusPage => ({
+const text = (body: string, status = 200): StatusResponse => ({ status, type: 'text/plain; charset=utf-8', body });
+export const jsonResponse = (value: object): StatusResponse => ({
   status: 200,
   type: 'application/json',
   body: jsonText(value),
 });
-export const podList = (items: readonly Pod[]): StatusPage =>
-  jsonPage({ kind: 'PodList', apiVersion: 'v1', metadata: {}, items });
+export const podList = (items: readonly Pod[]): StatusResponse =>
+  jsonResponse({ kind: 'PodList', apiVersion: 'v1', metadata: {}, items });
 
 /**
  * Returns the page of a path, given in its parts: the node's health, pods and usage. Undefined for any other path: these
  * pages run nothing, and show no log and no setting, so that they can also be served without authentication.
  */
-export async function statusPage(view: StatusView, parts: readonly string[]): Promise<StatusPage | undefined> {
+export async function statusEndpoint(view: StatusView, parts: readonly string[]): Promise<StatusResponse | undefined> {
   const [page, ...rest] = parts;
   if (page === 'healthz') {
     const problem = view.health();
     return problem === undefined ? text('ok') : text(`${problem}\n`, 500);
   }
   if (page === 'pods') return podList(view.pods());
-  if (page === 'stats' && rest[0] === 'summary') return jsonPage(await view.summary());
+  if (page === 'stats' && rest[0] === 'summary') return jsonResponse(await view.summary());
   const name = rest.join('/');
   const metrics = page === 'metrics' && Object.hasOwn(view.metrics, name) ? view.metrics[name] : undefined;
   return metrics === undefined ? undefined : text(await metrics());

@@ -184,7 +184,7 @@ function meaningOf(value: JsonValue | undefined): unknown {
 }
 
 /** Returns why the value of a field is refused, or undefined. */
-export function fieldRefusal(name: string, value: JsonValue | undefined): string | undefined {
+export function unsupportedFieldError(name: string, value: JsonValue | undefined): string | undefined {
   const rule = fieldRules[name];
   if (typeof rule !== 'object' || !('only' in rule)) return undefined;
   if (isEmpty(value) || rule.only.some((allowed) => isSame(value, allowed))) return undefined;

@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { readConfigFiles } from './config-files.ts';
 
-const folder = mkdtempSync(path.join(tmpdir(), 'kubelet-config-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(path.join(tmpdir(), 'kubelet-config-'));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 const header = 'apiVersion: kubelet.config.k8s.io/v1beta1\nkind: KubeletConfiguration\n';
 const write = (name: string, text: string): string => {
-  const file = path.join(folder, name);
+  const file = path.join(directory, name);
   mkdirSync(path.dirname(file), { recursive: true });
   writeFileSync(file, text);
   return file;
@@ -24,7 +24,7 @@ test('files of --config-dir replace fields of --config in the order of their nam
   write('drop-ins/10-first.conf', `${header}port: 10260\nclusterDNS: [10.0.0.2, 10.0.0.4]\n`);
   write('drop-ins/15-folder/ports.conf', `${header}port: 10270\n`);
   const skipped = write('drop-ins/README', text);
-  expect(readConfigFiles(main, path.join(folder, 'drop-ins'))).toEqual({
+  expect(readConfigFiles(main, path.join(directory, 'drop-ins'))).toEqual({
     fields: {
       apiVersion: 'kubelet.config.k8s.io/v1beta1',
       kind: 'KubeletConfiguration',
@@ -39,11 +39,11 @@ test('files of --config-dir replace fields of --config in the order of their nam
 
 test('a drop-in file that does not say what it is, or is none, is refused by its name', () => {
   write('unnamed/a.conf', 'maxPods: 3\n');
-  expect(() => readConfigFiles('', path.join(folder, 'unnamed'))).toThrow(
+  expect(() => readConfigFiles('', path.join(directory, 'unnamed'))).toThrow(
     /dropin file, path: .*a\.conf.*needs apiVersion/,
   );
   write('broken/b.conf', '{');
-  expect(() => readConfigFiles('', path.join(folder, 'broken'))).toThrow(/dropin file, path: .*b\.conf/);
-  expect(() => readConfigFiles('', path.join(folder, 'missing'))).toThrow(/drop-in folder .*missing/);
-  expect(() => readConfigFiles(path.join(folder, 'none.yaml'), '')).toThrow(/config file, path: .*none\.yaml/);
+  expect(() => readConfigFiles('', path.join(directory, 'broken'))).toThrow(/dropin file, path: .*b\.conf/);
+  expect(() => readConfigFiles('', path.join(directory, 'missing'))).toThrow(/drop-in folder .*missing/);
+  expect(() => readConfigFiles(path.join(directory, 'none.yaml'), '')).toThrow(/config file, path: .*none\.yaml/);
 });

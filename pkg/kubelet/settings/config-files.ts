@@ -35,17 +35,17 @@ export function readConfigFiles(file: string, dropInDir: string): ConfigFiles {
   return { fields, skipped: found.filter((name) => !isDropIn(name)) };
 }
 
-function filesBelow(folder: string): readonly string[] {
+function filesBelow(directory: string): readonly string[] {
   try {
-    return readdirSync(folder, { withFileTypes: true })
+    return readdirSync(directory, { withFileTypes: true })
       .sort((left, right) => compareUtf8(left.name, right.name))
       .flatMap((entry) => {
-        const name = path.join(folder, entry.name);
+        const name = path.join(directory, entry.name);
         return entry.isDirectory() ? filesBelow(name) : [name];
       });
   } catch (cause) {
     if (cause instanceof KubeletError) throw cause;
-    throw new KubeletError('badConfig', `failed to read the drop-in folder ${folder}: ${errorMessage(cause)}`, {
+    throw new KubeletError('badConfig', `failed to read the drop-in folder ${directory}: ${errorMessage(cause)}`, {
       cause,
     });
   }

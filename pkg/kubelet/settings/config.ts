@@ -6,7 +6,7 @@ import { tlsLimits, type TlsLimits } from '../../base/tls-limits.ts';
 import type { Taint } from '../../generated/types/core-v1.ts';
 import { configFieldTypes } from '../../api/componentconfig/kubelet-fields.ts';
 import { withDefaults } from './config-defaults.ts';
-import { fieldRefusal } from './config-fields.ts';
+import { unsupportedFieldError } from './config-fields.ts';
 import type { VerificationRules } from '../images/pull-records.ts';
 import { invalidField, KubeletError } from '../contracts/kubelet-error.ts';
 import { parseThresholds, type Threshold } from '../node/thresholds.ts';
@@ -122,8 +122,8 @@ export function settingsFrom(source: JsonObject): KubeletSettings {
     throw invalidField('kind', `${JSON.stringify(kind)} is not KubeletConfiguration`);
   for (const [name, value] of Object.entries(fields)) {
     checkType(name, value);
-    const refusal = fieldRefusal(name, value);
-    if (refusal !== undefined) throw invalidField(name, refusal);
+    const rejection = unsupportedFieldError(name, value);
+    if (rejection !== undefined) throw invalidField(name, rejection);
   }
   const complete = withDefaults(fields);
   return {

@@ -32,9 +32,9 @@ withSystemd(
   'a shutdown of systemd waits until the pods have ended, and so does the next one (needs root, systemd and dbus)',
   () => {
     const tsx = path.resolve(__dirname, '../../../node_modules/tsx/dist/cli.mjs');
-    const program = [process.execPath, tsx, path.join(__dirname, 'logind-watch.fixture.ts')];
+    const command = [process.execPath, tsx, path.join(__dirname, 'logind-watch.fixture.ts')];
     const flags = ['-m', '-p', '-f', '-n', '-u', '-i', '-C', '--kill-child', '--mount-proc'];
-    const { stdout, stderr } = spawnSync('unshare', [...flags, 'bash', '-c', script, 'bash', ...program], {
+    const { stdout, stderr } = spawnSync('unshare', [...flags, 'bash', '-c', script, 'bash', ...command], {
       timeout: 100_000,
       killSignal: 'SIGKILL',
     });

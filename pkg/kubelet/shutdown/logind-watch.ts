@@ -28,11 +28,11 @@ const reloadCheckMs = 100;
  */
 export class LogindWatch implements ShutdownWatch {
   readonly #clock: Clock;
-  readonly #configFolder: string;
+  readonly #configDirectory: string;
   #hasReloaded = false;
-  constructor(clock: Clock, configFolder = '/etc/systemd/logind.conf.d') {
+  constructor(clock: Clock, configDirectory = '/etc/systemd/logind.conf.d') {
     this.#clock = clock;
-    this.#configFolder = configFolder;
+    this.#configDirectory = configDirectory;
   }
 
   async watch(
@@ -84,12 +84,12 @@ export class LogindWatch implements ShutdownWatch {
 
   /** Returns whether anything had to be written. */
   async #writeDelay(delayMs: number): Promise<boolean> {
-    const file = path.join(this.#configFolder, configName);
+    const file = path.join(this.#configDirectory, configName);
     const text = `# Kubelet logind override\n[Login]\nInhibitDelayMaxSec=${Math.ceil(delayMs / 1000)}\n`;
     if ((await readFile(file, 'utf8').catch(() => '')) === text) return false;
-    await mkdir(this.#configFolder, { recursive: true });
+    await mkdir(this.#configDirectory, { recursive: true });
     await writeFile(file, text);
-    await rm(path.join(this.#configFolder, formerName), { force: true });
+    await rm(path.join(this.#configDirectory, formerName), { force: true });
     return true;
   }
 }

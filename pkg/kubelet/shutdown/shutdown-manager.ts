@@ -6,8 +6,8 @@ import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import { replaceFile } from '../../base/replace-file.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
-import type { PodRefusal } from '../pod/admission.ts';
-import type { PodEnding } from '../pod/termination.ts';
+import type { PodRejection } from '../pod/admission.ts';
+import type { PodTermination } from '../pod/termination.ts';
 import { podUid } from '../contracts/labels.ts';
 import type { PodEvents } from '../contracts/events.ts';
 import { podsByStep, type ShutdownStep } from './grace-periods.ts';
@@ -46,7 +46,7 @@ export interface ShutdownState {
 }
 
 /** Returns why no pod can start now. */
-export function shutdownRefusal({ isShuttingDown }: Readonly<ShutdownState>): PodRefusal | undefined {
+export function shutdownRejection({ isShuttingDown }: Readonly<ShutdownState>): PodRejection | undefined {
   return isShuttingDown
     ? { reason: 'NodeShutdown', message: 'Pod was rejected as the node is shutting down.' }
     : undefined;
@@ -60,10 +60,10 @@ export interface ShutdownManagerDeps {
   readonly rootDir: string;
   /** At least one. */
   readonly steps: readonly ShutdownStep[];
-  readonly machine: ShutdownWatch;
+  readonly hostInfo: ShutdownWatch;
   /** The pods that have not ended. */
   readonly pods: () => readonly Pod[];
-  readonly end: (uid: string, ending: PodEnding) => void;
+  readonly end: (uid: string, ending: PodTermination) => void;
   readonly hasEnded: (uid: string) => boolean;
   /** Whether the API has the last status of a pod that has ended. */
   readonly isReported: (uid: string) => boolean;
@@ -86,12 +86,12 @@ export class ShutdownManager implements Runnable {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const { machine, steps, clock, logger } = this.#deps;
+    const { hostInfo, steps, clock, logger } = this.#deps;
     const delayMs = steps.reduce((sum, { graceSeconds }) => sum + graceSeconds * 1000, 0);
     let isTold = false;
     while (!signal.aborted) {
       try {
-        await machine.watch(delayMs, async (begins) => (begins ? this.#begin(signal) : this.#cancel()), { signal });
+        await hostInfo.watch(delayMs, async (begins) => (begins ? this.#begin(signal) : this.#cancel()), { signal });
       } catch (err) {
         if (signal.aborted) return;
         const level = isTold ? 'debug' : 'warn';

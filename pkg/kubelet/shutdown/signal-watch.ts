@@ -9,8 +9,8 @@ import type { ShutdownWatch } from './shutdown-manager.ts';
  */
 export class SignalWatch implements ShutdownWatch {
   readonly #file: string;
-  constructor(folder = '/run/shutdown-inhibitors') {
-    this.#file = path.join(folder, 'kubelet');
+  constructor(directory = '/run/shutdown-inhibitors') {
+    this.#file = path.join(directory, 'kubelet');
   }
 
   async watch(

@@ -50,17 +50,17 @@ async function reports(...changes: readonly (() => void)[]): Promise<readonly st
 
 test('the pods of a folder that cannot be read stay as they are, and go with the folder', async () => {
   write('etcd');
-  const folder = path.join(root, 'manifests');
+  const directory = path.join(root, 'manifests');
   const found = await reports(
     () => {
-      renameSync(folder, path.join(root, 'aside'));
-      writeFileSync(folder, 'not a folder');
+      renameSync(directory, path.join(root, 'aside'));
+      writeFileSync(directory, 'not a folder');
     },
     () => {
-      unlinkSync(folder);
-      renameSync(path.join(root, 'aside'), folder);
+      unlinkSync(directory);
+      renameSync(path.join(root, 'aside'), directory);
     },
-    () => rmSync(folder, { recursive: true }),
+    () => rmSync(directory, { recursive: true }),
   );
   expect(found).toEqual(['etcd-w1', 'nothing', 'etcd-w1', '']);
 });

@@ -57,7 +57,7 @@ export class StaticPods implements Runnable {
     while (!signal.aborted) {
       // What changes while the folder is read is read next.
       const changed = this.#wait(signal);
-      await this.#readFolder();
+      await this.#readDirectory();
       await changed;
     }
   }
@@ -87,7 +87,7 @@ export class StaticPods implements Runnable {
     });
   }
 
-  async #readFolder(): Promise<void> {
+  async #readDirectory(): Promise<void> {
     const names = await this.#list();
     if (names === undefined) return;
     for (const name of this.#files.keys()) if (!names.includes(name)) this.#files.delete(name);

@@ -1,16 +1,16 @@
-import type { Processor } from '../pinning/cpu.ts';
+import type { LogicalCpu } from '../pinning/cpu.ts';
 
 /**
  * A machine with equal parts; one socket for each `nodesPerSocket` NUMA nodes, one cache for each node. The second
  * threads of all cores are counted after the first ones, as the kernel does on most machines.
  */
-export function processors({
+export function cpus({
   nodes = 1,
   cores = 2,
   threads = 1,
   nodesPerSocket = 1,
   cachesPerNode = 1,
-}): readonly Processor[] {
+}): readonly LogicalCpu[] {
   const all = nodes * cores;
   return Array.from({ length: all * threads }, (_, id) => {
     const core = id % all;

@@ -5,13 +5,13 @@ import { CriError } from '../../cri/client/cri-error.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 
 /** Timers that end with their process. */
-export function mortalClock(clock: Clock, life: FaultyRun): Clock {
+export function faultyClock(clock: Clock, faultyRun: FaultyRun): Clock {
   return {
     nowMs: () => clock.nowMs(),
     monotonicMs: () => clock.monotonicMs(),
     after: (delayMs, callback) =>
       clock.after(delayMs, () => {
-        if (!life.wasKilled) callback();
+        if (!faultyRun.wasKilled) callback();
       }),
   };
 }
@@ -19,16 +19,16 @@ export function mortalClock(clock: Clock, life: FaultyRun): Clock {
 const changes = /^(run|create|start|stop|remove|update|reopen|pull)/;
 
 /** A container runtime whose calls count as writes and reads of the process that makes them. */
-export function mortalRuntime(runtime: ContainerRuntime, life: FaultyRun): ContainerRuntime {
+export function faultyRuntime(runtime: ContainerRuntime, faultyRun: FaultyRun): ContainerRuntime {
   return new Proxy(runtime, {
     get: (target, name: keyof ContainerRuntime) => {
       const call = target[name].bind(target) as (...args: unknown[]) => unknown;
       if (name === 'close') return call;
       return async (...args: unknown[]) => {
-        if (changes.test(name)) return life.write() ? call(...args) : never;
-        if (life.wasKilled) return never;
+        if (changes.test(name)) return faultyRun.write() ? call(...args) : never;
+        if (faultyRun.wasKilled) return never;
         // Lists come every second, and `isAway` reports their failures.
-        if (!name.startsWith('list') && !life.read()) throw new CriError('unavailable', 'connection refused');
+        if (!name.startsWith('list') && !faultyRun.read()) throw new CriError('unavailable', 'connection refused');
         return call(...args);
       };
     },
@@ -39,11 +39,11 @@ export function mortalRuntime(runtime: ContainerRuntime, life: FaultyRun): Conta
 const ofPods = /\/pods\//;
 
 /** Requests about pods count as writes of the process that sends them. */
-export function mortalTransport(transport: Transport, life: FaultyRun): Transport {
+export function faultyTransport(transport: Transport, faultyRun: FaultyRun): Transport {
   return {
     send: async (request) => {
       const isWrite = request.method !== 'GET' && ofPods.test(request.path);
-      if (isWrite ? !life.write() : life.wasKilled) return never;
+      if (isWrite ? !faultyRun.write() : faultyRun.wasKilled) return never;
       return transport.send(request);
     },
     close: () => transport.close(),

@@ -19,7 +19,7 @@ import {
 } from '../../generated/grpc/kubelet.ts';
 import { loaderOptions } from '../../generated/grpc/wire.ts';
 
-type Done = (err: null, answer: object) => void;
+type Done = (err: null, response: object) => void;
 interface Registrar {
   Register(request: object, done: (err: Error | null) => void): void;
   close(): void;
@@ -35,7 +35,7 @@ const { DevicePlugin, Registration } = loadPackageDefinition(fromJSON(kubeletDes
 /** A device plugin as a vendor writes one: it serves its socket, registers, and lists its devices. */
 export class FixtureDevicePlugin {
   readonly resource: string;
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #server = new Server();
   readonly #readers = new Set<ServerWritableStream<object, object>>();
   #devices: readonly Device[];
@@ -47,8 +47,8 @@ export class FixtureDevicePlugin {
   numaNodes: Readonly<Record<string, number>> = {};
   readonly allocated: string[][] = [];
   readonly preStarted: string[][] = [];
-  constructor(folder: string, resource: string, devices: readonly string[]) {
-    this.#folder = folder;
+  constructor(directory: string, resource: string, devices: readonly string[]) {
+    this.#directory = directory;
     this.resource = resource;
     this.#devices = devices.map((ID) => ({ ID, health: 'Healthy' }));
   }
@@ -68,9 +68,9 @@ export class FixtureDevicePlugin {
       GetPreferredAllocation: (_: Call<PreferredAllocationRequest>, done: Done) =>
         done(null, { container_responses: [{ deviceIDs: this.preferred }] }),
       Allocate: ({ request }: Call<AllocateRequest>, done: Done) => {
-        const asked = (request.container_requests ?? []).map(({ devices_ids: ids }) => [...(ids ?? [])]);
-        this.allocated.push(...asked);
-        done(null, { container_responses: asked.map((ids) => this.answer(ids)) });
+        const requested = (request.container_requests ?? []).map(({ devices_ids: ids }) => [...(ids ?? [])]);
+        this.allocated.push(...requested);
+        done(null, { container_responses: requested.map((ids) => this.answer(ids)) });
       },
       PreStartContainer: ({ request }: Call<PreStartContainerRequest>, done: Done) => {
         this.preStarted.push([...(request.devices_ids ?? [])]);
@@ -79,7 +79,7 @@ export class FixtureDevicePlugin {
     });
     await new Promise<void>((resolve, reject) => {
       this.#server.bindAsync(
-        `unix://${path.join(this.#folder, this.#socket)}`,
+        `unix://${path.join(this.#directory, this.#socket)}`,
         ServerCredentials.createInsecure(),
         (err) => (err === null ? resolve() : reject(err)),
       );
@@ -89,7 +89,7 @@ export class FixtureDevicePlugin {
   /** Rejects with the kubelet's message if it refuses the plugin. */
   async register(version = 'v1beta1'): Promise<void> {
     const kubelet = new Registration(
-      `unix://${path.join(this.#folder, 'kubelet.sock')}`,
+      `unix://${path.join(this.#directory, 'kubelet.sock')}`,
       credentials.createInsecure(),
     ) as unknown as Registrar;
     try {

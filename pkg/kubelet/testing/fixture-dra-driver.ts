@@ -12,7 +12,7 @@ import {
 } from '../../generated/grpc/kubelet.ts';
 import { loaderOptions } from '../../generated/grpc/wire.ts';
 
-type Done = (err: null, answer: object) => void;
+type Done = (err: null, response: object) => void;
 interface Call<Request> {
   readonly request: Request;
 }
@@ -40,16 +40,16 @@ export class FixtureDraDriver {
   /** An error for every claim. */
   problem = '';
   devices: (claim: Claim) => readonly Device[] = () => [];
-  constructor(folder: string, name: string, version: 'v1' | 'v1beta1' = 'v1') {
+  constructor(directory: string, name: string, version: 'v1' | 'v1beta1' = 'v1') {
     this.name = name;
-    this.#socket = `${folder}/${name}.sock`;
+    this.#socket = `${directory}/${name}.sock`;
     this.#version = version;
   }
 
   async serve(): Promise<void> {
-    const answers = (claims: readonly Claim[] | undefined, answer: (claim: Claim) => object): object => ({
+    const responses = (claims: readonly Claim[] | undefined, response: (claim: Claim) => object): object => ({
       claims: Object.fromEntries(
-        (claims ?? []).map((claim) => [claim.uid, this.problem === '' ? answer(claim) : { error: this.problem }]),
+        (claims ?? []).map((claim) => [claim.uid, this.problem === '' ? response(claim) : { error: this.problem }]),
       ),
     });
     this.#server.addService(serviceOf(csiDescriptor, 'pluginregistration.Registration').service, {
@@ -68,14 +68,14 @@ export class FixtureDraDriver {
           this.prepared.push(...(request.claims ?? []).map(({ name = '' }) => name));
           done(
             null,
-            answers(request.claims, (claim) => ({ devices: this.devices(claim) })),
+            responses(request.claims, (claim) => ({ devices: this.devices(claim) })),
           );
         },
         NodeUnprepareResources: ({ request }: Call<NodeUnprepareResourcesRequest>, done: Done) => {
           this.unprepared.push(...(request.claims ?? []).map(({ name = '' }) => name));
           done(
             null,
-            answers(request.claims, () => ({})),
+            responses(request.claims, () => ({})),
           );
         },
       },

@@ -19,12 +19,12 @@ import { settingsFrom } from '../settings/config.ts';
 import { Kubelet } from '../kubelet.ts';
 import type { NetworkCounters } from '../host/network-counters.ts';
 import type { SystemCgroupNames } from '../host/system-cgroups.ts';
-import type { Processor } from '../pinning/cpu.ts';
+import type { LogicalCpu } from '../pinning/cpu.ts';
 import type { IdRange } from '../runtime/id-ranges.ts';
 import type { Mounter } from '../volumes/mounts.ts';
 import { MemoryCgroups } from './memory-cgroups.ts';
 import { MemoryRuntime } from './memory-runtime.ts';
-import { mortalClock, mortalRuntime, mortalTransport } from './faulty-dependencies.ts';
+import { faultyClock, faultyRuntime, faultyTransport } from './faulty-dependencies.ts';
 
 const stepSeconds = 0.1;
 const secondsMax = 600;
@@ -62,7 +62,7 @@ export class KubeletRig {
   cpuMilli = 2000;
   /** The machine's swap. */
   swapBytes = 0;
-  processors: readonly Processor[] = [0, 1].map((id) => ({ id, core: id, socket: 0, numaNode: 0, cache: 0 }));
+  cpus: readonly LogicalCpu[] = [0, 1].map((id) => ({ id, core: id, socket: 0, numaNode: 0, cache: 0 }));
   /** The user ids that the node's administrator gave to pods. */
   subordinateIds: IdRange | undefined;
   /** What is left of the machine's resources. */
@@ -108,16 +108,16 @@ export class KubeletRig {
    * Starts a kubelet on the same node, with the state in the API, the runtime and on disk. With a life, it may be killed at
    * its calls.
    */
-  startKubelet(life?: FaultyRun): void {
-    const clock = life === undefined ? this.clock : mortalClock(this.clock, life);
+  startKubelet(faultyRun?: FaultyRun): void {
+    const clock = faultyRun === undefined ? this.clock : faultyClock(this.clock, faultyRun);
     const deps = { clock, random: new SeededRandom(7), logger: this.#logger };
     this.transport = new MemoryTransport(this.server);
-    const transport = life === undefined ? this.transport : mortalTransport(this.transport, life);
+    const transport = faultyRun === undefined ? this.transport : faultyTransport(this.transport, faultyRun);
     const client = new ApiClient({ server: 'http://memory' }, transport, { token: () => undefined }, deps);
     this.kubelet = new Kubelet({
       ...deps,
       settings: settingsFrom({ podLogsDir: path.join(this.folder, 'logs'), resolvConf: '/dev/null', ...this.settings }),
-      machine: {
+      hostInfo: {
         cpuMilli: this.cpuMilli,
         memoryBytes: 2 ** 32,
         diskBytes: 2 ** 36,
@@ -151,9 +151,9 @@ export class KubeletRig {
         openFiles: async (pids) => Promise.resolve({ descriptors: pids.length * 10, sockets: pids.length }),
         systemCgroups: () => this.systemCgroups,
       },
-      processors: () => this.processors,
+      cpus: () => this.cpus,
       numaNodes: () =>
-        [...new Set(this.processors.map(({ numaNode }) => numaNode))].map((id, _, all) => ({
+        [...new Set(this.cpus.map(({ numaNode }) => numaNode))].map((id, _, all) => ({
           id,
           memoryBytes: 2 ** 32 / all.length,
           hugePages: new Map<number, number>(),
@@ -180,7 +180,7 @@ export class KubeletRig {
       slices: this.slices,
       sendSignal: () => undefined,
       subordinateIds: async () => Promise.resolve(this.subordinateIds),
-      cri: life === undefined ? this.runtime : mortalRuntime(this.runtime, life),
+      cri: faultyRun === undefined ? this.runtime : faultyRuntime(this.runtime, faultyRun),
       snapshots: {
         view: async () => Promise.reject(new Error('there are no layers')),
         remove: async () => Promise.resolve(),

@@ -132,7 +132,7 @@ export class MemoryRuntime implements ContainerRuntime {
     if (this.isAway || this.fails(name)) throw new CriError('unavailable', 'connection refused');
     return work();
   }
-  #refuse(name: keyof ContainerRuntime): Promise<never> {
+  #reject(name: keyof ContainerRuntime): Promise<never> {
     return this.#call(name, () => {
       throw new CriError('unimplemented', `this runtime has no ${name}`);
     });
@@ -297,13 +297,13 @@ export class MemoryRuntime implements ContainerRuntime {
     });
   }
   exec(): Promise<string> {
-    return this.#refuse('exec');
+    return this.#reject('exec');
   }
   attach(): Promise<string> {
-    return this.#refuse('attach');
+    return this.#reject('attach');
   }
   portForward(): Promise<string> {
-    return this.#refuse('portForward');
+    return this.#reject('portForward');
   }
 
   listImages(): Promise<readonly Image[]> {

@@ -6,34 +6,34 @@ import { type Payload, writeAtomically } from './atomic-writer.ts';
 import { type BindMounter, bindSubPath } from './sub-path.ts';
 import { symlinkSync, mkdirSync } from 'node:fs';
 
-let folder: string;
+let directory: string;
 beforeEach(() => {
-  folder = mkdtempSync(path.join(tmpdir(), 'volume-'));
+  directory = mkdtempSync(path.join(tmpdir(), 'volume-'));
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 const payload = (files: Record<string, string>, mode = 0o644): Payload =>
   new Map(Object.entries(files).map(([name, text]) => [name, { content: Buffer.from(text), mode }]));
 let count = 0;
 const write = async (files: Payload): Promise<boolean> =>
-  writeAtomically(folder, files, { nowMs: 0, suffix: String(count++) });
+  writeAtomically(directory, files, { nowMs: 0, suffix: String(count++) });
 
 test('files are visible through one link, which is switched atomically', async () => {
   expect(await write(payload({ a: '1', 'x/y': '2' }))).toBe(true);
-  expect(readlinkSync(path.join(folder, 'a'))).toBe('..data/a');
-  expect(readFileSync(path.join(folder, 'x/y'), 'utf8')).toBe('2');
-  const first = readlinkSync(path.join(folder, '..data'));
+  expect(readlinkSync(path.join(directory, 'a'))).toBe('..data/a');
+  expect(readFileSync(path.join(directory, 'x/y'), 'utf8')).toBe('2');
+  const first = readlinkSync(path.join(directory, '..data'));
   expect(await write(payload({ a: '1', 'x/y': '2' }))).toBe(false);
-  expect(readlinkSync(path.join(folder, '..data'))).toBe(first);
+  expect(readlinkSync(path.join(directory, '..data'))).toBe(first);
   expect(await write(payload({ a: '3' }))).toBe(true);
-  expect(readFileSync(path.join(folder, 'a'), 'utf8')).toBe('3');
-  expect(readdirSync(folder).sort()).toEqual([readlinkSync(path.join(folder, '..data')), '..data', 'a'].sort());
+  expect(readFileSync(path.join(directory, 'a'), 'utf8')).toBe('3');
+  expect(readdirSync(directory).sort()).toEqual([readlinkSync(path.join(directory, '..data')), '..data', 'a'].sort());
 });
 
 test('a change of the mode alone is written', async () => {
   await write(payload({ a: '1' }));
   expect(await write(payload({ a: '1' }, 0o400))).toBe(true);
-  expect(statSync(path.join(folder, 'a')).mode & 0o777).toBe(0o400);
+  expect(statSync(path.join(directory, 'a')).mode & 0o777).toBe(0o400);
 });
 
 test.each(['../a', '/a', 'a/../../b', '..data', ''])('path %j is rejected', async (name) => {
@@ -49,16 +49,16 @@ test('a subPath that leaves its volume through a link is rejected', async () => 
     },
     unmount: async () => undefined,
   };
-  mkdirSync(path.join(folder, 'volume'));
-  symlinkSync('/etc', path.join(folder, 'volume', 'out'));
+  mkdirSync(path.join(directory, 'volume'));
+  symlinkSync('/etc', path.join(directory, 'volume', 'out'));
   for (const [subPath, problem] of [
     ['out', 'it is outside of its volume'],
     ['../x', 'it must be relative'],
   ] as const) {
-    const bound = bindSubPath(path.join(folder, 'volume'), subPath, path.join(folder, 't'), mounter);
+    const bound = bindSubPath(path.join(directory, 'volume'), subPath, path.join(directory, 't'), mounter);
     expect(await bound.catch(errorMessage)).toContain(`failed to prepare subPath "${subPath}": ${problem}`);
   }
-  await bindSubPath(path.join(folder, 'volume'), 'made/here', path.join(folder, 't'), mounter);
-  expect(mounted).toEqual([path.join(folder, 't')]);
-  expect(statSync(path.join(folder, 'volume', 'made/here')).isDirectory()).toBe(true);
+  await bindSubPath(path.join(directory, 'volume'), 'made/here', path.join(directory, 't'), mounter);
+  expect(mounted).toEqual([path.join(directory, 't')]);
+  expect(statSync(path.join(directory, 'volume', 'made/here')).isDirectory()).toBe(true);
 });

@@ -46,33 +46,37 @@ const dataLink = '..data';
  * Returns false without changing anything if the volume already has these files. What a kubelet that was killed between
  * two of these steps has left is completed or removed. Paths must be relative and inside the volume.
  */
-export async function writeAtomically(folder: string, payload: Payload, options: AtomicWriteOptions): Promise<boolean> {
+export async function writeAtomically(
+  directory: string,
+  payload: Payload,
+  options: AtomicWriteOptions,
+): Promise<boolean> {
   for (const name of payload.keys()) assertInside(name);
-  const old = await currentFolder(folder);
-  if (old !== undefined && (await sameFiles(path.join(folder, old), payload))) {
-    if (isComplete(await readdir(folder), old, payload)) return false;
-    await linkNames(folder, payload);
-    await removeOthers(folder, old);
+  const old = await currentDirectory(directory);
+  if (old !== undefined && (await sameFiles(path.join(directory, old), payload))) {
+    if (isComplete(await readdir(directory), old, payload)) return false;
+    await linkNames(directory, payload);
+    await removeOthers(directory, old);
     return true;
   }
   const fresh = `..${new Date(options.nowMs).toISOString().slice(0, 19).replace(/[-T:]/g, '_')}.${options.suffix}`;
-  await writeFiles(path.join(folder, fresh), payload, options.group);
-  const temporary = path.join(folder, `${dataLink}_tmp`);
+  await writeFiles(path.join(directory, fresh), payload, options.group);
+  const temporary = path.join(directory, `${dataLink}_tmp`);
   await rm(temporary, { force: true });
   await symlink(fresh, temporary);
-  await rename(temporary, path.join(folder, dataLink));
-  await linkNames(folder, payload);
-  await removeOthers(folder, fresh);
+  await rename(temporary, path.join(directory, dataLink));
+  await linkNames(directory, payload);
+  await removeOthers(directory, fresh);
   return true;
 }
 
 /** Whether the folder contains a complete set of files written by `writeAtomically`. */
-export async function isWritten(folder: string): Promise<boolean> {
-  const current = await currentFolder(folder);
-  const names = current === undefined ? undefined : await readdir(path.join(folder, current)).catch(() => undefined);
+export async function isWritten(directory: string): Promise<boolean> {
+  const current = await currentDirectory(directory);
+  const names = current === undefined ? undefined : await readdir(path.join(directory, current)).catch(() => undefined);
   if (names === undefined) return false;
   // Containers find the files through links, which are made last.
-  const linked = new Set(await readdir(folder));
+  const linked = new Set(await readdir(directory));
   return names.every((name) => linked.has(name));
 }
 
@@ -86,9 +90,9 @@ function assertInside(name: string): void {
   }
 }
 
-async function currentFolder(folder: string): Promise<string | undefined> {
+async function currentDirectory(directory: string): Promise<string | undefined> {
   try {
-    return await readlink(path.join(folder, dataLink));
+    return await readlink(path.join(directory, dataLink));
   } catch (err) {
     if (isNotFound(err)) return undefined;
     throw err;
@@ -99,12 +103,12 @@ async function currentFolder(folder: string): Promise<string | undefined> {
  * Whether a volume on a file system of its own in memory has exactly these files. Synchronous: nothing waits for a disk,
  * and to hand each of a dozen calls to a thread costs ten times as much. Every pod has such a volume.
  */
-export function holdsInMemory(folder: string, payload: Payload): boolean {
+export function holdsInMemory(directory: string, payload: Payload): boolean {
   try {
-    if (statSync(folder).dev === statSync(path.dirname(folder)).dev) return false;
-    const target = readlinkSync(path.join(folder, dataLink));
-    if (!isComplete(readdirSync(folder), target, payload)) return false;
-    const current = path.join(folder, target);
+    if (statSync(directory).dev === statSync(path.dirname(directory)).dev) return false;
+    const target = readlinkSync(path.join(directory, dataLink));
+    if (!isComplete(readdirSync(directory), target, payload)) return false;
+    const current = path.join(directory, target);
     if (!hasNames(readdirSync(current, { recursive: true, withFileTypes: true }), payload)) return false;
     return [...payload].every(([name, file]) => {
       const own = path.join(current, name);
@@ -120,11 +124,11 @@ function hasNames(found: readonly Dirent[], payload: Payload): boolean {
   return found.filter((entry) => entry.isFile()).length === payload.size;
 }
 
-async function sameFiles(folder: string, payload: Payload): Promise<boolean> {
+async function sameFiles(directory: string, payload: Payload): Promise<boolean> {
   try {
-    if (!hasNames(await readdir(folder, { recursive: true, withFileTypes: true }), payload)) return false;
+    if (!hasNames(await readdir(directory, { recursive: true, withFileTypes: true }), payload)) return false;
     for (const [name, file] of payload) {
-      const target = path.join(folder, name);
+      const target = path.join(directory, name);
       if (!(await readFile(target)).equals(file.content) || ((await stat(target)).mode & 0o777) !== file.mode)
         return false;
     }
@@ -135,11 +139,11 @@ async function sameFiles(folder: string, payload: Payload): Promise<boolean> {
   }
 }
 
-async function writeFiles(folder: string, payload: Payload, group: number | undefined): Promise<void> {
-  await mkdir(folder, { recursive: true });
-  await chmod(folder, 0o755);
+async function writeFiles(directory: string, payload: Payload, group: number | undefined): Promise<void> {
+  await mkdir(directory, { recursive: true });
+  await chmod(directory, 0o755);
   for (const [name, file] of payload) {
-    const target = path.join(folder, name);
+    const target = path.join(directory, name);
     await mkdir(path.dirname(target), { recursive: true });
     await writeFile(target, file.content);
     await chmod(target, file.mode);
@@ -159,14 +163,15 @@ function isComplete(entries: readonly string[], current: string, payload: Payloa
 }
 
 /** Removes former and unfinished folders of files: hidden ones can be read in containers, too. */
-async function removeOthers(folder: string, current: string): Promise<void> {
-  for (const name of await readdir(folder))
-    if (name.startsWith('..') && name !== dataLink && name !== current) await removeTree(path.join(folder, name));
+async function removeOthers(directory: string, current: string): Promise<void> {
+  for (const name of await readdir(directory))
+    if (name.startsWith('..') && name !== dataLink && name !== current) await removeTree(path.join(directory, name));
 }
 
-async function linkNames(folder: string, payload: Payload): Promise<void> {
+async function linkNames(directory: string, payload: Payload): Promise<void> {
   const wanted = topNames(payload);
-  const present = new Set((await readdir(folder)).filter((name) => !name.startsWith('..')));
-  for (const name of wanted) if (!present.has(name)) await symlink(path.join(dataLink, name), path.join(folder, name));
-  for (const name of present) if (!wanted.has(name)) await unlink(path.join(folder, name));
+  const present = new Set((await readdir(directory)).filter((name) => !name.startsWith('..')));
+  for (const name of wanted)
+    if (!present.has(name)) await symlink(path.join(dataLink, name), path.join(directory, name));
+  for (const name of present) if (!wanted.has(name)) await unlink(path.join(directory, name));
 }

@@ -21,7 +21,7 @@ afterEach(async () => rm(root, { recursive: true, force: true }));
 
 /** Returns the annotations of the Node when it has answered each of these. `first` was asked a moment earlier. */
 async function answersTo(
-  asked: Readonly<Record<string, string>>,
+  requested: Readonly<Record<string, string>>,
   { first }: { readonly first?: Readonly<Record<string, string>> } = {},
 ): Promise<Readonly<Record<string, string>>> {
   const deps = { clock: new VirtualClock(0), random: new SeededRandom(3), logger: silentLogger };
@@ -29,13 +29,13 @@ async function answersTo(
   const node = server.seed(nodes, {
     apiVersion: 'v1',
     kind: 'Node',
-    metadata: { name: 'w1', annotations: asked },
+    metadata: { name: 'w1', annotations: requested },
     spec: {},
     status: {},
   } as unknown as Node);
-  const [folders, client] = [new ClaimFolders(silentLogger, root), new MemoryTransport(server).client(deps)];
-  if (first !== undefined) folders.observe(client, { ...node, metadata: { ...node.metadata, annotations: first } });
-  folders.observe(client, node);
+  const [directories, client] = [new ClaimFolders(silentLogger, root), new MemoryTransport(server).client(deps)];
+  if (first !== undefined) directories.observe(client, { ...node, metadata: { ...node.metadata, annotations: first } });
+  directories.observe(client, node);
   const annotations = (): Readonly<Record<string, string>> => server.get(nodes, 'w1')?.metadata.annotations ?? {};
   while (Object.values(annotations()).some((text) => text.endsWith('requested')))
     await new Promise((resolve) => {
@@ -45,9 +45,9 @@ async function answersTo(
 }
 
 /** Returns what the node answers to these requests for removal. */
-async function ask(...names: readonly string[]): Promise<readonly (string | undefined)[]> {
-  const answers = await answersTo(Object.fromEntries(names.map((name) => [removalAnnotation(name), 'requested'])));
-  return names.map((name) => answers[removalAnnotation(name)]);
+async function request(...names: readonly string[]): Promise<readonly (string | undefined)[]> {
+  const responses = await answersTo(Object.fromEntries(names.map((name) => [removalAnnotation(name), 'requested'])));
+  return names.map((name) => responses[removalAnnotation(name)]);
 }
 
 async function copy(source: string, target: string): Promise<FolderCopy | undefined> {
@@ -58,13 +58,13 @@ test('the folder of a deleted claim is removed with its content, and nothing els
   await mkdir(path.join(root, 'pvc-1/deep'), { recursive: true });
   await writeFile(path.join(root, 'pvc-1/deep/file'), 'x');
   await mkdir(path.join(root, 'pvc-2'));
-  expect(await ask('pvc-1', 'pvc-3')).toEqual(['done', 'done']);
+  expect(await request('pvc-1', 'pvc-3')).toEqual(['done', 'done']);
   expect([existsSync(path.join(root, 'pvc-1')), existsSync(path.join(root, 'pvc-2'))]).toEqual([false, true]);
 });
 
 test('a name that leaves the folder of claims is refused', async () => {
   await mkdir(path.join(root, 'kept'));
-  expect(await ask('..', 'kept')).toEqual([
+  expect(await request('..', 'kept')).toEqual([
     'failed: ".." is not the name of a claim\'s folder',
     'failed: "kept" is not the name of a claim\'s folder',
   ]);
@@ -72,7 +72,7 @@ test('a name that leaves the folder of claims is refused', async () => {
 });
 
 test('a snapshot is a copy with modes and links, which later changes of the claim do not reach', async () => {
-  const file = (folder: string): string => path.join(root, folder, 'deep/file');
+  const file = (directory: string): string => path.join(root, directory, 'deep/file');
   await mkdir(path.join(root, 'pvc-1/deep'), { recursive: true });
   await writeFile(file('pvc-1'), 'first');
   await chmod(file('pvc-1'), 0o640);
@@ -88,7 +88,7 @@ test('a snapshot is a copy with modes and links, which later changes of the clai
   expect(await readFile(file('snapshot-1'), 'utf8')).toBe('first');
   await copy('snapshot-1', 'pvc-2');
   expect(await readFile(file('pvc-2'), 'utf8')).toBe('first');
-  expect(await ask('snapshot-1')).toEqual(['done']);
+  expect(await request('snapshot-1')).toEqual(['done']);
   expect((await readdir(root)).sort()).toEqual(['pvc-1', 'pvc-2']);
 });
 
@@ -112,10 +112,10 @@ test('a copy that fails leaves nothing, and says why', async () => {
 
 test('a removal ends the copy that is being made', async () => {
   await mkdir(path.join(root, 'pvc-1'));
-  const answers = await answersTo(
+  const responses = await answersTo(
     { [removalAnnotation('snapshot-1')]: 'requested' },
     { first: { [copyAnnotation('snapshot-1')]: 'pvc-1 requested' } },
   );
-  expect(answers).toEqual({ [removalAnnotation('snapshot-1')]: 'done' });
+  expect(responses).toEqual({ [removalAnnotation('snapshot-1')]: 'done' });
   expect(await readdir(root)).toEqual(['pvc-1']);
 });

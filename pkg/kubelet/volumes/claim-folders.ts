@@ -15,7 +15,7 @@ import type { ApiClient } from '../../client/api-client.ts';
 import { nodes } from '../../client/resources.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 import { copyDirectory, makeClaimFolder, partOf } from './copy-folder.ts';
-import { Turns } from '../contracts/keyed-mutex.ts';
+import { KeyedMutex } from '../contracts/keyed-mutex.ts';
 
 interface RunningCopy {
   readonly stop: AbortController;
@@ -33,7 +33,7 @@ export class ClaimFolders {
   readonly #root: string;
   readonly #removing = new Set<string>();
   readonly #copying = new Map<string, RunningCopy>();
-  readonly #turns = new Turns();
+  readonly #turns = new KeyedMutex();
   constructor(logger: Logger, root = claimFoldersRoot) {
     this.#logger = logger;
     this.#root = root;
@@ -41,7 +41,7 @@ export class ClaimFolders {
 
   observe(client: ApiClient, node: Node): void {
     const removals = removalsOf(node.metadata.annotations);
-    const answer = async (annotation: string, text: string): Promise<void> => {
+    const response = async (annotation: string, text: string): Promise<void> => {
       const body = { metadata: { annotations: { [annotation]: text } } };
       await client.patch(nodes, { name: node.metadata.name ?? '' }, { type: 'merge', body }).catch((err: unknown) => {
         this.#logger.debug({ annotation, cause: errorMessage(err) }, 'cannot report what became of a claim folder');
@@ -49,29 +49,29 @@ export class ClaimFolders {
     };
     for (const [name, state] of removals)
       if (state !== 'done' && !this.#removing.has(name))
-        void this.#remove(name, (text) => answer(removalAnnotation(name), text));
+        void this.#remove(name, (text) => response(removalAnnotation(name), text));
     for (const [name, { source, state }] of copiesOf(node.metadata.annotations)) {
       if (state.kind === 'done' || removals.has(name) || this.#copying.has(name)) continue;
       const stop = new AbortController();
-      const done = this.#copy(source, name, stop.signal, (text) => answer(copyAnnotation(name), text));
+      const done = this.#copy(source, name, stop.signal, (text) => response(copyAnnotation(name), text));
       this.#copying.set(name, { stop, done });
     }
   }
 
-  async #remove(name: string, answer: (text: Removal) => Promise<void>): Promise<void> {
+  async #remove(name: string, response: (text: Removal) => Promise<void>): Promise<void> {
     this.#removing.add(name);
     const copying = this.#copying.get(name);
     copying?.stop.abort(new Error('the folder is not needed any more'));
     await copying?.done;
-    await answer(await this.#tryRemove(name));
+    await response(await this.#tryRemove(name));
     this.#removing.delete(name);
   }
 
   async #tryRemove(name: string): Promise<Removal> {
     if (!isFolderName(name)) return `failed: "${name}" is not the name of a claim's folder`;
     try {
-      const folder = path.join(this.#root, name);
-      for (const each of [partOf(folder), folder]) await removeTree(each);
+      const directory = path.join(this.#root, name);
+      for (const each of [partOf(directory), directory]) await removeTree(each);
       return 'done';
     } catch (err) {
       return `failed: ${errorMessage(err)}`;
@@ -82,10 +82,10 @@ export class ClaimFolders {
     source: string,
     name: string,
     signal: AbortSignal,
-    answer: (text: string) => Promise<void>,
+    response: (text: string) => Promise<void>,
   ): Promise<void> {
     const state = await this.#turns.take('copy', () => this.#tryCopy(source, name, signal));
-    if (!signal.aborted) await answer(copyText({ source, state }));
+    if (!signal.aborted) await response(copyText({ source, state }));
     this.#copying.delete(name);
   }
 

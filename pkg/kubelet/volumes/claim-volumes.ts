@@ -23,7 +23,7 @@ import type { Mounter } from './mounts.ts';
 import { ownVolume } from './ownership.ts';
 import { isSetUpForAny, markSetUp } from './ready-markers.ts';
 import { SinglePodVolumes } from './single-pod-volumes.ts';
-import { Turns } from '../contracts/keyed-mutex.ts';
+import { KeyedMutex } from '../contracts/keyed-mutex.ts';
 
 export interface ClaimVolumesDeps {
   readonly rootDir: string;
@@ -55,7 +55,7 @@ const localPlugin = 'kubernetes.io/local-volume';
 /** Volumes behind claims: folders and devices of this node, NFS exports, and those of storage drivers. */
 export class ClaimVolumes {
   readonly #deps: ClaimVolumesDeps;
-  readonly #turns = new Turns();
+  readonly #turns = new KeyedMutex();
   readonly #singles: SinglePodVolumes;
   constructor(deps: ClaimVolumesDeps) {
     this.#deps = deps;
@@ -139,23 +139,23 @@ export class ClaimVolumes {
       if (!isSetUp) await this.#own(pod, name, source);
       return source;
     }
-    const folder = path.join(rootDir, 'pods', podUid(pod), 'volumes', 'kubernetes.io~local-volume', name);
-    await mkdir(folder, { recursive: true });
+    const directory = path.join(rootDir, 'pods', podUid(pod), 'volumes', 'kubernetes.io~local-volume', name);
+    await mkdir(directory, { recursive: true });
     await this.#turns.take(source, async () => {
-      if ((await mounter.below(folder)).includes(folder)) return;
-      if (found.isDirectory()) await mounter.bind(source, folder, options);
-      else await mounter.device(source, folder, localFileSystem(local), options);
+      if ((await mounter.below(directory)).includes(directory)) return;
+      if (found.isDirectory()) await mounter.bind(source, directory, options);
+      else await mounter.device(source, directory, localFileSystem(local), options);
     });
-    if (!readOnly && !isSetUp) await this.#own(pod, name, folder);
-    return folder;
+    if (!readOnly && !isSetUp) await this.#own(pod, name, directory);
+    return directory;
   }
 
   /** Gives the volume to the first pod that has it on this node. Later ones find what the first has made of it. */
-  async #own(pod: Pod, name: string, folder: string): Promise<void> {
+  async #own(pod: Pod, name: string, directory: string): Promise<void> {
     if (pod.spec.securityContext?.fsGroup === undefined) return;
     const pods = path.join(this.#deps.rootDir, 'pods');
     await this.#turns.take(`owner of ${name}`, async () => {
-      if (!(await isSetUpForAny(pods, localPlugin, name))) await ownVolume(pod, folder);
+      if (!(await isSetUpForAny(pods, localPlugin, name))) await ownVolume(pod, directory);
       await markSetUp(path.join(pods, podUid(pod)), localPlugin, name);
     });
   }
@@ -167,11 +167,11 @@ export class ClaimVolumes {
     mountOptions: readonly string[] = [],
   ): Promise<string> {
     const { mounter, rootDir } = this.#deps;
-    const folder = path.join(rootDir, 'pods', podUid(pod), 'volumes', 'kubernetes.io~nfs', name);
-    await mkdir(folder, { recursive: true });
-    if (!(await mounter.below(folder)).includes(folder))
-      await mounter.nfs(`${server}:${source}`, folder, [...mountOptions, ...(readOnly === true ? ['ro'] : [])]);
-    return folder;
+    const directory = path.join(rootDir, 'pods', podUid(pod), 'volumes', 'kubernetes.io~nfs', name);
+    await mkdir(directory, { recursive: true });
+    if (!(await mounter.below(directory)).includes(directory))
+      await mounter.nfs(`${server}:${source}`, directory, [...mountOptions, ...(readOnly === true ? ['ro'] : [])]);
+    return directory;
   }
 }
 

@@ -11,8 +11,8 @@ import { exists } from '../contracts/directory-entries.ts';
 const execute = promisify(execFile);
 
 /** Rejects with the first line that the program wrote about its failure: `cp` may write one for each file. */
-async function run(program: string, args: readonly string[], signal: AbortSignal): Promise<void> {
-  await execute(program, args, { signal, env: tarEnvironment() }).catch((err: unknown) => {
+async function run(command: string, args: readonly string[], signal: AbortSignal): Promise<void> {
+  await execute(command, args, { signal, env: tarEnvironment() }).catch((err: unknown) => {
     const { stderr = '' } = err as { readonly stderr?: string };
     throw stderr === '' ? err : new Error(stderr.split('\n', 1)[0]);
   });
@@ -22,12 +22,12 @@ async function run(program: string, args: readonly string[], signal: AbortSignal
  * The folder of a claim is made for its first pod; any user can write to it, as to an emptyDir. It exists only with this
  * mode: later ones are its users' own. Call it once at a time for each folder.
  */
-export async function makeClaimFolder(folder: string): Promise<void> {
-  if (await exists(folder)) return;
-  const fresh = path.join(path.dirname(folder), `.${path.basename(folder)}.new`);
+export async function makeClaimFolder(directory: string): Promise<void> {
+  if (await exists(directory)) return;
+  const fresh = path.join(path.dirname(directory), `.${path.basename(directory)}.new`);
   await mkdir(fresh, { recursive: true, mode: 0o755 });
   await chmod(fresh, 0o777);
-  await rename(fresh, folder);
+  await rename(fresh, directory);
 }
 
 /** Returns where a copy lies until it is complete. */

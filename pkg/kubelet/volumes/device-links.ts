@@ -13,13 +13,13 @@ export interface PodDevice {
 }
 
 /** Returns the folder that upstream's kubelet has for a block volume of a driver, beside those of its pods. */
-function driverDeviceFolder(rootDir: string, name: string): string {
+function driverDeviceDirectory(rootDir: string, name: string): string {
   return path.join(rootDir, 'plugins/kubernetes.io/csi/volumeDevices', name);
 }
 
 /** Returns the file that says which driver has the volume. */
 export function driverDeviceRecord(rootDir: string, name: string): string {
-  return path.join(driverDeviceFolder(rootDir, name), 'data/vol_data.json');
+  return path.join(driverDeviceDirectory(rootDir, name), 'data/vol_data.json');
 }
 
 /** Returns the link in the pod's folder. */
@@ -29,7 +29,7 @@ export function podDeviceLink({ rootDir, uid, plugin, name }: PodDevice): string
 
 function volumeLink({ rootDir, uid, plugin, name }: PodDevice): string {
   return plugin === 'csi'
-    ? path.join(driverDeviceFolder(rootDir, name), 'dev', uid)
+    ? path.join(driverDeviceDirectory(rootDir, name), 'dev', uid)
     : path.join(rootDir, 'plugins/kubernetes.io/local-volume/volumeDevices', name, uid);
 }
 
@@ -65,15 +65,15 @@ export async function unlinkDevice(volume: PodDevice, isLast = false): Promise<v
 
 /** Whether upstream's kubelet has mounted a device of the pod there instead of a link. */
 export function isMountedDevice(rootDir: string, uid: string, point: string): boolean {
-  const [plugin, folder, ...rest] = path.relative(path.join(rootDir, 'plugins/kubernetes.io'), point).split('/');
-  return plugin !== '..' && folder === 'volumeDevices' && rest[0] !== 'publish' && rest.at(-1) === uid;
+  const [plugin, directory, ...rest] = path.relative(path.join(rootDir, 'plugins/kubernetes.io'), point).split('/');
+  return plugin !== '..' && directory === 'volumeDevices' && rest[0] !== 'publish' && rest.at(-1) === uid;
 }
 
 /** Removes what is left of a driver's block volume that no pod has any more. */
 async function forgetDriverDevice(rootDir: string, name: string): Promise<void> {
-  const folder = driverDeviceFolder(rootDir, name);
+  const directory = driverDeviceDirectory(rootDir, name);
   await rm(driverDeviceRecord(rootDir, name), { force: true });
-  for (const each of ['data', 'dev', '']) await removeIfEmpty(path.join(folder, each));
+  for (const each of ['data', 'dev', '']) await removeIfEmpty(path.join(directory, each));
 }
 
 /** Removes the links to all local devices of a pod. */

@@ -21,22 +21,22 @@ export interface EmptyDirInputs {
 }
 
 /** Makes a folder that lives as long as the pod, on disk, in memory or in huge pages. Any user can write to it. */
-export async function setUpEmptyDir(folder: string, inputs: EmptyDirInputs): Promise<void> {
+export async function setUpEmptyDir(directory: string, inputs: EmptyDirInputs): Promise<void> {
   const { pod, source, facts, mounter, isSetUp } = inputs;
   const medium = source.medium ?? '';
   // Memory is gone after a restart of the machine, and a folder can be deleted by hand.
   const isThere = async (): Promise<boolean> =>
-    medium === '' ? exists(folder) : (await mounter.below(folder)).includes(folder);
+    medium === '' ? exists(directory) : (await mounter.below(directory)).includes(directory);
   if (isSetUp && (await isThere())) return;
-  await mkdir(folder, { recursive: true });
-  await chmod(folder, 0o777);
-  if (medium !== '' && !(await mounter.below(folder)).includes(folder)) {
-    if (medium === 'Memory') await mounter.tmpfs(folder, memoryVolumeBytes(pod, source, facts));
-    else if (medium.startsWith('HugePages')) await mounter.hugePages(folder, pageBytes(pod, medium));
+  await mkdir(directory, { recursive: true });
+  await chmod(directory, 0o777);
+  if (medium !== '' && !(await mounter.below(directory)).includes(directory)) {
+    if (medium === 'Memory') await mounter.tmpfs(directory, memoryVolumeBytes(pod, source, facts));
+    else if (medium.startsWith('HugePages')) await mounter.hugePages(directory, pageBytes(pod, medium));
     else throw new KubeletError('unsupported', `emptyDir medium ${medium} is not supported by this kubelet`);
-    await chmod(folder, 0o777);
+    await chmod(directory, 0o777);
   }
-  await ownVolume(pod, folder);
+  await ownVolume(pod, directory);
 }
 
 /** A volume in memory is as large as the least of its own limit, the pod's memory limit and what the node can give. */

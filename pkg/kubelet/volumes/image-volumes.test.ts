@@ -34,7 +34,7 @@ class Node {
   constructor(root: string, runtimeVersion: string) {
     this.root = root;
     const mounter = {
-      below: (folder: string) => Promise.resolve([...this.mounted].filter((point) => point === folder)),
+      below: (directory: string) => Promise.resolve([...this.mounted].filter((point) => point === directory)),
       layers: (view: LayerMount, target: string) => {
         this.log.push(`mount ${view.source}`);
         this.mounted.add(target);
@@ -69,8 +69,8 @@ class Node {
     });
   }
   prepare(container: Container): Promise<ImageMounts> {
-    const folders = new Map([['site', ImageVolumes.folder(this.root, 'site')]]);
-    return this.volumes.prepare(pod, container, folders, {
+    const directories = new Map([['site', ImageVolumes.folder(this.root, 'site')]]);
+    return this.volumes.prepare(pod, container, directories, {
       secrets: () => Promise.resolve([]),
       sandbox: {} as SandboxConfig,
       signal: new AbortController().signal,

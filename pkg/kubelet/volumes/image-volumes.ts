@@ -12,7 +12,7 @@ import { KubeletError } from '../contracts/kubelet-error.ts';
 import { podUid } from '../contracts/labels.ts';
 import type { Mounter } from './mounts.ts';
 
-const pluginFolder = 'kubernetes.io~image';
+const pluginDirectory = 'kubernetes.io~image';
 const snapshotterDefault = 'overlayfs';
 /**
  * The first containerd version that follows both fields of CRI mounts. 2.1 ignores `image_sub_path` and mounts the whole
@@ -61,15 +61,15 @@ export class ImageVolumes {
     this.#deps = deps;
   }
 
-  static folder(podFolder: string, name: string): string {
-    return path.join(podFolder, 'volumes', pluginFolder, name);
+  static folder(podDir: string, name: string): string {
+    return path.join(podDir, 'volumes', pluginDirectory, name);
   }
 
   /** Rejects with ImageError if an image cannot be pulled, with KubeletError `volume` if it cannot be mounted. */
   async prepare(
     pod: Pod,
     container: Container,
-    folders: ReadonlyMap<string, string>,
+    directories: ReadonlyMap<string, string>,
     pull: PullInputs,
   ): Promise<ImageMounts> {
     const prepared = new Map<string, ImageSpec | undefined>();
@@ -79,7 +79,7 @@ export class ImageVolumes {
         name,
         await this.#prepareOne(
           pod,
-          { name, folder: folders.get(name) ?? '', reference: image.reference ?? '', policy: image.pullPolicy },
+          { name, folder: directories.get(name) ?? '', reference: image.reference ?? '', policy: image.pullPolicy },
           pull,
         ),
       );
@@ -101,12 +101,12 @@ export class ImageVolumes {
     const { cri, images, mounter } = this.#deps;
     if ((await mounter.below(folder)).includes(folder)) return undefined;
     // Its events refer to the pod, not to a container.
-    const asked: Container = {
+    const requested: Container = {
       name: '',
       image: reference,
       ...(policy === undefined ? {} : { imagePullPolicy: policy }),
     };
-    const { ref } = await images.ensure(pod, asked, await pull.secrets(reference), pull.sandbox, pull);
+    const { ref } = await images.ensure(pod, requested, await pull.secrets(reference), pull.sandbox, pull);
     const { runtimeName, runtimeVersion } = await cri.version();
     if (mountsImages(runtimeName, runtimeVersion)) return { image: ref, user_specified_image: reference };
     try {
@@ -142,8 +142,8 @@ export class ImageVolumes {
    * Removes the views of the pod's unmounted volumes. The volumes' folders show which exist, also those of an earlier
    * kubelet.
    */
-  async release(uid: string, podFolder: string): Promise<void> {
-    const names = await readdir(path.join(podFolder, 'volumes', pluginFolder)).catch((err: unknown) => {
+  async release(uid: string, podDir: string): Promise<void> {
+    const names = await readdir(path.join(podDir, 'volumes', pluginDirectory)).catch((err: unknown) => {
       if (isNotFound(err)) return [];
       throw err;
     });

@@ -16,11 +16,11 @@ export function layerArguments({ type, source, options }: LayerMount): {
       ?.slice('lowerdir='.length)
       .split(':') ?? [];
   const cwd = path.dirname(path.dirname(lower[0] ?? '/'));
-  const short = lower.every((folder) => folder.startsWith(`${cwd}/`)) && cwd !== '/';
+  const short = lower.every((directory) => directory.startsWith(`${cwd}/`)) && cwd !== '/';
   const rest = options.filter((option) => !option.startsWith('lowerdir='));
-  const folders = short ? lower.map((folder) => folder.slice(cwd.length + 1)) : lower;
+  const directories = short ? lower.map((directory) => directory.slice(cwd.length + 1)) : lower;
   return {
     cwd: short ? cwd : '/',
-    args: ['-t', type, '-o', [...new Set(['ro', ...rest]), `lowerdir=${folders.join(':')}`].join(','), source],
+    args: ['-t', type, '-o', [...new Set(['ro', ...rest]), `lowerdir=${directories.join(':')}`].join(','), source],
   };
 }

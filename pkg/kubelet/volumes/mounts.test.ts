@@ -25,8 +25,8 @@ test.each([
 ])('volumes in memory stay out of the swap if the kernel can do that: %s', async (canKeep, options) => {
   const mounted: string[] = [];
   const mounter = new SystemMounter({
-    run: async (program, args) => {
-      const line = [program, ...args.slice(0, -1)].join(' ');
+    run: async (command, args) => {
+      const line = [command, ...args.slice(0, -1)].join(' ');
       mounted.push(line);
       return canKeep || !line.includes('noswap') ? Promise.resolve() : Promise.reject(new Error('bad option'));
     },

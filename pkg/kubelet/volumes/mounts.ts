@@ -13,9 +13,9 @@ const execute = promisify(execFile);
 /** Mounts and unmounts file systems on the node with the standard Linux programs. */
 export interface Mounter {
   /** Returns the mount points at `folder` or below it, deepest first. */
-  below(folder: string): Promise<readonly string[]>;
+  below(directory: string): Promise<readonly string[]>;
   /** Whether something other than a part of the same file system is mounted at the folder. Much cheaper than `below`. */
-  hasOwnFileSystem(folder: string): Promise<boolean>;
+  hasOwnFileSystem(directory: string): Promise<boolean>;
   /** Mounts memory that stays out of the swap, if `keepsMemory`. */
   tmpfs(target: string, sizeBytes?: number): Promise<void>;
   /** Whether the kernel can keep the memory of a `tmpfs` out of the swap. */
@@ -26,7 +26,7 @@ export interface Mounter {
   /** Binds a folder with everything that is mounted below it, all of it read-only. */
   bindReadOnly(source: string, target: string): Promise<void>;
   /** Makes mounts below the folder visible to containers that ask for it, and theirs to the node. */
-  share(folder: string): Promise<void>;
+  share(directory: string): Promise<void>;
   nfs(source: string, target: string, options: readonly string[]): Promise<void>;
   /** Mounts a block device; a blank one gets a file system first. */
   device(device: string, target: string, fsType: string, options: readonly string[]): Promise<void>;
@@ -65,8 +65,8 @@ export function readMountinfo(mountinfo: string): readonly MountPoint[] {
     });
 }
 
-function isInside(folder: string): (mount: MountPoint) => boolean {
-  return ({ path }) => path === folder || path.startsWith(`${folder === '/' ? '' : folder}/`);
+function isInside(directory: string): (mount: MountPoint) => boolean {
+  return ({ path }) => path === directory || path.startsWith(`${directory === '/' ? '' : directory}/`);
 }
 
 async function mounts(): Promise<readonly MountPoint[]> {
@@ -105,14 +105,14 @@ export class SystemMounter implements Mounter {
     this.#shell = shell;
   }
 
-  async below(folder: string): Promise<readonly string[]> {
+  async below(directory: string): Promise<readonly string[]> {
     return (await mounts())
-      .filter(isInside(folder))
+      .filter(isInside(directory))
       .map(({ path }) => path)
       .reverse();
   }
-  async hasOwnFileSystem(folder: string): Promise<boolean> {
-    const [own, parent] = await Promise.all([stat(folder), stat(path.dirname(folder))]);
+  async hasOwnFileSystem(directory: string): Promise<boolean> {
+    const [own, parent] = await Promise.all([stat(directory), stat(path.dirname(directory))]);
     return own.dev !== parent.dev;
   }
   async tmpfs(target: string, sizeBytes?: number): Promise<void> {
@@ -128,13 +128,13 @@ export class SystemMounter implements Mounter {
   }
   /** Linux has the option since 6.4, some distributions have it in older ones, and a user namespace may not use it. */
   async #tryNoswap(): Promise<boolean> {
-    const folder = await mkdtemp(path.join(tmpdir(), 'tmpfs-noswap-'));
+    const directory = await mkdtemp(path.join(tmpdir(), 'tmpfs-noswap-'));
     try {
-      await this.#shell.run('mount', ['-t', 'tmpfs', '-o', 'noswap', 'tmpfs', folder]);
-      await this.unmount(folder);
+      await this.#shell.run('mount', ['-t', 'tmpfs', '-o', 'noswap', 'tmpfs', directory]);
+      await this.unmount(directory);
       return true;
     } finally {
-      await rmdir(folder);
+      await rmdir(directory);
     }
   }
   async hugePages(target: string, pageBytes: number): Promise<void> {
@@ -156,14 +156,14 @@ export class SystemMounter implements Mounter {
         path,
       ]);
   }
-  async share(folder: string): Promise<void> {
+  async share(directory: string): Promise<void> {
     const nearest = (await mounts())
-      .filter(({ path }) => isInside(path)({ path: folder, options: [], isShared: false }))
+      .filter(({ path }) => isInside(path)({ path: directory, options: [], isShared: false }))
       .sort((a, b) => a.path.length - b.path.length)
       .at(-1);
     if (nearest?.isShared === true) return;
-    if (nearest?.path !== folder) await this.#shell.run('mount', ['--bind', folder, folder]);
-    await this.#shell.run('mount', ['--make-rshared', folder]);
+    if (nearest?.path !== directory) await this.#shell.run('mount', ['--bind', directory, directory]);
+    await this.#shell.run('mount', ['--make-rshared', directory]);
   }
   async nfs(source: string, target: string, options: readonly string[]): Promise<void> {
     await execute('mount', ['-t', 'nfs', ...withOptions(options), source, target], { timeout: 60_000 });
@@ -183,8 +183,8 @@ export class SystemMounter implements Mounter {
   }
   async grow(device: string, target: string): Promise<void> {
     const { stdout } = await execute('blkid', ['-p', '-s', 'TYPE', '-o', 'value', device]);
-    const [program, ...args] = growCommand(stdout.trim(), device, target);
-    await execute(program, args, { timeout: 600_000 });
+    const [command, ...args] = growCommand(stdout.trim(), device, target);
+    await execute(command, args, { timeout: 600_000 });
   }
   async layers(view: LayerMount, target: string): Promise<void> {
     const { cwd, args } = layerArguments(view);

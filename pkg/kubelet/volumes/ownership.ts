@@ -6,9 +6,9 @@ import type { Pod } from '../../generated/types/core-v1.ts';
 import type { ProjectedFile } from './atomic-writer.ts';
 
 /** Gives the volume to the pod's fsGroup, if it has one. */
-export async function ownVolume({ spec }: Pod, folder: string): Promise<void> {
+export async function ownVolume({ spec }: Pod, directory: string): Promise<void> {
   const { fsGroup, fsGroupChangePolicy } = spec.securityContext ?? {};
-  if (fsGroup !== undefined) await giveToGroup(folder, fsGroup, fsGroupChangePolicy === 'OnRootMismatch');
+  if (fsGroup !== undefined) await giveToGroup(directory, fsGroup, fsGroupChangePolicy === 'OnRootMismatch');
 }
 
 /**
@@ -16,11 +16,11 @@ export async function ownVolume({ spec }: Pod, folder: string): Promise<void> {
  * a link to its folder; links in it are not followed.
  */
 export async function giveToGroup(volume: string, group: number, onlyOnMismatch: boolean): Promise<void> {
-  const folder = await realpath(volume);
-  const root = await lstat(folder);
+  const directory = await realpath(volume);
+  const root = await lstat(directory);
   if (onlyOnMismatch && root.gid === group && (root.mode & 0o2070) === 0o2070) return;
   // The root comes last: OnRootMismatch takes it as the sign that the rest is done.
-  await walkTree(folder, {
+  await walkTree(directory, {
     enter: async (entry) => (entry.stats.isDirectory() ? undefined : giveOne(entry, group)),
     leave: async (entry) => giveOne(entry, group),
   });

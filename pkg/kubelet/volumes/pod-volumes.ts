@@ -72,7 +72,7 @@ export class PodVolumes {
     this.#claims = new ClaimVolumes(deps);
   }
 
-  podFolder(uid: string): string {
+  podDir(uid: string): string {
     return path.join(this.#deps.rootDir, 'pods', uid);
   }
 
@@ -84,7 +84,7 @@ export class PodVolumes {
     const uid = podUid(pod);
     const ready = this.#ready.get(uid) ?? new Map<string, string>();
     this.#ready.set(uid, ready);
-    const folder = this.podFolder(uid);
+    const folder = this.podDir(uid);
     await mkdir(path.join(folder, 'volumes'), { recursive: true, mode: 0o750 });
     const areOld = ready.size === 0 && (await isOlderThanMarks(folder));
     const problems = await this.#forEachVolume(
@@ -157,13 +157,13 @@ export class PodVolumes {
           : volume.projected !== undefined
             ? 'projected'
             : undefined;
-    const folder = plugin === undefined ? undefined : this.#folder(pod, plugin, volume.name);
+    const folder = plugin === undefined ? undefined : this.#directory(pod, plugin, volume.name);
     if (folder === undefined || !(await isWritten(folder))) throw err;
     return folder;
   }
 
-  #folder(pod: Pod, plugin: string, name: string): string {
-    return path.join(this.podFolder(podUid(pod)), 'volumes', `kubernetes.io~${plugin}`, name);
+  #directory(pod: Pod, plugin: string, name: string): string {
+    return path.join(this.podDir(podUid(pod)), 'volumes', `kubernetes.io~${plugin}`, name);
   }
 
   async #setUpOne(
@@ -214,7 +214,7 @@ export class PodVolumes {
     if (volume.nfs !== undefined) return this.#claims.nfs(pod, volume.name, volume.nfs);
     if (volume.csi !== undefined) return this.#deps.csi.setUp(pod, inlineSource(pod, volume.name, volume.csi), isAgain);
     // Mounted when the first container that uses it starts: the image is not pulled earlier.
-    if (volume.image !== undefined) return ImageVolumes.folder(this.podFolder(podUid(pod)), volume.name);
+    if (volume.image !== undefined) return ImageVolumes.folder(this.podDir(podUid(pod)), volume.name);
     if (volume.persistentVolumeClaim !== undefined) {
       const { claimName, readOnly = false } = volume.persistentVolumeClaim;
       return this.#claims.setUp(pod, {
@@ -240,7 +240,7 @@ export class PodVolumes {
   }
 
   async #emptyDir(pod: Pod, volume: Volume, facts: NodeFacts, isAgain: boolean): Promise<string> {
-    const folder = this.#folder(pod, 'empty-dir', volume.name);
+    const folder = this.#directory(pod, 'empty-dir', volume.name);
     await setUpEmptyDir(folder, {
       pod,
       source: volume.emptyDir ?? {},
@@ -252,7 +252,7 @@ export class PodVolumes {
   }
 
   async #write(pod: Pod, name: string, plugin: string, payload: Payload, memory: boolean): Promise<string> {
-    const folder = this.#folder(pod, plugin, name);
+    const folder = this.#directory(pod, plugin, name);
     const group = pod.spec.securityContext?.fsGroup;
     const files: Payload =
       group === undefined
@@ -348,7 +348,7 @@ export class PodVolumes {
   /** Unmounts and deletes all volumes of the pod. Mounts are removed first, so that their content is never deleted. */
   async tearDown(uid: string): Promise<void> {
     const { mounter, csi } = this.#deps;
-    const folder = this.podFolder(uid);
+    const folder = this.podDir(uid);
     // Parts of volumes are mounted elsewhere in the folder; a driver can unmount only what nothing else uses.
     const ofDrivers = path.join(folder, 'volumes', 'kubernetes.io~csi');
     for (const point of await mounter.below(folder))

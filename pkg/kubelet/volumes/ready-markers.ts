@@ -8,31 +8,30 @@ import { entriesIn, exists } from '../contracts/directory-entries.ts';
  *
  *   pods/UID/plugins/kubernetes.io~empty-dir/NAME/ready
  */
-export function markFile(podFolder: string, plugin: string, name: string): string {
-  return path.join(podFolder, 'plugins', plugin.replace('/', '~'), name, 'ready');
+export function markFile(podDir: string, plugin: string, name: string): string {
+  return path.join(podDir, 'plugins', plugin.replace('/', '~'), name, 'ready');
 }
 
-export async function markSetUp(podFolder: string, plugin: string, name: string): Promise<void> {
-  const file = markFile(podFolder, plugin, name);
+export async function markSetUp(podDir: string, plugin: string, name: string): Promise<void> {
+  const file = markFile(podDir, plugin, name);
   await mkdir(path.dirname(file), { recursive: true, mode: 0o750 });
   await writeFile(file, '', { mode: 0o640 });
 }
 
-export async function isSetUp(podFolder: string, plugin: string, name: string): Promise<boolean> {
-  return exists(markFile(podFolder, plugin, name));
+export async function isSetUp(podDir: string, plugin: string, name: string): Promise<boolean> {
+  return exists(markFile(podDir, plugin, name));
 }
 
 /**
  * Whether containers of the pod were made by a kubelet that wrote no marks: they started when all their volumes had been
  * set up.
  */
-export async function isOlderThanMarks(podFolder: string): Promise<boolean> {
-  return !(await exists(path.join(podFolder, 'plugins'))) && (await exists(path.join(podFolder, 'etc-hosts')));
+export async function isOlderThanMarks(podDir: string): Promise<boolean> {
+  return !(await exists(path.join(podDir, 'plugins'))) && (await exists(path.join(podDir, 'etc-hosts')));
 }
 
 /** Whether any pod of the node has a volume that was set up under this name. */
-export async function isSetUpForAny(podsFolder: string, plugin: string, name: string): Promise<boolean> {
-  for (const uid of await entriesIn(podsFolder))
-    if (await isSetUp(path.join(podsFolder, uid), plugin, name)) return true;
+export async function isSetUpForAny(podsDir: string, plugin: string, name: string): Promise<boolean> {
+  for (const uid of await entriesIn(podsDir)) if (await isSetUp(path.join(podsDir, uid), plugin, name)) return true;
   return false;
 }

@@ -1,8 +1,8 @@
 import type { Pod } from '../../generated/types/core-v1.ts';
-import type { FollowedKind } from '../cluster/watched-objects.ts';
+import type { WatchedKind } from '../cluster/watched-objects.ts';
 
 /** Whether the pod has files from this ConfigMap or Secret of its namespace. */
-export function showsObject({ spec }: Pod, kind: FollowedKind, name: string): boolean {
+export function referencesObject({ spec }: Pod, kind: WatchedKind, name: string): boolean {
   return (spec.volumes ?? []).some(({ configMap, secret, projected }) => {
     const names =
       kind === 'configMaps'

@@ -31,29 +31,29 @@ async function world(): Promise<World> {
 }
 
 /** Mounts are folders that differ from others only by the list of mounts, as on a node. */
-function mounterOf({ mounts }: World, life: FaultyRun): Mounter {
+function mounterOf({ mounts }: World, faultyRun: FaultyRun): Mounter {
   const mount = async (target: string): Promise<void> => {
-    life.call('mount');
-    if (!life.write()) return never;
+    faultyRun.call('mount');
+    if (!faultyRun.write()) return never;
     expect(mounts).not.toContain(target);
     mkdirSync(target, { recursive: true });
     mounts.add(target);
   };
-  const look = async <T>(answer: T): Promise<T> => {
-    if (life.wasKilled) return never;
-    life.call('list mounts');
-    return life.read() ? answer : Promise.reject(new Error('cannot read the list of mounts'));
+  const check = async <T>(response: T): Promise<T> => {
+    if (faultyRun.wasKilled) return never;
+    faultyRun.call('list mounts');
+    return faultyRun.read() ? response : Promise.reject(new Error('cannot read the list of mounts'));
   };
   return {
-    below: async (folder: string) => look([...mounts].filter((each) => each.startsWith(folder))),
-    hasOwnFileSystem: async (folder: string) => look(mounts.has(folder)),
+    below: async (folder: string) => check([...mounts].filter((each) => each.startsWith(folder))),
+    hasOwnFileSystem: async (folder: string) => check(mounts.has(folder)),
     tmpfs: mount,
     hugePages: mount,
     bind: async (_: string, target: string) => mount(target),
     nfs: async (_: string, target: string) => mount(target),
     unmount: async (target: string) => {
-      life.call('unmount');
-      return life.write() ? void mounts.delete(target) : never;
+      faultyRun.call('unmount');
+      return faultyRun.write() ? void mounts.delete(target) : never;
     },
   } as unknown as Mounter;
 }
@@ -86,9 +86,9 @@ interface Started {
 }
 
 /** The volumes of a kubelet that has just started, and a pod with this one. */
-function start(world: World, life: FaultyRun, volume: object): Started {
+function start(world: World, faultyRun: FaultyRun, volume: object): Started {
   const { rootDir } = world;
-  const mounter = mounterOf(world, life);
+  const mounter = mounterOf(world, faultyRun);
   const driver = driverOf(world, mounter);
   const clock = new VirtualClock(0);
   const data = { a: 'first', b: 'second' };
@@ -137,8 +137,8 @@ function start(world: World, life: FaultyRun, volume: object): Started {
   return { volumes, pod };
 }
 
-async function setUp(world: World, life: FaultyRun, volume: object): Promise<void> {
-  const { volumes, pod } = start(world, life, placed(world, volume));
+async function setUp(world: World, faultyRun: FaultyRun, volume: object): Promise<void> {
+  const { volumes, pod } = start(world, faultyRun, placed(world, volume));
   const facts = { allocatable: { memory: '1Gi' } } as unknown as Parameters<PodVolumes['setUp']>[1];
   world.folder = (await volumes.setUp(pod, facts)).get('v') ?? '';
 }
@@ -200,7 +200,7 @@ describe.each([...writable, ...written])('%s', (kind, source) => {
   testIdempotence<World>('the volume', {
     world,
     folder: ({ rootDir }) => rootDir,
-    run: async (node, life) => setUp(node, life, source),
+    run: async (node, faultyRun) => setUp(node, faultyRun, source),
     outcome: picture,
     changes: isWritable ? { 'its files and modes': useAsContainer } : {},
     failsEachCall: true,
@@ -215,7 +215,7 @@ describe.each([...writable, ...written])('%s', (kind, source) => {
       return node;
     },
     folder: ({ rootDir }) => rootDir,
-    run: async (node, life) => start(node, life, source).volumes.tearDown('u'),
+    run: async (node, faultyRun) => start(node, faultyRun, source).volumes.tearDown('u'),
     outcome: ({ rootDir, mounts }) => ({
       pods: readdirSync(path.join(rootDir, 'pods')),
       // What outlives the pod.

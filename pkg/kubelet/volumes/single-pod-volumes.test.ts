@@ -15,12 +15,12 @@ const volume = (...accessModes: string[]): PersistentVolume =>
   ({ metadata: { name: 'v' }, spec: { accessModes } }) as unknown as PersistentVolume;
 const pod = (uid: string, state: object = {}): Pod =>
   ({ metadata: { uid }, status: { containerStatuses: [{ state }] } }) as unknown as Pod;
-const refusal = 'volume uses the ReadWriteOncePod access mode and is already in use by another pod';
+const rejection = 'volume uses the ReadWriteOncePod access mode and is already in use by another pod';
 
 test('a second pod gets a ReadWriteOncePod volume when the first is gone, also after a restart of the kubelet', async () => {
   await new SinglePodVolumes(rootDir).take(pod('a'), volume('ReadWriteOncePod'));
   const later = new SinglePodVolumes(rootDir);
-  await expect(later.take(pod('b'), volume('ReadWriteOncePod'))).rejects.toThrow(refusal);
+  await expect(later.take(pod('b'), volume('ReadWriteOncePod'))).rejects.toThrow(rejection);
   await later.take(pod('a'), volume('ReadWriteOncePod'));
   await rm(path.join(rootDir, 'pods/a'), { recursive: true });
   await later.take(pod('b'), volume('ReadWriteOncePod'));

@@ -4,7 +4,7 @@ import type { PersistentVolume, Pod } from '../../generated/types/core-v1.ts';
 import { exists } from '../contracts/directory-entries.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 import { podUid } from '../contracts/labels.ts';
-import { Turns } from '../contracts/keyed-mutex.ts';
+import { KeyedMutex } from '../contracts/keyed-mutex.ts';
 
 /**
  * Keeps volumes with the access mode ReadWriteOncePod to one pod of this node. The scheduler does so too, but not for pods
@@ -12,7 +12,7 @@ import { Turns } from '../contracts/keyed-mutex.ts';
  */
 export class SinglePodVolumes {
   readonly #pods: string;
-  readonly #turns = new Turns();
+  readonly #turns = new KeyedMutex();
   constructor(rootDir: string) {
     this.#pods = path.join(rootDir, 'pods');
   }

@@ -10,7 +10,7 @@ let mounted: Set<string>;
 const calls: string[] = [];
 /** Replaces the kernel: bind mounts copy the file, since only its identity matters here. */
 const mounter: BindMounter = {
-  below: async (folder) => Promise.resolve([...mounted].filter((point) => point === folder)),
+  below: async (directory) => Promise.resolve([...mounted].filter((point) => point === directory)),
   bind: async (source, target) => {
     calls.push('bind');
     mounted.add(target);
@@ -35,7 +35,7 @@ afterEach(async () => rm(root, { recursive: true, force: true }));
 test('created folders get the mode of the volume, so that the same users can write', async () => {
   await chmod(volume, 0o2777);
   await bindSubPath(volume, 'a/b', path.join(root, 'target'), mounter);
-  for (const folder of ['a', 'a/b']) expect((await stat(path.join(volume, folder))).mode & 0o7777).toBe(0o2777);
+  for (const directory of ['a', 'a/b']) expect((await stat(path.join(volume, directory))).mode & 0o7777).toBe(0o2777);
 });
 
 test('a replaced file is mounted again when its container restarts', async () => {

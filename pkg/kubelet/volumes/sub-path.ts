@@ -66,12 +66,12 @@ async function bindInside(volume: string, subPath: string, target: string, mount
 }
 
 /** Creates the file or folder to mount on, replacing an old one of the wrong type. */
-async function makeTarget(target: string, folder: boolean): Promise<void> {
+async function makeTarget(target: string, directory: boolean): Promise<void> {
   const found = await stat(target).catch(ifMissing);
-  if (found !== undefined && found.isDirectory() !== folder)
+  if (found !== undefined && found.isDirectory() !== directory)
     await (found.isDirectory() ? rmdir(target) : unlink(target));
-  await mkdir(folder ? target : path.dirname(target), { recursive: true });
-  if (!folder) await writeFile(target, '', { flag: 'a' });
+  await mkdir(directory ? target : path.dirname(target), { recursive: true });
+  if (!directory) await writeFile(target, '', { flag: 'a' });
 }
 
 /**

@@ -35,9 +35,9 @@ export type ClaimUsage = MountedClaim & FileSystemUsage;
 export type OwnVolumeUsage = OwnVolume & FileSystemUsage;
 
 /** How long the first answer waits for file systems; those of a server that is away may not answer for hours. */
-const patienceMs = 1_000;
+const timeoutMs = 1_000;
 
-async function measureFolder(folder: string): Promise<FileSystemUsage> {
+async function measureDirectory(folder: string): Promise<FileSystemUsage> {
   const { bsize, blocks, bavail, bfree, files, ffree } = await statfs(folder);
   return {
     capacityBytes: blocks * bsize,
@@ -52,7 +52,7 @@ async function measureFolder(folder: string): Promise<FileSystemUsage> {
 /** Measures what is in a folder, which shares its file system with others. */
 export async function measureContents(folder: string): Promise<FileSystemUsage> {
   const { bytes, inodes } = await diskAmount(folder);
-  return { ...(await measureFolder(folder)), usedBytes: bytes, inodesUsed: inodes };
+  return { ...(await measureDirectory(folder)), usedBytes: bytes, inodesUsed: inodes };
 }
 
 /**
@@ -67,7 +67,7 @@ export class VolumeUsage {
   /** -Infinity: not measured yet. */
   #measuredAtMs = -Infinity;
   #running: Promise<void> | undefined;
-  constructor(clock: Clock, periodMs: number, measure = measureFolder) {
+  constructor(clock: Clock, periodMs: number, measure = measureDirectory) {
     this.#clock = clock;
     this.#periodMs = periodMs;
     this.#measure = measure;
@@ -87,7 +87,7 @@ export class VolumeUsage {
 
   async #atMost(work: Promise<void>): Promise<void> {
     await new Promise<void>((resolve) => {
-      const timer = this.#clock.after(patienceMs, resolve);
+      const timer = this.#clock.after(timeoutMs, resolve);
       void work.then(() => {
         timer.cancel();
         resolve();
@@ -95,9 +95,9 @@ export class VolumeUsage {
     });
   }
 
-  async #measureAll(folders: readonly string[]): Promise<void> {
-    for (const folder of this.#known.keys()) if (!folders.includes(folder)) this.#known.delete(folder);
-    for (const folder of folders) {
+  async #measureAll(directories: readonly string[]): Promise<void> {
+    for (const folder of this.#known.keys()) if (!directories.includes(folder)) this.#known.delete(folder);
+    for (const folder of directories) {
       const usage = await this.#measure(folder).catch(() => undefined);
       if (usage === undefined) this.#known.delete(folder);
       else this.#known.set(folder, usage);

@@ -11,7 +11,7 @@ import { nodes, pods, services } from '../../client/resources.ts';
 import type { Pod, Service } from '../../generated/types/core-v1.ts';
 import type { ApiPods } from '../cluster/api-pods.ts';
 import type { ClusterObjects } from '../cluster/cluster-objects.ts';
-import { FollowedObjects } from '../cluster/watched-objects.ts';
+import { WatchedObjects } from '../cluster/watched-objects.ts';
 import type { NodeAgent } from '../node/node-agent.ts';
 import { NodeLease } from '../node/node-lease.ts';
 import { isMirrorOf, podKey, podUid } from '../contracts/labels.ts';
@@ -86,7 +86,7 @@ export class ApiSession implements Runnable {
     this.#deps.api.connect(client, podInformer);
     this.#pods = podInformer;
     this.#mirrors = mirrors;
-    const followed = new FollowedObjects(
+    const followed = new WatchedObjects(
       client,
       (kind, namespace, name) => this.#deps.workers.objectChanged(kind, namespace, name),
       deps,

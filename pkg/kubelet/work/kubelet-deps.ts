@@ -13,10 +13,10 @@ import type { ManagedCgroups } from '../cgroups/systemd-cgroups.ts';
 import type { SliceUnits } from '../cgroups/systemd-units.ts';
 import type { KubeletSettings } from '../settings/config.ts';
 import type { AuthConfig } from '../../cri/client/messages.ts';
-import type { MachineInfo, MachineUsage } from '../host/host-info.ts';
+import type { HostInfo, HostUsage } from '../host/host-info.ts';
 import type { NodeIdentity } from '../node/node-registration.ts';
 import type { NumaNode } from '../pinning/numa-nodes.ts';
-import type { Processor } from '../pinning/cpu.ts';
+import type { LogicalCpu } from '../pinning/cpu.ts';
 import type { IdRange } from '../runtime/id-ranges.ts';
 import type { ShutdownWatch } from '../shutdown/shutdown-manager.ts';
 import type { HostImages } from '../images/host-images.ts';
@@ -26,10 +26,10 @@ export interface KubeletDeps {
   /** Absent: pages do not show the steps of this kubelet. */
   readonly steps?: StepRecorder;
   readonly settings: KubeletSettings;
-  readonly machine: MachineInfo;
-  readonly usage: MachineUsage;
+  readonly hostInfo: HostInfo;
+  readonly usage: HostUsage;
   /** Returns the processors that are online. */
-  readonly processors: () => readonly Processor[];
+  readonly cpus: () => readonly LogicalCpu[];
   readonly numaNodes: () => readonly NumaNode[];
   readonly identity: NodeIdentity;
   readonly addresses: readonly string[];

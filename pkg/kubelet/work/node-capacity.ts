@@ -3,8 +3,8 @@ import type { Logger } from '../../base/log.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { Preemption } from '../eviction/preemption.ts';
 import type { PodPlacement } from '../placement/pod-placement.ts';
-import type { PodRefusal, Shortage } from '../pod/admission.ts';
-import type { PodEnding } from '../pod/termination.ts';
+import type { PodRejection, Shortage } from '../pod/admission.ts';
+import type { PodTermination } from '../pod/termination.ts';
 import { podUid } from '../contracts/labels.ts';
 import type { PodAllocations } from '../placement/pod-allocations.ts';
 import { isEnding, type PodRecords, type WorkRecord } from './pod-records.ts';
@@ -14,7 +14,7 @@ import type { RuntimeCache } from '../observed/runtime-cache.ts';
 /** Which pods fit on the node. */
 export interface PodFit {
   /** Returns why the pod must not run on this node as far as it is known, or undefined. */
-  readonly admit: (pod: Pod, others: readonly Pod[]) => PodRefusal | undefined;
+  readonly admit: (pod: Pod, others: readonly Pod[]) => PodRejection | undefined;
   /** Returns what the node lacks for the pod beside the others. */
   readonly shortages: (pod: Pod, others: readonly Pod[]) => readonly Shortage[];
   /** Refreshes the Node object. Rejects if that fails. */
@@ -40,7 +40,10 @@ export class NodeCapacity {
   constructor(
     deps: NodeCapacityDeps,
     records: PodRecords,
-    { end, wake }: { readonly end: (uid: string, ending: PodEnding) => boolean; readonly wake: (uid: string) => void },
+    {
+      end,
+      wake,
+    }: { readonly end: (uid: string, ending: PodTermination) => boolean; readonly wake: (uid: string) => void },
   ) {
     this.#deps = deps;
     this.#records = records;
@@ -66,14 +69,14 @@ export class NodeCapacity {
   }
 
   /** Returns why a new pod must not run here. It counts on the node while it gets its processors and devices, or waits. */
-  async admit(record: WorkRecord): Promise<PodRefusal | undefined> {
+  async admit(record: WorkRecord): Promise<PodRejection | undefined> {
     const { node, allocations, placement } = this.#deps;
     const pod = allocations.granted(record.pod);
     // The scheduler may have used a newer version of the node: refresh it before rejecting the pod.
     if (node.admit(pod, this.#others(record)) !== undefined) await node.refreshNode();
     const others = this.#others(record);
-    const refusal = node.admit(pod, others) ?? this.#preemption.makeRoom(pod, others);
-    if (refusal !== undefined || this.#preemption.isWaiting(record.uid)) return refusal;
+    const rejection = node.admit(pod, others) ?? this.#preemption.makeRoom(pod, others);
+    if (rejection !== undefined || this.#preemption.isWaiting(record.uid)) return rejection;
     record.admitted = true;
     const shortage = await placement.admit(pod);
     record.admitted = shortage === undefined;

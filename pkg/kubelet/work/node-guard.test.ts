@@ -146,9 +146,9 @@ test('all pods together over what is allocatable: one is evicted though the mach
 test('a pod whose volume exceeds its size limit is evicted; that is no disruption', async () => {
   await rig.start();
   await run('web', undefined, { volumes: [{ name: 'e', emptyDir: { sizeLimit: '1Mi' } }] });
-  const folder = path.join(rig.folder, 'pods', uid('web'), 'volumes/kubernetes.io~empty-dir/e/deep');
-  mkdirSync(folder, { recursive: true });
-  writeFileSync(path.join(folder, 'file'), Buffer.alloc(mebibyte + 1, 1));
+  const directory = path.join(rig.folder, 'pods', uid('web'), 'volumes/kubernetes.io~empty-dir/e/deep');
+  mkdirSync(directory, { recursive: true });
+  writeFileSync(path.join(directory, 'file'), Buffer.alloc(mebibyte + 1, 1));
   await rig.until('web is evicted', () => hasFailed('web'));
   expect(rig.pod('web')?.status).toMatchObject({
     reason: 'Evicted',

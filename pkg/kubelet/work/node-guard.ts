@@ -7,7 +7,7 @@ import { EvictionManager } from '../eviction/eviction-manager.ts';
 import type { PressureWatch } from '../eviction/pressure-watch.ts';
 import { PodMeter } from '../observed/pod-meter.ts';
 import type { ImageCollector } from '../images/image-collector.ts';
-import type { MachineUsage } from '../host/host-info.ts';
+import type { HostUsage } from '../host/host-info.ts';
 import { podUid } from '../contracts/labels.ts';
 import { runningContainers } from '../pod/runtime-state.ts';
 import type { PodWorkers } from './pod-workers.ts';
@@ -18,7 +18,7 @@ import { ShutdownManager, type ShutdownState, type ShutdownWatch } from '../shut
 
 export interface NodeGuardDeps {
   readonly settings: KubeletSettings;
-  readonly usage: MachineUsage;
+  readonly usage: HostUsage;
   readonly shutdowns: ShutdownWatch;
   readonly shutdownState: ShutdownState;
   readonly pressures: PressureWatch;
@@ -64,7 +64,7 @@ export class NodeGuard {
     this.shutdown = new ShutdownManager({
       ...deps,
       steps: settings.shutdownSteps,
-      machine: deps.shutdowns,
+      hostInfo: deps.shutdowns,
       state: deps.shutdownState,
       pods: () => workers.active(),
       end: (uid, ending) => void workers.end(uid, ending),

@@ -1,10 +1,10 @@
 import type { KubeletSettings } from '../settings/config.ts';
 import type { NodeAgent } from '../node/node-agent.ts';
 import { extendedResources, type NodeIdentity } from '../node/node-registration.ts';
-import { pressureRefusal } from '../eviction/pressure-admission.ts';
+import { pressureRejection } from '../eviction/pressure-admission.ts';
 import type { PressureWatch } from '../eviction/pressure-watch.ts';
 import { admitPod, shortages } from '../pod/admission.ts';
-import { type ShutdownState, shutdownRefusal } from '../shutdown/shutdown-manager.ts';
+import { type ShutdownState, shutdownRejection } from '../shutdown/shutdown-manager.ts';
 import type { NodeView } from './pod-workers.ts';
 
 export interface NodeViewDeps {
@@ -48,9 +48,9 @@ export function nodeView(deps: NodeViewDeps): NodeView {
       };
       // In upstream's order.
       return (
-        pressureRefusal(pod, deps.pressures.pressure) ??
+        pressureRejection(pod, deps.pressures.pressure) ??
         admitPod(pod, others, admitting) ??
-        shutdownRefusal(deps.shutdownState)
+        shutdownRejection(deps.shutdownState)
       );
     },
   };

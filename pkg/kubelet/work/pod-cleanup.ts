@@ -8,7 +8,7 @@ import type { ImagePuller } from '../images/image-puller.ts';
 import type { PodPlacement } from '../placement/pod-placement.ts';
 import { formatPod } from '../contracts/labels.ts';
 import { type PodRuntimeState, runningContainers } from '../pod/runtime-state.ts';
-import { podLogFolder } from '../pod/sandbox-config.ts';
+import { podLogDirectory } from '../pod/sandbox-config.ts';
 import type { PodAllocations } from '../placement/pod-allocations.ts';
 import type { WorkRecord } from './pod-records.ts';
 import type { Prober } from '../probes/prober.ts';
@@ -18,7 +18,7 @@ import type { RuntimeCache } from '../observed/runtime-cache.ts';
 import type { StatusWriter } from '../cluster/status-writer.ts';
 import type { PodVolumes } from '../volumes/pod-volumes.ts';
 
-export interface PodClearanceDeps {
+export interface PodCleanupDeps {
   readonly events: PodEvents;
   readonly cache: RuntimeCache;
   readonly runtime: PodRuntime;
@@ -38,16 +38,16 @@ export interface PodClearanceDeps {
  *
  *   containers -> processors and devices -> volumes and cgroup -> last status -> object in the API -> containers' remains
  */
-export class PodClearance {
-  readonly #deps: PodClearanceDeps;
+export class PodCleanup {
+  readonly #deps: PodCleanupDeps;
   readonly #publish: (record: WorkRecord, state: PodRuntimeState) => void;
-  constructor(deps: PodClearanceDeps, publish: (record: WorkRecord, state: PodRuntimeState) => void) {
+  constructor(deps: PodCleanupDeps, publish: (record: WorkRecord, state: PodRuntimeState) => void) {
     this.#deps = deps;
     this.#publish = publish;
   }
 
-  /** Ends all containers. `onRoom` is called when others may have the pod's resources. */
-  async terminate(record: WorkRecord, onRoom: () => void): Promise<void> {
+  /** Ends all containers. `onDrain` is called when others may have the pod's resources. */
+  async terminate(record: WorkRecord, onDrain: () => void): Promise<void> {
     const { uid } = record;
     const { cache, runtime, prober } = this.#deps;
     let state = await cache.refresh(uid);
@@ -67,7 +67,7 @@ export class PodClearance {
     // Before the end is in the API: from then on others get its processors and devices.
     await this.#releasePlace(record);
     record.stage = 'terminated';
-    onRoom();
+    onDrain();
     prober.forgetPod(uid);
     if (!ended) this.#publish(record, state);
   }
@@ -111,7 +111,7 @@ export class PodClearance {
   /** Removes the ended containers of a pod, and their logs. */
   async removeContainers({ uid, pod }: WorkRecord): Promise<void> {
     const { cache, runtime } = this.#deps;
-    await runtime.remove(await cache.refresh(uid), podLogFolder(pod));
+    await runtime.remove(await cache.refresh(uid), podLogDirectory(pod));
     // Update the cache, so that housekeeping does not find remains of this pod.
     await cache.refresh(uid);
   }

@@ -1,6 +1,6 @@
 import { isStaticPod } from '../../api/pod.ts';
 import type { Pod, PodStatus } from '../../generated/types/core-v1.ts';
-import type { PodEnding } from '../pod/termination.ts';
+import type { PodTermination } from '../pod/termination.ts';
 import { podKey, podNamespace, podUid } from '../contracts/labels.ts';
 import { ContainerHistory } from '../pod/container-history.ts';
 import type { PodProgress, PodStage } from './pod-reporter.ts';
@@ -18,7 +18,7 @@ export interface WorkRecord extends PodProgress {
   /** The API has the last status of a pod that is `cleaned`. */
   reported: boolean;
   /** Why this kubelet refuses or ends the pod. Undefined: it does not, though the user may delete it. */
-  verdict: PodEnding | undefined;
+  verdict: PodTermination | undefined;
   /** The last status that was made; undefined before the first one. */
   status: PodStatus | undefined;
   /** Aborted when the pod is to end: its step does not wait for images and hooks any more. */

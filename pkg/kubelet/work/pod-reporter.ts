@@ -1,10 +1,10 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Pod, PodStatus } from '../../generated/types/core-v1.ts';
-import { refusedStatus } from '../pod/admission.ts';
+import { rejectedStatus } from '../pod/admission.ts';
 import { withForeignConditions } from '../pod/conditions.ts';
 import type { ContainerHistory } from '../pod/container-history.ts';
 import type { DeviceProvider } from '../pod/device-provider.ts';
-import type { PodEnding } from '../pod/termination.ts';
+import type { PodTermination } from '../pod/termination.ts';
 import { configSourceAnnotation } from '../contracts/labels.ts';
 import type { PodRuntimeState } from '../pod/runtime-state.ts';
 import { podStatus } from '../pod/status.ts';
@@ -28,7 +28,7 @@ export interface PodProgress {
   readonly pod: Pod;
   readonly stage: PodStage;
   readonly admitted: boolean;
-  readonly verdict: PodEnding | undefined;
+  readonly verdict: PodTermination | undefined;
   /** The last status that was made. */
   readonly status: PodStatus | undefined;
   readonly history: ContainerHistory;
@@ -85,7 +85,7 @@ export class PodReporter {
     if (record.stage === 'syncing') allocations.observe(record.pod, state);
     const status =
       !record.admitted && record.verdict !== undefined
-        ? refusedStatus(record.pod, record.verdict, clock.nowMs())
+        ? rejectedStatus(record.pod, record.verdict, clock.nowMs())
         : this.#deps.devices.withHealth(
             record.pod,
             podStatus({

@@ -1,5 +1,5 @@
 import { assert } from '../../base/assert.ts';
-import type { PodEnding } from '../pod/termination.ts';
+import type { PodTermination } from '../pod/termination.ts';
 
 /** What PodWorkers does with a trigger. */
 export interface TriggerReceiver {
@@ -10,7 +10,7 @@ export interface TriggerReceiver {
   /** Looks at all pods again: they may have waited for the runtime or the network. */
   readonly syncAllSoon: () => void;
   /** Ends a pod that cannot go on with what this node has. */
-  readonly end: (uid: string, ending: PodEnding) => unknown;
+  readonly end: (uid: string, ending: PodTermination) => unknown;
 }
 
 /**
@@ -28,7 +28,7 @@ export class PodTriggers implements TriggerReceiver {
   readonly syncSoon = (uid: string): void => this.#connected.syncSoon(uid);
   readonly probeChanged = (uid: string): void => this.#connected.probeChanged(uid);
   readonly syncAllSoon = (): void => this.#connected.syncAllSoon();
-  readonly end = (uid: string, ending: PodEnding): void => void this.#connected.end(uid, ending);
+  readonly end = (uid: string, ending: PodTermination): void => void this.#connected.end(uid, ending);
 
   get #connected(): TriggerReceiver {
     assert(this.#reader !== undefined, 'PodWorkers is not connected yet');

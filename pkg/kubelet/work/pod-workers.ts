@@ -7,16 +7,16 @@ import { WorkQueue, type ReconcileResult } from '../../base/workqueue.ts';
 import { isPodTerminal } from '../../api/pod.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { ApiPods } from '../cluster/api-pods.ts';
-import type { FollowedKind } from '../cluster/watched-objects.ts';
+import type { WatchedKind } from '../cluster/watched-objects.ts';
 import { podPullCredentials } from '../images/pull-secrets.ts';
 import { admissionRejections, podWork } from '../contracts/instruments.ts';
 import type { NodeFacts } from '../pod/downward.ts';
 import type { PodPlacement } from '../placement/pod-placement.ts';
-import type { PodEnding } from '../pod/termination.ts';
+import type { PodTermination } from '../pod/termination.ts';
 import { podNamespace, podUid } from '../contracts/labels.ts';
 import { type PodRuntimeState, sameStates } from '../pod/runtime-state.ts';
-import { noteSync } from './trace-sync.ts';
-import { PodClearance, type PodClearanceDeps } from './pod-cleanup.ts';
+import { traceSync } from './trace-sync.ts';
+import { PodCleanup, type PodCleanupDeps } from './pod-cleanup.ts';
 import type { TriggerReceiver } from './pod-triggers.ts';
 import { hasEnded, type PodRecords, type WorkRecord } from './pod-records.ts';
 import { PodReporter, type PodReporterDeps } from './pod-reporter.ts';
@@ -26,7 +26,7 @@ import { unenforcedSettings, type NodeAbilities } from '../pod/unenforced-settin
 import type { PodRuntime } from '../runtime/pod-runtime.ts';
 import { removeDeadContainers } from '../runtime/dead-containers.ts';
 import type { ManifestPods } from '../sources/manifest-pods.ts';
-import { showsObject } from '../volumes/referenced-objects.ts';
+import { referencesObject } from '../volumes/referenced-objects.ts';
 
 /** Interval between syncs of an unchanged pod, with jitter. */
 const resyncMs = 60_000;
@@ -44,7 +44,7 @@ export interface NodeView extends PodFit {
   readonly networkProblem: () => string | undefined;
 }
 
-export interface PodWorkerDeps extends PodReporterDeps, NodeCapacityDeps, PodClearanceDeps {
+export interface PodWorkerDeps extends PodReporterDeps, NodeCapacityDeps, PodCleanupDeps {
   readonly random: Random;
   readonly logger: Logger;
   /** Absent: pages do not show the steps of this kubelet. */
@@ -74,7 +74,7 @@ export class PodWorkers implements Runnable, TriggerReceiver {
   readonly #records: PodRecords;
   readonly #reporter: PodReporter;
   readonly #capacity: NodeCapacity;
-  readonly #clearance: PodClearance;
+  readonly #clearance: PodCleanup;
   constructor(deps: PodWorkerDeps) {
     this.#deps = deps;
     this.#records = deps.records;
@@ -83,7 +83,7 @@ export class PodWorkers implements Runnable, TriggerReceiver {
       end: (uid, ending) => this.end(uid, ending),
       wake: (uid) => this.#queue.add(uid),
     });
-    this.#clearance = new PodClearance(deps, (record, state) => this.#publish(record, state));
+    this.#clearance = new PodCleanup(deps, (record, state) => this.#publish(record, state));
     this.#queue = new WorkQueue({
       name: 'pods',
       clock: deps.clock,
@@ -132,7 +132,7 @@ export class PodWorkers implements Runnable, TriggerReceiver {
    * Ends a pod that the node cannot keep: it fails with this reason, even if it is being deleted. Returns false if it has
    * ended or the kubelet ends it already; the first reason stays then, and the shortest grace period counts.
    */
-  end(uid: string, ending: PodEnding): boolean {
+  end(uid: string, ending: PodTermination): boolean {
     const record = this.#records.get(uid);
     if (record === undefined || record.stage === 'terminated') return false;
     if (ending.graceSecondsMax !== undefined) this.#deps.killer.shortenGracePeriod(uid, ending.graceSecondsMax);
@@ -175,9 +175,9 @@ export class PodWorkers implements Runnable, TriggerReceiver {
     this.#queue.add(uid);
   }
   /** Call when a ConfigMap or Secret changed: the pods that show it as files get the new ones. */
-  objectChanged(kind: FollowedKind, namespace: string, name: string): void {
+  objectChanged(kind: WatchedKind, namespace: string, name: string): void {
     for (const record of this.#records.all()) {
-      if (podNamespace(record.pod) !== namespace || !showsObject(record.pod, kind, name)) continue;
+      if (podNamespace(record.pod) !== namespace || !referencesObject(record.pod, kind, name)) continue;
       record.volumesDueMs = 0;
       this.#queue.add(record.uid);
     }
@@ -212,7 +212,7 @@ export class PodWorkers implements Runnable, TriggerReceiver {
         .time(
           clock,
           () => [type],
-          () => noteSync(this.#deps, record.pod, () => this.#sync(record)),
+          () => traceSync(this.#deps, record.pod, () => this.#sync(record)),
         )
         .catch((err: unknown): ReconcileResult => {
           // The pod is in the queue already, and ends in its next step.
@@ -256,11 +256,11 @@ export class PodWorkers implements Runnable, TriggerReceiver {
     record.history.findLost(pod, state, { nowMs: this.#deps.clock.nowMs(), savedAtMs: this.#deps.savedAtMs });
     if (state.sandboxes.length > 0) record.admitted = true;
     const isNew = !record.admitted;
-    const refusal = record.admitted ? undefined : await this.#capacity.admit(record);
-    if (refusal !== undefined) {
-      this.#deps.events.pod(pod, 'Warning', refusal.reason, refusal.message);
-      admissionRejections.add([refusal.reason]);
-      return this.#end(record, refusal);
+    const rejection = record.admitted ? undefined : await this.#capacity.admit(record);
+    if (rejection !== undefined) {
+      this.#deps.events.pod(pod, 'Warning', rejection.reason, rejection.message);
+      admissionRejections.add([rejection.reason]);
+      return this.#end(record, rejection);
     }
     if (isNew && this.#deps.abilities !== undefined)
       for (const { reason, message } of unenforcedSettings(pod, this.#deps.abilities))
@@ -335,7 +335,7 @@ export class PodWorkers implements Runnable, TriggerReceiver {
         cgroupParent,
         volumes: ready,
         facts: node.facts,
-        podFolder: volumes.podFolder(uid),
+        podDir: volumes.podDir(uid),
         pullSecrets: async (image) => podPullCredentials(pod, image, this.#deps.objects, events),
         restartCount: (name) => this.#reporter.knownRestarts(record, name),
         signal: record.ending.signal,

@@ -8,7 +8,7 @@ import type { Pod } from '../../generated/types/core-v1.ts';
  * Syncs a pod, and records for a page that follows the cluster how long it took and which calls of the runtime it
  * needed.
  */
-export function noteSync<T>(
+export function traceSync<T>(
   { steps, clock }: { readonly steps?: StepRecorder | undefined; readonly clock: Clock },
   pod: Pod,
   sync: () => Promise<T>,

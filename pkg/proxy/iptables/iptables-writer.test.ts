@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { Iptables, type RunProgram } from '../../iptables/iptables.ts';
+import { Iptables, type CommandRunner } from '../../iptables/iptables.ts';
 import type { ServicePortModel } from '../service-model.ts';
 import { IptablesWriter } from './iptables-writer.ts';
 import { mostCommented } from './render.ts';
@@ -22,8 +22,8 @@ const port = (backends: number): ServicePortModel => ({
 
 test('all rules and the jumps to them are one transaction; only those of few backends have comments', async () => {
   const inputs: string[] = [];
-  const run: RunProgram = (program, _, input) => {
-    if (program.endsWith('-restore')) inputs.push(input);
+  const run: CommandRunner = (command, _, input) => {
+    if (command.endsWith('-restore')) inputs.push(input);
     return Promise.resolve({ code: 0, stdout: '', stderr: '' });
   };
   const writer = new IptablesWriter(new Iptables('legacy', run));

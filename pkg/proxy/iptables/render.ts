@@ -151,14 +151,14 @@ function renderExternal(out: RuleLists, port: ServicePortModel, chains: ServiceC
   const reachable = port.cluster.length > 0;
   const usable = reachable && (!port.externalLocal || port.local.length > 0);
   if (reachable) renderExternalChain(out, port, chains, usable, options);
-  const refusal = `${comment(`${port.id} has no ${reachable ? 'local ' : ''}endpoints`)}`;
+  const rejection = `${comment(`${port.id} has no ${reachable ? 'local ' : ''}endpoints`)}`;
   for (const address of externalAddresses(out, port, chains, options)) {
     if (reachable)
       out.chain('nat', address.natChain).push(`${comment(address.name)} ${address.match} -j ${address.target}`);
     if (!usable)
       out
         .chain('filter', 'KUBE-EXTERNAL-SERVICES')
-        .push(`${refusal} ${address.refusalMatch} -j ${reachable ? 'DROP' : 'REJECT'}`);
+        .push(`${rejection} ${address.refusalMatch} -j ${reachable ? 'DROP' : 'REJECT'}`);
   }
 }
 

@@ -1,5 +1,5 @@
 import { parseCidr, type Cidr, type IpFamily } from '../../api/addresses.ts';
-import type { Iptables, RunProgram } from '../../iptables/iptables.ts';
+import type { Iptables, CommandRunner } from '../../iptables/iptables.ts';
 import { ChainWriter } from '../iptables/chain-writer.ts';
 import type { RenderOptions } from '../render-options.ts';
 import type { RuleWriter } from '../rule-writer.ts';
@@ -31,11 +31,11 @@ export interface IpvsOptions {
 }
 
 /** Runs a program that must succeed and print nothing: `ipvsadm -R` goes on after a rejected line. */
-async function apply(run: RunProgram, program: string, args: readonly string[], input: string): Promise<void> {
+async function apply(run: CommandRunner, command: string, args: readonly string[], input: string): Promise<void> {
   if (input === '') return;
-  const { code, stderr } = await run(program, args, input);
+  const { code, stderr } = await run(command, args, input);
   if (code !== 0 || stderr.trim() !== '')
-    throw new IpvsError(`${program} rejected a change: ${stderr.trim().split('\n').slice(0, 3).join(' ')}`);
+    throw new IpvsError(`${command} rejected a change: ${stderr.trim().split('\n').slice(0, 3).join(' ')}`);
 }
 
 const text = (lines: readonly string[]): string => lines.map((line) => `${line}\n`).join('');
@@ -43,7 +43,7 @@ const text = (lines: readonly string[]): string => lines.map((line) => `${line}\
 /** Keeps virtual servers, sets of addresses, and a few iptables rules that do not depend on the number of Services. */
 export class IpvsWriter implements RuleWriter {
   readonly rewritePeriodMs = 3_600_000;
-  readonly #run: RunProgram;
+  readonly #run: CommandRunner;
   readonly #family: IpFamily;
   readonly #scheduler: string;
   readonly #excluded: readonly Cidr[];
@@ -52,7 +52,7 @@ export class IpvsWriter implements RuleWriter {
   /** What the kernel's sets have; undefined: not known, so that all are written. */
   #sets: AddressSets | undefined;
   #hasEnded = false;
-  constructor(options: IpvsOptions, iptables: Iptables, run: RunProgram, family: IpFamily) {
+  constructor(options: IpvsOptions, iptables: Iptables, run: CommandRunner, family: IpFamily) {
     this.#run = run;
     this.#family = family;
     this.#scheduler = options.scheduler;

@@ -116,13 +116,13 @@ test('only differences are written; a backend with TCP connections gets weight 0
 });
 
 test('what the kernel lacks is named', async () => {
-  const refused = ['ipvsadm -Ln', 'ipvsadm -A', 'ip link'];
+  const rejected = ['ipvsadm -Ln', 'ipvsadm -A', 'ip link'];
   const missing = await missingParts(
     'wrr',
-    (program, args) =>
-      program === 'ipset'
+    (command, args) =>
+      command === 'ipset'
         ? Promise.reject(new Error('ENOENT'))
-        : Promise.resolve({ code: refused.includes(`${program} ${args[0]}`) ? 1 : 0, stdout: '', stderr: '' }),
+        : Promise.resolve({ code: rejected.includes(`${command} ${args[0]}`) ? 1 : 0, stdout: '', stderr: '' }),
     () => undefined,
   );
   expect(missing).toEqual(['ip_vs', 'ip_vs_wrr', 'dummy', 'the program ipset']);

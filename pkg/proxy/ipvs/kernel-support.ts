@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs';
-import type { RunProgram } from '../../iptables/iptables.ts';
+import type { CommandRunner } from '../../iptables/iptables.ts';
 import type { ProxySettings } from '../settings.ts';
 
 interface Trial {
@@ -41,7 +41,7 @@ const trials = (scheduler: string): readonly Trial[] => [
  */
 export async function missingParts(
   scheduler: string,
-  run: RunProgram,
+  run: CommandRunner,
   writeSetting: typeof writeFileSync = writeFileSync,
 ): Promise<readonly string[]> {
   const missing: string[] = [];
@@ -66,7 +66,7 @@ export async function missingParts(
 /** Sets how long IPVS remembers an idle connection; 0 keeps the present value. */
 export async function setConnectionTimeouts(
   { tcpMs, tcpFinMs, udpMs }: ProxySettings['ipvs'],
-  run: RunProgram,
+  run: CommandRunner,
 ): Promise<void> {
   const seconds = [tcpMs, tcpFinMs, udpMs].map((ms) => String(Math.ceil(ms / 1000)));
   if (seconds.every((value) => value === '0')) return;

@@ -1,5 +1,5 @@
 import type { IpFamily } from '../../api/addresses.ts';
-import type { RunProgram } from '../../iptables/iptables.ts';
+import type { CommandRunner } from '../../iptables/iptables.ts';
 import { emptied, emptyTable, runNft, tableChanges, type NftTable } from '../../iptables/nft-table.ts';
 import { RuleCache } from '../rule-cache.ts';
 import type { RenderOptions } from '../render-options.ts';
@@ -24,7 +24,7 @@ function rulesIn({ chains }: NftTable): number {
 export class NftablesWriter implements RuleWriter {
   /** Never: other programs do not change rules in our table. */
   readonly rewritePeriodMs = Infinity;
-  readonly #run: RunProgram;
+  readonly #run: CommandRunner;
   readonly #family: IpFamily;
   readonly #kind: 'ip' | 'ip6';
   /** Family and name, as commands want them. */
@@ -35,7 +35,7 @@ export class NftablesWriter implements RuleWriter {
     | { readonly table: ServiceTable; readonly render: (ports: readonly ServicePortModel[]) => ServiceTable }
     | undefined;
   #ruleCount = 0;
-  constructor(run: RunProgram, family: IpFamily) {
+  constructor(run: CommandRunner, family: IpFamily) {
     this.#run = run;
     this.#family = family;
     this.#kind = family === 'IPv4' ? 'ip' : 'ip6';

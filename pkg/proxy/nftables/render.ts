@@ -132,7 +132,7 @@ class PortChains {
         this.#at(port.clusterIp),
         `goto ${this.#name(port.internalLocal ? 'local' : 'service')}`,
       );
-    else this.#out.element('no-endpoint-services', this.#at(port.clusterIp), this.#refusal());
+    else this.#out.element('no-endpoint-services', this.#at(port.clusterIp), this.#rejection());
     if (isExternal) this.#external();
     return this.#out;
   }
@@ -144,7 +144,7 @@ class PortChains {
     return named(kind, `${this.#port.id.replace(':', '/')}/${this.#protocol}`);
   }
   /** Drops traffic if the policy excludes the remaining backends; rejects it if there are no backends at all. */
-  #refusal(): string {
+  #rejection(): string {
     return this.#port.cluster.length > 0 ? 'drop' : 'goto reject-chain';
   }
 
@@ -156,13 +156,13 @@ class PortChains {
     if (reachable) this.#externalChain(usable);
     for (const ip of [...port.externalIps, ...port.loadBalancerIps]) {
       if (reachable) this.#out.element('service-ips', this.#at(ip), target);
-      if (!usable) this.#out.element('no-endpoint-services', this.#at(ip), this.#refusal());
+      if (!usable) this.#out.element('no-endpoint-services', this.#at(ip), this.#rejection());
     }
     if (reachable && port.sourceRanges.length > 0) this.#firewall();
     if (port.nodePort === 0) return;
     const key = `${this.#protocol} . ${port.nodePort}`;
     if (reachable) this.#out.element('service-nodeports', key, target);
-    if (!usable) this.#out.element('no-endpoint-nodeports', key, this.#refusal());
+    if (!usable) this.#out.element('no-endpoint-nodeports', key, this.#rejection());
   }
 
   #externalChain(usable: boolean): void {

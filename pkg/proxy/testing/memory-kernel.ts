@@ -1,5 +1,5 @@
 import { MemoryTables } from '../../iptables/testing/memory-tables.ts';
-import type { RunProgram } from '../../iptables/iptables.ts';
+import type { CommandRunner } from '../../iptables/iptables.ts';
 import { ipvsDevice } from '../ipvs/ipvs-writer.ts';
 
 /** What proxies write to: rules of iptables and nftables, virtual servers, sets, and the addresses of kube-ipvs0. */
@@ -16,30 +16,30 @@ export class MemoryKernel {
   /** The input of the programs, in order. */
   told: string[] = [];
   refusal = '';
-  readonly run: RunProgram = (program, args, input) => {
-    const ofTables = this.tables.run(program, args, input);
+  readonly run: CommandRunner = (command, args, input) => {
+    const ofTables = this.tables.run(command, args, input);
     if (ofTables !== undefined) return Promise.resolve(ofTables);
     let [code, stdout, stderr] = [0, '', ''];
     const lines = input.split('\n').filter((line) => line !== '');
-    if (program === 'ipvsadm' && args[0] === '-Ln') stdout = this.#listing();
-    if (program === 'ipvsadm' && args[0] === '-R') {
+    if (command === 'ipvsadm' && args[0] === '-Ln') stdout = this.#listing();
+    if (command === 'ipvsadm' && args[0] === '-R') {
       stderr = this.refusal;
       for (const line of stderr === '' ? lines : []) stderr += this.#changeServers(line);
     }
-    if (program === 'nft' && args[0] === '-f') for (const line of lines) this.#changeNft(line);
-    if (program === 'nft' && args.includes('list') && !this.nft.has(args.slice(-2).join(' '))) code = 1;
-    if (program === 'ipset' && args[0] === 'restore') for (const line of lines) this.#changeSets(line);
-    if (program === 'ipset' && args[0] === 'list')
+    if (command === 'nft' && args[0] === '-f') for (const line of lines) this.#changeNft(line);
+    if (command === 'nft' && args.includes('list') && !this.nft.has(args.slice(-2).join(' '))) code = 1;
+    if (command === 'ipset' && args[0] === 'restore') for (const line of lines) this.#changeSets(line);
+    if (command === 'ipset' && args[0] === 'list')
       stdout = [...this.sets]
         .map(([name, { size }]) => `Name: ${name}\nType: hash:ip\nNumber of entries: ${size}\n`)
         .join('\n');
-    if (program === 'ip' && args.includes('show')) {
+    if (command === 'ip' && args.includes('show')) {
       if (this.addresses === undefined) code = 1;
       stdout = [...(this.addresses ?? [])].map((ip) => `7: ${ipvsDevice}    inet ${ip}/32 scope global\n`).join('');
     }
-    if (program === 'ip' && args.includes('-batch')) for (const line of lines) stderr += this.#changeAddresses(line);
-    if (program === 'ip' && args[1] === 'delete') this.addresses = undefined;
-    if ((program === 'ip' && args.includes('-batch')) || args[0] === '-R') this.told.push(...lines);
+    if (command === 'ip' && args.includes('-batch')) for (const line of lines) stderr += this.#changeAddresses(line);
+    if (command === 'ip' && args[1] === 'delete') this.addresses = undefined;
+    if ((command === 'ip' && args.includes('-batch')) || args[0] === '-R') this.told.push(...lines);
     return Promise.resolve({ code, stdout, stderr });
   };
 
@@ -108,8 +108,8 @@ export class MemoryKernel {
     };
   }
   take(): readonly string[] {
-    const told = this.told;
+    const reported = this.told;
     this.told = [];
-    return told;
+    return reported;
   }
 }

@@ -10,7 +10,7 @@ import { MemoryTransport } from '../../client/testing/memory-transport.ts';
 import { advanceSeconds } from '../../client/testing/virtual-time.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
 import type { EndpointSlice } from '../../generated/types/discovery-v1.ts';
-import { Iptables, type RunProgram } from '../../iptables/iptables.ts';
+import { Iptables, type CommandRunner } from '../../iptables/iptables.ts';
 import { IptablesWriter } from '../iptables/iptables-writer.ts';
 import { Proxy } from '../proxy.ts';
 import type { RuleWriter } from '../rule-writer.ts';
@@ -23,12 +23,16 @@ export class Kernel {
   /** The number of rules in each transaction. */
   readonly writes: number[] = [];
   #calls = new Map<string, number>();
-  readonly run: RunProgram = (program, args, input) => {
+  readonly run: CommandRunner = (executable, args, input) => {
     const [, , , table = '', command = '', chain = ''] = args;
     const call =
-      program === 'nft' ? `nft ${args[0]}` : program.endsWith('tables-nft') ? `${program} ${command}` : program;
+      executable === 'nft'
+        ? `nft ${args[0]}`
+        : executable.endsWith('tables-nft')
+          ? `${executable} ${command}`
+          : executable;
     this.#calls.set(call, (this.#calls.get(call) ?? 0) + 1);
-    if (program.endsWith('-restore')) this.#restore(input);
+    if (executable.endsWith('-restore')) this.#restore(input);
     const code = command === '-S' && !this.chains.has(`${table} ${chain}`) ? 1 : 0;
     return Promise.resolve({ code, stdout: '', stderr: '' });
   };

@@ -37,6 +37,6 @@ export interface DeviceClaims {
   /** Returns what to do for a pod that fits nowhere. `message` is part of the FailedScheduling message. */
   release(
     pod: Pod,
-    refusals: ReadonlyMap<unknown, { readonly reasons: readonly string[] }>,
+    rejections: ReadonlyMap<unknown, { readonly reasons: readonly string[] }>,
   ): { readonly message: string; readonly write?: () => Promise<void> };
 }

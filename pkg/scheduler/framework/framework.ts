@@ -24,11 +24,11 @@ export type Verdict =
       readonly isForAll?: true;
     };
 
-export type NodeRefusal = Exclude<Verdict, { readonly kind: 'fits' }>;
+export type NodeRejection = Exclude<Verdict, { readonly kind: 'fits' }>;
 
 export const fits: Verdict = { kind: 'fits' };
 
-export function refuseNode(kind: 'unschedulable' | 'unresolvable', plugin: string, reason: string): Verdict {
+export function rejectNode(kind: 'unschedulable' | 'unresolvable', plugin: string, reason: string): Verdict {
   return { kind, plugin, reasons: [reason] };
 }
 

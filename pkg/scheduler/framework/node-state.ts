@@ -10,7 +10,7 @@ export type Amounts = Readonly<Record<string, number>>;
 const alwaysCounted: readonly string[] = ['cpu', 'memory', 'ephemeral-storage'];
 
 /** Reports whether a resource, such as devices and huge pages, counts in scores only for pods that ask for it. */
-export function countsIfAsked(resource: string): boolean {
+export function countsIfRequested(resource: string): boolean {
   return !alwaysCounted.includes(resource);
 }
 

@@ -1,5 +1,5 @@
 import type { Plugin } from '../framework/framework.ts';
-import { podAmounts, type Amounts, countsIfAsked, type NodeState } from '../framework/node-state.ts';
+import { podAmounts, type Amounts, countsIfRequested, type NodeState } from '../framework/node-state.ts';
 
 interface State {
   readonly requested: Amounts;
@@ -17,7 +17,7 @@ export function balancedAllocation(resources: readonly string[]): Plugin {
       const { requested } = podAmounts(pod);
       const asks = (name: string): boolean => (requested[name] ?? 0) > 0;
       if (!resources.some(asks)) return undefined;
-      return { requested, counted: resources.filter((name) => asks(name) || !countsIfAsked(name)) } satisfies State;
+      return { requested, counted: resources.filter((name) => asks(name) || !countsIfRequested(name)) } satisfies State;
     },
     score: (_, node, state) => {
       const { requested, counted } = state as State;

@@ -1,5 +1,5 @@
 import type { Pod } from '../../generated/types/core-v1.ts';
-import { fits, type Plugin, refuseNode, type Snapshot } from '../framework/framework.ts';
+import { fits, type Plugin, rejectNode, type Snapshot } from '../framework/framework.ts';
 import type { PodSelection } from '../framework/pod-index.ts';
 import { affinityTerms, termMatches, type Term } from '../framework/affinity-terms.ts';
 import { TopologyCounts } from '../framework/topology.ts';
@@ -27,9 +27,9 @@ function selectionOf(terms: readonly Term[], snapshot: Snapshot): PodSelection {
   };
 }
 
-const farFromFriends = refuseNode('unresolvable', name, "node(s) didn't match pod affinity rules");
-const nearFoes = refuseNode('unschedulable', name, "node(s) didn't match pod anti-affinity rules");
-const unwelcome = refuseNode('unschedulable', name, "node(s) didn't satisfy existing pods anti-affinity rules");
+const farFromFriends = rejectNode('unresolvable', name, "node(s) didn't match pod affinity rules");
+const nearFoes = rejectNode('unschedulable', name, "node(s) didn't match pod anti-affinity rules");
+const unwelcome = rejectNode('unschedulable', name, "node(s) didn't satisfy existing pods anti-affinity rules");
 
 /** Arguments of the plugin. */
 export interface AffinityScoring {

@@ -10,13 +10,13 @@ export function hasNodeAffinity({ spec }: Pod): boolean {
   );
 }
 
-const refused: Verdict = {
+const rejected: Verdict = {
   kind: 'unresolvable',
   plugin: 'NodeAffinity',
   reasons: ["node(s) didn't match Pod's node affinity/selector"],
 };
 
-const refusedForAll: Verdict = {
+const rejectedForAll: Verdict = {
   kind: 'unresolvable',
   plugin: 'NodeAffinity',
   reasons: ["node(s) didn't match scheduler-enforced node affinity"],
@@ -30,8 +30,8 @@ export function nodeAffinityWith(added: NodeAffinity): Plugin {
     ...nodeAffinity,
     preFilter: (pod) => (required !== undefined || hasNodeAffinity(pod) ? {} : { skip: true }),
     filter: (pod, node) => {
-      if (required !== undefined && !fitsNode(spec, node.node)) return refusedForAll;
-      return fitsNode(pod.spec, node.node) ? fits : refused;
+      if (required !== undefined && !fitsNode(spec, node.node)) return rejectedForAll;
+      return fitsNode(pod.spec, node.node) ? fits : rejected;
     },
     preScore: (pod) => preferredTerms(added.preferredDuringSchedulingIgnoredDuringExecution, pod),
   };
@@ -49,7 +49,7 @@ export const nodeAffinity: Plugin = {
   name: 'NodeAffinity',
   retryOn: ['node-added', 'node-updated'],
   preFilter: (pod) => (hasNodeAffinity(pod) ? {} : { skip: true }),
-  filter: (pod, node) => (fitsNode(pod.spec, node.node) ? fits : refused),
+  filter: (pod, node) => (fitsNode(pod.spec, node.node) ? fits : rejected),
   preScore: (pod) => preferredTerms(undefined, pod),
   score: (_, node, preferred) =>
     (preferred as readonly PreferredSchedulingTerm[]).reduce(

@@ -1,12 +1,12 @@
 import { findToleration, findUntoleratedTaint } from '../../api/tolerations.ts';
 import type { Pod, Taint } from '../../generated/types/core-v1.ts';
-import { fits, normalizeByMax, type Plugin, refuseNode } from '../framework/framework.ts';
+import { fits, normalizeByMax, type Plugin, rejectNode } from '../framework/framework.ts';
 import { hostPorts, portsCollide, type HostPort } from '../../api/host-ports.ts';
 import { imagesOf } from '../framework/node-state.ts';
 
-const cordoned = refuseNode('unresolvable', 'NodeUnschedulable', 'node(s) were unschedulable');
-const otherName = refuseNode('unresolvable', 'NodeName', "node(s) didn't match the requested node name");
-const tainted = refuseNode('unresolvable', 'TaintToleration', 'node(s) had untolerated taint(s)');
+const cordoned = rejectNode('unresolvable', 'NodeUnschedulable', 'node(s) were unschedulable');
+const otherName = rejectNode('unresolvable', 'NodeName', "node(s) didn't match the requested node name");
+const tainted = rejectNode('unresolvable', 'TaintToleration', 'node(s) had untolerated taint(s)');
 
 const unschedulableTaint: Taint = { key: 'node.kubernetes.io/unschedulable', effect: 'NoSchedule' };
 
@@ -60,7 +60,7 @@ export const nodePorts: Plugin = {
   },
   filter: (_, node, state) =>
     (state as readonly HostPort[]).some((wanted) => node.ports.some((used) => portsCollide(wanted, used)))
-      ? refuseNode('unschedulable', 'NodePorts', "node(s) didn't have free ports for the requested pod ports")
+      ? rejectNode('unschedulable', 'NodePorts', "node(s) didn't have free ports for the requested pod ports")
       : fits,
 };
 

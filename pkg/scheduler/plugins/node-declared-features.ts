@@ -1,6 +1,6 @@
 import { mayRestartAll } from '../../api/restart-rules.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
-import { fits, type Plugin, refuseNode } from '../framework/framework.ts';
+import { fits, type Plugin, rejectNode } from '../framework/framework.ts';
 
 const name = 'NodeDeclaredFeatures';
 
@@ -9,7 +9,7 @@ function featuresFor(pod: Pod): readonly string[] {
   return mayRestartAll(pod) ? ['RestartAllContainersOnContainerExits'] : [];
 }
 
-const lacking = refuseNode('unresolvable', name, "node(s) didn't match Pod's required features");
+const lacking = rejectNode('unresolvable', name, "node(s) didn't match Pod's required features");
 
 export const nodeDeclaredFeatures: Plugin = {
   name,

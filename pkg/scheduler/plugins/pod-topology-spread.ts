@@ -2,7 +2,7 @@ import { fitsNode } from '../../api/selectors/node-affinity.ts';
 import { matchesLabels, requirementsOfSelector, type Requirement } from '../../api/selectors/label-selector.ts';
 import { findUntoleratedTaint } from '../../api/tolerations.ts';
 import type { Pod, TopologySpreadConstraint } from '../../generated/types/core-v1.ts';
-import { fits, type Plugin, refuseNode, type Snapshot } from '../framework/framework.ts';
+import { fits, type Plugin, rejectNode, type Snapshot } from '../framework/framework.ts';
 import type { NodeState } from '../framework/node-state.ts';
 import { hasNodeAffinity } from './node-affinity.ts';
 import { DomainCounts } from '../framework/topology.ts';
@@ -179,12 +179,12 @@ function domainsOf(topologyKey: string, nodes: readonly NodeState[], snapshot: S
   return new Set(nodes.map(({ place }) => ofPlace[place])).size;
 }
 
-const withoutLabel = refuseNode(
+const withoutLabel = rejectNode(
   'unresolvable',
   name,
   "node(s) didn't match pod topology spread constraints (missing required label)",
 );
-const tooMany = refuseNode('unschedulable', name, "node(s) didn't match pod topology spread constraints");
+const tooMany = rejectNode('unschedulable', name, "node(s) didn't match pod topology spread constraints");
 
 /** The points of a node that lacks a label of the pod's constraints: the last choice. */
 const withoutDomain = -1;

@@ -100,9 +100,10 @@ function withArguments(plugin: Plugin, settings: PluginSettings): Plugin {
 export function worthRetry(
   plugins: readonly WeightedPlugin[],
   event: ClusterEvent,
-  refusedBy: readonly string[],
+  rejectedBy: readonly string[],
 ): boolean {
   return plugins.some(
-    ({ plugin }) => refusedBy.includes(plugin.name) && (plugin.retryOn === undefined || plugin.retryOn.includes(event)),
+    ({ plugin }) =>
+      rejectedBy.includes(plugin.name) && (plugin.retryOn === undefined || plugin.retryOn.includes(event)),
   );
 }

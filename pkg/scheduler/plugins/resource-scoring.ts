@@ -1,5 +1,5 @@
 import type { Plugin } from '../framework/framework.ts';
-import { addedAmounts, type Amounts, countsIfAsked, type NodeState } from '../framework/node-state.ts';
+import { addedAmounts, type Amounts, countsIfRequested, type NodeState } from '../framework/node-state.ts';
 
 /** How NodeResourcesFit compares nodes: scoringStrategy of its arguments. */
 export interface ScoringStrategy {
@@ -21,7 +21,7 @@ function useOf(
   const whole = allocatable[name] ?? 0;
   if (whole <= 0) return undefined;
   const own = added[name] ?? 0;
-  if (own === 0 && countsIfAsked(name)) return undefined;
+  if (own === 0 && countsIfRequested(name)) return undefined;
   return { used: (name === 'cpu' || name === 'memory' ? scored[name] : (requested[name] ?? 0)) + own, whole };
 }
 

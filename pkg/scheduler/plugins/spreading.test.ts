@@ -2,7 +2,7 @@ import { afterEach, describe, expect, test } from '@jest/globals';
 import { SeededRandom } from '../../base/random.ts';
 import type { Node, Pod, PodAffinityTerm, PodSpec } from '../../generated/types/core-v1.ts';
 import { ClusterCache } from '../cluster-cache.ts';
-import { refusalMessage, scheduleOne } from '../cycle.ts';
+import { unschedulableMessage, scheduleOne } from '../cycle.ts';
 import { volumesOf } from '../testing/volume-view.ts';
 import { defaultPlugins } from './registry.ts';
 
@@ -41,7 +41,7 @@ function place(placed: readonly (readonly [Pod, string])[], wanted: Pod, more: r
   const result = scheduleOne(wanted, cache.snapshot(), defaultPlugins, new SeededRandom(3));
   return result.kind === 'chosen'
     ? result.nodeName
-    : refusalMessage(result.nodeCount, result.explanation.refusals, result.everywhere);
+    : unschedulableMessage(result.nodeCount, result.explanation.refusals, result.everywhere);
 }
 
 const term = (topologyKey: string, app: string): PodAffinityTerm => ({

@@ -2,7 +2,7 @@ import { SeededRandom } from '../../base/random.ts';
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../generated/types/core-v1.ts';
 import type { StorageClass } from '../../generated/types/storage-v1.ts';
 import { ClusterCache } from '../cluster-cache.ts';
-import { refusalMessage, scheduleOne } from '../cycle.ts';
+import { unschedulableMessage, scheduleOne } from '../cycle.ts';
 import { volumesOf } from '../testing/volume-view.ts';
 import { defaultPlugins } from './registry.ts';
 import { planVolumes, volumeRestrictions } from './volume-binding.ts';
@@ -88,7 +88,8 @@ function place(pod: Pod, there: Parameters<typeof volumesOf>[0], others: readonl
     cache.setPod({ ...other, metadata: { ...other.metadata, name: 'other' }, spec: { ...other.spec, nodeName: 'w1' } });
   const snapshot = cache.snapshot();
   const result = scheduleOne(pod, snapshot, defaultPlugins, new SeededRandom(1));
-  if (result.kind === 'none') return refusalMessage(result.nodeCount, result.explanation.refusals, result.everywhere);
+  if (result.kind === 'none')
+    return unschedulableMessage(result.nodeCount, result.explanation.refusals, result.everywhere);
   const plan = planVolumes(pod, result.nodeName, snapshot);
   const written = [
     ...plan.volumes.map(({ metadata, spec }) => `${metadata.name ?? ''} for ${spec.claimRef?.name ?? ''}`),

@@ -12,7 +12,7 @@ import {
 import { matchesNodeSelector } from '../../api/selectors/node-affinity.ts';
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from '../../generated/types/core-v1.ts';
 import type { StorageClass } from '../../generated/types/storage-v1.ts';
-import { fits, type Plugin, refuseNode, type Snapshot, type VolumeView } from '../framework/framework.ts';
+import { fits, type Plugin, rejectNode, type Snapshot, type VolumeView } from '../framework/framework.ts';
 import type { NodeState } from '../framework/node-state.ts';
 
 interface PodClaims {
@@ -76,13 +76,13 @@ function reaches(volume: PersistentVolume, node: NodeState): boolean {
 const sizeOf = ({ spec }: PersistentVolumeClaim): string => String(spec.resources?.requests?.['storage'] ?? '0');
 
 /** Returns why no volume can be made for the claim on this node, or undefined. */
-function refusal(claim: PersistentVolumeClaim, node: NodeState, view: VolumeView): string | undefined {
+function rejection(claim: PersistentVolumeClaim, node: NodeState, view: VolumeView): string | undefined {
   const storageClass = view.storageClass(classOf(claim));
   if (storageClass === undefined || storageClass.provisioner === noProvisioner) return nothingToBind;
-  const places = storageClass.allowedTopologies ?? [];
+  const paths = storageClass.allowedTopologies ?? [];
   const isAllowed =
-    places.length === 0 ||
-    places.some(({ matchLabelExpressions = [] }) =>
+    paths.length === 0 ||
+    paths.some(({ matchLabelExpressions = [] }) =>
       matchLabelExpressions.every(({ key, values }) => values.includes(node.labels[key] ?? '')),
     );
   if (!isAllowed) return nothingToBind;
@@ -129,7 +129,7 @@ function plan(
       volumes.push(reservedFor(found, claim));
       continue;
     }
-    const why = refusal(claim, node, view);
+    const why = rejection(claim, node, view);
     if (why !== undefined) return why;
     const annotations = { ...claim.metadata.annotations, [selectedNodeAnnotation]: node.name };
     claims.push({ ...claim, metadata: { ...claim.metadata, annotations } });
@@ -171,7 +171,7 @@ export const volumeBinding: Plugin = {
   },
 };
 
-const inUse = refuseNode(
+const inUse = rejectNode(
   'unschedulable',
   'VolumeRestrictions',
   'node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod',
@@ -198,7 +198,7 @@ export const volumeRestrictions: Plugin = {
       if (persistentVolumeClaim === undefined) continue;
       const { claimName: name } = persistentVolumeClaim;
       const claim = volumes.claim(namespace ?? '', name);
-      if (claim === undefined) return { verdict: refuseNode('unresolvable', 'VolumeRestrictions', notFound(name)) };
+      if (claim === undefined) return { verdict: rejectNode('unresolvable', 'VolumeRestrictions', notFound(name)) };
       if (claim.spec.accessModes?.includes('ReadWriteOncePod') === true) names.push(name);
     }
     if (names.length === 0) return { skip: true };

@@ -8,7 +8,7 @@ import type {
   VolumeAttachment,
 } from '../../generated/types/storage-v1.ts';
 import { ClusterCache } from '../cluster-cache.ts';
-import { refusalMessage, scheduleOne } from '../cycle.ts';
+import { unschedulableMessage, scheduleOne } from '../cycle.ts';
 import { volumesOf } from '../testing/volume-view.ts';
 import { defaultPlugins } from './registry.ts';
 
@@ -60,7 +60,7 @@ function place(pod: Pod, there: Parameters<typeof volumesOf>[0], others: readonl
   for (const other of others) cache.setPod({ ...other, spec: { ...other.spec, nodeName: 'w1' } });
   const result = scheduleOne(pod, cache.snapshot(), defaultPlugins, new SeededRandom(1));
   return result.kind === 'none'
-    ? refusalMessage(result.nodeCount, result.explanation.refusals, result.everywhere)
+    ? unschedulableMessage(result.nodeCount, result.explanation.refusals, result.everywhere)
     : result.nodeName;
 }
 
@@ -79,7 +79,9 @@ const capacity = (where: string, amount: string): CSIStorageCapacity =>
     nodeTopology: { matchLabels: { [zone]: where } },
     capacity: amount,
   }) as unknown as CSIStorageCapacity;
-const tellsCapacity = [{ metadata: { name: 'd' }, spec: { storageCapacity: true } }] as unknown as readonly CSIDriver[];
+const reportsCapacity = [
+  { metadata: { name: 'd' }, spec: { storageCapacity: true } },
+] as unknown as readonly CSIDriver[];
 
 test('a node takes as many volumes of a driver as the driver says; pods can share one', () => {
   const there = {
@@ -110,8 +112,8 @@ test('a volume counts until it is detached, also if its last pod is gone', () =>
 
 test('a volume is made where its driver has the space', () => {
   const there = { claims: [claim('a', '', '5Gi')], capacities: [capacity('a', '1Gi'), capacity('b', '9Gi')] };
-  expect(place(user('p', 'a'), { ...there, drivers: tellsCapacity })).toBe('w2');
-  expect(place(user('p', 'a'), { ...there, drivers: tellsCapacity, capacities: [capacity('a', '1Gi')] })).toBe(
+  expect(place(user('p', 'a'), { ...there, drivers: reportsCapacity })).toBe('w2');
+  expect(place(user('p', 'a'), { ...there, drivers: reportsCapacity, capacities: [capacity('a', '1Gi')] })).toBe(
     '0/2 nodes are available: 2 node(s) did not have enough free storage.',
   );
 });

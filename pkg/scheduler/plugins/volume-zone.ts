@@ -16,7 +16,7 @@ export const volumeZone: Plugin = {
   name: 'VolumeZone',
   retryOn: ['node-added', 'node-updated', 'volume-changed'],
   preFilter: (pod, { volumes }) => {
-    const places: Places = claimNames(pod).flatMap((name) => {
+    const paths: Places = claimNames(pod).flatMap((name) => {
       const claim = volumes.claim(pod.metadata.namespace ?? '', name);
       const own = volumes.volume(claim?.spec.volumeName ?? '')?.metadata.labels ?? {};
       return labels.flatMap((names) => {
@@ -24,7 +24,7 @@ export const volumeZone: Plugin = {
         return value === undefined ? [] : [[names, value.split(separator)] as const];
       });
     });
-    return places.length === 0 ? { skip: true } : { state: places };
+    return paths.length === 0 ? { skip: true } : { state: paths };
   },
   filter: (_, node, state) => {
     // A node without such labels is in a cluster that has no zones.

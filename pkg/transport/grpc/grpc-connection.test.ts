@@ -10,14 +10,14 @@ type Answer = (stream: ServerHttp2Stream, body: Buffer) => void;
 class NodeServer {
   readonly server: Http2Server;
   readonly sessions: ServerHttp2Session[] = [];
-  constructor(answer: Answer, settings: { readonly maxConcurrentStreams?: number } = {}) {
+  constructor(response: Answer, settings: { readonly maxConcurrentStreams?: number } = {}) {
     this.server = createServer({ settings: { initialWindowSize: 20_000, ...settings } });
     this.server.on('session', (session) => this.sessions.push(session));
     this.server.on('stream', (stream) => {
       const chunks: Buffer[] = [];
       stream.on('error', () => undefined);
       stream.on('data', (chunk: Buffer) => chunks.push(chunk));
-      stream.on('end', () => answer(stream, Buffer.concat(chunks)));
+      stream.on('end', () => response(stream, Buffer.concat(chunks)));
     });
   }
   async start(): Promise<number> {
@@ -49,17 +49,17 @@ function dial(port: number): GrpcConnection {
     onEnd: (reason) => ended.push(reason),
   });
 }
-function ask(connection: GrpcConnection, message: string | Buffer, path = '/x.Y/Z'): Promise<CallOutcome> {
+function request(connection: GrpcConnection, message: string | Buffer, path = '/x.Y/Z'): Promise<CallOutcome> {
   return new Promise((resolve) => {
     connection.call(path, Buffer.from(message), resolve);
   });
 }
 async function withServer(
-  answer: Answer,
+  response: Answer,
   work: (connection: GrpcConnection, server: NodeServer) => Promise<void>,
   settings: { readonly maxConcurrentStreams?: number } = {},
 ): Promise<void> {
-  const server = new NodeServer(answer, settings);
+  const server = new NodeServer(response, settings);
   const connection = dial(await server.start());
   try {
     await work(connection, server);
@@ -76,9 +76,17 @@ beforeEach(() => {
 test('messages larger than every window arrive whole, in both directions, beside short ones', async () => {
   await withServer(echo, async (connection) => {
     const long = Buffer.alloc(9 * 1024 * 1024, 'abcdefg');
-    const answers = await Promise.all([ask(connection, long), ask(connection, 'short'), ask(connection, '')]);
-    expect(answers.map((answer) => answer.kind === 'message' && answer.message.length)).toEqual([long.length, 5, 0]);
-    expect(answers[0].kind === 'message' && answers[0].message.equals(long)).toBe(true);
+    const responses = await Promise.all([
+      request(connection, long),
+      request(connection, 'short'),
+      request(connection, ''),
+    ]);
+    expect(responses.map((response) => response.kind === 'message' && response.message.length)).toEqual([
+      long.length,
+      5,
+      0,
+    ]);
+    expect(responses[0].kind === 'message' && responses[0].message.equals(long)).toBe(true);
   });
 });
 
@@ -96,9 +104,9 @@ test('more calls than the server allows at once wait for each other', async () =
     slow,
     async (connection) => {
       // The first answer comes after the server's settings.
-      await ask(connection, 'first');
-      const answers = await Promise.all(Array.from({ length: 40 }, (_, i) => ask(connection, String(i))));
-      expect(answers.map((answer) => answer.kind === 'message' && answer.message.toString())).toEqual(
+      await request(connection, 'first');
+      const responses = await Promise.all(Array.from({ length: 40 }, (_, i) => request(connection, String(i))));
+      expect(responses.map((response) => response.kind === 'message' && response.message.toString())).toEqual(
         Array.from({ length: 40 }, (_, i) => String(i)),
       );
       expect(most).toBeLessThanOrEqual(3);
@@ -115,9 +123,9 @@ test('a status other than 0 keeps its code and text; an incomplete response is a
       else reply(stream, Buffer.alloc(0), { 'grpc-status': '5', 'grpc-message': 'not%20f%C3%BCnd' });
     },
     async (connection) => {
-      expect(await ask(connection, 'x')).toEqual({ kind: 'status', code: 5, details: 'not fünd' });
-      expect(await ask(connection, 'half')).toMatchObject({ kind: 'status', code: 13 });
-      expect(await ask(connection, '')).toMatchObject({ kind: 'status', code: 14 });
+      expect(await request(connection, 'x')).toEqual({ kind: 'status', code: 5, details: 'not fünd' });
+      expect(await request(connection, 'half')).toMatchObject({ kind: 'status', code: 13 });
+      expect(await request(connection, '')).toMatchObject({ kind: 'status', code: 14 });
     },
   );
 });
@@ -127,7 +135,7 @@ test('a server that leaves answers what it has taken; what it has refused was no
   await withServer(
     (stream, body) => taken.push(() => echo(stream, body)),
     async (connection, { sessions }) => {
-      const first = ask(connection, 'first');
+      const first = request(connection, 'first');
       while (taken.length === 0) await new Promise((resolve) => setImmediate(resolve));
       sessions[0]?.goaway(constants.NGHTTP2_NO_ERROR, 1);
       while (ended.length === 0) await new Promise((resolve) => setImmediate(resolve));
@@ -138,7 +146,7 @@ test('a server that leaves answers what it has taken; what it has refused was no
   await withServer(
     (stream) => stream.close(constants.NGHTTP2_REFUSED_STREAM),
     async (connection) => {
-      expect(await ask(connection, 'x')).toMatchObject({ kind: 'lost', sent: false });
+      expect(await request(connection, 'x')).toMatchObject({ kind: 'lost', sent: false });
     },
   );
 });
@@ -147,7 +155,7 @@ test('a broken connection ends its calls, and the caller learns that the server 
   await withServer(
     (stream) => stream.session?.destroy(),
     async (connection) => {
-      expect(await ask(connection, 'x')).toMatchObject({ kind: 'lost', sent: true });
+      expect(await request(connection, 'x')).toMatchObject({ kind: 'lost', sent: true });
       expect(ended).toHaveLength(1);
     },
   );
@@ -166,7 +174,7 @@ test('a cancelled call is reset, and the connection serves on', async () => {
         setImmediate(cancel);
       });
       expect(await outcome).toMatchObject({ kind: 'lost', reason: 'cancelled' });
-      expect(await ask(connection, 'on')).toMatchObject({ kind: 'message' });
+      expect(await request(connection, 'on')).toMatchObject({ kind: 'message' });
     },
   );
 });
@@ -180,7 +188,7 @@ test('a server that violates the protocol loses the connection, not the process'
     metadata: {},
     onEnd: (reason) => ended.push(reason),
   });
-  expect(await ask(connection, 'ours')).toMatchObject({ kind: 'message' });
+  expect(await request(connection, 'ours')).toMatchObject({ kind: 'message' });
   // A push promise, which the settings refuse.
   socket.emit('data', Buffer.from([0, 0, 4, 5, 4, 0, 0, 0, 1, 0, 0, 0, 2]));
   expect(ended[0]).toMatch(/violates HTTP\/2/);

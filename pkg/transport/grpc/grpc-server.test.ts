@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { CallHandler } from './grpc-server.ts';
 import type { ServerCall } from './server-call.ts';
-import { askServer, framed, TestServer } from './test-server.ts';
+import { callServer, framed, TestServer } from './test-server.ts';
 
 let server: TestServer;
 beforeEach(() => {
@@ -14,32 +14,32 @@ afterEach(async () => {
 const echo: CallHandler = (call) => ({ message: (bytes) => call.write(bytes), end: () => call.finish() });
 
 it('reassembles messages from chunks of any size', async () => {
-  const heard: string[] = [];
+  const received: string[] = [];
   await server.start({
     '/x.Y/Z': (call) => ({
       message: (bytes) => {
-        heard.push(bytes.toString());
+        received.push(bytes.toString());
       },
       end: () => call.finish(Buffer.from('done')),
     }),
   });
   const all = Buffer.concat([framed('one'), framed(''), framed('three')]);
-  const answer = await askServer(server.client(), '/x.Y/Z', [
+  const response = await callServer(server.client(), '/x.Y/Z', [
     all.subarray(0, 2),
     all.subarray(2, 7),
     all.subarray(7, 15),
     all.subarray(15),
   ]);
-  expect(heard).toEqual(['one', '', 'three']);
-  expect(answer).toEqual({ code: '0', details: '', body: framed('done') });
+  expect(received).toEqual(['one', '', 'three']);
+  expect(response).toEqual({ code: '0', details: '', body: framed('done') });
 });
 
 it('transfers more than a flow-control window, in both directions, on several streams of one connection', async () => {
   await server.start({ '/x.Y/Z': echo });
   const client = server.client({ initialWindowSize: 1000 });
   const messages = Array.from({ length: 5 }, (_, i) => framed(randomBytes(300_000 + i * 100_000)));
-  const answers = await Promise.all(messages.map((message) => askServer(client, '/x.Y/Z', [message])));
-  answers.forEach(({ code, body }, i) => {
+  const responses = await Promise.all(messages.map((message) => callServer(client, '/x.Y/Z', [message])));
+  responses.forEach(({ code, body }, i) => {
     expect(code).toBe('0');
     expect(body.equals(messages[i] as Buffer)).toBe(true);
   });
@@ -61,9 +61,9 @@ it('calls `sent` for every message in the order of writing, and `closed` once', 
       },
     }),
   });
-  const answer = await askServer(server.client(), '/x.Y/Z', [framed('go')]);
-  expect(answer.body).toEqual(Buffer.concat(['1', '2', '3'].map(framed)));
-  expect(answer.code).toBe('0');
+  const response = await callServer(server.client(), '/x.Y/Z', [framed('go')]);
+  expect(response.body).toEqual(Buffer.concat(['1', '2', '3'].map(framed)));
+  expect(response.code).toBe('0');
   expect(gone).toEqual([1, 2, 3]);
   expect(closings).toBe(1);
 });
@@ -77,44 +77,44 @@ it('fails with a status before and after the first message', async () => {
       },
     }),
   });
-  const refusal = { code: '5', details: 'no such lease: 100 %25 %C3%A9' };
+  const rejection = { code: '5', details: 'no such lease: 100 %25 %C3%A9' };
   const client = server.client();
-  expect(await askServer(client, '/x.Y/Z', [framed('early')])).toEqual({ ...refusal, body: Buffer.alloc(0) });
-  expect(await askServer(client, '/x.Y/Z', [framed('late')])).toEqual({ ...refusal, body: framed('first') });
+  expect(await callServer(client, '/x.Y/Z', [framed('early')])).toEqual({ ...rejection, body: Buffer.alloc(0) });
+  expect(await callServer(client, '/x.Y/Z', [framed('late')])).toEqual({ ...rejection, body: framed('first') });
 });
 
 it('keeps a message that begins or ends with a space', async () => {
   await server.start({ '/x.Y/Z': (call) => ({ message: () => call.fail(14, ' cannot connect. Note: ') }) });
-  const { details } = await askServer(server.client(), '/x.Y/Z', [framed('go')]);
+  const { details } = await callServer(server.client(), '/x.Y/Z', [framed('go')]);
   expect(details).toBe('%20cannot connect. Note:%20');
 });
 
 it('decodes binary metadata', async () => {
-  const heard: (string | undefined)[] = [];
+  const received: (string | undefined)[] = [];
   await server.start({
     '/x.Y/Z': (call) => ({
       message: () => {
-        heard.push(call.header('trace-bin'), call.header('plain'));
+        received.push(call.header('trace-bin'), call.header('plain'));
         call.finish();
       },
     }),
   });
-  await askServer(server.client(), '/x.Y/Z', [framed('')], {
+  await callServer(server.client(), '/x.Y/Z', [framed('')], {
     'trace-bin': Buffer.from([0, 200, 255]).toString('base64').replace(/=+$/, ''),
     plain: 'AMj/',
   });
-  expect(heard).toEqual(['\u0000\u00c8\u00ff', 'AMj/']);
+  expect(received).toEqual(['\u0000\u00c8\u00ff', 'AMj/']);
 });
 
 it('names an unknown service, method or encoding', async () => {
   await server.start({ '/x.Y/Z': echo });
   const client = server.client();
-  expect(await askServer(client, '/x.Y/Other', [])).toMatchObject({
+  expect(await callServer(client, '/x.Y/Other', [])).toMatchObject({
     code: '12',
     details: 'unknown method Other for service x.Y',
   });
-  expect(await askServer(client, '/no.Such/Z', [])).toMatchObject({ code: '12', details: 'unknown service no.Such' });
-  expect(await askServer(client, '/x.Y/Z', [framed('a')], { 'grpc-encoding': 'gzip' })).toMatchObject({ code: '12' });
+  expect(await callServer(client, '/no.Such/Z', [])).toMatchObject({ code: '12', details: 'unknown service no.Such' });
+  expect(await callServer(client, '/x.Y/Z', [framed('a')], { 'grpc-encoding': 'gzip' })).toMatchObject({ code: '12' });
   const page = client.request({ ':path': '/health' });
   const status = await new Promise((resolve) => {
     page.on('response', (headers) => resolve(headers[':status']));
@@ -127,14 +127,14 @@ it('refuses messages that are too long or compressed, and keeps the connection',
   server = new TestServer({ messageBytesMax: 1000 });
   await server.start({ '/x.Y/Z': echo });
   const client = server.client();
-  expect(await askServer(client, '/x.Y/Z', [framed('x'.repeat(1001)), framed('y'.repeat(100_000))])).toMatchObject({
+  expect(await callServer(client, '/x.Y/Z', [framed('x'.repeat(1001)), framed('y'.repeat(100_000))])).toMatchObject({
     code: '8',
     details: 'grpc: received message larger than max (1001 vs. 1000)',
   });
   const compressed = framed('x');
   compressed[0] = 1;
-  expect(await askServer(client, '/x.Y/Z', [compressed])).toMatchObject({ code: '13' });
-  expect(await askServer(client, '/x.Y/Z', [framed('x')])).toMatchObject({ code: '0', body: framed('x') });
+  expect(await callServer(client, '/x.Y/Z', [compressed])).toMatchObject({ code: '13' });
+  expect(await callServer(client, '/x.Y/Z', [framed('x')])).toMatchObject({ code: '0', body: framed('x') });
 });
 
 it('applies back-pressure while messages are not processed', async () => {
@@ -152,7 +152,7 @@ it('applies back-pressure while messages are not processed', async () => {
       end: () => call.finish(),
     }),
   });
-  const answered = askServer(server.client(), '/x.Y/Z', [
+  const answered = callServer(server.client(), '/x.Y/Z', [
     Buffer.concat(Array.from({ length: 100 }, () => framed('x'.repeat(5000)))),
   ]);
   while (taken < 12) await new Promise(setImmediate);
@@ -166,13 +166,13 @@ it('applies back-pressure while messages are not processed', async () => {
 });
 
 it('finishes present calls after GOAWAY, and accepts no new ones', async () => {
-  let begun: (call: ServerCall) => void = () => undefined;
+  let started: (call: ServerCall) => void = () => undefined;
   const underWay = new Promise<ServerCall>((resolve) => {
-    begun = resolve;
+    started = resolve;
   });
-  await server.start({ '/x.Y/Z': (call) => ({ message: () => begun(call) }) });
+  await server.start({ '/x.Y/Z': (call) => ({ message: () => started(call) }) });
   const client = server.client();
-  const first = askServer(client, '/x.Y/Z', [framed('a')]);
+  const first = callServer(client, '/x.Y/Z', [framed('a')]);
   const call = await underWay;
   const gone = new Promise((resolve) => {
     client.on('goaway', resolve);

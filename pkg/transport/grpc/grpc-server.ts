@@ -5,7 +5,7 @@ import { responseBlock } from '../http2/header-encoder.ts';
 import type { KeepAlive } from '../http2/keep-alive.ts';
 import { ServerConnection } from '../http2/server-connection.ts';
 import type { ServerStream } from '../http2/server-stream.ts';
-import { UntakenAnswers } from '../http2/response-buffer-limit.ts';
+import { ResponseBufferLimit } from '../http2/response-buffer-limit.ts';
 import { ServerCall, type ServerCallListener } from './server-call.ts';
 
 const unimplemented = 12;
@@ -29,7 +29,7 @@ export class GrpcServer {
   readonly #services = new Set<string>();
   readonly #connections = new Set<ServerConnection>();
   readonly #writer = new FrameWriter();
-  readonly #untaken = new UntakenAnswers();
+  readonly #untaken = new ResponseBufferLimit();
   constructor(options: GrpcServerOptions) {
     this.#options = options;
   }

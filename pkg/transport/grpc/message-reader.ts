@@ -35,7 +35,7 @@ export function messageHeader(length: number, room = 0): Buffer {
   return header;
 }
 
-export type MessageFault = { readonly kind: 'compressed' } | { readonly kind: 'tooLong'; readonly bytes: number };
+export type MessageError = { readonly kind: 'compressed' } | { readonly kind: 'tooLong'; readonly bytes: number };
 
 /** Splits a request body into gRPC messages. Do not use it after a fault. */
 export class MessageReader {
@@ -48,7 +48,7 @@ export class MessageReader {
   }
 
   /** Calls `message` for each complete message. */
-  push(chunk: Buffer, message: (bytes: Buffer) => void): MessageFault | undefined {
+  push(chunk: Buffer, message: (bytes: Buffer) => void): MessageError | undefined {
     this.#parts.push(chunk);
     this.#bytes += chunk.length;
     while (this.#bytes >= this.#wanted) {

@@ -1,7 +1,7 @@
 import type { Duplex } from 'node:stream';
 import type { ServerStream } from '../http2/server-stream.ts';
 import { frameMessage, frameMessages, messageHeader, MessageReader, type WritableMessage } from './message-reader.ts';
-import { answerBlock, statusBlock } from './status-block.ts';
+import { responseHeaderBlock, statusBlock } from './status-block.ts';
 
 /** Status codes that this room sends itself. */
 const statuses = { ok: 0, resourceExhausted: 8, internal: 13 } as const;
@@ -34,7 +34,7 @@ export class ServerCall {
   readonly #stream: ServerStream;
   readonly #reader: MessageReader;
   readonly #messageBytesMax: number;
-  #begun = false;
+  #started = false;
   #over = false;
   constructor({ stream, socket, messageBytesMax }: ServerCallOptions) {
     this.socket = socket;
@@ -102,16 +102,16 @@ export class ServerCall {
   }
 
   #begin(): void {
-    if (this.#begun) return;
-    this.#begun = true;
-    this.#stream.respond(answerBlock);
+    if (this.#started) return;
+    this.#started = true;
+    this.#stream.respond(responseHeaderBlock);
   }
   #end(code: number, details: string): void {
     if (this.isOver) return;
     this.#over = true;
     const status = statusBlock(code, details);
     // A response without messages is "Trailers-Only": one header block with the status.
-    this.#stream.end(this.#begun ? status : Buffer.concat([answerBlock, status]));
+    this.#stream.end(this.#started ? status : Buffer.concat([responseHeaderBlock, status]));
   }
   #take(bytes: Buffer, listener: ServerCallListener): void {
     let held = 0;

@@ -1,7 +1,7 @@
 import { responseBlock, trailerBlock } from '../http2/header-encoder.ts';
 
 /** The headers of every response. */
-export const answerBlock = responseBlock(200, { 'content-type': 'application/grpc' });
+export const responseHeaderBlock = responseBlock(200, { 'content-type': 'application/grpc' });
 const ok = trailerBlock({ 'grpc-status': '0', 'grpc-message': '' });
 /** Limit of grpc-message, so that the trailers fit one frame. */
 const messageBytesMax = 8 * 1024;

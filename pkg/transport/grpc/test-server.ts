@@ -62,7 +62,7 @@ export class TestServer {
 }
 
 /** Makes one call with Node's client; each piece is written separately. */
-export async function askServer(
+export async function callServer(
   client: ClientHttp2Session,
   path: string,
   pieces: readonly Buffer[],

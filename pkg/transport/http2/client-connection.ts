@@ -277,8 +277,8 @@ export class ClientConnection {
     const call = this.#calls.get(id);
     if (call === undefined) return;
     this.#forget(id);
-    const refused: ErrorCode = 'refusedStream';
-    call.lose(`the server reset the call with code ${code}`, code !== errorCodes[refused]);
+    const rejected: ErrorCode = 'refusedStream';
+    call.lose(`the server reset the call with code ${code}`, code !== errorCodes[rejected]);
   }
   #settings(payload: Buffer): void {
     for (const [id, value] of settingsOf(payload)) {

@@ -2,7 +2,7 @@ import { Http2Error } from './errors.ts';
 import { flags, frameTypes } from './frames.ts';
 
 /** RFC 9113, section 6: frames that belong to the connection must have stream id 0, those of a stream must not. */
-const places: Readonly<Record<number, 'connection' | 'stream'>> = {
+const paths: Readonly<Record<number, 'connection' | 'stream'>> = {
   [frameTypes.settings]: 'connection',
   [frameTypes.ping]: 'connection',
   [frameTypes.goAway]: 'connection',
@@ -23,7 +23,7 @@ const goAwayBytesMin = 8;
 
 /** Throws Http2Error for a frame of a client that is on the wrong stream or has an impossible length. */
 export function assertFrame(type: number, id: number, { length }: Buffer): void {
-  const place = places[type];
+  const place = paths[type];
   if (place !== undefined && (place === 'stream') === (id === 0))
     throw new Http2Error('protocolError', `a frame of type ${type} on stream ${id}`);
   if (length !== (lengths[type] ?? length) || (type === frameTypes.goAway && length < goAwayBytesMin))

@@ -23,7 +23,7 @@ function number(first: number, mask: number, value: number): string {
 
 /** Indexes of RFC 7541's static table. */
 const schemes = { http: '\x86', https: '\x87' } as const;
-const authorityName = 1;
+const caName = 1;
 const methodName = 2;
 const pathName = 4;
 const statusName = 8;
@@ -45,10 +45,7 @@ function block(start: string, headers: Headers): Buffer {
 }
 
 export function requestBlock(method: string, path: string, { scheme, authority }: Origin, headers: Headers): Buffer {
-  return block(
-    named(methodName, method) + schemes[scheme] + named(pathName, path) + named(authorityName, authority),
-    headers,
-  );
+  return block(named(methodName, method) + schemes[scheme] + named(pathName, path) + named(caName, authority), headers);
 }
 export function responseBlock(status: number, headers: Headers): Buffer {
   return block(named(statusName, String(status)), headers);

@@ -26,8 +26,8 @@ export class Http2Request extends Readable {
       // A header may be called `constructor`, which every object has.
       to[name] = typeof before !== 'string' ? value : `${before}${name === 'cookie' ? '; ' : ', '}${value}`;
     }
-    const { ':method': method = '', ':path': path = '', ':authority': authority } = pseudoHeaders;
-    if (authority !== undefined) headers['host'] = authority;
+    const { ':method': method = '', ':path': path = '', ':authority': ca } = pseudoHeaders;
+    if (ca !== undefined) headers['host'] = ca;
     this.method = method;
     this.url = path;
     this.headers = headers;
@@ -40,20 +40,20 @@ export class Http2Request extends Readable {
   receive(bytes: Buffer): void {
     this.#unread += bytes.length;
     this.#receivedBytes += bytes.length;
-    if (Number(this.headers['content-length'] ?? Infinity) < this.#receivedBytes) this.#refuse();
+    if (Number(this.headers['content-length'] ?? Infinity) < this.#receivedBytes) this.#reject();
     else this.push(bytes);
   }
   /**
    * RFC 9113, section 8.1.1: the body has another length than announced. The reader sees a connection that was lost, and
    * not a part for the whole.
    */
-  #refuse(): void {
+  #reject(): void {
     this.#stream.reset('protocolError');
     this.destroy();
   }
   receiveEnd(): void {
     if (Number(this.headers['content-length'] ?? this.#receivedBytes) === this.#receivedBytes) this.push(null);
-    else this.#refuse();
+    else this.#reject();
   }
 
   override _read(): void {

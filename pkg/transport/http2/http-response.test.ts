@@ -127,9 +127,9 @@ test('bodies go both ways at the pace of their readers', async () => {
   };
   await serving(handler, async (client) => {
     const stream = client.request({ ':method': 'POST', ':path': '/' });
-    const answer = answerOf(stream);
+    const reply = answerOf(stream);
     stream.end(long);
-    expect((await answer).body === long).toBe(true);
+    expect((await reply).body === long).toBe(true);
     expect(waits).toBeGreaterThan(0);
   });
 });
@@ -161,8 +161,8 @@ test('the same long buffer reaches several streams of one connection', async () 
     if (responses.push(response) === 3) for (const each of responses) each.end(shared);
   };
   await serving(handler, async (client) => {
-    const answers = await Promise.all(['/1', '/2', '/3'].map((path) => answerOf(client.request({ ':path': path }))));
-    expect(answers.map(({ body, code }) => [body.length, code])).toEqual(Array(3).fill([10_000, 0]));
+    const replies = await Promise.all(['/1', '/2', '/3'].map((path) => answerOf(client.request({ ':path': path }))));
+    expect(replies.map(({ body, code }) => [body.length, code])).toEqual(Array(3).fill([10_000, 0]));
   });
 });
 

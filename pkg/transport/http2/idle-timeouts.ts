@@ -2,7 +2,7 @@ import type { Clock, Timer } from '../../base/clock.ts';
 import { relaxed } from '../../base/coalescing-clock.ts';
 
 /** How often a connection is looked at while it waits for its client. */
-const lookEveryMs = 10_000;
+const checkIntervalMs = 10_000;
 
 /** How long a connection waits for its client, and for what. */
 const limitsMs = {
@@ -22,7 +22,7 @@ export interface Waiting {
   readonly sign: unknown;
 }
 
-export interface PatienceOptions {
+export interface IdleTimeoutOptions {
   readonly clock: Clock;
   /** How long a connection may be without requests; undefined for ever. */
   readonly idleMs: number | undefined;
@@ -34,13 +34,13 @@ export interface PatienceOptions {
 }
 
 /** Ends the waiting of one connection for its client. Has a timer only while the connection waits. */
-export class Patience {
-  readonly #options: PatienceOptions;
+export class IdleTimeouts {
+  readonly #options: IdleTimeoutOptions;
   #timer: Timer | undefined;
   /** What the client was waited for at the last look, and since when; undefined when nothing was awaited. */
   #seen: (Waiting & { readonly sinceMs: number }) | undefined;
   #stopped = false;
-  constructor(options: PatienceOptions) {
+  constructor(options: IdleTimeoutOptions) {
     this.#options = options;
     this.#seen = { kind: 'greeting', sign: undefined, sinceMs: options.clock.monotonicMs() };
     this.begin();
@@ -49,9 +49,9 @@ export class Patience {
   /** The connection may have begun to wait. */
   begin(): void {
     if (this.#timer !== undefined || this.#stopped) return;
-    this.#timer = relaxed(this.#options.clock).after(lookEveryMs, () => {
+    this.#timer = relaxed(this.#options.clock).after(checkIntervalMs, () => {
       this.#timer = undefined;
-      this.#look();
+      this.#check();
     });
   }
   stop(): void {
@@ -59,7 +59,7 @@ export class Patience {
     this.#timer?.cancel();
   }
 
-  #look(): void {
+  #check(): void {
     const { clock, idleMs = Infinity, waiting, dropStalled, giveUp } = this.#options;
     const nowMs = clock.monotonicMs();
     if (dropStalled(nowMs)) this.begin();

@@ -4,7 +4,7 @@ import { clientPreface, flags, FrameWriter, frameTypes } from './frames.ts';
 import { requestBlock } from './header-encoder.ts';
 import { ServerConnection, type Http2Options } from './server-connection.ts';
 import type { ServerStream } from './server-stream.ts';
-import { UntakenAnswers } from './response-buffer-limit.ts';
+import { ResponseBufferLimit } from './response-buffer-limit.ts';
 
 /** A server's connection with a client that does what a test says, under a clock that the test moves. */
 class Rig {
@@ -68,7 +68,7 @@ class Rig {
     await this.clock.advanceAsync(seconds * 1000);
   }
 }
-const answer = Buffer.alloc(100_000);
+const response = Buffer.alloc(100_000);
 
 describe('silent clients', () => {
   test('one that never sends its preface is disconnected', async () => {
@@ -115,7 +115,7 @@ describe('answers that wait for their client', () => {
     rig.greet(0);
     const watch = rig.ask(1);
     rig.grant(1, 1000);
-    rig.ask(3).write(answer);
+    rig.ask(3).write(response);
     rig.streams[1]?.end();
     await rig.wait(55);
     expect(rig.cancelled).toEqual([]);
@@ -130,9 +130,9 @@ describe('answers that wait for their client', () => {
     const rig = new Rig();
     rig.greet(0);
     const stream = rig.ask(1);
-    stream.write(answer);
+    stream.write(response);
     stream.end();
-    for (let taken = 0; taken < answer.length; taken += 1000) {
+    for (let taken = 0; taken < response.length; taken += 1000) {
       await rig.wait(45);
       rig.grant(1, 1000);
       rig.grant(0, 1000);
@@ -149,7 +149,7 @@ describe('answers that wait for their client', () => {
     rig.reads = false;
     for (const id of [1, 3, 5]) {
       const stream = rig.ask(id);
-      stream.write(answer);
+      stream.write(response);
       stream.end();
     }
     await rig.wait(1);
@@ -175,19 +175,19 @@ describe('answers that wait for their client', () => {
   });
 
   test('beyond the limit of the server, the client that has taken nothing for the longest time goes first', async () => {
-    const untaken = new UntakenAnswers(250_000);
+    const untaken = new ResponseBufferLimit(250_000);
     const [stalled, reading, late] = [new Rig({ untaken }), new Rig({ untaken }), new Rig({ untaken })];
     for (const rig of [reading, stalled, late]) {
       rig.greet(0);
       const stream = rig.ask(1);
-      stream.write(answer);
+      stream.write(response);
       stream.end();
       await rig.wait(1);
       reading.grant(1, 1000);
       await rig.wait(1);
     }
     expect([stalled, reading, late].map(({ socket }) => socket.destroyed)).toEqual([true, false, false]);
-    expect(untaken.bytes).toBe(2 * answer.length - 3000);
+    expect(untaken.bytes).toBe(2 * response.length - 3000);
     for (const { socket } of [reading, late]) socket.destroy();
     await late.wait(1);
     expect(untaken.bytes).toBe(0);

@@ -13,7 +13,7 @@ export interface Holder {
  * Counts the bytes of answers that wait for the clients of one server. Beyond the limit, the connections whose clients
  * have taken nothing for the longest time are dropped: a client that reads is never among them while one stalls.
  */
-export class UntakenAnswers {
+export class ResponseBufferLimit {
   readonly #bytesMax: number;
   /** With the bytes that were counted; the one that has taken something last is last. */
   readonly #holders = new Map<Holder, number>();

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { askServer, framed, TestServer } from '../grpc/test-server.ts';
+import { callServer, framed, TestServer } from '../grpc/test-server.ts';
 
 const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
 const types = {
@@ -41,21 +41,21 @@ afterAll(async () => {
 });
 
 /** Sends the frames and returns the error code of the GOAWAY, or undefined when the connection still answers a ping. */
-async function refusalOf(...frames: readonly Buffer[]): Promise<number | undefined> {
+async function rejectionOf(...frames: readonly Buffer[]): Promise<number | undefined> {
   const socket = server.socket();
   socket.write(
     Buffer.concat([preface, frame(types.settings, 0, 0), ...frames, frame(types.ping, 0, 0, Buffer.from('are you?'))]),
   );
-  let heard: Buffer = Buffer.alloc(0);
+  let received: Buffer = Buffer.alloc(0);
   for await (const chunk of socket) {
-    heard = Buffer.concat([heard, chunk as Buffer]);
+    received = Buffer.concat([received, chunk as Buffer]);
     for (
       let at = 0;
-      at + 9 <= heard.length && at + 9 + heard.readUIntBE(at, 3) <= heard.length;
-      at += 9 + heard.readUIntBE(at, 3)
+      at + 9 <= received.length && at + 9 + received.readUIntBE(at, 3) <= received.length;
+      at += 9 + received.readUIntBE(at, 3)
     ) {
-      if (heard[at + 3] === types.goAway) return heard.readUInt32BE(at + 13);
-      if (heard[at + 3] === types.ping) return undefined;
+      if (received[at + 3] === types.goAway) return received.readUInt32BE(at + 13);
+      if (received[at + 3] === types.ping) return undefined;
     }
   }
   throw new Error('the connection ended without GOAWAY');
@@ -192,33 +192,34 @@ it.each<[string, number | undefined, Buffer[]]>([
     [frame(types.headers, 5, 1, Buffer.concat([request, Buffer.from([0x20])]))],
   ],
 ])('%s', async (_, code, frames) => {
-  expect(await refusalOf(...frames)).toBe(code);
+  expect(await rejectionOf(...frames)).toBe(code);
 });
 
 it('RFC 9113 3.4: requires SETTINGS as the first frame', async () => {
   const socket = server.socket();
   socket.write(Buffer.concat([preface, frame(types.ping, 0, 0, Buffer.alloc(8))]));
-  const heard: Buffer[] = [];
-  for await (const chunk of socket) heard.push(chunk as Buffer);
-  expect(Buffer.concat(heard).includes('the first frame must be SETTINGS')).toBe(true);
+  const received: Buffer[] = [];
+  for await (const chunk of socket) received.push(chunk as Buffer);
+  expect(Buffer.concat(received).includes('the first frame must be SETTINGS')).toBe(true);
 });
 
 /** Returns the first `count` frames of the response, without SETTINGS and WINDOW_UPDATE. */
 async function framesAfter(count: number, ...frames: readonly Buffer[]): Promise<readonly string[]> {
   const socket = server.socket();
   socket.write(Buffer.concat([preface, frame(types.settings, 0, 0), ...frames]));
-  let heard: Buffer = Buffer.alloc(0);
+  let received: Buffer = Buffer.alloc(0);
   for await (const chunk of socket) {
-    heard = Buffer.concat([heard, chunk as Buffer]);
+    received = Buffer.concat([received, chunk as Buffer]);
     const seen: string[] = [];
     for (
       let at = 0;
-      at + 9 <= heard.length && at + 9 + heard.readUIntBE(at, 3) <= heard.length;
-      at += 9 + heard.readUIntBE(at, 3)
+      at + 9 <= received.length && at + 9 + received.readUIntBE(at, 3) <= received.length;
+      at += 9 + received.readUIntBE(at, 3)
     ) {
-      const type = Object.entries(types).find(([, value]) => value === heard[at + 3])?.[0] ?? '';
-      const first = type === 'resetStream' ? ` ${heard.readUInt32BE(at + 9)}` : '';
-      if (!['settings', 'windowUpdate'].includes(type)) seen.push(`${type} of ${heard.readUInt32BE(at + 5)}${first}`);
+      const type = Object.entries(types).find(([, value]) => value === received[at + 3])?.[0] ?? '';
+      const first = type === 'resetStream' ? ` ${received.readUInt32BE(at + 9)}` : '';
+      if (!['settings', 'windowUpdate'].includes(type))
+        seen.push(`${type} of ${received.readUInt32BE(at + 5)}${first}`);
       if (seen.length === count || type === 'goAway') return seen;
     }
   }
@@ -276,7 +277,7 @@ it('RFC 7541 4.2: sends a table size update when the client lowers the limit', a
   for (const headerTableSize of [0, 1024, 65_536]) {
     const client = server.client({ headerTableSize });
     for (const word of ['first', 'second'])
-      expect(await askServer(client, '/x.Y/Z', [framed(word)])).toMatchObject({ code: '0', body: framed(word) });
+      expect(await callServer(client, '/x.Y/Z', [framed(word)])).toMatchObject({ code: '0', body: framed(word) });
   }
 });
 
@@ -309,10 +310,10 @@ it.each([
   ['continues them with headers that are no trailers', frame(types.headers, 4, 0, request)],
 ])('refuses requests beyond four times the limit within a second when the client %s', async (_, ending) => {
   const other = new TestServer({ streamsMax: 10 });
-  let begun = 0;
+  let started = 0;
   await other.start({
     '/x.Y/Z': () => {
-      begun += 1;
+      started += 1;
       return { message: () => undefined };
     },
   });
@@ -327,7 +328,7 @@ it.each([
   );
   for await (const chunk of socket) if ((chunk as Buffer).includes('are you?')) break;
   await other.stop();
-  expect(begun).toBe(40);
+  expect(started).toBe(40);
 });
 
 it('6.8: closes the connection of a client that sent GOAWAY once its calls are answered', async () => {
@@ -341,13 +342,13 @@ it('6.8: closes the connection of a client that sent GOAWAY once its calls are a
     ]),
   );
   setTimeout(() => socket.write(frame(types.data, 1, 1, framed('last'))), 20);
-  const heard: Buffer[] = [];
-  for await (const chunk of socket) heard.push(chunk as Buffer);
-  expect(Buffer.concat(heard).includes(framed('last'))).toBe(true);
+  const received: Buffer[] = [];
+  for await (const chunk of socket) received.push(chunk as Buffer);
+  expect(Buffer.concat(received).includes(framed('last'))).toBe(true);
 });
 
 it('refuses a frame that is too long before it has arrived', async () => {
-  expect(await refusalOf(Buffer.from([0x00, 0x40, 0x01, 0, 0, 0, 0, 0, 1]))).toBe(codes.frameSize);
+  expect(await rejectionOf(Buffer.from([0x00, 0x40, 0x01, 0, 0, 0, 0, 0, 1]))).toBe(codes.frameSize);
 });
 
 it('decodes the headers of the Node client, with every character', async () => {
@@ -362,7 +363,7 @@ it('decodes the headers of the Node client, with every character', async () => {
     }),
   });
   const client = other.client();
-  const said = [
+  const printed = [
     Array.from({ length: 95 }, (_, i) => String.fromCharCode(32 + i))
       .join('')
       .trim(),
@@ -376,9 +377,9 @@ it('decodes the headers of the Node client, with every character', async () => {
       300,
     ),
   ];
-  for (const text of said) await askServer(client, '/x.Y/Z', [framed('')], { 'x-any': text });
+  for (const text of printed) await callServer(client, '/x.Y/Z', [framed('')], { 'x-any': text });
   await other.stop();
-  expect(seen).toEqual(said);
+  expect(seen).toEqual(printed);
 });
 
 it('survives random frames', async () => {
@@ -402,7 +403,7 @@ it('survives random frames', async () => {
     }),
     { numRuns: 300 },
   );
-  expect(await askServer(server.client(), '/x.Y/Z', [framed('still here')])).toMatchObject({
+  expect(await callServer(server.client(), '/x.Y/Z', [framed('still here')])).toMatchObject({
     code: '0',
     body: framed('still here'),
   });

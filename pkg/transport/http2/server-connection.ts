@@ -9,19 +9,19 @@ import { clientPreface, defaults, flags, frameTypes, settingIds, windowBytesMax,
 import { HeaderDecoder, headerBytesMaxDefault, type HeaderField } from './header-decoder.ts';
 import { tableSizeZero } from './header-encoder.ts';
 import { KeepAlivePings, type KeepAlive } from './keep-alive.ts';
-import { Patience, type Waiting } from './idle-timeouts.ts';
+import { IdleTimeouts, type Waiting } from './idle-timeouts.ts';
 import { ServerStream, type StreamOwner } from './server-stream.ts';
 import { areTrailers, isWellFormed } from './request-headers.ts';
 import { RecentNumbers } from './recent-numbers.ts';
 import { readSettings, settingsPayload } from './settings.ts';
-import { UntakenAnswers, type Holder } from './response-buffer-limit.ts';
+import { ResponseBufferLimit, type Holder } from './response-buffer-limit.ts';
 
 /** The connection's receive window, for the request bodies of all streams. */
 const receiveWindowBytes = 1024 * 1024;
 /**
  * Limit of queued acknowledgements of PING and SETTINGS. A client that reaches it floods the server without reading.
  */
-const controlAnswersMax = 1000;
+const controlRepliesMax = 1000;
 
 /**
  * What the socket is given ahead of the client. The rest waits in the streams, where it can be counted and dropped. A
@@ -44,7 +44,7 @@ export interface Http2Options {
   /** A connection without requests for this time is closed. Default: never. */
   readonly idleMs?: number | undefined;
   /** The answers that wait for the clients of the same server. Default: those of this connection alone. */
-  readonly untaken?: UntakenAnswers | undefined;
+  readonly untaken?: ResponseBufferLimit | undefined;
   /** Limit for the headers of one request. Default: 64 KiB. */
   readonly headerBytesMax?: number | undefined;
   /** What a client may send on one stream before it is read. Default: 64 KiB. */
@@ -98,8 +98,8 @@ export class ServerConnection implements StreamOwner, Holder {
   #ended = false;
   #timer: Timer | undefined;
   readonly #pings: KeepAlivePings | undefined;
-  readonly #patience: Patience;
-  readonly #untaken: UntakenAnswers;
+  readonly #idleTimeouts: IdleTimeouts;
+  readonly #untaken: ResponseBufferLimit;
   /** What waits in the streams for the client, and how much of it is counted for the server. */
   queuedBytes = 0;
   #countedBytes = 0;
@@ -124,7 +124,7 @@ export class ServerConnection implements StreamOwner, Holder {
     socket.on('close', () => {
       this.#close();
       this.#timer?.cancel();
-      this.#patience.stop();
+      this.#idleTimeouts.stop();
     });
     this.#control((out) => {
       const settings = settingsPayload([
@@ -135,13 +135,13 @@ export class ServerConnection implements StreamOwner, Holder {
       out.frame(frameTypes.settings, flags.none, 0, settings);
       out.number(frameTypes.windowUpdate, 0, receiveWindowBytes - defaults.windowBytes);
     });
-    this.#untaken = options.untaken ?? new UntakenAnswers();
+    this.#untaken = options.untaken ?? new ResponseBufferLimit();
     if (options.keepAlive !== undefined)
       this.#pings = new KeepAlivePings(options.clock, options.keepAlive, {
         ping: () => this.#control((out) => out.frame(frameTypes.ping, flags.none, 0, Buffer.alloc(8))),
         lost: () => this.#socket.destroy(),
       });
-    this.#patience = new Patience({
+    this.#idleTimeouts = new IdleTimeouts({
       clock: options.clock,
       idleMs: options.idleMs,
       waiting: () => this.#waiting(),
@@ -182,7 +182,7 @@ export class ServerConnection implements StreamOwner, Holder {
     if (this.#streams.delete(stream.id) && stream.hasFailed) this.#cancelled.add();
     if (!stream.remoteEnded) this.#cutShort.add(stream.id);
     if (this.#clientLeaving) this.#flushLater();
-    if (this.#streams.size === 0) this.#patience.begin();
+    if (this.#streams.size === 0) this.#idleTimeouts.begin();
   }
   writeHeaders(out: FrameWriter, flag: number, stream: number, block: Buffer): void {
     const first = this.#tableUpdateDue;
@@ -228,17 +228,17 @@ export class ServerConnection implements StreamOwner, Holder {
         ? undefined
         : () => {
             this.#controlsUnsent -= controls.length;
-            for (const tell of sent) tell();
+            for (const notify of sent) notify();
           },
     );
     if ((this.#leaving || this.#clientLeaving) && this.#streams.size === 0) this.#end();
-    if (this.queuedBytes > 0) this.#patience.begin();
+    if (this.queuedBytes > 0) this.#idleTimeouts.begin();
     if (this.queuedBytes > uncountedBytesMax || this.#countedBytes > 0) this.#count(this.queuedBytes < queuedBytes);
   }
   #end(): void {
     this.#ended = true;
     this.#socket.end();
-    this.#patience.begin();
+    this.#idleTimeouts.begin();
   }
   #count(taking: boolean): void {
     this.#countedBytes = this.queuedBytes;
@@ -276,10 +276,10 @@ export class ServerConnection implements StreamOwner, Holder {
       }
     } catch (cause) {
       if (!(cause instanceof Http2Error)) throw cause;
-      this.#refuse(cause);
+      this.#reject(cause);
     }
   }
-  #refuse({ code, message }: Http2Error): void {
+  #reject({ code, message }: Http2Error): void {
     const { writer } = this.#options;
     this.#goAway(writer, code, message);
     this.#socket.end(Buffer.concat(writer.take()));
@@ -361,7 +361,7 @@ export class ServerConnection implements StreamOwner, Holder {
   #beginHeaders(flag: number, id: number, payload: Buffer): void {
     const body = unpadded(flag, payload);
     this.#block = { stream: id, endStream: (flag & flags.endStream) !== 0, parts: [], bytes: 0 };
-    if ((flag & flags.endHeaders) === 0) this.#patience.begin();
+    if ((flag & flags.endHeaders) === 0) this.#idleTimeouts.begin();
     const prioritized = (flag & flags.priority) !== 0;
     if (prioritized) assertPriority(id, body);
     this.#continueHeaders(flag, prioritized ? body.subarray(priorityBytes) : body);
@@ -389,7 +389,7 @@ export class ServerConnection implements StreamOwner, Holder {
       return;
     }
     const { streamsMax } = this.#options;
-    if (this.socketRoom <= 0 && this.#awake.size > this.#streams.size + controlAnswersMax)
+    if (this.socketRoom <= 0 && this.#awake.size > this.#streams.size + controlRepliesMax)
       throw new Http2Error('enhanceYourCalm', 'too many answers wait for their client');
     if (this.#leaving || this.#streams.size >= streamsMax || this.#cancelled.areTooMany) {
       stream.reset('refusedStream');
@@ -453,7 +453,7 @@ export class ServerConnection implements StreamOwner, Holder {
     if ((flag & flags.ack) === 0) this.#acknowledge((out) => out.frame(frameTypes.ping, flags.ack, 0, payload));
   }
   #acknowledge(write: (out: FrameWriter) => void): void {
-    if (this.#controlsUnsent + this.#controls.length > controlAnswersMax)
+    if (this.#controlsUnsent + this.#controls.length > controlRepliesMax)
       throw new Http2Error('enhanceYourCalm', 'too many frames to acknowledge');
     this.#control(write);
   }

@@ -73,7 +73,7 @@ export function encodeGoAway(lastStream: number): Buffer {
  * every decompressor reads that, and it needs neither state nor the SPDY dictionary.
  */
 export class HeaderBlockWriter {
-  #begun = false;
+  #started = false;
 
   write(headers: Readonly<Record<string, string>>): Buffer {
     const entries = Object.entries(headers);
@@ -85,8 +85,8 @@ export class HeaderBlockWriter {
     const stored = Buffer.alloc(5);
     stored.writeUInt16LE(plain.length, 1);
     stored.writeUInt16LE(plain.length ^ 0xffff, 3);
-    const head = this.#begun ? Buffer.alloc(0) : Buffer.from([0x78, 0x01]);
-    this.#begun = true;
+    const head = this.#started ? Buffer.alloc(0) : Buffer.from([0x78, 0x01]);
+    this.#started = true;
     // An empty stored block ends the flush. Without it, a reader that waits for a complete block, as Go's does, would
     // never return the headers.
     return Buffer.concat([head, stored, plain, Buffer.from([0, 0, 0, 0xff, 0xff])]);

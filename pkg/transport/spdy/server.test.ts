@@ -24,7 +24,7 @@ test('streams carry both directions, end separately, and close with the connecti
     stream.pipe(stream);
   });
   const spdy = new SpdyClient(client, Buffer.alloc(0), () => undefined);
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     ['stdout', 'stderr'].map(
       (streamtype) =>
         new Promise<string>((resolve) => {
@@ -43,7 +43,7 @@ test('streams carry both directions, end separately, and close with the connecti
         }),
     ),
   );
-  expect(answers).toEqual(['stdout:hello', 'stderr:hello']);
+  expect(responses).toEqual(['stdout:hello', 'stderr:hello']);
   spdy.close();
   await server.closed;
   close();
@@ -63,13 +63,13 @@ test('reads a header block that kubectl 1.20 compressed with the dictionary of S
 
 test('a stream that ends while its reader is slow does not stop the others', async () => {
   const opened: Duplex[] = [];
-  let tell: () => void = () => undefined;
+  let notify: () => void = () => undefined;
   const second = new Promise<void>((resolve) => {
-    tell = resolve;
+    notify = resolve;
   });
   // Nobody reads the first stream.
   const { client, server, close } = await pair((stream) => {
-    if (opened.push(stream) === 2) tell();
+    if (opened.push(stream) === 2) notify();
   });
   const spdy = new SpdyClient(client, Buffer.alloc(0), () => undefined);
   const events = { onData: () => undefined, onEnd: () => undefined };

@@ -14,7 +14,7 @@ import { SpdyError } from './spdy-error.ts';
 
 const streamsMax = 1000;
 const cancelled = 5;
-const refused = 3;
+const rejected = 3;
 
 interface Incoming {
   readonly stream: Duplex;
@@ -82,7 +82,7 @@ export class SpdyServer {
         const headers = await this.#headers.read(frame.headerBlock);
         if (this.#socket.destroyed) return;
         if (this.#streams.has(frame.stream)) throw new SpdyError(`stream ${frame.stream} is already open`);
-        if (this.#streams.size >= streamsMax) this.#socket.write(encodeRstStream(frame.stream, refused));
+        if (this.#streams.size >= streamsMax) this.#socket.write(encodeRstStream(frame.stream, rejected));
         else this.#open(frame.stream, headers, frame.fin);
         return;
       }

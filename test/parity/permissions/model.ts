@@ -137,11 +137,11 @@ const methodsOf: Readonly<Record<string, string>> = {
 };
 const ofObjects: ReadonlySet<string> = new Set(['get', 'update', 'patch', 'delete']);
 
-const discoveryPage = /^\/(?:api(?:\/v1)?|apis\/apps\/v1|version)$/;
+const discoveryDocument = /^\/(?:api(?:\/v1)?|apis\/apps\/v1|version)$/;
 
 /** Tells what an authorized request finds: `a` a handler, `m` a path without this method, `n` nothing. */
 export function routed({ path, resource }: Place, { method, query = '' }: Form): Verdict {
-  if (resource === undefined) return method === 'GET' || !discoveryPage.test(path) ? 'a' : 'm';
+  if (resource === undefined) return method === 'GET' || !discoveryDocument.test(path) ? 'a' : 'm';
   const { base, name, namespaced, verbs: served } = resource;
   const [plural, subresource] = name.split('/');
   let rest = path.slice(base.length + 1).split('/');

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import type { JsonObject } from '../../../pkg/base/json.ts';
-import { Iptables, runSystemProgram } from '../../../pkg/iptables/iptables.ts';
+import { Iptables, runSystemCommand } from '../../../pkg/iptables/iptables.ts';
 import { missingParts } from '../../../pkg/proxy/ipvs/kernel-support.ts';
 import { IpvsWriter } from '../../../pkg/proxy/ipvs/ipvs-writer.ts';
 import type { RenderOptions } from '../../../pkg/proxy/render-options.ts';
@@ -164,8 +164,8 @@ async function tryProxy(): Promise<void> {
 async function tryWriter(): Promise<void> {
   const writer = new IpvsWriter(
     { scheduler: 'rr', excludeCidrs: [] },
-    new Iptables('nft', runSystemProgram, 'IPv6'),
-    runSystemProgram,
+    new Iptables('nft', runSystemCommand, 'IPv6'),
+    runSystemCommand,
     'IPv6',
   );
   const backends = [2, 3].map((last) => ({ ip: `fd00::${last}`, port: 8080, local: true }));
@@ -197,7 +197,7 @@ async function tryWriter(): Promise<void> {
     nodeIps: ['::1', 'fd00::1', 'fd07::1'],
   };
   say(`  -- IPv6, written without an API server ${Math.round(process.uptime())} s`);
-  const missing = await missingParts('rr', runSystemProgram);
+  const missing = await missingParts('rr', runSystemCommand);
   if (missing.length > 0) throw new Error(`missing: ${missing.join()}`);
   await writer.write([port], options, true);
   const masqueraded = ['a fd00::1', 'b fd00::1'];

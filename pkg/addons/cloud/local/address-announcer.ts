@@ -69,8 +69,8 @@ export class AddressAnnouncer implements Runnable {
     const { informers, logger } = this.#context;
     this.#asked = new Map();
     this.#hasFailed = false;
-    const machines = informers.informer(nodes).list();
-    const owners = new Map(machines.flatMap((node) => announced(node).map((address) => [address, node] as const)));
+    const instances = informers.informer(nodes).list();
+    const owners = new Map(instances.flatMap((node) => announced(node).map((address) => [address, node] as const)));
     const balanced = informers
       .informer(services)
       .list()
@@ -79,13 +79,13 @@ export class AddressAnnouncer implements Runnable {
       balanced.flatMap((service) =>
         balancerAddresses(service).map(async (address) => {
           const owner = owners.get(address);
-          const usable = await this.#usable(machines, owner, healthPort(service));
+          const usable = await this.#usable(instances, owner, healthPort(service));
           return { address, current: owner?.metadata.name, usable };
         }),
       ),
     );
     const assigned = assignAddresses(needs);
-    for (const node of machines) {
+    for (const node of instances) {
       const wanted = [...assigned]
         .filter(([, name]) => name === node.metadata.name)
         .map(([address]) => address)
@@ -105,13 +105,13 @@ export class AddressAnnouncer implements Runnable {
   }
 
   /** The present machine alone while it answers; all that answer when it does not. */
-  async #usable(machines: readonly Node[], owner: Node | undefined, port: number): Promise<readonly string[]> {
+  async #usable(instances: readonly Node[], owner: Node | undefined, port: number): Promise<readonly string[]> {
     const names = (list: readonly Node[]): readonly string[] => list.map(({ metadata }) => metadata.name ?? '');
     if (owner !== undefined && isEligible(owner) && (await this.#answers(owner, port, failuresMax)))
       return names([owner]);
-    const others = machines.filter((node) => node !== owner && isEligible(node));
-    const answers = await Promise.all(others.map((node) => this.#answers(node, port, 1)));
-    return names(others.filter((_, index) => answers[index]));
+    const others = instances.filter((node) => node !== owner && isEligible(node));
+    const responses = await Promise.all(others.map((node) => this.#answers(node, port, 1)));
+    return names(others.filter((_, index) => responses[index]));
   }
 
   /** Whether the machine answered, or has failed less than `failures` times in a row. */
@@ -119,19 +119,19 @@ export class AddressAnnouncer implements Runnable {
     const address = node.status.addresses?.find(({ type }) => type === 'InternalIP')?.address;
     if (address === undefined) return false;
     const key = `${address} ${String(port)}`;
-    const answer = this.#asked.get(key) ?? this.#ask(key, address, port);
-    this.#asked.set(key, answer);
-    return (await answer) || (this.#failures.get(key) ?? 0) < failures;
+    const response = this.#asked.get(key) ?? this.#request(key, address, port);
+    this.#asked.set(key, response);
+    return (await response) || (this.#failures.get(key) ?? 0) < failures;
   }
 
-  async #ask(key: string, address: string, port: number): Promise<boolean> {
-    const answers = await this.#probe(address, port);
-    if (answers) this.#failures.delete(key);
+  async #request(key: string, address: string, port: number): Promise<boolean> {
+    const responses = await this.#probe(address, port);
+    if (responses) this.#failures.delete(key);
     else {
       this.#hasFailed = true;
       this.#failures.set(key, (this.#failures.get(key) ?? 0) + 1);
     }
-    return answers;
+    return responses;
   }
 }
 

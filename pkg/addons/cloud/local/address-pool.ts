@@ -46,13 +46,13 @@ export function allocateAddresses(
   claim: AddressClaim,
   taken: ReadonlySet<string>,
 ): readonly string[] {
-  const asked = claim.asked === undefined ? undefined : canonicalIp(claim.asked);
-  if (claim.asked !== undefined && (asked === undefined || !poolHas(pool, asked)))
+  const requested = claim.asked === undefined ? undefined : canonicalIp(claim.asked);
+  if (claim.asked !== undefined && (requested === undefined || !poolHas(pool, requested)))
     throw new BalancerError(`the address ${claim.asked} is not in the pool`);
-  if (asked !== undefined && taken.has(asked))
-    throw new BalancerError(`the address ${asked} belongs to another Service`);
+  if (requested !== undefined && taken.has(requested))
+    throw new BalancerError(`the address ${requested} belongs to another Service`);
   const found = claim.families.flatMap((family) => {
-    if (asked !== undefined && ipFamily(asked) === family) return [asked];
+    if (requested !== undefined && ipFamily(requested) === family) return [requested];
     const current = claim.current.find((address) => ipFamily(address) === family);
     if (current !== undefined && poolHas(pool, current) && !taken.has(current)) return [current];
     return lowestFree(pool, family, taken) ?? [];

@@ -33,7 +33,7 @@ export interface CompressedMessage {
 /** Compresses the names of a message that contains no pointers. The question is copied unchanged. */
 export function compress(message: Buffer): CompressedMessage {
   const writer = new Writer(message);
-  const [questions, answers, authorities, additionals] = [4, 6, 8, 10].map((at) => message.readUInt16BE(at)) as [
+  const [questions, responses, cas, additionals] = [4, 6, 8, 10].map((at) => message.readUInt16BE(at)) as [
     number,
     number,
     number,
@@ -45,9 +45,9 @@ export function compress(message: Buffer): CompressedMessage {
   }
   const addresses: number[] = [];
   let addressBytes = 0;
-  for (let index = 0; index < answers + authorities + additionals; index++) {
+  for (let index = 0; index < responses + cas + additionals; index++) {
     const record = writer.record();
-    if (index < answers && (record.type === types.A || record.type === types.AAAA)) {
+    if (index < responses && (record.type === types.A || record.type === types.AAAA)) {
       addresses.push(record.dataAt);
       addressBytes = record.type === types.A ? 4 : 16;
     }
@@ -59,7 +59,7 @@ class Writer {
   readonly #from: Buffer;
   readonly #to: Buffer;
   /** Offsets of the names written so far and of their suffixes, by their bytes. */
-  readonly #places = new Map<string, number>();
+  readonly #paths = new Map<string, number>();
   #read = headerBytes;
   #write = headerBytes;
   constructor(from: Buffer) {
@@ -102,12 +102,12 @@ class Writer {
     this.#read = end + 1;
     for (let at = start; at < end; at += (this.#from[at] ?? 0) + 1) {
       const tail = this.#from.toString('latin1', at, end);
-      const place = this.#places.get(tail);
+      const place = this.#paths.get(tail);
       if (place !== undefined) {
         this.#write = this.#to.writeUInt16BE(0xc000 | place, this.#write);
         return;
       }
-      if (this.#write <= pointerMax) this.#places.set(tail, this.#write);
+      if (this.#write <= pointerMax) this.#paths.set(tail, this.#write);
       const length = (this.#from[at] ?? 0) + 1;
       this.#write += this.#from.copy(this.#to, this.#write, at, at + length);
     }

@@ -84,9 +84,9 @@ function endOfQuestion(bytes: Buffer): number | undefined {
 }
 
 function headerOnly(bytes: Buffer, rcode: Rcode): Buffer {
-  const answer = Buffer.alloc(headerBytes);
-  bytes.copy(answer, 0, 0, 4);
-  answer.writeUInt8(0x80 | (bytes.readUInt8(2) & 0x79), 2);
-  answer.writeUInt8(rcodes[rcode], 3);
-  return answer;
+  const response = Buffer.alloc(headerBytes);
+  bytes.copy(response, 0, 0, 4);
+  response.writeUInt8(0x80 | (bytes.readUInt8(2) & 0x79), 2);
+  response.writeUInt8(rcodes[rcode], 3);
+  return response;
 }

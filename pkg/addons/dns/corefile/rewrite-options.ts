@@ -43,7 +43,7 @@ export function rewriteRule(line: Line): RewriteRule {
     throw new CorefileError(line, `"${[line.name, ...line.args].join(' ')}" should read "${form}"`);
   if (match !== 'regex' && match !== 'substring' && match !== 'prefix' && !isName(to.replace(/^\./, '')))
     throw new CorefileError(line, `"${to}" is not a domain name`);
-  const answer = answerOptions(line, rest);
+  const response = answerOptions(line, rest);
   const plain = match === 'regex';
   return {
     kind: 'name',
@@ -51,8 +51,8 @@ export function rewriteRule(line: Line): RewriteRule {
     from: plain ? from : canonicalName(from),
     to: plain ? to : canonicalName(to),
     last,
-    ...answer,
-    restore: answer.restore || match === 'exact',
+    ...response,
+    restore: response.restore || match === 'exact',
   };
 }
 

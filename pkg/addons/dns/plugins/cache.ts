@@ -33,7 +33,7 @@ export function cachePlugin(options: CacheOptions, clock: Clock, metrics: CacheM
       if (pending !== undefined) return pending;
       const reply = next(query);
       if (!(reply instanceof Promise)) return cache.keep(key, query, reply);
-      const kept = reply.then((answer) => cache.keep(key, query, answer)).finally(() => inFlight.delete(key));
+      const kept = reply.then((response) => cache.keep(key, query, response)).finally(() => inFlight.delete(key));
       inFlight.set(key, kept);
       return kept;
     };

@@ -25,7 +25,7 @@ import { UpstreamHealth } from './upstream-health.ts';
  * Sends a message to a resolver and returns its answer: the first message with the same id and question. Rejects on a
  * timeout, when the address is unreachable, and when `signal` aborts.
  */
-export type AskResolver = (
+export type QueryUpstream = (
   upstream: Upstream,
   message: Buffer,
   transport: 'udp' | 'tcp',
@@ -33,7 +33,7 @@ export type AskResolver = (
 ) => Promise<Buffer>;
 
 export interface ForwarderDependencies {
-  readonly exchange: AskResolver;
+  readonly exchange: QueryUpstream;
   readonly clock: Clock;
   readonly random: Random;
   /** Aborts pending queries and health checks. */
@@ -75,12 +75,12 @@ export class Forwarder {
       return failedReply('SERVFAIL');
     }
     this.#inFlight++;
-    return this.#ask(query).finally(() => {
+    return this.#request(query).finally(() => {
       this.#inFlight--;
     });
   };
 
-  async #ask(query: Query): Promise<Reply> {
+  async #request(query: Query): Promise<Reply> {
     const { clock, reportFailure } = this.#deps;
     const startMs = clock.monotonicMs();
     let cause = 'no upstream available';

@@ -6,7 +6,7 @@ import { readBlocks } from '../corefile/blocks.ts';
 import { serverConfigs, type ServerConfig } from '../corefile/server-config.ts';
 import { failedReply, type DnsRecord, type Query, type Reply } from '../message.ts';
 import { cachePlugin } from './cache.ts';
-import { Forwarder, type AskResolver } from './forward.ts';
+import { Forwarder, type QueryUpstream } from './forward.ts';
 import { LoopCheck } from './loop.ts';
 import { rewritePlugin } from './rewrite.ts';
 
@@ -45,13 +45,13 @@ describe('cache', () => {
   const metrics = { hit: () => undefined, miss: () => undefined };
 
   test('caches an answer for its TTL, reduces the TTL, and reports how long the bytes can be reused', () => {
-    let asked = 0;
+    let requested = 0;
     const resolve = cachePlugin(
       config('cache 30').cache as never,
       clock,
       metrics,
     )((row) => {
-      asked++;
+      requested++;
       return found(row.question.name, 60);
     });
     void resolve(query('a.example'));
@@ -59,20 +59,20 @@ describe('cache', () => {
     const reply = resolve(query('A.example')) as Reply;
     expect(reply.answers).toMatchObject([{ name: 'A.example', ttl: 20 }]);
     expect((reply.freshness?.untilMs ?? 0) - clock.monotonicMs()).toBe(500);
-    expect(asked).toBe(1);
+    expect(requested).toBe(1);
     clock.advance(20_000);
     void resolve(query('a.example'));
-    expect(asked).toBe(2);
+    expect(requested).toBe(2);
   });
 
   test('does not cache answers with invalidation tokens or of disabled zones', () => {
-    let asked = 0;
+    let requested = 0;
     const live = cachePlugin(
       config('cache').cache as never,
       clock,
       metrics,
     )((row) => {
-      asked++;
+      requested++;
       return { ...found(row.question.name, 60), freshness: { tokens: [{ valid: true }], untilMs: Infinity } };
     });
     void live(query('web'));
@@ -82,23 +82,23 @@ describe('cache', () => {
       clock,
       metrics,
     )((row) => {
-      asked++;
+      requested++;
       return found(row.question.name, 60);
     });
     void off(query('a.example'));
     void off(query('a.example'));
-    expect(asked).toBe(4);
+    expect(requested).toBe(4);
   });
 
   test('serves a stale answer when the refresh fails', () => {
-    let answers: Reply = found('a.example', 5);
+    let responses: Reply = found('a.example', 5);
     const resolve = cachePlugin(
       config('cache {\nserve_stale 1h verify\nservfail 0\n}').cache as never,
       clock,
       metrics,
-    )(() => answers);
+    )(() => responses);
     void resolve(query('a.example'));
-    answers = failedReply('SERVFAIL');
+    responses = failedReply('SERVFAIL');
     clock.advance(60_000);
     expect(resolve(query('a.example'))).toMatchObject({ rcode: 'NOERROR', answers: [{ ttl: 0 }] });
     clock.advance(3_600_000);
@@ -109,14 +109,14 @@ describe('cache', () => {
 describe('rewrite', () => {
   const shown = (
     lines: string,
-    asked: string,
-    answers: (name: string) => readonly DnsRecord[] = (name) => found(name, 5).answers,
+    requested: string,
+    responses: (name: string) => readonly DnsRecord[] = (name) => found(name, 5).answers,
   ): readonly unknown[] => {
     const resolve = rewritePlugin(config(lines).rewrite)((row) => ({
       ...found(row.name, 5),
-      answers: answers(row.name),
+      answers: responses(row.name),
     }));
-    return (resolve(query(asked)) as Reply).answers.map((record) => [record.name, record.data]);
+    return (resolve(query(requested)) as Reply).answers.map((record) => [record.name, record.data]);
   };
 
   test('resolves the other name, and answers with the original one', () => {
@@ -142,7 +142,7 @@ describe('rewrite', () => {
 });
 
 describe('forward', () => {
-  const answer = (message: Buffer): Buffer =>
+  const response = (message: Buffer): Buffer =>
     encode({
       type: 'response',
       id: decode(message).id ?? 0,
@@ -151,7 +151,7 @@ describe('forward', () => {
     });
   const rig = (
     lines: string,
-    exchange: AskResolver,
+    exchange: QueryUpstream,
   ): {
     readonly ask: () => Promise<Reply>;
     readonly clock: VirtualClock;
@@ -179,40 +179,42 @@ describe('forward', () => {
   });
 
   test('tries the next resolver after a failure, and an unhealthy one last until it recovers', async () => {
-    const asked: string[] = [];
+    const requested: string[] = [];
     let well = false;
     const { ask, clock, stop } = rig(
       'forward . 192.0.2.1 192.0.2.2 {\npolicy sequential\n}',
       ({ address }, message) => {
-        asked.push(address);
-        return address === '192.0.2.1' && !well ? Promise.reject(new Error('down')) : Promise.resolve(answer(message));
+        requested.push(address);
+        return address === '192.0.2.1' && !well
+          ? Promise.reject(new Error('down'))
+          : Promise.resolve(response(message));
       },
     );
     expect((await ask()).answers).toHaveLength(1);
-    expect(asked).toEqual(['192.0.2.1', '192.0.2.2']);
+    expect(requested).toEqual(['192.0.2.1', '192.0.2.2']);
     await clock.advanceAsync(1100);
-    asked.length = 0;
+    requested.length = 0;
     await ask();
-    expect(asked).toEqual(['192.0.2.2']);
+    expect(requested).toEqual(['192.0.2.2']);
     well = true;
     await clock.advanceAsync(600);
-    asked.length = 0;
+    requested.length = 0;
     await ask();
-    expect(asked).toEqual(['192.0.2.1']);
+    expect(requested).toEqual(['192.0.2.1']);
     stop.abort(new Error('test over'));
   });
 
   test('a resolver that does not answer for long is checked four times a minute', async () => {
-    let asked = 0;
+    let requested = 0;
     const { ask, clock, stop } = rig('forward . 192.0.2.1', () => {
-      asked++;
+      requested++;
       return Promise.reject(new Error('down'));
     });
     await ask();
     await clock.advanceAsync(60_000);
-    asked = 0;
+    requested = 0;
     await clock.advanceAsync(600_000);
-    expect(asked).toBe(40);
+    expect(requested).toBe(40);
     stop.abort(new Error('test over'));
   });
 

@@ -9,13 +9,13 @@ const never = new AbortController().signal;
 const message = encode({ type: 'query', id: 7, questions: [{ name: 'example.org', type: 'A' }] });
 
 async function onPort(
-  answer: (times: number) => readonly Buffer[],
+  response: (times: number) => readonly Buffer[],
   body: (port: number) => Promise<void>,
 ): Promise<void> {
   const socket = createSocket('udp4');
   let times = 0;
   socket.on('message', (_, { port, address }) => {
-    for (const reply of answer(++times)) socket.send(reply, port, address);
+    for (const reply of response(++times)) socket.send(reply, port, address);
   });
   await new Promise<void>((resolve) => {
     socket.bind(0, '127.0.0.1', resolve);

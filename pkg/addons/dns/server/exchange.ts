@@ -2,26 +2,26 @@ import { createSocket } from 'node:dgram';
 import { connect } from 'node:net';
 import type { Clock } from '../../../base/clock.ts';
 import type { Upstream } from '../corefile/forward-options.ts';
-import type { AskResolver } from '../plugins/forward.ts';
+import type { QueryUpstream } from '../plugins/forward.ts';
 
 const headerBytes = 12;
 
 /** Returns whether the message has the id and the question of the query; other messages may be forged. */
-function answers(message: Buffer, asked: Buffer): boolean {
+function responses(message: Buffer, requested: Buffer): boolean {
   if (
     message.length < headerBytes ||
-    message.readUInt16BE(0) !== asked.readUInt16BE(0) ||
+    message.readUInt16BE(0) !== requested.readUInt16BE(0) ||
     (message.readUInt8(2) & 0x80) === 0
   )
     return false;
   let end = headerBytes;
-  while ((asked[end] ?? 0) !== 0) end += (asked[end] ?? 0) + 1;
+  while ((requested[end] ?? 0) !== 0) end += (requested[end] ?? 0) + 1;
   end += 5;
   // A resolver that could not parse the query leaves the question out.
   if (message.readUInt16BE(4) === 0) return message.length === headerBytes || (message.readUInt8(3) & 15) !== 0;
   return (
     message.toString('latin1', headerBytes, end).toLowerCase() ===
-    asked.toString('latin1', headerBytes, end).toLowerCase()
+    requested.toString('latin1', headerBytes, end).toLowerCase()
   );
 }
 
@@ -35,7 +35,7 @@ const repeatMs = 250;
  * Uses a new socket for each query, so that the kernel chooses a random port: together with the id it protects against
  * forged answers.
  */
-export function systemExchange(clock: Clock): AskResolver {
+export function systemExchange(clock: Clock): QueryUpstream {
   return (upstream, message, transport, { timeoutMs, signal }) =>
     new Promise((resolve, reject) => {
       let open: OpenExchange | undefined;
@@ -56,8 +56,8 @@ export function systemExchange(clock: Clock): AskResolver {
         return;
       }
       signal.addEventListener('abort', stop, { once: true });
-      const accept = (answer: Buffer): void => {
-        if (answers(answer, message)) settle(() => resolve(answer));
+      const accept = (response: Buffer): void => {
+        if (responses(response, message)) settle(() => resolve(response));
       };
       open = (transport === 'udp' ? overUdp : overTcp)(upstream, message, accept, (err) => settle(() => reject(err)));
     });
@@ -71,7 +71,7 @@ interface OpenExchange {
 type Send = (
   upstream: Upstream,
   message: Buffer,
-  accept: (answer: Buffer) => void,
+  accept: (response: Buffer) => void,
   fail: (err: Error) => void,
 ) => OpenExchange;
 

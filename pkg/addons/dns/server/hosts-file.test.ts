@@ -6,8 +6,8 @@ import { advanceSeconds, settled } from '../../../client/testing/virtual-time.ts
 import { followHostsFile } from './hosts-file.ts';
 
 test('names stay while their file is away', async () => {
-  const folder = mkdtempSync(path.join(tmpdir(), 'hosts-'));
-  const file = path.join(folder, 'hosts');
+  const directory = mkdtempSync(path.join(tmpdir(), 'hosts-'));
+  const file = path.join(directory, 'hosts');
   const clock = new VirtualClock(0);
   const stop = new AbortController();
   const tables: string[] = [];
@@ -26,5 +26,5 @@ test('names stay while their file is away', async () => {
   expect(tables).toEqual(['printer', 'scanner']);
   stop.abort();
   await following;
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });

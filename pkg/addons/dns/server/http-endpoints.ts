@@ -40,7 +40,7 @@ export class HttpEndpoints {
         port: at.port,
         checks: {},
         ...(metrics && { registry: this.#registry }),
-        extra: (request, response) => this.#answer(request, response),
+        extra: (request, response) => this.#respond(request, response),
       });
       this.#open.set(key, { link, done: server.run(link.signal).catch(this.#failed) });
     }
@@ -56,7 +56,7 @@ export class HttpEndpoints {
     await done;
   }
 
-  #answer({ url = '' }: IncomingMessage, response: ServerResponse): boolean {
+  #respond({ url = '' }: IncomingMessage, response: ServerResponse): boolean {
     const { pathname } = new URL(url, 'http://localhost');
     if (pathname !== '/health' && pathname !== '/ready') return false;
     const missing = pathname === '/ready' ? this.#notReady() : [];

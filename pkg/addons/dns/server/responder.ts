@@ -56,7 +56,7 @@ export class Responder {
   }
 
   /** Answers a message: calls `send` once, immediately or later, or never if the message must not be answered. */
-  respond(message: Buffer, transport: Query['transport'], client: string, send: (answer: Buffer) => void): void {
+  respond(message: Buffer, transport: Query['transport'], client: string, send: (response: Buffer) => void): void {
     const startMs = this.#deps.clock.monotonicMs();
     // The key has all bytes except the id: queries with different flags or options are answered separately.
     const key = message.length <= questionBytesMax ? transport + message.toString('latin1', 2) : undefined;
@@ -86,16 +86,16 @@ export class Responder {
     return undefined;
   }
 
-  #copy({ message, rotate }: Pick<CachedResponse, 'message' | 'rotate'>, asked: Buffer): Buffer {
-    const answer = Buffer.allocUnsafe(message.bytes.length);
-    message.bytes.copy(answer);
+  #copy({ message, rotate }: Pick<CachedResponse, 'message' | 'rotate'>, requested: Buffer): Buffer {
+    const response = Buffer.allocUnsafe(message.bytes.length);
+    message.bytes.copy(response);
     if (rotate && message.addresses.length > 1)
-      rotateAddresses(message, answer, randomInt(this.#deps.random, 0, message.addresses.length));
-    asked.copy(answer, 0, 0, 2);
-    return answer;
+      rotateAddresses(message, response, randomInt(this.#deps.random, 0, message.addresses.length));
+    requested.copy(response, 0, 0, 2);
+    return response;
   }
 
-  #resolve(request: Request, key: string | undefined, startMs: number, send: (answer: Buffer) => void): void {
+  #resolve(request: Request, key: string | undefined, startMs: number, send: (response: Buffer) => void): void {
     const { query, fault } = request;
     const zone = fault === undefined ? this.#options.zoneFor(query.name) : undefined;
     const finish = (reply: Reply): void => {

@@ -46,7 +46,7 @@ export class TcpListener {
       received = received.length === 0 ? chunk : Buffer.concat([received, chunk]);
       while (received.length >= 2 && received.length >= 2 + received.readUInt16BE(0)) {
         const end = 2 + received.readUInt16BE(0);
-        this.responder.respond(received.subarray(2, end), 'tcp', client, (answer) => write(socket, answer));
+        this.responder.respond(received.subarray(2, end), 'tcp', client, (response) => write(socket, response));
         received = received.subarray(end);
       }
     });
@@ -64,11 +64,11 @@ export class TcpListener {
   }
 }
 
-function write(socket: Socket, answer: Buffer): void {
+function write(socket: Socket, response: Buffer): void {
   if (socket.destroyed) return;
-  const framed = Buffer.allocUnsafe(2 + answer.length);
-  framed.writeUInt16BE(answer.length);
-  answer.copy(framed, 2);
+  const framed = Buffer.allocUnsafe(2 + response.length);
+  framed.writeUInt16BE(response.length);
+  response.copy(framed, 2);
   socket.write(framed);
   if (socket.writableLength <= backlogBytesMax || socket.isPaused()) return;
   socket.pause();

@@ -36,8 +36,8 @@ export class UdpListener {
     // Errors are ignored: they report clients that are no longer reachable.
     socket.on('error', () => undefined);
     socket.on('message', (message, { address, port }) => {
-      this.responder.respond(message, 'udp', address, (answer) => {
-        if (this.#socket !== undefined) socket.send(answer, port, address);
+      this.responder.respond(message, 'udp', address, (response) => {
+        if (this.#socket !== undefined) socket.send(response, port, address);
       });
     });
     this.#socket = socket;

@@ -9,7 +9,7 @@ import type { ServerConfig } from '../corefile/server-config.ts';
 import { failedReply, type Query, type Reply, type Resolve } from '../message.ts';
 import { zoneOf } from '../names.ts';
 import { cachePlugin } from '../plugins/cache.ts';
-import { Forwarder, type AskResolver } from '../plugins/forward.ts';
+import { Forwarder, type QueryUpstream } from '../plugins/forward.ts';
 import { hostsPlugin, HostsTable } from '../plugins/hosts.ts';
 import { ErrorLog, logPlugin } from '../plugins/log.ts';
 import { LoopCheck } from '../plugins/loop.ts';
@@ -23,7 +23,7 @@ export interface ZonesDependencies {
   readonly random: Random;
   readonly logger: Logger;
   readonly metrics: DnsMetrics;
-  readonly exchange: AskResolver;
+  readonly exchange: QueryUpstream;
   readonly cluster: (source: ClusterSource) => ClusterNames;
   readonly ownAddresses: readonly string[];
   /** Stops the background work of these zones. */

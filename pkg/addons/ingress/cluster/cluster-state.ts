@@ -8,7 +8,7 @@ import type { EndpointSlice } from '../../../generated/types/discovery-v1.ts';
 import type { Server, ServicePortKey } from '../model.ts';
 import type { Watch } from '../route-source.ts';
 import { serversOf, type ClusterView } from './cluster-view.ts';
-import { slim } from './trim-object.ts';
+import { trimObject } from './trim-object.ts';
 
 const serviceLabel = 'kubernetes.io/service-name';
 const byService = 'service';
@@ -30,7 +30,12 @@ export class ClusterState implements LifecycleService {
   /** `others` are run with its own, and their changes reported. */
   constructor(client: ApiClient, others: readonly Watch[], deps: ClientDependencies) {
     const informer = <T extends ApiObject>(resource: Resource<T>, fieldSelector?: string): Informer<T> =>
-      new Informer(client, resource, { transform: slim, ...(fieldSelector !== undefined && { fieldSelector }) }, deps);
+      new Informer(
+        client,
+        resource,
+        { transform: trimObject, ...(fieldSelector !== undefined && { fieldSelector }) },
+        deps,
+      );
     this.#ingresses = informer(ingresses);
     this.#classes = informer(ingressClasses);
     this.#services = informer(services);

@@ -1,7 +1,7 @@
 import { formatTime } from '../../../api/meta/time.ts';
 import { VirtualClock } from '../../../base/clock.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
-import { leaveStartAlone } from './startup-delay.ts';
+import { waitForClusterStartup } from './startup-delay.ts';
 
 const { signal } = new AbortController();
 
@@ -20,7 +20,7 @@ test.each([
     list: () => Promise.resolve({ items: passed() >= ingressAt ? [{}] : [] }),
   } as unknown as ApiClient;
   let endedAt: number | undefined;
-  void leaveStartAlone(client, { clock, signal }).then(() => (endedAt = passed()));
+  void waitForClusterStartup(client, { clock, signal }).then(() => (endedAt = passed()));
   for (let second = 0; second <= 60 && endedAt === undefined; second++) await clock.advanceAsync(1_000);
   // The clock is moved by a second at a time.
   expect((endedAt ?? 0) - seconds).toBeLessThanOrEqual(1);

@@ -6,13 +6,13 @@ import { ingresses, namespaces } from '../../../client/resources.ts';
 /** After this time a cluster has its nodes, and a first application if somebody was waiting for it. */
 const startMs = 30_000;
 
-const lookEveryMs = 1_000;
+const checkIntervalMs = 1_000;
 
 /**
  * Waits while the cluster is being made, unless there is an Ingress already: its nodes and first pods need the processor more
  * than an ingress that nobody has asked for yet.
  */
-export async function leaveStartAlone(
+export async function waitForClusterStartup(
   client: ApiClient,
   { clock, signal }: { readonly clock: Clock; readonly signal: AbortSignal },
 ): Promise<void> {
@@ -23,5 +23,5 @@ export async function leaveStartAlone(
   const deadlineMs = clock.monotonicMs() + Math.min(startMs, createdMs + startMs - clock.nowMs());
   const isAsked = async (): Promise<boolean> =>
     (await client.list(ingresses, { limit: 1 }).catch(() => undefined))?.items.length === 1;
-  while (clock.monotonicMs() < deadlineMs && !(await isAsked())) await sleep(clock, lookEveryMs, { signal });
+  while (clock.monotonicMs() < deadlineMs && !(await isAsked())) await sleep(clock, checkIntervalMs, { signal });
 }

@@ -14,7 +14,7 @@ const it = new GatewayCases(rig);
 const serverName = 'abc.example.com';
 let server: Server;
 
-function authorities(name: string, text: string): void {
+function cas(name: string, text: string): void {
   rig.server.seed(configMaps, { metadata: { namespace: infra, name }, data: { 'ca.crt': text } } as never);
 }
 
@@ -55,17 +55,17 @@ const has = (name: string, ...wanted: readonly string[]): Promise<void> =>
 (existsSync('/usr/sbin/haproxy') ? describe : describe.skip)('BackendTLSPolicy, with a real proxy', () => {
   beforeAll(async () => {
     const { cert, key } = await createSelfSigned(serverName, rig.clock.nowMs());
-    server = createServer({ cert, key }, (asked, response) => {
+    server = createServer({ cert, key }, (requested, response) => {
       response.setHeader('content-type', 'application/json');
-      response.end(JSON.stringify({ backend: (asked.socket as TLSSocket & { servername?: string }).servername }));
+      response.end(JSON.stringify({ backend: (requested.socket as TLSSocket & { servername?: string }).servername }));
     });
     await new Promise<void>((resolve) => {
       server.listen(0, '127.0.0.1', resolve);
     });
     rig.namespace(infra);
-    authorities('ca', `What our servers have:\n${cert}`);
-    authorities('other', (await createSelfSigned(serverName, rig.clock.nowMs())).cert);
-    authorities('malformed', '-----BEGIN CERTIFICATE-----\nTm90IG9uZQ==\n-----END CERTIFICATE-----\n');
+    cas('ca', `What our servers have:\n${cert}`);
+    cas('other', (await createSelfSigned(serverName, rig.clock.nowMs())).cert);
+    cas('malformed', '-----BEGIN CERTIFICATE-----\nTm90IG9uZQ==\n-----END CERTIFICATE-----\n');
     it.class('coxswain');
     it.gateway('same');
     await rig.start();

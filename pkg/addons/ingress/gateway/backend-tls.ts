@@ -1,6 +1,6 @@
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { keyOfServicePort, type BackendTls } from '../model.ts';
-import { authoritiesOf, type GatewayView } from './ca-bundles.ts';
+import { caBundleOf, type GatewayView } from './ca-bundles.ts';
 import type { Finding } from './conditions.ts';
 import type { BackendTlsPolicy } from './types.ts';
 
@@ -87,8 +87,8 @@ function validationOf(
   const refuse = (reason: string, message: string): void => {
     faults.push({ type: 'ResolvedRefs', status: false, reason, message });
   };
-  const authorities = caCertificateRefs.flatMap(({ group, kind, name }): readonly string[] => {
-    const found = group === '' && kind === 'ConfigMap' ? authoritiesOf(view, namespace, name) : undefined;
+  const cas = caCertificateRefs.flatMap(({ group, kind, name }): readonly string[] => {
+    const found = group === '' && kind === 'ConfigMap' ? caBundleOf(view, namespace, name) : undefined;
     if (found === undefined) refuse('InvalidKind', `${kind} ${name} is not a ConfigMap`);
     else if ('value' in found) return [found.value];
     else refuse('InvalidCACertificateRef', found.fault);
@@ -108,6 +108,6 @@ function validationOf(
   // The proxy compares certificates with the name that it asks for.
   if (subjectAltNames.some((row) => row.hostname !== hostname))
     return { findings: [accepted('Invalid', 'subjectAltNames other than the hostname are not supported'), resolved] };
-  if (authorities.length === 0) return { findings: [accepted('NoValidCACertificate', faults[0]?.message), resolved] };
-  return { findings: [accepted('Accepted'), resolved], tls: { hostname, authorities: authorities.join('') } };
+  if (cas.length === 0) return { findings: [accepted('NoValidCACertificate', faults[0]?.message), resolved] };
+  return { findings: [accepted('Accepted'), resolved], tls: { hostname, authorities: cas.join('') } };
 }

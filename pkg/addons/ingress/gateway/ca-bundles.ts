@@ -4,7 +4,7 @@ import type { Resolved } from '../cluster/certificates.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 
 /** Where a ConfigMap has the certificates of authorities. */
-export const authoritiesKey = 'ca.crt';
+export const caBundleKey = 'ca.crt';
 
 export interface GatewayView extends ClusterView {
   /** Only those with a key `ca.crt`, and only that key. */
@@ -14,8 +14,8 @@ export interface GatewayView extends ClusterView {
 const certificateBlock = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
 /** The certificates of the authorities in a ConfigMap's key `ca.crt`, without other text, for which the proxy would refuse them. */
-export function authoritiesOf(view: GatewayView, namespace: string, name: string): Resolved<string> {
-  const text = view.configMap(namespace, name)?.data?.[authoritiesKey];
+export function caBundleOf(view: GatewayView, namespace: string, name: string): Resolved<string> {
+  const text = view.configMap(namespace, name)?.data?.[caBundleKey];
   if (text === undefined) return { fault: `ConfigMap ${namespace}/${name} with a key ca.crt does not exist` };
   try {
     const certificates = (text.match(certificateBlock) ?? []).map((pem) => new X509Certificate(pem).toString());

@@ -115,12 +115,12 @@ const setHeader = (value: string): object => ({
       'modified',
       rule([], backends, { filters: [{ type: 'ResponseHeaderModifier', responseHeaderModifier }] }),
     );
-    const answers = await Promise.all(Array.from({ length: 30 }, () => it.answer('modified', '/')));
-    expect(new Set(answers.map((row) => `${row.backend ?? ''}: ${String(row.seen?.headers['x-from'])}`))).toEqual(
+    const responses = await Promise.all(Array.from({ length: 30 }, () => it.answer('modified', '/')));
+    expect(new Set(responses.map((row) => `${row.backend ?? ''}: ${String(row.seen?.headers['x-from'])}`))).toEqual(
       new Set(['v1: to v1', 'v2: to v2']),
     );
-    expect(answers[0]?.headers['x-set']).toBe('yes');
-    expect(answers[0]?.headers).not.toHaveProperty('date');
+    expect(responses[0]?.headers['x-set']).toBe('yes');
+    expect(responses[0]?.headers).not.toHaveProperty('date');
   });
 
   test('httproute-timeout-request, httproute-timeout-backend-request', async () => {
@@ -137,13 +137,13 @@ const setHeader = (value: string): object => ({
 
   test('httproute-request-mirror', async () => {
     const copies: string[] = [];
-    const mirrored = createServer((asked, response) => {
+    const mirrored = createServer((requested, response) => {
       let text = '';
-      asked.on('data', (piece: Buffer) => {
+      requested.on('data', (piece: Buffer) => {
         text += piece.toString();
       });
-      asked.on('end', () => {
-        copies.push(`${asked.method} ${asked.url} ${text}`);
+      requested.on('end', () => {
+        copies.push(`${requested.method} ${requested.url} ${text}`);
         response.end();
       });
     });

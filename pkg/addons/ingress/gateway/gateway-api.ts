@@ -5,9 +5,9 @@ import type { ApiObject, Resource } from '../../../client/resource.ts';
 import { configMaps } from '../../../client/resources.ts';
 import type { ConfigMap, Service } from '../../../generated/types/core-v1.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
-import { slim } from '../cluster/trim-object.ts';
+import { trimObject } from '../cluster/trim-object.ts';
 import type { RoutePlan, RouteSource, Watch } from '../route-source.ts';
-import { authoritiesKey } from './ca-bundles.ts';
+import { caBundleKey } from './ca-bundles.ts';
 import type { ServiceOptions } from './gateway-services.ts';
 import { planGateways } from './plan-gateways.ts';
 import { ensureServices, publishPlan } from './publish-plan.ts';
@@ -23,7 +23,7 @@ export class GatewayApi implements RouteSource {
   readonly #configMaps: Informer<ConfigMap>;
   constructor(client: ApiClient, options: ServiceOptions, deps: ClientDependencies) {
     const informer = <T extends ApiObject>(resource: Resource<T>): Informer<T> =>
-      new Informer(client, resource, { transform: slim }, deps);
+      new Informer(client, resource, { transform: trimObject }, deps);
     this.#options = options;
     this.#clock = deps.clock;
     this.#client = client;
@@ -35,10 +35,10 @@ export class GatewayApi implements RouteSource {
       grants: informer(referenceGrants),
       tlsPolicies: informer(backendTlsPolicies),
     };
-    this.#configMaps = new Informer(client, configMaps, { transform: onlyAuthorities }, deps);
+    this.#configMaps = new Informer(client, configMaps, { transform: onlyCas }, deps);
     this.watches = [
       ...Object.values(this.#objects).map((row) => ({ informer: row as unknown as Informer<never> })),
-      { informer: this.#configMaps as unknown as Informer<never>, isNews: changesAuthorities },
+      { informer: this.#configMaps as unknown as Informer<never>, isNews: changesCas },
     ];
   }
 
@@ -78,20 +78,20 @@ export function withoutGateways(client: ApiClient): RouteSource {
   };
 }
 
-function onlyAuthorities({ apiVersion, kind, metadata, data = {} }: ConfigMap): ConfigMap {
+function onlyCas({ apiVersion, kind, metadata, data = {} }: ConfigMap): ConfigMap {
   const { namespace, name, resourceVersion, uid } = metadata;
-  const { [authoritiesKey]: authorities } = data;
+  const { [caBundleKey]: cas } = data;
   return {
     apiVersion,
     kind,
     metadata: { namespace, name, resourceVersion, uid },
-    ...(authorities !== undefined && { data: { [authoritiesKey]: authorities } }),
+    ...(cas !== undefined && { data: { [caBundleKey]: cas } }),
   };
 }
 
 /** Many ConfigMaps change often, and few have such a key. */
-function changesAuthorities(event: InformerEvent<ApiObject>): boolean {
+function changesCas(event: InformerEvent<ApiObject>): boolean {
   const of = (object: ApiObject | undefined): string | undefined =>
-    (object as ConfigMap | undefined)?.data?.[authoritiesKey];
+    (object as ConfigMap | undefined)?.data?.[caBundleKey];
   return of(event.object) !== (event.kind === 'updated' ? of(event.previous) : undefined);
 }

@@ -53,10 +53,10 @@ function acceptedFinding(
     return accepted(false, 'UnsupportedAddress', `addresses of type ${strange.type ?? ''} are not supported`);
   if (infrastructure?.parametersRef !== undefined)
     return accepted(false, 'InvalidParameters', 'infrastructure.parametersRef is not supported');
-  const refused = listeners.filter(({ findings }) => !findings.some((row) => row.type === 'Accepted' && row.status));
-  if (refused.length === 0) return accepted(true, 'Accepted');
-  const names = refused.map(({ listener }) => listener.name).join(', ');
-  return accepted(refused.length < listeners.length, 'ListenersNotValid', `not accepted: ${names}`);
+  const rejected = listeners.filter(({ findings }) => !findings.some((row) => row.type === 'Accepted' && row.status));
+  if (rejected.length === 0) return accepted(true, 'Accepted');
+  const names = rejected.map(({ listener }) => listener.name).join(', ');
+  return accepted(rejected.length < listeners.length, 'ListenersNotValid', `not accepted: ${names}`);
 }
 
 function programmedFinding(

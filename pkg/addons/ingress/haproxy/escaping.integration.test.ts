@@ -48,8 +48,8 @@ const patterns = [
     const values = [{ kind: 'exact', name: odd, value: '}' }] as const;
     const set = (value: string): Action => ({ kind: 'set-header', on: 'request', name: odd, value });
     const texts = ['\t', '', 'x'.repeat(4096), `"'\\%[x]`].map(set);
-    const answer: Action = { kind: 'answer', status: 500, text: 'two\nlines' };
-    expect(complaintsAbout({ headers: values, query: values }, [...texts, answer])).toBe('');
+    const response: Action = { kind: 'answer', status: 500, text: 'two\nlines' };
+    expect(complaintsAbout({ headers: values, query: values }, [...texts, response])).toBe('');
   });
 
   test('patterns of RE2 that PCRE2 would refuse', () => {

@@ -224,9 +224,9 @@ describe('Proxy', () => {
     await proxy.apply(model(), () => [server(1)]);
     const before = config();
     running.refusing = true;
-    const refused = expect(proxy.apply(model('/x'), () => [])).rejects.toThrow('did not take its configuration');
+    const rejected = expect(proxy.apply(model('/x'), () => [])).rejects.toThrow('did not take its configuration');
     await advanceSeconds(clock, 1);
-    await refused;
+    await rejected;
     expect(config()).toBe(before);
     expect(readdirSync(directory).filter((name) => name !== 'current')).toHaveLength(1);
     running.refusing = false;

@@ -9,7 +9,7 @@ import { backendsOf, render, type Rendered } from './render.ts';
 import { assignSlots, slotCommands, type Slot } from './server-slots.ts';
 
 /** Sends one line to a socket of the proxy and returns its answer. Rejects when nobody listens. */
-export type AskSocket = (socket: string, command: string) => Promise<string>;
+export type RuntimeApi = (socket: string, command: string) => Promise<string>;
 
 export interface ProxyOptions {
   /** Shared with the proxy's container, which starts with `current/haproxy.cfg` below it. */
@@ -22,11 +22,11 @@ export interface ProxyOptions {
 export interface ProxyDependencies {
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly ask: AskSocket;
+  readonly ask: RuntimeApi;
 }
 
 const loadDeadlineMs = 10_000;
-const askAgainMs = 20;
+const retryAfterMs = 20;
 /** HAProxy reads at most 16 KiB at once. */
 const commandsMax = 50;
 
@@ -98,9 +98,9 @@ export class Proxy {
     id: string,
   ): Promise<boolean> {
     try {
-      const answer = await this.#send(commands);
-      if (/^(?:No such|Invalid|Unknown|Require|Permission|Proxy is)/m.test(answer)) {
-        this.#deps.logger.warn({ answer: answer.trim() }, 'the proxy refused new endpoints; reloading');
+      const response = await this.#send(commands);
+      if (/^(?:No such|Invalid|Unknown|Require|Permission|Proxy is)/m.test(response)) {
+        this.#deps.logger.warn({ answer: response.trim() }, 'the proxy refused new endpoints; reloading');
         return false;
       }
     } catch (err) {
@@ -114,10 +114,10 @@ export class Proxy {
   }
 
   async #send(commands: readonly string[]): Promise<string> {
-    let answers = '';
+    let responses = '';
     for (let at = 0; at < commands.length; at += commandsMax)
-      answers += await this.#ask('admin.sock', commands.slice(at, at + commandsMax).join('; '));
-    return answers;
+      responses += await this.#request('admin.sock', commands.slice(at, at + commandsMax).join('; '));
+    return responses;
   }
 
   async #load({ files }: Rendered, id: string, signal: AbortSignal | undefined): Promise<void> {
@@ -156,26 +156,26 @@ export class Proxy {
   async #reload(id: string, signal: AbortSignal | undefined): Promise<void> {
     const { clock } = this.#deps;
     const endMs = clock.monotonicMs() + loadDeadlineMs;
-    let askedAt: string | undefined;
+    let requestedAt: string | undefined;
     for (;;) {
-      const running = await this.#ask('admin.sock', 'show info').catch(() => '');
+      const running = await this.#request('admin.sock', 'show info').catch(() => '');
       if (running.includes(`description: ${id}\n`)) return;
       const state = /master\s+(\d+) \[failed: (\d+)\]/.exec(
-        await this.#ask('master.sock', 'show proc').catch(() => ''),
+        await this.#request('master.sock', 'show proc').catch(() => ''),
       );
       const [, reloads, failed] = state ?? [];
-      if (reloads !== undefined && (askedAt === undefined || askedAt === reloads)) {
-        const isFirst = askedAt === undefined;
-        askedAt = reloads;
-        await this.#ask('master.sock', 'reload').catch(() => '');
+      if (reloads !== undefined && (requestedAt === undefined || requestedAt === reloads)) {
+        const isFirst = requestedAt === undefined;
+        requestedAt = reloads;
+        await this.#request('master.sock', 'reload').catch(() => '');
         if (isFirst) continue;
       } else if ((reloads !== undefined && failed !== '0') || clock.monotonicMs() > endMs)
         throw new Error('the proxy did not take its configuration; the log of its container says why');
-      await sleep(clock, askAgainMs, signal === undefined ? {} : { signal });
+      await sleep(clock, retryAfterMs, signal === undefined ? {} : { signal });
     }
   }
 
-  #ask(socket: 'admin.sock' | 'master.sock', command: string): Promise<string> {
+  #request(socket: 'admin.sock' | 'master.sock', command: string): Promise<string> {
     return this.#deps.ask(path.join(this.#options.directory, socket), command);
   }
 }

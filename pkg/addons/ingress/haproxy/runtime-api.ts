@@ -3,18 +3,18 @@ import { connect } from 'node:net';
 const answerMs = 5_000;
 
 /** Asks a HAProxy command-line socket, which answers one line and closes. */
-export function askSocket(socket: string, command: string): Promise<string> {
+export function callRuntimeApi(socket: string, command: string): Promise<string> {
   return new Promise((resolve, reject) => {
-    let answer = '';
+    let response = '';
     const connection = connect(socket);
     connection.setEncoding('utf8');
     connection.setTimeout(answerMs, () => connection.destroy(new Error(`no answer from ${socket}`)));
     connection.on('data', (text: string) => {
-      answer += text;
+      response += text;
     });
     connection.once('error', reject);
     connection.once('close', (failed: boolean) => {
-      if (!failed) resolve(answer);
+      if (!failed) resolve(response);
     });
     connection.end(`${command}\n`);
   });

@@ -9,10 +9,10 @@ import { readAnnotations, type IngressSettings } from './annotations.ts';
 export interface IngressPlan {
   readonly routes: readonly Route[];
   readonly certificates: readonly Certificate[];
-  readonly faults: readonly IngressFault[];
+  readonly faults: readonly IngressProblem[];
 }
 
-export interface IngressFault {
+export interface IngressProblem {
   readonly ingress: Ingress;
   readonly reason: string;
   readonly message: string;
@@ -45,7 +45,7 @@ export function planIngresses(ingresses: readonly Ingress[], view: ClusterView):
 }
 
 class OneIngress {
-  readonly faults: IngressFault[] = [];
+  readonly faults: IngressProblem[] = [];
   readonly certificates: readonly Certificate[];
   readonly routes: readonly Planned[];
   readonly #ingress: Ingress;

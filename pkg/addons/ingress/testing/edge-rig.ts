@@ -28,7 +28,7 @@ import {
   httpRoutes,
   referenceGrants,
 } from '../gateway/types.ts';
-import { askSocket } from '../haproxy/runtime-api.ts';
+import { callRuntimeApi } from '../haproxy/runtime-api.ts';
 import { Proxy } from '../haproxy/proxy.ts';
 import { IngressController } from '../ingress-controller.ts';
 
@@ -54,7 +54,7 @@ export interface Answer {
 }
 
 /** A busy machine takes long to start a proxy. */
-const patienceMs = 45_000;
+const timeoutMs = 45_000;
 const startScript = path.resolve(__dirname, '../../../../deploy/images/haproxy.sh');
 const selector = { 'k8s-app': 'ingress' };
 
@@ -117,7 +117,7 @@ export class EdgeRig {
         others: [gatewayApi],
         proxy: new Proxy(
           { directory: this.#directory, ipv6: false, accessLog: false },
-          { ...this.#deps, ask: askSocket },
+          { ...this.#deps, ask: callRuntimeApi },
         ),
         events: new EventRecorder(this.#client, { component: 'ingress-controller' }, this.#deps),
         makeCertificate: async () => {
@@ -148,9 +148,9 @@ export class EdgeRig {
 
   /** Starts another process of a backend; gives its port. */
   async listen(name: string): Promise<number> {
-    const server = createServer((asked, response) => {
-      asked.resume().on('end', () => {
-        const { url: path, method, headers } = asked;
+    const server = createServer((requested, response) => {
+      requested.resume().on('end', () => {
+        const { url: path, method, headers } = requested;
         response.setHeader('content-type', 'application/json');
         response.end(JSON.stringify({ backend: name, seen: { path, method, headers } }));
       });
@@ -255,12 +255,12 @@ export class EdgeRig {
   }
 
   async until(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
-    const endMs = this.clock.monotonicMs() + patienceMs;
+    const endMs = this.clock.monotonicMs() + timeoutMs;
     for (;;) {
       this.#assignAddresses();
       if (await condition()) return;
       if (this.clock.monotonicMs() > endMs)
-        throw new Error(`not within ${patienceMs / 1000} s: ${what}\n${this.output.slice(-3000)}`);
+        throw new Error(`not within ${timeoutMs / 1000} s: ${what}\n${this.output.slice(-3000)}`);
       await sleep(this.clock, 20);
     }
   }

@@ -1,6 +1,6 @@
 import { readlinkSync } from 'node:fs';
 import path from 'node:path';
-import type { AskSocket } from '../haproxy/proxy.ts';
+import type { RuntimeApi } from '../haproxy/proxy.ts';
 
 /** Answers on the sockets of a HAProxy that takes no time to load, and notes what it was told. */
 export class FakeProxyProcess {
@@ -15,7 +15,7 @@ export class FakeProxyProcess {
     this.#directory = directory;
   }
 
-  readonly ask: AskSocket = (socket, command) => {
+  readonly ask: RuntimeApi = (socket, command) => {
     if (path.basename(socket) === 'admin.sock') {
       if (command === 'show info') return Promise.resolve(`Name: HAProxy\ndescription: ${this.#loaded}\n`);
       this.commands.push(...command.split('; '));

@@ -7,11 +7,11 @@ import { until } from '../../../client/testing/until.ts';
 import { CniResults } from './cni-results.ts';
 
 test('a pod keeps its address while its result cannot be read, and loses it with the file', async () => {
-  const folder = mkdtempSync(path.join(tmpdir(), 'results-'));
-  const file = path.join(folder, 'net-1');
+  const directory = mkdtempSync(path.join(tmpdir(), 'results-'));
+  const file = path.join(directory, 'net-1');
   const warnings: string[] = [];
   const logger = { ...silentLogger, warn: (_: object, message: string) => void warnings.push(message) };
-  const results = new CniResults(folder, 'net', logger);
+  const results = new CniResults(directory, 'net', logger);
   const stop = new AbortController();
   const addresses = (): string =>
     results
@@ -34,6 +34,6 @@ test('a pod keeps its address while its result cannot be read, and loses it with
     stop.abort();
     await running;
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 });

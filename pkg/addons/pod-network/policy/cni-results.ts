@@ -43,11 +43,14 @@ interface CachedResult {
  * runtimes write the fields' names with a capital letter.
  */
 function limitsOf({ capabilityArgs, result }: CachedResult): readonly BandwidthLimit[] {
-  const asked = capabilityArgs?.bandwidth ?? {};
+  const requested = capabilityArgs?.bandwidth ?? {};
   const here = (result?.interfaces ?? []).flatMap(({ name, sandbox }) => ((sandbox ?? '') === '' ? (name ?? []) : []));
   return [
-    { device: here.find((name) => name.startsWith('veth')), rate: asked['ingressRate'] ?? asked['IngressRate'] },
-    { device: here.find((name) => name.startsWith('bwp')), rate: asked['egressRate'] ?? asked['EgressRate'] },
+    {
+      device: here.find((name) => name.startsWith('veth')),
+      rate: requested['ingressRate'] ?? requested['IngressRate'],
+    },
+    { device: here.find((name) => name.startsWith('bwp')), rate: requested['egressRate'] ?? requested['EgressRate'] },
   ].flatMap(({ device, rate = 0 }) => (device === undefined || rate === 0 ? [] : { device, bitsPerSecond: rate }));
 }
 

@@ -11,7 +11,7 @@ import { namespaces, networkPolicies, nodes, pods } from '../../../client/resour
 import { FakeApiServer } from '../../../client/testing/fake-api-server.ts';
 import { MemoryTransport } from '../../../client/testing/memory-transport.ts';
 import { advanceSeconds } from '../../../client/testing/virtual-time.ts';
-import type { RunProgram } from '../../../iptables/iptables.ts';
+import type { CommandRunner } from '../../../iptables/iptables.ts';
 import { CniResults, type Attachments, type PodAttachment } from './cni-results.ts';
 import { PolicyEnforcer } from './policy-enforcer.ts';
 
@@ -20,8 +20,8 @@ class Kernel {
   exists = false;
   scripts = 0;
   readonly ingress = new Map<string, string>();
-  readonly run: RunProgram = (program, args, input) => {
-    if (program !== 'nft') return Promise.resolve({ code: 0, stdout: '', stderr: '' });
+  readonly run: CommandRunner = (command, args, input) => {
+    if (command !== 'nft') return Promise.resolve({ code: 0, stdout: '', stderr: '' });
     if (args[0] === '-t') return Promise.resolve({ code: this.exists ? 0 : 1, stdout: '', stderr: '' });
     this.scripts++;
     for (const line of input.split('\n')) {
@@ -118,11 +118,11 @@ test('rules exist only while there are policies, and a pod has its own before th
 });
 
 test("reads addresses from the runtime's cache, the newest owner last", async () => {
-  const folder = await mkdtemp(path.join(tmpdir(), 'results-'));
-  const results = new CniResults(folder, 'coxswain', silentLogger);
+  const directory = await mkdtemp(path.join(tmpdir(), 'results-'));
+  const results = new CniResults(directory, 'coxswain', silentLogger);
   const write = (id: string, name: string, address: string): Promise<void> =>
     writeFile(
-      path.join(folder, `coxswain-${id}-eth0`),
+      path.join(directory, `coxswain-${id}-eth0`),
       JSON.stringify({
         cniArgs: [
           ['K8S_POD_NAMESPACE', 'default'],
@@ -133,8 +133,8 @@ test("reads addresses from the runtime's cache, the newest owner last", async ()
       }),
     );
   await write('a', 'web', '172.16.1.2');
-  await writeFile(path.join(folder, 'cni-loopback-a-lo'), '{}');
-  await writeFile(path.join(folder, 'coxswain-half-eth0'), '{"cniArgs":[["K8S_');
+  await writeFile(path.join(directory, 'cni-loopback-a-lo'), '{}');
+  await writeFile(path.join(directory, 'coxswain-half-eth0'), '{"cniArgs":[["K8S_');
   const stop = new AbortController();
   const changed = (): Promise<void> => new Promise((resolve) => results.onChange(resolve));
   const first = changed();
@@ -148,10 +148,10 @@ test("reads addresses from the runtime's cache, the newest owner last", async ()
     { key: 'default/db', uid: 'u', addresses: ['172.16.1.3'], limits: [] },
   ]);
   const third = changed();
-  await rm(path.join(folder, 'coxswain-a-eth0'));
+  await rm(path.join(directory, 'coxswain-a-eth0'));
   await third;
   expect(results.list()).toHaveLength(1);
   stop.abort(new Error('test over'));
   await running;
-  await rm(folder, { recursive: true });
+  await rm(directory, { recursive: true });
 });

@@ -9,7 +9,7 @@ import { Informer, type InformerEvent } from '../../../client/informer.ts';
 import { namespaces, networkPolicies, pods } from '../../../client/resources.ts';
 import type { Namespace, Node, Pod } from '../../../generated/types/core-v1.ts';
 import type { NetworkPolicy } from '../../../generated/types/networking-v1.ts';
-import type { RunProgram } from '../../../iptables/iptables.ts';
+import type { CommandRunner } from '../../../iptables/iptables.ts';
 import { emptied, emptyTable, runNft, tableChanges, type NftTable } from '../../../iptables/nft-table.ts';
 import { podRanges } from '../routes.ts';
 import type { Attachments } from './cni-results.ts';
@@ -23,7 +23,7 @@ export interface PolicyEnforcerDependencies extends ClientDependencies {
   readonly nodes: Informer<Node>;
   /** Makes the source of addresses; it runs only while there are policies. */
   readonly attachments: () => Attachments;
-  readonly run: RunProgram;
+  readonly run: CommandRunner;
 }
 
 const resyncMs = 30_000;

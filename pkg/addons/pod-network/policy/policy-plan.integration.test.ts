@@ -196,7 +196,7 @@ test('every plan decides as the definition of the API does', () => {
       port: fc.constantFrom(53, 79, 80, 91, 8080),
     })
     .filter(({ from, to }) => ipFamily(from) === ipFamily(to));
-  let refused = 0;
+  let rejected = 0;
   fc.assert(
     fc.property(policies, fc.array(connection, { minLength: 10, maxLength: 40 }), (rows, connections) => {
       const input = { policies: rows, pods, namespaces, nodeName: 'w1' };
@@ -204,7 +204,7 @@ test('every plan decides as the definition of the API does', () => {
       for (const one of connections)
         for (const direction of ['ingress', 'egress'] as const) {
           const expected = oracleAllows(input, one, direction);
-          if (!expected) refused++;
+          if (!expected) rejected++;
           expect({ ...one, direction, allowed: planAllows(plan, one, direction) }).toEqual({
             ...one,
             direction,
@@ -214,7 +214,7 @@ test('every plan decides as the definition of the API does', () => {
     }),
     { numRuns: 300 },
   );
-  expect(refused).toBeGreaterThan(1000);
+  expect(rejected).toBeGreaterThan(1000);
 });
 
 test('only policies of pods on this node have rules, and equal selectors share a set', () => {

@@ -1,5 +1,5 @@
 import { MemoryTables } from '../../../iptables/testing/memory-tables.ts';
-import type { RunProgram } from '../../../iptables/iptables.ts';
+import type { CommandRunner } from '../../../iptables/iptables.ts';
 
 /** Routes, addresses and rules of a node. Counts the programs that are run for them. */
 export class Kernel {
@@ -12,13 +12,13 @@ export class Kernel {
   /** The addresses that neighbours know at this machine. */
   readonly announced = new Set<string>();
   #calls = new Map<string, number>();
-  readonly run: RunProgram = (program, args, input) => {
-    const call = `${program} ${program === 'ip' ? args.slice(0, 3).join(' ') : (args[4] ?? '')}`.trim();
+  readonly run: CommandRunner = (command, args, input) => {
+    const call = `${command} ${command === 'ip' ? args.slice(0, 3).join(' ') : (args[4] ?? '')}`.trim();
     this.#calls.set(call, (this.#calls.get(call) ?? 0) + 1);
-    const ofTables = this.tables.run(program, args, input);
+    const ofTables = this.tables.run(command, args, input);
     if (ofTables !== undefined) return Promise.resolve(ofTables);
     if (call === 'ip -force -batch -') this.#change(input);
-    if (program === 'arping') this.announced.add(args.at(-1) ?? '');
+    if (command === 'arping') this.announced.add(args.at(-1) ?? '');
     let stdout = '';
     if (call === 'ip -4 route show')
       stdout = [...this.routes].map(([range, via]) => `${range} via ${via} dev eth0\n`).join('');

@@ -17,14 +17,14 @@ export function podPatch(
 ): readonly PatchOperation[] {
   const changes = wanted.map(({ index, requests, limits }) => {
     const present = spec.containers[index]?.resources ?? {};
-    const [asked, limited] = [quantitiesOf(requests), quantitiesOf(limits)];
+    const [requested, limited] = [quantitiesOf(requests), quantitiesOf(limits)];
     const value: JsonValue = {
       ...present,
-      requests: { ...present.requests, ...asked },
+      requests: { ...present.requests, ...requested },
       ...(Object.keys({ ...present.limits, ...limited }).length > 0 && { limits: { ...present.limits, ...limited } }),
     } as JsonValue;
     const words = [
-      ...Object.keys(asked).map((name) => `${name} request`),
+      ...Object.keys(requested).map((name) => `${name} request`),
       ...Object.keys(limited).map((name) => `${name} limit`),
     ];
     return { index, value, text: `container ${index}: ${words.join(', ')}` };

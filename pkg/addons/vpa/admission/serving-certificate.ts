@@ -9,12 +9,12 @@ export async function webhookCertificate(
   nowMs: number,
 ): Promise<{ readonly ca: string; readonly cert: string; readonly key: string }> {
   const span = { notBeforeMs: nowMs - 3_600_000, notAfterMs: nowMs + lifetimeMs };
-  const authority = await createCa('vpa-webhook-ca', span.notBeforeMs, span.notAfterMs);
-  const leaf = await createCertificate(authority, {
+  const ca = await createCa('vpa-webhook-ca', span.notBeforeMs, span.notAfterMs);
+  const leaf = await createCertificate(ca, {
     commonName: `${service}.svc`,
     dnsNames: [`${service}.svc`],
     usages: ['server auth'],
     ...span,
   });
-  return { ca: authority.certPem, cert: leaf.certPem, key: leaf.keyPem };
+  return { ca: ca.certPem, cert: leaf.certPem, key: leaf.keyPem };
 }

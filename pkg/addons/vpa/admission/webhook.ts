@@ -18,7 +18,7 @@ async function readBody(request: IncomingMessage): Promise<string> {
 }
 
 /** Answers an AdmissionReview, and 400 to anything else. */
-async function answer(reviewer: Reviewer, body: string): Promise<AdmissionReview> {
+async function reply(reviewer: Reviewer, body: string): Promise<AdmissionReview> {
   const { apiVersion, kind, request } = JSON.parse(body) as Partial<AdmissionReview>;
   if (apiVersion !== 'admission.k8s.io/v1' || kind !== 'AdmissionReview' || request?.resource === undefined)
     throw new Error('this is not an AdmissionReview of admission.k8s.io/v1');
@@ -30,7 +30,7 @@ export function admissionWebhook(reviewer: Reviewer): (request: IncomingMessage,
   return (request, response) => {
     if (request.method !== 'POST') return false;
     void readBody(request)
-      .then((body) => answer(reviewer, body))
+      .then((body) => reply(reviewer, body))
       .then(
         (review) => {
           response.writeHead(200, { 'content-type': 'application/json' });

@@ -41,9 +41,9 @@ const failedReadsMax = 25;
 export function testComponentIdempotence(name: string, program: Program, trial: Trial): void {
   const { start, then = {}, keeps = {}, anew = [], others = () => undefined, seconds = 30, customKinds } = trial;
   const run = async (cluster: MemoryCluster, limits?: FaultPlan, more?: Partial<Run>): Promise<FaultyRun> => {
-    const life = new FaultyRun('no files', limits);
-    await life.live(() => cluster.run({ program, seconds, others, ...more }, life));
-    return life;
+    const faultyRun = new FaultyRun('no files', limits);
+    await faultyRun.live(() => cluster.run({ program, seconds, others, ...more }, faultyRun));
+    return faultyRun;
   };
   const started = async (): Promise<MemoryCluster> => {
     const cluster = new MemoryCluster(customKinds);

@@ -34,13 +34,13 @@ export interface Interference {
 export class ComponentTransport implements Transport {
   readonly #transport: Transport;
   readonly #living: Transport;
-  readonly #life: FaultyRun;
+  readonly #faultyRun: FaultyRun;
   readonly #interference: Interference;
   #writes = 0;
-  constructor(transport: Transport, life: FaultyRun, interference: Interference) {
+  constructor(transport: Transport, faultyRun: FaultyRun, interference: Interference) {
     this.#transport = transport;
-    this.#living = new FaultyTransport(transport, life);
-    this.#life = life;
+    this.#living = new FaultyTransport(transport, faultyRun);
+    this.#faultyRun = faultyRun;
     this.#interference = interference;
   }
 
@@ -64,7 +64,7 @@ export class ComponentTransport implements Transport {
       };
     }
     if (plural === 'events') {
-      if (this.#life.wasKilled) throw connectionError('killed');
+      if (this.#faultyRun.wasKilled) throw connectionError('killed');
       return this.#transport.send(request);
     }
     const write = `${request.method} ${plural}`;

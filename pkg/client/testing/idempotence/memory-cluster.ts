@@ -52,17 +52,17 @@ export class MemoryCluster {
   }
 
   /** Starts a program that remembers nothing, and ends it after its time, or when it is killed. */
-  run(run: Run, life: FaultyRun): Promise<void> {
+  run(run: Run, faultyRun: FaultyRun): Promise<void> {
     // A program that was killed may not have noticed it yet.
-    const ended = this.#last.then(() => this.#run(run, life));
+    const ended = this.#last.then(() => this.#run(run, faultyRun));
     this.#last = ended.catch(() => undefined);
     return ended;
   }
 
-  async #run({ program, seconds, others, failedWrite }: Run, life: FaultyRun): Promise<void> {
-    const clock = new MortalClock(this.clock);
+  async #run({ program, seconds, others, failedWrite }: Run, faultyRun: FaultyRun): Promise<void> {
+    const clock = new FaultyClock(this.clock);
     const deps = { clock, random: this.#random, logger: silentLogger };
-    const transport = new ComponentTransport(new MemoryTransport(this.server), life, {
+    const transport = new ComponentTransport(new MemoryTransport(this.server), faultyRun, {
       failedWrite,
       released: (plural) => this.#released(plural),
       traffic: this.traffic,
@@ -72,9 +72,9 @@ export class MemoryCluster {
     const running = program(client, deps, stop.signal);
     running.catch(() => undefined);
     const settle = async (): Promise<void> => {
-      for (let answers = 0; answers < answersMax; answers++) {
+      for (let responses = 0; responses < answersMax; responses++) {
         await settled();
-        if (life.wasKilled) throw new Error('killed');
+        if (faultyRun.wasKilled) throw new Error('killed');
         const { revision } = this.server.store;
         others(this);
         if (this.server.store.revision === revision) return;
@@ -86,7 +86,7 @@ export class MemoryCluster {
     } finally {
       stop.abort(new Error('the program was ended'));
       for (const plural of this.#held.keys()) this.#release(plural);
-      await endOf(running, life);
+      await endOf(running, faultyRun);
       clock.end();
       client.close();
     }
@@ -126,13 +126,13 @@ export class MemoryCluster {
 }
 
 /** Ends with the program, or when it is killed: it would wait for the answer to its last write for ever. */
-async function endOf(running: Promise<void>, life: FaultyRun): Promise<void> {
+async function endOf(running: Promise<void>, faultyRun: FaultyRun): Promise<void> {
   let hasEnded = false;
   const ended = running.finally(() => {
     hasEnded = true;
   });
   ended.catch(() => undefined);
-  while (!hasEnded && !life.wasKilled)
+  while (!hasEnded && !faultyRun.wasKilled)
     await new Promise<void>((resolve) => {
       setImmediate(resolve);
     });
@@ -140,7 +140,7 @@ async function endOf(running: Promise<void>, life: FaultyRun): Promise<void> {
 }
 
 /** Timers of a process that may have ended. */
-class MortalClock implements Clock {
+class FaultyClock implements Clock {
   readonly #clock: Clock;
   #ended = false;
   constructor(clock: Clock) {

@@ -8,7 +8,7 @@ const time = /\b20\d\d-\d\d-\d\d(T\d\d:\d\d:\d\d(\.\d+)?Z)?\b/g;
 /** Written for monitoring only, and missing after a failure. */
 const dropped = new Set(['endpoints.kubernetes.io/last-change-trigger-time', 'lastScaleTime']);
 /** Signatures are different each time. */
-const chosenAnew = new Set(['resourceVersion', 'token', 'certificate']);
+const regenerated = new Set(['resourceVersion', 'token', 'certificate']);
 
 export interface PlainState {
   readonly objects: readonly unknown[];
@@ -66,7 +66,7 @@ function plainObject(object: StoredObject, aliases: ReadonlyMap<string, string>)
   for (const [id, alias] of aliases) text = text.replaceAll(id, alias);
   return JSON.parse(text, (key, value: unknown) => {
     if (dropped.has(key)) return undefined;
-    if (chosenAnew.has(key)) return 'any';
+    if (regenerated.has(key)) return 'any';
     if (key === 'observedGeneration' && value === generation) return 'current';
     return key === 'annotations' && Object.keys(value as object).length === 0 ? undefined : value;
   });

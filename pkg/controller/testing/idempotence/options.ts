@@ -8,16 +8,16 @@ const hourMs = 3_600_000;
 
 /** Every controller has what it needs to start. */
 export async function usualOptions(): Promise<ControllerOptions> {
-  const authority = await createCa('kubernetes', Date.UTC(2020, 0), Date.UTC(2120, 0));
+  const ca = await createCa('kubernetes', Date.UTC(2020, 0), Date.UTC(2120, 0));
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   return {
     ...defaultOptions,
     clusterCidrs: ['10.244.0.0/16'],
     serviceCidrs: ['10.96.0.0/12'],
     allocateNodeCidrs: true,
-    rootCaPem: authority.certPem,
+    rootCaPem: ca.certPem,
     serviceAccountKeyPem: privateKey.export({ type: 'sec1', format: 'pem' }).toString(),
-    authorities: { [signers.kubeletServing]: authority },
+    authorities: { [signers.kubeletServing]: ca },
     signingDurationMs: 24 * hourMs,
     terminatedPodsMax: 1,
     legacyTokenPeriodMs: 30 * 24 * hourMs,

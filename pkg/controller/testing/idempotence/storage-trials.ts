@@ -66,17 +66,17 @@ const w1 = create(nodes, 'w1', { metadata: { labels: { 'kubernetes.io/hostname':
 const keepFolders: Step = ({ server }) => {
   for (const node of server.all(nodes)) {
     const removals = removalsOf(node.metadata.annotations);
-    const removed = [...removals].flatMap(([folder, state]) =>
-      state === 'requested' ? [[removalAnnotation(folder), 'done']] : [],
+    const removed = [...removals].flatMap(([directory, state]) =>
+      state === 'requested' ? [[removalAnnotation(directory), 'done']] : [],
     );
-    const copied = [...copiesOf(node.metadata.annotations)].flatMap(([folder, { source, state }]) =>
-      state.kind === 'requested' && !removals.has(folder)
-        ? [[copyAnnotation(folder), copyText({ source, state: { kind: 'done', atMs: 1_700_000_000_000 } })]]
+    const copied = [...copiesOf(node.metadata.annotations)].flatMap(([directory, { source, state }]) =>
+      state.kind === 'requested' && !removals.has(directory)
+        ? [[copyAnnotation(directory), copyText({ source, state: { kind: 'done', atMs: 1_700_000_000_000 } })]]
         : [],
     );
-    const answers = Object.fromEntries([...removed, ...copied]) as Readonly<Record<string, string>>;
-    if (Object.keys(answers).length === 0) continue;
-    const annotations = { ...node.metadata.annotations, ...answers };
+    const responses = Object.fromEntries([...removed, ...copied]) as Readonly<Record<string, string>>;
+    if (Object.keys(responses).length === 0) continue;
+    const annotations = { ...node.metadata.annotations, ...responses };
     server.change(nodes, keyOf(node), (old) => ({ ...old, metadata: { ...old.metadata, annotations } }));
   }
 };

@@ -9,19 +9,19 @@ import type { Listed } from '../listing.ts';
 import type { ContainerRecord } from '../record.ts';
 import { ContainerLogs } from './container-logs.ts';
 
-const folder = mkdtempSync(path.join(tmpdir(), 'container-logs-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(path.join(tmpdir(), 'container-logs-'));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 test('a full disk is told once, and tried every ten seconds', async () => {
-  const logPath = path.join(folder, '0.log');
+  const logPath = path.join(directory, '0.log');
   // The kernel's own full disk.
   symlinkSync('/dev/full', logPath);
-  let asked = 0;
+  let requested = 0;
   const line = Buffer.from('2026-01-01T00:00:00.000000000Z hello\n');
   const docker = {
     getContainer: () => ({
       logs: () => {
-        asked += 1;
+        requested += 1;
         return Promise.resolve(Readable.from([line]));
       },
     }),
@@ -32,9 +32,9 @@ test('a full disk is told once, and tried every ten seconds', async () => {
   const logs = new ContainerLogs(docker, { clock, logger, signal: stop.signal });
   logs.follow({ id: 'c', record: { logPath, tty: true } as ContainerRecord } as Listed<ContainerRecord>);
   for (const times of [1, 2, 3]) {
-    while (asked < times || clock.pendingTimers === 0) await new Promise(setImmediate);
+    while (requested < times || clock.pendingTimers === 0) await new Promise(setImmediate);
     clock.advance(9_999);
-    expect(asked).toBe(times);
+    expect(requested).toBe(times);
     clock.advance(1);
   }
   stop.abort();

@@ -53,17 +53,17 @@ export function parseNetworkConfig(text: string, file: string): NetworkConfig {
  * Returns the network of the first valid file by name, as containerd does. Throws NetworkError if there is none: the node's network
  * is not ready then.
  */
-export async function loadNetworkConfig(folder: string): Promise<NetworkConfig> {
-  const names = await readdir(folder).catch(() => [] as string[]);
+export async function loadNetworkConfig(directory: string): Promise<NetworkConfig> {
+  const names = await readdir(directory).catch(() => [] as string[]);
   const files = names.filter((name) => /\.(conf|conflist|json)$/.test(name)).sort();
   let failure: unknown;
   for (const name of files) {
-    const file = path.join(folder, name);
+    const file = path.join(directory, name);
     try {
       return parseNetworkConfig(await readFile(file, 'utf8'), file);
     } catch (err) {
       failure ??= err;
     }
   }
-  throw failure ?? new NetworkError(`no network config found in ${folder}: cni plugin not initialized`);
+  throw failure ?? new NetworkError(`no network config found in ${directory}: cni plugin not initialized`);
 }

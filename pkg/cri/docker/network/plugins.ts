@@ -41,26 +41,29 @@ export function pluginInput(
 
 /** Runs one plugin of the first folder that has it. Rejects with NetworkError, whose message is the plugin's. */
 export async function runPlugin(
-  folders: readonly string[],
+  directories: readonly string[],
   verb: Verb,
   type: string,
   attachment: Attachment,
   input: Readonly<Record<string, unknown>>,
 ): Promise<NetworkResult | undefined> {
-  const program = folders.map((folder) => path.join(folder, path.basename(type))).find((file) => existsSync(file));
-  if (program === undefined) throw new NetworkError(`failed to find plugin "${type}" in path [${folders.join(' ')}]`);
-  const { code, output, errors } = await execute(program, JSON.stringify(input), {
+  const command = directories
+    .map((directory) => path.join(directory, path.basename(type)))
+    .find((file) => existsSync(file));
+  if (command === undefined)
+    throw new NetworkError(`failed to find plugin "${type}" in path [${directories.join(' ')}]`);
+  const { code, output, errors } = await execute(command, JSON.stringify(input), {
     ...process.env,
     CNI_COMMAND: verb,
     CNI_CONTAINERID: attachment.containerId,
     CNI_NETNS: attachment.namespace,
     CNI_IFNAME: attachment.interfaceName,
     CNI_ARGS: attachment.args,
-    CNI_PATH: folders.join(':'),
+    CNI_PATH: directories.join(':'),
   });
-  const answer = readJson(output);
-  if (code === 0) return answer;
-  const { msg, details } = answer ?? {};
+  const response = readJson(output);
+  if (code === 0) return response;
+  const { msg, details } = response ?? {};
   const text = [msg, details].filter((part) => typeof part === 'string' && part !== '').join('; ');
   throw new NetworkError(
     `plugin type="${type}" failed (${verb.toLowerCase()}): ${text || errors.trim() || `it ended with code ${code}`}`,
@@ -78,12 +81,12 @@ function readJson(text: string): NetworkResult | undefined {
 }
 
 function execute(
-  program: string,
+  command: string,
   input: string,
   env: NodeJS.ProcessEnv,
 ): Promise<{ readonly code: number; readonly output: string; readonly errors: string }> {
   return new Promise((resolve, reject) => {
-    const child = spawn(program, [], { env, stdio: 'pipe', timeout: pluginMs, killSignal: 'SIGKILL' });
+    const child = spawn(command, [], { env, stdio: 'pipe', timeout: pluginMs, killSignal: 'SIGKILL' });
     const collect = (stream: NodeJS.ReadableStream): (() => string) => {
       let text = '';
       stream.on('data', (chunk: Buffer) => {
@@ -94,9 +97,9 @@ function execute(
     const output = collect(child.stdout);
     const errors = collect(child.stderr);
     child.stdin.on('error', () => undefined);
-    child.on('error', (cause) => reject(new NetworkError(`cannot run ${program}: ${cause.message}`, { cause })));
+    child.on('error', (cause) => reject(new NetworkError(`cannot run ${command}: ${cause.message}`, { cause })));
     child.on('close', (code, signal) => {
-      if (signal !== null) reject(new NetworkError(`${program} was ended after ${pluginMs / 1000} s`));
+      if (signal !== null) reject(new NetworkError(`${command} was ended after ${pluginMs / 1000} s`));
       else resolve({ code: code ?? 1, output: output(), errors: errors() });
     });
     child.stdin.end(input);

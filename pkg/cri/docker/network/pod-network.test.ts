@@ -3,19 +3,19 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { PodNetwork } from './pod-network.ts';
 
-const folder = mkdtempSync(path.join(tmpdir(), 'pod-network-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(path.join(tmpdir(), 'pod-network-'));
+afterAll(() => rmSync(directory, { recursive: true }));
 
-const calls = path.join(folder, 'calls');
-writeFileSync(path.join(folder, 'fixture'), `#!/bin/sh\necho "$CNI_COMMAND $CNI_CONTAINERID" >> ${calls}\n`, {
+const calls = path.join(directory, 'calls');
+writeFileSync(path.join(directory, 'fixture'), `#!/bin/sh\necho "$CNI_COMMAND $CNI_CONTAINERID" >> ${calls}\n`, {
   mode: 0o755,
 });
-const network = (cacheFolder: string): PodNetwork =>
-  new PodNetwork({ configFolder: folder, pluginFolders: [folder], cacheFolder });
+const network = (cacheDirectory: string): PodNetwork =>
+  new PodNetwork({ configDirectory: directory, pluginDirectories: [directory], cacheDirectory });
 
 function writeResult(containerId: string): string {
   const config = { cniVersion: '1.0.0', name: 'pods', plugins: [{ type: 'fixture' }] };
-  const file = path.join(folder, `pods-${containerId}-eth0`);
+  const file = path.join(directory, `pods-${containerId}-eth0`);
   const result = { ips: [{ address: '10.1.0.7/24' }] };
   writeFileSync(
     file,
@@ -34,22 +34,22 @@ function writeResult(containerId: string): string {
 
 test('the networks of running sandboxes are known after a restart; without a cache there are none', async () => {
   writeResult('a');
-  const restarted = network(folder);
+  const restarted = network(directory);
   await restarted.load();
   expect([restarted.addresses('a'), restarted.addresses('b')]).toEqual([['10.1.0.7'], undefined]);
-  await expect(network(path.join(folder, 'missing')).load()).resolves.toBeUndefined();
+  await expect(network(path.join(directory, 'missing')).load()).resolves.toBeUndefined();
 });
 
 test('a cache that cannot be read does not count as empty', async () => {
   // Nobody can follow it, root neither.
-  symlinkSync('loop', path.join(folder, 'loop'));
-  await expect(network(path.join(folder, 'loop')).load()).rejects.toThrow('ELOOP');
+  symlinkSync('loop', path.join(directory, 'loop'));
+  await expect(network(path.join(directory, 'loop')).load()).rejects.toThrow('ELOOP');
 });
 
 test('a network whose result cannot be read is removed later, and not forgotten', async () => {
-  const file = path.join(folder, 'pods-c-eth0');
+  const file = path.join(directory, 'pods-c-eth0');
   symlinkSync('pods-c-eth0', file);
-  const pods = network(folder);
+  const pods = network(directory);
   await expect(pods.remove('c', '')).rejects.toThrow('ELOOP');
   expect(lstatSync(file).isSymbolicLink()).toBe(true);
   rmSync(file);
@@ -62,8 +62,8 @@ test('a network whose result cannot be read is removed later, and not forgotten'
 test('a network whose result cannot be kept is removed at once', async () => {
   writeFileSync(calls, '');
   const config = { cniVersion: '1.0.0', name: 'pods', plugins: [{ type: 'fixture' }] };
-  writeFileSync(path.join(folder, '10-pods.conflist'), JSON.stringify(config));
-  const pods = network(path.join(folder, 'fixture'));
+  writeFileSync(path.join(directory, '10-pods.conflist'), JSON.stringify(config));
+  const pods = network(path.join(directory, 'fixture'));
   await expect(pods.add({ containerId: 'd', namespace: '', args: '', capabilities: {} })).rejects.toThrow('EEXIST');
   expect(readFileSync(calls, 'utf8')).toBe('ADD d\nDEL d\n');
   expect(pods.addresses('d')).toBeUndefined();

@@ -6,10 +6,10 @@ import { loadNetworkConfig, parseNetworkConfig, type NetworkConfig, type PluginC
 import { pluginInput, runPlugin, type Attachment, type NetworkResult, type Verb } from './plugins.ts';
 
 export interface PodNetworkOptions {
-  readonly configFolder: string;
-  readonly pluginFolders: readonly string[];
+  readonly configDirectory: string;
+  readonly pluginDirectories: readonly string[];
   /** Where results are kept between ADD and DEL. The default of CNI's own library: runtimes can replace one another. */
-  readonly cacheFolder: string;
+  readonly cacheDirectory: string;
 }
 
 /** A file of the cache, in the form of CNI's library. */
@@ -59,7 +59,7 @@ export class PodNetwork {
   /** Reads the addresses of all sandboxes from the cache. Rejects if it cannot: pods without a network are replaced. */
   async load(): Promise<void> {
     for (const name of await this.#names()) {
-      const cached = await this.#read(path.join(this.#options.cacheFolder, name));
+      const cached = await this.#read(path.join(this.#options.cacheDirectory, name));
       if (cached !== undefined) this.#addresses.set(cached.containerId, addressesOf(cached.result));
     }
   }
@@ -72,7 +72,7 @@ export class PodNetwork {
   /** Returns why no pod can get a network, or undefined. */
   async problem(): Promise<string | undefined> {
     try {
-      await loadNetworkConfig(this.#options.configFolder);
+      await loadNetworkConfig(this.#options.configDirectory);
       return undefined;
     } catch (err) {
       return (err as Error).message;
@@ -81,7 +81,7 @@ export class PodNetwork {
 
   /** Calls all plugins in their order. If one fails, or the result cannot be kept, what they made is removed. */
   async add(attachment: Omit<Attachment, 'interfaceName'>): Promise<readonly string[]> {
-    const network = await loadNetworkConfig(this.#options.configFolder);
+    const network = await loadNetworkConfig(this.#options.configDirectory);
     const whole = { ...attachment, interfaceName };
     let result: NetworkResult | undefined;
     try {
@@ -122,16 +122,16 @@ export class PodNetwork {
     previous: NetworkResult | undefined,
   ): Promise<NetworkResult | undefined> {
     const input = pluginInput(network, plugin, attachment.capabilities, previous);
-    return runPlugin(this.#options.pluginFolders, verb, plugin.type, attachment, input);
+    return runPlugin(this.#options.pluginDirectories, verb, plugin.type, attachment, input);
   }
 
   async #names(): Promise<readonly string[]> {
-    return (await ifThere(readdir(this.#options.cacheFolder))) ?? [];
+    return (await ifThere(readdir(this.#options.cacheDirectory))) ?? [];
   }
 
   async #find(containerId: string): Promise<string | undefined> {
     const name = (await this.#names()).find((candidate) => candidate.endsWith(`-${containerId}-${interfaceName}`));
-    return name === undefined ? undefined : path.join(this.#options.cacheFolder, name);
+    return name === undefined ? undefined : path.join(this.#options.cacheDirectory, name);
   }
 
   /** Returns undefined for what is not a result. */
@@ -156,9 +156,9 @@ export class PodNetwork {
       capabilityArgs: attachment.capabilities,
       result,
     };
-    const { cacheFolder } = this.#options;
-    await mkdir(cacheFolder, { recursive: true });
-    const file = path.join(cacheFolder, `${network.name}-${attachment.containerId}-${interfaceName}`);
+    const { cacheDirectory } = this.#options;
+    await mkdir(cacheDirectory, { recursive: true });
+    const file = path.join(cacheDirectory, `${network.name}-${attachment.containerId}-${interfaceName}`);
     await writeFile(`${file}.new`, JSON.stringify(cached), { mode: 0o600 });
     await rename(`${file}.new`, file);
   }

@@ -6,7 +6,7 @@ import { RuntimeError } from '../runtime-error.ts';
  * Runs in the pod's network namespace. A socket belongs to the namespace in which it was made, wherever it is handed to.
  * Both loopback addresses are tried, because a program can listen on either one.
  */
-const program = `
+const command = `
 const { connect } = require('node:net');
 const dial = (id, port, [host, ...rest], first) => {
   const socket = connect({ host, port, allowHalfOpen: true });
@@ -31,7 +31,7 @@ export class NamespaceDialer {
   constructor(namespace: string) {
     this.#child = spawn(
       'nsenter',
-      [`--net=${namespace}`, '--', process.execPath, '--max-semi-space-size=1', '-e', program],
+      [`--net=${namespace}`, '--', process.execPath, '--max-semi-space-size=1', '-e', command],
       {
         stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
       },

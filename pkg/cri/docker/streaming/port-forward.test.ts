@@ -77,12 +77,12 @@ test('a WebSocket forwards several ports: each stream begins with its port, and 
   });
   client.once('open', () => client.send(Buffer.from('\0hello')));
   const [code] = (await once(client, 'close')) as [number];
-  const said = [0, 1, 2, 3].map((number) => {
+  const printed = [0, 1, 2, 3].map((number) => {
     const bytes = received.get(number) ?? Buffer.alloc(2);
     return [bytes.readUInt16LE(), bytes.subarray(2).toString()];
   });
   expect(code).toBe(1000);
-  expect(said).toEqual([
+  expect(printed).toEqual([
     [port, 'got hello'],
     [port, ''],
     [closedPort, ''],

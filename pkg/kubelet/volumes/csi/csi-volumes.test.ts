@@ -123,7 +123,7 @@ function volumes(
     drivers: new Drivers({ nodeName: 'w1', connect: () => driver, client: () => undefined }),
     objects,
     // Folders of the driver count as mounted.
-    mounter: { below: async (folder) => Promise.resolve(existsSync(folder) ? [folder] : []) },
+    mounter: { below: async (directory) => Promise.resolve(existsSync(directory) ? [directory] : []) },
     onChange: () => undefined,
     events: { pod: (_, type, reason, message) => void events.push(`${type} ${reason}: ${message}`) },
     reject: ({ metadata }, { reason }) => void rejected.push(`${metadata.name ?? ''} ${reason}`),
@@ -203,13 +203,13 @@ test('a block volume is linked in the folder of its pod, and released also if an
 test.each([
   ['invalidArgument', []],
   ['deadline', ['unstage']],
-] as const)('after the answer %s to staging the driver is asked to unstage: %j', async (code, asked) => {
+] as const)('after the answer %s to staging the driver is asked to unstage: %j', async (code, requested) => {
   stageProblem = new CriError(code, 'no');
   const all = volumes();
   await expect(all.setUp(pod('a'), source())).rejects.toThrow('no');
   await expect(all.setUp(pod('a'), source())).rejects.toThrow('no');
   await all.tearDown('a');
-  expect(calls).toEqual(['stage', 'stage', 'unpublish', ...asked]);
+  expect(calls).toEqual(['stage', 'stage', 'unpublish', ...requested]);
 });
 
 test('a volume that is staged for one pod is unstaged after it, although the driver refused it to another', async () => {

@@ -10,27 +10,27 @@ import type { CSIDriver } from '../../../generated/types/storage-v1.ts';
 import { type ClusterObjects, objectFreshMs } from '../../cluster/cluster-objects.ts';
 import { removeIfEmpty } from '../../contracts/directory-entries.ts';
 import { KubeletError } from '../../contracts/kubelet-error.ts';
-import type { PodRefusal } from '../../pod/admission.ts';
+import type { PodRejection } from '../../pod/admission.ts';
 import { podUid } from '../../contracts/labels.ts';
 import type { PodEvents } from '../../contracts/events.ts';
 import { driverDeviceRecord, linkDevice, unlinkDevice } from '../device-links.ts';
 import type { Mounter } from '../mounts.ts';
 import { ownVolume } from '../ownership.ts';
 import { secretContents } from '../payload.ts';
-import { Turns } from '../../contracts/keyed-mutex.ts';
+import { KeyedMutex } from '../../contracts/keyed-mutex.ts';
 import type { CsiDriver } from './csi-driver.ts';
 import type { CsiDrivers } from './csi-drivers.ts';
 import { assertLifecycle, type CsiSource, givesToGroup, podContext, volumeCapability } from './csi-source.ts';
 import { sha256Hex } from './hash.ts';
 import { expandClaim } from './expand-claim.ts';
-import { recordFile, removeEmptyFolder, stageVolume, unstageVolume } from './staging.ts';
+import { recordFile, removeEmptyDirectory, stageVolume, unstageVolume } from './staging.ts';
 import { blockTarget, csiPlugin, type FoundVolume, podUids, readVolumes, type VolumeRecord } from './volume-records.ts';
 
 const tokensKey = 'csi.storage.k8s.io/serviceAccount.tokens';
 const tokenSecondsDefault = 3600;
 const attachWaitMs = 20_000;
-const attachLookMs = 250;
-const reportLookMs = 50;
+const attachPollMs = 250;
+const reportPollMs = 50;
 /** The code of gRPC for a node that has no room for another volume. */
 const resourceExhausted = 8;
 const limitReason = 'VolumeAttachmentLimitExceeded';
@@ -54,7 +54,7 @@ export interface CsiVolumesDeps {
   readonly logger?: Pick<Logger, 'warn'>;
   readonly events: Pick<PodEvents, 'pod'>;
   /** Ends a pod whose volume this node cannot have, so that its owner makes another one. */
-  readonly reject: (pod: Pod, refusal: PodRefusal) => void;
+  readonly reject: (pod: Pod, rejection: PodRejection) => void;
 }
 
 /**
@@ -63,7 +63,7 @@ export interface CsiVolumesDeps {
  */
 export class CsiVolumes {
   readonly #deps: CsiVolumesDeps;
-  readonly #turns = new Turns();
+  readonly #turns = new KeyedMutex();
   readonly #mounted = new Map<string, Map<string, Mounted>>();
   readonly #used = new Map<string, Set<string>>();
   /** The known sizes of volumes on this node, by their staging paths. */
@@ -102,7 +102,7 @@ export class CsiVolumes {
    */
   async setUp(pod: Pod, source: CsiSource, isSetUp = false): Promise<string> {
     const { drivers, objects, mounter, rootDir } = this.#deps;
-    const folder = this.#folderOf(podUid(pod), source);
+    const folder = this.#directoryOf(podUid(pod), source);
     const target = source.isBlock ? blockTarget(rootDir, source.name, podUid(pod)) : path.join(folder, 'mount');
     // A running pod keeps its volume while the driver is away, or has not registered with this kubelet yet.
     const isMounted = (await mounter.below(target)).includes(target);
@@ -192,7 +192,7 @@ export class CsiVolumes {
       const driver = isMounted ? drivers.need(driverName) : drivers.get(driverName);
       await driver?.unpublish(volumeHandle, target);
       // A device is a file in a folder of its volume.
-      await rm(target, { force: true }).catch(async () => removeEmptyFolder(target));
+      await rm(target, { force: true }).catch(async () => removeEmptyDirectory(target));
       if (path.dirname(target) !== folder) await removeIfEmpty(path.dirname(target));
       const isLast = record.volumeLifecycleMode !== 'Ephemeral' && !(await this.#isUsedElsewhere(record, folder));
       if (isLast) {
@@ -221,20 +221,20 @@ export class CsiVolumes {
     throw new KubeletError('volume', `${file} is damaged, so the volume's driver is unknown; unmount ${target}`);
   }
 
-  async #isUsedElsewhere({ driverName, volumeHandle }: DriverVolume, ownFolder: string): Promise<boolean> {
+  async #isUsedElsewhere({ driverName, volumeHandle }: DriverVolume, privateDirectory: string): Promise<boolean> {
     const { rootDir } = this.#deps;
     for (const uid of await podUids(rootDir))
       for (const { record, folder } of await readVolumes(rootDir, uid)) {
         const isSame =
           record === undefined
-            ? path.basename(folder) === path.basename(ownFolder)
+            ? path.basename(folder) === path.basename(privateDirectory)
             : record.driverName === driverName && record.volumeHandle === volumeHandle;
-        if (isSame && folder !== ownFolder) return true;
+        if (isSame && folder !== privateDirectory) return true;
       }
     return false;
   }
 
-  #folderOf(uid: string, { isBlock, name }: CsiSource): string {
+  #directoryOf(uid: string, { isBlock, name }: CsiSource): string {
     return path.join(this.#deps.rootDir, 'pods', uid, isBlock ? 'volumeDevices' : 'volumes', csiPlugin, name);
   }
   #stagingOf(driver: string, handle: string): string {
@@ -289,7 +289,7 @@ export class CsiVolumes {
           'timeout',
           "Volume has not been added to the list of VolumesInUse in the node's volume status",
         );
-      await sleep(clock, reportLookMs);
+      await sleep(clock, reportPollMs);
     }
     for (;;) {
       const attachment = await objects.attachment(name);
@@ -310,7 +310,7 @@ export class CsiVolumes {
           'timeout',
           `timed out waiting for external-attacher of ${source.driver} CSI driver to attach volume ${source.handle}`,
         );
-      await sleep(clock, attachLookMs);
+      await sleep(clock, attachPollMs);
     }
   }
 

@@ -37,7 +37,7 @@ export async function expandClaim(
     try {
       await expand(Number(quantityToInteger(storage)));
     } catch (err) {
-      if (refusalOf(err) === 'in use') return unchanged;
+      if (rejectionOf(err) === 'in use') return unchanged;
       throw err;
     }
     return { isDone: true, size: storage };
@@ -49,12 +49,12 @@ export async function expandClaim(
   try {
     await expand(Number(quantityToInteger(storage)));
   } catch (err) {
-    const refusal = refusalOf(err);
-    if (refusal === 'in use') return unchanged;
-    if (refusal !== undefined) {
+    const rejection = rejectionOf(err);
+    if (rejection === 'in use') return unchanged;
+    if (rejection !== undefined) {
       const wanted = String(claim.spec.resources?.requests?.['storage'] ?? storage);
       const failedBefore = claim.status.conditions?.some(({ type }) => type === 'NodeResizeError') === true;
-      const isHopeless = refusal === 'infeasible' || (failedBefore && compareQuantities(wanted, storage) !== 0);
+      const isHopeless = rejection === 'infeasible' || (failedBefore && compareQuantities(wanted, storage) !== 0);
       const failed = withError(claim, `failed to expand pvc with ${errorMessage(err)}`, nowMs);
       await objects.setClaimStatus(isHopeless ? withStage(failed, 'NodeResizeInfeasible') : failed);
     }
@@ -75,7 +75,7 @@ export async function expandClaim(
 }
 
 /** The driver's final refusals. After other errors the call may still have an effect. */
-function refusalOf(err: unknown): 'infeasible' | 'in use' | 'failed' | undefined {
+function rejectionOf(err: unknown): 'infeasible' | 'in use' | 'failed' | undefined {
   if (!(err instanceof CriError)) return undefined;
   switch (err.code) {
     case 'invalidArgument':

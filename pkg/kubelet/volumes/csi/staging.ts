@@ -38,10 +38,10 @@ export async function stageVolume(
   driver: CsiDriver,
   request: NodeStageVolumeRequest,
 ): Promise<void> {
-  const { volume_id: volumeHandle = '', staging_target_path: folder = '' } = request;
-  const file = path.join(path.dirname(folder), recordFile);
+  const { volume_id: volumeHandle = '', staging_target_path: directory = '' } = request;
+  const file = path.join(path.dirname(directory), recordFile);
   const known = await readRecord(file);
-  await mkdir(folder, { recursive: true, mode: 0o750 });
+  await mkdir(directory, { recursive: true, mode: 0o750 });
   if (known === undefined)
     await replaceFile(file, JSON.stringify({ driverName, volumeHandle } satisfies StagingRecord));
   try {
@@ -55,14 +55,14 @@ export async function stageVolume(
 }
 
 /** Has the driver give back what it may have staged. Without a driver, after a reboot, only the folders go. */
-export async function unstageVolume(driver: CsiDriver | undefined, handle: string, folder: string): Promise<void> {
-  const file = path.join(path.dirname(folder), recordFile);
-  if (driver !== undefined && (await readRecord(file)) !== undefined) await driver.unstage(handle, folder);
-  await removeEmptyFolder(folder);
+export async function unstageVolume(driver: CsiDriver | undefined, handle: string, directory: string): Promise<void> {
+  const file = path.join(path.dirname(directory), recordFile);
+  if (driver !== undefined && (await readRecord(file)) !== undefined) await driver.unstage(handle, directory);
+  await removeEmptyDirectory(directory);
   await rm(file, { force: true });
-  const parent = path.dirname(folder);
+  const parent = path.dirname(directory);
   for (const name of (await entriesIn(parent)).filter(isTemporaryName)) await rm(path.join(parent, name));
-  await removeEmptyFolder(parent);
+  await removeEmptyDirectory(parent);
 }
 
 async function readRecord(file: string): Promise<Pick<StagingRecord, 'isStaged'> | undefined> {
@@ -80,8 +80,8 @@ async function readRecord(file: string): Promise<Pick<StagingRecord, 'isStaged'>
 }
 
 /** Never removes content: what is still in the folder may be mounted. */
-export async function removeEmptyFolder(folder: string): Promise<void> {
-  await rmdir(folder).catch((err: unknown) => {
+export async function removeEmptyDirectory(directory: string): Promise<void> {
+  await rmdir(directory).catch((err: unknown) => {
     if (!isNotFound(err)) throw err;
   });
 }

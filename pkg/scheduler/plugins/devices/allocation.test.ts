@@ -109,8 +109,8 @@ test.each<readonly [string, Parameters<typeof given>, string]>([
     ],
     'r0=p/a',
   ],
-])('a claim gets %s', (_, asked, expected) => {
-  expect(given(...asked)).toBe(expected);
+])('a claim gets %s', (_, requested, expected) => {
+  expect(given(...requested)).toBe(expected);
 });
 
 test('the configuration of a class is there once for all requests of that class', () => {

@@ -118,7 +118,7 @@ class Search {
     });
     // All devices: without those that are shared and full.
     const options =
-      alternative.count === undefined ? found.filter((option) => this.#hasRoom(alternative, option)) : found;
+      alternative.count === undefined ? found.filter((option) => this.#hasCapacity(alternative, option)) : found;
     this.#matching.set(alternative, options);
     return options;
   }
@@ -150,12 +150,12 @@ class Search {
     // Its driver may have offered it for sharing before.
     if (!isShared(candidate) && this.#usage.shares.has(candidate.id)) return false;
     return (
-      this.#hasRoom(alternative, option) &&
+      this.#hasCapacity(alternative, option) &&
       candidate.counters.suffice(candidate.device.name, () => this.#inPoolOf(candidate))
     );
   }
 
-  #hasRoom({ isAdmin }: Alternative, { candidate, amounts }: Option): boolean {
+  #hasCapacity({ isAdmin }: Alternative, { candidate, amounts }: Option): boolean {
     if (isAdmin || !isShared(candidate)) return true;
     const chosen = this.#picks.filter((pick) => !pick.alternative.isAdmin && pick.candidate.id === candidate.id);
     const taken = this.#usage.shares.get(candidate.id);
@@ -254,14 +254,14 @@ function deviceOf({ alternative, candidate, amounts }: Pick, shareId: () => stri
 }
 
 /** Returns where all devices can be used together; undefined: on every node. */
-function selectorOf(places: readonly CandidateDevice['place'][]): NodeSelector | undefined {
-  const name = places.find((place) => typeof place === 'string');
+function selectorOf(paths: readonly CandidateDevice['place'][]): NodeSelector | undefined {
+  const name = paths.find((place) => typeof place === 'string');
   if (name !== undefined)
     return {
       nodeSelectorTerms: [{ matchFields: [{ key: 'metadata.name', operator: 'In', values: [name] }] }],
     } as NodeSelector;
   // A slice's selector has exactly one term.
-  const terms = places.flatMap((place) => (typeof place === 'object' ? place.nodeSelectorTerms.slice(0, 1) : []));
+  const terms = paths.flatMap((place) => (typeof place === 'object' ? place.nodeSelectorTerms.slice(0, 1) : []));
   if (terms.length === 0) return undefined;
   const unique = <T>(list: readonly T[]): readonly T[] => [
     ...new Map(list.map((each) => [jsonText(each), each])).values(),

@@ -260,13 +260,13 @@ export class ClaimBinder implements DeviceClaims, DeviceView {
    */
   release(
     pod: Pod,
-    refusals: ReadonlyMap<unknown, { readonly reasons: readonly string[] }>,
+    rejections: ReadonlyMap<unknown, { readonly reasons: readonly string[] }>,
   ): { readonly message: string; readonly write?: () => Promise<void> } {
     const left = claimableResources(pod, this).size > 0 ? this.leftClaim(pod) : undefined;
     if (left !== undefined)
       return { message: 'deletion of ResourceClaim completed', write: () => this.#writer.remove(left) };
     if ((pod.spec.resourceClaims ?? []).length === 0) return { message: 'no new claims to deallocate' };
-    const isBound = [...refusals.values()].some(({ reasons }) => reasons.includes(claimElsewhere));
+    const isBound = [...rejections.values()].some(({ reasons }) => reasons.includes(claimElsewhere));
     const own = (pod.spec.resourceClaims ?? []).flatMap((entry) => {
       const claim = this.claim(pod.metadata.namespace ?? '', claimNameOf(pod, entry) ?? '');
       const users = claim?.status?.reservedFor ?? [];

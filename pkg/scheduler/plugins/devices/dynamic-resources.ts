@@ -4,7 +4,7 @@ import { CelError } from '../../../cel/errors.ts';
 import type { Pod } from '../../../generated/types/core-v1.ts';
 import type { DeviceClass, ResourceClaim } from '../../../generated/types/resource-v1.ts';
 import type { OwnClaim } from '../../framework/device-claims.ts';
-import { fits, type Plugin, type NodeRefusal } from '../../framework/framework.ts';
+import { fits, type Plugin, type NodeRejection } from '../../framework/framework.ts';
 import { type NodeState, podAmounts } from '../../framework/node-state.ts';
 import { matchesNodeSelector } from '../../../api/selectors/node-affinity.ts';
 import { allocateDevices, type Allocations } from './allocation.ts';
@@ -140,7 +140,7 @@ export function usesDevices(pod: Pod, view: Pick<DeviceView, 'classOf'>): boolea
 
 /** Places pods where the devices of their ResourceClaims are. */
 export function dynamicResources(view: DeviceView): Plugin {
-  const refuse = (reason: string): NodeRefusal => ({ kind: 'unresolvable', plugin: pluginName, reasons: [reason] });
+  const refuse = (reason: string): NodeRejection => ({ kind: 'unresolvable', plugin: pluginName, reasons: [reason] });
   return {
     name: pluginName,
     retryOn: ['claim-changed', 'device-class-changed', 'node-added', 'node-updated'],

@@ -50,7 +50,7 @@ export class ShellNode {
         clientCa: () => undefined,
         tlsLimits: settings.tlsLimits,
         debuggingHandlers: true,
-        logFolder: undefined,
+        logDir: undefined,
         logQuery: false,
       },
       {

@@ -1,7 +1,7 @@
 import { errorMessage } from '../../../../pkg/base/errors.ts';
 import { parseDurationMs } from '../../../../pkg/base/duration.ts';
 import { grantFor } from '../../../../pkg/controller/csr/grant.ts';
-import { signingFault } from '../../../../pkg/controller/csr/recognize.ts';
+import { validateForSigner } from '../../../../pkg/controller/csr/recognize.ts';
 import type { CertificateSigningRequestSpec } from '../../../../pkg/generated/types/certificates-v1.ts';
 import type { ParsedSigningRequest } from '../../../../pkg/pki/signing-requests.ts';
 import { keyUsageBits, purposesOf } from '../../../../pkg/pki/usages.ts';
@@ -36,8 +36,8 @@ export const judges: Bench['judges'] = {
   certificate: judge(({ request, now, signingDuration, caNotAfter, ...asked }: Question, out: Answer): Parts => {
     const none = { commonName: '', organizations: [], dnsNames: [], ipAddresses: [], emailAddresses: [], uris: [] };
     const spec = { ...asked, request: '' } as CertificateSigningRequestSpec;
-    const refused = [signingFault(spec, { ...none, ...request }), out.refused] as const;
-    const times = { durationMs: parseDurationMs(signingDuration), authorityEndMs: Date.parse(caNotAfter) };
+    const refused = [validateForSigner(spec, { ...none, ...request }), out.refused] as const;
+    const times = { durationMs: parseDurationMs(signingDuration), caExpiryMs: Date.parse(caNotAfter) };
     try {
       const grant = grantFor(spec, { ...times, nowMs: Date.parse(now) });
       return {

@@ -1,7 +1,7 @@
 import { errorMessage } from '../../../../pkg/base/errors.ts';
 import { ClientError } from '../../../../pkg/client/client-error.ts';
 import { cronJobController } from '../../../../pkg/controller/cronjob/cronjob-controller.ts';
-import { missedTimes, nextLookMs } from '../../../../pkg/controller/cronjob/missed-times.ts';
+import { missedTimes, nextSyncMs } from '../../../../pkg/controller/cronjob/missed-times.ts';
 import { nextTime, parseSchedule } from '../../../../pkg/controller/cronjob/schedule.ts';
 import type { CronJob, Job } from '../../../../pkg/generated/types/batch-v1.ts';
 import { sorted } from '../compare.ts';
@@ -84,7 +84,7 @@ export const judges: Bench['judges'] = {
       return {
         latest: [text(latestMs), out.latest],
         missed: [missed, out.missed],
-        'next look': [nextLookMs(schedule, lastMs, nowMs), out.nextMs],
+        'next look': [nextSyncMs(schedule, lastMs, nowMs), out.nextMs],
         error: [null, out.error],
       };
     } catch (err) {

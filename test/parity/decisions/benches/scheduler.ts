@@ -11,7 +11,7 @@ import type { PodDisruptionBudget } from '../../../../pkg/generated/types/policy
 import type { CSINode, StorageClass } from '../../../../pkg/generated/types/storage-v1.ts';
 import { ClusterCache } from '../../../../pkg/scheduler/cluster-cache.ts';
 import { type CycleResult, scheduleOne, type Scores } from '../../../../pkg/scheduler/cycle.ts';
-import type { Snapshot, WeightedPlugin, NodeRefusal } from '../../../../pkg/scheduler/framework/framework.ts';
+import type { Snapshot, WeightedPlugin, NodeRejection } from '../../../../pkg/scheduler/framework/framework.ts';
 import { planPreemption, preemptionCandidates } from '../../../../pkg/scheduler/preemption.ts';
 import { defaultPlugins, pluginsOf } from '../../../../pkg/scheduler/plugins/registry.ts';
 import type { ScoringStrategy } from '../../../../pkg/scheduler/plugins/resource-scoring.ts';
@@ -79,11 +79,11 @@ function pluginsFor({ scoringStrategy: strategy }: Question): readonly WeightedP
 
 const codes = { unschedulable: 'Unschedulable', unresolvable: 'UnschedulableAndUnresolvable' } as const;
 
-function reasonsOf({ kind, plugin, reasons }: NodeRefusal): Reasons {
+function reasonsOf({ kind, plugin, reasons }: NodeRejection): Reasons {
   return { code: codes[kind], plugin, reasons: reasons.toSorted() };
 }
 
-function refusalParts(refusals: ReadonlyMap<number, NodeRefusal>, { nodes }: Snapshot, out: Answer): Parts {
+function refusalParts(refusals: ReadonlyMap<number, NodeRejection>, { nodes }: Snapshot, out: Answer): Parts {
   const ours = [...refusals].map(([place, refusal]) => {
     const name = nodes[place]?.name ?? '';
     const skipped = out.refusals?.[name];
