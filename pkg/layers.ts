@@ -187,9 +187,9 @@ const dashboard: Readonly<Record<string, PackageRule>> = {
   },
   'pkg/dashboard/lessons': { layer: 5, pure: true, uses: [...modelImports, 'pkg/dashboard/model'] },
   'pkg/dashboard/routing': { layer: 5, uses: [...modelImports, 'pkg/proxy', 'pkg/addons/dns', 'pkg/dashboard/model'] },
-  'pkg/dashboard/source': { layer: 5, uses: ['*'] },
+  'pkg/dashboard/source': { layer: 5, uses: ['*', 'pkg/dashboard/model'] },
   'pkg/dashboard/model': { layer: 5, pure: true, uses: modelImports },
-  'pkg/dashboard/server': { layer: 5, uses: ['pkg/base', 'pkg/api', 'pkg/client', 'pkg/pki'] },
+  'pkg/dashboard/server': { layer: 5, uses: ['pkg/base', 'pkg/api', 'pkg/client', 'pkg/pki', 'pkg/dashboard/model'] },
 };
 
 export const packageRules: Readonly<Record<string, PackageRule>> = {

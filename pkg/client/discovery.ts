@@ -56,7 +56,10 @@ const aggregated = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDisco
  * Returns all served resources without subresources. Takes two requests on servers with aggregated discovery, else one
  * for each group version.
  */
-export async function discoverResources(client: ApiClient, options: RequestOptions = {}): Promise<Discovered> {
+export async function discoverResources(
+  client: Pick<ApiClient, 'raw'>,
+  options: RequestOptions = {},
+): Promise<Discovered> {
   const roots = await Promise.all(
     ['/api', '/apis'].map((path) =>
       client.raw<AggregatedList & Partial<GroupList> & { readonly versions?: readonly string[] }>(
@@ -133,7 +136,7 @@ function fromAggregated(list: AggregatedList): readonly VersionRow[] {
 }
 
 async function fetchVersions(
-  client: ApiClient,
+  client: Pick<ApiClient, 'raw'>,
   versions: readonly (readonly [group: string, version: string])[],
   options: RequestOptions,
 ): Promise<readonly VersionRow[]> {
