@@ -7,11 +7,11 @@ import path from 'node:path';
 import { CoreV1Api, KubeConfig } from '@kubernetes/client-node';
 import { coxswain, killProcesses, startProcess, stopProcess } from './test-process.ts';
 
-const folder = mkdtempSync(path.join(tmpdir(), 'control-plane-program-'));
+const directory = mkdtempSync(path.join(tmpdir(), 'control-plane-program-'));
 beforeAll(() => void coxswain(), 120_000);
 afterEach(killProcesses);
 afterAll(() => {
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 const coreOf = (kubeconfig: string): CoreV1Api => {
@@ -20,8 +20,8 @@ const coreOf = (kubeconfig: string): CoreV1Api => {
   return config.makeApiClient(CoreV1Api);
 };
 
-test("a client finds its way by the kubeconfig, which is nobody else's to read and gone at the end", async () => {
-  const file = path.join(folder, 'kubeconfig');
+test('writes a working kubeconfig with mode 0600 and removes it on exit', async () => {
+  const file = path.join(directory, 'kubeconfig');
   const program = await startProcess(`--kubeconfig=${file}`);
   expect(program.ready).toEqual({
     url: expect.stringMatching(/^https:\/\/127\.0\.0\.1:\d+$/) as string,
@@ -36,8 +36,8 @@ test("a client finds its way by the kubeconfig, which is nobody else's to read a
   expect(program.errors()).toBe('');
 });
 
-test('with --exit-with-parent it ends after a parent that was killed', async () => {
-  // The parent prints what the program prints, and holds its standard input.
+test('--exit-with-parent exits after the parent is killed', async () => {
+  // The parent forwards the child's output and holds its standard input open.
   const script = `const { spawn } = require('node:child_process');
 const child = spawn(process.execPath, ${JSON.stringify([coxswain(), 'control-plane', '--output=json', '--exit-with-parent'])}, { stdio: ['pipe', 'pipe', 'inherit'] });
 child.stdout.pipe(process.stdout);`;
@@ -58,30 +58,32 @@ child.stdout.pipe(process.stdout);`;
   expect(existsSync(path.dirname(kubeconfig))).toBe(false);
 });
 
-test('what cannot work is refused in one line, and a file of somebody else stays as it is', async () => {
+test('rejects invalid flags in one line, and does not overwrite an unrelated kubeconfig', async () => {
   const run = (...flags: string[]) =>
     spawnSync(process.execPath, [coxswain(), 'control-plane', ...flags], { encoding: 'utf8', timeout: 60_000 });
-  const foreign = path.join(folder, 'foreign');
+  const foreign = path.join(directory, 'foreign');
   const text = 'apiVersion: v1\nkind: Config\nclusters: [{name: work, cluster: {server: "https://work"}}]\n';
   writeFileSync(foreign, text);
   expect(run(`--kubeconfig=${foreign}`)).toMatchObject({
     status: 2,
     stdout: '',
-    stderr: /^error: .*name another file\n$/,
+    stderr: /^error: .*choose another file\n$/,
   });
   expect(readFileSync(foreign, 'utf8')).toBe(text);
   expect(run('--controllers=no-such').stderr).toBe(
     'error: --controllers: "no-such" is not in the list of known controllers\n',
   );
-  expect(run('--output=xml').stderr).toBe('error: --output: "xml" is none of text, json\n');
-  expect(run(`--kubeconfig=${folder}/none/there`).stderr).toBe(
-    `error: --kubeconfig: there is no folder ${folder}/none\n`,
+  expect(run('--output=xml').stderr).toBe('error: --output: "xml" must be one of text, json\n');
+  expect(run(`--kubeconfig=${directory}/none/there`).stderr).toBe(
+    `error: --kubeconfig: directory ${directory}/none does not exist\n`,
   );
+  expect(run(`--save=${directory}`).stderr).toBe(`error: --save: cannot write ${directory}: not a regular file\n`);
+  expect(run('--containers=real').stderr).toContain('must be simulated or simulated-strict');
   const taken = createServer().listen(0, '127.0.0.1');
   await once(taken, 'listening');
   const { port } = taken.address() as AddressInfo;
   const refused = run(`--port=${port}`);
   taken.close();
-  expect(refused.stderr).toContain(`error: --port: 127.0.0.1:${port} cannot be listened on: `);
+  expect(refused.stderr).toContain(`error: --port: cannot listen on 127.0.0.1:${port}: `);
   expect(refused.status).toBe(2);
 });

@@ -1,5 +1,3 @@
-import { accessSync, constants, existsSync, statSync } from 'node:fs';
-import path from 'node:path';
 import { parseTime } from '../../pkg/api/meta/time.ts';
 import { VirtualClock } from '../../pkg/base/clock.ts';
 import { createLogger } from '../../pkg/base/create-logger.ts';
@@ -8,11 +6,11 @@ import type { Logger } from '../../pkg/base/log.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { OptionError, parseOptions, type Options } from '../../pkg/base/options.ts';
 import { setVariable } from '../../pkg/base/set-variable.ts';
-import { replaceFile } from '../../pkg/base/replace-file.ts';
 import { aborted } from '../../pkg/base/signals.ts';
 import { UnknownController } from '../../pkg/controller/registry.ts';
-import type { Snapshot } from '../../pkg/embedded/control-plane.ts';
+import type { ControlPlaneOptions, Snapshot } from '../../pkg/embedded/control-plane.ts';
 import { checkKubeconfigFile, writeKubeconfig } from '../../pkg/embedded/server/kubeconfig-file.ts';
+import { checkSaveFile, writeSaveFile } from '../../pkg/embedded/server/save-file.ts';
 import { controlPlaneOptions } from './options.ts';
 import { ControlPlaneServer } from '../../pkg/embedded/server/control-plane-server.ts';
 import { readSavedState } from '../../pkg/embedded/state/read-state.ts';
@@ -25,20 +23,20 @@ async function start(...options: Parameters<typeof ControlPlaneServer.start>): P
   } catch (err) {
     if (err instanceof UnknownController) throw new OptionError(err.message);
     if ((err as NodeJS.ErrnoException).syscall !== 'listen') throw err;
-    throw new OptionError(`--port: 127.0.0.1:${options[0].port ?? 0} cannot be listened on: ${errorMessage(err)}`);
+    throw new OptionError(`--port: cannot listen on 127.0.0.1:${options[0].port ?? 0}: ${errorMessage(err)}`);
   }
 }
 
-/** Aborts with `signal`, and with `--exit-with-parent` when the standard input ends. */
-function endOf(options: Options, signal: AbortSignal): AbortSignal {
+/** Returns a signal that aborts with `signal` or, with `--exit-with-parent`, when standard input closes. */
+function shutdownSignal(options: Options, signal: AbortSignal): AbortSignal {
   if (!options.bool('exit-with-parent')) return signal;
   const parent = new AbortController();
-  const leave = (): void => parent.abort(new Error('the parent is gone'));
+  const leave = (): void => parent.abort(new Error('the parent process exited'));
   process.stdin.once('end', leave).once('close', leave).once('error', leave).resume();
   return AbortSignal.any([signal, parent.signal]);
 }
 
-/** Undefined: the time of day. */
+/** Returns undefined for the system clock. */
 function clockOf(options: Options): VirtualClock | undefined {
   const start = options.optional('start-time');
   if (!options.bool('virtual-time')) {
@@ -47,11 +45,11 @@ function clockOf(options: Options): VirtualClock | undefined {
   }
   const startMs = start === undefined ? Date.now() : parseTime(start);
   if (startMs === undefined || Number.isNaN(startMs))
-    throw new OptionError(`--start-time: "${start ?? ''}" is not a time such as 2026-01-31T08:00:00Z`);
+    throw new OptionError(`--start-time: "${start ?? ''}" is not an RFC 3339 time such as 2026-01-31T08:00:00Z`);
   return new VirtualClock(startMs);
 }
 
-/** Says on stderr what is left out: no object is lost in silence. */
+/** Reads --state, and reports each skipped object on stderr. */
 function savedState(options: Options, nowMs: number): Snapshot | undefined {
   const file = options.optional('state');
   if (file === undefined) return undefined;
@@ -64,55 +62,41 @@ function savedState(options: Options, nowMs: number): Snapshot | undefined {
   }
 }
 
-/** Rejects at the start what would otherwise lose the state at the end. */
-function checkSaveFile(file: string): void {
-  const directory = path.dirname(path.resolve(file));
-  if (!existsSync(directory)) throw new OptionError(`--save: there is no folder ${directory}`);
-  try {
-    if (file.endsWith('/') || statSync(file, { throwIfNoEntry: false })?.isFile() === false)
-      throw new Error('it is not a regular file');
-    accessSync(directory, constants.W_OK);
-  } catch (err) {
-    throw cannotSave(file, err);
-  }
-}
-
-function cannotSave(file: string, cause: unknown): OptionError {
-  return new OptionError(`--save: ${file} cannot be written: ${errorMessage(cause)}`);
-}
-
-async function save(file: string, plane: ControlPlaneServer): Promise<void> {
-  await replaceFile(file, await plane.save(), { mode: 0o600 }).catch((err: unknown) => {
-    throw cannotSave(file, err);
-  });
+function containersOf(options: Options): Pick<ControlPlaneOptions, 'containers'> {
+  const containers = options.optional('containers');
+  if (containers === undefined) return {};
+  if (containers === 'simulated' || containers === 'simulated-strict') return { containers };
+  throw new OptionError(`--containers: "${containers}" must be simulated or simulated-strict`);
 }
 
 async function run(options: Options, logger: Logger, signal: AbortSignal): Promise<void> {
   const output = options.string('output');
-  if (!outputs.includes(output)) throw new OptionError(`--output: "${output}" is none of ${outputs.join(', ')}`);
+  if (!outputs.includes(output)) throw new OptionError(`--output: "${output}" must be one of ${outputs.join(', ')}`);
   const wanted = options.optional('kubeconfig');
   checkKubeconfigFile(wanted);
   const saved = options.optional('save');
   if (saved !== undefined) checkSaveFile(saved);
   if (saved !== undefined && process.platform === 'win32' && !options.bool('exit-with-parent'))
     process.stderr.write(
-      'warning: on Windows, --save needs Ctrl+C, Ctrl+Break or --exit-with-parent: a kill loses the state\n',
+      'warning: on Windows, --save needs Ctrl+C, Ctrl+Break or --exit-with-parent; killing the process loses the state\n',
     );
-  const end = endOf(options, signal);
+  const end = shutdownSignal(options, signal);
   const clock = clockOf(options);
   const from = savedState(options, clock?.nowMs() ?? Date.now());
-  const plane = await start(
+  const server = await start(
     {
       port: options.int('port'),
       controllers: options.list('controllers'),
       scheduler: options.bool('scheduler'),
       ...(clock !== undefined && { clock }),
       ...(from !== undefined && { from }),
+      ...containersOf(options),
+      ...(options.has('default-storage-class') && { defaultStorageClass: options.bool('default-storage-class') }),
       logger,
     },
     { nodes: options.int('nodes'), isForeign: from !== undefined },
   );
-  const { controlPlane } = plane;
+  const { controlPlane } = server;
   try {
     const file = writeKubeconfig(wanted, controlPlane.kubeconfig);
     try {
@@ -121,12 +105,12 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
         output === 'json' ? `${JSON.stringify(ready)}\n` : `${setVariable('KUBECONFIG', file.path)}\n`,
       );
       await aborted(end);
-      if (saved !== undefined) await save(saved, plane);
+      if (saved !== undefined) await writeSaveFile(saved, await server.save());
     } finally {
       file.remove();
     }
   } finally {
-    await plane.stop();
+    await server.stop();
   }
 }
 

@@ -4,53 +4,70 @@ export const controlPlaneOptions: CommandOptions = {
   name: 'coxswain control-plane',
   version: '1.36.0',
   prose:
-    'Runs a control plane in this process, with its objects in memory: for tests in any language. Needs neither root nor any other program, and ends with SIGTERM.',
+    'Run an in-memory control plane for tests in any language. It needs no root privileges or other binaries, and stops on SIGTERM.',
   rows: [
-    { name: 'port', type: 'int', default: '0', prose: 'Port of 127.0.0.1; 0: any free one.' },
+    { name: 'port', type: 'int', default: '0', prose: 'Listen on this port of 127.0.0.1. 0 selects a free port.' },
     {
       name: 'kubeconfig',
       type: 'string',
-      prose: 'File for the kubeconfig of an administrator, which is removed at the end; default: a new one.',
+      prose: 'Write the admin kubeconfig to this file, and remove it on exit. Defaults to a temporary file.',
     },
     {
       name: 'output',
       type: 'string',
       default: 'text',
-      prose: 'The line that is printed once it is ready: text, a command for the shell, or json.',
+      prose: 'Print the ready message in this format: text (a shell command) or json.',
     },
     {
       name: 'exit-with-parent',
       type: 'bool',
       default: 'false',
-      prose: 'End when the standard input is closed, as it is when the program behind it ends in any way.',
+      prose: 'Exit when standard input closes, which happens when the parent process exits.',
     },
     {
       name: 'controllers',
       type: 'list',
       default: '*',
       prose:
-        'Controllers to run, as for kube-controller-manager: *, deployment-controller, -job-controller; empty: none.',
+        'Run these controllers, as in kube-controller-manager: *, deployment-controller, -job-controller. An empty list runs none.',
     },
-    { name: 'scheduler', type: 'bool', default: 'true', prose: 'Assign pods to nodes.' },
+    { name: 'scheduler', type: 'bool', default: 'true', prose: 'Run the scheduler.' },
     {
       name: 'state',
       type: 'string',
       prose:
-        'File with the objects to begin with: what GET /coxswain/v1/state gave, a snapshot of any etcd 3, the output of "kubectl get -o yaml", or a folder of "kubectl cluster-info dump".',
+        'Load the initial objects from a file of --save, a cluster snapshot, an etcd 3 snapshot, the output of "kubectl get -o yaml", or a "kubectl cluster-info dump" directory.',
     },
-    { name: 'save', type: 'string', prose: 'File for --state that is written at the end.' },
-    { name: 'nodes', type: 'int', default: '0', prose: 'Nodes without a machine, on which every pod runs at once.' },
+    { name: 'save', type: 'string', prose: 'Save all objects to this file on exit, for use with --state.' },
+    {
+      name: 'nodes',
+      type: 'int',
+      default: '0',
+      prose: 'Add this many fake nodes. Their pods become Running immediately.',
+    },
+    {
+      name: 'containers',
+      type: 'string',
+      prose:
+        'Simulate containers on the nodes, with logs, probes and crashes: simulated, or simulated-strict to fail the pull of unknown images.',
+    },
+    {
+      name: 'default-storage-class',
+      type: 'bool',
+      prose:
+        'Create the default StorageClass "fake". Defaults to true with --nodes and without --containers or --state.',
+    },
     {
       name: 'virtual-time',
       type: 'bool',
       default: 'false',
-      prose: 'Time stands still until POST /coxswain/v1/advance moves it.',
+      prose: 'Use a virtual clock, which moves only on POST /coxswain/v1/advance.',
     },
     {
       name: 'start-time',
       type: 'string',
-      prose: 'With --virtual-time: the time at the start, such as 2026-01-31T08:00:00Z; default: now.',
+      prose: 'Start the virtual clock at this time, such as 2026-01-31T08:00:00Z. Defaults to the current time.',
     },
-    { name: 'v', type: 'int', default: '0', short: 'v', prose: 'Log level; 4 or more logs every request.' },
+    { name: 'v', type: 'int', default: '0', short: 'v', prose: 'Set the log level. Level 4 logs every request.' },
   ],
 };

@@ -3,27 +3,27 @@ import { once } from 'node:events';
 
 import { bundledBinary } from '../../pkg/base/testing/bundled-binary.ts';
 
-/** For tests: the program `coxswain`. */
+/** Returns the path of the bundled `coxswain` command, for tests. */
 export const coxswain = (): string => bundledBinary('coxswain');
 
 export interface StartedProcess {
   readonly child: ChildProcess;
   readonly ready: { readonly url: string; readonly kubeconfig: string; readonly pid: number };
-  /** Everything it has printed to stderr. */
+  /** Returns the stderr output so far. */
   errors(): string;
 }
 
-const living = new Set<ChildProcess>();
+const children = new Set<ChildProcess>();
 
 /** Starts `coxswain control-plane` and resolves when it prints that it is ready. */
 export async function startProcess(...flags: readonly string[]): Promise<StartedProcess> {
   const child = spawn(process.execPath, [coxswain(), 'control-plane', '--output=json', ...flags]);
-  living.add(child);
+  children.add(child);
   let errors = '';
   child.stderr.on('data', (chunk: Buffer) => (errors += chunk.toString()));
   const ended = once(child, 'close').then(() => {
-    living.delete(child);
-    throw new Error(`it ended with ${String(child.exitCode)}: ${errors}`);
+    children.delete(child);
+    throw new Error(`the control plane exited with code ${String(child.exitCode)}: ${errors}`);
   });
   ended.catch(() => undefined);
   const [line] = (await Promise.race([once(child.stdout, 'data'), ended])) as [Buffer];
@@ -38,7 +38,7 @@ export async function stopProcess({ child }: StartedProcess): Promise<number | n
   return code;
 }
 
-/** For afterEach: a test that fails leaves no program behind. */
+/** Kills the processes that a failed test left running. Call it in afterEach. */
 export function killProcesses(): void {
-  for (const child of living) child.kill('SIGKILL');
+  for (const child of children) child.kill('SIGKILL');
 }

@@ -10,9 +10,9 @@ import { freePorts } from '../../pkg/base/testing/free-ports.ts';
 import { createCa, createCertificate, type KeyPair } from '../../pkg/pki/certificates.ts';
 import { coxswain } from '../control-plane/test-process.ts';
 
-const folder = mkdtempSync(path.join(tmpdir(), 'envtest-'));
-const assets = path.join(folder, 'assets');
-const living: ChildProcess[] = [];
+const directory = mkdtempSync(path.join(tmpdir(), 'envtest-'));
+const assets = path.join(directory, 'assets');
+const children: ChildProcess[] = [];
 
 beforeAll(() => {
   const { stdout, stderr } = spawnSync(process.execPath, [coxswain(), 'envtest-assets', `--directory=${assets}`], {
@@ -21,10 +21,10 @@ beforeAll(() => {
   expect([stdout, stderr]).toEqual([`${assets}\n`, '']);
 }, 120_000);
 afterEach(() => {
-  for (const child of living.splice(0)) child.kill('SIGKILL');
+  for (const child of children.splice(0)) child.kill('SIGKILL');
 });
 afterAll(() => {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 const pause = (ms: number): Promise<void> =>
@@ -32,7 +32,7 @@ const pause = (ms: number): Promise<void> =>
     setTimeout(resolve, ms);
   });
 
-/** The library's health check: every 100 ms, until the answer is 200. */
+/** Polls every 100 ms until the response is 200, as envtest does. */
 async function healthy(url: string, child: ChildProcess): Promise<void> {
   const get = url.startsWith('https') ? getHttps : getHttp;
   const ask = (): Promise<number | undefined> =>
@@ -50,12 +50,12 @@ async function healthy(url: string, child: ChildProcess): Promise<void> {
 
 async function startAsset(name: string, flags: readonly string[], health: string, env = {}): Promise<ChildProcess> {
   const child = spawn(path.join(assets, name), flags, { stdio: 'ignore', env: { ...process.env, ...env } });
-  living.push(child);
+  children.push(child);
   await healthy(health, child);
   return child;
 }
 
-/** Ends it as the library does, which waits for 20 s. */
+/** Stops the process with SIGTERM, as envtest does. envtest waits for up to 20 s. */
 async function stopAsset(child: ChildProcess): Promise<number | null> {
   const closed = once(child, 'close');
   child.kill('SIGTERM');
@@ -69,18 +69,18 @@ interface Started {
 }
 
 /**
- * What controller-runtime 0.23 does (pkg/internal/testing/controlplane): these flags and no others, these files in
- * --cert-dir, these health checks.
+ * Starts the assets as controller-runtime 0.23 does (pkg/internal/testing/controlplane), with the same flags, files in
+ * --cert-dir and health checks.
  */
 async function startLikeLibrary(env: Readonly<Record<string, string>>): Promise<Started> {
   const [client = 0, peer = 0, port = 0] = await freePorts(3);
-  const directory = mkdtempSync(path.join(folder, 'k8s_test_framework_'));
+  const certDirectory = mkdtempSync(path.join(directory, 'k8s_test_framework_'));
   const etcdUrl = `http://127.0.0.1:${client}`;
   const etcd = await startAsset(
     'etcd',
     [
       `--advertise-client-urls=${etcdUrl}`,
-      `--data-dir=${mkdtempSync(path.join(folder, 'k8s_test_framework_'))}`,
+      `--data-dir=${mkdtempSync(path.join(directory, 'k8s_test_framework_'))}`,
       `--listen-client-urls=${etcdUrl}`,
       `--listen-peer-urls=http://127.0.0.1:${peer}`,
       '--unsafe-no-fsync=true',
@@ -104,7 +104,7 @@ async function startLikeLibrary(env: Readonly<Record<string, string>>): Promise<
     usages: ['client auth'],
     ...validity,
   });
-  const at = (name: string): string => path.join(directory, name);
+  const at = (name: string): string => path.join(certDirectory, name);
   writeFileSync(at('apiserver.crt'), own.certPem);
   writeFileSync(at('apiserver.key'), own.keyPem);
   writeFileSync(at('sa-signer.crt'), tokens.certPem);
@@ -117,7 +117,7 @@ async function startLikeLibrary(env: Readonly<Record<string, string>>): Promise<
       '--allow-privileged=true',
       '--authorization-mode=RBAC',
       '--bind-address=127.0.0.1',
-      `--cert-dir=${directory}`,
+      `--cert-dir=${certDirectory}`,
       `--client-ca-file=${at('client-cert-auth-ca.crt')}`,
       '--disable-admission-plugins=ServiceAccount',
       `--etcd-servers=${etcdUrl}`,
@@ -141,7 +141,7 @@ async function startLikeLibrary(env: Readonly<Record<string, string>>): Promise<
   return { etcd, server, config };
 }
 
-test('the flags by which the library knows versions are found, or not, as in upstream', () => {
+test('--help lists the flags that envtest uses to detect versions', () => {
   const has = (name: string, flag: string): boolean => {
     const { status, stdout, stderr } = spawnSync(path.join(assets, name), ['--help'], { encoding: 'utf8' });
     expect(status).toBe(0);
@@ -151,7 +151,7 @@ test('the flags by which the library knows versions are found, or not, as in ups
   expect(has('kube-apiserver', 'insecure-port')).toBe(false);
 });
 
-test('the library starts and ends the assets; no controller runs, as in upstream', async () => {
+test('envtest starts and stops the assets, and no controller runs by default', async () => {
   const { etcd, server, config } = await startLikeLibrary({});
   const api = config.makeApiClient(CoreV1Api);
   await api.createNamespacedConfigMap({ namespace: 'default', body: { metadata: { name: 'a' } } });
@@ -177,13 +177,13 @@ test('with controllers, a Deployment gets a pod', async () => {
   expect([await stopAsset(server), await stopAsset(etcd)]).toEqual([0, 0]);
 });
 
-test('an asset ends after a test that was killed', async () => {
+test('an asset exits after the test process is killed', async () => {
   const [port = 0, peer = 0] = await freePorts(2);
   const flags = [
     `--advertise-client-urls=http://127.0.0.1:${port}`,
     `--listen-client-urls=http://127.0.0.1:${port}`,
     `--listen-peer-urls=http://127.0.0.1:${peer}`,
-    `--data-dir=${path.join(folder, 'orphan')}`,
+    `--data-dir=${path.join(directory, 'orphan')}`,
   ];
   const script = `const { spawn } = require('node:child_process');
 process.stdout.write(String(spawn(${JSON.stringify(path.join(assets, 'etcd'))}, ${JSON.stringify(flags)}, { stdio: 'ignore' }).pid));
@@ -192,6 +192,6 @@ setInterval(() => {}, 1000);`;
   const pid = Number(((await once(parent.stdout, 'data')) as [Buffer])[0]);
   await healthy(`http://127.0.0.1:${port}/health`, parent);
   parent.kill('SIGKILL');
-  // It is nobody's child any more: what it leaves in /proc is gone at once.
+  // init reaps the orphan, so its /proc entry disappears when it exits.
   while (existsSync(`/proc/${pid}`)) await pause(50);
 });

@@ -8,15 +8,15 @@ import { optionRows } from '../kube-apiserver/options.ts';
 import { main as runControllers } from '../kube-controller-manager/main.ts';
 
 /**
- * Runs the API server with the flags that the library gives it, and controllers beside it. They have a token of their own:
- * the keys of the certificates that clients show stay within the library.
+ * Runs the API server with envtest's flags, and the controllers in the same process. The controllers authenticate with
+ * a token, because envtest does not expose the key of its client CA.
  */
 export async function serveWithControllers([controllers = '', ...argv]: readonly string[]): Promise<void> {
   const options = parseOptions({ name: 'kube-apiserver', version: '', prose: '', rows: optionRows }, argv);
-  const folder = options.required('cert-dir');
+  const directory = options.required('cert-dir');
   const token = randomBytes(24).toString('base64url');
-  const tokens = path.join(folder, 'controllers-tokens.csv');
-  const kubeconfig = path.join(folder, 'controllers.kubeconfig');
+  const tokens = path.join(directory, 'controllers-tokens.csv');
+  const kubeconfig = path.join(directory, 'controllers.kubeconfig');
   const given = options.optional('token-auth-file');
   const others = given === undefined ? '' : `${(await readFile(given, 'utf8')).trimEnd()}\n`;
   await Promise.all([
@@ -36,7 +36,7 @@ export async function serveWithControllers([controllers = '', ...argv]: readonly
   ]);
 }
 
-/** The authority of the certificate is known to the library alone. The server is this process. */
+/** Skips TLS verification: only envtest has the serving CA, and the server is this process. */
 function kubeconfigOf(port: number, token: string): string {
   const name = 'controllers';
   return stringify({

@@ -3,12 +3,17 @@ import { errorText } from '../../pkg/kubectl/error-text.ts';
 import { CopyError } from '../../pkg/what-if/copy/copy-error.ts';
 import { defaultServer } from '../../pkg/kubectl/host/connection.ts';
 
-const nowhere = `there is no cluster to ask: no kubeconfig names one, and nobody answers at ${defaultServer}
-KUBECONFIG or --kubeconfig says which file to read; without them it is ~/.kube/config`;
+const noCluster = `no cluster is configured, and the default server ${defaultServer} is unreachable
+Set KUBECONFIG or --kubeconfig, or create ~/.kube/config.`;
 
-/** An error that says where nobody answers; any other as it is. kubectl takes the default server when it knows none. */
-export function withPlace(err: unknown, server: string, isGiven: boolean): unknown {
+/**
+ * Adds the server's address to a connection error, and returns other errors unchanged. Without a kubeconfig, kubectl
+ * falls back to the default server.
+ */
+export function withServerAddress(err: unknown, server: string, isGiven: boolean): unknown {
   if (!(err instanceof ClientError) || err.status !== 0) return err;
-  if (server === defaultServer && !isGiven) return new CopyError(nowhere);
-  return new CopyError(errorText(err).text.replace(/^Unable to connect to the server:/, `No answer from ${server}:`));
+  if (server === defaultServer && !isGiven) return new CopyError(noCluster);
+  return new CopyError(
+    errorText(err).text.replace(/^Unable to connect to the server:/, `Unable to connect to ${server}:`),
+  );
 }

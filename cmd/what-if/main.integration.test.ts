@@ -6,7 +6,7 @@ import { SmallCluster } from '../../pkg/what-if/testing/small-cluster.ts';
 import { blockOf } from '../../test/docs/page-blocks.ts';
 import { coxswain } from '../control-plane/test-process.ts';
 
-const folder = mkdtempSync(path.join(tmpdir(), 'what-if-'));
+const directory = mkdtempSync(path.join(tmpdir(), 'what-if-'));
 let cluster: SmallCluster;
 
 beforeAll(async () => {
@@ -26,11 +26,11 @@ spec:
 `;
   cluster = await SmallCluster.start(['w1-k8s', 'w2-k8s'], web);
   await cluster.kubectl('rollout status deployment/web');
-  writeFileSync(path.join(folder, 'kubeconfig'), cluster.controlPlane.kubeconfig);
+  writeFileSync(path.join(directory, 'kubeconfig'), cluster.controlPlane.kubeconfig);
 }, 120_000);
 afterAll(async () => {
   await cluster.stop();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 interface Ended {
@@ -39,16 +39,16 @@ interface Ended {
   readonly err: string;
 }
 
-function run(...words: readonly string[]): Promise<Ended> {
-  const env = { ...process.env, KUBECONFIG: path.join(folder, 'kubeconfig') };
+function run(...args: readonly string[]): Promise<Ended> {
+  const env = { ...process.env, KUBECONFIG: path.join(directory, 'kubeconfig') };
   return new Promise((resolve) => {
-    execFile(process.execPath, [coxswain(), ...words], { env }, (error, out, err) =>
+    execFile(process.execPath, [coxswain(), ...args], { env }, (error, out, err) =>
       resolve({ code: error === null ? 0 : Number(error.code), out, err }),
     );
   });
 }
 
-test('the commands of the page, with their exit codes', async () => {
+test('the documented commands exit with the documented codes', async () => {
   const lines = blockOf('pkg/what-if/README.md', 'coxswain what-if drain w1-k8s').trim().split('\n');
   const ended: Ended[] = [];
   for (const line of lines) ended.push(await run(...line.split(' ').slice(1)));
@@ -61,7 +61,7 @@ Pods
 `);
   expect(deleted?.out).toMatch(/^delete node w2-k8s: 1 pod moves\n/);
   expect(scaled?.out).toMatch(
-    /^scale deployment\/web --replicas=40: 38 pods are new, 20 pods find no machine\n[^]*, 20 pods: 0\/2 nodes are available: 2 Insufficient cpu/,
+    /^scale deployment\/web --replicas=40: 38 pods are new, 20 pods are unschedulable\n[^]*, 20 pods: 0\/2 nodes are available: 2 Insufficient cpu/,
   );
   expect(JSON.parse(upgraded?.out ?? '')).toMatchObject({
     change: 'upgrade',
@@ -72,9 +72,12 @@ Pods
   });
 });
 
-test('what cannot be done is refused with the reason', async () => {
+test('rejects an invalid command with the reason', async () => {
   const unknown = await run('what-if', 'drain', 'w9-k8s');
   expect(unknown).toEqual({ code: 1, out: '', err: 'Error from server (NotFound): nodes "w9-k8s" not found\n' });
   const wrong = await run('what-if', 'get', 'pods');
-  expect([wrong.code, wrong.err]).toEqual([2, 'what-if: "get" changes no objects; see "coxswain what-if --help"\n']);
+  expect([wrong.code, wrong.err]).toEqual([
+    2,
+    'what-if: "get" does not modify any objects; see "coxswain what-if --help"\n',
+  ]);
 });

@@ -7,20 +7,20 @@ import { OptionError } from '../../pkg/base/options.ts';
 import { errorText } from '../../pkg/kubectl/error-text.ts';
 import { CopyError } from '../../pkg/what-if/copy/copy-error.ts';
 import { CommandError } from '../../pkg/what-if/simulate-command.ts';
-import { isClean } from '../../pkg/what-if/outcome/outcome.ts';
+import { isClean, outcomeJson } from '../../pkg/what-if/outcome/outcome.ts';
 import { printOutcome } from '../../pkg/what-if/outcome/print-outcome.ts';
 import type { CommandEnvironment } from '../../pkg/what-if/simulation/simulation.ts';
 import { whatIf } from '../../pkg/what-if/what-if.ts';
 import { chooseContext, LazyTransport } from '../../pkg/kubectl/host/connection.ts';
 import { KubeconfigFiles } from '../../pkg/kubectl/host/kubeconfig-files.ts';
-import { withPlace } from './connection-error.ts';
+import { withServerAddress } from './connection-error.ts';
 import { ProgressLine } from '../../pkg/base/progress-line.ts';
 import { help, parseArguments } from '../../pkg/what-if/arguments.ts';
 
-/** Some pod has no place, or may not leave the one it has. */
-const troubleCode = 3;
-const wrongUseCode = 2;
-/** Of a process that SIGINT ended, as shells count it. */
+/** A pod is unschedulable, is not created or cannot be evicted. */
+const problemsCode = 3;
+const usageCode = 2;
+/** The shell's exit code for a process terminated by SIGINT. */
 const interruptedCode = 130;
 
 async function readStdin(): Promise<string> {
@@ -36,19 +36,19 @@ const files: Omit<CommandEnvironment, 'namespace'> = {
 };
 
 async function run(argv: readonly string[], signal: AbortSignal): Promise<number> {
-  const { words, connection, output } = parseArguments(argv);
+  const { args, connection, output } = parseArguments(argv);
   const clock = new SystemClock();
   const context = chooseContext(new KubeconfigFiles(connection.text('kubeconfig')), connection);
   const transport = new LazyTransport(() => context, clock);
   const line = new ProgressLine(process.stderr, clock);
   try {
-    const world = { ...files, namespace: context.namespace, progress: (text: string) => line.show(text) };
-    const outcome = await whatIf(words, { transport, clock }, world, signal);
+    const environment = { ...files, namespace: context.namespace, progress: (text: string) => line.show(text) };
+    const outcome = await whatIf(args, { transport, clock }, environment, signal);
     line.end();
-    process.stdout.write(output === 'json' ? `${JSON.stringify(outcome, null, 2)}\n` : printOutcome(outcome));
-    return isClean(outcome) ? 0 : troubleCode;
+    process.stdout.write(output === 'json' ? outcomeJson(outcome) : printOutcome(outcome));
+    return isClean(outcome) ? 0 : problemsCode;
   } catch (err) {
-    throw withPlace(err, context.server, connection.has('server'));
+    throw withServerAddress(err, context.server, connection.has('server'));
   } finally {
     line.end();
     transport.close();
@@ -58,11 +58,11 @@ async function run(argv: readonly string[], signal: AbortSignal): Promise<number
 export async function main(argv: readonly string[]): Promise<void> {
   if (argv.length === 0 || argv.some((word) => /^(?:-h|--help)$/.test(word))) {
     (argv.length === 0 ? process.stderr : process.stdout).write(help);
-    process.exitCode = argv.length === 0 ? wrongUseCode : 0;
+    process.exitCode = argv.length === 0 ? usageCode : 0;
     return;
   }
   const stopping = new AbortController();
-  // Each request listens to one signal: all kinds are read at once, and all pods of a node evicted.
+  // All requests share one signal, and many run concurrently: the lists of all kinds, and the evictions of a node.
   setMaxListeners(0);
   process.once('SIGINT', () => stopping.abort(new Error('interrupted')));
   try {
@@ -73,8 +73,8 @@ export async function main(argv: readonly string[]): Promise<void> {
       process.exitCode = interruptedCode;
       return;
     }
-    const isTold = err instanceof CopyError || err instanceof CommandError;
-    process.stderr.write(`${isTold ? errorMessage(err) : errorText(err).text}\n`);
+    const isExpected = err instanceof CopyError || err instanceof CommandError;
+    process.stderr.write(`${isExpected ? errorMessage(err) : errorText(err).text}\n`);
     process.exitCode = 1;
   }
 }

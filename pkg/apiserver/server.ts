@@ -19,6 +19,7 @@ import { buildBootstrap, type Bootstrap, type BootstrapConfig } from './bootstra
 import { nodeRules } from './bootstrap/roles.ts';
 import type { ApiServerConfig } from './config.ts';
 import type { AdmissionPlugin } from './contracts/admission-plugin.ts';
+import type { RequestInterceptor } from './contracts/request-interceptor.ts';
 import type { Authenticator } from './contracts/authenticator.ts';
 import type { DocumentHandler, ReadyCheck } from './contracts/handlers.ts';
 import { CustomResources } from './custom/custom-resources.ts';
@@ -80,6 +81,8 @@ export interface ApiServerDeps {
   readonly authenticators?: readonly Authenticator[];
   /** Admission plug-ins of the program that embeds this server; they run after the built-in ones. */
   readonly plugins?: readonly AdmissionPlugin[];
+  /** Wraps every authenticated request. */
+  readonly intercept?: RequestInterceptor;
   /** More of /healthz, /livez and /readyz: checks that need no etcd. */
   readonly extraChecks?: readonly ReadyCheck[];
   /** Paths that only the program that runs this server can answer. */
@@ -231,6 +234,7 @@ export async function buildApiServer(config: ApiServerConfig, deps: ApiServerDep
     aggregation,
     ...guards.context,
     publicHandler: config.publicHandler,
+    intercept: deps.intercept,
     authenticator: authentication.authenticator,
     authorizer: authorization.authorizer,
     impersonation: new Impersonation(authorization.authorizer),

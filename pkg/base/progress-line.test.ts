@@ -1,4 +1,4 @@
-import { VirtualClock } from '../../pkg/base/clock.ts';
+import { VirtualClock } from './clock.ts';
 import { ProgressLine } from './progress-line.ts';
 
 function progress(isTTY: boolean) {
@@ -8,7 +8,7 @@ function progress(isTTY: boolean) {
   return { clock, written, line };
 }
 
-test('a terminal is told what takes longer than two seconds, on one line that goes away', () => {
+test('shows progress on one terminal line after two seconds, and clears it', () => {
   const { clock, written, line } = progress(true);
   line.show('reading');
   clock.advance(1_999);
@@ -21,7 +21,7 @@ test('a terminal is told what takes longer than two seconds, on one line that go
   expect(written).toEqual(['\rupgrading a ...\x1b[K', '\rupgrading a node wi\x1b[K', '\r\x1b[K']);
 });
 
-test('nothing is written for what is quick, or to a file', () => {
+test('prints nothing for a fast operation or when the output is not a terminal', () => {
   const quick = progress(true);
   quick.line.show('reading');
   quick.line.end();

@@ -1,16 +1,16 @@
-import type { Clock, Timer } from '../../pkg/base/clock.ts';
+import type { Clock, Timer } from './clock.ts';
 
-/** What is quicker needs no word on the way. */
+/** Faster operations show no progress. */
 const quietMs = 2_000;
 
-/** The part of a terminal that is written to. */
+/** The subset of a terminal stream that the progress line uses. */
 export interface Screen {
   readonly isTTY?: boolean;
   readonly columns?: number;
   write(text: string): unknown;
 }
 
-/** Tells on one line of a terminal what is being done, from the third second on. Any other output gets nothing. */
+/** Shows progress on one terminal line once an operation has taken two seconds. Prints nothing to other streams. */
 export class ProgressLine {
   readonly #screen: Screen;
   readonly #timer: Timer | undefined;
@@ -30,7 +30,7 @@ export class ProgressLine {
     if (this.#isShown) this.#write();
   }
 
-  /** Leaves an empty line for what is printed next. */
+  /** Clears the line. */
   end(): void {
     this.#timer?.cancel();
     if (this.#isShown) this.#screen.write('\r\u001B[K');
@@ -38,9 +38,9 @@ export class ProgressLine {
   }
 
   #write(): void {
-    // A terminal without a size has 0.
+    // A terminal of unknown size reports 0.
     const columns = this.#screen.columns || 80;
-    // A line that wraps could not be written over.
+    // Truncate the text, because a wrapped line cannot be overwritten.
     this.#screen.write(`\r${`${this.#text} ...`.slice(0, columns - 1)}\u001B[K`);
   }
 }

@@ -2,7 +2,7 @@ import { kubeconfig } from '../kubeadm/pki/kubeconfigs.ts';
 import { adminKubeconfig } from './admin-kubeconfig.ts';
 import { createIdentity } from './identity.ts';
 
-test('the kubeconfig is the text that kubeadm writes', async () => {
+test('the kubeconfig matches the one that kubeadm writes', async () => {
   const { authority, issue } = await createIdentity();
   const certificate = await issue('kubernetes-admin', 'system:masters');
   const url = 'https://127.0.0.1:43210';

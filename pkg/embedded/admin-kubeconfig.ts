@@ -3,8 +3,8 @@ import type { KeyPair } from '../pki/certificates.ts';
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
 /**
- * What `kubeconfig` of kubeadm writes for the administrator of a control plane here. Nothing in it needs YAML's quotes, and
- * a serializer that looks for them takes 4 ms of the first start.
+ * Returns the admin kubeconfig, in the same format as kubeadm. It is a template because no value needs quoting, and a
+ * YAML serializer would add 4 ms to the first start.
  */
 export function adminKubeconfig(url: string, authorityPem: string, admin: KeyPair): string {
   return `apiVersion: v1

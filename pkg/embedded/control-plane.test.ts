@@ -49,7 +49,7 @@ const isComplete = async (controlPlane: ControlPlane, replicas: number): Promise
   (await apps(controlPlane).readNamespacedDeployment({ namespace: 'default', name: 'web' })).status?.readyReplicas ===
   replicas;
 
-test('a Deployment rolls out on nodes without a machine; a reset brings the first state back', async () => {
+test('a Deployment rolls out on fake nodes, and reset restores the initial state', async () => {
   const controlPlane = await start({ nodes: 2 });
   await apps(controlPlane).createNamespacedDeployment(deployment(3));
   await until(() => isComplete(controlPlane, 3));
@@ -59,12 +59,12 @@ test('a Deployment rolls out on nodes without a machine; a reset brings the firs
   expect((await api.listPodForAllNamespaces()).items).toEqual([]);
   expect((await apps(controlPlane).listDeploymentForAllNamespaces()).items).toEqual([]);
   await expect(api.readNamespace({ name: 'mine' })).rejects.toMatchObject({ code: 404 });
-  // The same names are free again, and everything still works.
+  // The names can be reused, and the controllers still work.
   await apps(controlPlane).createNamespacedDeployment(deployment(1));
   await until(() => isComplete(controlPlane, 1));
 });
 
-test('a fork begins with the same objects and goes its own way', async () => {
+test('a fork starts with the same objects and is independent', async () => {
   const controlPlane = await start({ controllers: [], scheduler: false });
   const api = core(controlPlane);
   await api.createNamespacedConfigMap({ namespace: 'default', body: { metadata: { name: 'a' }, data: { k: '1' } } });
@@ -78,9 +78,9 @@ test.each([
   ['0 * * * *', 3, ['01T01:00', '01T02:00', '01T03:00']],
   ['0 6 * * *', 3 * 24, ['01T06:00', '02T06:00', '03T06:00']],
 ])(
-  'a CronJob of "%s" runs three times in %i hours of virtual time, each at its time',
+  'a CronJob with schedule "%s" runs three times, on time, in %i hours of virtual time',
   async (schedule, hours, times) => {
-    // Long ago: clients check certificates by the time of day.
+    // Clients validate certificates against the system clock, so a virtual time in the past must work.
     const clock = new VirtualClock(Date.parse('2001-01-01T00:30:00Z'));
     const controlPlane = await start({ nodes: 1, clock });
     const batch = configOf(controlPlane).makeApiClient(BatchV1Api);
@@ -101,7 +101,7 @@ test.each([
   300_000,
 );
 
-test('who follows a control plane that begins again with an older state is told to list anew', async () => {
+test('a watch from before a restart with older state gets 410 Gone', async () => {
   const first = await start({ controllers: [], scheduler: false });
   const from = first.snapshot();
   await core(first).createNamespace({ body: { metadata: { name: 'late' } } });
@@ -112,11 +112,11 @@ test('who follows a control plane that begins again with an older state is told 
     const seen = (type: string, { code }: { readonly code?: number }): void => resolve([type, code]);
     void new Watch(configOf(second)).watch('/api/v1/namespaces', { resourceVersion: String(known) }, seen, resolve);
   });
-  // Without "after", nobody would hear that the namespace is gone.
+  // Without `after`, the client would never learn that the namespace is gone.
   expect(await ended).toEqual(['ERROR', 410]);
 });
 
-test('a Job whose time is up, and which is deleted some time later, is gone after an hour of virtual time', async () => {
+test('a Job with a deadline and a TTL is deleted within an hour of virtual time', async () => {
   const controlPlane = await start({ scheduler: false, clock: new VirtualClock(Date.parse('2001-01-01T00:30:00Z')) });
   const batch = configOf(controlPlane).makeApiClient(BatchV1Api);
   const template = { spec: { restartPolicy: 'Never', containers: [{ name: 'c', image: 'busybox' }] } };
@@ -128,7 +128,7 @@ test('a Job whose time is up, and which is deleted some time later, is gone afte
   expect((await batch.listNamespacedJob({ namespace: 'default' })).items).toEqual([]);
 });
 
-test('faults: a held watch tells nothing until it is let go, and a dropped one ends', async () => {
+test('faults: a held watch delivers events only after its release, and a dropped watch closes', async () => {
   const controlPlane = await start({ controllers: [], scheduler: false });
   const config = configOf(controlPlane);
   const api = config.makeApiClient(CoreV1Api);
@@ -156,8 +156,8 @@ test('faults: a held watch tells nothing until it is let go, and a dropped one e
   await until(() => Promise.resolve(ended));
 }, 120_000);
 
-test('faults: a refused write, a dropped watch, old state, a crash between two writes', async () => {
-  // Without the controller that creates ConfigMaps: the refusal is for the test's.
+test('faults: controllers recover from failed writes, dropped and held watches, and a crash', async () => {
+  // Disable the controller that creates ConfigMaps, so that the injected error hits the test's own write.
   const controllers = ['*', '-root-ca-certificate-publisher-controller'];
   const controlPlane = await start({ nodes: 1, controllers });
   const { faults } = controlPlane;
@@ -166,7 +166,7 @@ test('faults: a refused write, a dropped watch, old state, a crash between two w
   const body = { metadata: { name: 'a' } };
   await expect(api.createNamespacedConfigMap({ namespace: 'default', body })).rejects.toMatchObject({ code: 503 });
   await api.createNamespacedConfigMap({ namespace: 'default', body });
-  // Controllers get over each of these.
+  // The controllers must recover from each of these faults.
   faults.refuseWrites({ operation: 'CREATE', resource: 'pods', status: 500, times: 2 });
   faults.dropWatches();
   const crashed = controlPlane.crashControllersAfter(3);
@@ -178,7 +178,7 @@ test('faults: a refused write, a dropped watch, old state, a crash between two w
   expect((await api.listNamespacedPod({ namespace: 'default' })).items).toHaveLength(4);
 });
 
-test('objects and pages name the port at which the server answers', async () => {
+test("the kubernetes Service and its Endpoints have the API server's port", async () => {
   const controlPlane = await start({ controllers: [], scheduler: false });
   const api = core(controlPlane);
   const place = { namespace: 'default', name: 'kubernetes' };
@@ -187,7 +187,7 @@ test('objects and pages name the port at which the server answers', async () => 
   expect((await api.readNamespacedEndpoints(place)).subsets?.[0]?.ports?.[0]?.port).toBe(port);
 });
 
-test('a reset ends an advance that a test has left running', async () => {
+test('reset cancels an advance that is still running', async () => {
   const clock = new VirtualClock(0);
   const controlPlane = await start({ clock });
   const centuryMs = 100 * 365 * 24 * 3_600_000;

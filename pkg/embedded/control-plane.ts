@@ -14,6 +14,8 @@ import { SystemRandom } from '../base/random.ts';
 import type { KeyPair } from '../pki/certificates.ts';
 import { SimulatedCluster } from './simulator/simulated-cluster.ts';
 import { adminKubeconfig } from './admin-kubeconfig.ts';
+import { FakeExec } from './fake-nodes/fake-exec.ts';
+import { fakeNodeOutgoing } from './fake-nodes/fake-node-outgoing.ts';
 import { processIdentity, tokenKeyOf, type Identity } from './identity.ts';
 import type { CoreControlPlane, CoreOptions } from './core-types.ts';
 import { joinStreams } from './simulated-streams.ts';
@@ -23,47 +25,52 @@ import { UnrefClock } from './unref-clock.ts';
 export type { Snapshot } from './core-types.ts';
 
 export interface ControlPlaneOptions extends CoreOptions {
-  /** Default: a free one. */
+  /** The API server's port. Default: a free port. */
   readonly port?: number;
   /**
-   * Whether the process goes on until `stop`. Default: true, but not in Jest, which would wait for ever for the control plane
-   * of a test that ran out of time.
+   * Whether the control plane keeps the process alive until `stop`. Default: true, except in Jest, which would
+   * otherwise hang after a test times out.
    */
   readonly keepsProcess?: boolean;
-  /** For kubelets that join. Default: only this machine reaches the API. */
+  /** Lets real kubelets join. By default, the API server listens only on the loopback interface. */
   readonly access?: NodeAccess;
 }
 
-/** What a control plane needs that serves nodes of its own. */
+/** Settings for a control plane with real nodes. */
 export interface NodeAccess {
-  /** This machine's address for nodes and pods. The API server then listens on all addresses. */
+  /** The host address that nodes and pods connect to. The API server listens on all interfaces. */
   readonly address: string;
-  /** Certificates for all names by which clients call the API server. */
+  /** The CA, and a serving certificate for all names of the API server. */
   readonly identity: Identity;
-  /** Each node gets a part of this range for its pods. */
+  /** The range from which each node's pod CIDR is allocated. */
   readonly podNetworkCidr: string;
-  /** Signs the tokens of service accounts: those of a former control plane with this key stay valid. Default: that of this process. */
+  /**
+   * The signing key for service account tokens. Reuse a key to keep existing tokens valid. Default: a key that is
+   * generated once per process.
+   */
   readonly serviceAccountKeyPem?: string;
 }
 
-/** A control plane in this process that any client can reach, with TLS on a port of its own. */
+/** An in-process control plane that serves the Kubernetes API on a TLS port. */
 export interface ControlPlane extends CoreControlPlane {
   readonly url: string;
-  /** For an administrator; any client reads it. */
+  /** The contents of an admin kubeconfig. */
   readonly kubeconfig: string;
-  /** Another control plane that begins with the state of this one. */
+  /** Scripts `exec` in pods on fake nodes. Simulated containers run their commands themselves. */
+  readonly exec: FakeExec;
+  /** Starts another control plane with a copy of the current state. */
   fork(options?: ControlPlaneOptions): Promise<ControlPlane>;
-  /** `stop`, for `await using controlPlane = await startControlPlane()`. */
+  /** Calls `stop`, for `await using controlPlane = await startControlPlane()`. */
   [Symbol.asyncDispose](): Promise<void>;
 }
 
 /**
- * Starts a control plane in this process and resolves when it is ready. Needs neither root nor any other program. `more` is
- * for the program around it: pages for paths that Kubernetes does not have, and its way to other servers. Forks are without.
+ * Starts a control plane in this process and resolves when it is ready. It needs no root privileges or other binaries.
+ * `extensions` lets the caller add HTTP handlers and replace the outgoing transport; forks do not inherit it.
  */
 export async function startControlPlane(
   options: ControlPlaneOptions = {},
-  more: Pick<ApiServerDeps, 'pages'> &
+  extensions: Pick<ApiServerDeps, 'pages'> &
     Partial<Pick<ApiServerDeps, 'outgoing' | 'readText'>> &
     ControlPlaneSettings = {},
 ): Promise<ControlPlane> {
@@ -74,7 +81,7 @@ export async function startControlPlane(
   const admin = await identity.issue('kubernetes-admin', 'system:masters');
   const { certPem: authority } = identity.authority;
   const tokenKey = tokenKeyOf(access?.serviceAccountKeyPem);
-  // Only pods run API servers that this one passes requests on to.
+  // Aggregated API servers run in pods, so only a control plane with real nodes needs a proxy certificate.
   const proxy = access === undefined ? undefined : await identity.issue(proxyName);
   const files: Readonly<Record<string, string>> = {
     'ca.crt': authority,
@@ -87,23 +94,25 @@ export async function startControlPlane(
   const readText = (name: string): Promise<string> => {
     const text = files[name];
     if (text !== undefined) return Promise.resolve(text);
-    return more.readText?.(name) ?? Promise.reject(new Error(`no file ${name}`));
+    return extensions.readText?.(name) ?? Promise.reject(new Error(`file ${name} not found`));
   };
-  const own = serverConfig(identity.serving, access);
-  const local = more.apiserver?.(own) ?? own;
+  const defaults = serverConfig(identity.serving, access);
+  const local = extensions.apiserver?.(defaults) ?? defaults;
   const socket = await listenAt(local.bindAddress, wantedPort);
   const { port } = socket.address() as AddressInfo;
   if (!keepsProcess) socket.unref();
   const config = { ...local, port, socket, keepsProcess, tlsAtFirstClient: true };
-  const plane = await startCore(
+  const exec = new FakeExec();
+  const network = extensions.outgoing ?? nodeOutgoing();
+  const core = await startCore(
     { ...options, clock, logger },
     {
       config,
-      ...(more.pages !== undefined && { pages: more.pages }),
+      ...(extensions.pages !== undefined && { pages: extensions.pages }),
       random,
       readText,
       registry: new Registry(),
-      outgoing: more.outgoing ?? nodeOutgoing(),
+      outgoing: access === undefined ? fakeNodeOutgoing(network, exec) : network,
       simulator: new SimulatedCluster(joinStreams),
       behaviors: behaviorsWith(keyPairErrors),
       controllerOptions: {
@@ -114,9 +123,9 @@ export async function startControlPlane(
           clusterCidrs: [access.podNetworkCidr],
           authorities: Object.fromEntries(signers.map((name) => [`kubernetes.io/${name}`, identity.authority])),
         }),
-        ...more.controllerOptions,
+        ...extensions.controllerOptions,
       },
-      schedulerOptions: more.schedulerOptions,
+      schedulerOptions: extensions.schedulerOptions,
       listener: (server) => buildListener(config, server, { clock, logger, random, readText }),
     },
   ).catch((err: unknown) => {
@@ -125,18 +134,19 @@ export async function startControlPlane(
   });
   const url = `https://127.0.0.1:${port}`;
   return {
-    ...plane,
+    ...core,
     url,
+    exec,
     kubeconfig: adminKubeconfig(url, authority, admin),
-    fork: (more = {}) => startControlPlane({ ...options, port: 0, ...more, from: plane.snapshot() }),
-    [Symbol.asyncDispose]: () => plane.stop(),
+    fork: (overrides = {}) => startControlPlane({ ...options, port: 0, ...overrides, from: core.snapshot() }),
+    [Symbol.asyncDispose]: () => core.stop(),
   };
 }
 
-/** What test runners give to a test. `compiled/load.ts` passes it on: the compiled library has other globals than its test. */
+/** The test runner's global. `compiled/load.ts` passes it in, because the library runs outside the test's context. */
 declare const expect: unknown;
 
-/** Jest tells each of its processes a number, and a program that a test starts inherits it. Only the test has `expect`. */
+/** Child processes of a test inherit JEST_WORKER_ID, but only the test itself has `expect`. */
 const isInJest = (): boolean => process.env['JEST_WORKER_ID'] !== undefined && typeof expect !== 'undefined';
 
 async function listenAt(address: string, port: number): Promise<Server> {
@@ -148,7 +158,7 @@ async function listenAt(address: string, port: number): Promise<Server> {
 /** The built-in signers of CertificateSigningRequests. */
 const signers = ['kube-apiserver-client', 'kube-apiserver-client-kubelet', 'kubelet-serving', 'legacy-unknown'];
 
-/** The name by which aggregated API servers know this one. */
+/** The client name that this server presents to aggregated API servers. */
 const proxyName = 'front-proxy-client';
 
 function serverConfig(serving: KeyPair, access: NodeAccess | undefined): ApiServerConfig {

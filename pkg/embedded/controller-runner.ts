@@ -1,59 +1,60 @@
 import type { User } from '../apiserver/contracts/user.ts';
-import { type Runnable as Service, runServices } from '../base/lifecycle.ts';
+import { type Runnable, runServices } from '../base/lifecycle.ts';
 import type { StepRecorder } from '../base/step.ts';
 import type { ApiClient, ClientDependencies } from '../client/api-client.ts';
 import { runControllers } from '../controller/controller-manager.ts';
 import { controllers, selectControllers, type ControllerOptions } from '../controller/registry.ts';
 import { buildScheduler, type BuildOptions } from '../scheduler/scheduler-parts.ts';
+import { FakeKubelet, numberedNodes } from './fake-nodes/fake-kubelet.ts';
+import { hasFakeNodeLabel } from './fake-nodes/fake-node.ts';
 import type { Faults } from './faults/faults.ts';
-import { FakeKubelet } from './fake-nodes/fake-kubelet.ts';
 
-/** The user whose writes are those of the loops. */
+/** The user of the controllers, the scheduler and the fake kubelets. */
 export const managerName = 'system:kube-controller-manager';
 
-/** Makes nodes whose containers do something. */
+/** Runs nodes with simulated containers. */
 export interface NodeSimulator {
   nodes(
     client: ApiClient,
     options: { readonly count: number; readonly onlyKnownImages: boolean },
     deps: ClientDependencies,
-  ): Service;
+  ): Runnable;
 }
 
 export interface ControllerRunnerOptions {
-  /** Nodes with the label for it are without a machine, too. */
+  /** Whether nodes with the label coxswain.io/fake are fake nodes. */
   readonly labelledNodes: boolean;
-  /** Names as kube-controller-manager's --controllers takes them. */
+  /** In the syntax of kube-controller-manager's --controllers. */
   readonly controllers: readonly string[];
   readonly scheduler: boolean;
   readonly schedulerOptions?: BuildOptions | undefined;
-  /** Nodes without a machine. */
+  /** The number of nodes to register. */
   readonly nodes: number;
-  /** Absent: every pod runs at once. */
-  readonly withContainers?: NodeSimulator;
-  readonly onlyKnownImages?: boolean;
-  readonly options: ControllerOptions;
+  /** Runs the nodes. Without it, the fake kubelet does. */
+  readonly simulator?: NodeSimulator | undefined;
+  readonly onlyKnownImages: boolean;
+  readonly controllerOptions: ControllerOptions;
 }
 
 interface ControllerRunnerDeps extends ClientDependencies {
   readonly faults: Faults;
-  /** Where the loops note their steps. */
+  /** Receives the trace steps of the controllers and the scheduler. */
   readonly steps: StepRecorder;
 }
 
-/** The controllers and the scheduler: all that writes by itself. They can be ended and started anew. */
+/** Runs the controllers, the scheduler and the fake nodes. They can be stopped and restarted together. */
 export class ControllerRunner {
-  readonly #wanted: ControllerRunnerOptions;
+  readonly #options: ControllerRunnerOptions;
   readonly #connect: () => ApiClient;
   readonly #deps: ControllerRunnerDeps;
-  #running: { readonly stop: AbortController; readonly ended: Promise<void> } | undefined;
-  #budget = Infinity;
-  #spent: () => void = () => undefined;
-  constructor(wanted: ControllerRunnerOptions, connect: () => ApiClient, deps: ControllerRunnerDeps) {
-    this.#wanted = wanted;
+  #running: { readonly stop: AbortController; readonly stopped: Promise<void> } | undefined;
+  #writesUntilCrash = Infinity;
+  #onCrash: () => void = () => undefined;
+  constructor(options: ControllerRunnerOptions, connect: () => ApiClient, deps: ControllerRunnerDeps) {
+    this.#options = options;
     this.#connect = connect;
     this.#deps = deps;
-    deps.faults.onWrite = ({ user }) => this.#count(user);
+    deps.faults.onWrite = ({ user }) => this.#countWrite(user);
   }
 
   start(): void {
@@ -61,7 +62,7 @@ export class ControllerRunner {
     const stop = new AbortController();
     this.#running = {
       stop,
-      ended: runServices(this.#services(client), stop.signal).finally(() => client.close()),
+      stopped: runServices(this.#services(client), stop.signal).finally(() => client.close()),
     };
   }
 
@@ -69,51 +70,48 @@ export class ControllerRunner {
     const running = this.#running;
     this.#running = undefined;
     running?.stop.abort(new Error('the controllers were stopped'));
-    await running?.ended;
-    // Writes whose senders are gone may still be on their way through the server.
+    await running?.stopped;
+    // The API server may still be processing writes that the controllers sent.
     for (let turn = 0; turn < 5; turn++) await new Promise(setImmediate);
   }
 
   async crashAfter(writes: number): Promise<void> {
     await new Promise<void>((resolve) => {
-      this.#budget = writes;
-      this.#spent = resolve;
+      this.#writesUntilCrash = writes;
+      this.#onCrash = resolve;
     });
     await this.stop();
-    this.#budget = Infinity;
+    this.#writesUntilCrash = Infinity;
     this.start();
   }
 
-  #count(user: User): void {
-    if (user.name !== managerName || --this.#budget >= 0) return;
-    this.#spent();
+  #countWrite(user: User): void {
+    if (user.name !== managerName || --this.#writesUntilCrash >= 0) return;
+    this.#onCrash();
     throw new Error('the controllers have crashed');
   }
 
-  #services(client: ApiClient): readonly Service[] {
-    const { controllers: names, scheduler, nodes, options, withContainers, onlyKnownImages = false } = this.#wanted;
-    const services: Service[] = [];
+  #services(client: ApiClient): readonly Runnable[] {
+    const { controllers: names, scheduler, schedulerOptions, nodes, simulator, onlyKnownImages } = this.#options;
+    const services: Runnable[] = [];
     if (names.length > 0) {
       const writer = client.named('kube-controller-manager');
       const selected = selectControllers(controllers, names);
-      const manager = { client, clientOf: () => writer, selected, options };
+      const manager = { client, clientOf: () => writer, selected, options: this.#options.controllerOptions };
       services.push({ name: 'controllers', run: (signal) => runControllers(manager, this.#deps, signal) });
     }
-    if (this.#wanted.labelledNodes) services.push(new FakeKubelet(client.named('kubelet'), 'labelled', this.#deps));
+    const kubelet = client.named('kubelet');
+    // Numbered nodes may exist too, so pods on labelled nodes use the upper half of the address range.
+    if (this.#options.labelledNodes)
+      services.push(new FakeKubelet(kubelet, { adopt: hasFakeNodeLabel, firstPodAddress: 0x8000 }, this.#deps));
     if (scheduler) {
-      const parts = buildScheduler(
-        client.named('kube-scheduler'),
-        'embedded',
-        this.#deps,
-        this.#wanted.schedulerOptions,
-      );
+      const parts = buildScheduler(client.named('kube-scheduler'), 'embedded', this.#deps, schedulerOptions);
       services.push(...parts.informers, { name: 'scheduler', run: (signal) => parts.scheduler.run(signal) });
     }
-    const kubelet = client.named('kubelet');
     if (nodes > 0)
       services.push(
-        withContainers?.nodes(kubelet, { count: nodes, onlyKnownImages }, this.#deps) ??
-          new FakeKubelet(kubelet, nodes, this.#deps),
+        simulator?.nodes(kubelet, { count: nodes, onlyKnownImages }, this.#deps) ??
+          new FakeKubelet(kubelet, { register: numberedNodes(nodes) }, this.#deps),
       );
     return services;
   }

@@ -1,4 +1,4 @@
-/** What a control plane within a process takes and gives. Apart, so that programs get these types and not all of the server's. */
+/** The public types of the embedded control plane. They are separate so that users do not get the server's types. */
 import type { MemorySnapshot } from '../apiserver/storage/memory-storage.ts';
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/log.ts';
@@ -7,59 +7,65 @@ import type { Faults } from './faults/faults.ts';
 
 export interface CoreOptions {
   /**
-   * Names as kube-controller-manager's --controllers takes them: `deployment-controller`, `*`, `-job-controller`.
-   * Default: all; an empty list: none.
+   * The controllers to run, as in kube-controller-manager's --controllers: `deployment-controller`, `*`,
+   * `-job-controller`. Default: all. An empty list runs none.
    */
   readonly controllers?: readonly string[];
-  /** Default: true. Pods stay Pending without nodes. */
+  /** Whether to run the scheduler. Default: true. Without nodes, pods stay Pending. */
   readonly scheduler?: boolean;
-  /** Nodes without a machine, on which every pod runs at once. Default: 0. */
+  /** The number of fake nodes. Their pods become Running immediately. Default: 0. */
   readonly nodes?: number;
   /**
-   * `played`: the containers of these nodes start, log, answer, crash and end as their image and command say, as
-   * `pkg/embedded/simulator` describes. `known`: the same, and images that it does not know cannot be pulled. Default: no containers.
+   * With `simulated`, containers start, log, serve HTTP, crash and exit according to their image and command.
+   * `simulated-strict` also fails to pull images that the simulator does not know. `played` and `known` are the
+   * original names of these values. Default: no containers.
    */
-  readonly containers?: 'played' | 'known';
-  /** Time for everything in the control plane; a VirtualClock is moved by `advance`. Default: the time of day. */
+  readonly containers?: 'simulated' | 'simulated-strict' | 'played' | 'known';
+  /**
+   * Whether to create the default StorageClass `fake`, which provisions volumes on fake nodes. Default: true if `nodes`
+   * is set and `containers` is not. Has no effect together with `from`.
+   */
+  readonly defaultStorageClass?: boolean;
+  /** The clock of all components. Use `advance` to move a VirtualClock. Default: the system clock. */
   readonly clock?: Clock;
-  /** Objects to begin with. */
+  /** The initial objects. */
   readonly from?: Snapshot;
-  /** Revisions go on after this one: clients of a former control plane find out that they know an old state. */
+  /** Continues after this revision, so that clients of a previous control plane get 410 Gone and relist. */
   readonly after?: number;
   /**
-   * Nodes with the label coxswain.io/made-up live like those of `nodes`, whoever created them: any client adds and removes
-   * such nodes. Default: false.
+   * Treats every node with the label coxswain.io/fake as a fake node, so that any client can add and remove them.
+   * Default: false.
    */
   readonly labelledNodes?: boolean;
-  /** Default: silent. */
+  /** Default: no logging. */
   readonly logger?: Logger;
 }
 
-/** The state of a control plane at one moment. Holds no copy of the objects: it costs little. */
+/** The state of a control plane at one point in time. It shares its objects with storage, so it is cheap to take. */
 export type Snapshot = MemorySnapshot;
 
-/** A control plane that knows nothing of sockets: its store, API server, controllers and scheduler. */
+/** A control plane without a network listener: storage, API server, controllers and scheduler. */
 export interface CoreControlPlane {
-  /** Requests of a user without a connection. They are authorized and admitted like all others. */
+  /** Returns an in-process transport for a user. Its requests go through authorization and admission as usual. */
   transport(user: string, ...groups: readonly string[]): Transport;
   readonly faults: Faults;
   /**
-   * Moves a VirtualClock forward and waits after each step until the controllers have done what they do then. A step is a
-   * minute; time in which nothing changes is passed over, up to the next CronJob. Rejects with another clock, and
-   * when `signal` aborts. `restore`, `reset` and `stop` end it early.
+   * Moves a VirtualClock forward in steps of one minute, and waits for the controllers after each step. Idle time is
+   * skipped up to the next CronJob. Rejects if the clock is not virtual or `signal` aborts. `restore`, `reset` and
+   * `stop` make it return early.
    */
   advance(ms: number, options?: { readonly signal?: AbortSignal }): Promise<void>;
   snapshot(): Snapshot;
   currentRevision(): Promise<number>;
-  /** Brings the state of a snapshot back: what came since is gone, and watchers see each difference as a change. */
+  /** Replaces all objects with those of a snapshot. Watchers get an event for each difference. */
   restore(snapshot: Snapshot): Promise<void>;
-  /** Restores the state that the control plane started with. */
+  /** Restores the initial state. */
   reset(): Promise<void>;
   /**
-   * Ends the controllers and the scheduler after `writes` more writes of theirs, as a crash does, and starts them anew.
-   * Resolves when the new ones run.
+   * Crashes the controllers and the scheduler after they have made `writes` more writes, and restarts them. Resolves
+   * after the restart.
    */
   crashControllersAfter(writes: number): Promise<void>;
-  /** Leaves no timer, socket or promise behind. */
+  /** Stops all components, and releases their timers and sockets. */
   stop(): Promise<void>;
 }

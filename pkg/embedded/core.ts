@@ -1,16 +1,18 @@
 import type { ApiServerConfig } from '../apiserver/config.ts';
 import type { Outgoing } from '../apiserver/contracts/outgoing.ts';
+import { mastersGroup } from '../apiserver/contracts/user.ts';
 import { initialState } from '../apiserver/bootstrap/initial-state.ts';
 import { buildApiServer, type ApiServer, type ApiServerDeps } from '../apiserver/server.ts';
 import { MemoryStorage } from '../apiserver/storage/memory-storage.ts';
 import { type Clock, SystemClock, VirtualClock } from '../base/clock.ts';
-import { type Runnable as Service, runServices } from '../base/lifecycle.ts';
+import { type Runnable, runServices } from '../base/lifecycle.ts';
 import { silentLogger } from '../base/log.ts';
 import { ApiClient } from '../client/api-client.ts';
 import type { Transport } from '../client/transport.ts';
 import { defaultOptions } from '../controller/default-options.ts';
 import type { ControllerOptions } from '../controller/registry.ts';
 import type { BuildOptions } from '../scheduler/scheduler-parts.ts';
+import { createFakeStorageClass, staticVolumesPlugin } from './fake-nodes/storage-class.ts';
 import { Faults } from './faults/faults.ts';
 import { InProcessListener } from './in-process-listener.ts';
 import { InProcessAuthenticator } from './in-process-authenticator.ts';
@@ -18,38 +20,59 @@ import { ControllerRunner, managerName, type NodeSimulator } from './controller-
 import type { CoreControlPlane, CoreOptions, Snapshot } from './core-types.ts';
 import { advanceTime } from './virtual-time.ts';
 
-/** What the flags of the control plane's components would set, if they were processes of their own. */
+/** The settings that command-line flags would give the components if they ran as separate processes. */
 export interface ControlPlaneSettings {
   readonly apiserver?: (config: ApiServerConfig) => ApiServerConfig;
   readonly controllerOptions?: Partial<ControllerOptions>;
   readonly schedulerOptions?: BuildOptions | undefined;
 }
 
-/** What a control plane has from the program around it: files, randomness, hashes, and sockets if there are some. */
+/** The platform dependencies of a control plane: files, randomness and, outside a browser, sockets. */
 export interface CoreDependencies
-  extends Omit<ApiServerDeps, 'storage' | 'clock' | 'logger' | 'plugins' | 'authenticators'> {
+  extends Omit<ApiServerDeps, 'storage' | 'clock' | 'logger' | 'plugins' | 'authenticators' | 'intercept'> {
   readonly config: ApiServerConfig;
-  /** What differs from the controllers' defaults. */
+  /** Overrides the controllers' defaults. */
   readonly controllerOptions: Partial<ControllerOptions>;
   readonly schedulerOptions?: BuildOptions | undefined;
-  /** What the controllers and the scheduler send goes through it. */
+  /** Wraps the transport of the controllers and the scheduler. */
   readonly wrapControllerTransport?: (server: Transport) => Transport;
-  /** The nodes for the option `containers`, and the server's way to them. Absent: the option is refused. */
+  /** Implements the `containers` option, which is rejected without it. */
   readonly simulator?: NodeSimulator & {
     outgoing(
-      outside: Outgoing,
+      network: Outgoing,
       cluster: { readonly clock: Clock; readonly serviceRanges: readonly string[] },
     ): Outgoing;
     nextDueMs(): number;
   };
-  /** Another way to the server than `transport`; it runs as long as the control plane. */
-  readonly listener?: (server: ApiServer) => Promise<Service>;
+  /** Builds a network listener, which runs as long as the control plane. */
+  readonly listener?: (server: ApiServer) => Promise<Runnable>;
 }
 
-const mastersGroup = 'system:masters';
+const containerModes = ['simulated', 'simulated-strict', 'played', 'known'];
+
+function simulatorFor({ containers }: CoreOptions, { simulator }: CoreDependencies): CoreDependencies['simulator'] {
+  if (containers === undefined) return undefined;
+  if (!containerModes.includes(containers))
+    throw new Error(`containers: '${containers}' must be 'simulated' or 'simulated-strict'`);
+  if (simulator === undefined) throw new Error('containers: this control plane has no container simulator');
+  return simulator;
+}
+
+async function createStorage(
+  { from, after, nodes = 0, containers, defaultStorageClass = nodes > 0 && containers === undefined }: CoreOptions,
+  config: ApiServerConfig,
+  deps: Parameters<typeof initialState>[1],
+): Promise<MemoryStorage> {
+  const memory = new MemoryStorage({ clock: deps.clock, after });
+  memory.restore(from ?? initialState(config, deps));
+  if (from === undefined && defaultStorageClass) await createFakeStorageClass(memory);
+  // The changes since the previous control plane's state are unknown, so no watch may resume from it.
+  if (after !== undefined) memory.compact(await memory.currentRevision());
+  return memory;
+}
 
 /** Starts a control plane and resolves when it is ready. */
-export async function startCore(options: CoreOptions, around: CoreDependencies): Promise<CoreControlPlane> {
+export async function startCore(options: CoreOptions, dependencies: CoreDependencies): Promise<CoreControlPlane> {
   const {
     controllers = ['*'],
     scheduler = true,
@@ -57,89 +80,77 @@ export async function startCore(options: CoreOptions, around: CoreDependencies):
     clock = new SystemClock(),
     logger = silentLogger,
   } = options;
-  const {
-    config,
-    controllerOptions,
-    schedulerOptions,
-    listener,
-    simulator,
-    wrapControllerTransport = (server) => server,
-    ...outside
-  } = around;
-  const withContainers = options.containers === undefined ? undefined : simulator;
-  if (
-    options.containers !== undefined &&
-    (withContainers === undefined || !/^(?:played|known)$/.test(options.containers))
-  )
-    throw new Error(`containers: '${options.containers}' is not possible here`);
-  const deps = { clock, logger, random: outside.random };
-  const { after } = options;
-  const memory = new MemoryStorage({ clock, after });
-  memory.restore(options.from ?? initialState(config, deps));
-  // What happened between the two states is not known here.
-  if (after !== undefined) memory.compact(await memory.currentRevision());
+  const { config, controllerOptions, schedulerOptions, listener, wrapControllerTransport, ...platform } = dependencies;
+  const simulator = simulatorFor(options, dependencies);
+  const deps = { clock, logger, random: platform.random };
+  const memory = await createStorage(options, config, deps);
   const faults = new Faults();
-  const callers = new InProcessAuthenticator();
+  const authenticator = new InProcessAuthenticator();
   const server = await buildApiServer(config, {
-    ...outside,
+    ...platform,
     ...deps,
     outgoing:
-      withContainers?.outgoing(outside.outgoing, { clock, serviceRanges: config.serviceRanges }) ?? outside.outgoing,
+      simulator?.outgoing(platform.outgoing, { clock, serviceRanges: config.serviceRanges }) ?? platform.outgoing,
     storage: faults.over(memory),
-    plugins: [faults.plugin],
-    authenticators: [callers],
+    plugins: [staticVolumesPlugin(memory), faults.plugin],
+    intercept: (request) => faults.intercept(request),
+    authenticators: [authenticator],
   });
-  const within = new InProcessListener(server, deps);
-  const listeners = listener === undefined ? [within] : [within, await listener(server)];
+  const inProcess = new InProcessListener(server, deps);
+  const listeners = listener === undefined ? [inProcess] : [inProcess, await listener(server)];
   const stopping = new AbortController();
   const serving = runServices(server.services(...listeners), stopping.signal);
   const transport: CoreControlPlane['transport'] = (user, ...groups) =>
-    within.transport(callers.admit(user, ...groups));
-  const connect = (way: Transport): ApiClient =>
-    new ApiClient({ server: 'https://embedded' }, way, { token: () => undefined }, deps);
+    inProcess.transport(authenticator.admit(user, ...groups));
+  const connect = (via: Transport): ApiClient =>
+    new ApiClient({ server: 'https://embedded' }, via, { token: () => undefined }, deps);
   const probe = connect(transport('kubernetes-admin', mastersGroup));
   while (!(await isReady(probe))) await new Promise(setImmediate);
-  const loops = new ControllerRunner(
+  const runner = new ControllerRunner(
     {
       labelledNodes: options.labelledNodes ?? false,
       controllers,
       scheduler,
       schedulerOptions,
       nodes,
-      ...(withContainers !== undefined && { withContainers, onlyKnownImages: options.containers === 'known' }),
-      options: {
+      simulator,
+      onlyKnownImages: options.containers === 'simulated-strict' || options.containers === 'known',
+      controllerOptions: {
         ...defaultOptions,
         serviceCidrs: config.serviceRanges,
-        // Longer than a step of `advance`: the heartbeats come after the look at the nodes.
+        // Longer than any step of `advance`, after which node health is checked before the Leases are renewed.
         nodeMonitorGraceMs: 87_600 * 3_600_000,
         ...controllerOptions,
       },
     },
-    () => connect(wrapControllerTransport(transport(managerName, mastersGroup))),
+    () => {
+      const direct = transport(managerName, mastersGroup);
+      return connect(wrapControllerTransport?.(direct) ?? direct);
+    },
     { ...deps, faults, steps: server.journal },
   );
-  loops.start();
+  runner.start();
   const initial = memory.snapshot();
-  /** Counts restores and the stop: time must not run on in the next test after one has timed out. */
+  /** Incremented by `restore` and `stop`, to cancel an `advance` that a timed-out test left running. */
   let epoch = 0;
   const restore = async (snapshot: Snapshot): Promise<void> => {
     epoch++;
-    await loops.stop();
+    await runner.stop();
     memory.restore(snapshot);
-    loops.start();
+    runner.start();
   };
   return {
     transport,
     faults,
     advance: async (ms, { signal } = {}) => {
       if (!(clock instanceof VirtualClock)) throw new Error('advance: start the control plane with a VirtualClock');
-      const began = epoch;
+      const startEpoch = epoch;
       await advanceTime(clock, ms, {
-        isCancelled: () => epoch !== began || signal?.aborted === true,
+        isCancelled: () => epoch !== startEpoch || signal?.aborted === true,
         inFlight: () => server.inFlight(),
         writes: () => faults.writes,
         snapshot: (resources) => memory.snapshot(resources),
-        ...(withContainers !== undefined && { nextDueMs: () => withContainers.nextDueMs() }),
+        ...(simulator !== undefined && { nextDueMs: () => simulator.nextDueMs() }),
       });
       signal?.throwIfAborted();
     },
@@ -147,10 +158,10 @@ export async function startCore(options: CoreOptions, around: CoreDependencies):
     currentRevision: () => memory.currentRevision(),
     restore,
     reset: () => restore(initial),
-    crashControllersAfter: (writes) => loops.crashAfter(writes),
+    crashControllersAfter: (writes) => runner.crashAfter(writes),
     stop: async () => {
       epoch++;
-      await loops.stop();
+      await runner.stop();
       stopping.abort(new Error('the control plane was stopped'));
       await serving;
       memory.close();

@@ -6,7 +6,7 @@ const driver = 'gpu.test';
 const clock = new SystemClock();
 let controlPlane: ControlPlane;
 
-/** The test's own time limit ends the wait. */
+/** Polls until the condition holds or the test times out. */
 async function until(holds: () => Promise<boolean>): Promise<void> {
   while (!(await holds())) await sleep(clock, 20);
 }

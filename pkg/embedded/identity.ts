@@ -3,15 +3,15 @@ import { isIP } from 'node:net';
 import { createCa, createCertificate } from '../pki/certificates.ts';
 import type { KeyPair } from '../pki/pem-pair.ts';
 
-/** The certificates of a control plane: all in memory. */
+/** The CA and certificates of a control plane, kept in memory. */
 export interface Identity {
   readonly authority: KeyPair;
   readonly serving: KeyPair;
-  /** A certificate for clients: the user with these groups. */
+  /** Issues a client certificate for a user and groups. */
   issue(user: string, ...groups: readonly string[]): Promise<KeyPair>;
 }
 
-/** What pods call the API server. */
+/** The cluster IP of the kubernetes Service. */
 const serviceAddress = '10.96.0.1';
 const serviceNames = [
   'kubernetes',
@@ -21,17 +21,17 @@ const serviceNames = [
 ];
 
 /**
- * Clients check certificates by the time of day, whatever the clock of the control plane says. The end is what RFC 5280
- * has for certificates without one.
+ * Clients validate certificates against the system clock, even if the control plane has a virtual one. The end date is
+ * the value that RFC 5280 defines for "no expiration".
  */
 const validity = { notBeforeMs: 0, notAfterMs: Date.UTC(9999, 11, 31, 23, 59, 59) };
 
 /**
- * `names` are addresses and host names of the server besides the loopback's. With the authority of a `former` control plane,
- * who trusted that one trusts this one.
+ * Creates a CA and a serving certificate. `names` are additional IP addresses and DNS names of the server. Pass an
+ * `existing` CA to keep the trust of existing clients.
  */
-export async function createIdentity(names: readonly string[] = [], former?: KeyPair): Promise<Identity> {
-  const authority = former ?? (await createCa('kubernetes', validity.notBeforeMs, validity.notAfterMs));
+export async function createIdentity(names: readonly string[] = [], existing?: KeyPair): Promise<Identity> {
+  const authority = existing ?? (await createCa('kubernetes', validity.notBeforeMs, validity.notAfterMs));
   const serving = await createCertificate(authority, {
     commonName: 'kube-apiserver',
     usages: ['server auth'],
@@ -47,14 +47,14 @@ export async function createIdentity(names: readonly string[] = [], former?: Key
   };
 }
 
-let own: Promise<Identity> | undefined;
+let sharedIdentity: Promise<Identity> | undefined;
 
 /**
- * The identity of all control planes of this process that bring none of their own: certificates are a third of the work
- * of a start. A kubeconfig of one is therefore good for the others, each at its own port.
+ * Returns the default identity, which all control planes of a process share because creating certificates takes a third
+ * of the startup time. Their credentials are therefore interchangeable.
  */
 export function processIdentity(): Promise<Identity> {
-  own ??= createIdentity().then(({ issue, ...identity }) => {
+  sharedIdentity ??= createIdentity().then(({ issue, ...identity }) => {
     const issued = new Map<string, Promise<KeyPair>>();
     return {
       ...identity,
@@ -66,29 +66,29 @@ export function processIdentity(): Promise<Identity> {
       },
     };
   });
-  return own;
+  return sharedIdentity;
 }
 
-/** As PEM. */
+/** A key pair in PEM format. */
 interface TokenKey {
   readonly privateKey: string;
   readonly publicKey: string;
 }
 
-let ownTokenKey: TokenKey | undefined;
+let sharedTokenKey: TokenKey | undefined;
 
 /**
- * Signs the tokens of service accounts: the given private key, or the one of this process. A server accepts the tokens of its
- * own accounts only, by their uids.
+ * Returns the signing key for service account tokens: the given one, or one that is generated once per process. Sharing
+ * it is safe, because a server also checks the UID of the service account.
  */
 export function tokenKeyOf(privateKey?: string): TokenKey {
   const publicKeyEncoding = { type: 'spki', format: 'pem' } as const;
   if (privateKey !== undefined)
     return { privateKey, publicKey: createPublicKey(privateKey).export(publicKeyEncoding).toString() };
-  ownTokenKey ??= generateKeyPairSync('ec', {
+  sharedTokenKey ??= generateKeyPairSync('ec', {
     namedCurve: 'P-256',
     privateKeyEncoding: { type: 'sec1', format: 'pem' },
     publicKeyEncoding,
   });
-  return ownTokenKey;
+  return sharedTokenKey;
 }

@@ -1,14 +1,11 @@
 import type { Authenticator, RequestCredentials as Credentials } from '../apiserver/contracts/authenticator.ts';
 import type { User } from '../apiserver/contracts/user.ts';
 
-/**
- * Knows the callers of this process by an object that only the caller and this authenticator hold. No request over a
- * connection has one.
- */
+/** Authenticates in-process clients by object identity. A network request cannot carry such a credential. */
 export class InProcessAuthenticator implements Authenticator {
   readonly #users = new WeakMap<object, User>();
 
-  /** Returns the credential of a user. */
+  /** Creates a credential for a user. */
   admit(name: string, ...groups: readonly string[]): object {
     const caller = {};
     this.#users.set(caller, { name, uid: '', groups, extra: {} });

@@ -41,7 +41,7 @@ async function textOf(body: AsyncIterable<string>): Promise<string> {
   return text;
 }
 
-test('a user of the process has the rights of that user, and no others', async () => {
+test('an in-process user is authorized by RBAC', async () => {
   const admin = clientOf('root', 'system:masters');
   const alice = clientOf('alice');
   await expect(alice.list(configMaps, { namespace })).rejects.toMatchObject({ code: 'forbidden' });
@@ -66,26 +66,26 @@ test('a user of the process has the rights of that user, and no others', async (
   });
 });
 
-test('what a request says about its user changes nothing', async () => {
+test('authentication headers cannot change the in-process user', async () => {
   const headers = { 'x-remote-user': 'root', 'x-remote-group': 'system:masters', authorization: 'Bearer x' };
   const { status, body } = await controlPlane.transport('alice').send(request('/api/v1/nodes', { headers }));
   expect(status).toBe(403);
   expect(await textOf(body)).toContain('User \\"alice\\" cannot list');
 });
 
-test('bodies arrive whole, in letters of any length', async () => {
+test('large bodies with multi-byte characters arrive intact', async () => {
   const admin = clientOf('root', 'system:masters');
   const text = 'ä€😀'.repeat(100_000);
   await admin.create(configMaps, { ...configMap('long'), data: { text } });
   expect((await admin.get(configMaps, { namespace, name: 'long' })).data).toEqual({ text });
 });
 
-test('a path that cannot be read is answered as over a connection', async () => {
+test('a malformed path gets 400, as over the network', async () => {
   const { status } = await controlPlane.transport('alice').send(request('/api/%zz'));
   expect(status).toBe(400);
 });
 
-test('a watch ends with its reader, and the others with the server', async () => {
+test('a watch closes when its client aborts or the server stops', async () => {
   const own = await startControlPlane({ controllers: [], scheduler: false });
   const transport = own.transport('root', 'system:masters');
   const stop = new AbortController();

@@ -2,7 +2,7 @@ import type { ApiServer } from '../apiserver/server.ts';
 import type { HttpRequest } from '../apiserver/contracts/http.ts';
 import { refusePath } from '../apiserver/request/refuse-path.ts';
 import { errorMessage } from '../base/errors.ts';
-import type { Runnable as Service } from '../base/lifecycle.ts';
+import type { Runnable } from '../base/lifecycle.ts';
 import type { Logger } from '../base/log.ts';
 import { aborted, Cancellation, linkSignal } from '../base/signals.ts';
 import { connectionError } from '../client/client-error.ts';
@@ -11,27 +11,27 @@ import { InProcessResponse } from './in-process-response.ts';
 
 const clientGone = new Error('the client disconnected');
 
-/** Brings an API server the requests of its own process, without a connection. */
-export class InProcessListener implements Service {
-  readonly name = 'in-process entrance';
+/** Passes in-process requests to an API server without a network connection. */
+export class InProcessListener implements Runnable {
+  readonly name = 'in-process listener';
   readonly #answer: ApiServer['answer'];
   readonly #logger: Logger;
   readonly #stopping = linkSignal();
-  /** Each until the server is done with it. */
+  /** The open responses, each with a promise for the end of its handler. */
   readonly #open = new Map<InProcessResponse, Promise<void>>();
   constructor({ answer }: Pick<ApiServer, 'answer'>, deps: { readonly logger: Logger }) {
     this.#answer = answer;
     this.#logger = deps.logger;
   }
 
-  /** Requests of the caller that this credential is for; without one, of nobody in particular. */
+  /** Returns a transport that authenticates with this credential. Without one, requests are anonymous. */
   transport(caller?: object): Transport {
     let isClosed = false;
     return {
       send: (request) => {
         if (request.signal.aborted) return Promise.reject(request.signal.reason as Error);
         if (isClosed || this.#stopping.signal.aborted)
-          return Promise.reject(connectionError(`${request.method}: the server takes no requests any more`));
+          return Promise.reject(connectionError(`${request.method}: the server is no longer accepting requests`));
         return this.#send(request, caller);
       },
       close: () => {
@@ -40,11 +40,11 @@ export class InProcessListener implements Service {
     };
   }
 
-  /** When it ends, watches end too, and requests that are under way are answered. */
+  /** On shutdown, closes watches and waits for requests in flight. */
   async run(signal: AbortSignal): Promise<void> {
     await aborted(signal);
     this.#stopping.abort(new Error('the server is shutting down'));
-    for (const response of this.#open.keys()) response.hurry();
+    for (const response of this.#open.keys()) response.disableBackpressure();
     await Promise.all(this.#open.values());
   }
 
@@ -52,10 +52,10 @@ export class InProcessListener implements Service {
     return new Promise((resolve, reject) => {
       const response = new InProcessResponse({ resolve, reject });
       const cancellation = new Cancellation();
-      const leave = (): void => response.lose(signal.reason);
-      signal.addEventListener('abort', leave, { once: true });
+      const onAbort = (): void => response.abort(signal.reason);
+      signal.addEventListener('abort', onAbort, { once: true });
       response.on('close', () => {
-        signal.removeEventListener('abort', leave);
+        signal.removeEventListener('abort', onAbort);
         cancellation.abort(clientGone);
       });
       const incoming = {

@@ -2,7 +2,7 @@ import type { HttpResponse } from '../apiserver/contracts/http.ts';
 import { connectionError } from '../client/client-error.ts';
 import type { TransportResponse } from '../client/transport.ts';
 
-/** What a reader may leave unread before the writer should wait. */
+/** The writer gets backpressure when this many bytes are unread. */
 const unreadBytesMax = 1024 * 1024;
 
 type Event = 'drain' | 'close' | 'error';
@@ -13,8 +13,8 @@ interface Settler<T> {
 }
 
 /**
- * A response that its client reads in the same process. What is written in one turn of the event loop arrives together
- * in the next, as over a connection: a client that saw each event at once would write its statuses more often.
+ * An HTTP response for an in-process client. Chunks written in one event loop turn are delivered together in the next,
+ * as over a socket. Delivering each event separately would make controllers write their status more often.
  */
 export class InProcessResponse implements HttpResponse, AsyncIterableIterator<string> {
   statusCode = 200;
@@ -28,15 +28,15 @@ export class InProcessResponse implements HttpResponse, AsyncIterableIterator<st
   #chunks: (Buffer | string)[] = [];
   #unreadBytes = 0;
   #unreadMax = unreadBytesMax;
-  #isDue = false;
-  /** Why there is no more to read than what is here. */
-  #loss: { readonly reason: unknown } | undefined;
+  #isScheduled = false;
+  /** The error that ended the response early. */
+  #failure: { readonly reason: unknown } | undefined;
 
   constructor(answer: Settler<TransportResponse>) {
     this.#answer = answer;
   }
 
-  // --- for the server
+  // --- server side
 
   setHeader(name: string, value: string | readonly string[]): void {
     this.#headers.set(name.toLowerCase(), value);
@@ -65,7 +65,7 @@ export class InProcessResponse implements HttpResponse, AsyncIterableIterator<st
     this.#deliverSoon();
   }
   destroy(): void {
-    this.lose(connectionError('the connection was lost while reading the answer'));
+    this.abort(connectionError('the connection was lost while reading the response'));
   }
   on(event: Event, listener: () => void): void {
     this.#listeners.push({ event, listener, once: false });
@@ -78,23 +78,23 @@ export class InProcessResponse implements HttpResponse, AsyncIterableIterator<st
     if (at >= 0) this.#listeners.splice(at, 1);
   }
 
-  // --- for who connects both
+  // --- listener side
 
-  /** Ends the exchange for both sides; the client is told the reason. */
-  lose(reason: unknown): void {
+  /** Aborts the response on both sides, and passes the reason to the client. */
+  abort(reason: unknown): void {
     if (this.destroyed) return;
-    this.#loss ??= { reason };
+    this.#failure ??= { reason };
     this.#chunks = [];
     this.#close();
-    this.#tell();
+    this.#notifyReader();
   }
-  /** The writer need not wait for its reader any more. */
-  hurry(): void {
+  /** Removes the limit on unread bytes, so that a slow client cannot delay shutdown. */
+  disableBackpressure(): void {
     this.#unreadMax = Infinity;
     this.#emit('drain');
   }
 
-  // --- for the client
+  // --- client side
 
   [Symbol.asyncIterator](): this {
     return this;
@@ -102,7 +102,7 @@ export class InProcessResponse implements HttpResponse, AsyncIterableIterator<st
   next(): Promise<IteratorResult<string, undefined>> {
     return new Promise((resolve, reject) => {
       this.#reader = { resolve, reject };
-      if (!this.#isDue) this.#tell();
+      if (!this.#isScheduled) this.#notifyReader();
     });
   }
   return(): Promise<IteratorResult<string, undefined>> {
@@ -112,36 +112,36 @@ export class InProcessResponse implements HttpResponse, AsyncIterableIterator<st
   }
 
   #deliverSoon(): void {
-    if (this.#isDue) return;
-    this.#isDue = true;
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
     setImmediate(() => {
-      this.#isDue = false;
-      if (this.headersSent) this.#begin();
-      this.#tell();
+      this.#isScheduled = false;
+      if (this.headersSent) this.#sendHeaders();
+      this.#notifyReader();
       if (this.writableEnded) this.#close();
     });
   }
-  #begin(): void {
+  #sendHeaders(): void {
     const headers = (name: string): readonly string[] => [this.#headers.get(name) ?? []].flat();
     this.#answer?.resolve({ status: this.statusCode, headers, header: (name) => headers(name)[0], body: this });
     this.#answer = undefined;
   }
-  #tell(): void {
-    if (this.#loss !== undefined) this.#answer?.reject(this.#loss.reason);
+  #notifyReader(): void {
+    if (this.#failure !== undefined) this.#answer?.reject(this.#failure.reason);
     const reader = this.#reader;
     if (reader === undefined) return;
     const value = this.#takeText();
     if (value === '' && !this.writableEnded && !this.destroyed) return;
     this.#reader = undefined;
     if (value !== '') reader.resolve({ done: false, value });
-    else if (this.#loss === undefined) reader.resolve({ done: true, value: undefined });
-    else reader.reject(this.#loss.reason);
+    else if (this.#failure === undefined) reader.resolve({ done: true, value: undefined });
+    else reader.reject(this.#failure.reason);
   }
-  /** What has been written so far; nothing while the last character is not complete. */
+  /** Returns the buffered text, or '' if it may end in the middle of a UTF-8 sequence. */
   #takeText(): string {
     const last = this.#chunks.at(-1);
-    const isCut = typeof last === 'object' && (last.at(-1) ?? 0) >= 0x80 && !this.writableEnded;
-    if (last === undefined || isCut) return '';
+    const isPartial = typeof last === 'object' && (last.at(-1) ?? 0) >= 0x80 && !this.writableEnded;
+    if (last === undefined || isPartial) return '';
     const chunks = this.#chunks;
     this.#chunks = [];
     const wasFull = this.#unreadBytes > this.#unreadMax;

@@ -5,12 +5,12 @@ import { startControlPlane, type ControlPlane, type Snapshot } from './control-p
 const startMs = Date.parse('2026-03-01T12:00:00Z');
 const started: ControlPlane[] = [];
 
-/** Without `from`, the store begins with the initial objects; with an empty one, the server writes them all. */
+/** Without `from`, storage is preloaded with the initial objects. With an empty snapshot, the server creates them. */
 async function start(from?: Snapshot): Promise<ControlPlane> {
   const options = { controllers: [], scheduler: false, clock: new VirtualClock(startMs) };
   const controlPlane = await startControlPlane({ ...options, ...(from !== undefined && { from }) });
   started.push(controlPlane);
-  // The Lease of the server comes after it is ready.
+  // The API server creates its Lease after it becomes ready.
   while (![...objectsOf(controlPlane).keys()].some((key) => key.startsWith('/registry/leases/')))
     await new Promise(setImmediate);
   return controlPlane;
@@ -27,11 +27,11 @@ const objectsOf = (controlPlane: ControlPlane): ReadonlyMap<string, JsonObject> 
 
 const uidsOf = (controlPlane: ControlPlane): readonly unknown[] =>
   [...objectsOf(controlPlane)]
-    // The record of allocated ports has none.
+    // The node port allocation record has no UID.
     .filter(([key]) => !key.startsWith('/registry/ranges/'))
     .map(([, { metadata }]) => (metadata as JsonObject)['uid']);
 
-/** The JSON of each object, with the order of its fields; uids and the server's port are its own. */
+/** Returns each object's JSON in its original field order, with UIDs and the server's port masked. */
 function texts(controlPlane: ControlPlane): Readonly<Record<string, string>> {
   const { port } = new URL(controlPlane.url);
   const text = (object: JsonObject): string =>
@@ -41,13 +41,13 @@ function texts(controlPlane: ControlPlane): Readonly<Record<string, string>> {
   return Object.fromEntries([...objectsOf(controlPlane)].sort().map(([key, object]) => [key, text(object)]));
 }
 
-test('a store that begins with the initial objects has what a server writes into an empty one', async () => {
+test('the preloaded objects match those that the API server creates in empty storage', async () => {
   const [ready, written] = [await start(), await start(new Map())];
   expect(Object.keys(texts(written)).length).toBeGreaterThan(150);
   expect(texts(ready)).toEqual(texts(written));
 });
 
-test('each control plane has uids of its own', async () => {
+test('each control plane generates its own UIDs', async () => {
   const uids = [await start(), await start()].flatMap(uidsOf);
   expect(uids.filter((uid, index) => uids.indexOf(uid) !== index)).toEqual([]);
 });

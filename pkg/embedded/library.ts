@@ -1,8 +1,18 @@
-/** What `import ... from 'coxswain/testing'` gives. */
+/** The exports of `coxswain/testing`. */
 export type { ControlPlaneOptions, Snapshot } from './control-plane.ts';
 export { startControlPlane, type ControlPlane } from './recorded-control-plane.ts';
 export { recordOnFailure, type FailureOptions, type RecordOptions } from '../recording/record-on-failure.ts';
-export type { Faults, Refusal, WriteFilter } from './faults/faults.ts';
+export type { ExecCall, ExecRule, FakeExec } from './fake-nodes/fake-exec.ts';
+export type {
+  ApiRequest,
+  Refusal,
+  RequestResult,
+  StoredWrite,
+  WatchFilter,
+  WriteFault,
+  WriteFilter,
+} from './faults/fault-types.ts';
+export type { Faults } from './faults/faults.ts';
 export { VirtualClock } from '../base/clock.ts';
 
 import { enableWorkTracking } from '../base/async-work-tracker.ts';

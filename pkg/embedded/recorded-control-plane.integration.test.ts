@@ -36,7 +36,7 @@ async function open(file: string) {
   return { history, text, ...readRecording(text, history, new Steps()) };
 }
 
-test('a test that fails leaves what the cluster did since it began, and says how to see it', async () => {
+test('a failed test writes a recording from its start, and the error says how to open it', async () => {
   await runPod('earlier');
   const failing = recordOnFailure(
     async () => {
@@ -60,7 +60,7 @@ test('a test that fails leaves what the cluster did since it began, and says how
   expect(history.stateAfter(0).has('pods/default/earlier')).toBe(true);
 });
 
-test('one that passes leaves nothing, and one that hangs is recorded before its state is gone', async () => {
+test('a passing test writes no recording, and a hanging test is recorded before reset', async () => {
   const before = readdirSync(folder).length;
   await recordOnFailure(() => runPod('fine'), { folder })();
   expect(readdirSync(folder)).toHaveLength(before);
@@ -82,7 +82,7 @@ test('one that passes leaves nothing, and one that hangs is recorded before its 
   expect((await open('hangs.json.gz')).text).toContain('pods/default/slow');
 });
 
-test('record(file) keeps the whole life of a control plane, without its Secrets', async () => {
+test('record(file) writes the whole history of a control plane, without Secrets', async () => {
   await api.createNamespacedSecret({
     namespace: 'default',
     body: { metadata: { name: 'key' }, stringData: { a: 'hunter2' } },
@@ -92,6 +92,6 @@ test('record(file) keeps the whole life of a control plane, without its Secrets'
   const { history, text } = await open('deep/life.json.gz');
   expect(history.changes.length).toBeGreaterThan(10);
   expect(text).not.toContain(Buffer.from('hunter2').toString('base64'));
-  // People look into it with the tools that they have.
+  // Standard tools must be able to read the file.
   expect(execFileSync('gzip', ['-t', path.join(folder, 'deep/life.json.gz')]).toString()).toBe('');
 });

@@ -1,32 +1,34 @@
 import { noteCluster, recordCluster, type RecordOptions } from '../recording/record-on-failure.ts';
 import {
   startControlPlane as start,
-  type ControlPlane as CoreControlPlane,
+  type ControlPlane as UnrecordedControlPlane,
   type ControlPlaneOptions,
 } from './control-plane.ts';
 
-/** A control plane whose past can be kept as a file. */
-export interface ControlPlane extends CoreControlPlane {
-  /** Writes what it did since its start, or since a revision. `coxswain page FILE` shows it in a browser. */
+/** An in-process control plane whose history can be saved as a recording. */
+export interface ControlPlane extends UnrecordedControlPlane {
+  /** Writes the history since startup, or since a revision, to a file. Open it with `coxswain dashboard FILE`. */
   record(file: string, options?: RecordOptions): Promise<void>;
   fork(options?: ControlPlaneOptions): Promise<ControlPlane>;
 }
 
-function recorded(plane: CoreControlPlane): ControlPlane {
-  const { beforeLoss } = noteCluster(plane);
-  const stop = (): Promise<void> => beforeLoss(true).then(() => plane.stop());
+function withRecording(controlPlane: UnrecordedControlPlane): ControlPlane {
+  const { beforeLoss } = noteCluster(controlPlane);
+  const stop = (): Promise<void> => beforeLoss(true).then(() => controlPlane.stop());
   return {
-    ...plane,
-    record: (file, options) => recordCluster(plane, file, options),
-    restore: (snapshot) => beforeLoss(false).then(() => plane.restore(snapshot)),
-    reset: () => beforeLoss(false).then(() => plane.reset()),
+    ...controlPlane,
+    record: (file, options) => recordCluster(controlPlane, file, options),
+    restore: (snapshot) => beforeLoss(false).then(() => controlPlane.restore(snapshot)),
+    reset: () => beforeLoss(false).then(() => controlPlane.reset()),
     stop,
     [Symbol.asyncDispose]: stop,
-    fork: async (options) => recorded(await plane.fork(options)),
+    fork: async (options) => withRecording(await controlPlane.fork(options)),
   };
 }
 
-/** Starts a control plane in this process and resolves when it is ready. Needs neither root nor any other program. */
+/**
+ * Starts a control plane in this process and resolves when it is ready. It needs no root privileges or other binaries.
+ */
 export async function startControlPlane(options?: ControlPlaneOptions): Promise<ControlPlane> {
-  return recorded(await start(options));
+  return withRecording(await start(options));
 }

@@ -6,12 +6,12 @@ import { SystemClock } from '../base/clock.ts';
 import { errorMessage } from '../base/errors.ts';
 import type { SimulatedNodes } from './simulator/simulated-nodes.ts';
 import type { Input } from './simulator/process.ts';
-import { runSession, parseSessionRequest } from './simulator/run-session.ts';
+import { runSession, parseSessionRequest, type SessionStreams } from './simulator/run-session.ts';
 import { acceptSpdyCommand } from '../transport/spdy/accept-spdy-command.ts';
 import { failureText, finish, statusText } from '../transport/spdy/remote-streams.ts';
 import { SpdyServer } from '../transport/spdy/server.ts';
 
-/** Both ends of a connection. Each closes with the other, as those of a socket do. */
+/** Returns a connected stream pair. Closing one end closes the other, as with a socket. */
 function connection(): readonly [Duplex, Duplex] {
   const [one, other] = duplexPair();
   one.on('close', () => other.destroy());
@@ -19,22 +19,32 @@ function connection(): readonly [Duplex, Duplex] {
   return [one, other];
 }
 
-/** Joins a client of `exec`, `attach` or `port-forward` with a played container, as a kubelet and its runtime do. */
+/** Connects an `exec`, `attach` or `port-forward` client to a simulated container, in place of a kubelet. */
 export function joinStreams(request: OutgoingRequest, nodes: SimulatedNodes): Upgraded {
-  const [near, far] = connection();
-  const isForward = request.path.startsWith('/portForward/');
-  if (isForward) forwardPorts(far, request.path, nodes);
-  else
-    runCommand(far, request.path, nodes).catch(() => {
-      // The client left before its streams were open.
-      far.destroy();
-    });
-  const protocol = isForward ? 'portforward.k8s.io' : 'v4.channel.k8s.io';
-  const rawHeaders = ['Connection', 'Upgrade', 'Upgrade', 'SPDY/3.1', 'X-Stream-Protocol-Version', protocol];
-  return { kind: 'upgraded', socket: near, head: Buffer.alloc(0), rawHeaders };
+  if (!request.path.startsWith('/portForward/'))
+    return acceptCommand(request.path, (streams) => runSession(parseSessionRequest(request.path), nodes, streams));
+  const [client, kubelet] = connection();
+  forwardPorts(kubelet, request.path, nodes);
+  return upgraded(client, 'portforward.k8s.io');
 }
 
-async function runCommand(socket: Duplex, path: string, nodes: SimulatedNodes): Promise<void> {
+/** Runs a command and resolves to its exit code. */
+type Command = (streams: SessionStreams) => Promise<number>;
+
+/** Accepts the API server's upgrade of an `exec` or `attach` request, and connects its streams to a command. */
+export function acceptCommand(path: string, command: Command): Upgraded {
+  const [client, kubelet] = connection();
+  // This fails if the client disconnects before opening its streams.
+  runCommand(kubelet, path, command).catch(() => kubelet.destroy());
+  return upgraded(client, 'v4.channel.k8s.io');
+}
+
+function upgraded(socket: Duplex, protocol: string): Upgraded {
+  const rawHeaders = ['Connection', 'Upgrade', 'Upgrade', 'SPDY/3.1', 'X-Stream-Protocol-Version', protocol];
+  return { kind: 'upgraded', socket, head: Buffer.alloc(0), rawHeaders };
+}
+
+async function runCommand(socket: Duplex, path: string, command: Command): Promise<void> {
   const { searchParams } = new URL(path, 'https://kubelet');
   const [stdin, stdout, stderr, tty] = ['input', 'output', 'error', 'tty'].map(
     (name) => searchParams.get(name) === '1',
@@ -44,7 +54,7 @@ async function runCommand(socket: Duplex, path: string, nodes: SimulatedNodes): 
   streams.resize?.resume();
   const write = (stream: Duplex | undefined) => (piece: string) =>
     void (stream?.destroyed === false && stream.write(piece));
-  const session = runSession(parseSessionRequest(path), nodes, {
+  const session = command({
     input: streams.stdin === undefined ? undefined : inputOf(streams.stdin),
     out: write(streams.stdout),
     err: write(streams.stderr),
@@ -66,7 +76,7 @@ function inputOf(stream: Duplex): Input {
   };
 }
 
-/** Each connection has two streams with the same request id: one for its bytes, one for an error. */
+/** Each forwarded connection has a data stream and an error stream with the same request ID. */
 function forwardPorts(socket: Duplex, path: string, nodes: SimulatedNodes): void {
   const [, , namespace = '', name = ''] = new URL(path, 'https://kubelet').pathname.split('/').map(decodeURIComponent);
   const pairs = new Map<string, Partial<Record<'data' | 'error', Duplex>>>();
@@ -105,7 +115,7 @@ async function serveClient(
   }
   const headers = Object.fromEntries(Object.entries(request.headers).map(([key, value]) => [key, String(value)]));
   const { method = 'GET', url = '/' } = request;
-  const answer = await serve({ method, path: url, from: '127.0.0.1', headers, body: await text(request) });
-  response.writeHead(answer.status, { 'content-type': answer.type ?? 'text/html', ...answer.headers });
-  response.end(answer.body);
+  const result = await serve({ method, path: url, from: '127.0.0.1', headers, body: await text(request) });
+  response.writeHead(result.status, { 'content-type': result.type ?? 'text/html', ...result.headers });
+  response.end(result.body);
 }

@@ -25,7 +25,7 @@ afterAll(async () => {
 
 const until = (holds: () => boolean | Promise<boolean>): Promise<void> => untilAt(deps.clock, String(holds), holds);
 
-/** Looks from now on; what it has heard grows. */
+/** Starts watching the trace, and returns a live list of its steps. */
 function look(signal: AbortSignal): readonly Step[] {
   const heard: Step[] = [];
   const listen = async (): Promise<void> => {
@@ -51,7 +51,7 @@ const deployment = (name: string) => ({
 });
 const deployments = '/apis/apps/v1/namespaces/default/deployments';
 
-test('processes tell their steps only while somebody looks, and each says what it heard and wrote', async () => {
+test('components report steps only while a client watches, with the revisions that they read and wrote', async () => {
   await client.raw('POST', deployments, deployment('unseen'));
   const looking = new AbortController();
   const heard = look(looking.signal);
@@ -82,7 +82,7 @@ test('processes tell their steps only while somebody looks, and each says what i
   await until(async () => !(await isWanted()));
 });
 
-test('why a pod waits is told to whoever begins to look later, and then all that keeps it from each node', async () => {
+test('a late watcher gets the reason for a pending pod, and later pods get all reasons for each node', async () => {
   const pod = (name: string) => ({
     metadata: { name },
     spec: {
@@ -110,7 +110,7 @@ test('why a pod waits is told to whoever begins to look later, and then all that
   looking.abort();
 });
 
-test('a process elsewhere hears that somebody looks, and then sends what it did', async () => {
+test('a component in another process sends its steps once a client watches', async () => {
   const sender = new StepSender(deps);
   const stop = new AbortController();
   const running = sender.through(client).run(stop.signal);

@@ -2,7 +2,7 @@ import type { Clock, Timer } from '../base/clock.ts';
 
 const timerLimitMs = 2 ** 31 - 1;
 
-/** The time of day, with timers that do not keep a process alive: it may end while they wait. None waits longer than 24 days. */
+/** A system clock whose timers do not keep the process alive. Delays are capped at 24 days. */
 export class UnrefClock implements Clock {
   nowMs(): number {
     return Date.now();

@@ -7,38 +7,38 @@ import { jobExpiryMs } from '../controller/job/ttl-after-finished-controller.ts'
 import type { CronJob, Job } from '../generated/types/batch-v1.ts';
 import type { MemorySnapshot } from '../apiserver/storage/memory-storage.ts';
 
-/** Something is due by these at a time that nobody waits for with a timer. */
+/** These resources have deadlines that no timer tracks. */
 const timedResources = ['cronjobs.batch', 'jobs.batch'];
 const secondMs = 1_000;
-/** Time stops this long after something is due: the controllers look a moment later. */
+/** A step ends this long after a deadline, because controllers act slightly after it. */
 const afterDueMs = secondMs;
 const minuteMs = 60_000;
-/** Played containers are moved on exactly for so long, in steps of at least so much. */
+/** Timers of simulated containers are exact for this long, at a resolution of `simulatedStepMs`. */
 const exactMs = 10 * minuteMs;
-const playedStepMs = 100;
+const simulatedStepMs = 100;
 const idleStepMaxMs = 24 * 60 * minuteMs;
-/** A request that follows from the last one is under way after fewer turns of the event loop. */
+/** A follow-up request starts within this many event loop turns. */
 const quietTurns = 25;
 
-/** What the control plane does, as far as time must wait for it. */
+/** The view of a control plane's activity that `advanceTime` needs. */
 export interface Activity {
-  /** Requests that are being worked on. */
+  /** Returns the number of requests in flight. */
   inFlight(): number;
-  /** How many objects were written since the start, without heartbeats. */
+  /** Returns the number of writes since startup, excluding Leases. */
   writes(): number;
-  /** The objects of these resources. */
+  /** Returns the objects of these resources. */
   snapshot(resources: readonly string[]): MemorySnapshot;
-  /** Whether to return before the time has passed. */
+  /** Returns true if the advance should stop early. */
   isCancelled(): boolean;
-  /** When a played container does something next. */
+  /** Returns the time of the next timer of a simulated container. */
   nextDueMs?(): number;
 }
 
 /**
- * Moves the clock a minute at a time while objects change, since that is when CronJobs are due, and waits after each step
- * until nothing is under way. Idle time is passed over, up to the next CronJob or Job that is due and at most a day at once:
- * a timer that is due within it fires late, and once. Timers of played containers are exact in the first ten
- * minutes, and later while objects change.
+ * Advances the clock in one-minute steps while objects change, since CronJobs are due on the minute, and waits for
+ * requests in flight after each step. Idle time is skipped up to the next CronJob or Job deadline, at most a day at a
+ * time; a timer inside a skipped period fires once, at its end. Timers of simulated containers are exact for the first
+ * ten minutes, and afterwards while objects change.
  */
 export async function advanceTime(clock: VirtualClock, ms: number, activity: Activity): Promise<void> {
   const settled = async (): Promise<void> => {
@@ -57,10 +57,10 @@ export async function advanceTime(clock: VirtualClock, ms: number, activity: Act
     const minute = nextMinute(clock.nowMs());
     const usual = isIdle ? Math.max(minute, nextDue(clock.nowMs(), activity.snapshot(timedResources))) : minute;
     const isLong = isIdle && clock.nowMs() - startMs >= exactMs;
-    const played = activity.nextDueMs?.() ?? Infinity;
-    const next = Math.min(usual, Math.max(played, isLong ? minute : clock.nowMs() + playedStepMs));
+    const containerDueMs = activity.nextDueMs?.() ?? Infinity;
+    const next = Math.min(usual, Math.max(containerDueMs, isLong ? minute : clock.nowMs() + simulatedStepMs));
     const stepMs = Math.min(next, endMs) - clock.nowMs();
-    // Watches that ended on the way begin again within a second, before anything is due.
+    // Stop a second early, so that watches that timed out reconnect before anything is due.
     if (stepMs > minuteMs) {
       clock.jump(stepMs - secondMs);
       await settled();
@@ -70,10 +70,10 @@ export async function advanceTime(clock: VirtualClock, ms: number, activity: Act
   }
 }
 
-/** The first moment after now at which what was due at a full minute has begun. */
+/** Returns the next full minute, plus `afterDueMs`. */
 const nextMinute = (nowMs: number): number => nowMs - ((nowMs - afterDueMs) % minuteMs) + minuteMs;
 
-/** When the first CronJob or Job that is due has begun or ended, or the end of the longest idle step. */
+/** Returns the time just after the next CronJob or Job deadline, capped at the longest idle step. */
 function nextDue(nowMs: number, snapshot: MemorySnapshot): number {
   const found = [...snapshot.values()].find(({ resource }) => resource.name === 'cronjobs.batch');
   const times = [...(found?.items.values() ?? [])].map(({ object }) => dueAt(object as CronJob, nowMs));
@@ -82,7 +82,7 @@ function nextDue(nowMs: number, snapshot: MemorySnapshot): number {
   return Math.min(nowMs + idleStepMaxMs, Math.min(...times, ...ends) + afterDueMs);
 }
 
-/** When a Job runs out of time, or is deleted because it has ended. */
+/** Returns when a Job reaches its active deadline, or when its TTL expires. */
 function jobDueAt(job: Job): number {
   const startMs = parseTime(job.status?.startTime);
   const seconds = job.spec.activeDeadlineSeconds;
@@ -93,10 +93,10 @@ function jobDueAt(job: Job): number {
 function dueAt({ spec }: CronJob, nowMs: number): number {
   try {
     const schedule = parseSchedule(spec.schedule, spec.timeZone);
-    // Its times depend on its last run.
+    // An @every schedule depends on the last run, so do not skip any time.
     return schedule.kind === 'every' ? nowMs : (nextTime(schedule, nowMs - afterDueMs) ?? Infinity);
   } catch (err) {
-    // The controller says what is wrong with it.
+    // The CronJob controller reports invalid schedules.
     if (err instanceof ScheduleError) return Infinity;
     throw err;
   }

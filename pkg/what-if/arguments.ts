@@ -1,41 +1,44 @@
-import { OptionError } from '../../pkg/base/options.ts';
-import { commands } from '../../pkg/kubectl/commands.ts';
-import { splitConnectionFlags } from '../../pkg/kubectl/connection-flags.ts';
-import { Failure } from '../../pkg/kubectl/failure.ts';
-import { findCommand } from '../../pkg/kubectl/find-command.ts';
-import { globalFlags } from '../../pkg/kubectl/flags/flag-sets.ts';
-import { type Flags, parseFlags } from '../../pkg/kubectl/flags/flags.ts';
+import { OptionError } from '../base/options.ts';
+import { commands } from '../kubectl/commands.ts';
+import { splitConnectionFlags } from '../kubectl/connection-flags.ts';
+import { Failure } from '../kubectl/failure.ts';
+import { findCommand } from '../kubectl/find-command.ts';
+import { globalFlags } from '../kubectl/flags/flag-sets.ts';
+import { type Flags, parseFlags } from '../kubectl/flags/flags.ts';
 
-export const help = `coxswain what-if COMMAND [flags]
+export const help = `Usage: coxswain what-if COMMAND [flags]
 
-Tells what a change would do to the pods of a cluster, without making it: the state
-of the current context's cluster is copied into this process, changed there, and
-followed until nothing moves. The cluster is only read from; no Secrets are read.
+Predict the effect of a change on the pods of a cluster, without making it. The
+cluster of the current context is copied into this process, and the change is
+simulated there. The cluster is never modified, and Secrets are never read.
 
   coxswain what-if drain w1
   coxswain what-if delete node w2
   coxswain what-if scale deployment/web --replicas=40
   coxswain what-if apply -f web.yaml
-  coxswain what-if upgrade          each node drained in turn, and back
+  coxswain what-if upgrade          Drain and uncordon each node in turn
 
-COMMAND is any of kubectl's that changes objects, with its flags. "drain" has
---ignore-daemonsets --delete-emptydir-data --force unless they are set to false.
+COMMAND is any kubectl command that modifies objects, with its flags. For "drain",
+--ignore-daemonsets, --delete-emptydir-data and --force default to true.
 
-  -o, --output text|json            default: text
-  --kubeconfig, --context, ...      which cluster, as for kubectl
+  -o, --output text|json            Set the output format (default: text)
+  --kubeconfig, --context, ...      Select the cluster, as in kubectl
 
-Exit codes: 0 every pod finds a place; 3 some do not, or may not leave their node;
-1 there is no answer; 2 the command line is wrong.
+Exit codes:
+  0  All pods can be scheduled
+  1  The change could not be simulated
+  2  The command line is invalid
+  3  Some pods cannot be created, scheduled or evicted
 `;
 
-export interface Question {
-  /** A command of kubectl with its flags, or "upgrade". */
-  readonly words: readonly string[];
+export interface WhatIfArguments {
+  /** A kubectl command with its flags, or "upgrade". */
+  readonly args: readonly string[];
   readonly connection: Flags;
   readonly output: 'text' | 'json';
 }
 
-/** Takes --output out of a command line. What follows "--" is the command of a container. */
+/** Extracts --output from the arguments. Anything after "--" is a container's command and is left alone. */
 function splitOutput(argv: readonly string[]): readonly [string | undefined, readonly string[]] {
   const end = argv.indexOf('--');
   const at = argv.findIndex((word, place) => (end < 0 || place < end) && /^(?:-o|--output(?:=|$))/.test(word));
@@ -48,32 +51,33 @@ function splitOutput(argv: readonly string[]): readonly [string | undefined, rea
 
 const ofNodes = /^(?:drain|cordon|uncordon)$/;
 
-/** Refuses what kubectl would refuse, and what changes nothing, before the cluster is asked. */
+/** Rejects invalid and read-only kubectl commands before any request is sent. */
 function checkCommand(args: readonly string[]): void {
   const { words, command, rest } = findCommand(args, commands);
   const name = words.join(' ');
   if (command.commands !== undefined && command.run === undefined)
     throw new OptionError(
       name === ''
-        ? 'a command is missing; see "coxswain what-if --help"'
-        : `"${name}" needs one of its commands: ${Object.keys(command.commands).join(', ')}`,
+        ? 'missing command; see "coxswain what-if --help"'
+        : `"${name}" requires a subcommand: ${Object.keys(command.commands).join(', ')}`,
     );
-  if (command.writes !== true) throw new OptionError(`"${name}" changes no objects; see "coxswain what-if --help"`);
+  if (command.writes !== true)
+    throw new OptionError(`"${name}" does not modify any objects; see "coxswain what-if --help"`);
   const flags = parseFlags(rest, { ...globalFlags, ...command.flags }, name);
   if (ofNodes.test(name) && flags.args.length === 0 && !flags.has('selector'))
-    throw new OptionError(`"${name}" needs a node or --selector; "kubectl get nodes" lists them`);
+    throw new OptionError(`"${name}" requires a node name or --selector; run "kubectl get nodes" to list the nodes`);
 }
 
-/** Throws OptionError for a command line that is no question. */
-export function parseArguments(argv: readonly string[]): Question {
+/** Parses the arguments of `coxswain what-if`. Throws OptionError if they are invalid. */
+export function parseArguments(argv: readonly string[]): WhatIfArguments {
   const [output = 'text', given] = splitOutput(argv);
-  if (output !== 'text' && output !== 'json') throw new OptionError(`--output: "${output}" is neither text nor json`);
+  if (output !== 'text' && output !== 'json') throw new OptionError(`--output: "${output}" must be text or json`);
   try {
-    const { connection, rest: words } = splitConnectionFlags(given);
-    if (words[0] !== 'upgrade') checkCommand(words);
-    else if (words[1] !== undefined)
-      throw new OptionError(`upgrade: "${words[1]}" is too much: all nodes are upgraded`);
-    return { words, connection, output };
+    const { connection, rest: args } = splitConnectionFlags(given);
+    if (args[0] !== 'upgrade') checkCommand(args);
+    else if (args[1] !== undefined)
+      throw new OptionError(`upgrade: unexpected argument "${args[1]}"; the command always upgrades all nodes`);
+    return { args, connection, output };
   } catch (err) {
     if (!(err instanceof Failure)) throw err;
     throw new OptionError(

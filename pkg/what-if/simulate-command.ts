@@ -11,22 +11,22 @@ import type { Outcome } from './outcome/outcome.ts';
 import { type CommandEnvironment, longPatienceMs, type Simulation } from './simulation/simulation.ts';
 import { UncopiedObjects } from './simulation/uncopied-objects.ts';
 
-/** The command cannot be carried out, in the real cluster neither. Its message is kubectl's. */
+/** The command failed, and would fail in the real cluster too. The message is kubectl's. */
 export class CommandError extends Error {
   override readonly name = 'CommandRefused';
   readonly code = 'REFUSED';
 }
 
-/** The words with flags that they lack; who says --force=false keeps it. */
-export function withFlags(words: readonly string[], flags: readonly string[]): readonly string[] {
-  return [...words, ...flags.filter((flag) => !words.some((word) => word === flag || word.startsWith(`${flag}=`)))];
+/** Appends the flags that the user has not set, so that --force=false is respected. */
+export function withFlags(args: readonly string[], flags: readonly string[]): readonly string[] {
+  return [...args, ...flags.filter((flag) => !args.some((word) => word === flag || word.startsWith(`${flag}=`)))];
 }
 
-/** Carries out a command of kubectl in the copy, and tells what it leads to. Throws CommandRefused. */
+/** Runs a kubectl command in the simulation and returns its outcome. Throws CommandError. */
 export async function simulateCommand(
   simulation: Simulation,
-  words: readonly string[],
-  world: CommandEnvironment,
+  args: readonly string[],
+  environment: CommandEnvironment,
   { webhooks, resources }: ClusterCopy,
 ): Promise<Outcome> {
   await simulation.settle(longPatienceMs);
@@ -34,42 +34,42 @@ export async function simulateCommand(
   const before = new ClusterView(simulation.snapshot());
   const earlierTimers = simulation.timers;
   const uncopied = new UncopiedObjects(resources);
-  const isDrain = findCommand(words, commands).words[0] === 'drain';
-  world.progress?.('making the change in the copy, and following it');
+  const isDrain = findCommand(args, commands).words[0] === 'drain';
+  environment.progress?.('simulating the change');
   const { exitCode, errors, evictions } = await simulation.run(
-    isDrain ? withFlags(words, drainFlags) : words,
-    world,
+    isDrain ? withFlags(args, drainFlags) : args,
+    environment,
     longPatienceMs,
     uncopied,
   );
   const absent = [...uncopied.resources].sort().join(', ');
   if (exitCode !== undefined && exitCode !== 0 && evictions.refused.size === 0) {
-    if (absent !== '') throw new CopyError(`there is no answer: the command needs ${absent}, which are not copied`);
-    throw new CommandError(errors.trim() || `the command ended with ${exitCode}`);
+    if (absent !== '') throw new CopyError(`cannot simulate: the command needs ${absent}, which are not copied`);
+    throw new CommandError(errors.trim() || `the command exited with code ${exitCode}`);
   }
   const isFinal = await simulation.followTimers(earlierTimers);
   const after = new ClusterView(simulation.snapshot());
   const pods = comparePods(before, after);
   const waiting = newlyWaiting(before, after);
-  const heldUp = blockedPods(before, after, evictions.refused);
+  const blocked = blockedPods(before, after, evictions.refused);
   const services = new Set(
     after.list('services').map(({ metadata }) => `${metadata.namespace ?? ''}/${metadata.name ?? ''}`),
   );
   const { lasting, passing } = simulation.gaps.found;
   const flags = neededDrainFlags(before.pods, evictions.evicted);
-  const isOpen = exitCode === undefined && heldUp.length === 0;
+  const isOpen = exitCode === undefined && blocked.length === 0;
   return {
-    change: words.join(' '),
+    change: args.join(' '),
     ...pods,
     waiting,
     refused: refusedPods(before, after, simulation.refusals),
-    heldUp,
-    services: { cutOff: lasting.filter((name) => services.has(name)), interrupted: passing },
+    blocked,
+    services: { noEndpoints: lasting.filter((name) => services.has(name)), interrupted: passing },
     notes: [
-      ...(isOpen ? ['The command would wait on and on: nothing changes any more.'] : []),
-      ...(isFinal ? [] : ['Pods would go on changing after this: the result is not final.']),
+      ...(isOpen ? ['The command would wait forever, because the cluster stops changing before it completes.'] : []),
+      ...(isFinal ? [] : ['Pods would keep changing after the simulated period, so the result is not final.']),
       ...(absent === '' ? [] : [`The copy has no ${absent}: the command's effect on them is not checked.`]),
-      ...(isDrain && flags.length > 0 ? [`kubectl drain needs ${flags.join(' ')} for this.`] : []),
+      ...(isDrain && flags.length > 0 ? [`The real kubectl drain needs ${flags.join(' ')}.`] : []),
       ...notesOn({ ...pods, waiting }, before, webhooks),
     ],
   };

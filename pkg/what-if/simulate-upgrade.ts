@@ -10,7 +10,7 @@ import { type CommandEnvironment, longPatienceMs, shortPatienceMs, type Simulati
 const controlPlaneLabel = 'node-role.kubernetes.io/control-plane';
 const isControlPlane = ({ metadata }: Node): boolean => metadata.labels?.[controlPlaneLabel] !== undefined;
 
-/** Control planes first: kubelets may be older than API servers, and not newer. */
+/** Sorts control plane nodes first, because a kubelet must not be newer than the API server. */
 function inOrder(nodes: readonly Node[]): readonly Node[] {
   return [...nodes].sort(
     (a, b) =>
@@ -19,30 +19,30 @@ function inOrder(nodes: readonly Node[]): readonly Node[] {
   );
 }
 
-/** Drains a node and lets pods come back to it, as one upgrades it. One that cannot be drained is left for the next. */
-async function upgradeNode(simulation: Simulation, node: Node, world: CommandEnvironment): Promise<UpgradedNode> {
+/** Drains and uncordons a node, as an upgrade does. If the drain fails, the upgrade continues with the next node. */
+async function upgradeNode(simulation: Simulation, node: Node, environment: CommandEnvironment): Promise<UpgradedNode> {
   const { name = '' } = node.metadata;
   simulation.gaps.begin();
   const before = new ClusterView(simulation.snapshot());
-  const { exitCode, evictions } = await simulation.run(['drain', name, ...drainFlags], world, shortPatienceMs);
+  const { exitCode, evictions } = await simulation.run(['drain', name, ...drainFlags], environment, shortPatienceMs);
   const away = new ClusterView(simulation.snapshot());
-  const heldUp = blockedPods(before, away, evictions.refused);
+  const blocked = blockedPods(before, away, evictions.refused);
   const waiting = newlyWaiting(before, away);
-  if (node.spec.unschedulable !== true) await simulation.run(['uncordon', name], world, shortPatienceMs);
+  if (node.spec.unschedulable !== true) await simulation.run(['uncordon', name], environment, shortPatienceMs);
   const { lasting, passing } = simulation.gaps.found;
   return {
     name,
     drained: exitCode === 0,
-    heldUp,
+    blocked,
     waiting,
-    services: { cutOff: lasting, interrupted: passing },
+    services: { noEndpoints: lasting, interrupted: passing },
   };
 }
 
-/** Upgrades the machines one after the other, in the copy. */
+/** Simulates upgrading the nodes one at a time. */
 export async function simulateUpgrade(
   simulation: Simulation,
-  world: CommandEnvironment,
+  environment: CommandEnvironment,
   webhooks: readonly string[],
 ): Promise<Outcome> {
   await simulation.settle(longPatienceMs);
@@ -50,14 +50,14 @@ export async function simulateUpgrade(
   const order = inOrder(before.list<Node>('nodes'));
   const nodes: UpgradedNode[] = [];
   for (const [at, node] of order.entries()) {
-    world.progress?.(`upgrading ${node.metadata.name ?? ''} in the copy (${at + 1} of ${order.length})`);
-    nodes.push(await upgradeNode(simulation, node, world));
+    environment.progress?.(`simulating the upgrade of ${node.metadata.name ?? ''} (${at + 1} of ${order.length})`);
+    nodes.push(await upgradeNode(simulation, node, environment));
   }
   await simulation.settle(longPatienceMs);
   const after = new ClusterView(simulation.snapshot());
   const pods = comparePods(before, after);
   const waiting = newlyWaiting(before, after);
-  const cutOff = nodes.flatMap(({ services }) => services.cutOff);
+  const noEndpoints = nodes.flatMap(({ services }) => services.noEndpoints);
   const interrupted = new Set(nodes.flatMap(({ services }) => services.interrupted));
   const isAlone = order.filter(isControlPlane).length === 1;
   return {
@@ -65,11 +65,11 @@ export async function simulateUpgrade(
     ...pods,
     waiting,
     refused: refusedPods(before, after, simulation.refusals),
-    heldUp: nodes.flatMap(({ heldUp }) => heldUp),
-    services: { cutOff: [...new Set(cutOff)], interrupted: [...interrupted].sort() },
+    blocked: nodes.flatMap(({ blocked }) => blocked),
+    services: { noEndpoints: [...new Set(noEndpoints)], interrupted: [...interrupted].sort() },
     nodes,
     notes: [
-      ...(isAlone ? ['There is one control plane: the API does not answer while it restarts.'] : []),
+      ...(isAlone ? ['The cluster has one control plane node, so the API is unavailable while it restarts.'] : []),
       ...notesOn({ ...pods, waiting }, before, webhooks),
     ],
   };

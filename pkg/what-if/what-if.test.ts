@@ -34,14 +34,14 @@ metadata: {name: ${name}}
 spec: {minAvailable: ${minAvailable}, selector: {matchLabels: {app: ${name}}}}
 `;
 
-/** Where each workload's pods are: "web a a b". */
+/** Returns a sorted "APP NODE" entry for each pod. */
 async function placesIn(cluster: SmallCluster): Promise<readonly string[]> {
   const { items } = JSON.parse(await cluster.kubectl('get pods -o json')) as { readonly items: readonly Pod[] };
   return items.map(({ metadata, spec }) => `${metadata.labels?.['app'] ?? ''} ${spec.nodeName ?? '?'}`).sort();
 }
 
-test('a drain is foretold as it then happens: same places, same words for what finds none', async () => {
-  // "large" has room on b alone, "small" on c alone, and the second "large" nowhere.
+test('a simulated drain predicts the placements of the real drain', async () => {
+  // "large" fits only on b, and "small" only on c.
   const cluster = await start(
     ['a', 'b', 'c'],
     deployment('fill-b', 1, '500m', ', nodeSelector: {kubernetes.io/hostname: b}'),
@@ -53,9 +53,9 @@ test('a drain is foretold as it then happens: same places, same words for what f
   await cluster.kubectl('rollout status deployment');
   await cluster.kubectl('uncordon b c');
   const before = await placesIn(cluster);
-  const foretold = await cluster.whatIf('drain a');
+  const predicted = await cluster.whatIf('drain a');
   expect(await placesIn(cluster)).toEqual(before);
-  const { moved, waiting } = foretold;
+  const { moved, waiting } = predicted;
   expect(waiting).toEqual([]);
   await cluster.kubectl('drain a --ignore-daemonsets');
   await cluster.kubectl('rollout status deployment');
@@ -66,7 +66,7 @@ test('a drain is foretold as it then happens: same places, same words for what f
   );
 });
 
-test('a pod that finds no machine is told in the words that the scheduler then has for it', async () => {
+test("an unschedulable pod is reported with the scheduler's real message", async () => {
   const cluster = await start(['a', 'b'], deployment('web', 2, '1500m'), service('web'));
   await cluster.kubectl('rollout status deployment/web');
   const { waiting, ...outcome } = await cluster.whatIf('drain b');
@@ -76,13 +76,13 @@ test('a pod that finds no machine is told in the words that the scheduler then h
   expect(without.waiting).toMatchObject([{ reason: expect.stringContaining('0/1 nodes are available') as string }]);
   await cluster.kubectl('drain b');
   await cluster.kubectl('wait --for=condition=PodScheduled=False pod -l app=web --field-selector=spec.nodeName=');
-  const said = await cluster.kubectl(
+  const message = await cluster.kubectl(
     'get pods --field-selector=spec.nodeName= -o jsonpath={.items[*].status.conditions[0].message}',
   );
-  expect(waiting).toMatchObject([{ reason: said }]);
+  expect(waiting).toMatchObject([{ reason: message }]);
 });
 
-test('what a budget holds up, a local volume ties down, and a Service loses', async () => {
+test('reports blocked evictions, pods tied to a local volume, and Services without endpoints', async () => {
   const volume = `apiVersion: v1
 kind: PersistentVolume
 metadata: {name: disk}
@@ -118,15 +118,15 @@ spec: {accessModes: [ReadWriteOnce], storageClassName: local, resources: {reques
         reason: expect.stringContaining("didn't match PersistentVolume's node affinity") as string,
       },
     ],
-    heldUp: [1, 2].map(() => ({
+    blocked: [1, 2].map(() => ({
       node: 'a',
       reason: 'The disruption budget api needs 2 healthy pods and has 2 currently',
     })),
-    services: { cutOff: ['default/db'], interrupted: ['default/web'] },
+    services: { noEndpoints: ['default/db'], interrupted: ['default/web'] },
   });
 });
 
-test('more replicas than there is room for, or than a quota allows', async () => {
+test('reports replicas that exceed the capacity or a quota', async () => {
   const cluster = await start(['a'], deployment('web', 1, '500m'));
   await cluster.kubectl('rollout status deployment/web');
   const full = await cluster.whatIf('scale deployment/web --replicas=6');
@@ -140,7 +140,7 @@ test('more replicas than there is room for, or than a quota allows', async () =>
   expect(refused.refused[0]?.reason).toContain('exceeded quota: few');
 });
 
-test('an upgrade names the node at which it gets stuck, and what is down meanwhile', async () => {
+test('an upgrade reports the node that cannot be drained and the interrupted Services', async () => {
   const cluster = await start(
     ['a', 'b'],
     deployment('web', 1, '100m'),
@@ -149,23 +149,23 @@ test('an upgrade names the node at which it gets stuck, and what is down meanwhi
     budget('api', 1),
   );
   await cluster.kubectl('rollout status deployment');
-  const { nodes = [], services, heldUp } = await cluster.whatIf('upgrade');
+  const { nodes = [], services, blocked } = await cluster.whatIf('upgrade');
   expect(nodes.map(({ name }) => name)).toEqual(['a', 'b']);
-  // The pod of "api" may not leave the node that it is on.
-  const [stuck] = heldUp;
+  // The PodDisruptionBudget blocks the eviction of the "api" pod.
+  const [stuck] = blocked;
   expect(nodes.filter(({ drained }) => !drained).map(({ name }) => name)).toEqual([stuck?.node]);
-  expect(services).toEqual({ cutOff: [], interrupted: ['default/web'] });
+  expect(services).toEqual({ noEndpoints: [], interrupted: ['default/web'] });
 });
 
-test('the cluster is only read from, without its Secrets; a command that kubectl refuses is told in its words', async () => {
+test("never writes to the cluster or reads Secrets, and passes on kubectl's errors", async () => {
   const cluster = await start(['a'], deployment('web', 1, '100m'));
   await cluster.whatIf('apply -f -', { input: deployment('web', 2, '100m') });
   await expect(cluster.whatIf('drain nowhere')).rejects.toThrow('nodes "nowhere" not found');
-  expect(cluster.asked.length).toBeGreaterThan(30);
-  expect(cluster.asked.filter(({ method, path }) => method !== 'GET' || path.includes('/secrets'))).toEqual([]);
+  expect(cluster.requests.length).toBeGreaterThan(30);
+  expect(cluster.requests.filter(({ method, path }) => method !== 'GET' || path.includes('/secrets'))).toEqual([]);
 });
 
-test('missing rights are named with what they mean for the answer; without nodes there is none', async () => {
+test('a forbidden list becomes a note, except for nodes, which are required', async () => {
   const cluster = await start(['a', 'b'], deployment('api', 2, '100m'), budget('api', 2));
   await cluster.kubectl('rollout status deployment');
   await cluster.kubectl(
@@ -173,15 +173,17 @@ test('missing rights are named with what they mean for the answer; without nodes
   );
   await cluster.kubectl('create clusterrolebinding some --clusterrole=some --user=eve');
   const eve = { user: 'eve', groups: ['system:authenticated'] };
-  await expect(cluster.whatIf('drain a', eve)).rejects.toThrow(/without the nodes of the cluster .* "eve" cannot list/);
+  await expect(cluster.whatIf('drain a', eve)).rejects.toThrow(
+    /cannot simulate without listing nodes: .* "eve" cannot list/,
+  );
   await cluster.kubectl('create clusterrole nodes --verb=list --resource=nodes');
   await cluster.kubectl('create clusterrolebinding nodes --clusterrole=nodes --user=eve');
-  const { heldUp, notes } = await cluster.whatIf('drain a', eve);
-  expect(heldUp).toEqual([]);
-  expect(notes).toContain('poddisruptionbudgets.policy cannot be read: nothing is held up by a budget');
+  const { blocked, notes } = await cluster.whatIf('drain a', eve);
+  expect(blocked).toEqual([]);
+  expect(notes).toContain('poddisruptionbudgets.policy cannot be read: no PodDisruptionBudget blocks an eviction');
 });
 
-test('a new volume is made as its driver would; what operators and webhooks would do is a note', async () => {
+test('provisions volumes, and adds notes for operators and webhooks', async () => {
   const storage = `apiVersion: storage.k8s.io/v1
 kind: StorageClass
 metadata: {name: cloud}
@@ -229,20 +231,20 @@ spec:
   expect(ended).toEqual([
     { workload: { kind: 'Widget', namespace: 'default', name: 'w' }, pod: 'w-1', node: 'a', operator: 'Widget' },
   ]);
-  expect(notes).toEqual(['What replaces the pods of Widget is an operator, which is not part of this.']);
+  expect(notes).toEqual(['Operators are not simulated, so pods owned by Widget are not replaced.']);
   const scaled = await cluster.whatIf('scale statefulset/db --replicas=2');
   expect(scaled.waiting).toEqual([]);
   expect(scaled.added.map(({ pod }) => pod)).toEqual(['db-0', 'db-1']);
-  expect(scaled.notes).toEqual(['Webhooks are not called, whatever they would refuse or change: guard.']);
+  expect(scaled.notes).toEqual(['These admission webhooks are not called, and might reject or modify pods: guard.']);
 });
 
-test('a list that fails is repeated; if it keeps failing there is no answer', async () => {
+test('retries a failed list, and fails if the error persists', async () => {
   const cluster = await start(['a'], deployment('api', 1, '100m'), budget('api', 1));
   await cluster.kubectl('rollout status deployment');
   cluster.failures.set('poddisruptionbudgets', 1);
-  expect((await cluster.whatIf('drain a')).heldUp).toHaveLength(1);
+  expect((await cluster.whatIf('drain a')).blocked).toHaveLength(1);
   cluster.failures.set('poddisruptionbudgets', Infinity);
-  await expect(cluster.whatIf('drain a')).rejects.toThrow('cannot list poddisruptionbudgets, so there is no answer');
+  await expect(cluster.whatIf('drain a')).rejects.toThrow('failed to list poddisruptionbudgets');
 });
 
 test('admission policies apply with their parameters; one that needs Secrets is ignored, with a note', async () => {
@@ -268,7 +270,7 @@ test('admission policies apply with their parameters; one that needs Secrets is 
   expect(notes).toEqual(['ValidatingAdmissionPolicyBinding key is ignored: its parameters (secrets) were not read']);
 });
 
-test('objects that are not copied can be deleted, and a command that reads them has no answer', async () => {
+test('resources that are not copied can be deleted, but not read', async () => {
   const manifests = [deployment('drain', 1, '100m'), '{apiVersion: v1, kind: ConfigMap, metadata: {name: c}}\n'];
   const cluster = await start(['a'], ...manifests);
   await cluster.kubectl('rollout status deployment');
@@ -289,7 +291,7 @@ test('tolerations that expire and minReadySeconds are followed', async () => {
   expect((await cluster.whatIf('taint node a hour=1:NoExecute')).moved).toHaveLength(3);
   expect(await cluster.whatIf('taint node a year=1:NoExecute')).toMatchObject({
     moved: [],
-    notes: ['Pods would go on changing after this: the result is not final.'],
+    notes: ['Pods would keep changing after the simulated period, so the result is not final.'],
   });
   const change = '{"spec":{"minReadySeconds":600,"progressDeadlineSeconds":900,"template":{"spec":{"hostname":"h"}}}}';
   expect(await cluster.whatIf(`patch deployment web -p ${change}`)).toMatchObject({

@@ -9,13 +9,13 @@ import { type CommandEnvironment, Simulation } from './simulation/simulation.ts'
 import { simulateUpgrade } from './simulate-upgrade.ts';
 
 /**
- * Tells what a command of kubectl, or `upgrade`, leads to in the cluster behind the transport, which is only read from.
- * Rejects with CopyError, CommandRefused, or ClientError when there is no answer.
+ * Simulates a kubectl command, or `upgrade`, on a copy of the cluster. The cluster itself is only read. Rejects with
+ * CopyError, CommandError or ClientError if the change cannot be simulated.
  */
 export async function whatIf(
-  words: readonly string[],
+  args: readonly string[],
   cluster: { readonly transport: Transport; readonly clock: Clock },
-  world: CommandEnvironment,
+  environment: CommandEnvironment,
   signal: AbortSignal,
 ): Promise<Outcome> {
   const { transport, clock } = cluster;
@@ -25,15 +25,15 @@ export async function whatIf(
     { token: () => undefined },
     { clock },
   );
-  world.progress?.('reading the cluster');
+  environment.progress?.('reading the cluster');
   const copy = await copyCluster(reader, clock, signal);
-  world.progress?.('starting the copy');
-  const simulation = await Simulation.start(copy.snapshot, words, clock.nowMs(), signal);
+  environment.progress?.('starting the simulation');
+  const simulation = await Simulation.start(copy.snapshot, args, clock.nowMs(), signal);
   try {
     const outcome =
-      words[0] === 'upgrade'
-        ? await simulateUpgrade(simulation, world, copy.webhooks)
-        : await simulateCommand(simulation, words, world, copy);
+      args[0] === 'upgrade'
+        ? await simulateUpgrade(simulation, environment, copy.webhooks)
+        : await simulateCommand(simulation, args, environment, copy);
     return { ...outcome, notes: [...outcome.notes, ...copy.gaps] };
   } finally {
     await simulation.stop();

@@ -52,12 +52,23 @@ async function stages(exchange: Exchange, server: ServerContext, seats: Seats): 
   await impersonate(exchange, server);
   seats.hold(await acquireSeats(exchange, server));
   exchange.stages?.mark('seat');
-  await authorize(exchange, server);
-  exchange.stages?.mark('authorization');
-  const own = (): Promise<Answer> => route(exchange, noteWrites(exchange, server));
-  const answer = (await server.aggregation?.route(exchange, own)) ?? (await own());
+  const answer = await (server.intercept === undefined
+    ? authorize(exchange, server).then(() => handle(exchange, server))
+    : server.intercept({
+        info: exchange.info,
+        user: exchange.user,
+        storage: server.storage,
+        authorize: () => authorize(exchange, server),
+        handle: (storage) => handle(exchange, storage === server.storage ? server : { ...server, storage }),
+      }));
   auditAnswer(exchange, answer);
   await encode(exchange, server.clock, answer);
+}
+
+async function handle(exchange: Exchange, server: ServerContext): Promise<Answer> {
+  exchange.stages?.mark('authorization');
+  const own = (): Promise<Answer> => route(exchange, noteWrites(exchange, server));
+  return (await server.aggregation?.route(exchange, own)) ?? (await own());
 }
 
 /**

@@ -4,6 +4,7 @@ import type { Impersonation } from '../authorization/impersonation.ts';
 import type { Logger } from '../../base/log.ts';
 import type { ConnectHandler, VirtualResource } from '../contracts/handlers.ts';
 import type { Authenticator } from '../contracts/authenticator.ts';
+import type { RequestInterceptor } from '../contracts/request-interceptor.ts';
 import type { FlowController } from '../flow-control/flow-controller.ts';
 import type { RejectionReason } from '../flow-control/queue-set.ts';
 import type { ObjectContext } from '../objects/object-context.ts';
@@ -30,6 +31,7 @@ export interface ServerContext extends ObjectContext {
   /** Serves everything that is not a resource: discovery, OpenAPI, health, metrics, version. */
   readonly site: Site;
   readonly publicHandler?: PublicHandler | undefined;
+  readonly intercept?: RequestInterceptor | undefined;
   readonly logger: Logger;
   /** The author of each write, and the steps of all processes while a client watches /debug/steps. */
   readonly journal: Journal;

@@ -1,9 +1,8 @@
 import type * as Library from '../library.ts';
 
 /**
- * What `import ... from 'coxswain/testing'` loads. Jest evaluates every module anew for each test file, in a context of
- * its own; node's own `require` loads the library once for all test files of a process, and timers that a test fakes are
- * not the control plane's.
+ * The entry point of `coxswain/testing`. Jest evaluates every module again for each test file, in a separate context.
+ * Node's own `require` loads the library once per process, and keeps a test's fake timers out of the control plane.
  */
 const nodeRequire = process.getBuiltinModule('node:module').createRequire(__filename);
 const library = nodeRequire('./testing/load.cjs') as typeof Library;
@@ -13,7 +12,7 @@ interface Runner {
   readonly expect?: { readonly getState?: () => { readonly currentTestName?: string } };
 }
 
-/** Only in the context of the test is there a runner that tells its name. */
+/** Reads the test name here, because the runner's globals exist only in the test's context. */
 export const recordOnFailure: typeof Library.recordOnFailure = (test, options = {}) =>
   library.recordOnFailure(test, {
     title: () => (globalThis as Runner).expect?.getState?.().currentTestName,

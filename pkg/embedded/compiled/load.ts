@@ -18,8 +18,8 @@ const file = path.join(__dirname, 'library.cjs');
 const cacheFile = path.join(__dirname, 'library.cache');
 const packedFile = path.join(__dirname, 'library.br');
 
-/** For later processes, where this one may write here. Others see the whole file or none. */
-function leave(name: string, bytes: Buffer): void {
+/** Writes a cache file atomically. Does nothing if the directory is read-only. */
+function writeCacheFile(name: string, bytes: Buffer): void {
   const written = `${name}.${process.pid}`;
   try {
     writeFileSync(written, bytes);
@@ -29,24 +29,24 @@ function leave(name: string, bytes: Buffer): void {
   }
 }
 
-/** The npm package has it compressed, to a quarter. */
+/** Reads the bundle. The npm package ships it compressed to a quarter of its size. */
 function readLibrary(): Buffer {
   try {
     return readFileSync(file);
   } catch {
     const bytes = brotliDecompressSync(readFileSync(packedFile));
-    leave(file, bytes);
+    writeCacheFile(file, bytes);
     return bytes;
   }
 }
 
-/** Reads it over what `room` holds, if it fits: new memory for 3 MB costs as much as reading them. */
-function readCache(room: Buffer): Buffer | undefined {
+/** Reads the code cache into `buffer` if it fits. Allocating 3 MB takes as long as reading them. */
+function readCache(buffer: Buffer): Buffer | undefined {
   let descriptor: number | undefined;
   try {
     descriptor = openSync(cacheFile, 'r');
     const { size } = fstatSync(descriptor);
-    const bytes = size > room.length ? Buffer.allocUnsafeSlow(size) : room.subarray(0, size);
+    const bytes = size > buffer.length ? Buffer.allocUnsafeSlow(size) : buffer.subarray(0, size);
     return readSync(descriptor, bytes) === size ? bytes : undefined;
   } catch {
     return undefined;
@@ -56,11 +56,11 @@ function readCache(room: Buffer): Buffer | undefined {
 }
 
 /**
- * Runs library.cjs with what V8 kept of its last compilation, which is most of the time of an import. The cache of another
- * node, or none, costs time only; the process then leaves its own behind, where it may write here.
+ * Runs library.cjs with V8's code cache, because compilation dominates the import time. If the cache is missing or from
+ * another Node.js version, a new one is written on exit.
  *
- * For an ASCII text, V8 needs one byte per character. Since the text is joined
- * here, V8 copies it into its own heap: the first start of a control plane takes a fifth longer when it stays outside.
+ * V8 stores an ASCII source in one byte per character. Concatenating the source copies it into V8's heap; as an
+ * external string, it makes the first start of a control plane 20% slower.
  */
 function runWithCodeCache(bytes: Buffer): void {
   const source = bytes.toString(isAscii(bytes) ? 'latin1' : 'utf8');
@@ -69,7 +69,8 @@ function runWithCodeCache(bytes: Buffer): void {
   const script = new Script(text, { filename: file, ...(cachedData === undefined ? {} : { cachedData }) });
   const run = script.runInThisContext() as (...module: readonly unknown[]) => void;
   run(module.exports, require, module, file, __dirname, (globalThis as { readonly expect?: unknown }).expect);
-  if (script.cachedDataRejected !== false) process.once('exit', () => leave(cacheFile, script.createCachedData()));
+  if (script.cachedDataRejected !== false)
+    process.once('exit', () => writeCacheFile(cacheFile, script.createCachedData()));
 }
 
 const library = readLibrary();

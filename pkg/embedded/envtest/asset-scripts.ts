@@ -1,27 +1,27 @@
 import { shellQuote } from '../../base/persistent-shell.ts';
 
-/** What the scripts call, and what they do without an order from the environment. */
+/** The values that are written into the scripts. */
 export interface AssetParts {
   readonly node: string;
-  /** The file that starts a program by its name. */
+  /** The entry point that dispatches to a subcommand. */
   readonly start: string;
-  /** As kube-controller-manager's --controllers has them; '': none. */
+  /** The default list of controllers, in the syntax of kube-controller-manager's --controllers. '' runs none. */
   readonly controllers: string;
 }
 
-/** Names the controllers that run beside the API server, whatever the folder was made for. */
+/** The environment variable that overrides the default list of controllers. */
 export const controllersVariable = 'COXSWAIN_ENVTEST_CONTROLLERS';
 
 /**
- * The test library ends its servers when a test ends, but not when the test is killed, interrupted or out of time. Then
- * this loop does. "exec" keeps the process number, so that $$ is the server.
+ * envtest stops its servers after a normal run, but not when the test is killed or times out. This loop covers those
+ * cases. `exec` keeps the PID, so $$ is the server.
  */
-const endWithTest = `if [ "$1" != --help ]; then
+const exitWithTest = `if [ "$1" != --help ]; then
   (while kill -0 $PPID && kill -0 $$; do sleep 1; done; kill $$) < /dev/null > /dev/null 2>&1 &
 fi`;
 
-/** On Windows the library ends cmd.exe, which leaves its child running. */
-const endWithParent = `const parent = process.ppid;
+/** On Windows, envtest kills only cmd.exe, so the server must watch its parent. */
+const exitWithParent = `const parent = process.ppid;
 setInterval(() => {
   try {
     process.kill(parent, 0);
@@ -37,7 +37,7 @@ function windowsScripts({ node, start, controllers }: AssetParts): Readonly<Reco
   // The code page makes cmd.exe read paths as UTF-8.
   const script = (...lines: readonly string[]): string => ['@echo off', 'chcp 65001 > nul', ...lines, ''].join('\r\n');
   return {
-    'end-with-parent.cjs': endWithParent,
+    'end-with-parent.cjs': exitWithParent,
     'etcd.cmd': script(`${program} etcd %*`),
     'kube-apiserver.cmd': script(
       `set "controllers=${controllers}"`,
@@ -53,7 +53,7 @@ function windowsScripts({ node, start, controllers }: AssetParts): Readonly<Reco
   };
 }
 
-/** By their names: the three programs that the library looks for in $KUBEBUILDER_ASSETS. */
+/** Returns the three binaries that envtest expects in $KUBEBUILDER_ASSETS, by file name. */
 export function assetScripts(parts: AssetParts, platform = process.platform): Readonly<Record<string, string>> {
   if (platform === 'win32') return windowsScripts(parts);
   const { node, start, controllers } = parts;
@@ -61,9 +61,9 @@ export function assetScripts(parts: AssetParts, platform = process.platform): Re
   const script = (...lines: readonly string[]): string =>
     ['#!/bin/sh', '# Written by "coxswain envtest-assets".', ...lines, ''].join('\n');
   return {
-    etcd: script(endWithTest, `${program} etcd "$@"`),
+    etcd: script(exitWithTest, `${program} etcd "$@"`),
     'kube-apiserver': script(
-      endWithTest,
+      exitWithTest,
       `controllers=\${${controllersVariable}-${shellQuote(controllers)}}`,
       `[ -z "$controllers" ] || [ "$1" = --help ] || ${program} envtest-assets serve "$controllers" "$@"`,
       `${program} kube-apiserver "$@"`,

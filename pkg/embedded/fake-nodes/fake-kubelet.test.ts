@@ -1,10 +1,13 @@
-import { CoreV1Api, KubeConfig } from '@kubernetes/client-node';
+import { PassThrough } from 'node:stream';
+import { CoreV1Api, Exec, KubeConfig, type V1Status } from '@kubernetes/client-node';
+import { SystemClock } from '../../base/clock.ts';
+import { until } from '../../client/testing/until.ts';
 import { startControlPlane, type ControlPlane } from '../control-plane.ts';
 
 let controlPlane: ControlPlane | undefined;
 afterEach(() => controlPlane?.stop());
 
-/** Resolves to the address of a new pod that runs on the node. */
+/** Creates a pod on the node, and resolves to its IP address when it is running. */
 async function addressOfNew(core: CoreV1Api, name: string, nodeName: string): Promise<string | undefined> {
   const place = { namespace: 'default', name };
   const spec = { nodeName, containers: [{ name: 'c', image: 'nginx' }] };
@@ -28,7 +31,7 @@ async function coreOf({ kubeconfig }: ControlPlane): Promise<CoreV1Api> {
 
 const controllers = ['serviceaccount-controller'];
 
-test('a pod that is created after a restore has an address of its own', async () => {
+test('a pod created after a restore gets an unused IP address', async () => {
   controlPlane = await startControlPlane({ nodes: 1, controllers });
   const core = await coreOf(controlPlane);
   const first = await addressOfNew(core, 'first', 'node-1');
@@ -36,15 +39,68 @@ test('a pod that is created after a restore has an address of its own', async ()
   expect(await addressOfNew(core, 'second', 'node-1')).not.toBe(first);
 });
 
-test('a node that gets the label runs pods, those that were bound to it before too', async () => {
+test.each(['coxswain.io/fake', 'coxswain.io/made-up'])('a node labelled %s runs its pods', async (label) => {
   controlPlane = await startControlPlane({ labelledNodes: true, controllers });
   const core = await coreOf(controlPlane);
   await core.createNode({ body: { metadata: { name: 'mine' } } });
   const running = addressOfNew(core, 'early', 'mine');
   await core.patchNode({
     name: 'mine',
-    body: [{ op: 'add', path: '/metadata/labels', value: { 'coxswain.io/made-up': '' } }],
+    body: [{ op: 'add', path: '/metadata/labels', value: { [label]: '' } }],
   });
   const addresses = [await running, await addressOfNew(core, 'late', 'mine')];
   expect(new Set(addresses).size).toBe(2);
+});
+
+describe('the default StorageClass', () => {
+  const clock = new SystemClock();
+  const key = { namespace: 'default', name: 'data' };
+  const size = { storage: '1Gi' };
+  const accessModes = ['ReadWriteOnce'];
+  const claim = { namespace: 'default', body: { metadata: key, spec: { accessModes, resources: { requests: size } } } };
+  const volumeOf = async (core: CoreV1Api): Promise<string | undefined> =>
+    (await core.readNamespacedPersistentVolumeClaim(key)).spec?.volumeName;
+
+  test('provisions a volume for a pod, and deletes it with its claim', async () => {
+    controlPlane = await startControlPlane({ nodes: 1 });
+    const core = await coreOf(controlPlane);
+    await core.createNamespacedPersistentVolumeClaim(claim);
+    const volumes = [{ name: 'v', persistentVolumeClaim: { claimName: 'data' } }];
+    const spec = { volumes, containers: [{ name: 'c', image: 'nginx' }] };
+    await core.createNamespacedPod({ namespace: 'default', body: { metadata: key, spec } });
+    await until(clock, 'the pod runs', async () => (await core.readNamespacedPod(key)).status?.phase === 'Running');
+    expect(await volumeOf(core)).toMatch(/^pvc-/);
+    await core.deleteNamespacedPod(key);
+    await core.deleteNamespacedPersistentVolumeClaim(key);
+    await until(clock, 'the volume is gone', async () => (await core.listPersistentVolume()).items.length === 0);
+  });
+
+  test('does not prevent binding to a static volume without a class', async () => {
+    controlPlane = await startControlPlane({ nodes: 1 });
+    const core = await coreOf(controlPlane);
+    const spec = { accessModes, capacity: size, hostPath: { path: '/data' } };
+    await core.createPersistentVolume({ body: { metadata: { name: 'static' }, spec } });
+    await core.createNamespacedPersistentVolumeClaim(claim);
+    await until(clock, 'the claim is bound', async () => (await volumeOf(core)) !== undefined);
+    expect(await volumeOf(core)).toBe('static');
+  });
+});
+
+test('exec returns the newest matching rule, fails without one, and is recorded', async () => {
+  controlPlane = await startControlPlane({ nodes: 1, controllers });
+  await addressOfNew(await coreOf(controlPlane), 'db', 'node-1');
+  const config = new KubeConfig();
+  config.loadFromString(controlPlane.kubeconfig);
+  const exec = (...command: string[]): Promise<readonly unknown[]> =>
+    new Promise((resolve, reject) => {
+      const stdout = new PassThrough();
+      const onStatus = ({ status }: V1Status): void => resolve([status, String(stdout.read() ?? '')]);
+      new Exec(config).exec('default', 'db', 'c', command, stdout, null, null, false, onStatus).catch(reject);
+    });
+  expect(await exec('ls')).toEqual(['Failure', '']);
+  controlPlane.exec.respond({ exitCode: 1 });
+  controlPlane.exec.respond({ pod: 'db', command: 'ctl status', stdout: 'healthy' });
+  expect(await exec('dbctl', 'status')).toEqual(['Success', 'healthy']);
+  expect(await exec('dbctl', 'stop')).toEqual(['Failure', '']);
+  expect(controlPlane.exec.calls.map(({ command }) => command.join(' '))).toEqual(['ls', 'dbctl status', 'dbctl stop']);
 });

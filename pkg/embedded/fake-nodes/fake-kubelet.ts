@@ -1,184 +1,186 @@
-import { formatTime } from '../../api/meta/time.ts';
-import { errorMessage } from '../../base/errors.ts';
-import { type Runnable as Service, runServices } from '../../base/lifecycle.ts';
+import { removalAnnotation, removalsOf } from '../../api/claim-folders.ts';
 import { sleep } from '../../base/clock.ts';
+import { errorMessage } from '../../base/errors.ts';
+import { type Runnable, runServices } from '../../base/lifecycle.ts';
+import { aborted } from '../../base/signals.ts';
 import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
+import { hasCode } from '../../client/client-error.ts';
 import { Informer } from '../../client/informer.ts';
+import { microTime } from '../../client/leader-election.ts';
 import { leases, nodes, pods } from '../../client/resources.ts';
-import type { Container, ContainerStatus, Node, Pod, PodStatus } from '../../generated/types/core-v1.ts';
-import { fakeNodeLabel, fakeNode } from './fake-node.ts';
+import type { Node, Pod } from '../../generated/types/core-v1.ts';
+import { fakeNode, fakePodAddress } from './fake-node.ts';
+import { fakePodStatus } from './pod-status.ts';
 
 const heartbeatMs = 10_000;
 
+export interface FakeKubeletOptions {
+  /** Nodes to register, by name, with the index that determines each one's address. */
+  readonly register?: ReadonlyMap<string, number>;
+  /** Selects existing nodes to serve as well. */
+  readonly adopt?: (node: Node) => boolean;
+  /** The index of the first pod address. Kubelets of one cluster need different ranges. Default: 0. */
+  readonly firstPodAddress?: number;
+  /** The time until the first Lease renewal. Infinity disables Leases. Default: 0. */
+  readonly heartbeatDelayMs?: number;
+  /** The time that a pod takes to become ready. Default: 0. */
+  readonly startDelayMs?: number;
+  /** The time that a pod takes to terminate. Default: 0. */
+  readonly stopDelayMs?: number;
+  /** Selects the Pending pods that can start. Default: all. */
+  readonly canStart?: (pod: Pod) => boolean;
+  /** Reports ContainerCreating before Running, to produce the API load of a real kubelet. */
+  readonly reportsCreating?: boolean;
+  /** Treats every pod as a healthy server: it passes its readiness gates and never completes. */
+  readonly keepsPodsReady?: boolean;
+  /** Informers that the caller runs. By default, the kubelet runs its own. */
+  readonly informers?: { readonly nodes: Informer<Node>; readonly pods: Informer<Pod> };
+}
+
 /**
- * Nodes without a machine. They are Ready and renew their Leases; a pod that is bound to one runs at once, and one that
- * is not to be restarted for ever succeeds at once. No container exists: logs and exec fail.
+ * A kubelet without containers, for any number of nodes. It renews node Leases, reports bound pods as Running, and
+ * removes deleted ones. A pod whose restart policy is not Always succeeds immediately.
  */
-export class FakeKubelet implements Service {
-  readonly name = 'made-up nodes';
+export class FakeKubelet implements Runnable {
+  readonly name = 'fake kubelet';
   readonly #client: ApiClient;
+  readonly #options: FakeKubeletOptions;
   readonly #deps: ClientDependencies;
-  readonly #names: readonly string[];
-  readonly #followsLabel: boolean;
-  readonly #labelled = new Set<string>();
-  #addresses: number;
-  #isTaken: (address: string) => boolean = () => false;
-  /** So many, or those that others create with the label `fakeNodeLabel`. */
-  constructor(client: ApiClient, which: number | 'labelled', deps: ClientDependencies) {
+  readonly #pods: Informer<Pod>;
+  readonly #nodes: Informer<Node>;
+  readonly #served: Set<string>;
+  /** The starts and stops in progress. */
+  readonly #tasks = new Set<string>();
+  #nextAddress: number;
+  constructor(client: ApiClient, options: FakeKubeletOptions, deps: ClientDependencies) {
     this.#client = client;
+    this.#options = options;
     this.#deps = deps;
-    this.#followsLabel = which === 'labelled';
-    // Both kinds may be there, and their pods have different addresses.
-    this.#addresses = this.#followsLabel ? 0x8000 : 0;
-    const count = which === 'labelled' ? 0 : which;
-    this.#names = Array.from({ length: count }, (_, index) => `node-${String(index + 1)}`);
+    this.#served = new Set(options.register?.keys());
+    this.#nextAddress = options.firstPodAddress ?? 0;
+    // A kubelet for one node watches only that node and its pods, as a real one does.
+    const [only] = options.adopt === undefined && this.#served.size === 1 ? this.#served : [];
+    const podSelector = only === undefined ? 'spec.nodeName!=' : `spec.nodeName=${only}`;
+    const nodeQuery = only === undefined ? {} : { fieldSelector: `metadata.name=${only}` };
+    this.#pods = options.informers?.pods ?? new Informer(client, pods, { fieldSelector: podSelector }, deps);
+    this.#nodes = options.informers?.nodes ?? new Informer(client, nodes, nodeQuery, deps);
+    this.#pods.addIndexes({
+      podIP: ({ status }) => [status?.podIP ?? ''],
+      nodeName: ({ spec }) => [spec.nodeName ?? ''],
+    });
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const informer = new Informer(
-      this.#client,
-      pods,
-      { fieldSelector: 'spec.nodeName!=', indexes: { address: ({ status }) => [status?.podIP ?? ''] } },
-      this.#deps,
-    );
-    // A restored state has pods that were given theirs before.
-    this.#isTaken = (address) => informer.byIndex('address', address).length > 0;
-    informer.onChange((event) => {
-      if (event.kind !== 'deleted' && this.#has(event.object.spec.nodeName ?? ''))
-        void this.#settle(event.object, signal);
-    });
-    await Promise.all(this.#names.map((name, index) => this.#register(name, index)));
-    const heartbeats = { name: 'heartbeats', run: (stop: AbortSignal) => this.#renew(stop) };
-    const labelled = this.#followsLabel ? [this.#follow(informer, signal)] : [];
-    await runServices([informer, ...labelled, heartbeats], signal);
+    const { register = [], informers } = this.#options;
+    this.#pods.onChange(({ kind, object }) => void (kind === 'deleted' || this.#syncPod(object, signal)));
+    this.#nodes.onChange(({ kind, object }) => this.#syncNode(object, kind === 'deleted', signal));
+    await Promise.all([...register].map(([name, index]) => this.#register(name, index)));
+    const heartbeats = { name: 'heartbeats', run: (stop: AbortSignal) => this.#renewLeases(stop) };
+    await runServices([...(informers === undefined ? [this.#pods, this.#nodes] : []), heartbeats], signal);
   }
 
-  #has(name: string): boolean {
-    return this.#names.includes(name) || this.#labelled.has(name);
-  }
-
+  /** Keeps a node that already exists, such as one from a restored state. */
   async #register(name: string, index: number): Promise<void> {
-    const node = fakeNode(name, index, this.#deps.clock.nowMs());
-    await this.#exists(() => this.#client.raw('POST', '/api/v1/nodes', node));
-  }
-
-  /** Nodes that others create live from their first event on, and pods that were bound to them before. */
-  #follow(bound: Informer<Pod>, signal: AbortSignal): Informer<Node> {
-    const informer = new Informer(this.#client, nodes, { labelSelector: fakeNodeLabel }, this.#deps);
-    informer.onChange(({ kind, object }) => {
-      const name = object.metadata.name ?? '';
-      if (kind === 'deleted') this.#labelled.delete(name);
-      if (kind !== 'added') return;
-      this.#labelled.add(name);
-      for (const pod of bound.list()) if (pod.spec.nodeName === name) void this.#settle(pod, signal);
+    await this.#client.create(nodes, fakeNode(name, index, this.#deps.clock.nowMs())).catch((err: unknown) => {
+      if (!hasCode(err, 'alreadyExists')) throw err;
     });
-    return informer;
   }
 
-  async #renew(signal: AbortSignal): Promise<void> {
+  #syncNode(node: Node, isDeleted: boolean, signal: AbortSignal): void {
+    const { register, adopt } = this.#options;
+    const name = node.metadata.name ?? '';
+    if (register?.has(name) !== true && (isDeleted || adopt?.(node) !== true)) {
+      this.#served.delete(name);
+      return;
+    }
+    if (!this.#served.has(name)) {
+      this.#served.add(name);
+      for (const pod of this.#pods.byIndex('nodeName', name)) void this.#syncPod(pod, signal);
+    }
+    // The provisioner deletes a volume only after the kubelet confirms that its directory is gone.
+    for (const [volume, state] of removalsOf(node.metadata.annotations)) {
+      if (state !== 'requested') continue;
+      const body = { metadata: { annotations: { [removalAnnotation(volume)]: 'done' } } };
+      this.#client.patch(nodes, { name }, { type: 'merge', body }, { signal }).catch(this.#logFailure(signal));
+    }
+  }
+
+  async #renewLeases(signal: AbortSignal): Promise<void> {
+    const { clock } = this.#deps;
+    const { heartbeatDelayMs = 0 } = this.#options;
+    const pause = (ms: number): Promise<void> => sleep(clock, ms, { signal }).catch(() => undefined);
+    if (heartbeatDelayMs === Infinity) await aborted(signal);
+    else if (heartbeatDelayMs > 0) await pause(heartbeatDelayMs);
     while (!signal.aborted) {
-      const renewTime = `${new Date(this.#deps.clock.nowMs()).toISOString().slice(0, -1)}000Z`;
-      await Promise.all(
-        [...this.#names, ...this.#labelled].map((name) =>
-          this.#client
-            .patch(
-              leases,
-              { namespace: 'kube-node-lease', name },
-              {
-                type: 'apply',
-                fieldManager: 'made-up-nodes',
-                force: true,
-                body: {
-                  apiVersion: 'coordination.k8s.io/v1',
-                  kind: 'Lease',
-                  metadata: { name, namespace: 'kube-node-lease' },
-                  spec: { holderIdentity: name, leaseDurationSeconds: 40, renewTime },
-                },
-              },
-              { signal },
-            )
-            .catch((err: unknown) => this.#failed(err, signal)),
-        ),
-      );
-      await sleep(this.#deps.clock, heartbeatMs, { signal }).catch(() => undefined);
+      await Promise.all([...this.#served].map((name) => this.#renewLease(name, signal)));
+      await pause(heartbeatMs);
     }
   }
 
-  /** Brings the pod's status to where a kubelet would have it in the end. */
-  async #settle(pod: Pod, signal: AbortSignal): Promise<void> {
-    const key = { namespace: pod.metadata.namespace, name: pod.metadata.name ?? '' };
-    const { uid } = pod.metadata;
+  async #renewLease(name: string, signal: AbortSignal): Promise<void> {
+    const metadata = { namespace: 'kube-node-lease', name };
+    const spec = { holderIdentity: name, leaseDurationSeconds: 40, renewTime: microTime(this.#deps.clock.nowMs()) };
+    const body = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata, spec };
+    await this.#client
+      .patch(leases, metadata, { type: 'apply', fieldManager: 'fake-kubelet', force: true, body }, { signal })
+      .catch(this.#logFailure(signal));
+  }
+
+  /** Never rejects. After a failed write, the pod's next change triggers another attempt. */
+  async #syncPod(pod: Pod, signal: AbortSignal): Promise<void> {
+    const { startDelayMs = 0, stopDelayMs = 0, canStart } = this.#options;
+    const { namespace, name = '', uid, deletionTimestamp } = pod.metadata;
+    const isStopping = deletionTimestamp !== undefined;
+    const isStarting = (pod.status?.phase ?? 'Pending') === 'Pending' && canStart?.(pod) !== false;
+    const task = `${uid} ${isStopping ? 'stop' : 'start'}`;
+    if (!this.#served.has(pod.spec.nodeName ?? '') || !(isStopping || isStarting) || this.#tasks.has(task)) return;
+    this.#tasks.add(task);
     try {
-      if (pod.metadata.deletionTimestamp !== undefined) {
-        await this.#client.delete(pods, key, { gracePeriodSeconds: 0, preconditions: { uid } }, { signal });
-        return;
-      }
-      if (pod.status?.phase !== undefined && pod.status.phase !== 'Pending') return;
-      await this.#client.patch(
-        pods,
-        key,
-        { type: 'merge', subresource: 'status', body: { metadata: { uid }, status: this.#status(pod) } },
-        { signal },
-      );
+      const delayMs = isStopping ? stopDelayMs : startDelayMs;
+      if (delayMs > 0) await sleep(this.#deps.clock, delayMs, { signal });
+      const immediately = { gracePeriodSeconds: 0, preconditions: { uid } };
+      await (isStopping
+        ? this.#client.delete(pods, { namespace, name }, immediately, { signal })
+        : this.#start(pod, signal));
     } catch (err) {
-      this.#failed(err, signal);
+      this.#logFailure(signal)(err);
+    } finally {
+      this.#tasks.delete(task);
     }
   }
 
-  #freeAddress(): string {
-    for (let tries = 0; ; tries++) {
-      const number = this.#addresses++;
-      const address = `198.19.${String((number >> 8) & 255)}.${String(number & 255)}`;
-      if (!this.#isTaken(address) || tries > 0xffff) return address;
-    }
-  }
-
-  #status(pod: Pod): PodStatus {
-    const now = formatTime(this.#deps.clock.nowMs());
-    const ends = pod.spec.restartPolicy !== 'Always';
-    const statusOf = ({ name, image = '' }: Container): ContainerStatus => ({
-      name,
-      image,
-      imageID: image,
-      containerID: `none://${pod.metadata.uid ?? ''}/${name}`,
-      restartCount: 0,
-      started: !ends,
-      ready: !ends,
-      state: ends
-        ? { terminated: { exitCode: 0, reason: 'Completed', startedAt: now, finishedAt: now } }
-        : { running: { startedAt: now } },
-    });
+  async #start(pod: Pod, signal: AbortSignal): Promise<void> {
+    const { reportsCreating = false, keepsPodsReady = false } = this.#options;
+    const { namespace, name = '', uid } = pod.metadata;
+    const report = (status: object): Promise<unknown> => {
+      const body = { metadata: { uid }, status };
+      return this.#client.patch(pods, { namespace, name }, { type: 'merge', subresource: 'status', body }, { signal });
+    };
+    const nowMs = this.#deps.clock.nowMs();
+    // The event for the first report may arrive after the second one was sent.
+    if (reportsCreating && pod.status?.startTime !== undefined) return;
+    if (reportsCreating) await report(fakePodStatus(pod, 'Pending', nowMs));
+    const phase = keepsPodsReady || pod.spec.restartPolicy === 'Always' ? 'Running' : 'Succeeded';
+    const gates = keepsPodsReady ? pod.spec.readinessGates?.map(({ conditionType }) => conditionType) : [];
     const podIP = this.#freeAddress();
-    const condition = (type: string, status: string): NonNullable<PodStatus['conditions']>[number] => ({
-      type,
-      status,
-      lastTransitionTime: now,
-      ...(status === 'True' ? {} : { reason: 'PodCompleted' }),
-    });
-    return {
-      phase: ends ? 'Succeeded' : 'Running',
-      startTime: now,
-      podIP,
-      podIPs: [{ ip: podIP }],
-      containerStatuses: pod.spec.containers.map(statusOf),
-      conditions: [
-        condition('PodScheduled', 'True'),
-        condition('Initialized', 'True'),
-        condition('ContainersReady', ends ? 'False' : 'True'),
-        condition('Ready', ends ? 'False' : 'True'),
-      ],
+    await report({ ...fakePodStatus(pod, phase, nowMs, gates), podIP, podIPs: [{ ip: podIP }] });
+  }
+
+  /** Skips addresses that are in use, since a restored state has pods that got theirs earlier. */
+  #freeAddress(): string {
+    for (let attempts = 0; ; attempts++) {
+      const address = fakePodAddress(this.#nextAddress++);
+      if (this.#pods.byIndex('podIP', address).length === 0 || attempts > 0xffff) return address;
+    }
+  }
+
+  #logFailure(signal: AbortSignal): (err: unknown) => void {
+    return (err) => {
+      if (!signal.aborted) this.#deps.logger.debug({ cause: errorMessage(err) }, 'fake kubelet write failed');
     };
   }
-
-  /** A node that was there before this start is used as it is. */
-  async #exists(create: () => Promise<unknown>): Promise<void> {
-    await create().catch((err: unknown) => {
-      if ((err as { readonly status?: number }).status !== 409) throw err;
-    });
-  }
-
-  /** The informer reports the pod again with its next change; one that is gone needs nothing. */
-  #failed(err: unknown, signal: AbortSignal): void {
-    if (!signal.aborted) this.#deps.logger.debug({ cause: errorMessage(err) }, 'a made-up node could not write');
-  }
 }
+
+/** Returns node-1 to node-N, for the `register` option. */
+export const numberedNodes = (count: number): ReadonlyMap<string, number> =>
+  new Map(Array.from({ length: count }, (_, index) => [`node-${String(index + 1)}`, index]));

@@ -1,18 +1,27 @@
 import { formatTime } from '../../api/meta/time.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 
-/** Nodes with this label live like made-up ones, where `labelledNodes` is on. */
-export const fakeNodeLabel = 'coxswain.io/made-up';
+/** With `labelledNodes`, a node with either label is a fake node. The second is the original name of the first. */
+export const fakeNodeLabels: Readonly<Record<string, string>> = { 'coxswain.io/fake': '', 'coxswain.io/made-up': '' };
+
+export const hasFakeNodeLabel = ({ metadata }: Node): boolean =>
+  Object.keys(fakeNodeLabels).some((label) => metadata.labels?.[label] !== undefined);
 
 const podsPerNodeMax = 250;
 
-/** The address of the node with this number, up to 65,535. */
+/** Fake nodes and their pods use 198.18.0.0/15, which RFC 2544 reserves for benchmarks. */
+export const isFakeAddress = (host: string): boolean => /^198\.1[89]\.\d+\.\d+$/.test(host);
+
+/** Returns the IP address for a node index of up to 65,535. */
 export const fakeNodeAddress = (index: number): string => `198.18.${String(index >> 8)}.${String(index & 255)}`;
 
-/** A node as a kubelet would register it. */
+/** Returns the IP address for a pod index, which wraps around at 65,536. */
+export const fakePodAddress = (index: number): string => `198.19.${String((index >> 8) & 255)}.${String(index & 255)}`;
+
+/** Returns a Ready node, as a kubelet would register it. */
 export function fakeNode(name: string, index: number, nowMs: number): Node {
   const now = formatTime(nowMs);
-  const amounts = { cpu: '32', memory: '256Gi', pods: String(podsPerNodeMax), 'ephemeral-storage': '1Ti' };
+  const capacity = { cpu: '32', memory: '256Gi', pods: String(podsPerNodeMax), 'ephemeral-storage': '1Ti' };
   return {
     apiVersion: 'v1',
     kind: 'Node',
@@ -22,8 +31,8 @@ export function fakeNode(name: string, index: number, nowMs: number): Node {
     },
     spec: {},
     status: {
-      capacity: amounts,
-      allocatable: amounts,
+      capacity,
+      allocatable: capacity,
       addresses: [
         { type: 'InternalIP', address: fakeNodeAddress(index) },
         { type: 'Hostname', address: name },
@@ -33,7 +42,7 @@ export function fakeNode(name: string, index: number, nowMs: number): Node {
           type: 'Ready',
           status: 'True',
           reason: 'KubeletReady',
-          message: 'a node without a machine',
+          message: 'fake kubelet is posting ready status',
           lastHeartbeatTime: now,
           lastTransitionTime: now,
         },

@@ -7,8 +7,8 @@ import { Informer } from '../../client/informer.ts';
 import { persistentVolumeClaims, persistentVolumes } from '../../client/resources.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../generated/types/core-v1.ts';
 
-/** By this the binder asks the provisioner of the class for a volume. */
-const asked = 'volume.kubernetes.io/storage-provisioner';
+/** The PV controller sets this annotation to request a volume from an external provisioner. */
+const provisionerAnnotation = 'volume.kubernetes.io/storage-provisioner';
 
 function volumeFor(claim: PersistentVolumeClaim, provisioner: string): Omit<PersistentVolume, 'status'> {
   const { uid = '', name, namespace } = claim.metadata;
@@ -29,11 +29,11 @@ function volumeFor(claim: PersistentVolumeClaim, provisioner: string): Omit<Pers
 }
 
 /**
- * Makes the volumes that drivers outside of the control plane would make. They can be reached from every node: which ones
- * a real volume has is known to its driver alone.
+ * Provisions volumes in place of CSI drivers. The volumes have no node affinity, because only the real driver knows its
+ * topology.
  */
 export class FakeProvisioner implements Runnable {
-  readonly name = 'stand-in provisioner';
+  readonly name = 'fake provisioner';
   readonly #client: ApiClient;
   readonly #deps: ClientDependencies;
   constructor(client: ApiClient, deps: ClientDependencies) {
@@ -44,13 +44,13 @@ export class FakeProvisioner implements Runnable {
   async run(signal: AbortSignal): Promise<void> {
     const claims = new Informer(this.#client, persistentVolumeClaims, {}, this.#deps);
     claims.onChange(({ kind, object }) => {
-      const provisioner = object.metadata.annotations?.[asked];
+      const provisioner = object.metadata.annotations?.[provisionerAnnotation];
       const isWanted = kind !== 'deleted' && (object.spec.volumeName ?? '') === '' && provisioner !== undefined;
-      // Its controller runs here.
+      // The built-in provisioner runs in this control plane.
       if (!isWanted || provisioner === folderProvisioner) return;
       void this.#client.create(persistentVolumes, volumeFor(object, provisioner), { signal }).catch((err: unknown) => {
         if (!signal.aborted && !hasCode(err, 'alreadyExists'))
-          this.#deps.logger.warn({ err, claim: object.metadata.name }, 'no volume could be made');
+          this.#deps.logger.warn({ err, claim: object.metadata.name }, 'failed to provision a volume');
       });
     });
     await claims.run(signal);

@@ -1,48 +1,50 @@
-import { isSidecar } from '../../api/pod.ts';
 import { formatTime } from '../../api/meta/time.ts';
+import { isSidecar } from '../../api/pod.ts';
 import type { Container, ContainerStatus, Pod, PodStatus } from '../../generated/types/core-v1.ts';
 
-/** What a kubelet says of a container that is at its beginning, and not in trouble. */
-const beginning = new Set([undefined, 'ContainerCreating', 'PodInitializing']);
+export type FakePhase = 'Pending' | 'Running' | 'Succeeded';
 
-/** Whether a bound pod will run soon. One that cannot pull its image in the real cluster cannot do so here. */
-export function isStarting({ status = {} }: Pod): boolean {
-  const { phase = 'Pending', containerStatuses = [], initContainerStatuses = [] } = status;
-  return (
-    phase === 'Pending' &&
-    [...containerStatuses, ...initContainerStatuses].every(({ state }) => beginning.has(state?.waiting?.reason))
-  );
+function containerStatus(pod: Pod, { name, image = '' }: Container, phase: FakePhase, now: string): ContainerStatus {
+  const isRunning = phase === 'Running';
+  const common = { name, image, restartCount: 0, started: isRunning, ready: isRunning };
+  if (phase === 'Pending') return { ...common, imageID: '', state: { waiting: { reason: 'ContainerCreating' } } };
+  return {
+    ...common,
+    imageID: image,
+    containerID: `none://${pod.metadata.uid ?? ''}/${name}`,
+    state: isRunning
+      ? { running: { startedAt: now } }
+      : { terminated: { exitCode: 0, reason: 'Completed', startedAt: now, finishedAt: now } },
+  };
 }
 
-/** The status of a pod whose containers have started and are ready; those of a Job work on and on. */
-export function runningStatus(pod: Pod, podIP: string, nowMs: number): PodStatus {
+/** Returns the status that a kubelet reports in this phase. `trueConditions` are additional condition types to set. */
+export function fakePodStatus(
+  pod: Pod,
+  phase: FakePhase,
+  nowMs: number,
+  trueConditions: readonly string[] = [],
+): PodStatus {
   const now = formatTime(nowMs);
-  const statusOf = (container: Container, hasEnded: boolean): ContainerStatus => ({
-    name: container.name,
-    image: container.image ?? '',
-    imageID: '',
-    restartCount: 0,
-    ready: true,
-    started: !hasEnded,
-    state: hasEnded
-      ? { terminated: { exitCode: 0, reason: 'Completed', startedAt: now, finishedAt: now } }
-      : { running: { startedAt: now } },
+  const { containers, initContainers = [] } = pod.spec;
+  const condition = (type: string, holds: boolean): NonNullable<PodStatus['conditions']>[number] => ({
+    type,
+    status: holds ? 'True' : 'False',
+    lastTransitionTime: now,
+    ...(!holds && { reason: phase === 'Succeeded' ? 'PodCompleted' : 'ContainersNotReady' }),
   });
-  const { containers, initContainers = [], readinessGates = [] } = pod.spec;
-  const conditions = ['PodScheduled', 'Initialized', 'ContainersReady', 'Ready'];
+  const initStatus = (container: Container): ContainerStatus =>
+    isSidecar(container)
+      ? containerStatus(pod, container, phase, now)
+      : { ...containerStatus(pod, container, 'Succeeded', now), ready: true };
   return {
-    phase: 'Running',
+    phase,
     startTime: now,
-    podIP,
-    podIPs: [{ ip: podIP }],
-    containerStatuses: containers.map((container) => statusOf(container, false)),
-    ...(initContainers.length > 0 && {
-      initContainerStatuses: initContainers.map((container) => statusOf(container, !isSidecar(container))),
-    }),
-    conditions: [...conditions, ...readinessGates.map(({ conditionType }) => conditionType)].map((type) => ({
-      type,
-      status: 'True',
-      lastTransitionTime: now,
-    })),
+    containerStatuses: containers.map((container) => containerStatus(pod, container, phase, now)),
+    ...(initContainers.length > 0 && { initContainerStatuses: initContainers.map(initStatus) }),
+    conditions: [
+      ...['PodScheduled', 'Initialized', ...trueConditions].map((type) => condition(type, true)),
+      ...['ContainersReady', 'Ready'].map((type) => condition(type, phase === 'Running')),
+    ],
   };
 }

@@ -1,140 +1,194 @@
 import type { AdmissionAttributes, AdmissionPlugin } from '../../apiserver/contracts/admission-plugin.ts';
-import { ApiError } from '../../apiserver/contracts/api-error.ts';
-import type { Storage, StorageEvent, StorageResource, WatchOptions } from '../../apiserver/storage/storage.ts';
+import type { InterceptedRequest } from '../../apiserver/contracts/request-interceptor.ts';
+import { apiErrorOf } from '../../apiserver/contracts/status.ts';
+import type { Storage } from '../../apiserver/storage/storage.ts';
+import { must } from '../../base/assert.ts';
+import type {
+  ApiRequest,
+  Refusal,
+  RequestListener,
+  RequestResult,
+  StoredWrite,
+  WatchFilter,
+  WriteAction,
+  WriteFault,
+  WriteFilter,
+  WriteHook,
+} from './fault-types.ts';
+import { injectedError } from './injected-error.ts';
+import { overrideStorage } from './override-storage.ts';
+import { acceptsStale, staleStorage } from './stale-storage.ts';
+import { WatchFaults } from './watch-faults.ts';
+import { WriteTracker } from './write-tracker.ts';
 
-/** Which writes a fault is for; a member that is absent matches all. */
-export interface WriteFilter {
-  readonly operation?: 'CREATE' | 'UPDATE' | 'DELETE';
-  /** The plural: pods, deployments. */
-  readonly resource?: string;
-  /** status, scale, ...; '' for the object itself. */
-  readonly subresource?: string;
-  readonly namespace?: string;
-  readonly name?: string;
-}
+const filterFields = ['user', 'operation', 'resource', 'subresource', 'namespace', 'name'] as const;
 
-export interface Refusal extends WriteFilter {
-  /** 409 conflict, 429 too many requests, 500 internal error, 503 unavailable. Default: 409. */
-  readonly status?: 409 | 429 | 500 | 503;
-  /** How many writes are refused. Default: 1. */
-  readonly times?: number;
-}
-
-const answers = {
-  409: ['Conflict', 'the object has been modified; please apply your changes to the latest version and try again'],
-  429: ['TooManyRequests', 'too many requests, please try again later'],
-  500: ['InternalError', 'an internal error occurred'],
-  503: ['ServiceUnavailable', 'the server is currently unable to handle the request'],
-} as const;
-
-/** Made once: without a reason, each signal makes an error with a stack of its own. */
-const watchEnded = new Error('the watch has ended');
-
-/** Answers wrongly on demand, as a busy or a broken cluster does. */
+/** Injects API faults: failed writes, lost responses, delayed or expired watches, and stale reads. */
 export class Faults {
-  readonly #refusals: { readonly refusal: Refusal; left: number }[] = [];
-  readonly #held = new Map<string, { readonly released: Promise<void>; readonly release: () => void }>();
-  readonly #watches = new Set<{ readonly resource: string; readonly end: () => void }>();
+  readonly #pending = new Set<{ readonly fault: WriteFault; left: number }>();
+  readonly #hooks = new Set<WriteHook>();
+  readonly #listeners = new Set<RequestListener>();
+  /** The revision of stale reads, by user. */
+  readonly #stale = new Map<string, number>();
+  readonly #watches = new WatchFaults();
+  #storage: Storage | undefined;
+  /** The user of each client watch, by its signal, which is the only value that all storage layers pass on. */
+  readonly #watchUsers = new WeakMap<AbortSignal, string>();
   #writes = 0;
-  /** How many writes were let through, without those of Leases, which are heartbeats. */
+  /** The number of admitted writes, excluding those of Leases. */
   get writes(): number {
     return this.#writes;
   }
-  /** Called before each write that is let through. Throws to refuse it. */
+  /** Called before each admitted write. If it throws, the write fails. */
   onWrite: (attributes: AdmissionAttributes) => void = () => undefined;
 
-  /** Refuses the next write that matches, or several. Reads and other writes are answered. */
-  refuseWrites(refusal: Refusal): void {
-    this.#refusals.push({ refusal, left: refusal.times ?? 1 });
+  /** Makes the next matching write fail, or the next `times` of them. */
+  failWrites(fault: WriteFault): void {
+    if (fault.times !== 0) this.#pending.add({ fault, left: fault.times ?? 1 });
+  }
+
+  /** The original name of `failWrites`. */
+  refuseWrites(fault: Refusal): void {
+    this.failWrites(fault);
+  }
+
+  /** Lets a function choose the writes that fail. Returns a function that removes it. */
+  interceptWrites(hook: WriteHook): () => void {
+    this.#hooks.add(hook);
+    return () => void this.#hooks.delete(hook);
+  }
+
+  /** Reports every request and its result. Returns a function that removes the listener. */
+  onRequest(listener: RequestListener): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
   }
 
   /**
-   * Holds back the events of a resource's watches: who relies on a watch sees old state, and its next write may conflict.
-   * Returns the function that lets them go on.
+   * Delays watch events, so that caches fall behind and writes may conflict. Takes a resource or a filter. Returns a
+   * function that releases the events.
    */
-  holdWatches(resource: string): () => void {
-    this.#held.get(resource)?.release();
-    let release = (): void => undefined;
-    const released = new Promise<void>((resolve) => {
-      release = resolve;
-    });
-    this.#held.set(resource, { released, release });
+  holdWatches(filter: string | WatchFilter): () => void {
+    return this.#watches.hold(typeof filter === 'string' ? { resource: filter } : filter);
+  }
+
+  /** Closes watches without an error, as a restarting API server does. Takes a resource or a filter. */
+  dropWatches(filter: string | WatchFilter = {}): void {
+    this.#watches.drop(typeof filter === 'string' ? { resource: filter } : filter);
+  }
+
+  /** Closes watches with 410 Gone and discards their held events. Clients cannot resume them, and must list again. */
+  async expireWatches(filter: WatchFilter = {}): Promise<void> {
+    this.#watches.expire(filter, await must(this.#storage, 'the faults wrap a storage').currentRevision());
+  }
+
+  /**
+   * Serves a user from an old revision, like an API server that is behind. Reads with resourceVersion=0 return that
+   * revision, and watch events are held. Other reads and writes are unaffected. Returns a function that ends the fault.
+   */
+  serveStale({ user, revision }: { readonly user: string; readonly revision: number }): () => void {
+    this.#stale.set(user, revision);
+    const release = this.#watches.hold({ user });
     return () => {
-      this.#held.delete(resource);
+      this.#stale.delete(user);
       release();
     };
   }
 
-  /** Ends the watches of a resource, or all, as a restarting server does: clients list or watch again. */
-  dropWatches(resource?: string): void {
-    for (const watch of this.#watches) if (resource === undefined || watch.resource === resource) watch.end();
+  /** Removes all pending faults, and releases held watches. */
+  clear(): void {
+    this.#pending.clear();
+    this.#stale.clear();
+    this.#watches.clear();
   }
 
-  /** Refuses writes behind the built-in admission plug-ins. */
+  /** Internal: fails writes after the built-in admission plugins have run. */
   get plugin(): AdmissionPlugin {
     return {
       name: 'Faults',
       handles: (operation) => operation !== 'CONNECT',
-      validate: (attributes) => {
-        const found = this.#refusals.find(({ refusal, left }) => left > 0 && matches(refusal, attributes));
-        if (found === undefined) {
-          this.onWrite(attributes);
-          if (attributes.resource !== 'leases') this.#writes++;
-          return Promise.resolve();
-        }
-        found.left--;
-        const status = found.refusal.status ?? 409;
-        const [reason, message] = answers[status];
-        return Promise.reject(new ApiError(status, reason, message));
+      validate: async (attributes) => {
+        const fault = this.#takeFault({ ...attributes, user: attributes.user.name }, false);
+        if (fault !== undefined) throw injectedError(fault.status ?? 409);
+        this.onWrite(attributes);
+        if (attributes.resource !== 'leases') this.#writes++;
       },
     };
   }
 
-  /** The same store, with watches that obey. */
+  /** Internal: wraps the storage so that its watches are subject to faults. */
   over(storage: Storage): Storage {
-    const watch = (resource: StorageResource, options: WatchOptions): AsyncIterable<StorageEvent> =>
-      this.#watch(storage, resource, options);
-    return new Proxy(storage, {
-      get: (target, name) => {
-        if (name === 'watch') return watch;
-        const value: unknown = Reflect.get(target, name, target);
-        return typeof value === 'function' ? (value.bind(target) as unknown) : value;
-      },
+    this.#storage = storage;
+    return overrideStorage(storage, {
+      watch: (resource, options) =>
+        this.#watches.watch(storage, resource, options, this.#watchUsers.get(options.signal)),
     });
   }
 
-  async *#watch(
-    storage: Storage,
-    resource: StorageResource,
-    options: WatchOptions,
-  ): AsyncGenerator<StorageEvent, void, undefined> {
-    const stop = new AbortController();
-    const end = (): void => stop.abort(watchEnded);
-    options.signal.addEventListener('abort', end, { once: true });
-    if (options.signal.aborted) end();
-    const entry = { resource: resource.name.split('.')[0] ?? '', end };
-    this.#watches.add(entry);
-    const ended = new Promise<void>((resolve) => {
-      stop.signal.addEventListener('abort', () => resolve(), { once: true });
-    });
+  /** Internal: serves a request, applying the faults that depend on its user or follow its commit. */
+  async intercept<T>(intercepted: InterceptedRequest<T>): Promise<T> {
+    if (this.#listeners.size + this.#hooks.size + this.#pending.size === 0) {
+      await intercepted.authorize();
+      return intercepted.handle(this.#storageFor(intercepted));
+    }
+    const { verb, path, group, resource, subresource, namespace, name } = intercepted.info;
+    const request: ApiRequest = {
+      ...{ verb, path, group, resource, subresource, namespace, name },
+      user: intercepted.user.name,
+      acceptsStale: acceptsStale(intercepted.info),
+    };
+    let report: (result: RequestResult) => void = () => undefined;
+    const result = new Promise<RequestResult>((resolve) => (report = resolve));
+    for (const listener of this.#listeners) listener(request, result);
+    const tracker = new WriteTracker(request, (write) => this.#actionFor(write));
+    const { writes } = tracker;
+    let authorized = false;
     try {
-      for await (const event of storage.watch(resource, { ...options, signal: stop.signal })) {
-        for (let held = this.#held.get(entry.resource); held !== undefined; held = this.#held.get(entry.resource)) {
-          await Promise.race([held.released, ended]);
-          if (stop.signal.aborted) return;
-        }
-        yield event;
+      await intercepted.authorize();
+      authorized = true;
+      const response = await intercepted.handle(tracker.wrap(this.#storageFor(intercepted)));
+      if (tracker.action !== undefined) {
+        tracker.action.onCommit?.();
+        throw injectedError(tracker.action.status);
       }
-    } finally {
-      this.#watches.delete(entry);
-      options.signal.removeEventListener('abort', end);
-      end();
+      report({ authorized, writes, unchanged: tracker.sawNoOp && writes.length === 0 });
+      return response;
+    } catch (err) {
+      const { status, message } = apiErrorOf(err);
+      report({ authorized, writes, unchanged: false, error: { status, message } });
+      throw err;
     }
   }
-}
 
-function matches(filter: WriteFilter, attributes: AdmissionAttributes): boolean {
-  return (['operation', 'resource', 'subresource', 'namespace', 'name'] as const).every(
-    (member) => filter[member] === undefined || filter[member] === attributes[member],
-  );
+  #storageFor({ info, user, storage }: InterceptedRequest<unknown>): Storage {
+    const watch: Storage['watch'] = (resource, options) => {
+      this.#watchUsers.set(options.signal, user.name);
+      return storage.watch(resource, options);
+    };
+    const own = info.verb === 'watch' ? overrideStorage(storage, { watch }) : storage;
+    const revision = this.#stale.get(user.name);
+    return revision !== undefined && acceptsStale(info) ? staleStorage(own, info, revision) : own;
+  }
+
+  #actionFor(write: StoredWrite): WriteAction | undefined {
+    for (const hook of this.#hooks) {
+      const action = hook(write);
+      if (action !== undefined) return action;
+    }
+    // A graceful deletion is stored as an update.
+    const operation = write.request.verb.startsWith('delete') ? 'DELETE' : write.operation;
+    const fault = this.#takeFault({ ...write.request, operation, name: write.name }, true);
+    return fault && { status: fault.status ?? 504, onCommit: () => undefined };
+  }
+
+  #takeFault(write: Readonly<Record<keyof WriteFilter, string>>, afterCommit: boolean): WriteFault | undefined {
+    for (const pending of this.#pending) {
+      const { fault } = pending;
+      if ((fault.afterCommit ?? false) !== afterCommit) continue;
+      if (!filterFields.every((field) => (fault[field] ?? write[field]) === write[field])) continue;
+      if (--pending.left <= 0) this.#pending.delete(pending);
+      return fault;
+    }
+    return undefined;
+  }
 }

@@ -1,12 +1,12 @@
 import { BatchV1Api, CoreV1Api, KubeConfig } from '@kubernetes/client-node';
-import { VirtualClock } from '../../../pkg/base/clock.ts';
-import type { ControlPlaneOptions } from '../../../pkg/embedded/control-plane.ts';
+import { VirtualClock } from '../../base/clock.ts';
+import type { ControlPlaneOptions } from '../control-plane.ts';
 import { ControlPlaneServer } from './control-plane-server.ts';
 import { apiOf } from './test-api.ts';
 
 const started: ControlPlaneServer[] = [];
 afterEach(async () => {
-  await Promise.all(started.splice(0).map((plane) => plane.stop()));
+  await Promise.all(started.splice(0).map((server) => server.stop()));
 });
 
 const configOf = (kubeconfig: string): KubeConfig => {
@@ -22,9 +22,9 @@ interface Started {
 }
 
 async function start(options: ControlPlaneOptions, nodes = 0): Promise<Started> {
-  const plane = await ControlPlaneServer.start(options, { nodes });
-  started.push(plane);
-  const { kubeconfig } = plane.controlPlane;
+  const server = await ControlPlaneServer.start(options, { nodes });
+  started.push(server);
+  const { kubeconfig } = server.controlPlane;
   const api = apiOf(kubeconfig);
   return {
     call: async (...args) => {
@@ -47,7 +47,7 @@ async function until(holds: () => Promise<boolean>): Promise<void> {
   while (!(await holds())) await new Promise(setImmediate);
 }
 
-test('states are kept, restored and forgotten; a fork goes its own way; a reset brings the first state back', async () => {
+test('snapshots can be restored and deleted, forks are independent, and reset restores the initial state', async () => {
   const { call, core } = await start(alone);
   await createMap(core, 'a');
   expect(await call('POST', '/snapshots')).toEqual({ name: '1' });
@@ -55,25 +55,25 @@ test('states are kept, restored and forgotten; a fork goes its own way; a reset 
   const fork = (await call('POST', '/forks')) as { readonly name: string; readonly kubeconfig: string };
   await createMap(core, 'c');
   expect(await mapsIn(configOf(fork.kubeconfig).makeApiClient(CoreV1Api))).toEqual(['a', 'b']);
-  // A fork has the same API.
+  // A fork serves the control API too.
   expect((await apiOf(fork.kubeconfig)('POST', '/reset')).status).toBe(200);
   expect(await call('DELETE', `/forks/${fork.name}`)).toEqual({});
-  expect(await call('DELETE', `/forks/${fork.name}`)).toBe(`404 there is no fork "${fork.name}"`);
+  expect(await call('DELETE', `/forks/${fork.name}`)).toBe(`404 fork "${fork.name}" not found`);
   expect(await call('POST', '/snapshots/1/restore')).toEqual({});
   expect(await mapsIn(core)).toEqual(['a']);
   expect(await call('DELETE', '/snapshots/1')).toEqual({});
-  expect(await call('POST', '/snapshots/1/restore')).toBe('404 there is no snapshot "1"');
+  expect(await call('POST', '/snapshots/1/restore')).toBe('404 snapshot "1" not found');
   expect(await call('POST', '/reset')).toEqual({});
   expect(await mapsIn(core)).toEqual([]);
 });
 
-test('two resets at once end with one set of controllers', async () => {
+test('two concurrent resets leave one set of controllers', async () => {
   const { call, core } = await start({}, 1);
   expect(await Promise.all([call('POST', '/reset'), call('POST', '/reset')])).toEqual([{}, {}]);
   await until(async () => (await core.listNamespacedServiceAccount({ namespace: 'default' })).items.length === 1);
 });
 
-test('nodes come and go, with their pods', async () => {
+test('nodes can be added, and removed together with their pods', async () => {
   const { call, core } = await start({}, 1);
   expect(await call('POST', '/nodes')).toEqual({ name: 'node-2' });
   expect(await call('POST', '/nodes', { name: 'gpu' })).toEqual({ name: 'gpu' });
@@ -87,7 +87,7 @@ test('nodes come and go, with their pods', async () => {
   expect(await call('DELETE', '/nodes/gpu')).toBe('404 nodes "gpu" not found');
 });
 
-test('time moves on request only, further than any request may take', async () => {
+test('/advance moves virtual time beyond the request timeout', async () => {
   const clock = new VirtualClock(Date.parse('2001-01-01T00:30:00Z'));
   const { call, kubeconfig } = await start({ clock }, 1);
   const batch = configOf(kubeconfig).makeApiClient(BatchV1Api);
@@ -96,12 +96,16 @@ test('time moves on request only, further than any request may take', async () =
   await batch.createNamespacedCronJob({ namespace: 'default', body: { metadata: { name: 'often' }, spec } });
   expect(await call('POST', '/advance', { duration: '2h' })).toEqual({ now: '2001-01-01T02:30:00.000Z' });
   expect((await batch.listNamespacedJob({ namespace: 'default' })).items).toHaveLength(2);
-  expect(await call('POST', '/advance', { duration: 'soon' })).toBe('400 duration is not one such as 1h30m');
+  expect(await call('POST', '/advance', { duration: 'soon' })).toBe(
+    '400 duration must be a non-negative duration such as 1h30m',
+  );
   const { call: other } = await start(alone);
-  expect(await other('POST', '/advance', { duration: '2h' })).toBe('400 start the control plane with --virtual-time');
+  expect(await other('POST', '/advance', { duration: '2h' })).toBe(
+    '400 /advance requires a control plane started with --virtual-time',
+  );
 });
 
-test('/advance ends when its client disconnects, so that /reset is answered', async () => {
+test('/advance stops when its client disconnects, so that /reset is not blocked', async () => {
   const { call, kubeconfig } = await start({ clock: new VirtualClock(0) }, 1);
   const batch = configOf(kubeconfig).makeApiClient(BatchV1Api);
   const template = { spec: { restartPolicy: 'Never', containers: [{ name: 'c', image: 'busybox' }] } };
@@ -115,7 +119,7 @@ test('/advance ends when its client disconnects, so that /reset is answered', as
   expect(await call('POST', '/reset')).toEqual({});
 });
 
-test('faults: refused writes, held and dropped watches, a crash', async () => {
+test('faults: failed writes, held and dropped watches, and a controller crash', async () => {
   const { call, core } = await start({}, 1);
   const refused = { operation: 'CREATE', resource: 'configmaps', name: 'a', status: 503 };
   expect(await call('POST', '/faults/refused-writes', refused)).toEqual({});
@@ -123,23 +127,57 @@ test('faults: refused writes, held and dropped watches, a crash', async () => {
   await createMap(core, 'a');
   expect(await call('PUT', '/faults/held-watches/pods')).toEqual({});
   expect(await call('DELETE', '/faults/held-watches/pods')).toEqual({});
-  expect(await call('DELETE', '/faults/held-watches/pods')).toBe('404 there is no held watches of "pods"');
+  expect(await call('DELETE', '/faults/held-watches/pods')).toBe('404 held watch of "pods" not found');
   expect(await call('POST', '/faults/dropped-watches')).toEqual({});
   expect(await call('POST', '/faults/crashed-controllers')).toEqual({});
   await core.createNamespace({ body: { metadata: { name: 'mine' } } });
   await until(async () => (await core.listNamespacedServiceAccount({ namespace: 'mine' })).items.length === 1);
 });
 
-test('what is wrong with a request is said; who may not, may not', async () => {
+test('faults for one user: a lost response, the request log, and stale reads', async () => {
+  const { call, core } = await start(alone);
+  const user = 'kubernetes-admin';
+  const revision = Number((await core.listNamespacedConfigMap({ namespace: 'default' })).metadata?.resourceVersion);
+  await call('PUT', `/request-logs/${user}`);
+  await call('POST', '/faults/failed-writes', { user, resource: 'configmaps', afterCommit: true });
+  await expect(createMap(core, 'a')).rejects.toMatchObject({ code: 504 });
+  expect(await call('GET', `/request-logs/${user}`)).toMatchObject({
+    items: [{}, { verb: 'create', path: '/api/v1/namespaces/default/configmaps', error: { status: 504 } }],
+  });
+  const cached = async (): Promise<number> =>
+    (await core.listNamespacedConfigMap({ namespace: 'default', resourceVersion: '0' })).items.length;
+  await call('PUT', `/faults/stale-reads/${user}`, { revision });
+  expect([await cached(), await mapsIn(core)]).toEqual([0, ['a']]);
+  await call('POST', '/faults/failed-writes');
+  expect(await call('DELETE', '/faults')).toEqual({});
+  await createMap(core, 'b');
+  expect(await cached()).toBe(2);
+  expect(await call('POST', '/faults/expired-watches', { user })).toEqual({});
+  expect(await call('POST', '/exec/rules', { command: 'ls', stdout: 'a' })).toEqual({});
+  expect(await call('GET', '/exec/calls')).toEqual({ items: [] });
+});
+
+test('with simulated containers, pods have logs', async () => {
+  const { core } = await start({ containers: 'simulated' }, 1);
+  const key = { namespace: 'default', name: 'p' };
+  const spec = { restartPolicy: 'Never', containers: [{ name: 'c', image: 'busybox', command: ['echo', 'hello'] }] };
+  await core.createNamespacedPod({ namespace: 'default', body: { metadata: key, spec } });
+  await until(async () => (await core.readNamespacedPod(key)).status?.phase === 'Succeeded');
+  expect(await core.readNamespacedPodLog(key)).toBe('hello\n');
+});
+
+test('rejects invalid requests with a reason, and unauthorized users with 403', async () => {
   const { call, core, kubeconfig } = await start(alone);
   expect(await call('POST', '/faults/refused-writes', { status: 200 })).toBe(
-    '400 status is none of 409, 429, 500, 503',
+    '400 status must be one of 409, 429, 500, 503, 504',
   );
-  expect(await call('POST', '/faults/refused-writes', { verb: 'x' })).toMatch(/^400 verb is unknown here; known are: /);
-  expect(await call('POST', '/advance')).toBe('400 duration is missing');
+  expect(await call('POST', '/faults/refused-writes', { verb: 'x' })).toMatch(
+    /^400 unknown field "verb"; valid fields: /,
+  );
+  expect(await call('POST', '/advance')).toBe('400 duration is required');
   expect(await call('GET', '/reset')).toMatch(/^405 /);
   expect((await apiOf(kubeconfig)('GET', '/nothing')).status).toBe(404);
-  // A token of a ServiceAccount is no administrator's.
+  // A ServiceAccount has no admin permissions.
   await core.createNamespacedServiceAccount({ namespace: 'default', body: { metadata: { name: 'bot' } } });
   const { status } = await core.createNamespacedServiceAccountToken({
     namespace: 'default',
@@ -149,7 +187,7 @@ test('what is wrong with a request is said; who may not, may not', async () => {
   expect((await apiOf(kubeconfig, status?.token)('POST', '/reset')).status).toBe(403);
 });
 
-test('the document has an entry for each call, each with a name of its own', async () => {
+test('the OpenAPI document gives each route a unique operation ID', async () => {
   const { call } = await start(alone);
   const document = (await call('GET', '/openapi.json')) as { readonly paths: Readonly<Record<string, object>> };
   expect(Object.keys(document.paths)).toContain('/coxswain/v1/snapshots/{name}/restore');

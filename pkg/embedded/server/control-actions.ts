@@ -1,27 +1,29 @@
-import type { ControlPlane } from '../../../pkg/embedded/control-plane.ts';
+import type { ControlPlane } from '../control-plane.ts';
+import type { ActiveFaults } from './active-faults.ts';
+import type { RequestLog } from './request-log.ts';
 
-/** What the HTTP API asks of a control plane. False means that there is nothing of that name. */
+/** The operations behind the control API. Methods that take a name return false if it is unknown. */
 export interface ControlActions {
-  readonly controlPlane: Pick<ControlPlane, 'faults'>;
-  /** Brings back what was there when clients could first use it. */
+  readonly controlPlane: Pick<ControlPlane, 'faults' | 'exec'>;
+  readonly activeFaults: ActiveFaults;
+  readonly requestLog: RequestLog;
+  /** Restores the state from the moment when the control plane became ready. */
   reset(): Promise<void>;
-  /** The present state as a file. */
+  /** Returns the current state as an etcd snapshot. */
   save(): Promise<Buffer>;
-  /** Replaces all objects by those of a saved state. Returns what was left out. Throws 400 when it cannot be read. */
+  /** Replaces all objects with those of a saved state, and returns the skipped ones. Throws 400 for an invalid file. */
   load(bytes: Buffer): Promise<readonly string[]>;
-  /** Returns the name under which the present state is kept. */
-  keep(): string;
-  restoreKept(name: string): Promise<boolean>;
-  forget(name: string): boolean;
+  /** Takes an in-memory snapshot and returns its name. */
+  takeSnapshot(): string;
+  restoreSnapshot(name: string): Promise<boolean>;
+  deleteSnapshot(name: string): boolean;
   fork(): Promise<{ readonly name: string; readonly controlPlane: Pick<ControlPlane, 'url' | 'kubeconfig'> }>;
-  endFork(name: string): Promise<boolean>;
-  /** Resolves to the new time. Throws 400 without virtual time. */
+  stopFork(name: string): Promise<boolean>;
+  /** Resolves to the new time. Throws 400 if the clock is not virtual. */
   advance(ms: number, signal: AbortSignal): Promise<number>;
-  holdWatches(resource: string): void;
-  releaseWatches(resource: string): boolean;
-  /** Does not wait for the crash. */
+  /** Schedules a crash of the controllers, without waiting for it. */
   crashControllers(writes: number): void;
-  /** Returns its name: the first node-N that is free, unless one is given. */
+  /** Adds a fake node and returns its name, which defaults to the first free node-N. */
   addNode(name?: string): Promise<string>;
   removeNode(name: string): Promise<void>;
 }

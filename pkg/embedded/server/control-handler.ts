@@ -1,24 +1,25 @@
-import type { Answer, Exchange } from '../../../pkg/apiserver/answers/exchange.ts';
-import { ApiError, methodNotAllowed } from '../../../pkg/apiserver/contracts/api-error.ts';
-import { programPath } from '../../../pkg/apiserver/contracts/request-info.ts';
-import type { SitePage } from '../../../pkg/apiserver/site/site.ts';
+import type { Answer, Exchange } from '../../apiserver/answers/exchange.ts';
+import { ApiError, methodNotAllowed } from '../../apiserver/contracts/api-error.ts';
+import { programPath } from '../../apiserver/contracts/request-info.ts';
+import type { SitePage } from '../../apiserver/site/site.ts';
 import { faultRoutes } from './fault-routes.ts';
 import { readFields } from './fields.ts';
 import { nodeRoutes } from './node-routes.ts';
 import { openApiDocument } from './open-api.ts';
 import type { ControlActions } from './control-actions.ts';
-import { statusOfSuccess, type ApiRoute } from './route.ts';
+import { successStatus, type ApiRoute } from './route.ts';
+import { requestLogRoutes } from './request-log-routes.ts';
 import { stateRoutes } from './state-routes.ts';
 import { timeRoutes } from './time-routes.ts';
 
 const base = `${programPath}v1`;
-const routes: readonly ApiRoute[] = [...stateRoutes, ...timeRoutes, ...nodeRoutes, ...faultRoutes];
+const routes: readonly ApiRoute[] = [...stateRoutes, ...timeRoutes, ...nodeRoutes, ...faultRoutes, ...requestLogRoutes];
 const document = JSON.stringify(openApiDocument(base, routes));
 
-/** A saved cluster with thousands of objects has some megabytes. */
+/** Large enough for a saved state. One with thousands of objects takes a few megabytes. */
 const bodyBytesMax = 512 * 1024 * 1024;
 
-async function readWhole(request: AsyncIterable<Uint8Array>): Promise<Buffer> {
+async function readBody(request: AsyncIterable<Uint8Array>): Promise<Buffer> {
   const chunks: Uint8Array[] = [];
   let length = 0;
   for await (const chunk of request) {
@@ -30,8 +31,8 @@ async function readWhole(request: AsyncIterable<Uint8Array>): Promise<Buffer> {
   return Buffer.concat(chunks);
 }
 
-/** Returns the value of {name}, '' where the path has none; undefined when the path is another one. */
-function nameIn(pattern: string, path: string): string | undefined {
+/** Matches a path. Returns the value of {name}, '' if the pattern has none, or undefined if the path does not match. */
+function matchPath(pattern: string, path: string): string | undefined {
   const [before = '', after] = pattern.split('{name}');
   if (after === undefined) return path === pattern ? '' : undefined;
   if (!path.startsWith(before) || !path.endsWith(after)) return undefined;
@@ -48,23 +49,23 @@ const json = (status: number, body: string): Answer => ({
 
 async function answer(
   { info, request, cancellation }: Exchange,
-  plane: ControlActions | undefined,
+  server: ControlActions | undefined,
 ): Promise<Answer | undefined> {
   const path = info.path.slice(base.length).replace(/\/+$/, '');
   if (path === '/openapi.json' && info.method === 'GET') return json(200, document);
   const found = routes.flatMap((route) => {
-    const name = nameIn(route.path, path);
+    const name = matchPath(route.path, path);
     return name === undefined ? [] : [{ route, name }];
   });
   if (found.length === 0) return undefined;
   const { route, name } = found.find((row) => row.route.method === info.method) ?? {};
   if (route === undefined || name === undefined) throw methodNotAllowed();
-  if (plane === undefined) throw new ApiError(503, 'ServiceUnavailable', 'the control plane is still starting');
-  const bytes = await readWhole(request);
-  const takesFile = route.takes === 'file';
-  const body = route.takes === 'file' ? {} : readFields(route.takes ?? {}, bytes);
+  if (server === undefined) throw new ApiError(503, 'ServiceUnavailable', 'the control plane is still starting');
+  const bytes = await readBody(request);
+  const takesFile = route.request === 'file';
+  const body = route.request === 'file' ? {} : readFields(route.request ?? {}, bytes);
   const result = await route.run({
-    plane,
+    server,
     name,
     body,
     signal: cancellation.signal,
@@ -72,14 +73,14 @@ async function answer(
   });
   return Buffer.isBuffer(result)
     ? { kind: 'bytes', status: 200, contentType: 'application/octet-stream', body: result }
-    : json(statusOfSuccess(route), JSON.stringify(result ?? {}));
+    : json(successStatus(route), JSON.stringify(result ?? {}));
 }
 
-/** What Kubernetes has no API for. Who may use it is decided as for every path: administrators may. */
-export function controlHandler(plane: () => ControlActions | undefined): SitePage {
+/** Serves the control API under /coxswain/v1. It is authorized like any non-resource URL, so only admins can use it. */
+export function controlHandler(server: () => ControlActions | undefined): SitePage {
   return {
     path: `${base}/*`,
     also: () => [`${base}/openapi.json`],
-    answer: (exchange) => answer(exchange, plane()),
+    answer: (exchange) => answer(exchange, server()),
   };
 }

@@ -8,7 +8,9 @@ import { ClientError } from '../../client/client-error.ts';
 import { nodes, pods, serviceAccounts } from '../../client/resources.ts';
 import { controllers, selectControllers } from '../../controller/registry.ts';
 import { startControlPlane, type ControlPlane, type ControlPlaneOptions, type Snapshot } from '../control-plane.ts';
-import { fakeNodeAddress, fakeNodeLabel, fakeNode } from '../fake-nodes/fake-node.ts';
+import { fakeNodeAddress, fakeNodeLabels, fakeNode } from '../fake-nodes/fake-node.ts';
+import { ActiveFaults } from './active-faults.ts';
+import { RequestLog } from './request-log.ts';
 import { controlHandler } from './control-handler.ts';
 import type { ControlActions } from './control-actions.ts';
 import { writeEtcdState } from '../state/etcd-state.ts';
@@ -23,23 +25,25 @@ interface Fork {
   readonly controlPlane: ControlPlane;
 }
 
-/** A control plane with the HTTP API for what Kubernetes has none for, and its forks. */
+/** A control plane that serves the control API, and its forks. */
 export class ControlPlaneServer implements ControlActions {
   readonly controlPlane: ControlPlane;
+  readonly activeFaults = new ActiveFaults();
+  readonly requestLog: RequestLog;
   readonly #options: ControlPlaneOptions;
   readonly #clock: Clock;
   readonly #client: ApiClient;
-  readonly #kept = new Map<string, Snapshot>();
+  readonly #snapshots = new Map<string, Snapshot>();
   readonly #forks = new Map<string, ControlPlaneServer>();
-  readonly #held = new Map<string, () => void>();
   #initial: Snapshot;
   #count = 0;
   #last: Promise<unknown> = Promise.resolve();
-  /** Objects of another cluster have come in: its servers are not called. */
+  /** `isForeign` is set once another cluster's objects are loaded, and blocks connections to that cluster's servers. */
   readonly #origin: { isForeign: boolean };
   private constructor(controlPlane: ControlPlane, options: ControlPlaneOptions, origin: { isForeign: boolean }) {
     this.#origin = origin;
     this.controlPlane = controlPlane;
+    this.requestLog = new RequestLog(controlPlane.faults);
     this.#options = options;
     this.#clock = options.clock ?? new SystemClock();
     this.#initial = controlPlane.snapshot();
@@ -52,7 +56,7 @@ export class ControlPlaneServer implements ControlActions {
     );
   }
 
-  /** Resolves when clients can create pods. A `reset` brings back what it has then. Throws UnknownController. */
+  /** Resolves when clients can create pods; `reset` returns to that state. Throws UnknownController. */
   static async start(
     options: ControlPlaneOptions,
     { nodes: nodeCount = 0, isForeign = false } = {},
@@ -60,28 +64,32 @@ export class ControlPlaneServer implements ControlActions {
     const selected = selectControllers(controllers, options.controllers ?? ['*']);
     let served: ControlPlaneServer | undefined;
     const origin = { isForeign };
+    // The simulator registers its own nodes. Fake nodes are added by label, so that they can be removed again.
+    const isSimulated = options.containers !== undefined;
+    const defaults = isSimulated ? { nodes: nodeCount } : { defaultStorageClass: nodeCount > 0 };
     const controlPlane = await startControlPlane(
-      { ...options, labelledNodes: true },
+      { ...defaults, ...options, labelledNodes: true },
       { pages: [controlHandler(() => served)], outgoing: loopbackOutgoing(nodeOutgoing(), () => origin.isForeign) },
     );
-    const plane = new ControlPlaneServer(controlPlane, options, origin);
+    const server = new ControlPlaneServer(controlPlane, { ...defaults, ...options }, origin);
     try {
-      for (let n = 0; n < nodeCount; n++) await plane.addNode();
-      if (selected.some(({ name }) => name === 'serviceaccount-controller')) await plane.#defaultAccount();
+      if (!isSimulated) for (let n = 0; n < nodeCount; n++) await server.addNode();
+      while ((await server.#client.list(nodes, {})).items.length < nodeCount) await new Promise(setImmediate);
+      if (selected.some(({ name }) => name === 'serviceaccount-controller')) await server.#waitForDefaultAccount();
     } catch (err) {
       await controlPlane.stop();
       throw err;
     }
-    plane.#initial = controlPlane.snapshot();
-    served = plane;
-    return plane;
+    server.#initial = controlPlane.snapshot();
+    served = server;
+    return server;
   }
 
   /**
-   * No pod can be created before it is there. In a saved state it may never be: its namespace was being deleted, or had a
-   * quota.
+   * Waits for the default ServiceAccount, which pods need. The wait is limited, because a saved state may prevent its
+   * creation with a terminating namespace or a quota.
    */
-  async #defaultAccount(): Promise<void> {
+  async #waitForDefaultAccount(): Promise<void> {
     const time = new SystemClock();
     const lastMs = time.monotonicMs() + accountMs;
     const key = { namespace: 'default', name: 'default' };
@@ -93,19 +101,19 @@ export class ControlPlaneServer implements ControlActions {
     while (time.monotonicMs() < lastMs && !(await exists())) await new Promise(setImmediate);
   }
 
-  /** One change of the whole state after the other: each stops the controllers and starts new ones. */
-  #inTurn<T>(change: () => Promise<T>): Promise<T> {
+  /** Serializes operations on the whole state, because each one restarts the controllers. */
+  #serialize<T>(change: () => Promise<T>): Promise<T> {
     const turn = this.#last.then(change);
     this.#last = turn.catch(() => undefined);
     return turn;
   }
 
   reset(): Promise<void> {
-    return this.#inTurn(() => this.controlPlane.restore(this.#initial));
+    return this.#serialize(() => this.controlPlane.restore(this.#initial));
   }
 
   restore(snapshot: Snapshot): Promise<void> {
-    return this.#inTurn(() => this.controlPlane.restore(snapshot));
+    return this.#serialize(() => this.controlPlane.restore(snapshot));
   }
 
   save(): Promise<Buffer> {
@@ -115,7 +123,7 @@ export class ControlPlaneServer implements ControlActions {
   async load(bytes: Buffer): Promise<readonly string[]> {
     let state: SavedState;
     try {
-      state = readStateBytes('the body', bytes, this.#clock.nowMs());
+      state = readStateBytes('the request body', bytes, this.#clock.nowMs());
     } catch (err) {
       throw badRequest(errorMessage(err));
     }
@@ -124,20 +132,20 @@ export class ControlPlaneServer implements ControlActions {
     return state.leftOut;
   }
 
-  keep(): string {
+  takeSnapshot(): string {
     const name = String(++this.#count);
-    this.#kept.set(name, this.controlPlane.snapshot());
+    this.#snapshots.set(name, this.controlPlane.snapshot());
     return name;
   }
 
-  async restoreKept(name: string): Promise<boolean> {
-    const snapshot = this.#kept.get(name);
+  async restoreSnapshot(name: string): Promise<boolean> {
+    const snapshot = this.#snapshots.get(name);
     if (snapshot !== undefined) await this.restore(snapshot);
     return snapshot !== undefined;
   }
 
-  forget(name: string): boolean {
-    return this.#kept.delete(name);
+  deleteSnapshot(name: string): boolean {
+    return this.#snapshots.delete(name);
   }
 
   async fork(): Promise<Fork> {
@@ -149,7 +157,7 @@ export class ControlPlaneServer implements ControlActions {
     return { name, controlPlane: fork.controlPlane };
   }
 
-  async endFork(name: string): Promise<boolean> {
+  async stopFork(name: string): Promise<boolean> {
     const fork = this.#forks.get(name);
     this.#forks.delete(name);
     await fork?.stop();
@@ -157,20 +165,12 @@ export class ControlPlaneServer implements ControlActions {
   }
 
   advance(ms: number, signal: AbortSignal): Promise<number> {
-    if (!(this.#clock instanceof VirtualClock)) throw badRequest('start the control plane with --virtual-time');
-    return this.#inTurn(async () => {
+    if (!(this.#clock instanceof VirtualClock))
+      throw badRequest('/advance requires a control plane started with --virtual-time');
+    return this.#serialize(async () => {
       await this.controlPlane.advance(ms, { signal });
       return this.#clock.nowMs();
     });
-  }
-
-  holdWatches(resource: string): void {
-    this.#held.set(resource, this.controlPlane.faults.holdWatches(resource));
-  }
-
-  releaseWatches(resource: string): boolean {
-    this.#held.get(resource)?.();
-    return this.#held.delete(resource);
   }
 
   crashControllers(writes: number): void {
@@ -187,18 +187,18 @@ export class ControlPlaneServer implements ControlActions {
     let index = 0;
     while (addresses.has(fakeNodeAddress(index))) index++;
     const node = fakeNode(name, index, this.#clock.nowMs());
-    const labels = { ...node.metadata.labels, [fakeNodeLabel]: '' };
-    await asked(this.#client.raw('POST', '/api/v1/nodes', { ...node, metadata: { ...node.metadata, labels } }));
+    const labels = { ...node.metadata.labels, ...fakeNodeLabels };
+    await withApiError(this.#client.raw('POST', '/api/v1/nodes', { ...node, metadata: { ...node.metadata, labels } }));
     return name;
   }
 
-  /** Its pods go at once: controllers would wait for a machine that may come back. */
+  /** Also force-deletes the node's pods. Otherwise, controllers would wait for the node to return. */
   async removeNode(name: string): Promise<void> {
-    await asked(this.#client.delete(nodes, { name }));
+    await withApiError(this.#client.delete(nodes, { name }));
     const { items } = await this.#client.list(pods, { fieldSelector: `spec.nodeName=${name}` });
     await Promise.all(
       items.map(({ metadata }) =>
-        asked(
+        withApiError(
           this.#client.delete(
             pods,
             { namespace: metadata.namespace, name: metadata.name ?? '' },
@@ -218,8 +218,8 @@ export class ControlPlaneServer implements ControlActions {
   }
 }
 
-/** Passes on what the API server says. */
-async function asked<T>(request: Promise<T>): Promise<T> {
+/** Converts a client error to the API error that caused it. */
+async function withApiError<T>(request: Promise<T>): Promise<T> {
   try {
     return await request;
   } catch (err) {

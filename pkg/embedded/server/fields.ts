@@ -1,38 +1,39 @@
-import { badRequest } from '../../../pkg/apiserver/contracts/api-error.ts';
-import { isJsonObject, type JsonObject } from '../../../pkg/base/json.ts';
+import { badRequest } from '../../apiserver/contracts/api-error.ts';
+import { isJsonObject, type JsonObject } from '../../base/json.ts';
 
-/** One member of a JSON body or answer: what is checked, and what the OpenAPI document says. */
+/** A field of a JSON request or response, used for validation and for the OpenAPI document. */
 export interface Field {
-  readonly type: 'string' | 'integer' | 'strings';
-  readonly prose: string;
+  readonly type: 'string' | 'integer' | 'boolean' | 'strings' | 'objects';
+  readonly description: string;
   readonly required?: true;
-  /** The only values; without them an integer is 0 or more. */
+  /** The allowed values. Without this list, an integer must not be negative. */
   readonly oneOf?: readonly (string | number)[];
 }
 export type BodyFields = Readonly<Record<string, Field>>;
 
-/** What is wrong with a value; undefined when nothing is. */
-function faultOf({ type, oneOf }: Field, value: unknown): string | undefined {
-  if (oneOf !== undefined) return oneOf.includes(value as string) ? undefined : `is none of ${oneOf.join(', ')}`;
-  if (type === 'string') return typeof value === 'string' && value !== '' ? undefined : 'is not a text';
-  return Number.isSafeInteger(value) && Number(value) >= 0 ? undefined : 'is not a whole number of 0 or more';
+/** Returns the validation error, or undefined for a valid value. */
+function validate({ type, oneOf }: Field, value: unknown): string | undefined {
+  if (oneOf !== undefined) return oneOf.includes(value as string) ? undefined : `must be one of ${oneOf.join(', ')}`;
+  if (type === 'boolean') return typeof value === 'boolean' ? undefined : 'must be true or false';
+  if (type === 'string') return typeof value === 'string' && value !== '' ? undefined : 'must be a non-empty string';
+  return Number.isSafeInteger(value) && Number(value) >= 0 ? undefined : 'must be a non-negative integer';
 }
 
-/** Reads a JSON object that has these members and no others; an empty body has none. Throws 400. */
+/** Parses a JSON object and rejects unknown fields. An empty body counts as an empty object. Throws 400. */
 export function readFields(fields: BodyFields, body: Buffer): JsonObject {
   let value: unknown;
   try {
     value = body.length === 0 ? {} : JSON.parse(body.toString());
   } catch {
-    throw badRequest('the body is not JSON');
+    throw badRequest('the request body is not valid JSON');
   }
-  if (!isJsonObject(value)) throw badRequest('the body is not a JSON object');
+  if (!isJsonObject(value)) throw badRequest('the request body must be a JSON object');
   for (const name of Object.keys(value))
     if (!Object.hasOwn(fields, name))
-      throw badRequest(`${name} is unknown here; known are: ${Object.keys(fields).join(', ') || 'no members'}`);
+      throw badRequest(`unknown field "${name}"; valid fields: ${Object.keys(fields).join(', ') || 'none'}`);
   for (const [name, field] of Object.entries(fields)) {
     const given = value[name];
-    const fault = given === undefined ? (field.required && 'is missing') || undefined : faultOf(field, given);
+    const fault = given === undefined ? (field.required && 'is required') || undefined : validate(field, given);
     if (fault !== undefined) throw badRequest(`${name} ${fault}`);
   }
   return value;

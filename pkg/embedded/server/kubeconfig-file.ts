@@ -6,25 +6,27 @@ import { errorMessage } from '../../base/errors.ts';
 import { isJsonObject } from '../../base/json.ts';
 import { OptionError } from '../../base/options.ts';
 
-/** The name of the cluster in the kubeconfigs of these control planes. */
+/** The cluster name in the kubeconfig of an embedded control plane. */
 const ownCluster = 'embedded';
 
 export interface KubeconfigFile {
   readonly path: string;
-  /** Does nothing when somebody else has written the file since. */
+  /** Removes the file, unless another process has overwritten it. */
   remove(): void;
 }
 
 /**
- * Refuses a file that holds anything but a control plane's kubeconfig: it may be the user's only way to a cluster.
- * Called before the start, so that nothing has to be ended.
+ * Rejects an existing file unless an embedded control plane wrote it: it may hold the user's only credentials for a
+ * cluster. Call this before starting the control plane.
  */
 export function checkKubeconfigFile(file: string | undefined): void {
   if (file === undefined) return;
   if (!existsSync(path.dirname(path.resolve(file))))
-    throw new OptionError(`--kubeconfig: there is no folder ${path.dirname(path.resolve(file))}`);
+    throw new OptionError(`--kubeconfig: directory ${path.dirname(path.resolve(file))} does not exist`);
   if (existsSync(file) && !isOwn(readFileSync(file, 'utf8')))
-    throw new OptionError(`--kubeconfig: ${file} is there and is not of a control plane like this; name another file`);
+    throw new OptionError(
+      `--kubeconfig: ${file} exists and was not written by "coxswain control-plane"; choose another file`,
+    );
 }
 
 function isOwn(text: string): boolean {
@@ -38,22 +40,22 @@ function isOwn(text: string): boolean {
   }
 }
 
-/** Writes the file in one step: a program that waits for it finds it whole. Without a name, into a new folder. */
+/** Writes the file atomically, for clients that poll for it. Without a file name, uses a new temporary directory. */
 export function writeKubeconfig(file: string | undefined, text: string): KubeconfigFile {
-  const folder = file === undefined ? mkdtempSync(path.join(tmpdir(), 'control-plane-')) : undefined;
-  const place = path.resolve(folder === undefined ? (file ?? '') : path.join(folder, 'kubeconfig'));
-  const whole = `${place}.${process.pid}`;
+  const directory = file === undefined ? mkdtempSync(path.join(tmpdir(), 'control-plane-')) : undefined;
+  const target = path.resolve(directory === undefined ? (file ?? '') : path.join(directory, 'kubeconfig'));
+  const temporary = `${target}.${process.pid}`;
   try {
-    writeFileSync(whole, text, { mode: 0o600 });
-    renameSync(whole, place);
+    writeFileSync(temporary, text, { mode: 0o600 });
+    renameSync(temporary, target);
   } catch (err) {
-    throw new OptionError(`--kubeconfig: ${place} cannot be written: ${errorMessage(err)}`);
+    throw new OptionError(`--kubeconfig: cannot write ${target}: ${errorMessage(err)}`);
   }
   return {
-    path: place,
+    path: target,
     remove: () => {
-      if (folder !== undefined) rmSync(folder, { recursive: true, force: true });
-      else if (existsSync(place) && readFileSync(place, 'utf8') === text) rmSync(place, { force: true });
+      if (directory !== undefined) rmSync(directory, { recursive: true, force: true });
+      else if (existsSync(target) && readFileSync(target, 'utf8') === text) rmSync(target, { force: true });
     },
   };
 }

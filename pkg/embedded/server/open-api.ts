@@ -1,13 +1,13 @@
-import type { JsonObject } from '../../../pkg/base/json.ts';
+import type { JsonObject } from '../../base/json.ts';
 import type { BodyFields, Field } from './fields.ts';
-import { statusOfSuccess, type ApiRoute } from './route.ts';
+import { successStatus, type ApiRoute } from './route.ts';
 
-const schemaOf = ({ type, prose, oneOf }: Field): JsonObject =>
-  type === 'strings'
-    ? { type: 'array', items: { type: 'string' }, description: prose }
+const schemaOf = ({ type, description, oneOf }: Field): JsonObject =>
+  type === 'strings' || type === 'objects'
+    ? { type: 'array', items: { type: type.slice(0, -1) }, description }
     : {
         type,
-        description: prose,
+        description,
         ...(oneOf !== undefined && { enum: oneOf }),
         ...(type === 'integer' && oneOf === undefined && { minimum: 0 }),
       };
@@ -23,23 +23,23 @@ function contentOf(what: BodyFields | 'file'): JsonObject {
   return { 'application/json': { schema } };
 }
 
-/** The name of a call for programs that are generated from the document: postFaultsRefusedWrites. */
+/** Returns the operation ID for generated clients, such as postFaultsRefusedWrites. */
 const operationOf = ({ method, path }: ApiRoute): string =>
   method.toLowerCase() + path.replace(/[{}]/g, '').replace(/[/-](\w)/g, (_, letter: string) => letter.toUpperCase());
 
-/** The OpenAPI document, version 3.0, of the calls below `base`. */
+/** Returns the OpenAPI 3.0 document for the routes under `base`. */
 export function openApiDocument(base: string, routes: readonly ApiRoute[]): JsonObject {
   const paths: Record<string, Record<string, JsonObject>> = {};
   for (const route of routes) {
     const named = route.path.includes('{name}');
     (paths[`${base}${route.path}`] ??= {})[route.method.toLowerCase()] = {
       operationId: operationOf(route),
-      description: route.prose,
+      description: route.description,
       ...(named && { parameters: [{ name: 'name', in: 'path', required: true, schema: { type: 'string' } }] }),
-      ...(route.takes !== undefined && { requestBody: { content: contentOf(route.takes) } }),
+      ...(route.request !== undefined && { requestBody: { content: contentOf(route.request) } }),
       responses: {
-        [statusOfSuccess(route)]: { description: 'Done.', content: contentOf(route.gives ?? {}) },
-        default: { description: 'A Status, as the Kubernetes API has it.' },
+        [successStatus(route)]: { description: 'Success.', content: contentOf(route.response ?? {}) },
+        default: { description: 'A Kubernetes Status object.' },
       },
     };
   }

@@ -1,12 +1,12 @@
-import type { JsonObject } from '../../../pkg/base/json.ts';
+import type { JsonObject } from '../../base/json.ts';
 import type { BodyFields } from './fields.ts';
 import type { ControlActions } from './control-actions.ts';
 
 export interface RouteCall {
-  readonly plane: ControlActions;
+  readonly server: ControlActions;
   /** The value of {name} in the path. */
   readonly name: string;
-  /** The members of a JSON body, checked. */
+  /** The validated JSON body. */
   readonly body: JsonObject;
   /** The body of a route that takes a file. */
   readonly file: Buffer;
@@ -14,18 +14,18 @@ export interface RouteCall {
   readonly signal: AbortSignal;
 }
 
-/** One call of the HTTP API. The OpenAPI document is made of these rows. */
+/** A route of the control API. The OpenAPI document is generated from these. */
 export interface ApiRoute {
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
-  /** Below /coxswain/v1; {name} stands for one segment. */
+  /** The path under /coxswain/v1. {name} matches one segment. */
   readonly path: string;
-  readonly prose: string;
-  readonly takes?: BodyFields | 'file';
-  /** The members of the answer; absent: none. */
-  readonly gives?: BodyFields | 'file';
+  readonly description: string;
+  readonly request?: BodyFields | 'file';
+  /** The fields of the response, if it has any. */
+  readonly response?: BodyFields | 'file';
   readonly run: (call: RouteCall) => Promise<JsonObject | Buffer | void>;
 }
 
-/** The status of a success: what was created can be named in later calls. */
-export const statusOfSuccess = ({ method, gives }: ApiRoute): number =>
-  method === 'POST' && gives !== undefined && gives !== 'file' && 'name' in gives ? 201 : 200;
+/** Returns 201 for routes that create a named object, and 200 for the others. */
+export const successStatus = ({ method, response }: ApiRoute): number =>
+  method === 'POST' && response !== undefined && response !== 'file' && 'name' in response ? 201 : 200;

@@ -1,74 +1,75 @@
 import type { ApiRoute } from './route.ts';
-import { unknownName } from './unknown-name.ts';
+import { nameNotFound } from './name-not-found.ts';
 
-const name = { type: 'string', prose: 'For later calls.' } as const;
+const name = { type: 'string', description: 'The name to use in later requests.' } as const;
 
 export const stateRoutes: readonly ApiRoute[] = [
   {
     method: 'GET',
     path: '/state',
-    prose: 'The present state as a file for --state: a snapshot of etcd, without Events.',
-    gives: 'file',
-    run: ({ plane }) => plane.save(),
+    description: 'Returns the current state as an etcd snapshot for --state. Events are omitted.',
+    response: 'file',
+    run: ({ server }) => server.save(),
   },
   {
     method: 'PUT',
     path: '/state',
-    prose: 'Replaces all objects by those of a file that --state takes.',
-    takes: 'file',
-    gives: { leftOut: { type: 'strings', prose: 'What was left out, with the reasons.' } },
-    run: async ({ plane, file }) => ({ leftOut: await plane.load(file) }),
+    description: 'Replaces all objects with those of a file in any format that --state accepts.',
+    request: 'file',
+    response: { leftOut: { type: 'strings', description: 'The skipped objects, each with a reason.' } },
+    run: async ({ server, file }) => ({ leftOut: await server.load(file) }),
   },
   {
     method: 'POST',
     path: '/reset',
-    prose: 'Brings back the state with which the control plane became ready: watchers see each difference as a change.',
-    run: ({ plane }) => plane.reset(),
+    description:
+      'Restores the state from when the control plane became ready. Watchers get an event for each difference.',
+    run: ({ server }) => server.reset(),
   },
   {
     method: 'POST',
     path: '/snapshots',
-    prose: 'Keeps the present state in memory.',
-    gives: { name },
-    run: async ({ plane }) => ({ name: plane.keep() }),
+    description: 'Takes an in-memory snapshot of the current state.',
+    response: { name },
+    run: async ({ server }) => ({ name: server.takeSnapshot() }),
   },
   {
     method: 'POST',
     path: '/snapshots/{name}/restore',
-    prose: 'Brings a kept state back.',
-    run: async ({ plane, name: state }) => {
-      if (!(await plane.restoreKept(state))) throw unknownName('snapshot', state);
+    description: 'Restores a snapshot.',
+    run: async ({ server, name: state }) => {
+      if (!(await server.restoreSnapshot(state))) throw nameNotFound('snapshot', state);
     },
   },
   {
     method: 'DELETE',
     path: '/snapshots/{name}',
-    prose: 'Forgets a kept state.',
-    run: async ({ plane, name: state }) => {
-      if (!plane.forget(state)) throw unknownName('snapshot', state);
+    description: 'Deletes a snapshot.',
+    run: async ({ server, name: state }) => {
+      if (!server.deleteSnapshot(state)) throw nameNotFound('snapshot', state);
     },
   },
   {
     method: 'POST',
     path: '/forks',
-    prose:
-      'Starts another control plane in the same process, which begins with the state of this one. It ends with this one.',
-    gives: {
+    description:
+      'Starts another control plane in the same process, with a copy of the current state. It stops with its parent.',
+    response: {
       name,
-      url: { type: 'string', prose: 'Its own port.' },
-      kubeconfig: { type: 'string', prose: 'The text of its kubeconfig.' },
+      url: { type: 'string', description: "The URL of the fork's API server." },
+      kubeconfig: { type: 'string', description: "The contents of the fork's admin kubeconfig." },
     },
-    run: async ({ plane }) => {
-      const { name: fork, controlPlane } = await plane.fork();
+    run: async ({ server }) => {
+      const { name: fork, controlPlane } = await server.fork();
       return { name: fork, url: controlPlane.url, kubeconfig: controlPlane.kubeconfig };
     },
   },
   {
     method: 'DELETE',
     path: '/forks/{name}',
-    prose: 'Ends a fork.',
-    run: async ({ plane, name: fork }) => {
-      if (!(await plane.endFork(fork))) throw unknownName('fork', fork);
+    description: 'Stops a fork.',
+    run: async ({ server, name: fork }) => {
+      if (!(await server.stopFork(fork))) throw nameNotFound('fork', fork);
     },
   },
 ];

@@ -8,7 +8,7 @@ interface Config {
   readonly users: readonly [{ readonly user: Readonly<Record<string, string>> }];
 }
 
-/** For tests: calls the HTTP API as any program can that reads a kubeconfig, or with a token instead of its certificate. */
+/** Returns a test client for the control API. It authenticates with the kubeconfig's certificate, or with `token`. */
 export function apiOf(
   kubeconfig: string,
   token?: string,

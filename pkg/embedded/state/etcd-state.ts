@@ -1,27 +1,22 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { parseKeyText } from '../../../pkg/apiserver/storage/keys.ts';
-import type { StorageResource } from '../../../pkg/apiserver/storage/storage.ts';
-import { createValueCodec } from '../../../pkg/apiserver/storage/value-codec.ts';
-import { errorMessage } from '../../../pkg/base/errors.ts';
-import type { Snapshot } from '../../../pkg/embedded/control-plane.ts';
-import { Store } from '../../../pkg/etcd/mvcc/store.ts';
-import { keyBytes, keyOfBytes, type Version } from '../../../pkg/etcd/mvcc/types.ts';
-import { decodeDatabase, DatabaseFormat, hasDigest, verifyDigest } from '../../../pkg/etcd/snapshot/database-format.ts';
-import { initialMembersOf } from '../../../pkg/etcd/snapshot/membership.ts';
-import {
-  builtInResources,
-  customResource,
-  StateBuilder,
-  type SavedState,
-} from '../../../pkg/embedded/state/saved-state.ts';
+import { parseKeyText } from '../../apiserver/storage/keys.ts';
+import type { StorageResource } from '../../apiserver/storage/storage.ts';
+import { createValueCodec } from '../../apiserver/storage/value-codec.ts';
+import { errorMessage } from '../../base/errors.ts';
+import type { Snapshot } from '../control-plane.ts';
+import { Store } from '../../etcd/mvcc/store.ts';
+import { keyBytes, keyOfBytes, type Version } from '../../etcd/mvcc/types.ts';
+import { decodeDatabase, DatabaseFormat, hasDigest, verifyDigest } from '../../etcd/snapshot/database-format.ts';
+import { initialMembersOf } from '../../etcd/snapshot/membership.ts';
+import { builtInResources, customResource, StateBuilder, type SavedState } from './saved-state.ts';
 
 const codec = createValueCodec('application/vnd.kubernetes.protobuf');
 const definitionsPrefix = '/apiextensions.k8s.io/customresourcedefinitions/';
-/** What API servers keep for themselves: which addresses and ports are taken, and which servers there are. */
+/** The API server's internal keys: allocated addresses and ports, and server leases. */
 const internal = /^\/(ranges|masterleases|peerserverleases)\//;
 
 interface StoredValue {
-  /** Without the prefix of the cluster, /registry in most. */
+  /** The key without the storage prefix, which is usually /registry. */
   readonly path: string;
   readonly value: Buffer;
 }
@@ -35,7 +30,7 @@ function valuesOf(versions: readonly Version[]): readonly StoredValue[] {
   }));
 }
 
-/** The resource whose prefix the path has: objects are one or two segments below it. */
+/** Finds the resource of a key. The name, and the namespace if any, follow the resource's prefix. */
 function resourceOf(path: string, resources: ReadonlyMap<string, StorageResource>): StorageResource | undefined {
   const cut = path.lastIndexOf('/');
   const resource = resources.get(path.slice(0, cut));
@@ -45,8 +40,8 @@ function resourceOf(path: string, resources: ReadonlyMap<string, StorageResource
 }
 
 /**
- * Reads a snapshot of `etcdctl snapshot save`, by any etcd 3.x, or the file "db" of a member that has stopped. Throws
- * SnapshotError when the file is damaged. Secrets stay as they are; encrypted ones are left out.
+ * Reads an etcd 3.x snapshot, or the "db" file of a stopped member. Throws SnapshotError if the file is corrupt.
+ * Secrets are kept unless they are encrypted.
  */
 export function readEtcdState(name: string, bytes: Buffer): SavedState {
   const source = {
@@ -68,7 +63,7 @@ export function readEtcdState(name: string, bytes: Buffer): SavedState {
     const resource = resourceOf(path, resources);
     const key = resource && parseKeyText(resource, path.slice(resource.prefix.length - '/registry'.length + 1));
     if (resource === undefined || key === undefined) {
-      if (!internal.test(path)) builder.leaveOut(path, 'this server has no such resource');
+      if (!internal.test(path)) builder.leaveOut(path, 'the API server does not serve this resource');
       return;
     }
     try {
@@ -81,13 +76,13 @@ export function readEtcdState(name: string, bytes: Buffer): SavedState {
       builder.leaveOut(path, errorMessage(err));
     }
   };
-  // Definitions say where the objects of their kinds are.
+  // CRDs come first, because they define the key prefixes of custom resources.
   for (const value of values) if (value.path.startsWith(definitionsPrefix)) add(value);
   for (const value of values) if (!value.path.startsWith(definitionsPrefix)) add(value);
   return builder.build();
 }
 
-/** The same form: etcdutl restores it, and a kube-apiserver on that store serves it. */
+/** Encodes the objects as an etcd snapshot, which etcdutl can restore for any kube-apiserver. */
 export async function writeEtcdState(snapshot: Snapshot): Promise<Buffer> {
   const store = new Store(() => undefined);
   for (const { resource, items } of snapshot.values()) {

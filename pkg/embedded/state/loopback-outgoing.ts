@@ -1,15 +1,15 @@
-import type { Outgoing, OutgoingRequest, Sender } from '../../../pkg/apiserver/contracts/outgoing.ts';
+import type { Outgoing, OutgoingRequest, Sender } from '../../apiserver/contracts/outgoing.ts';
 
 const local = /^(localhost|127\.\d+\.\d+\.\d+|::1)$/;
 
 /**
- * Reaches nothing but this machine while `isClosed` says so. The objects of another cluster name its kubelets, pods and
- * webhooks: those addresses may belong to other machines by now, or still be in use.
+ * Blocks connections to all but loopback addresses while `isClosed` returns true. Objects from another cluster contain
+ * the addresses of its kubelets, pods and webhooks, which may still be in use or belong to other hosts now.
  */
 export function loopbackOutgoing(outgoing: Outgoing, isClosed: () => boolean): Outgoing {
   const check = (host: string): void => {
     if (!isClosed() || local.test(host)) return;
-    throw new Error(`${host} is not called: this control plane has the saved state of another cluster`);
+    throw new Error(`connection to ${host} blocked: this control plane holds the saved state of another cluster`);
   };
   const guarded = (sender: Sender): Sender => {
     const after =

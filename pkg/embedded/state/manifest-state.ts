@@ -1,10 +1,10 @@
-import { YamlError } from '../../../pkg/api/yaml/errors.ts';
-import { readYamlDocuments } from '../../../pkg/api/yaml/read-yaml.ts';
-import { isJsonObject, jsonObjects, type JsonObject } from '../../../pkg/base/json.ts';
-import type { SavedState } from '../../../pkg/embedded/state/saved-state.ts';
-import { stateOfObjects } from '../../../pkg/embedded/state/state-of-objects.ts';
+import { YamlError } from '../../api/yaml/errors.ts';
+import { readYamlDocuments } from '../../api/yaml/read-yaml.ts';
+import { isJsonObject, jsonObjects, type JsonObject } from '../../base/json.ts';
+import type { SavedState } from './saved-state.ts';
+import { stateOfObjects } from './state-of-objects.ts';
 
-/** The size of one file after decompression. */
+/** The maximum size of one file after decompression. */
 export const stateBytesMax = 500 * 2 ** 20;
 
 export interface StateFile {
@@ -12,10 +12,10 @@ export interface StateFile {
   readonly bytes: Uint8Array;
 }
 
-/** A dump of a whole cluster is one document, and far larger than a manifest. */
+/** The limits are far above those for manifests, because a dump of a whole cluster is one document. */
 const limits = { bytesMax: stateBytesMax, tokensMax: 10_000_000, valuesMax: 20_000_000 };
 
-/** Objects in lists, at any depth. The items of `kubectl cluster-info dump` have their kind from their list alone. */
+/** Flattens nested lists. Items in `kubectl cluster-info dump` have no kind, so they inherit it from their list. */
 function* objectsIn(value: unknown, inherited: JsonObject = {}): Generator<JsonObject> {
   if (!isJsonObject(value)) return;
   const { kind = '', items, apiVersion } = value;
@@ -29,8 +29,8 @@ function* objectsIn(value: unknown, inherited: JsonObject = {}): Generator<JsonO
 }
 
 /**
- * Reads the output of `kubectl get -o yaml` or `-o json`: objects, lists, several documents. Of several files, one that
- * cannot be read is left out as a whole. Throws if the only file cannot be read.
+ * Reads the output of `kubectl get -o yaml` or `-o json`: objects, lists or several documents. An unreadable file is
+ * skipped, unless it is the only one; then this throws.
  */
 export function readManifestState(files: readonly StateFile[], nowMs: number): SavedState {
   const unread: string[] = [];

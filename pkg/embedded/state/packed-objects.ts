@@ -14,15 +14,15 @@ export const isInternal = (prefix: string): boolean =>
   /^\/registry\/(ranges|masterleases|peerserverleases)\b/.test(prefix);
 
 /**
- * `objects.json.gz` is a List as `kubectl get -o json` writes it, which every release reads. It has one object on each
- * line, and is a series of gzip members, so that unchanged objects are neither serialized nor compressed again.
+ * `objects.json.gz` is a List in the format of `kubectl get -o json`, which every release can read. It has one object
+ * per line and consists of several gzip members, so unchanged objects are not serialized or compressed again.
  */
 const head = '{"apiVersion":"v1","kind":"List","items":[\n';
 const [comma, tail] = [',', ']}'];
 /** The average number of objects in one gzip member. */
 const runLength = 16;
 
-/** Objects of one resource that follow each other. */
+/** Consecutive objects of one resource. */
 interface Run {
   readonly type: JsonObject;
   readonly objects: JsonObject[];
@@ -87,7 +87,7 @@ export const packObjects = (snapshot: Snapshot): Buffer =>
 
 /** Serializes one object at a time, and compresses off the main thread. */
 async function compress(run: Run): Promise<Buffer> {
-  // A copy: zlib returns slices of larger buffers.
+  // Copy the result, because zlib returns slices of larger buffers.
   return Buffer.from(await pipeline(linesOf(run), createGzip({ level: 1 }), buffer));
 }
 
@@ -119,18 +119,18 @@ function itemsOf(list: Buffer): readonly JsonObject[] {
     const whole = readJson(list.toString('utf8')) as JsonValue;
     return jsonObjects(isJsonObject(whole) ? whole['items'] : []);
   }
-  // Line by line: the whole can be longer than a string.
+  // Parse line by line, because the whole list can exceed the maximum string length.
   const items: JsonValue[] = [];
   let at = head.length;
   for (let end = list.indexOf('\n', at); end >= 0; at = end + 1, end = list.indexOf('\n', at))
     items.push(readJson(list.toString('utf8', items.length === 0 ? at : at + comma.length, end)) as JsonValue);
-  if (list.toString('utf8', at, at + 3) !== tail) throw new Error('the list of objects has no end');
+  if (list.toString('utf8', at, at + 3) !== tail) throw new Error('the object list is truncated');
   return jsonObjects(items);
 }
 
-/** Webhooks and aggregated API servers stay: their pods come with them. */
+/** Keeps webhooks and APIServices, because their pods are restored too. */
 export function unpackObjects(packed: Buffer, nowMs: number): SavedState {
-  // More would not fit in memory anyway.
+  // Larger output would not fit in memory.
   const maxOutputLength = Math.min(getHeapStatistics().heap_size_limit, 2 ** 32);
   return stateOfObjects(itemsOf(gunzipSync(packed, { maxOutputLength })), nowMs, true);
 }

@@ -1,9 +1,9 @@
 import path from 'node:path';
 import { CoreV1Api, CustomObjectsApi, KubeConfig } from '@kubernetes/client-node';
-import { startControlPlane } from '../../../pkg/embedded/control-plane.ts';
+import { startControlPlane } from '../control-plane.ts';
 import { readSavedState } from './read-state.ts';
 
-test('the state file of release 29933703 opens whole', async () => {
+test('a state file written by release 29933703 opens completely', async () => {
   const file = path.resolve(__dirname, '../../../test/recorded/stores/29933703/control-plane.db');
   const { snapshot, leftOut } = readSavedState(file, Date.now());
   expect(leftOut).toEqual([]);

@@ -8,16 +8,16 @@ import { isJsonObject, jsonObjects, type JsonObject } from '../../base/json.ts';
 import { keyPairErrors } from '../../base/key-pair.ts';
 import type { Snapshot } from '../core-types.ts';
 
-/** The objects of a file, and what was left out of them: one line each, with the reason. */
+/** The objects read from a file. `leftOut` has one line for each skipped object, with the reason. */
 export interface SavedState {
   readonly snapshot: Snapshot;
   readonly leftOut: readonly string[];
 }
 
-/** What this server serves without definitions of others. */
+/** Returns the table of built-in resources. */
 export const builtInResources = (): ResourceTable => new ResourceTable(behaviorsWith(keyPairErrors));
 
-/** Where the objects of a CustomResourceDefinition are stored; it may not have been accepted yet. */
+/** Returns the storage of a CRD's objects, even if its names have not been accepted yet. */
 export function customResource(object: JsonObject): StorageResource {
   const definition = definitionOf(object);
   const resource = rawResource(definition);
@@ -28,10 +28,10 @@ const isLocal = (url: unknown): boolean =>
   typeof url === 'string' && /^https:\/\/(127\.|localhost\b|\[::1\])/.test(url);
 
 /**
- * Tells whether an object makes the API server call a server of the former cluster, for each command or each write. None
- * answers any more.
+ * Returns true for a webhook or APIService of the original cluster. Its server is unreachable here, so keeping the
+ * object would break discovery or writes.
  */
-function callsOthers(resource: StorageResource, object: JsonObject): boolean {
+function hasRemoteBackend(resource: StorageResource, object: JsonObject): boolean {
   const { spec, webhooks } = object;
   if (resource.name === 'apiservices.apiregistration.k8s.io')
     return isJsonObject(spec) && isJsonObject(spec['service']);
@@ -39,19 +39,19 @@ function callsOthers(resource: StorageResource, object: JsonObject): boolean {
   return jsonObjects(webhooks).some(({ clientConfig }) => !isJsonObject(clientConfig) || !isLocal(clientConfig['url']));
 }
 
-/** Collects objects in the form in which they are stored. */
+/** Collects objects in their storage version. */
 export class StateBuilder {
-  readonly #hasOthers: boolean;
+  readonly #keepsExtensions: boolean;
   readonly #rows = new Map<string, { readonly resource: StorageResource; readonly items: Map<string, StateItem> }>();
   readonly #leftOut: string[] = [];
-  /** `hasOthers`: the servers that the objects make the API server call run here, too. */
-  constructor(hasOthers = false) {
-    this.#hasOthers = hasOthers;
+  /** Set `keepsExtensions` if the servers of webhooks and APIServices run in this cluster too. */
+  constructor(keepsExtensions = false) {
+    this.#keepsExtensions = keepsExtensions;
   }
 
   add(resource: StorageResource, key: ObjectKey, object: JsonObject): void {
-    if (!this.#hasOthers && callsOthers(resource, object)) {
-      this.leaveOut(`${resource.name} ${key.name}`, 'what it makes the API server call is not here');
+    if (!this.#keepsExtensions && hasRemoteBackend(resource, object)) {
+      this.leaveOut(`${resource.name} ${key.name}`, 'its backend is not reachable from this control plane');
       return;
     }
     const row = this.#rows.get(resource.prefix) ?? { resource, items: new Map<string, StateItem>() };
@@ -67,7 +67,7 @@ export class StateBuilder {
     return this.#rows.get(resource.prefix)?.items.has(storeKey(resource, key)) ?? false;
   }
 
-  /** Every namespace that objects are in. */
+  /** Returns the namespaces of all collected objects. */
   namespaces(): ReadonlySet<string> {
     return new Set(
       [...this.#rows.values()].flatMap(({ items }) => [...items.values()].map(({ key }) => key.namespace)),

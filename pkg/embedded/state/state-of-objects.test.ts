@@ -22,7 +22,7 @@ test.each([
   [accepted, conflicting],
   [conflicting, accepted],
   [definition('things', ''), conflicting],
-])('custom resources belong to the definition whose kind was accepted (%#)', (...definitions) => {
+])('custom resources belong to the CRD whose kind was accepted (%#)', (...definitions) => {
   const thing = { apiVersion: 'example.com/v1', kind: 'Thing', metadata: { name: 'a' } };
   const { snapshot, leftOut } = stateOfObjects([...definitions, thing], 0);
   const names = [...snapshot.values()].map(({ resource }) => resource.name);

@@ -24,16 +24,16 @@ interface Target {
   readonly object: JsonObject;
 }
 
-/** Finds where objects belong, and brings them into the stored form. */
+/** Finds the storage resource of an object and converts the object to its storage version. */
 class Placement {
   readonly #table: ResourceTable = builtInResources();
   readonly #custom = new Map<string, { readonly resource: StorageResource; readonly converts: boolean }>();
-  readonly #hasOthers: boolean;
-  constructor(hasOthers: boolean) {
-    this.#hasOthers = hasOthers;
+  readonly #keepsExtensions: boolean;
+  constructor(keepsExtensions: boolean) {
+    this.#keepsExtensions = keepsExtensions;
   }
 
-  /** Throws with the reason when this server cannot have the object. */
+  /** Throws if this API server cannot store the object. */
   place(object: JsonObject): Target {
     const { kind, apiVersion = '' } = object;
     const served = this.#table
@@ -53,7 +53,7 @@ class Placement {
     const resource = customResource(object);
     const { conversion, accepted } = definitionOf(object);
     const key = `${resource.group}/${resource.kind}`;
-    // Of several definitions that request one kind, only one is accepted. Without a status, it will be the first.
+    // If several CRDs request the same kind, only one is accepted. Without a status, that is the first.
     if (this.#custom.has(key) && accepted.kind === '') return;
     this.#custom.set(key, {
       resource,
@@ -64,32 +64,31 @@ class Placement {
   #placeCustom(object: JsonObject): Target {
     const { kind, apiVersion = '' } = object;
     const found = this.#custom.get(`${splitApiVersion(String(apiVersion)).group}/${String(kind)}`);
-    if (found === undefined)
-      throw new Error(`there is no ${definitionKind} of ${String(apiVersion)} ${String(kind)} here`);
+    if (found === undefined) throw new Error(`no ${definitionKind} found for ${String(apiVersion)} ${String(kind)}`);
     const { resource, converts } = found;
-    // As the store has it: the API server converts it when somebody reads it.
-    if (this.#hasOthers) return { resource, object };
+    // Keep the version as it is. The API server converts the object on read.
+    if (this.#keepsExtensions) return { resource, object };
     if (converts && apiVersion !== resource.storageVersion)
-      throw new Error(`it is stored as ${resource.storageVersion}, and only a webhook converts it`);
+      throw new Error(`converting it to the storage version ${resource.storageVersion} requires a webhook`);
     return { resource, object: { ...object, apiVersion: resource.storageVersion } };
   }
 }
 
 /**
- * Brings objects as a server gives them into the form in which they are stored. They keep their uids, times and statuses.
- * `nowMs` is for objects that have no time of their own. Webhooks and APIServices are left out unless `hasOthers`: their
- * servers run here, too, and convert custom objects of any version.
+ * Builds a state from API objects, keeping their UIDs, timestamps and status. `nowMs` is the default creation time.
+ * Webhooks and APIServices are skipped unless `keepsExtensions` says that their servers run here too; custom resources
+ * are then kept in any version.
  */
-export function stateOfObjects(objects: readonly JsonObject[], nowMs: number, hasOthers = false): SavedState {
-  const builder = new StateBuilder(hasOthers);
-  const placement = new Placement(hasOthers);
+export function stateOfObjects(objects: readonly JsonObject[], nowMs: number, keepsExtensions = false): SavedState {
+  const builder = new StateBuilder(keepsExtensions);
+  const placement = new Placement(keepsExtensions);
   const now = formatTime(nowMs);
   const add = (given: JsonObject): void => {
     try {
       const { resource, object } = placement.place(given);
       const metadata = isJsonObject(object['metadata']) ? object['metadata'] : {};
       const { name, namespace = 'default', ...rest } = metadata;
-      if (typeof name !== 'string' || name === '') throw new Error('it has no name');
+      if (typeof name !== 'string' || name === '') throw new Error('metadata.name is missing');
       const place = resource.namespaced ? { namespace: String(namespace) } : {};
       const key = { namespace: '', ...place, name };
       const own = { name, ...place, uid: randomUUID(), creationTimestamp: now, ...rest };
@@ -100,7 +99,7 @@ export function stateOfObjects(objects: readonly JsonObject[], nowMs: number, ha
   };
   for (const object of objects) if (object['kind'] === definitionKind) add(object);
   for (const object of objects) if (object['kind'] !== definitionKind) add(object);
-  // A file with some pods has no namespaces, and nothing can be created where there is none.
+  // Add missing namespaces. A list of pods has none, and new objects can be created only in a namespace that exists.
   const namespaces = storedAt('', 'namespaces');
   for (const name of builder.namespaces())
     if (name !== '' && !builder.has(namespaces, { namespace: '', name }))

@@ -4,12 +4,12 @@ import path from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { AppsV1Api, CoreV1Api, KubeConfig } from '@kubernetes/client-node';
 import { stringify } from 'yaml';
-import { databaseStatus } from '../../../pkg/etcd/snapshot/database-status.ts';
-import { openDatabase } from '../../../pkg/etcd/snapshot/database-format.ts';
+import { databaseStatus } from '../../etcd/snapshot/database-status.ts';
+import { openDatabase } from '../../etcd/snapshot/database-format.ts';
 import { ControlPlaneServer } from '../server/control-plane-server.ts';
 import { apiOf } from '../server/test-api.ts';
 import { readStateBytes, readSavedState } from './read-state.ts';
-import type { SavedState } from '../../../pkg/embedded/state/saved-state.ts';
+import type { SavedState } from './saved-state.ts';
 
 const nowMs = Date.parse('2026-01-01T00:00:00Z');
 const folder = mkdtempSync(path.join(tmpdir(), 'saved-state-'));
@@ -19,7 +19,7 @@ afterEach(async () => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** A control plane in which nothing moves by itself. */
+/** Starts a control plane without controllers or a scheduler. */
 async function open(state?: SavedState): Promise<{ readonly config: KubeConfig; readonly kubeconfig: string }> {
   const from = state === undefined ? {} : { from: state.snapshot };
   const options = { isForeign: state !== undefined };
@@ -53,7 +53,7 @@ const definition = {
 };
 const widget = { apiVersion: 'example.com/v1', kind: 'Widget', metadata: { name: 'w', uid: 'u-1' }, size: 3 };
 
-test('a saved control plane opens again with the same objects, custom ones too, as a sound snapshot of etcd', async () => {
+test('a saved state is a valid etcd snapshot, and restores built-in and custom resources', async () => {
   const list = { apiVersion: 'v1', kind: 'List', items: [widget, definition] };
   const first = await open(read(stringify(list)));
   const { metadata } = await first.config.makeApiClient(CoreV1Api).createNamespacedSecret({
@@ -77,7 +77,7 @@ test('a saved control plane opens again with the same objects, custom ones too, 
   expect([...(again?.items.values() ?? [])].map(({ object }) => object)).toMatchObject([widget]);
 });
 
-test('a cluster that is gone opens from a snapshot of its etcd, as it was', async () => {
+test('opens the etcd snapshot of another cluster', async () => {
   const file = path.join(folder, 'old.db');
   const stored = path.resolve(__dirname, '../../../test/recorded/stores/a06d570/snapshot.db.gz');
   writeFileSync(file, gunzipSync(readFileSync(stored)));
@@ -87,14 +87,14 @@ test('a cluster that is gone opens from a snapshot of its etcd, as it was', asyn
   const pods = (await config.makeApiClient(CoreV1Api).listPodForAllNamespaces()).items;
   expect(pods.find(({ metadata }) => metadata?.name === 'etcd-m-k8s')?.status?.phase).toBe('Running');
   expect((await config.makeApiClient(AppsV1Api).listDeploymentForAllNamespaces()).items.length).toBeGreaterThan(3);
-  // Its machines are not called: they are another's now, if anybody's.
+  // The nodes' addresses may belong to other hosts now, so connections to them are blocked.
   const logs = config
     .makeApiClient(CoreV1Api)
     .readNamespacedPodLog({ namespace: 'kube-system', name: 'kube-scheduler-m-k8s' });
-  await expect(logs).rejects.toThrow('is not called: this control plane has the saved state of another cluster');
+  await expect(logs).rejects.toThrow('blocked: this control plane holds the saved state of another cluster');
 }, 120_000);
 
-test('what cannot be had is named with its reason; all else keeps its uid, times and status', () => {
+test('reports skipped objects with a reason, and keeps the UID, timestamps and status of the others', () => {
   const { snapshot, leftOut } = read(`apiVersion: v1
 kind: List
 items:
@@ -107,9 +107,9 @@ items:
 `);
   expect(leftOut).toEqual([
     expect.stringMatching(/^Pod shop\/wrong: .*containers/) as string,
-    'Widget shop/w: there is no CustomResourceDefinition of example.com/v1 Widget here',
-    'apiservices.apiregistration.k8s.io v1beta1.metrics.k8s.io: what it makes the API server call is not here',
-    'ConfigMap shop/: it has no name',
+    'Widget shop/w: no CustomResourceDefinition found for example.com/v1 Widget',
+    'apiservices.apiregistration.k8s.io v1beta1.metrics.k8s.io: its backend is not reachable from this control plane',
+    'ConfigMap shop/: metadata.name is missing',
   ]);
   expect(snapshot.get('/registry/pods')?.items.get('/registry/pods/shop/p')?.object).toMatchObject({
     metadata: { uid: 'u-2', creationTimestamp: '2020-01-01T00:00:00Z' },
@@ -118,7 +118,7 @@ items:
   expect([...(snapshot.get('/registry/namespaces')?.items.keys() ?? [])]).toEqual(['/registry/namespaces/shop']);
 });
 
-test('a folder of "kubectl cluster-info dump": items have their kind from their list', () => {
+test('items in a "kubectl cluster-info dump" directory inherit the kind of their list', () => {
   const dump = path.join(folder, 'dump');
   mkdirSync(path.join(dump, 'default', 'p'), { recursive: true });
   writeFileSync(
@@ -131,7 +131,7 @@ test('a folder of "kubectl cluster-info dump": items have their kind from their 
   expect([[...snapshot.keys()], leftOut]).toEqual([['/registry/minions'], []]);
 });
 
-test('a file of another kind, and a damaged one, are refused with the reason', async () => {
+test('rejects an unrelated or corrupt file with the reason', async () => {
   expect(() => read('')).toThrow('list.yaml has no objects of Kubernetes: it is empty');
   expect(() => read('{"a": [')).toThrow(/^list\.yaml is neither JSON nor YAML: /);
   const { kubeconfig } = await open();
@@ -141,11 +141,11 @@ test('a file of another kind, and a damaged one, are refused with the reason', a
   const refused = await api('PUT', '/state', body);
   expect([refused.status, refused.body.toString()]).toEqual([
     400,
-    expect.stringContaining('the body is damaged') as string,
+    expect.stringContaining('the request body is damaged') as string,
   ]);
 });
 
-describe('files as other tools write them', () => {
+describe('files written by other tools', () => {
   const configMap = (name: string): string =>
     JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, namespace: 'default' } });
   const count = ({ snapshot }: SavedState): number => snapshot.get('/registry/configmaps')?.items.size ?? 0;
@@ -168,7 +168,7 @@ describe('files as other tools write them', () => {
     ]);
   });
 
-  test('names a broken file of a directory and opens the others', () => {
+  test('reports a broken file in a directory and reads the others', () => {
     const bundle = path.join(folder, 'bundle');
     mkdirSync(bundle);
     writeFileSync(path.join(bundle, 'a.json'), configMap('a'));

@@ -1,20 +1,20 @@
-/** A built-in kind that decides where pods run, or which there are. */
+/** A built-in resource that affects which pods exist or where they run. */
 export interface CopiedKind {
-  /** pods, deployments.apps. */
+  /** The qualified name, such as pods or deployments.apps. */
   readonly name: string;
-  /** What the answer lacks when the user may not list it. Absent: without it there is no answer. */
+  /** The effect on the result if the user cannot list this resource. If absent, the resource is required. */
   readonly without?: string;
-  /** Is of no use without this kind: its controller would make all objects of that kind anew. */
+  /** Skip this resource if that one is unreadable. Otherwise its controller would recreate all objects of that one. */
   readonly needs?: string;
 }
 
-const notReplaced = 'pods of these objects are not replaced';
+const notReplaced = 'their pods are not replaced';
 
 export const copiedKinds: readonly CopiedKind[] = [
   { name: 'nodes' },
   { name: 'pods' },
-  { name: 'namespaces', without: 'what their labels demand of pods is not known' },
-  { name: 'services', without: 'Services that lose their endpoints are not named' },
+  { name: 'namespaces', without: 'policies that depend on namespace labels are ignored' },
+  { name: 'services', without: 'Services that lose their endpoints are not reported' },
   { name: 'deployments.apps', needs: 'replicasets.apps', without: notReplaced },
   { name: 'replicasets.apps', without: notReplaced },
   { name: 'statefulsets.apps', needs: 'controllerrevisions.apps', without: notReplaced },
@@ -22,32 +22,42 @@ export const copiedKinds: readonly CopiedKind[] = [
   { name: 'controllerrevisions.apps', without: 'pods of StatefulSets and DaemonSets are not replaced' },
   { name: 'replicationcontrollers', without: notReplaced },
   { name: 'jobs.batch', without: notReplaced },
-  { name: 'cronjobs.batch', without: 'their Jobs are told as such' },
-  { name: 'poddisruptionbudgets.policy', without: 'nothing is held up by a budget' },
-  { name: 'horizontalpodautoscalers.autoscaling', without: 'the limits of autoscalers are not known' },
-  { name: 'persistentvolumes', needs: 'persistentvolumeclaims', without: 'pods with volumes stay without a machine' },
-  { name: 'persistentvolumeclaims', without: 'pods with volumes stay without a machine' },
-  { name: 'storageclasses.storage.k8s.io', without: 'no new volumes are made' },
-  { name: 'csinodes.storage.k8s.io', without: 'how many volumes a node can have is not known' },
-  { name: 'csidrivers.storage.k8s.io', without: 'whether drivers have room for new volumes is not known' },
-  { name: 'csistoragecapacities.storage.k8s.io', without: 'whether drivers have room for new volumes is not known' },
-  { name: 'priorityclasses.scheduling.k8s.io', without: 'new pods of these classes are refused' },
-  { name: 'runtimeclasses.node.k8s.io', without: 'new pods of these classes are refused' },
-  { name: 'serviceaccounts', without: 'new pods with an account of their own are refused' },
-  { name: 'resourcequotas', without: 'no quota refuses a pod' },
-  { name: 'limitranges', without: 'new pods have no default requests' },
-  { name: 'resourceclaims.resource.k8s.io', without: 'pods with devices stay without a machine' },
-  { name: 'resourceclaimtemplates.resource.k8s.io', without: 'pods with devices stay without a machine' },
-  { name: 'resourceslices.resource.k8s.io', without: 'pods with devices stay without a machine' },
-  { name: 'deviceclasses.resource.k8s.io', without: 'pods with devices stay without a machine' },
-  { name: 'validatingadmissionpolicies.admissionregistration.k8s.io', without: 'they refuse no pod' },
-  { name: 'validatingadmissionpolicybindings.admissionregistration.k8s.io', without: 'they refuse no pod' },
-  { name: 'mutatingadmissionpolicies.admissionregistration.k8s.io', without: 'they change no pod' },
-  { name: 'mutatingadmissionpolicybindings.admissionregistration.k8s.io', without: 'they change no pod' },
-  { name: 'customresourcedefinitions.apiextensions.k8s.io', without: 'custom resources are not known' },
+  { name: 'cronjobs.batch', without: 'their pods are reported under their Jobs' },
+  { name: 'poddisruptionbudgets.policy', without: 'no PodDisruptionBudget blocks an eviction' },
+  { name: 'horizontalpodautoscalers.autoscaling', without: 'autoscaler limits are ignored' },
+  {
+    name: 'persistentvolumes',
+    needs: 'persistentvolumeclaims',
+    without: 'pods with volumes are reported as unschedulable',
+  },
+  { name: 'persistentvolumeclaims', without: 'pods with volumes are reported as unschedulable' },
+  { name: 'storageclasses.storage.k8s.io', without: 'no volumes are provisioned' },
+  { name: 'csinodes.storage.k8s.io', without: 'per-node volume limits are ignored' },
+  { name: 'csidrivers.storage.k8s.io', without: 'storage capacity is not checked' },
+  { name: 'csistoragecapacities.storage.k8s.io', without: 'storage capacity is not checked' },
+  { name: 'priorityclasses.scheduling.k8s.io', without: 'new pods that use these classes are rejected' },
+  { name: 'runtimeclasses.node.k8s.io', without: 'new pods that use these classes are rejected' },
+  { name: 'serviceaccounts', without: 'new pods with a non-default ServiceAccount are rejected' },
+  { name: 'resourcequotas', without: 'quotas are not enforced' },
+  { name: 'limitranges', without: 'new pods get no default requests' },
+  { name: 'resourceclaims.resource.k8s.io', without: 'pods with devices are reported as unschedulable' },
+  { name: 'resourceclaimtemplates.resource.k8s.io', without: 'pods with devices are reported as unschedulable' },
+  { name: 'resourceslices.resource.k8s.io', without: 'pods with devices are reported as unschedulable' },
+  { name: 'deviceclasses.resource.k8s.io', without: 'pods with devices are reported as unschedulable' },
+  { name: 'validatingadmissionpolicies.admissionregistration.k8s.io', without: 'validating policies are not enforced' },
+  {
+    name: 'validatingadmissionpolicybindings.admissionregistration.k8s.io',
+    without: 'validating policies are not enforced',
+  },
+  { name: 'mutatingadmissionpolicies.admissionregistration.k8s.io', without: 'mutating policies are not applied' },
+  {
+    name: 'mutatingadmissionpolicybindings.admissionregistration.k8s.io',
+    without: 'mutating policies are not applied',
+  },
+  { name: 'customresourcedefinitions.apiextensions.k8s.io', without: 'custom resources are not copied' },
 ];
 
-/** Are only counted: none is called. */
+/** Webhooks are listed for a note, but never called. */
 export const webhookKinds: readonly string[] = [
   'mutatingwebhookconfigurations.admissionregistration.k8s.io',
   'validatingwebhookconfigurations.admissionregistration.k8s.io',

@@ -13,12 +13,12 @@ import { CopyError } from './copy-error.ts';
 import { type Listed, listObjects } from './list-objects.ts';
 import { parameterizedBindings } from './policy-parameters.ts';
 
-/** How many custom kinds are listed at once: a cluster may have hundreds. */
+/** The number of custom resources to list concurrently. A cluster may have hundreds of CRDs. */
 const customAtOnce = 16;
 
 export interface ClusterCopy {
   readonly snapshot: Snapshot;
-  /** What could not be read, and what the answer lacks for it: a sentence each. */
+  /** One note for each resource that could not be read, with its effect on the result. */
   readonly gaps: readonly string[];
   /** The resources whose objects are in the copy, such as deployments.apps. */
   readonly resources: ReadonlySet<string>;
@@ -26,12 +26,12 @@ export interface ClusterCopy {
   readonly webhooks: readonly string[];
 }
 
-/** No server has an API like this: garbage collection keeps what names such an owner. */
+/** An API version that is never served, so the garbage collector keeps objects with such an owner. */
 const elsewhere = 'elsewhere/v1';
 
 /**
- * Owners that are not in the copy must not seem to be gone. Managed fields are most of a pod, and matter to nobody who
- * changes pods by their controllers.
+ * Protects objects whose owners were not copied from garbage collection. Also drops the managed fields of pods, which
+ * are most of their size and are not used by controllers.
  */
 function prepared(object: ApiObject, uids: ReadonlySet<string>): JsonObject {
   const { managedFields, ownerReferences, ...metadata } = object.metadata;
@@ -69,7 +69,7 @@ class Copier {
     return list;
   }
 
-  /** The version that both servers know; undefined when the cluster has no such kind. */
+  /** Returns the resource in a version that both API servers serve, or undefined if there is none. */
   #resource(name: string): ListedResource | undefined {
     return this.#served.find(
       (row) =>
@@ -90,17 +90,16 @@ class Copier {
     );
     return copiedKinds.flatMap(({ name, without, needs }) => {
       const list = lists.get(name);
-      if (list?.kind === 'refused') {
-        if (without === undefined)
-          throw new CopyError(`without the ${name} of the cluster there is no answer: ${list.why}`);
+      if (list?.kind === 'denied') {
+        if (without === undefined) throw new CopyError(`cannot simulate without listing ${name}: ${list.reason}`);
         this.#gaps.push(`${name} cannot be read: ${without}`);
       }
-      const isUseless = needs !== undefined && lists.get(needs)?.kind === 'refused';
+      const isUseless = needs !== undefined && lists.get(needs)?.kind === 'denied';
       return list?.kind === 'listed' && !isUseless ? list.objects : [];
     });
   }
 
-  /** Custom resources in the version in which they are stored: no webhook of the cluster converts them here. */
+  /** Lists custom resources in their storage version, because conversion webhooks are not called. */
   async custom(definitions: readonly ApiObject[]): Promise<readonly ApiObject[]> {
     const resources = definitions.flatMap((object) => {
       const { group, requested, versions } = definitionOf(object as unknown as JsonObject);
@@ -115,14 +114,14 @@ class Copier {
       for (const resource of left) {
         const list = await this.#list(resource);
         if (list.kind === 'listed') objects.push(...list.objects);
-        else this.#gaps.push(`${qualifiedResource(resource.group, resource.plural)} cannot be read: ${list.why}`);
+        else this.#gaps.push(`${qualifiedResource(resource.group, resource.plural)} cannot be read: ${list.reason}`);
       }
     };
     await Promise.all(Array.from({ length: customAtOnce }, work));
     return objects;
   }
 
-  /** Adds the parameters of admission policies, and leaves out the bindings whose parameters cannot be read. */
+  /** Adds the parameters of admission policies, and drops the bindings whose parameters cannot be read. */
   async withParameters(objects: readonly ApiObject[]): Promise<readonly ApiObject[]> {
     const all = new Set(objects);
     for (const [binding, { apiVersion, kind }] of parameterizedBindings(objects)) {
@@ -146,7 +145,7 @@ class Copier {
       webhookKinds.map(async (name) => {
         const resource = this.#resource(name);
         const list = resource === undefined ? undefined : await this.#list(resource);
-        if (list?.kind === 'refused') this.#gaps.push(`${name} cannot be read: webhooks may reject or change pods`);
+        if (list?.kind === 'denied') this.#gaps.push(`${name} cannot be read: webhooks may reject or change pods`);
         return list?.kind === 'listed' ? list.objects : [];
       }),
     );
@@ -154,12 +153,12 @@ class Copier {
   }
 }
 
-/** Reads what decides where pods run. Rejects with CopyError when that cannot be known. */
+/** Copies the objects that affect scheduling. Rejects with CopyError if a required resource cannot be read. */
 export async function copyCluster(client: ApiClient, clock: Clock, signal: AbortSignal): Promise<ClusterCopy> {
   const { resources, failed } = await discoverResources(client, { signal });
   const known = builtInResources();
   const missing = failed.find((apiVersion) => known.ofVersion(apiVersion) !== undefined);
-  if (missing !== undefined) throw new CopyError(`discovery of ${missing} failed, so there is no answer`);
+  if (missing !== undefined) throw new CopyError(`cannot simulate: API discovery failed for ${missing}`);
   const copier = new Copier(client, clock, resources, signal);
   const [builtIn, webhooks] = await Promise.all([copier.builtIn(), copier.webhooks()]);
   const custom = await copier.custom(builtIn.filter(({ kind }) => kind === 'CustomResourceDefinition'));

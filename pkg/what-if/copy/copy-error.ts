@@ -1,4 +1,4 @@
-/** The copy lacks something without which the answer would be wrong. */
+/** The copy lacks data that a correct result depends on. */
 export class CopyError extends Error {
   override readonly name = 'CopyError';
   readonly code = 'UNREADABLE';

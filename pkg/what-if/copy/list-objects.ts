@@ -8,10 +8,10 @@ const pageSize = 500;
 const attemptsMax = 3;
 const retryMs = 300;
 
-/** What the server gave, or why it gave nothing. */
+/** The listed objects, or the reason why the server denied the list. */
 export type Listed =
   | { readonly kind: 'listed'; readonly objects: readonly ApiObject[] }
-  | { readonly kind: 'refused'; readonly why: string };
+  | { readonly kind: 'denied'; readonly reason: string };
 
 async function allPages(
   client: ApiClient,
@@ -29,8 +29,8 @@ async function allPages(
 }
 
 /**
- * Lists a collection, a page at a time. Only 403 and 404 give `refused`. After any other failure the objects are unknown,
- * not absent, so the list is repeated and then rejects.
+ * Lists a collection in pages. Only 403 and 404 return `denied`. After any other error the objects are unknown rather
+ * than absent, so the list is retried and finally rejects.
  */
 export async function listObjects(
   { client, clock }: { readonly client: ApiClient; readonly clock: Clock },
@@ -43,10 +43,10 @@ export async function listObjects(
       return { kind: 'listed', objects: await allPages(client, resource, limit, signal) };
     } catch (err) {
       if (!(err instanceof ClientError) || err.status === 0 || err.code === 'unauthorized') throw err;
-      if (err.status === 403 || err.status === 404) return { kind: 'refused', why: err.message };
+      if (err.status === 403 || err.status === 404) return { kind: 'denied', reason: err.message };
       if (attempt === attemptsMax)
-        throw new CopyError(`cannot list ${resource.plural}, so there is no answer: ${err.message}`, { cause: err });
-      // A paged list expires when the server compacts the revision at which it began.
+        throw new CopyError(`failed to list ${resource.plural}: ${err.message}`, { cause: err });
+      // A paginated list expires when the server compacts its revision. Retry without pagination.
       if (err.code === 'gone') limit = undefined;
       else await sleep(clock, attempt * retryMs, { signal });
     }

@@ -3,15 +3,15 @@ import type { Node, Pod } from '../../generated/types/core-v1.ts';
 import type { ClusterView } from './cluster-view.ts';
 import type { BlockedPod } from './outcome.ts';
 
-function whyItStays({ metadata, spec }: Pod, nodes: readonly Node[]): string {
+function terminatingReason({ metadata, spec }: Pod, nodes: readonly Node[]): string {
   const [finalizer] = metadata.finalizers ?? [];
-  if (finalizer !== undefined) return `it is deleted when ${finalizer} is taken from its finalizers`;
+  if (finalizer !== undefined) return `waiting for finalizer ${finalizer}`;
   const node = nodes.find((one) => one.metadata.name === spec.nodeName);
   const isReady = node?.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True');
-  return isReady === true ? 'it has not ended' : 'its node is not ready, and nobody else can end it';
+  return isReady === true ? 'still terminating' : 'its node is not ready, so the kubelet cannot terminate it';
 }
 
-/** Pods that should go and are still there: they may not be evicted, or do not end. */
+/** Returns the pods whose eviction was denied or that are stuck terminating. */
 export function blockedPods(
   before: ClusterView,
   after: ClusterView,
@@ -27,7 +27,7 @@ export function blockedPods(
   return after.list<Pod>('pods').flatMap((pod) => {
     const { namespace = '', name = '', uid } = pod.metadata;
     const isStuck = isPodTerminating(pod) && !ended.has(uid);
-    const reason = refused.get(`${namespace}/${name}`) ?? (isStuck ? whyItStays(pod, nodes) : undefined);
+    const reason = refused.get(`${namespace}/${name}`) ?? (isStuck ? terminatingReason(pod, nodes) : undefined);
     return reason === undefined ? [] : [{ namespace, pod: name, node: pod.spec.nodeName ?? '', reason }];
   });
 }

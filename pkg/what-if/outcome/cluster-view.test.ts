@@ -16,7 +16,7 @@ const object = (kind: string, name: string, owner?: string) => ({
 const viewOf = (...objects: object[]) =>
   new ClusterView(new Map([['all', { items: new Map(objects.map((one, key) => [key, { object: one }])) }]]) as never);
 
-test('a pod belongs to the controller at the end of its chain', () => {
+test('a pod belongs to its top-level controller', () => {
   const view = viewOf(object('ReplicaSet', 'web-1', 'web'), object('Deployment', 'web'));
   expect(workloadOf(object('Pod', 'p', 'web-1'), [view])).toEqual({
     kind: 'Deployment',

@@ -7,7 +7,7 @@ import type { Pod } from '../../generated/types/core-v1.ts';
 import { groupBy } from './group.ts';
 import type { WaitingPod, Workload } from './outcome.ts';
 
-/** The objects of one moment. */
+/** A read-only view of the objects in a snapshot. */
 export class ClusterView {
   readonly #snapshot: Snapshot;
   readonly #byUid = new Map<string, ApiObject>();
@@ -20,7 +20,7 @@ export class ClusterView {
       }
   }
 
-  /** `resource` as in "deployments.apps". */
+  /** Lists a resource by its qualified name, such as deployments.apps. */
   list<T extends ApiObject>(resource: string): readonly T[] {
     const found = [...this.#snapshot.values()].find((row) => row.resource.name === resource);
     return [...(found?.items.values() ?? [])].map(({ object }) => object as unknown as T);
@@ -34,13 +34,13 @@ export class ClusterView {
     return this.#byUid.get(uid);
   }
 
-  /** Pods that a scheduler places: neither static ones nor those that have ended. */
+  /** All pods except mirror pods and those that have terminated. */
   get pods(): readonly Pod[] {
     return this.list<Pod>('pods').filter((pod) => isPodActive(pod) && !isMirrorPod(pod));
   }
 }
 
-/** Looks for owners in all views: some are there only before, some only after a change. */
+/** Returns an object's top-level controller. Searches all views, since an owner may exist only before or after. */
 export function workloadOf(object: ApiObject, views: readonly ClusterView[]): Workload {
   const find = (uid: string | undefined): ApiObject | undefined =>
     uid === undefined ? undefined : views.map((view) => view.get(uid)).find((one) => one !== undefined);
@@ -50,7 +50,7 @@ export function workloadOf(object: ApiObject, views: readonly ClusterView[]): Wo
   return owner === undefined ? { kind: top.kind, namespace, name } : { kind: owner.kind, namespace, name: owner.name };
 }
 
-/** By workload, in the order of their names. */
+/** Groups items by workload, sorted by name. */
 export function groupByWorkload<T>(
   items: readonly T[],
   ofItem: (item: T) => Workload,
@@ -62,7 +62,7 @@ export function groupByWorkload<T>(
   return [...groups].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, group]) => [ofItem(group[0]), group]);
 }
 
-/** Pods without a machine that had one, or were not there, before. */
+/** Returns the unscheduled pods that were not already unscheduled before the change. */
 export function newlyWaiting(before: ClusterView, after: ClusterView): readonly WaitingPod[] {
   const waited = new Set(before.pods.filter((pod) => !isPodScheduled(pod)).map(({ metadata }) => metadata.uid));
   return after.pods
@@ -75,10 +75,10 @@ export function newlyWaiting(before: ClusterView, after: ClusterView): readonly 
 }
 
 function waitingReason(pod: Pod): string {
-  const said = podCondition(pod, 'PodScheduled')?.message;
-  if (said !== undefined && said !== '') return said;
+  const message = podCondition(pod, 'PodScheduled')?.message;
+  if (message !== undefined && message !== '') return message;
   const { schedulerName = 'default-scheduler' } = pod.spec;
   return schedulerName === 'default-scheduler'
-    ? 'the scheduler has not looked at it'
-    : `its scheduler, ${schedulerName}, is not part of this`;
+    ? 'not yet processed by the scheduler'
+    : `its scheduler, ${schedulerName}, is not simulated`;
 }

@@ -4,7 +4,7 @@ import type { Event, Pod } from '../../generated/types/core-v1.ts';
 import { type ClusterView, groupByWorkload, workloadOf } from './cluster-view.ts';
 import type { EndedPod, MovedPod, Outcome, PlacedPod, RefusedPods, Workload } from './outcome.ts';
 
-/** Controllers of Kubernetes, which run in the copy. */
+/** Owner kinds whose built-in controllers run in the simulation. */
 const ownControllers = new Set(['ReplicaSet', 'StatefulSet', 'DaemonSet', 'Job', 'ReplicationController', 'Node']);
 
 const nameOf = ({ metadata }: ApiObject): string => metadata.name ?? '';
@@ -13,14 +13,14 @@ const byName = (a: Pod, b: Pod): number => (nameOf(a) < nameOf(b) ? -1 : 1);
 type Placements = Pick<Outcome, 'moved' | 'added' | 'ended'>;
 
 /**
- * Pairs the pods of a workload that are gone with those that are new: by name, as a StatefulSet has them, then in order.
- * Which of several new pods stands for which old one is of no importance.
+ * Pairs a workload's deleted pods with its new ones: first by name, for StatefulSets, and then in order. The other pods
+ * are interchangeable.
  */
-function pair(workload: Workload, gone: readonly Pod[], fresh: readonly Pod[]): Placements {
-  const left = [...fresh].sort(byName);
+function pair(workload: Workload, gone: readonly Pod[], created: readonly Pod[]): Placements {
+  const left = [...created].sort(byName);
   const moved: MovedPod[] = [];
   const ended: EndedPod[] = [];
-  const names = new Set(fresh.map(nameOf));
+  const names = new Set(created.map(nameOf));
   const ordered = [...gone].sort((a, b) => Number(names.has(nameOf(b))) - Number(names.has(nameOf(a))) || byName(a, b));
   for (const pod of ordered) {
     const same = left.findIndex((one) => nameOf(one) === nameOf(pod));
@@ -48,7 +48,7 @@ function pair(workload: Workload, gone: readonly Pod[], fresh: readonly Pod[]): 
   return { moved, added, ended };
 }
 
-/** Which pods are elsewhere, new, or gone without a successor. Pods of a node that is gone with their DaemonSet's are not told. */
+/** Returns the pods that were replaced, added or deleted. DaemonSet pods of deleted nodes are omitted. */
 export function comparePods(before: ClusterView, after: ClusterView): Placements {
   const [old, now] = [before.pods, after.pods];
   const [oldUids, uids] = [old, now].map((pods) => new Set(pods.map(({ metadata }) => metadata.uid)));
@@ -56,13 +56,13 @@ export function comparePods(before: ClusterView, after: ClusterView): Placements
   const isOfGoneNode = (pod: Pod): boolean =>
     controllerOf(pod)?.kind === 'DaemonSet' && !nodes.has(pod.spec.nodeName ?? '');
   const gone = old.filter((pod) => !uids?.has(pod.metadata.uid) && !isOfGoneNode(pod));
-  const fresh = now.filter(({ metadata }) => !oldUids?.has(metadata.uid));
-  const groups = groupByWorkload([...gone, ...fresh], (pod) => workloadOf(pod, [after, before])).map(
+  const created = now.filter(({ metadata }) => !oldUids?.has(metadata.uid));
+  const groups = groupByWorkload([...gone, ...created], (pod) => workloadOf(pod, [after, before])).map(
     ([workload, pods]) =>
       pair(
         workload,
         pods.filter((pod) => gone.includes(pod)),
-        pods.filter((pod) => fresh.includes(pod)),
+        pods.filter((pod) => created.includes(pod)),
       ),
   );
   return {
@@ -78,7 +78,7 @@ interface Sized extends ApiObject {
 
 const sizedKinds = ['replicasets.apps', 'statefulsets.apps', 'replicationcontrollers'];
 
-/** How many pods a controller wants and has not created. */
+/** Returns the number of replicas that each controller has not created, by UID. */
 function missingIn(view: ClusterView): ReadonlyMap<string, readonly [object: Sized, missing: number]> {
   const created = new Map<string, number>();
   for (const pod of view.pods) {
@@ -95,13 +95,15 @@ function missingIn(view: ClusterView): ReadonlyMap<string, readonly [object: Siz
   );
 }
 
-/** Controllers that may not create their pods since the change, with the last reason: a quota, a policy. */
+/** Returns the workloads that can no longer create pods, with the latest reason, such as a quota or a policy. */
 export function refusedPods(before: ClusterView, after: ClusterView, events: readonly Event[]): readonly RefusedPods[] {
   const earlier = missingIn(before);
   return [...missingIn(after)].flatMap(([uid, [object, missing]]) => {
     const isNew = missing > (earlier.get(uid)?.[1] ?? 0);
-    const said = events.filter(({ reason, involvedObject }) => reason === 'FailedCreate' && involvedObject.uid === uid);
-    const reason = said.at(-1)?.message;
+    const failures = events.filter(
+      ({ reason, involvedObject }) => reason === 'FailedCreate' && involvedObject.uid === uid,
+    );
+    const reason = failures.at(-1)?.message;
     return isNew && reason !== undefined ? [{ workload: workloadOf(object, [after]), missing, reason }] : [];
   });
 }

@@ -1,10 +1,10 @@
 import { controllerOf } from '../../api/meta/accessors.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 
-/** Without them `kubectl drain` refuses most nodes, and says nothing of the rest. */
+/** Without these flags, `kubectl drain` fails on most nodes before it evicts anything. */
 export const drainFlags: readonly string[] = ['--ignore-daemonsets', '--delete-emptydir-data', '--force'];
 
-/** The flags that the real command needs for these nodes and evicted pods, with what they cost. */
+/** Returns the flags that the real `kubectl drain` needs to evict these pods. */
 export function neededDrainFlags(pods: readonly Pod[], evicted: ReadonlySet<string>): readonly string[] {
   const gone = pods.filter(({ metadata }) => evicted.has(`${metadata.namespace ?? ''}/${metadata.name ?? ''}`));
   const nodes = new Set(gone.map(({ spec }) => spec.nodeName));

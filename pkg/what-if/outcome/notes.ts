@@ -5,28 +5,28 @@ import type { Node } from '../../generated/types/core-v1.ts';
 import type { ClusterView } from './cluster-view.ts';
 import type { Outcome, Workload } from './outcome.ts';
 
-/** How a cluster shows that something adds machines when pods wait. */
-const growingNodes =
+/** Node labels and Deployment names that indicate a node autoscaler. */
+const nodePoolLabels =
   /^(?:eks\.amazonaws\.com\/nodegroup|cloud\.google\.com\/gke-nodepool|kubernetes\.azure\.com\/agentpool|karpenter\.sh\/nodepool)$/;
-const growers = /^(?:cluster-autoscaler|karpenter)/;
+const autoscalerNames = /^(?:cluster-autoscaler|karpenter)/;
 const shownMax = 5;
 
-/** Some names, and how many more there are. */
-export function someOf(names: readonly string[]): string {
+/** Joins the first few names, and counts the rest. */
+export function abbreviate(names: readonly string[]): string {
   const more = names.length - shownMax;
   return more > 0 ? `${names.slice(0, shownMax).join(', ')} and ${more} more` : names.join(', ');
 }
 
-function mayGrow(view: ClusterView): boolean {
+function hasNodeAutoscaler(view: ClusterView): boolean {
   return (
     view
       .list<Node>('nodes')
-      .some(({ metadata }) => Object.keys(metadata.labels ?? {}).some((key) => growingNodes.test(key))) ||
-    view.list<ApiObject>('deployments.apps').some(({ metadata }) => growers.test(metadata.name ?? ''))
+      .some(({ metadata }) => Object.keys(metadata.labels ?? {}).some((key) => nodePoolLabels.test(key))) ||
+    view.list<ApiObject>('deployments.apps').some(({ metadata }) => autoscalerNames.test(metadata.name ?? ''))
   );
 }
 
-/** Autoscalers of workloads that got another size. */
+/** Returns the HorizontalPodAutoscalers of resized workloads. */
 function autoscalersOf(view: ClusterView, resized: readonly Workload[]): readonly string[] {
   return view
     .list<HorizontalPodAutoscaler>('horizontalpodautoscalers.autoscaling')
@@ -39,7 +39,7 @@ function autoscalersOf(view: ClusterView, resized: readonly Workload[]): readonl
     .map(({ metadata }) => `${metadata.namespace ?? ''}/${metadata.name ?? ''}`);
 }
 
-/** What this answer cannot know, as far as it matters for this cluster and this change: a sentence each. */
+/** Returns notes on the limits of the simulation that apply to this cluster and this change. */
 export function notesOn(
   outcome: Pick<Outcome, 'moved' | 'added' | 'ended' | 'waiting'>,
   before: ClusterView,
@@ -48,21 +48,24 @@ export function notesOn(
   const { moved, added, ended, waiting } = outcome;
   const notes: string[] = [];
   const waited = before.pods.filter((pod) => !isPodScheduled(pod)).length;
-  if (waited > 0) notes.push(`${waited} ${waited === 1 ? 'pod has' : 'pods have'} no machine already now.`);
+  if (waited > 0)
+    notes.push(`${waited} ${waited === 1 ? 'pod was' : 'pods were'} already unscheduled before the change.`);
   if (webhooks.length > 0 && moved.length + added.length > 0)
-    notes.push(`Webhooks are not called, whatever they would refuse or change: ${someOf(webhooks)}.`);
+    notes.push(`These admission webhooks are not called, and might reject or modify pods: ${abbreviate(webhooks)}.`);
   const operators = [...new Set(ended.flatMap(({ operator }) => operator ?? []))];
   if (operators.length > 0)
-    notes.push(`What replaces the pods of ${someOf(operators)} is an operator, which is not part of this.`);
+    notes.push(`Operators are not simulated, so pods owned by ${abbreviate(operators)} are not replaced.`);
   const autoscalers = autoscalersOf(
     before,
     [...added, ...ended].map(({ workload }) => workload),
   );
   if (autoscalers.length > 0)
     notes.push(
-      `Autoscalers go by metrics, which are not known here, and may choose another size: ${someOf(autoscalers)}.`,
+      `Metrics are not simulated, so these autoscalers might choose a different size: ${abbreviate(autoscalers)}.`,
     );
-  if (waiting.length > 0 && mayGrow(before))
-    notes.push('This cluster may add machines for pods that wait: here it has only those of today.');
+  if (waiting.length > 0 && hasNodeAutoscaler(before))
+    notes.push(
+      'A node autoscaler might add nodes for the unschedulable pods. The simulation uses only the current nodes.',
+    );
   return notes;
 }

@@ -1,26 +1,26 @@
-/** What a change leads to. `coxswain what-if -o json` prints it as it is. */
+/** The result of a simulated change. `coxswain what-if -o json` prints it with `outcomeJson`. */
 export interface Outcome {
-  /** The command: drain w1-k8s. */
+  /** The command, such as "drain w1-k8s". */
   readonly change: string;
-  /** Pods that are replaced, each by one elsewhere or anew. Those without a `to` are in `waiting`, too. */
+  /** Pods that were replaced. Those without `to` are also listed in `waiting`. */
   readonly moved: readonly MovedPod[];
-  /** Pods beyond those that there were. */
+  /** Additional pods. */
   readonly added: readonly PlacedPod[];
-  /** Pods that nothing replaces. */
+  /** Pods that were deleted and not replaced. */
   readonly ended: readonly EndedPod[];
   readonly waiting: readonly WaitingPod[];
-  /** Pods that their controllers may not create. */
+  /** Pods whose creation was rejected. */
   readonly refused: readonly RefusedPods[];
-  /** Pods that may not be evicted. */
-  readonly heldUp: readonly BlockedPod[];
+  /** Pods that cannot be evicted or are stuck terminating. */
+  readonly blocked: readonly BlockedPod[];
   readonly services: ServiceOutcome;
-  /** Of `upgrade`: the nodes in their order. */
+  /** For `upgrade`, the nodes in the order of their upgrade. */
   readonly nodes?: readonly UpgradedNode[];
-  /** What a user should know who relies on this answer. */
+  /** Caveats about this result. */
   readonly notes: readonly string[];
 }
 
-/** What a pod belongs to: the uppermost controller, or the pod itself. */
+/** A pod's top-level controller, or the pod itself if it has none. */
 export interface Workload {
   readonly kind: string;
   readonly namespace: string;
@@ -42,22 +42,22 @@ export interface PlacedPod {
 }
 
 export interface EndedPod extends PlacedPod {
-  /** A controller that is not part of Kubernetes may replace it: its kind. */
+  /** The owner's kind, if an operator might replace the pod. */
   readonly operator?: string;
 }
 
-/** A pod without a machine. */
+/** An unschedulable pod. */
 export interface WaitingPod {
   readonly workload: Workload;
   readonly pod: string;
-  /** The scheduler's words. */
+  /** The scheduler's message. */
   readonly reason: string;
 }
 
 export interface RefusedPods {
   readonly workload: Workload;
   readonly missing: number;
-  /** The API server's words. */
+  /** The API server's message. */
   readonly reason: string;
 }
 
@@ -65,27 +65,37 @@ export interface BlockedPod {
   readonly namespace: string;
   readonly pod: string;
   readonly node: string;
-  /** The API server's words, which name the budget. */
+  /** The API server's message, which names the PodDisruptionBudget. */
   readonly reason: string;
 }
 
-/** NAMESPACE/NAME. */
+/** Services that lost their endpoints, as NAMESPACE/NAME. */
 export interface ServiceOutcome {
-  /** Without an endpoint in the end. */
-  readonly cutOff: readonly string[];
-  /** Without an endpoint until new pods were ready. */
+  /** Services that have no endpoints at the end. */
+  readonly noEndpoints: readonly string[];
+  /** Services that had no endpoints until new pods became ready. */
   readonly interrupted: readonly string[];
 }
 
 export interface UpgradedNode {
   readonly name: string;
   readonly drained: boolean;
-  readonly heldUp: readonly BlockedPod[];
-  /** Without a machine while the node is away. */
+  readonly blocked: readonly BlockedPod[];
+  /** Pods that are unschedulable while the node is drained. */
   readonly waiting: readonly WaitingPod[];
   readonly services: ServiceOutcome;
 }
 
-/** Whether each pod has a machine, and may move to it. */
-export const isClean = ({ waiting, refused, heldUp }: Outcome): boolean =>
-  waiting.length + refused.length + heldUp.length === 0;
+/** Serializes an outcome. `heldUp` and `cutOff` are the original names of `blocked` and `noEndpoints`. */
+export function outcomeJson(outcome: Outcome): string {
+  const withAliases = <T extends Pick<Outcome, 'blocked' | 'services'>>(value: T): object => ({
+    ...value,
+    heldUp: value.blocked,
+    services: { ...value.services, cutOff: value.services.noEndpoints },
+  });
+  return `${JSON.stringify({ ...withAliases(outcome), nodes: outcome.nodes?.map(withAliases) }, null, 2)}\n`;
+}
+
+/** Returns true if every pod can be created, scheduled and evicted. */
+export const isClean = ({ waiting, refused, blocked }: Outcome): boolean =>
+  waiting.length + refused.length + blocked.length === 0;

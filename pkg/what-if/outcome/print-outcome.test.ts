@@ -1,4 +1,4 @@
-import type { Outcome } from './outcome.ts';
+import { type Outcome, outcomeJson } from './outcome.ts';
 import { printOutcome } from './print-outcome.ts';
 
 const web = { kind: 'Deployment', namespace: 'shop', name: 'web' };
@@ -9,12 +9,12 @@ const nothing: Outcome = {
   ended: [],
   waiting: [],
   refused: [],
-  heldUp: [],
-  services: { cutOff: [], interrupted: [] },
+  blocked: [],
+  services: { noEndpoints: [], interrupted: [] },
   notes: [],
 };
 
-test('what belongs together is one line, and what did not happen none', () => {
+test('groups related pods on one line, and omits empty sections', () => {
   const pods = ['a', 'b', 'c'].map((pod) => ({ workload: web, pod, from: 'w1', newPod: `${pod}2` }));
   const reason = '0/2 nodes are available: 2 Insufficient cpu.';
   const held = {
@@ -30,31 +30,31 @@ test('what belongs together is one line, and what did not happen none', () => {
       ended: [{ workload: { kind: 'Pod', namespace: 'shop', name: 'once' }, pod: 'once', node: 'w1' }],
       waiting: [{ workload: web, pod: 'c2', reason }],
       refused: [{ workload: web, missing: 2, reason: 'exceeded quota: few' }],
-      heldUp: [
+      blocked: [
         { ...held, pod: 'api-1' },
         { ...held, pod: 'api-2' },
       ],
-      services: { cutOff: ['shop/db'], interrupted: ['shop/web'] },
+      services: { noEndpoints: ['shop/db'], interrupted: ['shop/web'] },
       notes: ['kubectl drain needs --force for this.'],
     }),
-  ).toBe(`drain w1: 3 pods move, 1 pod goes, 1 pod finds no machine, 2 pods are not created, 2 pods are held up
+  ).toBe(`drain w1: 3 pods move, 1 pod is deleted, 1 pod is unschedulable, 2 pods are not created, 2 pods are blocked
 
 Pods
   Deployment shop/web  3 pods  w1 (3) -> ?, w2 (2)
-  Pod shop/once        1 pod   w1 -> gone
+  Pod shop/once        1 pod   w1 -> deleted
 
-Without a machine
+Unschedulable
   Deployment shop/web, 1 pod: ${reason}
 
 Not created
   Deployment shop/web, 2 pods: exceeded quota: few
 
-Held up
+Blocked
   shop/api-1, shop/api-2 on w1: ${held.reason}
 
-Cut off
-  Service shop/db has no endpoint left
-  Service shop/web has none until its new pods are ready
+Services
+  Service shop/db has no endpoints left
+  Service shop/web has no endpoints until its new pods are ready
 
 Notes
   kubectl drain needs --force for this.
@@ -62,22 +62,34 @@ Notes
   expect(printOutcome(nothing)).toBe('scale deployment/web --replicas=1: no pod moves\n');
 });
 
-test('an upgrade tells of each node', () => {
-  const services = { cutOff: [], interrupted: [] };
-  const node = { drained: true, heldUp: [], waiting: [], services };
+test('prints one line for each upgraded node', () => {
+  const services = { noEndpoints: [], interrupted: [] };
+  const node = { drained: true, blocked: [], waiting: [], services };
   const waiting = [{ workload: web, pod: 'a', reason: 'full' }];
   const nodes = [
     { ...node, name: 'm' },
     { ...node, name: 'w10', drained: false, waiting, services: { ...services, interrupted: ['shop/web'] } },
   ];
   const ended = [{ workload: { kind: 'Pod', namespace: 'shop', name: 'once' }, pod: 'once', node: 'm' }];
-  expect(printOutcome({ ...nothing, change: 'upgrade', nodes, ended })).toBe(`upgrade: 1 pod goes
+  expect(printOutcome({ ...nothing, change: 'upgrade', nodes, ended })).toBe(`upgrade: 1 pod is deleted
 
 Nodes
   m    ok
-  w10  stuck; 1 pod without a machine meanwhile; down meanwhile: shop/web
+  w10  drain blocked; 1 pod temporarily unschedulable; temporarily without endpoints: shop/web
 
 Not replaced
-  Pod shop/once  1 pod  m -> gone
+  Pod shop/once  1 pod  m -> deleted
 `);
+});
+
+test('the JSON output has both the current and the original field names', () => {
+  const blocked = [{ namespace: 'shop', pod: 'a', node: 'w1', reason: 'budget' }];
+  const services = { noEndpoints: ['shop/db'], interrupted: [] };
+  const nodes = [{ name: 'w1', drained: false, waiting: [], blocked, services }];
+  const expected = { blocked, heldUp: blocked, services: { ...services, cutOff: ['shop/db'] } };
+  expect(JSON.parse(outcomeJson({ ...nothing, blocked, services, nodes }))).toMatchObject({
+    ...expected,
+    nodes: [expected],
+  });
+  expect(JSON.parse(outcomeJson(nothing))).not.toHaveProperty('nodes');
 });

@@ -4,18 +4,18 @@ import { chunks, readText } from './responses.ts';
 
 const evictionPath = /\/namespaces\/([^/]+)\/pods\/([^/]+)\/eviction(?:\?|$)/;
 
-/** The budget's own sentence, where there is one: the message only says that there is a budget. */
+/** Prefers the cause, which names the PodDisruptionBudget, to the generic message. */
 function reasonIn(text: string): string {
   const { message = '', details } = JSON.parse(text) as Status;
   return details?.causes?.map((cause) => cause.message ?? '').find((cause) => cause !== '') ?? message;
 }
 
-/** Listens to what the API server answers to evictions. */
+/** Records the API server's responses to evictions. */
 export class EvictionResults {
   readonly #refused = new Map<string, string>();
   readonly #evicted = new Set<string>();
 
-  /** Why pods, NAMESPACE/NAME, may not go: the last answer. */
+  /** The latest reason for each denied eviction, by NAMESPACE/NAME. */
   get refused(): ReadonlyMap<string, string> {
     return this.#refused;
   }
@@ -23,7 +23,7 @@ export class EvictionResults {
     return this.#evicted;
   }
 
-  /** The same way to the server, listened to. */
+  /** Wraps a transport to observe its evictions. */
   over(transport: Transport): Transport {
     return {
       close: () => transport.close(),
@@ -44,7 +44,7 @@ export class EvictionResults {
   }
 
   #note(pod: string, status: number, text: string): void {
-    // Two budgets for one pod are a Failure with status 201.
+    // A pod with two PodDisruptionBudgets gets a Failure with status 201.
     const isRefused = status >= 300 || (JSON.parse(text) as Status).status === 'Failure';
     if (isRefused && status !== 404) this.#refused.set(pod, reasonIn(text));
     else {

@@ -60,7 +60,7 @@ const idle = (command: string, objects: readonly JsonObject[]): readonly string[
   return idleControllers(command.split(' '), new ClusterView(snapshot));
 };
 
-test('while only pods move, nobody looks after Deployments and what belongs to them', () => {
+test('the Deployment and quota controllers are idle when only pods move', () => {
   expect(idle('drain w1', rested)).toContain('deployment-controller');
   expect(idle('upgrade', [...rested, autoscaler(2), claim({})])).toContain('resourcequota-controller');
   expect(idle('upgrade', [...rested, quota as unknown as JsonObject])).not.toContain('resourcequota-controller');

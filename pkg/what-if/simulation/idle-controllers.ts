@@ -3,15 +3,15 @@ import type { Deployment, ReplicaSet } from '../../generated/types/apps-v1.ts';
 import type { HorizontalPodAutoscaler } from '../../generated/types/autoscaling-v2.ts';
 import type { ClusterView } from '../outcome/cluster-view.ts';
 
-/** Commands that change nodes and evict pods, and no object that pods come from. */
+/** Commands that modify nodes and evict pods, but do not modify workloads. */
 const podMovers = new Set(['upgrade', 'drain', 'cordon', 'uncordon', 'taint']);
 
 /**
- * The controllers that have nothing to do while this command runs: what they look after does not change, and they would
- * only watch and count. Empty when that is not certain.
+ * Returns the controllers that need not run for this command, because their objects cannot change. Returns none if that
+ * is not certain.
  */
 export function idleControllers([command = '']: readonly string[], view: ClusterView): readonly string[] {
-  if (!podMovers.has(command) || !isAtRest(view)) return [];
+  if (!podMovers.has(command) || !isSettled(view)) return [];
   return [
     'deployment-controller',
     'garbage-collector-controller',
@@ -23,10 +23,10 @@ export function idleControllers([command = '']: readonly string[], view: Cluster
 }
 
 /**
- * Whether nothing is rolled out, resized or deleted, apart from pods, and no pod has objects that go with it. ReplicaSets
- * then replace the pods that move, and nobody else is needed.
+ * Returns true if no rollout, scaling or deletion (except of pods) is in progress, and no pod owns other objects. The
+ * ReplicaSet controller is then enough to replace evicted pods.
  */
-function isAtRest(view: ClusterView): boolean {
+function isSettled(view: ClusterView): boolean {
   const deployments = view.list<Deployment>('deployments.apps');
   const autoscalers = view.list<HorizontalPodAutoscaler>('horizontalpodautoscalers.autoscaling');
   const sizes = new Map<string, number[]>();
@@ -46,7 +46,7 @@ function isAtRest(view: ClusterView): boolean {
   );
 }
 
-/** `sizes` are those of its ReplicaSets that have pods. */
+/** `sizes` are the replica counts of the Deployment's non-empty ReplicaSets. */
 function isComplete({ metadata, spec, status }: Deployment, sizes: readonly number[]): boolean {
   const wanted = spec?.replicas ?? 1;
   return (
@@ -56,7 +56,7 @@ function isComplete({ metadata, spec, status }: Deployment, sizes: readonly numb
   );
 }
 
-/** Whether the size of a Deployment is one that its autoscaler leaves as it is. */
+/** Returns true unless the autoscaler targets the Deployment and its replica count is out of bounds. */
 function allows({ metadata, spec }: HorizontalPodAutoscaler, deployment: Deployment): boolean {
   const { kind, name } = spec.scaleTargetRef;
   const { name: own, namespace } = deployment.metadata;

@@ -10,8 +10,8 @@ import { startCore } from '../../embedded/core.ts';
 import { withoutUnneededWrites } from './unneeded-writes.ts';
 
 /**
- * Those that make, move and end pods. Absent: what only time starts (CronJobs, the end of old Jobs), what writes
- * certificates and tokens, and EndpointSlices, since pods tell which Services are served.
+ * The controllers that create, move and delete pods. Omitted are those driven only by time (CronJobs, Job TTLs), those
+ * for certificates and tokens, and the EndpointSlice controller, since endpoints are derived from pods.
  */
 const controllers = [
   'daemonset-controller',
@@ -39,8 +39,8 @@ const controllers = [
 ];
 
 /**
- * A control plane that begins with these objects. It has no port, no certificates, and no way out. Controllers that are
- * idle are not started.
+ * Starts a control plane with these objects and without the `idle` controllers. It has no port, certificates or
+ * outgoing connections.
  */
 export function startIsolatedControlPlane(
   from: Snapshot,
@@ -54,10 +54,11 @@ export function startIsolatedControlPlane(
       random: new SystemRandom(),
       registry: new Registry(),
       outgoing: functionOutgoing(({ host }) => {
-        throw new Error(`a what-if does not call ${host}`);
+        throw new Error(`what-if does not connect to ${host}`);
       }),
-      // The authorities of clients with certificates: there are none.
-      readText: (name) => (name === 'ca.crt' ? Promise.resolve('') : Promise.reject(new Error(`there is no ${name}`))),
+      // The client CA bundle is empty, because no client uses a certificate.
+      readText: (name) =>
+        name === 'ca.crt' ? Promise.resolve('') : Promise.reject(new Error(`file ${name} not found`)),
       behaviors: behaviorsWith(keyPairErrors),
       controllerOptions: {},
       wrapControllerTransport: (server) => withoutUnneededWrites(server, idle.includes('deployment-controller')),

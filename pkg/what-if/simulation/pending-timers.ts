@@ -6,14 +6,14 @@ import type { ApiObject } from '../../client/resource.ts';
 import type { Node, Pod } from '../../generated/types/core-v1.ts';
 import type { ClusterView } from '../outcome/cluster-view.ts';
 
-/** Returns how long the pod may stay on a node with NoExecute taints. It may have used a part of this time. */
+/** Returns how long the pod tolerates its node's NoExecute taints. Part of that time may already have passed. */
 function toleratedMs({ spec }: Pod, node: Node | undefined): number {
   const taints = (node?.spec.taints ?? []).filter(({ effect }) => effect === 'NoExecute');
   const seconds = taints.map((taint) => Number(findToleration(spec.tolerations, taint)?.tolerationSeconds ?? Infinity));
   return Math.min(...seconds) * 1000;
 }
 
-/** Returns how long a ready pod has yet to wait for its owner's minReadySeconds. */
+/** Returns the time until a ready pod satisfies its owner's minReadySeconds. */
 function untilAvailableMs(pod: Pod, view: ClusterView, nowMs: number): number {
   const owner: (ApiObject & { readonly spec?: { readonly minReadySeconds?: number } }) | undefined = view.get(
     controllerOf(pod)?.uid ?? '',
@@ -23,7 +23,7 @@ function untilAvailableMs(pod: Pod, view: ClusterView, nowMs: number): number {
   return leftMs > 0 ? leftMs : Infinity;
 }
 
-/** Returns the pods, by uid, that a controller acts on later although nothing changes, with the time until then. */
+/** Returns the time until a controller acts on a pod because of a timer, by pod UID. */
 export function pendingTimers(view: ClusterView, nowMs: number): ReadonlyMap<string, number> {
   const nodes = new Map(view.list<Node>('nodes').map((node) => [node.metadata.name, node]));
   const timers = view.pods.map((pod) => {

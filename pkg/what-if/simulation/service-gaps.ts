@@ -8,15 +8,15 @@ import {
 import type { Pod, Service } from '../../generated/types/core-v1.ts';
 
 /**
- * Notes which Services had pods that take requests, and had none at a later look. Those without a selector get their
- * endpoints from elsewhere, whatever happens to pods.
+ * Tracks which Services lose all ready endpoints. Services without a selector are ignored, because their endpoints do
+ * not depend on pods.
  */
 export class ServiceGaps {
   readonly #services: Informer<Service>;
   readonly #pods: Informer<Pod>;
   #served: ReadonlySet<string> = new Set();
   #gone = new Set<string>();
-  /** What the last look found; undefined after a change. */
+  /** The cached result of the last sample. Any change clears it. */
   #known: ReadonlySet<string> | undefined;
   constructor(services: Informer<Service>, pods: Informer<Pod>) {
     this.#services = services;
@@ -26,18 +26,18 @@ export class ServiceGaps {
     pods.onChange(forget);
   }
 
-  /** Begins anew: what is without endpoints now is no gap. */
+  /** Starts a new observation. Services that already have no endpoints are not reported. */
   begin(): void {
     this.#served = this.#servedNow();
     this.#gone = new Set();
   }
 
-  look(): void {
+  sample(): void {
     const served = this.#servedNow();
     for (const service of this.#served) if (!served.has(service)) this.#gone.add(service);
   }
 
-  /** NAMESPACE/NAME: `lasting` have none now, `passing` had none for a time. */
+  /** As NAMESPACE/NAME, the Services that still have no endpoints (`lasting`), and those that recovered (`passing`). */
   get found(): { readonly lasting: readonly string[]; readonly passing: readonly string[] } {
     const served = this.#servedNow();
     const gone = [...this.#gone].sort();
@@ -47,7 +47,7 @@ export class ServiceGaps {
     };
   }
 
-  /** NAMESPACE/NAME. Most looks find what the last one found. */
+  /** Returns the Services with ready endpoints, as NAMESPACE/NAME. */
   #servedNow(): ReadonlySet<string> {
     if (this.#known !== undefined) return this.#known;
     const endpoints = new Map<string, readonly Pod[]>();

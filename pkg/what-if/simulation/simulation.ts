@@ -14,39 +14,40 @@ import { EvictionResults } from './eviction-results.ts';
 import { idleControllers } from './idle-controllers.ts';
 import { pendingTimers } from './pending-timers.ts';
 import { ServiceGaps } from './service-gaps.ts';
-import { StandInKubelets } from './stand-in-kubelets.ts';
+import { FakeKubelet } from '../../embedded/fake-nodes/fake-kubelet.ts';
+import { kubeletOptions } from './kubelet-options.ts';
 import { FakeProvisioner } from '../../embedded/fake-nodes/fake-provisioner.ts';
 import { startIsolatedControlPlane } from './isolated-control-plane.ts';
 import type { UncopiedObjects } from './uncopied-objects.ts';
 
-/** Of `kubectl drain` between two requests for the same eviction. */
+/** The interval at which `kubectl drain` retries an eviction. */
 const stepMs = 5_000;
 const minuteMs = 60_000;
-/** After so long without a change, time goes on in larger steps. */
+/** After this long without a change, time advances in larger steps. */
 const fineMs = 30_000;
-/** Some clusters never rest: an operator that is missing, pods that displace one another. */
-const restlessMs = 60 * minuteMs;
+/** The limit for clusters that never settle, such as when an operator is missing or pods preempt each other. */
+const settleLimitMs = 60 * minuteMs;
 /** How far ahead timers are followed. */
 const horizonMs = 7 * 24 * 60 * minuteMs;
-/** Longer than pods stay on a node that is gone (five minutes) and than the scheduler lets them wait. */
+/** Longer than the default toleration of a lost node (five minutes), and than the scheduler's longest retry delay. */
 export const longPatienceMs = 7 * minuteMs;
-/** Enough for an eviction to be asked for again, and for a new pod to be ready. */
+/** Long enough for an eviction to be retried, and for a new pod to become ready. */
 export const shortPatienceMs = 20_000;
 
 const masters = 'system:masters';
 
-/** What of a command the user gives. */
+/** The caller's side of a kubectl command: its namespace, files and progress display. */
 export interface CommandEnvironment {
-  /** Of the current context. */
+  /** The namespace of the current context. */
   readonly namespace: string;
   readFile(path: string): Promise<string>;
   readonly listDirectory?: (path: string) => Promise<readonly string[] | undefined>;
-  /** Is told what is being done: "upgrading w1 (1 of 3)". */
+  /** Receives progress messages, such as "reading the cluster". */
   readonly progress?: (text: string) => void;
 }
 
-export interface CommandEnd {
-  /** Undefined: the command still waited when nothing changed any more, and was ended. */
+export interface CommandResult {
+  /** Undefined if the command was cancelled because it was still waiting after the cluster had settled. */
   readonly exitCode: number | undefined;
   readonly errors: string;
   readonly evictions: EvictionResults;
@@ -55,7 +56,7 @@ export interface CommandEnd {
 const stateOf = (pod: Pod): string =>
   [pod.spec.nodeName ?? '', isPodReady(pod), pod.metadata.deletionTimestamp !== undefined].join();
 
-/** A copy of a cluster in which time passes as fast as its controllers work. */
+/** A copy of a cluster that runs on a virtual clock. */
 export class Simulation {
   readonly gaps: ServiceGaps;
   readonly #plane: CoreControlPlane;
@@ -84,7 +85,7 @@ export class Simulation {
     this.#pods.onChange(({ kind, object, previous }) => {
       if (kind !== 'updated' || stateOf(previous) !== stateOf(object)) this.#changes++;
     });
-    const kubelets = new StandInKubelets(this.#client, observed, deps);
+    const kubelets = new FakeKubelet(this.#client, { ...kubeletOptions, informers: observed }, deps);
     const provisioner = new FakeProvisioner(this.#client, deps);
     this.#running = runServices(
       [observed.nodes, this.#pods, this.#refusals, services, kubelets, provisioner],
@@ -92,15 +93,10 @@ export class Simulation {
     );
   }
 
-  /** For one command. When the signal aborts, whoever waits for the copy gets its reason; `stop` is needed all the same. */
-  static async start(
-    from: Snapshot,
-    words: readonly string[],
-    nowMs: number,
-    signal: AbortSignal,
-  ): Promise<Simulation> {
+  /** Starts a simulation for one command. If the signal aborts, pending calls reject; `stop` must still be called. */
+  static async start(from: Snapshot, args: readonly string[], nowMs: number, signal: AbortSignal): Promise<Simulation> {
     const clock = new VirtualClock(nowMs);
-    const plane = await startIsolatedControlPlane(from, clock, idleControllers(words, new ClusterView(from)));
+    const plane = await startIsolatedControlPlane(from, clock, idleControllers(args, new ClusterView(from)));
     return new Simulation(plane, clock, signal);
   }
 
@@ -108,19 +104,19 @@ export class Simulation {
     return this.#plane.snapshot();
   }
 
-  /** Why controllers could not create pods, in the last hour. */
+  /** The FailedCreate events of the last hour. */
   get refusals(): readonly Event[] {
     return this.#refusals.list();
   }
 
-  /** The pods, by uid, that wait for a toleration to expire or for minReadySeconds, with the time that is left. */
+  /** The remaining time, by pod UID, until a toleration expires or minReadySeconds is satisfied. */
   get timers(): ReadonlyMap<string, number> {
     return pendingTimers(new ClusterView(this.snapshot()), this.#clock.nowMs());
   }
 
   /**
-   * Lets the timers of a settled cluster expire, except the `earlier` ones, and what follows from them happen. Returns
-   * false if the cluster has not come to rest within the horizon.
+   * Advances time until all timers except the `earlier` ones have expired and the cluster has settled again. Returns
+   * false if that does not happen within the horizon.
    */
   async followTimers(earlier: ReadonlyMap<string, number>): Promise<boolean> {
     const endMs = this.#clock.nowMs() + horizonMs;
@@ -137,9 +133,9 @@ export class Simulation {
     return false;
   }
 
-  /** Lets time pass until no pod has changed for so long. */
+  /** Advances time until no pod has changed for `patienceMs`. */
   async settle(patienceMs: number): Promise<void> {
-    const endMs = this.#clock.nowMs() + restlessMs;
+    const endMs = this.#clock.nowMs() + settleLimitMs;
     let quietMs = 0;
     while (quietMs < patienceMs && this.#clock.nowMs() < endMs) {
       this.#signal.throwIfAborted();
@@ -147,26 +143,26 @@ export class Simulation {
       const before = this.#changes;
       const passedMs = quietMs < fineMs ? stepMs : minuteMs;
       await this.#plane.advance(passedMs);
-      this.gaps.look();
+      this.gaps.sample();
       quietMs = this.#changes === before ? quietMs + passedMs : 0;
     }
     this.#isSettled = quietMs >= patienceMs;
   }
 
-  /** Runs a command of kubectl as an administrator, while time passes. */
+  /** Runs a kubectl command as an admin while time advances. */
   async run(
     args: readonly string[],
-    world: CommandEnvironment,
+    environment: CommandEnvironment,
     patienceMs: number,
     uncopied?: UncopiedObjects,
-  ): Promise<CommandEnd> {
+  ): Promise<CommandResult> {
     const transport = this.#plane.transport('kubernetes-admin', masters);
     const evictions = new EvictionResults();
     const ending = new AbortController();
     let [errors, exitCode]: [string, number | undefined] = ['', undefined];
     const terminal = {
-      ...world,
-      readFile: (path: string) => this.#read(world.readFile(path)),
+      ...environment,
+      readFile: (path: string) => this.#read(environment.readFile(path)),
       transport: evictions.over(uncopied?.over(transport) ?? transport),
       clock: this.#clock,
       out: () => undefined,
@@ -177,19 +173,19 @@ export class Simulation {
       await this.settle(patienceMs);
       return { exitCode, errors, evictions };
     } finally {
-      ending.abort(new Error('nothing changes any more'));
+      ending.abort(new Error('the cluster has settled'));
       await running;
     }
   }
 
-  /** Time stands still meanwhile: a file may come from a slow program. */
+  /** Pauses virtual time during a read, because the input may come from a slow process. */
   #read(file: Promise<string>): Promise<string> {
     this.#reading = Promise.allSettled([this.#reading, file]);
     return file;
   }
 
   async stop(): Promise<void> {
-    this.#stopping.abort(new Error('the answer is known'));
+    this.#stopping.abort(new Error('the simulation is finished'));
     await this.#running;
     this.#client.close();
     await this.#plane.stop();

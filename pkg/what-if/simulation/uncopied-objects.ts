@@ -3,16 +3,16 @@ import { qualifiedResource } from '../../apiserver/contracts/stored-resources.ts
 import type { Transport } from '../../client/transport.ts';
 import { jsonResponse, readText } from './responses.ts';
 
-/** Notices when a command names objects that the copy cannot have. That they are not found says nothing of the cluster. */
+/** Detects requests for resources that were not copied. A 404 for these says nothing about the real cluster. */
 export class UncopiedObjects {
-  /** The resources of these objects, such as configmaps. */
+  /** The requested resources, such as configmaps. */
   readonly resources = new Set<string>();
   readonly #copied: ReadonlySet<string>;
   constructor(copied: ReadonlySet<string>) {
     this.#copied = copied;
   }
 
-  /** Returns the transport on which deleting such an object succeeds. */
+  /** Wraps a transport so that deleting such an object succeeds. */
   over(transport: Transport): Transport {
     return {
       close: () => transport.close(),

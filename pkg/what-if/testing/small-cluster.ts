@@ -1,7 +1,7 @@
 import { SystemClock } from '../../base/clock.ts';
 import type { Transport, TransportRequest } from '../../client/transport.ts';
 import { type ControlPlane, startControlPlane } from '../../embedded/control-plane.ts';
-import { fakeNodeLabel, fakeNode } from '../../embedded/fake-nodes/fake-node.ts';
+import { fakeNodeLabels, fakeNode } from '../../embedded/fake-nodes/fake-node.ts';
 import { runKubectl } from '../../kubectl/run.ts';
 import type { Outcome } from '../outcome/outcome.ts';
 import { jsonResponse } from '../simulation/responses.ts';
@@ -13,10 +13,10 @@ const signal = new AbortController().signal;
 const masters = 'system:masters';
 const amounts = { cpu: '2', memory: '4Gi', pods: '20' };
 
-/** A cluster for tests: machines with two processors, and what manifests say. */
+/** A test cluster of fake nodes with two CPUs each. */
 export class SmallCluster {
-  /** What was asked of the cluster by `whatIf`. */
-  readonly asked: TransportRequest[] = [];
+  /** The requests that `whatIf` sent to the cluster. */
+  readonly requests: TransportRequest[] = [];
   readonly controlPlane: ControlPlane;
   /** The number of further lists of a resource that fail with status 500. */
   readonly failures = new Map<string, number>();
@@ -34,7 +34,7 @@ export class SmallCluster {
 
   async addNode(name: string): Promise<void> {
     const { metadata, status, ...node } = fakeNode(name, this.#nodes++, clock.nowMs());
-    const labels = { ...metadata.labels, [fakeNodeLabel]: '' };
+    const labels = { ...metadata.labels, ...fakeNodeLabels };
     const sized = { ...status, capacity: amounts, allocatable: amounts };
     await this.kubectl('create -f -', JSON.stringify({ ...node, metadata: { ...metadata, labels }, status: sized }));
   }
@@ -43,7 +43,7 @@ export class SmallCluster {
     return { namespace: 'default', readFile: () => Promise.resolve(input) };
   }
 
-  /** Returns what the command prints. Rejects when it fails. */
+  /** Runs kubectl and returns its output. Rejects if it fails. */
   async kubectl(line: string, input = ''): Promise<string> {
     const transport = this.controlPlane.transport('kubernetes-admin', masters);
     let [out, err] = ['', ''];
@@ -64,7 +64,7 @@ export class SmallCluster {
     const transport: Transport = {
       close: () => inner.close(),
       send: (request) => {
-        this.asked.push(request);
+        this.requests.push(request);
         const resource = request.path.replace(/^.*\/|\?.*$/g, '');
         const failures = this.failures.get(resource) ?? 0;
         if (failures === 0) return inner.send(request);

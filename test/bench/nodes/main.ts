@@ -7,22 +7,23 @@ import { createLogger } from '../../../pkg/base/create-logger.ts';
 import { SystemRandom } from '../../../pkg/base/random.ts';
 import { freePorts } from '../../../pkg/base/testing/free-ports.ts';
 import type { ApiClient } from '../../../pkg/client/api-client.ts';
+import { readOrUndefined } from '../../../pkg/client/client-error.ts';
 import { connectClient } from '../../../pkg/client/connect-client.ts';
 import { loadKubeconfig } from '../../../pkg/client/kubeconfig.ts';
 import { Reflector } from '../../../pkg/client/reflector.ts';
-import { deployments, pods } from '../../../pkg/client/resources.ts';
+import { deployments, nodes, pods } from '../../../pkg/client/resources.ts';
+import { FakeKubelet } from '../../../pkg/embedded/fake-nodes/fake-kubelet.ts';
 import type { Pod } from '../../../pkg/generated/types/core-v1.ts';
 import { ControlPlane } from '../../support/control-plane/control-plane.ts';
 import { writeCredentials } from '../../support/control-plane/credentials.ts';
 import { bundle, many, usage } from '../api-rig.ts';
-import { MadeUpNode } from './made-up-node.ts';
 import { readRequestTimes, slowest } from './request-times.ts';
 
 /**
- * A control plane with many nodes that exist only in the API, 30 pods on each, and pods that are replaced all the time.
- * Upstream promises for such a cluster that 99 of 100 requests of each kind are answered within a second, and 99 of 100
- * pods run within five seconds after they were created. BENCH_NODES (100) are the numbers of nodes to try, BENCH_CHURN
- * (10) the pods replaced in a second, BENCH_SECONDS (60) for how long.
+ * Benchmarks a control plane with many fake nodes, 30 pods per node and constant pod churn. Upstream's SLOs for such a
+ * cluster are a p99 request latency of one second and a p99 pod startup latency of five seconds. BENCH_NODES (100)
+ * lists the node counts to try, BENCH_CHURN (10) is the number of pods replaced per second, and BENCH_SECONDS (60) is
+ * the duration.
  */
 const nodeCounts = (process.env['BENCH_NODES'] ?? '100').split(',').map(Number);
 const churn = Number(process.env['BENCH_CHURN'] ?? 10);
@@ -30,12 +31,12 @@ const seconds = Number(process.env['BENCH_SECONDS'] ?? 60);
 const podsPerNode = 30;
 const replicas = 50;
 const fillMaxMs = 900_000;
-const programs = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
+const components = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
 const write = (text: string): void => {
   process.stdout.write(text);
 };
 
-/** When each pod was seen first and seen running. */
+/** Tracks the time from each pod's creation until it is running. */
 class PodTimes {
   readonly #created = new Map<string, number>();
   readonly running = new Map<string, Pod>();
@@ -58,7 +59,7 @@ class PodTimes {
     this.#created.delete(uid);
     this.running.delete(uid);
   }
-  /** The percentiles of the starts since the last call, in seconds. */
+  /** Returns the startup latencies since the last call, in seconds. */
   take(): { readonly count: number; readonly of: (share: number) => number } {
     const sorted = this.#starts.sort((a, b) => a - b);
     this.#starts = [];
@@ -88,12 +89,20 @@ async function measure(nodeCount: number): Promise<void> {
   const client = connectClient({ ...loadKubeconfig(credentials.adminKubeconfig), userAgent: 'bench' }, deps);
   const requestTimes = async (): Promise<ReturnType<typeof readRequestTimes>> =>
     readRequestTimes(await client.raw<string>('GET', '/metrics'));
-  const processorTime = (): number[] => programs.map((name) => usage({ pid: controlPlane.pid(name) }).cpuSeconds);
+  const cpuSeconds = (): number[] => components.map((name) => usage({ pid: controlPlane.pid(name) }).cpuSeconds);
   try {
     await controlPlane.start();
-    const all = Array.from({ length: nodeCount }, (_, i) => new MadeUpNode(i, client, deps));
-    await many(nodeCount, (n) => (all[n] as MadeUpNode).register());
-    for (const node of all) running.push(node.run(ending.signal));
+    // One kubelet per node, each with its own watches and heartbeat phase, as in a real cluster.
+    for (let index = 0; index < nodeCount; index++) {
+      const options = {
+        register: new Map([[`node-${index}`, index]]),
+        firstPodAddress: index * 64,
+        heartbeatDelayMs: deps.random.next() * 10_000,
+        reportsCreating: true,
+      };
+      running.push(new FakeKubelet(client, options, deps).run(ending.signal));
+      while ((await readOrUndefined(client.get(nodes, { name: `node-${index}` }))) === undefined) await delay(1);
+    }
     const times = new PodTimes();
     running.push(new Reflector(client, pods, { namespace: 'default' }, times, deps).run(ending.signal));
 
@@ -108,11 +117,11 @@ async function measure(nodeCount: number): Promise<void> {
     }
     const fillSeconds = (performance.now() - startMs) / 1000;
     write(
-      `${nodeCount} nodes: ${wanted} pods run after ${fillSeconds.toFixed(0)} s (${(wanted / fillSeconds).toFixed(0)} a second)\n`,
+      `${nodeCount} nodes: ${wanted} pods running after ${fillSeconds.toFixed(0)} s (${(wanted / fillSeconds).toFixed(0)} per second)\n`,
     );
 
     times.take();
-    const [before, cpuBefore, churnMs] = [await requestTimes(), processorTime(), performance.now()];
+    const [before, cpuBefore, churnMs] = [await requestTimes(), cpuSeconds(), performance.now()];
     for (let replaced = 0; replaced < churn * seconds; replaced++) {
       await delay(Math.max(0, churnMs + (replaced * 1000) / churn - performance.now()));
       const pod = [...times.running.values()][Math.floor(Math.random() * times.running.size)];
@@ -123,13 +132,13 @@ async function measure(nodeCount: number): Promise<void> {
     const passed = (performance.now() - churnMs) / 1000;
     const starts = times.take();
     const { kind, seconds: longest } = slowest(before, await requestTimes());
-    const cpu = processorTime().map(
-      (used, i) => `${programs[i]} ${((100 * (used - (cpuBefore[i] ?? 0))) / passed).toFixed(0)} %`,
+    const cpu = cpuSeconds().map(
+      (used, i) => `${components[i]} ${((100 * (used - (cpuBefore[i] ?? 0))) / passed).toFixed(0)} %`,
     );
     write(
-      `  ${churn} pods replaced a second: ${starts.count} starts, p50 ${starts.of(0.5).toFixed(2)} s, p99 ${starts.of(0.99).toFixed(2)} s (promised: 5)\n` +
-        `  the slowest requests are ${kind}: p99 ${longest.toFixed(3)} s (promised: 1)\n` +
-        `  processor time: ${cpu.join(', ')}; memory of kube-apiserver ${usage({ pid: controlPlane.pid('kube-apiserver') }).residentMb.toFixed(0)} MB\n`,
+      `  ${churn} pods replaced per second: ${starts.count} starts, p50 ${starts.of(0.5).toFixed(2)} s, p99 ${starts.of(0.99).toFixed(2)} s (SLO: 5 s)\n` +
+        `  slowest requests: ${kind}, p99 ${longest.toFixed(3)} s (SLO: 1 s)\n` +
+        `  CPU usage: ${cpu.join(', ')}; kube-apiserver memory: ${usage({ pid: controlPlane.pid('kube-apiserver') }).residentMb.toFixed(0)} MB\n`,
     );
   } finally {
     ending.abort();

@@ -1,4 +1,4 @@
-/** Times of the API server's requests by kind, from its metrics. Watches and streams have none. */
+/** The API server's request latency histogram. It excludes watches and streams. */
 const metric = /^apiserver_request_sli_duration_seconds_bucket\{(.*)\} (\S+)$/;
 
 interface Bucket {
@@ -29,7 +29,7 @@ export function readRequestTimes(page: string): RequestTimes {
   );
 }
 
-/** The kind of request with the longest 99th percentile between two readings, as Prometheus estimates it. */
+/** Returns the request kind with the highest p99 latency between two scrapes, estimated as Prometheus does. */
 export function slowest(
   before: RequestTimes,
   after: RequestTimes,

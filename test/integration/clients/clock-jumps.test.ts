@@ -6,7 +6,7 @@ import { silentLogger } from '../../../pkg/base/log.ts';
 import { SystemRandom } from '../../../pkg/base/random.ts';
 import { connectClient } from '../../../pkg/client/connect-client.ts';
 import { loadKubeconfig } from '../../../pkg/client/kubeconfig.ts';
-import { FakeKubelet } from '../../../pkg/embedded/fake-nodes/fake-kubelet.ts';
+import { FakeKubelet, numberedNodes } from '../../../pkg/embedded/fake-nodes/fake-kubelet.ts';
 import { run, startServer, type Server } from './server.ts';
 
 const architecture = process.arch === 'arm64' ? 'aarch64' : 'x86_64';
@@ -76,7 +76,11 @@ const canRun = existsSync(library) && process.env['CLIENTS_SERVER'] !== 'contain
     for (const name of Object.keys(wall.environment)) delete process.env[name];
   }
   const deps = { clock: wall.clock, random: new SystemRandom(), logger: silentLogger };
-  const nodes = new FakeKubelet(connectClient(loadKubeconfig(server.kubeconfig), deps), 2, deps);
+  const nodes = new FakeKubelet(
+    connectClient(loadKubeconfig(server.kubeconfig), deps),
+    { register: numberedNodes(2) },
+    deps,
+  );
   void nodes.run(nodesEnd.signal).catch(() => undefined);
   await deploy('before');
   const uids = await podsOf('before');

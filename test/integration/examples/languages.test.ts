@@ -4,23 +4,23 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { shellQuote } from '../../../pkg/base/persistent-shell.ts';
 
-const folder = mkdtempSync(path.join(tmpdir(), 'coxswain-languages-'));
+const directory = mkdtempSync(path.join(tmpdir(), 'coxswain-languages-'));
 beforeAll(() => {
   const program = path.resolve(__dirname, '../../../dist/coxswain/start.cjs');
-  const command = path.join(folder, 'coxswain');
+  const command = path.join(directory, 'coxswain');
   writeFileSync(command, `#!/bin/sh\nexec ${shellQuote(process.execPath)} ${shellQuote(program)} "$@"\n`);
   chmodSync(command, 0o755);
 });
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => rmSync(directory, { recursive: true }));
 
-const isMissing = (program: string, ...words: readonly string[]): boolean =>
-  spawnSync(program, words, { stdio: 'ignore' }).status !== 0;
+const isMissing = (program: string, ...args: readonly string[]): boolean =>
+  spawnSync(program, args, { stdio: 'ignore' }).status !== 0;
 
-/** Runs an example as its first lines say. */
-function run(example: string, program: string, ...words: readonly string[]): string {
-  const { status, stdout, stderr } = spawnSync(program, words, {
+/** Runs an example with the command in its header comment. */
+function run(example: string, program: string, ...args: readonly string[]): string {
+  const { status, stdout, stderr } = spawnSync(program, args, {
     cwd: path.join(__dirname, example),
-    env: { ...process.env, PATH: `${folder}:${process.env['PATH'] ?? ''}` },
+    env: { ...process.env, PATH: `${directory}:${process.env['PATH'] ?? ''}` },
     encoding: 'utf8',
   });
   if (status !== 0) throw new Error(`${program} ended with ${status}: ${stdout}${stderr}`);

@@ -37,7 +37,7 @@ beforeAll(() => {
 
 afterAll(() => rmSync(project, { recursive: true, force: true }));
 
-test('the archive installs no other package, and has the notices of those that it contains', () => {
+test('the archive installs no other packages, and includes the notices of bundled ones', () => {
   expect(installed).toEqual(['coxswain']);
   expect(readFileSync(inProject('node_modules/coxswain/dist/THIRD-PARTY-NOTICES.txt'), 'utf8')).toMatch(/^yaml \d/m);
 });
@@ -79,7 +79,7 @@ test.each(['mts', 'cts'])('a strict compiler accepts the types and rejects misus
   expect(node(tool('@typescript/native/bin/tsc'), ...strict, '--module', 'nodenext', `consumer.${extension}`)).toBe('');
 });
 
-test('the declarations import nothing that a user lacks', () => {
+test('the declarations import only modules that users have', () => {
   const types = inProject('node_modules/coxswain/dist/types');
   const imported = readdirSync(types, { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith('.d.ts'))

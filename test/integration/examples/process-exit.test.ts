@@ -5,21 +5,21 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { transformSync } from 'esbuild';
 
-/** Longer than any start on a busy machine; a Jest that waits for what a test has left would take all of it. */
+/** Longer than any startup on a busy host. Only a Jest process that hangs reaches this timeout. */
 const patienceMs = 120_000;
-const folder = mkdtempSync(path.join(tmpdir(), 'coxswain-ends-'));
-const temporary = path.join(folder, 'tmp');
+const directory = mkdtempSync(path.join(tmpdir(), 'coxswain-ends-'));
+const temporary = path.join(directory, 'tmp');
 const library = path.resolve('dist/testing');
 
 const bodies = {
   passes: 'expect(controlPlane.url).toMatch(/^https:/);',
   fails: "throw new Error('it fails');",
-  // Its client stays connected.
+  // The client keeps its connection open.
   'runs out of time': `require('node:https').get(controlPlane.url, { rejectUnauthorized: false, agent: new (require('node:https').Agent)({ keepAlive: true }) }, (answer) => answer.resume());
     await new Promise(() => undefined);`,
 } as const;
 
-/** Tests as users write them, compiled as their tools do it for a Node.js that does not know `using`. */
+/** Writes a test as a user would, compiled for a Node.js version without `using`. */
 function writeTest(file: string, body: string, timeoutMs: number): void {
   const source = `const { startControlPlane } = require(${JSON.stringify(`${library}.cjs`)});
 test('it', async () => {
@@ -27,26 +27,31 @@ test('it', async () => {
   require('node:fs').writeSync(2, 'it runs\\n');
   ${body}
 }, ${timeoutMs});`;
-  writeFileSync(path.join(folder, file), transformSync(source, { target: 'node20' }).code);
+  writeFileSync(path.join(directory, file), transformSync(source, { target: 'node20' }).code);
 }
 
 beforeAll(() => {
   mkdirSync(temporary);
-  const jest = { testMatch: ['**/*.test.cjs'], transform: {}, cacheDirectory: path.join(folder, 'cache') };
-  writeFileSync(path.join(folder, 'package.json'), JSON.stringify({ jest }));
+  const jest = { testMatch: ['**/*.test.cjs'], transform: {}, cacheDirectory: path.join(directory, 'cache') };
+  writeFileSync(path.join(directory, 'package.json'), JSON.stringify({ jest }));
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 interface Ended {
   readonly code: number | null;
   readonly text: string;
 }
 
-/** Runs Jest in a group of processes of its own, as a terminal does; `onText` may interrupt it. */
+/** Runs Jest in its own process group, as a terminal does. `onText` can interrupt it. */
 async function runJest(file: string, onText: (text: string, interrupt: () => void) => void): Promise<Ended> {
-  const words = [require.resolve('jest/bin/jest'), '--maxWorkers=2', file];
+  const args = [require.resolve('jest/bin/jest'), '--maxWorkers=2', file];
   const env = { ...process.env, TMPDIR: temporary };
-  const jest = spawn(process.execPath, words, { cwd: folder, env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
+  const jest = spawn(process.execPath, args, {
+    cwd: directory,
+    env,
+    detached: true,
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
   const group = -(jest.pid as number);
   const late = setTimeout(() => process.kill(group, 'SIGKILL'), patienceMs);
   let text = '';
@@ -57,7 +62,7 @@ async function runJest(file: string, onText: (text: string, interrupt: () => voi
     });
   const [code] = (await once(jest, 'close')) as [number | null];
   clearTimeout(late);
-  // Nobody of the group is left to hear a signal.
+  // No process of the group is left.
   expect(() => process.kill(group, 0)).toThrow('ESRCH');
   return { code, text };
 }
@@ -67,7 +72,7 @@ const filesLeft = (): readonly string[] => [
   ...readdirSync(library).filter((name) => !/^(?:load\.cjs|library\.(?:cjs|cache|br))$/.test(name)),
 ];
 
-test.each(Object.entries(bodies))('a test that %s leaves neither process nor file', async (name, body) => {
+test.each(Object.entries(bodies))('a test that %s leaves no process or file behind', async (name, body) => {
   const timeoutMs = name === 'runs out of time' ? 10_000 : patienceMs;
   writeTest('own.test.cjs', body, timeoutMs);
   const { code, text } = await runJest('own.test.cjs', () => undefined);
@@ -76,7 +81,7 @@ test.each(Object.entries(bodies))('a test that %s leaves neither process nor fil
   expect(filesLeft()).toEqual([]);
 });
 
-test('a test that is interrupted leaves neither process nor file', async () => {
+test('an interrupted test leaves no process or file behind', async () => {
   writeTest('own.test.cjs', bodies['runs out of time'], patienceMs);
   let interrupted = false;
   const { text } = await runJest('own.test.cjs', (heard, interrupt) => {

@@ -19,7 +19,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** A test against a real API server, with nothing but the JDK (17 or later): java PodTest.java */
+/** A test against a real API server that needs only the JDK (17 or later): java PodTest.java */
 public class PodTest {
   public static void main(String[] arguments) throws Exception {
     try (var cluster = new Cluster()) {
@@ -31,10 +31,10 @@ public class PodTest {
   }
 }
 
-/** A control plane that ends with this object, or with this program. */
+/** A control plane that stops when it is closed or the JVM exits. */
 class Cluster implements AutoCloseable {
   final Process process;
-  /** For clients that read one, such as fabric8's and the official one. */
+  /** The kubeconfig, for clients such as fabric8 and the official Java client. */
   final String kubeconfig;
   private final HttpClient client;
 
@@ -61,7 +61,7 @@ class Cluster implements AutoCloseable {
   }
 
   private SSLContext credentials() throws Exception {
-    // Java reads keys as PKCS #8: this is what that has before a key for P-256.
+    // Java reads only PKCS #8 keys. This header wraps a P-256 key in that format.
     var header = HexFormat.of().parseHex("308193020100301306072a8648ce3d020106082a8648ce3d0301070479");
     var key = Base64.getMimeDecoder().decode(pem("client-key-data").replaceAll("-----.*-----", ""));
     var whole = new byte[header.length + key.length];
@@ -91,7 +91,7 @@ class Cluster implements AutoCloseable {
 
   private static String find(String pattern, String text) {
     var found = Pattern.compile(pattern).matcher(text);
-    if (!found.find()) throw new IllegalStateException("nothing like " + pattern + " in: " + text);
+    if (!found.find()) throw new IllegalStateException("no match for " + pattern + " in: " + text);
     return found.group(1);
   }
 }

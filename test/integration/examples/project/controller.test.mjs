@@ -2,7 +2,7 @@
 import { CoreV1Api, KubeConfig, makeInformer } from '@kubernetes/client-node';
 import { startControlPlane } from 'coxswain/testing';
 
-/** The controller: every namespace with the label `team` gets a ConfigMap that says whose it is. */
+/** The controller under test. It creates an `owner` ConfigMap in every namespace with the label `team`. */
 async function runController(config) {
   const api = config.makeApiClient(CoreV1Api);
   const reconcile = async ({ metadata }) => {
@@ -39,8 +39,8 @@ afterAll(async () => {
   await controlPlane.stop();
 });
 
-test.each(['blue', 'red'])('a namespace of team %s says so', async (team) => {
-  // The same name each time: the reset has removed the last one.
+test.each(['blue', 'red'])('a namespace of team %s gets an owner ConfigMap', async (team) => {
+  // Each test can use the same name, because reset removed the previous namespace.
   await api.createNamespace({ body: { metadata: { name: 'app', labels: { team } } } });
   let owner;
   while (owner === undefined) {

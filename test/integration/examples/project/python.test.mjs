@@ -18,16 +18,16 @@ while core.read_namespaced_pod("web", "default").status.phase != "Running":
 print("running on", core.read_namespaced_pod("web", "default").spec.node_name)
 `;
 
-test("Python's client sees a pod start on a node without a machine", async () => {
-  const folder = await mkdtemp(path.join(tmpdir(), 'python-'));
+test('the Python client sees a pod start on a fake node', async () => {
+  const directory = await mkdtemp(path.join(tmpdir(), 'python-'));
   const controlPlane = await startControlPlane({ nodes: 1 });
   try {
-    const kubeconfig = path.join(folder, 'kubeconfig');
+    const kubeconfig = path.join(directory, 'kubeconfig');
     await writeFile(kubeconfig, controlPlane.kubeconfig, { mode: 0o600 });
     const { stdout } = await promisify(execFile)('/usr/bin/python3', ['-c', program, kubeconfig]);
     expect(stdout.trim()).toBe('running on node-1');
   } finally {
     await controlPlane.stop();
-    await rm(folder, { recursive: true });
+    await rm(directory, { recursive: true });
   }
 });

@@ -10,18 +10,18 @@ import pytest
 @pytest.fixture(scope="session")
 def control_plane():
     command = ["coxswain", "control-plane", "--nodes=1", "--output=json", "--exit-with-parent"]
-    # The end of the "with" closes its input, and with it the control plane.
+    # Leaving the "with" block closes standard input, which stops the control plane.
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
         yield json.loads(process.stdout.readline())
 
 
 @pytest.fixture
 def kubectl(control_plane):
-    """Runs a command of kubectl. Each test finds the cluster as new."""
+    """Runs kubectl. The cluster is reset after each test."""
 
-    def run(*words):
+    def run(*args):
         env = {**os.environ, "KUBECONFIG": control_plane["kubeconfig"]}
-        return subprocess.run(["coxswain", "kubectl", *words], env=env, check=True, capture_output=True, text=True).stdout
+        return subprocess.run(["coxswain", "kubectl", *args], env=env, check=True, capture_output=True, text=True).stdout
 
     yield run
     run("create", "--raw=/coxswain/v1/reset", "-f", "/dev/null")
@@ -32,5 +32,5 @@ def test_a_pod_runs(kubectl):
     kubectl("wait", "--for=condition=Ready", "pod/web", "--timeout=60s")
 
 
-def test_nothing_is_left_of_it(kubectl):
+def test_the_cluster_was_reset(kubectl):
     assert kubectl("get", "pods", "--output=name") == ""

@@ -1,0 +1,28 @@
+import { createHash } from 'node:crypto';
+import { chmodSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import path from 'node:path';
+import { errorMessage } from '../../base/errors.ts';
+import { OptionError } from '../../base/options.ts';
+
+export function cacheDirectory(scripts: Readonly<Record<string, string>>): string {
+  const cache = process.env['XDG_CACHE_HOME'] ?? path.join(homedir(), '.cache');
+  // The digest gives each installation its own directory.
+  const digest = createHash('sha256').update(JSON.stringify(scripts)).digest('hex').slice(0, 12);
+  return path.join(cache, 'coxswain', `envtest-${digest}`);
+}
+
+/** Writes each file atomically, because tests of several packages may start at the same time. */
+export function writeScripts(directory: string, scripts: Readonly<Record<string, string>>): void {
+  try {
+    mkdirSync(directory, { recursive: true });
+    for (const [name, text] of Object.entries(scripts)) {
+      const temporary = path.join(directory, `.${name}.${process.pid}`);
+      writeFileSync(temporary, text);
+      chmodSync(temporary, 0o755);
+      renameSync(temporary, path.join(directory, name));
+    }
+  } catch (err) {
+    throw new OptionError(`--directory: cannot write to ${directory}: ${errorMessage(err)}`);
+  }
+}
