@@ -2,17 +2,16 @@ import { addOns } from '../../pkg/kubeadm/cluster/add-ons.ts';
 import { addOnNames } from '../../pkg/cluster/named/cluster-spec.ts';
 import { checkComponents } from './check-components.ts';
 import { parseCommandLine, type CommandLine } from './command-line.ts';
-import { commandNames, withProgram } from './command-names.ts';
-import { commands, type CommandName } from './commands.ts';
+import { withEntryPoint, type CommandName } from './command-names.ts';
+import { commands } from './commands.ts';
 import { complete } from './completion.ts';
-import { commandHelp, overview } from './help.ts';
+import { commandHelp, componentsHelp, overview } from './help.ts';
 import { specOfFlags } from './spec-of-flags.ts';
 
 const parse = (name: CommandName, text: string) => parseCommandLine(commands[name], text.split(' ')) as CommandLine;
 const specOf = (text: string, file = {}) => specOfFlags(parse('create', text), __dirname, file);
 
-test('the lists that are kept apart agree', () => {
-  expect(commandNames).toEqual(Object.keys(commands));
+test('the CLI lists every add-on of kubeadm', () => {
   expect(addOnNames).toEqual(['coredns', 'kube-proxy', ...addOns.map(({ name }) => name)]);
 });
 
@@ -30,10 +29,15 @@ test.each([
   ['cluster up --name dev', 'cli create --name dev'],
   ['cluster stop --name=dev', 'cli stop --name=dev'],
   ['cluster stop', 'cluster stop'],
+  ['cluster disconnect m-k8s', 'cluster disconnect m-k8s'],
+  ['cluster cut m-k8s --name=dev', 'cli disconnect m-k8s --name=dev'],
+  ['dashboard --open', 'cli dashboard --open'],
+  ['page --port=1', 'page --port=1'],
+  ['play --port=1', 'play --port=1'],
   ['cluster up --quick', 'cluster up --quick'],
   ['cluster exec m-k8s crictl ps --name etcd', 'cluster exec m-k8s crictl ps --name etcd'],
 ])('"coxswain %s" is handled as "%s"', (typed, handled) => {
-  expect(withProgram(typed.split(' ')).join(' ')).toBe(handled);
+  expect(withEntryPoint(typed.split(' ')).join(' ')).toBe(handled);
 });
 
 test('flags override the values of a file and add to its lists', () => {
@@ -47,6 +51,15 @@ test('flags override the values of a file and add to its lists', () => {
     mounts: [{ hostPath: __dirname, nodePath: '/a', readOnly: true }],
     extraArgs: [{ component: 'kube-apiserver', name: 'x', value: 'a,b' }],
   });
+});
+
+test('--driver accepts "lab", and the help shows only current names', () => {
+  expect(['--driver=lab', '--driver=namespaces'].map((flag) => specOf(flag).driver)).toEqual([
+    'namespaces',
+    'namespaces',
+  ]);
+  const help = [overview(), componentsHelp(), commandHelp('create', commands.create)].join('');
+  expect(help).not.toMatch(/\b(lab|page|play|machines?)\b/);
 });
 
 test('the port of --registry is optional', () => {
@@ -72,7 +85,7 @@ test.each([
   ['--workers=many', 'is not a whole number'],
   ['--quick=maybe', 'neither true nor false'],
   ['a b', 'unexpected argument "b"'],
-  ['--driver=kvm', '--driver: must be one of lab, docker, vagrant'],
+  ['--driver=kvm', '--driver: must be one of namespaces, docker, vagrant'],
   ['--mirror=docker.io', 'is not REGISTRY=URL'],
   ['--feature-gates=A', 'is not NAME=true or NAME=false'],
   ['--feature-gates=Typo=true', 'unrecognized feature gate: Typo'],

@@ -1,26 +1,32 @@
-/** The subcommands that cmd/cli implements. Apart from their table, because every start of any component reads this. */
+/** The subcommands of cmd/cli. They are listed here, not in commands.ts, because every component loads this file. */
 export const commandNames = [
   ...['create', 'list', 'status', 'stop', 'start', 'delete', 'save', 'fork', 'reset', 'upgrade'],
   ...['load', 'kubeconfig', 'shell', 'logs', 'dashboard', 'disconnect', 'connect'],
   ...['doctor', 'completion', 'version', 'prune', 'help'],
+] as const;
+export type CommandName = (typeof commandNames)[number];
+
+export function isCommand(word: string): word is CommandName {
+  return commandNames.some((name) => name === word);
+}
+
+/** Commands of `coxswain cluster` that have another name for named clusters. */
+const renamed: Readonly<Record<string, string>> = { up: 'create', down: 'delete', exec: 'shell', cut: 'disconnect' };
+/** Without --name, `coxswain cluster` runs these on the cluster of a state directory. */
+const directoryCommands = [
+  ...['status', 'stop', 'save', 'fork', 'reset', 'upgrade', 'disconnect', 'connect'],
+  ...['help', 'version'],
 ];
 
-/** Commands of `coxswain cluster` that have other names for named clusters. */
-const renamed: Readonly<Record<string, string>> = { up: 'create', down: 'delete', exec: 'shell', cut: 'disconnect' };
-const ofDirectory = ['status', 'stop', 'save', 'fork', 'reset', 'upgrade', 'connect', 'help', 'version'];
-
-/** Returns the arguments of `coxswain` with the program that handles them in front. */
-export function withProgram(argv: readonly string[]): readonly string[] {
+/** Returns the arguments of `coxswain`, starting with the name of the bundle that handles them. */
+export function withEntryPoint(argv: readonly string[]): readonly string[] {
   const [first = '', second = '', ...rest] = argv;
   if (first === 'playground') return ['play', ...argv.slice(1)];
-  if (first === '' || first.startsWith('-') || first === '__complete' || commandNames.includes(first))
-    return ['cli', ...argv];
+  if (first === '' || first.startsWith('-') || first === '__complete' || isCommand(first)) return ['cli', ...argv];
   if (first !== 'cluster') return argv;
-  // As k3d spells them: "cluster list", "cluster create dev".
+  // Accept k3d's syntax: "cluster list", "cluster create dev".
   const flags = second === 'exec' ? rest.slice(0, 1) : rest;
   const isNamed = flags.some((word) => /^--name(=|$)/.test(word));
   const command = isNamed && Object.hasOwn(renamed, second) ? (renamed[second] ?? '') : second;
-  return commandNames.includes(command) && (isNamed || !ofDirectory.includes(command))
-    ? ['cli', command, ...rest]
-    : argv;
+  return isCommand(command) && (isNamed || !directoryCommands.includes(command)) ? ['cli', command, ...rest] : argv;
 }

@@ -1,6 +1,8 @@
-import { addOnNames, driverNames } from '../../pkg/cluster/named/cluster-spec.ts';
+import { addOnNames } from '../../pkg/cluster/named/cluster-spec.ts';
 import { defaultRegistryPort } from '../../pkg/cluster/named/spec-values.ts';
 import type { CommandRow, FlagRow } from './command-line.ts';
+import { driverNames } from '../../pkg/cluster/config/driver-features.ts';
+import type { CommandName } from './command-names.ts';
 
 const name: FlagRow = { name: 'name', short: 'n', value: 'NAME', completes: 'cluster', prose: 'Select the cluster.' };
 
@@ -86,11 +88,11 @@ const createFlags: readonly FlagRow[] = [
     name: 'driver',
     value: 'NAME',
     completes: driverNames,
-    prose: 'Run nodes as lab (Linux namespaces), docker or vagrant (default: lab if it works, else docker).',
+    prose: 'Run nodes with the namespaces, docker or vagrant driver (default: the first that works).',
   },
   apiPort,
   { name: 'pod-network-cidr', value: 'CIDR', prose: 'Set the address range of pods (default 172.16.0.0/16).' },
-  { name: 'all-in-one', prose: 'Run the control plane in two processes, to save memory.' },
+  { name: 'all-in-one', hidden: true, prose: 'Run the control plane in two processes, to save memory.' },
   {
     name: 'runtime',
     value: 'NAME',
@@ -288,10 +290,4 @@ export const commands = {
     argumentsMax: 1,
     flags: [],
   },
-} as const satisfies Readonly<Record<string, CommandRow>>;
-
-export type CommandName = keyof typeof commands;
-
-export function isCommand(word: string): word is CommandName {
-  return Object.hasOwn(commands, word);
-}
+} as const satisfies Readonly<Record<CommandName, CommandRow>>;

@@ -1,7 +1,8 @@
 import { components, tools } from '../coxswain/subcommands.ts';
 import { flagOf, type CommandRow, type Completes } from './command-line.ts';
-import { commands, isCommand, type shells } from './commands.ts';
+import { commands, type shells } from './commands.ts';
 import { visibleFlags } from './help.ts';
+import { isCommand } from './command-names.ts';
 
 /** Each script calls `coxswain __complete WORDS...`, and completes file names when that prints nothing. */
 export const completionScripts: Readonly<Record<(typeof shells)[number], string>> = {
@@ -76,7 +77,7 @@ export async function complete(words: readonly string[], known: KnownNames): Pro
   const command: CommandRow = commands[name];
   const values = (flag: string): Promise<readonly string[]> => namesOf(flagOf(command, flag)?.completes, words, known);
   const [before = '', previous = ''] = [words.at(-3), words.at(-2)];
-  // bash makes a word of the "=" in --driver=lab. Other shells do not.
+  // bash makes a word of the "=" in --driver=docker. Other shells do not.
   if (typed === '=') return values(previous);
   if (previous === '=') return matching(await values(before));
   const [, flag] = /^(--[^=]+)=/.exec(typed) ?? [];

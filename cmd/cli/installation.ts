@@ -1,17 +1,17 @@
 /** The commands about this host and this installation. */
 import { version as coxswainVersion } from '../../package.json';
 import { gitVersion } from '../../pkg/apiserver/site/version.ts';
-import { driverNames } from '../../pkg/cluster/named/cluster-spec.ts';
 import { automaticDrivers, checkDriver } from '../../pkg/cluster/named/drivers.ts';
 import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
 import { pruneCache } from '../../pkg/cluster/named/prune-cache.ts';
-import { withPlace, choiceOf } from '../../pkg/cluster/named/spec-values.ts';
+import { withPlace } from '../../pkg/cluster/named/spec-values.ts';
 import { isUsable, type HostCheck } from '../../pkg/cluster/host/host-check.ts';
 import { cacheDirectory } from '../../pkg/cluster/images/host-user.ts';
 import type { CommandLine } from './command-line.ts';
 import { outputFormat } from './inspection.ts';
 import { driverTitle } from './reports.ts';
 import type { Session } from './session.ts';
+import { parseDriver } from '../../pkg/cluster/config/driver-features.ts';
 
 export function version(line: CommandLine, session: Session): void {
   const platform = `${process.platform}/${process.arch}`;
@@ -29,7 +29,7 @@ function checkLines({ name, status, detail, fix }: HostCheck): string {
 
 export async function doctor(line: CommandLine, session: Session): Promise<void> {
   const [asked, format] = [line.text('driver'), outputFormat(line, ['json'])];
-  const names = asked === undefined ? automaticDrivers : [withPlace('--driver', () => choiceOf(asked, driverNames))];
+  const names = asked === undefined ? automaticDrivers : [withPlace('--driver', () => parseDriver(asked))];
   const drivers = await Promise.all(names.map(async (name) => ({ name, checks: await checkDriver(name) })));
   const chosen = drivers.find(({ checks }) => isUsable(checks))?.name;
   if (chosen === undefined) process.exitCode = 1;
@@ -40,7 +40,7 @@ export async function doctor(line: CommandLine, session: Session): Promise<void>
   session.say(
     chosen === undefined
       ? `"coxswain create${flag}" cannot work until you fix the failed checks of one driver.`
-      : `"coxswain create${flag}" will use the driver ${chosen}.`,
+      : `"coxswain create${flag}" will use the ${chosen} driver.`,
   );
 }
 

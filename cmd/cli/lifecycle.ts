@@ -76,7 +76,7 @@ export async function create(line: CommandLine, session: Session): Promise<void>
   const clusters = new NamedClusters(session.host());
   clusters.checkFree(name);
   if (from !== undefined) await readManifest(from);
-  const choice = await chooseDriver(from === undefined ? asked : { ...asked, driver: asked.driver ?? 'lab' });
+  const choice = await chooseDriver({ ...asked, from });
   session.say(`Creating the cluster "${name}"`);
   reportDriver(session, choice);
   const kubeconfig = pathFlag(line, 'kubeconfig') ?? config?.kubeconfig;

@@ -2,7 +2,7 @@ import { OptionError } from '../../pkg/base/option-error.ts';
 import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
 import { withPlace, choiceOf } from '../../pkg/cluster/named/spec-values.ts';
 import { parseCommandLine, type CommandLine } from './command-line.ts';
-import { commands, isCommand, shells, type CommandName } from './commands.ts';
+import { commands, shells } from './commands.ts';
 import { complete, completionScripts } from './completion.ts';
 import { commandHelp, componentsHelp, overview } from './help.ts';
 import { dashboard, kubeconfig, list, load, logs, setLink, shell, status } from './inspection.ts';
@@ -10,6 +10,7 @@ import { doctor, prune, version } from './installation.ts';
 import { create, deleteClusters, fork, reset, save, start, stop, upgrade } from './lifecycle.ts';
 import { environmentName } from './select-cluster.ts';
 import { Session } from './session.ts';
+import { isCommand, type CommandName } from './command-names.ts';
 
 function help({ args: [topic] }: CommandLine, session: Session): void {
   if (topic === undefined) return session.write(overview());

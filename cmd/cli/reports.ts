@@ -10,15 +10,16 @@ import { networkNotice } from '../../pkg/cluster/drivers/namespaces/sandbox-netw
 import { notices } from '../../pkg/cluster/print-status.ts';
 import { onInterruption } from './interruption.ts';
 import type { Session } from './session.ts';
+import { driverTraits } from '../../pkg/cluster/config/driver-features.ts';
 
 export function driverTitle(driver: DriverChoice['driver']): string {
-  const lab = process.getuid?.() === 0 ? 'Linux namespaces' : 'Linux namespaces, rootless';
-  return `${driver} (${{ lab, docker: 'containers', vagrant: 'virtual machines' }[driver]})`;
+  const { nodeKind, isSelfContained } = driverTraits[driver];
+  return `${driver} (${nodeKind}${isSelfContained && process.getuid?.() !== 0 ? ', rootless' : ''})`;
 }
 
 export function reportDriver(session: Session, { driver, checks, skipped }: DriverChoice): void {
-  for (const reason of skipped) session.say(`Skipping the driver ${reason}`);
-  session.say(`Using the driver ${driverTitle(driver)}`);
+  for (const reason of skipped) session.say(`Skipping driver ${reason}`);
+  session.say(`Using driver ${driverTitle(driver)}`);
   for (const { name, status, detail } of checks)
     if (status === 'warning') session.warn(`${name}: ${detail} ("coxswain doctor" explains the fix)`);
 }
@@ -26,7 +27,7 @@ export function reportDriver(session: Session, { driver, checks, skipped }: Driv
 /** What the user should know about a cluster that has started. */
 export function reportNotices(session: Session, { nodes, spec, options }: RunningCluster): void {
   session.write(notices(nodes));
-  const notice = options.driver.name === 'lab' ? networkNotice(options.stateDirectory) : undefined;
+  const notice = driverTraits[options.driver.name].isSelfContained ? networkNotice(options.stateDirectory) : undefined;
   if (notice !== undefined) session.warn(notice);
   if (settingsOf(spec, process.env).network.offline)
     session.say(

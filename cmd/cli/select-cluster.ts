@@ -1,12 +1,12 @@
 import path from 'node:path';
 import { OptionError } from '../../pkg/base/option-error.ts';
-import { driverNames } from '../../pkg/cluster/named/cluster-spec.ts';
 import { nearestStateDirectory } from '../../pkg/cluster/named/home-directories.ts';
 import { LocalCluster, type ClusterHost } from '../../pkg/cluster/named/local-cluster.ts';
 import { defaultName, NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
-import { withPlace, choiceOf } from '../../pkg/cluster/named/spec-values.ts';
+import { withPlace } from '../../pkg/cluster/named/spec-values.ts';
 import type { CommandLine } from './command-line.ts';
 import type { Session } from './session.ts';
+import { parseDriver } from '../../pkg/cluster/config/driver-features.ts';
 
 export interface Selected {
   /** Undefined for the cluster of a directory. */
@@ -50,8 +50,7 @@ export function selectCluster(
   if (directory !== undefined) {
     if (given !== undefined) throw new OptionError('--state-dir: select the cluster either by name or by directory');
     session.selector = { stateDirectory: directory };
-    const driver =
-      driverName === undefined ? undefined : withPlace('--driver', () => choiceOf(driverName, driverNames));
+    const driver = driverName === undefined ? undefined : withPlace('--driver', () => parseDriver(driverName));
     return { name: undefined, cluster: new LocalCluster(path.resolve(directory), host, { driver }), clusters, host };
   }
   if (driverName !== undefined) throw new OptionError('--driver: a cluster keeps the driver that created it');

@@ -1,4 +1,4 @@
-import { driverNames, withChanges, type ClusterSpec } from '../../pkg/cluster/named/cluster-spec.ts';
+import { withChanges, type ClusterSpec } from '../../pkg/cluster/named/cluster-spec.ts';
 import {
   withPlace,
   caFile,
@@ -9,6 +9,7 @@ import {
   parseMount,
 } from '../../pkg/cluster/named/spec-values.ts';
 import type { CommandLine } from './command-line.ts';
+import { parseDriver } from '../../pkg/cluster/config/driver-features.ts';
 
 /** The settings of a config file with those of the flags. A flag replaces a value, and adds to a list. */
 export function specOfFlags(line: CommandLine, directory: string, file: ClusterSpec = {}): ClusterSpec {
@@ -20,9 +21,9 @@ export function specOfFlags(line: CommandLine, directory: string, file: ClusterS
     const text = line.text(flag);
     return text === undefined ? undefined : withPlace(`--${flag}`, () => choiceOf(text, choices));
   };
-  const [gates, disable] = [line.list('feature-gates'), line.list('disable')];
+  const [driver, gates, disable] = [line.text('driver'), line.list('feature-gates'), line.list('disable')];
   return withChanges(file, {
-    driver: choice('driver', driverNames),
+    driver: driver === undefined ? undefined : withPlace('--driver', () => parseDriver(driver)),
     controlPlanes: line.integer('control-planes'),
     workers: line.integer('workers'),
     quick: line.boolean('quick'),

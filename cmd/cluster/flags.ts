@@ -4,8 +4,7 @@ export const clusterFlags: readonly OptionRow[] = [
   {
     name: 'driver',
     type: 'string',
-    prose:
-      "Run nodes as lab (Linux namespaces), docker or vagrant. Default: the cluster's, or the best one that works.",
+    prose: "Run nodes with the namespaces, docker or vagrant driver. Default: the cluster's, or the first that works.",
   },
   {
     name: 'workers',
@@ -16,6 +15,7 @@ export const clusterFlags: readonly OptionRow[] = [
   {
     name: 'all-in-one',
     type: 'bool',
+    hidden: true,
     prose: 'Run the control plane of a new cluster in two processes, to save memory.',
   },
   {

@@ -1,4 +1,4 @@
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -13,18 +13,18 @@ test('--help has a word on each command, and nothing that only a cluster itself 
   const help = cluster('--help');
   const listed = help.split('\nOptions:')[0]?.match(/^ {2}[a-z-]+ {2,}\S.*$/gm) ?? [];
   expect(listed.map((line) => line.trim().split(' ')[0])).toEqual(
-    'up upgrade demo save reset fork stop down cut connect status exec images node-image'.split(' '),
+    'up upgrade demo save reset fork stop down disconnect connect status exec images node-image'.split(' '),
   );
   expect(help).not.toMatch(/--target|--registry-key|file descriptor/);
-  expect(cluster('ups')).toContain('unknown command "ups"; there are:\n  up ');
+  expect(cluster('ups')).toContain('unknown command "ups"; available commands:\n  up ');
 });
 
-test('cutting a machine off asks which one, and refuses where it cannot be done', () => {
-  expect(cluster('cut')).toContain('cut: name a node, for example "cut m-k8s"');
-  const empty = mkdtempSync(path.join(tmpdir(), 'cluster-cut-'));
+test.each(['disconnect', 'cut'])('"%s" needs the name of a running node', (command) => {
+  expect(cluster(command)).toContain(`${command}: name a node, for example "${command} m-k8s"`);
+  const empty = mkdtempSync(path.join(tmpdir(), 'cluster-disconnect-'));
   try {
-    const places = ['--state-dir', empty, '--deploy-dir', path.join(__dirname, '../../deploy')];
-    expect(cluster('cut', 'm-k8s', ...places)).toContain('the node m-k8s is not running');
+    const paths = ['--state-dir', empty, '--deploy-dir', path.join(__dirname, '../../deploy')];
+    expect(cluster(command, 'm-k8s', '--driver=lab', ...paths)).toContain('the node m-k8s is not running');
   } finally {
     rmSync(empty, { recursive: true });
   }
@@ -35,4 +35,22 @@ test("exec passes a command's flags on, and keeps its own", () => {
   expect(cluster('exec', 'm-k8s', `--state-dir=${nowhere}`, 'crictl', 'ps', '-q')).toContain(
     `run "coxswain cluster up --state-dir=${nowhere}"`,
   );
+});
+
+test('former Make targets and variables run the same commands as the current ones, and are not in the help', () => {
+  const make = (words: string): string =>
+    execFileSync('make', words.split(' '), { cwd: path.join(__dirname, '../..'), encoding: 'utf8' });
+  const plan = (words: string): string => make(`--dry-run --no-print-directory ${words}`);
+  const help = make('help');
+  for (const [former, current] of Object.entries({
+    cut: 'disconnect',
+    page: 'dashboard',
+    play: 'playground',
+    oracle: 'test-replay',
+    judge: 'test-parity',
+  })) {
+    expect(plan(former)).toBe(plan(current));
+    expect([help.includes(`  ${former} `), help.includes(`  ${current} `)]).toEqual([false, true]);
+  }
+  for (const name of ['MACHINES', 'DRIVER']) expect(plan(`up ${name}=docker`)).toContain('cluster up --driver=docker');
 });

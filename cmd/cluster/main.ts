@@ -3,7 +3,8 @@ import path from 'node:path';
 import { OptionError, parseOptions, type Options } from '../../pkg/base/options.ts';
 import { builtInCommand } from '../../pkg/cluster/host/built-in-kubectl.ts';
 import { findExecutable } from '../../pkg/cluster/host/find-executable.ts';
-import { buildImages } from '../../pkg/cluster/bootstrap/bring-up.ts';
+import { buildImages } from '../../pkg/cluster/rootfs/build-images.ts';
+import { WorkloadsNotReadyError } from '../../pkg/cluster/bootstrap/wait-for-pods.ts';
 import { shellArgument } from '../../pkg/cluster/named/fix-commands.ts';
 import { chooseDriver } from '../../pkg/cluster/named/drivers.ts';
 import { freePort } from '../../pkg/cluster/named/free-port.ts';
@@ -48,10 +49,7 @@ async function start({ options, session, cluster }: Invocation): Promise<Running
   const file = options.optional('from');
   const from = file === undefined ? undefined : path.resolve(file);
   const asked = specOfOptions(options);
-  const choice =
-    cluster.record?.isComplete === true
-      ? undefined
-      : await chooseDriver(from === undefined ? asked : { ...asked, driver: asked.driver ?? 'lab' });
+  const choice = cluster.record?.isComplete === true ? undefined : await chooseDriver({ ...asked, from });
   if (choice !== undefined) reportDriver(session, choice);
   const running = await cluster.start({ from, hasImages: options.bool('has-images') }, { driver: choice?.driver });
   reportUp(session, running);
@@ -162,7 +160,10 @@ const commands: Readonly<Record<string, ClusterCommand>> = {
     prose: 'Delete the cluster and its data, but not the built images',
     run: ({ options, cluster }) => cluster.delete({ purge: options.bool('purge') }),
   },
-  cut: { prose: 'Disconnect a node from the network: cut m-k8s', run: (invocation) => setLink(invocation, false) },
+  disconnect: {
+    prose: 'Disconnect a node from the network: disconnect m-k8s',
+    run: (invocation) => setLink(invocation, false),
+  },
   connect: { prose: 'Reconnect a node: connect m-k8s', run: (invocation) => setLink(invocation, true) },
   status: {
     prose: 'Show nodes, pods and published ports',
@@ -207,13 +208,18 @@ export async function main(argv: readonly string[]): Promise<void> {
     process.umask(0o022);
     return session.reporting(() => inner(options));
   }
-  const command = Object.hasOwn(commands, name) ? commands[name] : undefined;
-  if (command === undefined) throw new OptionError(`unknown command "${name}"; there are:\n${listing()}`);
+  // "cut" is the former name of "disconnect".
+  const current = name === 'cut' ? 'disconnect' : name;
+  const command = Object.hasOwn(commands, current) ? commands[current] : undefined;
+  if (command === undefined) throw new OptionError(`unknown command "${name}"; available commands:\n${listing()}`);
   await session.reporting(async () => {
     const stateDirectory = stateDirectoryOf(options, name === 'status' || name === 'exec');
     session.selector = { stateDirectory };
     const host = session.host({ bundle: options.optional('bundle'), deployDirectory: options.optional('deploy-dir') });
     const cluster = new LocalCluster(path.resolve(stateDirectory), host, specOfOptions(options));
-    await command.run({ options, session, host, cluster });
+    await command.run({ options, session, host, cluster }).catch((err: unknown) => {
+      if (err instanceof WorkloadsNotReadyError) giveToUser(cluster.kubeconfigFile);
+      throw err;
+    });
   });
 }

@@ -1,8 +1,9 @@
 import { OptionError, type Options } from '../../pkg/base/options.ts';
 import { addOnsOfPhases } from '../../pkg/cluster/named/cluster-record.ts';
-import { checkSpec, driverNames, type ClusterSpec } from '../../pkg/cluster/named/cluster-spec.ts';
+import { checkSpec, type ClusterSpec } from '../../pkg/cluster/named/cluster-spec.ts';
 import { defaultStateDirectory, nearestStateDirectory } from '../../pkg/cluster/named/home-directories.ts';
 import { withPlace, choiceOf } from '../../pkg/cluster/named/spec-values.ts';
+import { parseDriver } from '../../pkg/cluster/config/driver-features.ts';
 
 /** Only add-ons can be skipped: nodes would not join without the other phases. */
 function skippedAddOns(options: Options): readonly string[] | undefined {
@@ -23,9 +24,9 @@ export function specOfOptions(options: Options): ClusterSpec {
   };
   if (options.bool('uplink') && options.bool('offline'))
     throw new OptionError('--uplink and --offline exclude each other');
-  const controlPlanes = integer('control-planes');
+  const [driver, controlPlanes] = [options.optional('driver'), integer('control-planes')];
   const spec: ClusterSpec = {
-    driver: choice('driver', driverNames),
+    driver: driver === undefined ? undefined : withPlace('--driver', () => parseDriver(driver)),
     controlPlanes: controlPlanes === 1 && !options.has('workers') ? undefined : controlPlanes,
     workers: integer('workers'),
     quick: options.bool('quick') || undefined,

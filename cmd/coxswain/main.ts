@@ -1,12 +1,13 @@
-import { withProgram } from '../cli/command-names.ts';
+import { withEntryPoint } from '../cli/command-names.ts';
 import type { components, tools } from './subcommands.ts';
 import { runProgram } from './run-program.ts';
 
-type ProgramName = Exclude<keyof typeof components | keyof typeof tools, 'playground'> | 'cli';
+/** `page` and `play` are the former names of the dashboard's and the playground's servers. Their bundles keep them. */
+type EntryPoint = Exclude<keyof typeof components | keyof typeof tools, 'playground'> | 'cli' | 'page' | 'play';
 type Load = () => Promise<{ readonly main: (argv: readonly string[]) => Promise<void> }>;
 
 /** Each subcommand is loaded only when it is started. */
-const programs: Readonly<Record<ProgramName, Load>> = {
+const programs: Readonly<Record<EntryPoint, Load>> = {
   etcd: () => import('../etcd/main.ts'),
   etcdctl: () => import('../etcdctl/main.ts'),
   etcdutl: () => import('../etcdutl/main.ts'),
@@ -49,10 +50,10 @@ const otherNames: Readonly<Record<string, string>> = {
   exec: 'shell',
 };
 
-const [name = '', ...argv] = withProgram(process.argv.slice(2));
+const [name = '', ...argv] = withEntryPoint(process.argv.slice(2));
 
 runProgram(name === 'cli' ? 'coxswain' : name, async () => {
-  if (Object.hasOwn(programs, name)) return (await programs[name as ProgramName]()).main(argv);
+  if (Object.hasOwn(programs, name)) return (await programs[name as EntryPoint]()).main(argv);
   const hint = Object.hasOwn(otherNames, name) ? `Did you mean "coxswain ${otherNames[name]}"? ` : '';
   process.stderr.write(`coxswain: unknown command "${name}"\n${hint}See "coxswain --help".\n`);
   process.exitCode = 2;

@@ -1,7 +1,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
-import { withProgram } from '../cli/command-names.ts';
+import { withEntryPoint } from '../cli/command-names.ts';
 import { compileProgram } from './code-cache.ts';
 import { suspendHeapFlags } from './heap-flags.ts';
 import { deferOptimization } from './jit-flags.ts';
@@ -11,7 +11,7 @@ import { deferOptimization } from './jit-flags.ts';
  * bundle of all programs.
  */
 const restoreHeapFlags = suspendHeapFlags();
-process.argv.push(...withProgram(process.argv.splice(2)));
+process.argv.push(...withEntryPoint(process.argv.splice(2)));
 const bundle = path.join(__dirname, '../coxswain.cjs');
 const program = path.join(__dirname, `${path.basename(process.argv[2] ?? '')}.cjs`);
 // "pgrep kubelet" and "top" go by this name; the command line stays as it is.

@@ -4,11 +4,11 @@ export const tools = {
   'what-if': 'Predict the effect of a drain, a resize or an upgrade',
   playground: 'Serve a simulated cluster that runs in your browser',
   'control-plane': 'Run a control plane without nodes, for tests in any language',
-  'envtest-assets': 'Provide the binaries for the tests of Go operators (KUBEBUILDER_ASSETS)',
-  cluster: 'Manage the cluster in ./.coxswain, as the Makefile does',
+  'envtest-assets': 'Provide the binaries for envtest, to test Go operators (KUBEBUILDER_ASSETS)',
+  cluster: 'Manage an unnamed cluster in ./.coxswain',
 } as const;
 
-/** What nodes run. */
+/** The components and tools that run on nodes. */
 export const components = {
   etcd: 'Run the replicated key-value store',
   etcdctl: 'Read, write and back up etcd',
@@ -29,6 +29,4 @@ export const components = {
   crictl: "Inspect a node's container runtime",
   'all-in-one': 'Run several control-plane components in one process',
   'single-node': 'Run a node of a quick cluster in one process',
-  page: 'Serve the dashboard for a kubeconfig or a recording',
-  play: 'The same as playground',
 } as const;

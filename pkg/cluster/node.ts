@@ -1,3 +1,6 @@
+import type { DriverName } from './config/driver-features.ts';
+import type { LoadedImage } from './images/load-images.ts';
+
 /** What came of a command on a machine. Output is text; `code` is the exit code, 128 + n for signal n. */
 export interface CommandResult {
   readonly code: number;
@@ -65,7 +68,7 @@ export interface ForwardedPort {
  * Makes the machines: the lab (network namespaces), Docker containers or Vagrant. All bring-up above it is the same.
  */
 export interface NodeDriver {
-  readonly name: string;
+  readonly name: DriverName;
   /** Where this machine's own clients reach the API, when it is not where the nodes do. */
   readonly apiServer?: string;
   /** Ports of Services that answer at 127.0.0.1, for drivers whose machines this one cannot reach. */
@@ -83,6 +86,12 @@ export interface NodeDriver {
    * gets. Workers may still be booting when it resolves: they answer once they are up.
    */
   up(images: string, progress: (detail: string) => void): Promise<readonly ClusterNode[]>;
+  /** Copies images to all nodes. Absent if the nodes pull loaded images from the layout in the state directory. */
+  loadImages?(sources: readonly string[], progress: (detail: string) => void): Promise<readonly LoadedImage[]>;
+  /** The workers that exist but are no longer wanted. Absent if the driver cannot remove nodes. */
+  readonly surplus?: readonly ClusterNode[];
+  /** Powers a node off and deletes its disk. */
+  remove?(node: ClusterNode): Promise<void>;
   /** Whether there are machines, and all of them are off. */
   readonly isHalted?: boolean;
   /** The machines as they are now; empty when the driver is down. */

@@ -28,11 +28,6 @@ export class Progress {
     }
   }
 
-  /** Prints a warning below the last phase. */
-  warn(text: string): void {
-    this.#write(`${text.replace(/^/gm, '     ')}\n`);
-  }
-
   #line(mark: string, title: string, begunMs: number): void {
     const seconds = ((this.#nowMs() - begunMs) / 1000).toFixed(1);
     this.#write(`${this.#terminal ? '\r\x1b[2K' : ''}  ${mark} ${title.padEnd(56)} ${seconds.padStart(6)} s\n`);

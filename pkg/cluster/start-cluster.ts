@@ -3,14 +3,19 @@ import type { JsonObject } from '../base/json.ts';
 import { runningCluster } from './bootstrap/bring-up.ts';
 import { Fields } from './named/config-fields.ts';
 import { specOfFields } from './named/config-file.ts';
-import { namespaceDriverOf } from './named/lab-of-spec.ts';
 import { LocalCluster } from './named/local-cluster.ts';
 import type { Cluster } from './node.ts';
 import { packageDirectory } from './host/package-directory.ts';
 import { Progress } from './progress.ts';
+import { driverOfSpec, platformDriver } from './named/drivers.ts';
 
 /** Most options are the fields of a config file for `coxswain create`. Relative paths start at the working directory. */
 export interface ClusterOptions {
+  /**
+   * Runs nodes as Linux namespaces, Docker containers or Vagrant virtual machines. Default: `namespaces` on Linux, and
+   * `docker` elsewhere. `quick`, `controlPlanes` and `from` need `namespaces`.
+   */
+  readonly driver?: 'namespaces' | 'docker' | 'vagrant';
   /** Holds the nodes' disks, the images and the kubeconfig. Default: `.coxswain` in the working directory. */
   readonly stateDirectory?: string;
   /** The port of 127.0.0.1 at which the API server is published. Default: 6443. Each cluster needs its own. */
@@ -58,12 +63,15 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   const host = {
     deployDirectory: path.join(root, 'deploy'),
     bundle: path.join(root, 'dist', 'coxswain.cjs'),
-    driverOf: namespaceDriverOf,
+    driverOf: driverOfSpec,
     env: process.env,
     progress: new Progress(onProgress, () => performance.now(), false),
     say: (line: string) => onProgress(`${line}\n`),
   };
-  const cluster = new LocalCluster(path.resolve(stateDirectory), host, { ...spec, driver: 'lab' });
+  const cluster = new LocalCluster(path.resolve(stateDirectory), host, {
+    ...spec,
+    driver: spec.driver ?? platformDriver,
+  });
   const running = await cluster.start({ from: from === undefined ? undefined : path.resolve(from) });
   const stop: Cluster['stop'] = ({ purge = false } = {}) => cluster.delete({ purge });
   return { ...(await runningCluster(running.options, running.nodes)), stop, [Symbol.asyncDispose]: stop };

@@ -4,61 +4,11 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
 import { createCa } from '../../pki/certificates.ts';
-import type { CommandOptions, CommandResult, ClusterNode, NodeDriver } from '../node.ts';
+import type { NodeDriver } from '../node.ts';
 import { Progress } from '../progress.ts';
 import { createApiPoller, startOn, type BringUpOptions, type BringUpDependencies } from './bring-up.ts';
 import { defaultNodeSpecs } from '../topology.ts';
-
-type Answer = (command: string) => Partial<CommandResult> | undefined;
-
-/** A machine that is a set of files and a list of the commands it was given. */
-class FakeNode implements ClusterNode {
-  readonly isUp = true;
-  readonly kubeletLog = 'read /var/log/kubelet.log';
-  readonly readyTimeoutMs = 120_000;
-  readonly commands: string[] = [];
-  readonly files = new Map<string, string>();
-  readonly name: string;
-  readonly ip: string;
-  readonly #answer: Answer;
-  constructor(name: string, ip: string, answer: Answer) {
-    this.name = name;
-    this.ip = ip;
-    this.#answer = answer;
-  }
-  exec(command: readonly string[], { onLine }: CommandOptions = {}): Promise<CommandResult> {
-    // A shell that becomes the program which it is given.
-    const text = command.join(' ').replace(/^sh -c echo .* exec "\$0" "\$@" /, '');
-    const result = { code: 0, stdout: '', stderr: '' };
-    this.commands.push(text);
-    if (text.startsWith('kubeadm init')) onLine?.('[wait-control-plane] Waiting for the kubelet');
-    const answer = this.#answer(text);
-    if (answer?.code === undefined || answer.code === 0) {
-      if (text.startsWith('kubeadm init'))
-        this.files.set('/etc/kubernetes/admin.conf', 'clusters:\n- cluster:\n    server: https://192.168.1.10:6443\n');
-      if (text.startsWith('kubeadm join')) this.files.set('/var/lib/kubelet/config.yaml', '');
-    }
-    const outcome = { ...result, ...answer };
-    // A real init ends later than the line that it prints.
-    return text.startsWith('kubeadm init')
-      ? new Promise((resolve) => void setImmediate(resolve, outcome))
-      : Promise.resolve(outcome);
-  }
-  writeFile(file: string, content: string): Promise<void> {
-    this.files.set(file, content);
-    return Promise.resolve();
-  }
-  readFile(file: string): Promise<string> {
-    const text = this.files.get(file);
-    return text === undefined ? Promise.reject(new Error(`${file}: no such file`)) : Promise.resolve(text);
-  }
-  powerOff(): Promise<void> {
-    return Promise.resolve();
-  }
-  powerOn(): Promise<void> {
-    return Promise.resolve();
-  }
-}
+import { FakeNode, taintedNodes, type CommandHandler } from '../testing/fake-node.ts';
 
 /** An API server that has these nodes, all Ready, and the images. */
 function parts(...names: readonly string[]): BringUpDependencies {
@@ -79,17 +29,17 @@ interface Rig {
 
 const folders: string[] = [];
 
-function rig(answer: Answer = () => undefined): Rig {
+function rig(answer: CommandHandler = () => undefined): Rig {
   const folder = mkdtempSync(path.join(tmpdir(), 'coxswain-start-'));
   folders.push(folder);
   // Nobody has made it where the machines bring their images.
   const stateDirectory = path.join(folder, '.coxswain');
   // The driver may name the workers first.
-  const nodes = [...defaultNodeSpecs].reverse().map(({ name, ip }) => new FakeNode(name, ip, answer));
+  const nodes = [...defaultNodeSpecs].reverse().map(({ name, ip }) => new FakeNode(name, answer, ip));
   const [downs, lines]: [{ readonly purge: boolean }[], string[]] = [[], []];
   const clock = new VirtualClock();
   const driver: NodeDriver = {
-    name: 'fake',
+    name: 'docker',
     apiServer: 'https://127.0.0.1:7443',
     up: () => Promise.resolve(nodes),
     nodes: () => nodes,
@@ -143,7 +93,7 @@ test('the control plane comes first, then the workers join; the kubeconfig is fo
   expect(statSync(cluster.kubeconfigFile).mode & 0o777).toBe(0o600);
   expect(cluster.nodes).toHaveLength(3);
   expect(lines.map((line) => line.trim().split('  ')[0])).toEqual([
-    'ok machines',
+    'ok nodes started',
     'ok control plane (kubeadm init)',
     'ok workers (kubeadm join)',
     'ok nodes ready',
@@ -212,11 +162,11 @@ test('a join that was interrupted is run again, too', async () => {
 });
 
 test('a cluster of one machine loses its taint when it is new, and not again', async () => {
-  const { options, nodes } = rig();
+  const { options, nodes } = rig(() => taintedNodes);
   const control = nodes.filter(({ name }) => name === 'm-k8s');
   const driver = { ...options.driver, up: () => Promise.resolve(control) };
   const taints = (): number =>
-    control.flatMap(({ commands }) => commands).filter((command) => command.includes('taint')).length;
+    control.flatMap(({ commands }) => commands).filter((command) => command.startsWith('kubectl taint')).length;
   await startOn({ ...options, driver }, parts('m-k8s'));
   await startOn({ ...options, driver }, parts('m-k8s'));
   expect(taints()).toBe(1);
@@ -229,7 +179,9 @@ test('a start that fails says on which machine, with the last lines of the progr
   await expect(startOn(options, all)).rejects.toMatchObject({
     name: 'MachineError',
     code: 'boot-failed',
-    message: expect.stringMatching(/kubeadm join on w\d-k8s ended with code 1: error: the token has expired/) as string,
+    message: expect.stringMatching(
+      /kubeadm join on w\d-k8s exited with code 1: error: the token has expired/,
+    ) as string,
     fix: expect.stringContaining('/var/log/kubelet.log') as string,
   });
 });
@@ -240,10 +192,7 @@ test('workers join while the control plane starts; when it does not, they are to
   );
   await expect(startOn(options, all)).rejects.toMatchObject({ message: expect.stringContaining('no room') as string });
   for (const worker of nodes.slice(0, 2))
-    expect(worker.commands).toEqual([
-      expect.stringMatching(/^kubeadm join/),
-      expect.stringMatching(/^sh -c pid=.*kubeadm-join\.pid.* kill "\$pid"/),
-    ]);
+    expect(worker.commands).toEqual([expect.stringMatching(/^kubeadm join/), 'pkill --full kubeadm join ']);
 });
 
 test('nodes that do not become Ready within two minutes are named', async () => {
@@ -267,8 +216,10 @@ test('certificates that end within a month are renewed when the cluster is start
   );
   await startOn(options, all);
   expect(nodes.flatMap(({ commands }) => commands).filter((command) => command.includes('renew'))).toEqual([]);
+  const expiring = await createCa('apiserver', 0, Date.now() + 86_400_000);
+  nodes[2]?.files.set('/etc/kubernetes/pki/apiserver.crt', expiring.certPem);
   await expect(startOn(options, all)).rejects.toMatchObject({
-    message: expect.stringMatching(/certificates of m-k8s end within 30 days .*: no authority/) as string,
+    message: expect.stringMatching(/certificates of m-k8s expire within 30 days .*: no authority/) as string,
   });
 });
 
@@ -319,4 +270,13 @@ test('a kubelet whose certificate has expired gets a new one from the CA, and is
   expect(renewed.verify(new X509Certificate(authority.certPem).publicKey)).toBe(true);
   expect(Date.parse(renewed.validTo)).toBeGreaterThan(clock.nowMs() + 360 * dayMs);
   expect(valid?.commands.join()).not.toContain('restart');
+});
+
+test('a node whose files cannot be read is not initialized again', async () => {
+  const { options, nodes } = rig((command) =>
+    command.startsWith('test') ? { code: 1, stderr: 'no route' } : undefined,
+  );
+  for (const node of nodes) node.readFile = () => Promise.reject(new Error('cat failed'));
+  await expect(startOn(options, all)).rejects.toThrow('cannot read /etc/kubernetes/admin.conf on m-k8s: cat failed');
+  expect(nodes.flatMap(({ commands }) => commands).join()).not.toContain('kubeadm');
 });

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { mkdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { pollDelayMs } from '../../base/backoff.ts';
@@ -15,16 +14,18 @@ import type { Cluster, ClusterNode } from '../node.ts';
 import { isOwnKubeconfig } from '../host/state-directory.ts';
 import { refreshedKubeconfig, withServer } from '../host/admin-kubeconfig.ts';
 import { trackBoots, type BootTimes } from './boot-times.ts';
-import { type PodRow, reportMissing, waitForPods } from './wait-for-pods.ts';
+import { type PodRow, waitForPods } from './wait-for-pods.ts';
 import { joinControlPlanes, untaintControlPlanes } from './control-planes.ts';
 import { releaseLeases } from './release-leases.ts';
 import { renewControlPlanes, renewKubelets } from './renew-certificates.ts';
-import { again, hasFile, initControlPlane, join, kubeadm, type KubeadmOptions } from './run-kubeadm.ts';
+import { resumeHint, initControlPlane, join, kubeadm, type KubeadmOptions } from './run-kubeadm.ts';
 import { buildImages } from '../rootfs/build-images.ts';
 import { apiPort, balancerPool, isControlPlane } from '../topology.ts';
 import type { Progress } from '../progress.ts';
 import { type ApiPoller, waitForNodes } from './wait-for-nodes.ts';
 import { WorkerJoiner } from './join-workers.ts';
+import { hasFile } from './node-commands.ts';
+import { pathExists } from '../host/path-exists.ts';
 
 export interface BringUpOptions extends KubeadmOptions {
   /** Holds the kubeconfig, and the caches of packages and images. */
@@ -41,8 +42,6 @@ export interface BringUpOptions extends KubeadmOptions {
 function installsPodNetwork({ skipPhases = [] }: Pick<BringUpOptions, 'skipPhases'>): boolean {
   return !skipPhases.includes('addon') && !skipPhases.includes('addon/node-network');
 }
-
-export { buildImages };
 
 /** Where a bring-up gets its images, and how it asks the API server; tests bring their own. */
 export interface BringUpDependencies {
@@ -107,7 +106,7 @@ export async function bringUp(options: BringUpOptions, parts = defaultDependenci
   const images = await ensureImages(options, parts);
   const offMs = driver.isHalted === true ? clock.nowMs() : 0;
   const bootTimesOf = await trackBoots(driver, clock);
-  const nodes = await progress.phase('machines', (detail) => driver.up(images, detail));
+  const nodes = await progress.phase('nodes started', (detail) => driver.up(images, detail));
   const [control, ...others] = nodes.filter(isControlPlane);
   const workers = nodes.filter((node) => !isControlPlane(node));
   const endpoint = `${driver.sharedAddress ?? control?.ip}:${apiPort}`;
@@ -118,17 +117,17 @@ export async function bringUp(options: BringUpOptions, parts = defaultDependenci
       'run "coxswain delete", then "coxswain create"',
     );
   let isOld = false;
-  const joining = new WorkerJoiner(workers, (worker, wrap) => join(worker, endpoint, options, wrap));
+  const joining = new WorkerJoiner(workers, (worker) => join(worker, endpoint, options));
   const client = await progress.phase('control plane (kubeadm init)', async (detail) => {
     const hear = (line: string): void => {
       detail(line);
       // Several machines take their places in the control plane first.
-      if (line.startsWith('[wait-control-plane]') && others.length === 0) joining.begin();
+      if (line.startsWith('[wait-control-plane]') && others.length === 0) joining.start();
     };
     try {
       isOld = await initControlPlane(control, options, hear);
     } catch (err) {
-      await joining.abandon();
+      await joining.cancel();
       throw err;
     }
     if (isOld) await Promise.all([renewControlPlanes(others), renewKubelets(nodes, control, clock.nowMs())]);
@@ -140,7 +139,10 @@ export async function bringUp(options: BringUpOptions, parts = defaultDependenci
     return connected;
   });
   const ask = createApiPoller(client, clock);
+  const listPods = async (): Promise<readonly PodRow[] | undefined> =>
+    (await ask<{ readonly items: readonly PodRow[] }>('/api/v1/pods'))?.items;
   try {
+    const initialPods = isOld ? await listPods() : undefined;
     const released = offMs === 0 ? undefined : releaseLeases(client, offMs).catch(() => undefined);
     if (others.length > 0)
       await progress.phase('more control planes (kubeadm join --control-plane)', (detail) =>
@@ -154,9 +156,8 @@ export async function bringUp(options: BringUpOptions, parts = defaultDependenci
     await progress.phase(installsPodNetwork(options) ? 'nodes ready' : 'nodes registered', (detail) =>
       waitForNodes(nodes, { ask, clock, detail, boots, needsReady: installsPodNetwork(options) }),
     );
-    const pods = async (): Promise<readonly PodRow[] | undefined> =>
-      (await ask<{ readonly items: readonly PodRow[] }>('/api/v1/pods'))?.items;
-    if (isOld) await reportMissing(progress, 'pods run again', (detail) => waitForPods(pods, clock, detail, boots));
+    if (boots.size > 0)
+      await progress.phase('pods ready', (detail) => waitForPods({ listPods, clock, detail, boots, initialPods }));
     await released;
   } finally {
     client.close();
@@ -211,7 +212,7 @@ async function waitForApi(control: ClusterNode, ask: ApiPoller, clock: Clock): P
       throw new ClusterError(
         'timeout',
         `the API server on ${control.name} does not answer`,
-        `${control.kubeletLog}; ${again}`,
+        `${control.kubeletLog}; ${resumeHint}`,
       );
     await pause(clock, 200);
   }
@@ -226,7 +227,7 @@ export async function writeKubeconfig(
   const file = path.join(stateDirectory, 'kubeconfig');
   const server = driver.apiServer;
   const text = server === undefined ? inside : withServer(inside, server);
-  const present = existsSync(file) ? await readFile(file, 'utf8') : undefined;
+  const present = pathExists(file) ? await readFile(file, 'utf8') : undefined;
   if (present !== undefined && !isOwnKubeconfig(present, /server: *(\S+)/.exec(text)?.[1]))
     throw new ClusterError(
       'boot-failed',

@@ -1,21 +1,9 @@
 import { keepalivedConfig } from '../config/keepalived-config.ts';
 import { joinControlPlanes, quorumWarning, untaintControlPlanes } from './control-planes.ts';
-import type { CommandResult, ClusterNode } from '../node.ts';
 import { nodeSpecsOf } from '../topology.ts';
+import { FakeNode, listResult, taintedNodes } from '../testing/fake-node.ts';
 
-function node(
-  name: string,
-  isUp = true,
-  answer: (command: string) => Partial<CommandResult> = () => ({}),
-): ClusterNode {
-  return {
-    name,
-    ip: '',
-    isUp,
-    exec: (command: readonly string[]) =>
-      Promise.resolve({ code: 0, stdout: '', stderr: '', ...answer(command.join(' ')) }),
-  } as unknown as ClusterNode;
-}
+const node = (name: string, isUp = true): FakeNode => Object.assign(new FakeNode(name), { isUp });
 
 test('three control-plane machines leave the addresses of load balancers free, and workers are as in the course', () => {
   expect(nodeSpecsOf(3, 1).map(({ name, ip }) => `${name} ${ip}`)).toEqual([
@@ -29,7 +17,8 @@ test('three control-plane machines leave the addresses of load balancers free, a
 test('machines that are not whole join one after the other, with the certificates of the first', async () => {
   const said: string[] = [];
   const whole = node('m2-k8s');
-  const missing = node('m3-k8s', true, () => ({ code: 1 }));
+  whole.files.set('/var/lib/kubelet/config.yaml', '');
+  const missing = node('m3-k8s');
   await joinControlPlanes([whole, missing], node('m-k8s'), '192.168.1.100:6443', ({ name }, args) => {
     said.push(`${name} ${args.join(' ')}`);
     return Promise.resolve();
@@ -44,7 +33,7 @@ test('machines that are not whole join one after the other, with the certificate
 test.each([
   [[true, true, true], ''],
   [[true, false, true], ''],
-  [[true, false, false], /needs 2 of its 3 members, and m2-k8s, m3-k8s are off/],
+  [[true, false, false], /needs 2 of its 3 members, and m2-k8s, m3-k8s are down/],
 ])('the status of machines that are on %j says what is missing', (on, message) => {
   const names = ['m-k8s', 'm2-k8s', 'm3-k8s'];
   const text = quorumWarning([...on.map((isUp, index) => node(names[index] ?? '', isUp)), node('w1-k8s', false)]);
@@ -52,10 +41,13 @@ test.each([
   else expect(text).toMatch(message);
 });
 
-test('a taint that is gone already is no failure, and an API server that refuses is one', async () => {
-  const says = (stderr: string): ClusterNode => node('m-k8s', true, () => ({ code: 1, stderr }));
-  await untaintControlPlanes(says('error: taint "node-role.kubernetes.io/control-plane" not found'));
-  await expect(untaintControlPlanes(says('Forbidden'))).rejects.toMatchObject({ code: 'command-failed' });
+test('the taint is removed from the nodes that have it, and a failure to list them is an error', async () => {
+  const [tainted, untainted] = [new FakeNode('m-k8s', () => taintedNodes), new FakeNode('m-k8s', () => listResult())];
+  for (const control of [tainted, untainted]) await untaintControlPlanes(control);
+  expect(tainted.commands.slice(1)).toEqual(['kubectl taint nodes m-k8s node-role.kubernetes.io/control-plane-']);
+  expect(untainted.commands.slice(1)).toEqual([]);
+  const forbidden = new FakeNode('m-k8s', () => ({ code: 1, stderr: 'Forbidden' }));
+  await expect(untaintControlPlanes(forbidden)).rejects.toMatchObject({ code: 'command-failed' });
 });
 
 test('keepalived prefers a machine whose API server is ready, and lets a machine that comes back take nothing', () => {

@@ -1,8 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { joinArguments, type KubeadmSettings } from './kubeadm-arguments.ts';
-import { ClusterError } from '../cluster-error.ts';
 import type { ClusterNode } from '../node.ts';
 import { isControlPlane } from '../topology.ts';
+import type { Node } from '../../generated/types/core-v1.ts';
+import { listObjects, mustExec } from './node-commands.ts';
+import { hasJoined } from './run-kubeadm.ts';
 
 type Kubeadm = (node: ClusterNode, args: readonly string[]) => Promise<void>;
 
@@ -18,17 +20,11 @@ export async function joinControlPlanes(
   settings: KubeadmSettings = {},
 ): Promise<void> {
   const missing: ClusterNode[] = [];
-  for (const node of nodes) if (!(await isWhole(node))) missing.push(node);
+  for (const node of nodes) if (!(await hasJoined(node))) missing.push(node);
   if (missing.length === 0) return;
   const key = randomBytes(32).toString('hex');
   await kubeadm(first, ['init', 'phase', 'upload-certs', '--upload-certs', `--certificate-key=${key}`]);
   for (const node of missing) await kubeadm(node, await joinArguments(node, endpoint, settings, key));
-}
-
-/** kubeadm keeps a list of the phases that it has done until all are. */
-async function isWhole(node: ClusterNode): Promise<boolean> {
-  const script = '[ -e /var/lib/kubelet/config.yaml ] && [ ! -e /etc/kubernetes/tmp/kubeadm-progress.json ]';
-  return (await node.exec(['sh', '-c', script])).code === 0;
 }
 
 /** Empty while etcd, which has one member on each machine of a control plane, can take writes. */
@@ -38,18 +34,16 @@ export function quorumWarning(nodes: readonly ClusterNode[]): string {
   const needed = Math.floor(members.length / 2) + 1;
   return members.length - off.length >= needed
     ? ''
-    : `no write is possible: etcd needs ${needed} of its ${members.length} members, and ${off.join(', ')} ${off.length === 1 ? 'is' : 'are'} off; "coxswain start" starts the stopped nodes\n`;
+    : `etcd has no quorum: it needs ${needed} of its ${members.length} members, and ${off.join(', ')} ${off.length === 1 ? 'is' : 'are'} down; run "coxswain start"\n`;
 }
 
 const taint = 'node-role.kubernetes.io/control-plane';
 
 /** A cluster without workers runs its pods beside the control plane. */
 export async function untaintControlPlanes(control: ClusterNode): Promise<void> {
-  const { code, stderr } = await control.exec(['kubectl', 'taint', 'nodes', '--all', `${taint}-`]);
-  if (code !== 0 && !stderr.includes('not found'))
-    throw new ClusterError(
-      'command-failed',
-      `the control plane's machines keep their taint, and no pod has a place: ${stderr.trim()}`,
-      `run "kubectl taint nodes --all ${taint}-"`,
-    );
+  const fix = `run "kubectl taint nodes --all ${taint}-"`;
+  const tainted = (await listObjects<Node>(control, ['nodes'], fix))
+    .filter(({ spec }) => spec?.taints?.some(({ key }) => key === taint))
+    .flatMap(({ metadata }) => metadata.name ?? []);
+  if (tainted.length > 0) await mustExec(control, ['kubectl', 'taint', 'nodes', ...tainted, `${taint}-`], { fix });
 }

@@ -1,49 +1,63 @@
-import type { ClusterNode } from '../node.ts';
+import type { CommandResult } from '../node.ts';
 import { Progress } from '../progress.ts';
+import { FakeNode, listResult, taintedNodes } from '../testing/fake-node.ts';
 import { removeWorkers } from './remove-workers.ts';
 
-const node = (name: string): ClusterNode => ({ name }) as ClusterNode;
+function volume(node: string, claim?: string): object {
+  const nodeSelectorTerms = [{ matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'In', values: [node] }] }];
+  const claimRef = claim === undefined ? undefined : { namespace: 'default', name: claim };
+  return { spec: { claimRef, nodeAffinity: { required: { nodeSelectorTerms } } } };
+}
 
-async function removal(answers: Readonly<Record<string, string>>, left = 1): Promise<readonly string[]> {
-  const done: string[] = [];
-  const exec: ClusterNode['exec'] = (command) => {
-    const text = command[0] === 'sh' ? `claims of ${command[3]}` : command.slice(1).join(' ');
-    done.push(text.replace(/ --.*/, ''));
-    const failure = answers[text.split(' ')[0] ?? ''];
-    return Promise.resolve({ code: failure === undefined ? 0 : 1, stdout: answers[text] ?? '', stderr: failure ?? '' });
+/** Removes w2-k8s. Returns the kubectl commands without their flags, and the error, if any. */
+async function removal(given: Readonly<Record<string, Partial<CommandResult>>>, left = 1): Promise<readonly string[]> {
+  const results: typeof given = {
+    'get pv': listResult(volume('w1-k8s', 'other'), volume('w2-k8s'), { spec: {} }),
+    'get nodes': taintedNodes,
+    ...given,
   };
-  const remove = ({ name }: ClusterNode): Promise<void> => {
-    done.push(`off ${name}`);
-    return Promise.resolve();
-  };
+  const steps: string[] = [];
+  const control = new FakeNode('m-k8s', (command) => {
+    const step = command.replace(/^kubectl | --.*/g, '');
+    steps.push(step);
+    return results[step];
+  });
+  const remove = async ({ name }: { readonly name: string }): Promise<void> => void steps.push(`off ${name}`);
   const progress = new Progress(
     () => undefined,
     () => 0,
     false,
   );
-  const control = { name: 'm-k8s', exec } as ClusterNode;
-  await removeWorkers({ control, workers: [node('w2-k8s')], left, remove, progress }).catch((err: unknown) =>
-    done.push((err as Error).message),
+  await removeWorkers({ control, workers: [new FakeNode('w2-k8s')], left, remove, progress }).catch((err: Error) =>
+    steps.push(err.message),
   );
-  return done;
+  return steps;
 }
 
-test('a worker leaves once its pods have moved', async () => {
-  expect(await removal({})).toEqual(['claims of w2-k8s', 'drain w2-k8s', 'off w2-k8s', 'delete node w2-k8s']);
+test('a worker is drained before it is removed', async () => {
+  expect(await removal({})).toEqual(['get pv', 'drain w2-k8s', 'off w2-k8s', 'delete node w2-k8s']);
 });
 
-test('before the last one leaves, the control plane may have its pods', async () => {
-  expect((await removal({}, 0))[0]).toBe('taint nodes');
+test('the control plane is untainted before the last worker is drained', async () => {
+  expect((await removal({}, 0))[1]).toMatch(/^taint nodes/);
 });
 
-test('a worker stays while something would be lost', async () => {
-  expect(await removal({ 'claims of w2-k8s': 'default/data\ndefault/log\n' })).toEqual([
-    'claims of w2-k8s',
-    'w2-k8s stays: it has the data of default/data, default/log',
+test('a worker is kept if removing it would lose data or a pod', async () => {
+  expect(await removal({ 'get pv': listResult(volume('w2-k8s', 'log'), volume('w2-k8s', 'data')) })).toEqual([
+    'get pv',
+    'cannot remove w2-k8s: it stores the data of PersistentVolumeClaims default/data, default/log',
   ]);
-  expect(await removal({ drain: 'cannot delete Pods that declare no controller: default/bare' })).toEqual([
-    'claims of w2-k8s',
+  const stderr = 'cannot delete Pods that declare no controller: default/bare';
+  expect(await removal({ 'drain w2-k8s': { code: 1, stderr } })).toEqual([
+    'get pv',
     'drain w2-k8s',
-    'w2-k8s stays: cannot delete Pods that declare no controller: default/bare',
+    expect.stringContaining(stderr),
+  ]);
+});
+
+test('a worker is kept if its volumes cannot be listed', async () => {
+  expect(await removal({ 'get pv': { code: 1, stderr: 'timeout' } })).toEqual([
+    'get pv',
+    expect.stringContaining('timeout'),
   ]);
 });

@@ -2,61 +2,58 @@ import { X509Certificate } from 'node:crypto';
 import { errorMessage } from '../../base/errors.ts';
 import { ClusterError } from '../cluster-error.ts';
 import type { ClusterNode } from '../node.ts';
+import { hasFile, mustExec, readFileIfExists } from './node-commands.ts';
 
-/** A certificate of kubeadm's is good for a year, and an upgrade renews it. */
+/** kubeadm's certificates are valid for a year, and an upgrade renews them. */
 const renewBeforeDays = 30;
+const dayMs = 86_400_000;
+const pkiDirectory = '/etc/kubernetes/pki';
+const controlPlaneContainers = '^(etcd.*|kube-apiserver|kube-controller-manager|kube-scheduler)$';
 
-/** Lists the certificates of a folder that end soon, in a shell. Each counts: one may be somebody's own, with another life. */
-export function endingSoon(folder: string, seconds: number): string {
-  return `find ${folder} -name '*.crt' ! -name '*ca.crt' | while read -r file; do
-  openssl x509 -checkend ${seconds} -noout -in "$file" > /dev/null || echo "$file"
-done`;
-}
-
-const folder = '/etc/kubernetes/pki';
-
-/** As above, where files can be read without a process: ten of them would hold up each boot. */
-async function isEndingSoon(control: ClusterNode, seconds: number): Promise<boolean> {
-  const names = (await control.listFiles?.(folder)) ?? [];
-  const own = names.filter((name) => name.endsWith('.crt') && !name.endsWith('ca.crt'));
-  const texts = await Promise.all(own.map((name) => control.readFile(`${folder}/${name}`)));
-  return texts.some((text) => Date.parse(new X509Certificate(text).validTo) < Date.now() + seconds * 1000);
+/** Checks every certificate except the CAs, because the user may have replaced one with a different validity period. */
+async function hasExpiringCertificate(control: ClusterNode, fix: string): Promise<boolean> {
+  const names =
+    (await control.listFiles?.(pkiDirectory)) ??
+    (await mustExec(control, ['find', pkiDirectory, '-printf', '%P\\n'], { fix })).split('\n');
+  const leaves = names.filter((name) => name.endsWith('.crt') && !name.endsWith('ca.crt'));
+  const pems = await Promise.all(leaves.map((name) => readFileIfExists(control, `${pkiDirectory}/${name}`)));
+  return pems.some((pem) => expiryMs(pem ?? '') < Date.now() + renewBeforeDays * dayMs);
 }
 
 /**
- * Renews the certificates of a control-plane machine that is started again shortly before they end, or after: it may
- * have slept for months. What runs already reads them after a restart of its container.
+ * Renews the certificates of a control-plane node if one has expired or will soon: the cluster may have been stopped
+ * for months. The control-plane containers are restarted to load the new certificates.
  */
 export async function renewIfExpiring(control: ClusterNode): Promise<void> {
-  const seconds = renewBeforeDays * 86_400;
-  // A file that is no certificate is left to openssl, which names it.
-  if (control.listFiles !== undefined && !(await isEndingSoon(control, seconds).catch(() => true))) return;
-  const script = `[ -n "$(${endingSoon(folder, seconds)})" ] || exit 0
-kubeadm certs renew all && crictl ps -q --name '^(etcd.*|kube-apiserver|kube-controller-manager|kube-scheduler)$' | xargs -r crictl stop`;
-  const { code, stdout, stderr } = await control.exec(['sh', '-c', script]);
-  if (code !== 0)
+  const fix = `run "kubeadm certs renew all" on ${control.name} ("coxswain shell ${control.name}")`;
+  if (!(await hasExpiringCertificate(control, fix))) return;
+  try {
+    await mustExec(control, ['kubeadm', 'certs', 'renew', 'all'], { fix });
+    // Just after a boot the runtime may not be up yet, and then it has no containers to restart.
+    const { stdout } = await control.exec(['crictl', 'ps', '-q', '--name', controlPlaneContainers]);
+    const containers = stdout.split('\n').filter((id) => id !== '');
+    if (containers.length > 0) await mustExec(control, ['crictl', 'stop', ...containers], { fix });
+  } catch (cause) {
     throw new ClusterError(
       'command-failed',
-      `the certificates of ${control.name} end within ${renewBeforeDays} days and could not be renewed: ${stderr.trim() || stdout.trim()}`,
-      `run "kubeadm certs renew all" on ${control.name} ("coxswain shell ${control.name}")`,
+      `the certificates of ${control.name} expire within ${renewBeforeDays} days and could not be renewed: ${errorMessage(cause)}`,
+      fix,
+      { cause },
     );
+  }
 }
-
-const readIfThere = (node: ClusterNode, file: string): Promise<string | undefined> =>
-  node.readFile(file).catch(() => undefined);
 
 /** Renews the certificates of further control-plane nodes. Until then etcd has no quorum, and no API server answers. */
 export async function renewControlPlanes(nodes: readonly ClusterNode[]): Promise<void> {
   await Promise.all(
     nodes.map(async (node) => {
-      if ((await readIfThere(node, '/etc/kubernetes/admin.conf')) !== undefined) await renewIfExpiring(node);
+      if (await hasFile(node, '/etc/kubernetes/admin.conf')) await renewIfExpiring(node);
     }),
   );
 }
 
 const kubeletPki = '/var/lib/kubelet/pki';
 const kubeletPair = `${kubeletPki}/kubelet-client-current.pem`;
-const dayMs = 86_400_000;
 
 function expiryMs(pem: string): number {
   try {
@@ -75,7 +72,7 @@ export async function renewKubelets(nodes: readonly ClusterNode[], control: Clus
   await Promise.all(
     nodes.map(async (node) => {
       // A node that has not joined yet has none.
-      const current = await readIfThere(node, kubeletPair);
+      const current = await readFileIfExists(node, kubeletPair);
       if (current === undefined || expiryMs(current) >= nowMs + renewBeforeDays * dayMs) return;
       await renewKubelet(node, control, nowMs).catch((cause: unknown) => {
         // The kubelet can still rotate it, for example with an external CA.
@@ -93,10 +90,11 @@ export async function renewKubelets(nodes: readonly ClusterNode[], control: Clus
 
 async function renewKubelet(node: ClusterNode, control: ClusterNode, nowMs: number): Promise<void> {
   const authority = {
-    certPem: await control.readFile(`${folder}/ca.crt`),
-    keyPem: await control.readFile(`${folder}/ca.key`),
+    certPem: await control.readFile(`${pkiDirectory}/ca.crt`),
+    keyPem: await control.readFile(`${pkiDirectory}/ca.key`),
   };
-  if (expiryMs(authority.certPem) <= nowMs) throw new Error(`the cluster's CA, ${folder}/ca.crt, has expired too`);
+  if (expiryMs(authority.certPem) <= nowMs)
+    throw new Error(`the cluster's CA, ${pkiDirectory}/ca.crt, has expired too`);
   const { createCertificate } = await import('../../pki/certificates.ts');
   const { certPem, keyPem } = await createCertificate(authority, {
     commonName: `system:node:${node.name}`,

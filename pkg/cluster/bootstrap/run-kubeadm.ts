@@ -1,50 +1,34 @@
 import { argsOf } from '../config/component-settings.ts';
 import { initArguments, joinArguments, type KubeadmSettings } from './kubeadm-arguments.ts';
-import { ClusterError } from '../cluster-error.ts';
 import type { ClusterNode, NodeDriver } from '../node.ts';
 import { renewIfExpiring } from './renew-certificates.ts';
+import { hasFile, mustExec } from './node-commands.ts';
 
 export interface KubeadmOptions extends KubeadmSettings {
   readonly driver: NodeDriver;
 }
 
-/** Deleting the cluster loses its data, so it is never the first advice. */
-export const again = '"coxswain start" resumes, and "coxswain delete" deletes the cluster';
+/** Deleting the cluster loses its data, so it is never the first suggestion. */
+export const resumeHint = '"coxswain start" resumes, and "coxswain delete" deletes the cluster';
 
-async function mustExec(
+/** Exists while an init or a join is unfinished. */
+const progressFile = '/etc/kubernetes/tmp/kubeadm-progress.json';
+
+async function bootstrapExec(
   node: ClusterNode,
   command: readonly string[],
-  detail?: (text: string) => void,
-  wrap: readonly string[] = [],
+  onLine?: (line: string) => void,
 ): Promise<void> {
-  const result = await node.exec([...wrap, ...command], detail === undefined ? {} : { onLine: detail });
-  if (result.code === 0) return;
-  const output = (result.stderr.trim() || result.stdout.trim()).split('\n').slice(-8).join('\n');
-  throw new ClusterError(
-    'boot-failed',
-    `${command.slice(0, 2).join(' ')} on ${node.name} ended with code ${result.code}: ${output}`,
-    `${node.kubeletLog}; ${again}`,
-  );
+  await mustExec(node, command, { code: 'boot-failed', fix: `${node.kubeletLog}; ${resumeHint}`, onLine });
 }
 
-export function kubeadm(
-  node: ClusterNode,
-  args: readonly string[],
-  detail?: (text: string) => void,
-  wrap: readonly string[] = [],
-): Promise<void> {
-  return mustExec(node, ['kubeadm', ...args], detail, wrap);
+export function kubeadm(node: ClusterNode, args: readonly string[], onLine?: (line: string) => void): Promise<void> {
+  return bootstrapExec(node, ['kubeadm', ...args], onLine);
 }
 
-export function hasFile(node: ClusterNode, file: string): Promise<boolean> {
-  return node.readFile(file).then(
-    () => true,
-    () => false,
-  );
+export async function hasJoined(node: ClusterNode): Promise<boolean> {
+  return (await hasFile(node, '/var/lib/kubelet/config.yaml')) && !(await hasFile(node, progressFile));
 }
-
-/** kubeadm keeps it until an init or join is over. */
-const progressFile = '/etc/kubernetes/tmp/kubeadm-progress.json';
 
 /** kubeadm has no setting for the flags of kube-proxy. */
 async function addProxyFlags(control: ClusterNode, settings: KubeadmSettings): Promise<void> {
@@ -55,7 +39,7 @@ async function addProxyFlags(control: ClusterNode, settings: KubeadmSettings): P
   }));
   if (patch.length === 0) return;
   const target = ['daemonset', 'kube-proxy', '--namespace=kube-system'];
-  await mustExec(control, ['kubectl', 'patch', ...target, '--type=json', `--patch=${JSON.stringify(patch)}`]);
+  await bootstrapExec(control, ['kubectl', 'patch', ...target, '--type=json', `--patch=${JSON.stringify(patch)}`]);
 }
 
 /** Runs `kubeadm init` unless the node has a control plane already, and returns whether it had one. */
@@ -74,12 +58,6 @@ export async function initControlPlane(
 }
 
 /** Runs `kubeadm join` unless the worker has joined already. */
-export async function join(
-  worker: ClusterNode,
-  endpoint: string,
-  settings: KubeadmSettings,
-  wrap: readonly string[],
-): Promise<void> {
-  if ((await hasFile(worker, '/var/lib/kubelet/config.yaml')) && !(await hasFile(worker, progressFile))) return;
-  await kubeadm(worker, await joinArguments(worker, endpoint, settings), undefined, wrap);
+export async function join(worker: ClusterNode, endpoint: string, settings: KubeadmSettings): Promise<void> {
+  if (!(await hasJoined(worker))) await kubeadm(worker, await joinArguments(worker, endpoint, settings));
 }

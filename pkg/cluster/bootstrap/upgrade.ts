@@ -1,60 +1,49 @@
-import { bringUp, connectNodeWaiter, type BringUpOptions } from './bring-up.ts';
 import { ClusterError } from '../cluster-error.ts';
-import type { ClusterNode } from '../node.ts';
+import { requireFeatures } from '../config/driver-features.ts';
 import { sharedDiskFlags } from '../config/shared-disk.ts';
+import type { ClusterNode } from '../node.ts';
 import { isControlPlane } from '../topology.ts';
+import { bringUp, connectNodeWaiter, type BringUpOptions } from './bring-up.ts';
+import { mustExec, readFileIfExists } from './node-commands.ts';
 
-/** A kubelet goes on with the program that it was started from. Its pods run on while it is replaced. */
-const restartKubelet = `if [ -d /run/systemd/system ]; then exec systemctl restart kubelet; fi
-for process in /proc/[0-9]*; do
-  if tr '\\0' '\\n' < $process/cmdline 2>/dev/null | grep -qx -- --config=/var/lib/kubelet/config.yaml; then kill "\${process#/proc/}"; fi
-done`;
+const apiServerManifest = '/etc/kubernetes/manifests/kube-apiserver.yaml';
+const fix = 'fix the error above and run "coxswain upgrade" again; the upgrade resumes';
 
-async function mustExec(node: ClusterNode, command: readonly string[], onLine: (line: string) => void): Promise<void> {
-  const { code, stdout, stderr } = await node.exec(command, { onLine });
-  if (code === 0) return;
-  const words = (stderr.trim() || stdout.trim()).split('\n').slice(-8).join('\n');
-  throw new ClusterError(
-    'command-failed',
-    `${command.slice(0, 3).join(' ')} on ${node.name} ended with code ${code}: ${words}`,
-    'fix the error above and run "coxswain upgrade" again; the upgrade resumes',
-  );
+/** Upgrades one node. The kubelet is restarted to run the new binary; its pods keep running. */
+export async function upgradeNode(node: ClusterNode, isFirst: boolean, onLine: (line: string) => void): Promise<void> {
+  const args = isFirst ? ['apply', '--yes'] : ['node'];
+  await mustExec(node, ['kubeadm', 'upgrade', ...args, ...(await sharedDiskFlags(node))], { fix, onLine });
+  await mustExec(node, ['systemctl', 'restart', 'kubelet'], { fix, onLine });
 }
 
-/**
- * Brings a running cluster to the release of this program, one machine after the other and the control plane first, as
- * people do it by hand. What is upgraded already is left alone.
- */
+/** Upgrades a running cluster to this release, one node at a time and the control plane first. It is idempotent. */
 export async function upgradeCluster(options: BringUpOptions): Promise<void> {
   const { driver, progress } = options;
-  if (driver.name !== 'lab')
-    throw new ClusterError(
-      'command-failed',
-      `machines of ${driver.name} are not upgraded from here`,
-      'install the newer package on each machine, then run "kubeadm upgrade apply" on m-k8s and "kubeadm upgrade node" on the others',
-    );
+  requireFeatures(driver.name, 'upgrade');
   if ((await driver.nodes()).length === 0)
     throw new ClusterError('not-up', 'the cluster is not running', 'run "coxswain start" first');
   const nodes = await bringUp(options);
   const ordered = [...nodes.filter(isControlPlane), ...nodes.filter((node) => !isControlPlane(node))];
-  const api = connectNodeWaiter(options);
+  const waiter = connectNodeWaiter(options);
   try {
     for (const [index, node] of ordered.entries())
       await progress.phase(`${node.name} (kubeadm upgrade ${index === 0 ? 'apply' : 'node'})`, async (detail) => {
-        const command = index === 0 ? ['kubeadm', 'upgrade', 'apply', '--yes'] : ['kubeadm', 'upgrade', 'node'];
-        await mustExec(node, [...command, ...(await sharedDiskFlags(node))], detail);
-        await mustExec(node, ['sh', '-c', restartKubelet], detail);
-        await api.ready(nodes, detail);
+        await upgradeNode(node, index === 0, detail);
+        await waiter.ready(nodes, detail);
       });
   } finally {
-    api.close();
+    waiter.close();
   }
 }
 
-/** Whether the control plane runs images of another release than this program's. */
-export async function isOtherRelease(nodes: readonly ClusterNode[]): Promise<boolean> {
-  const script =
-    'image=$(kubeadm config images list | head -1) && ! grep -q "image: $image$" /etc/kubernetes/manifests/kube-apiserver.yaml';
+/** Reports whether the API server's static pod uses the image of another release than the node's kubeadm. */
+export async function runsOtherRelease(nodes: readonly ClusterNode[]): Promise<boolean> {
   const control = nodes.find(isControlPlane);
-  return control !== undefined && (await control.exec(['sh', '-c', script])).code === 0;
+  const manifest = control === undefined ? undefined : await readFileIfExists(control, apiServerManifest);
+  if (control === undefined || manifest === undefined) return false;
+  const images = await mustExec(control, ['kubeadm', 'config', 'images', 'list'], {
+    fix: 'run "coxswain start" again',
+  });
+  const [image] = images.split('\n');
+  return !manifest.split('\n').some((line) => line.endsWith(`image: ${image}`));
 }

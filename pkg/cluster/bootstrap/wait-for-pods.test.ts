@@ -1,11 +1,10 @@
 import { VirtualClock } from '../../base/clock.ts';
-import { type PodRow, reportMissing, waitForPods } from './wait-for-pods.ts';
-import { Progress } from '../progress.ts';
+import { type PodRow, type PodWait, waitForPods, WorkloadsNotReadyError } from './wait-for-pods.ts';
 
 type State = Pick<NonNullable<PodRow['status']>, 'conditions'> & { readonly lastState?: object };
 
 const pod = ({ lastState, conditions = [], ...state }: State): PodRow => ({
-  metadata: { namespace: 'n', name: 'p' },
+  metadata: { namespace: 'n', name: 'p', creationTimestamp: '1970-01-01T00:00:00Z' },
   spec: { restartPolicy: 'Always', nodeName: 'w1' },
   status: {
     phase: 'Running',
@@ -23,13 +22,13 @@ const stopped = { terminated: { exitCode: 255, reason: 'Unknown' } };
 
 test.each([
   ['until those that were stopped run again', [[stopped, stopped], [stopped, { running: {} }], [{ running: {} }]], 0.6],
-  ['until each kubelet has told of its new containers', [[runningSince(1)], [runningSince(2)]], 0.3],
+  ['until each kubelet has reported its new containers', [[runningSince(1)], [runningSince(2)]], 0.3],
   [
-    'until containers that are made again run',
+    'until recreated containers run',
     [[{ waiting: { reason: 'ContainerCreating' }, lastState: stopped }], [{ running: {} }]],
     0.3,
   ],
-  ['until those that were ready are so again', [[unreadySince(4)], [unreadySince(4)], [runningSince(3)]], 0.6],
+  ['until those that were ready are ready again', [[unreadySince(4)], [unreadySince(4)], [runningSince(3)]], 0.6],
   [
     'until pods of a saved cluster, whose containers are new, run',
     [[{ ...unreadySince(4), phase: 'Pending', waiting: { reason: 'ContainerCreating' } }], [runningSince(4)]],
@@ -37,45 +36,60 @@ test.each([
   ],
   ['not for pods that were not ready before either', [[unreadySince(1)]], 0],
   ['not for pods that wait for other reasons', [[{ waiting: { reason: 'CrashLoopBackOff' } }]], 0],
-  ['and gives up on what does not come', [[stopped]], 120.3],
-  ['sooner on what is only not ready', [[unreadySince(4)]], 30.3],
+  ['and fails if a container does not restart', [[stopped]], 120.3],
+  ['and fails sooner if a pod runs but is not ready', [[unreadySince(4)]], 30.3],
 ])('after a boot "up" waits for pods: %s', async (_, states, seconds) => {
   const clock = new VirtualClock();
   let asked = 0;
   const pods = (): Promise<readonly PodRow[]> =>
     Promise.resolve((states[Math.min(asked++, states.length - 1)] ?? []).map((state) => pod(state)));
   let isOver = false;
-  const ended = waitForPods(pods, clock, () => undefined, boots).then(() => {
-    isOver = true;
-  });
+  const ended = waitForPods({ listPods: pods, clock, detail: () => undefined, boots })
+    .then(
+      () => false,
+      (err: unknown) => err instanceof WorkloadsNotReadyError,
+    )
+    .finally(() => (isOver = true));
   for (let i = 0; i < 1400 && !isOver; i++) {
     await new Promise(setImmediate);
     if (!isOver) clock.advance(100);
   }
-  await ended;
+  expect(await ended).toBe(seconds > 30);
   expect(Math.abs(clock.monotonicMs() / 1000 - seconds)).toBeLessThan(0.31);
 });
 
-test('a list that fails is not an empty one, and pods that do not come back are named', async () => {
+/** Runs the wait to its end against these responses, of which the last repeats. Returns its error, if any. */
+async function outcome(responses: (readonly PodRow[] | undefined)[], changes: Partial<PodWait> = {}): Promise<unknown> {
   const clock = new VirtualClock();
-  const lines: string[] = [];
-  const broken = pod({ ...unreadySince(4), waiting: { reason: 'ImagePullBackOff' } } as State);
-  const answers = [undefined, [broken]];
-  const pods = async (): Promise<readonly PodRow[] | undefined> => (answers.length > 1 ? answers.shift() : answers[0]);
-  const progress = new Progress(
-    (line) => lines.push(line),
-    () => 0,
-    false,
+  const listPods = async () => (responses.length > 1 ? responses.shift() : responses[0]);
+  const result = waitForPods({ listPods, clock, detail: () => undefined, boots, ...changes }).catch(
+    (err: unknown) => err,
   );
-  const reported = reportMissing(progress, 'pods run again', (detail) => waitForPods(pods, clock, detail, boots));
-  const silent = waitForPods(
-    async () => undefined,
-    clock,
-    () => undefined,
-    boots,
-  ).catch((err: unknown) => err);
-  for (let second = 0; second < 500; second++) await clock.advanceAsync(300);
-  await reported;
-  expect(lines.join('')).toMatch(/!! pods run again.*\n.*not ready again: pod n\/p \(ImagePullBackOff\)/);
-  expect(await silent).toMatchObject({ code: 'timeout' });
+  for (let step = 0; step < 500; step++) await clock.advanceAsync(300);
+  return result;
+}
+
+const broken = pod({ ...unreadySince(4), waiting: { reason: 'ImagePullBackOff' } } as State);
+
+test('a failed list is not an empty one, and the error names the pods that do not recover', async () => {
+  expect(await outcome([undefined, [broken]])).toMatchObject({
+    message: expect.stringContaining('pod n/p (ImagePullBackOff)') as string,
+    fix: expect.stringContaining('still running') as string,
+  });
+  expect(await outcome([undefined])).toMatchObject({ code: 'timeout', message: 'timed out listing pods' });
+});
+
+test('a pod that was crash looping before the boot is ignored, although its Ready condition changes again', async () => {
+  expect(await outcome([[broken]], { initialPods: [pod(unreadySince(1))] })).toBeUndefined();
+});
+
+test('a pod that only the node controller marked as not ready must recover', async () => {
+  const conditions = [...(unreadySince(1).conditions ?? []), { type: 'ContainersReady', status: 'True' }];
+  expect(await outcome([[broken]], { initialPods: [pod({ conditions })] })).toBeInstanceOf(WorkloadsNotReadyError);
+});
+
+test('new pods, and pods on nodes that did not boot, do not fail the start', async () => {
+  const created = { ...broken, metadata: { name: 'new', creationTimestamp: '1970-01-01T00:00:03Z' } };
+  expect(await outcome([[created]])).toBeUndefined();
+  expect(await outcome([[pod(stopped as State)]], { boots: new Map([['w2', 2500]]) })).toBeUndefined();
 });

@@ -1,10 +1,16 @@
 import { type Clock, sleep } from '../../base/clock.ts';
-import { type BootTimes, isBefore } from './boot-times.ts';
 import { ClusterError } from '../cluster-error.ts';
-import type { Progress } from '../progress.ts';
+import { type BootTimes, isBefore } from './boot-times.ts';
 
+/** The fields of a Pod that show whether it has restarted. */
 export interface PodRow {
-  readonly metadata?: { readonly namespace?: string; readonly name?: string; readonly deletionTimestamp?: string };
+  readonly metadata?: {
+    readonly namespace?: string;
+    readonly name?: string;
+    readonly uid?: string;
+    readonly creationTimestamp?: string;
+    readonly deletionTimestamp?: string;
+  };
   readonly spec: { readonly restartPolicy?: string; readonly nodeName?: string };
   readonly status?: {
     readonly phase?: string;
@@ -19,98 +25,108 @@ export interface PodRow {
         readonly running?: { readonly startedAt?: string };
         readonly waiting?: { readonly reason?: string };
       };
-      /** Of the container before. */
       readonly lastState?: { readonly terminated?: object };
     }[];
   };
 }
 
-/** How long the wait goes on without progress. Some pods never come back, but a slow host needs time to create them. */
-const patienceMs = { creating: 120_000, otherwise: 30_000 };
-const namedMax = 10;
+const namesMax = 10;
 
-/** A pod that was Ready until the machines were off serves when it is so again. Others may have waited for long already. */
-const isReadyAgain = ({ status }: PodRow, offMs: number): boolean => {
-  const ready = status?.conditions?.find(({ type }) => type === 'Ready');
-  return ready?.status !== 'False' || isBefore(ready.lastTransitionTime, offMs);
-};
+/** The cluster has started and keeps running, but some workloads that were ready before are not ready again. */
+export class WorkloadsNotReadyError extends ClusterError {
+  /** `missing` has one entry for each workload, such as "pod default/web (ImagePullBackOff)". */
+  constructor(missing: readonly string[]) {
+    const more = missing.length > namesMax ? [`and ${missing.length - namesMax} more`] : [];
+    super(
+      'timeout',
+      `workloads that were ready before did not become ready again: ${[...missing.slice(0, namesMax), ...more].join(', ')}`,
+      'the cluster is still running; inspect the pods with "kubectl get pods -A" and "kubectl describe pod"',
+    );
+  }
+}
 
-/** What the kubelet says of a container that it makes. */
-const inTheMaking = ['ContainerCreating', 'PodInitializing'];
+/** How long to wait without progress. Some pods never recover, but a slow host needs time to create containers. */
+const timeoutMs = { creating: 120_000, otherwise: 30_000 };
+const pollMs = 300;
+const creatingReasons = ['ContainerCreating', 'PodInitializing'];
 
-const isStopped = ({ spec, status }: PodRow, offMs: number): boolean =>
-  (status?.containerStatuses ?? []).some(({ state, lastState }) => {
-    const isMadeAgain = lastState?.terminated !== undefined && inTheMaking.includes(state?.waiting?.reason ?? '');
-    if (status?.phase !== 'Running') return status?.phase === 'Pending' && isMadeAgain;
+const conditionOf = ({ status }: PodRow, name: string) => status?.conditions?.find(({ type }) => type === name);
+
+/** The node controller clears Ready on the pods of a node that is down, but only the kubelet sets ContainersReady. */
+function wasFailing(pod: PodRow, bootMs: number): boolean {
+  const ready = conditionOf(pod, 'ContainersReady') ?? conditionOf(pod, 'Ready');
+  return ready?.status === 'False' && isBefore(ready.lastTransitionTime, bootMs);
+}
+
+/** Reports whether a container that the reboot stopped has not started again yet. */
+function isRestarting({ spec, status }: PodRow, bootMs: number): boolean {
+  return (status?.containerStatuses ?? []).some(({ state, lastState }) => {
+    const isRecreating = lastState?.terminated !== undefined && creatingReasons.includes(state?.waiting?.reason ?? '');
+    if (status?.phase !== 'Running') return status?.phase === 'Pending' && isRecreating;
     return (
-      isMadeAgain ||
+      isRecreating ||
       (spec.restartPolicy === 'Always' && state?.terminated !== undefined) ||
-      // The kubelet has not told anything yet.
-      isBefore(state?.running?.startedAt, offMs)
+      // The status is from before the boot: the kubelet has not updated it yet.
+      isBefore(state?.running?.startedAt, bootMs)
     );
   });
+}
 
-const isToCome = (pod: PodRow, offMs: number): boolean =>
-  isStopped(pod, offMs) ||
-  (offMs > 0 && ['Pending', 'Running'].includes(pod.status?.phase ?? '') && !isReadyAgain(pod, offMs));
+function isUnready(pod: PodRow): boolean {
+  return ['Pending', 'Running'].includes(pod.status?.phase ?? '') && conditionOf(pod, 'Ready')?.status === 'False';
+}
 
 const waitingReasons = ({ status }: PodRow): readonly string[] =>
   (status?.containerStatuses ?? []).flatMap(({ state }) => state?.waiting?.reason ?? []);
 
-/**
- * Waits for the pods that ran before their nodes booted, so that an operator's webhook answers afterwards. `pods` resolves
- * with undefined when the API server does not answer. Returns the pods that did not come back, one line each.
- */
-export async function waitForPods(
-  pods: () => Promise<readonly PodRow[] | undefined>,
-  clock: Clock,
-  detail: (text: string) => void,
-  boots: BootTimes,
-): Promise<readonly string[]> {
-  const bootMsOf = ({ spec }: PodRow): number => boots.get(spec.nodeName ?? '') ?? 0;
-  let [progressMs, fewest] = [clock.monotonicMs(), Infinity];
-  for (;;) {
-    const left = (await pods())?.filter(
-      (pod) => pod.metadata?.deletionTimestamp === undefined && isToCome(pod, bootMsOf(pod)),
-    );
-    if (left?.length === 0) return [];
-    if (left !== undefined && left.length < fewest) [progressMs, fewest] = [clock.monotonicMs(), left.length];
-    const isCreating = left?.some(
-      (pod) => isStopped(pod, bootMsOf(pod)) || waitingReasons(pod).includes('ContainerCreating'),
-    );
-    if (clock.monotonicMs() - progressMs > (isCreating === false ? patienceMs.otherwise : patienceMs.creating)) {
-      if (left === undefined)
-        throw new ClusterError('timeout', 'the API server does not list pods', 'run "coxswain status"');
-      return left.map(
-        (pod) => `pod ${pod.metadata?.namespace}/${pod.metadata?.name} (${waitingReasons(pod)[0] ?? 'not ready'})`,
-      );
-    }
-    if (left !== undefined) detail(`${left.length} to come`);
-    await sleep(clock, 300);
-  }
+const idOf = ({ metadata }: PodRow): string => metadata?.uid ?? `${metadata?.namespace}/${metadata?.name}`;
+
+export interface PodWait {
+  /** Resolves with undefined if the API server does not respond. */
+  readonly listPods: () => Promise<readonly PodRow[] | undefined>;
+  readonly clock: Clock;
+  readonly detail: (text: string) => void;
+  readonly boots: BootTimes;
+  /** The pods as the API server had them when it came up. The kubelets soon overwrite what shows an earlier failure. */
+  readonly initialPods?: readonly PodRow[] | undefined;
 }
 
-class NotReady extends Error {}
-
 /**
- * Runs a phase that returns what did not come back, and marks it as failed with that list. The start goes on: the cluster
- * works, and its user needs it to fix those pods.
+ * Waits for the pods that were ready before their nodes booted, so that an operator's webhook works when the start
+ * returns. Throws a WorkloadsNotReadyError if some do not recover. Pods that were already failing are ignored.
  */
-export async function reportMissing(
-  progress: Progress,
-  title: string,
-  wait: (detail: (text: string) => void) => Promise<readonly string[]>,
-): Promise<void> {
-  try {
-    await progress.phase(title, async (detail) => {
-      const missing = await wait(detail);
-      const more = missing.length > namedMax ? [`and ${missing.length - namedMax} more`] : [];
-      if (missing.length > 0) throw new NotReady([...missing.slice(0, namedMax), ...more].join(', '));
-    });
-  } catch (err) {
-    if (!(err instanceof NotReady)) throw err;
-    progress.warn(
-      `Warning: not ready again: ${err.message}\nRun "kubectl get pods -A" and "kubectl describe" to see why.`,
+export async function waitForPods({ listPods, clock, detail, boots, initialPods = [] }: PodWait): Promise<void> {
+  const bootMsOf = ({ spec }: PodRow): number => boots.get(spec.nodeName ?? '') ?? 0;
+  const failing = new Set<string>();
+  const pendingOf = (pods: readonly PodRow[]): readonly PodRow[] => {
+    for (const pod of pods) if (wasFailing(pod, bootMsOf(pod))) failing.add(idOf(pod));
+    return pods
+      .filter((pod) => boots.has(pod.spec.nodeName ?? '') && pod.metadata?.deletionTimestamp === undefined)
+      .filter((pod) => !failing.has(idOf(pod)) && (isRestarting(pod, bootMsOf(pod)) || isUnready(pod)));
+  };
+  pendingOf(initialPods);
+  let [progressMs, fewest] = [clock.monotonicMs(), Infinity];
+  for (;;) {
+    const pods = await listPods();
+    const pending = pods === undefined ? undefined : pendingOf(pods);
+    if (pending?.length === 0) return;
+    if (pending !== undefined && pending.length < fewest) [progressMs, fewest] = [clock.monotonicMs(), pending.length];
+    const isCreating = pending?.some(
+      (pod) => isRestarting(pod, bootMsOf(pod)) || waitingReasons(pod).includes('ContainerCreating'),
     );
+    if (clock.monotonicMs() - progressMs > (isCreating === false ? timeoutMs.otherwise : timeoutMs.creating)) {
+      if (pending === undefined)
+        throw new ClusterError('timeout', 'timed out listing pods', 'check the API server with "coxswain status"');
+      // A pod that was created since the boot, by a CronJob for example, has never been ready.
+      const missing = pending
+        .filter((pod) => isBefore(pod.metadata?.creationTimestamp, bootMsOf(pod)))
+        .map(
+          (pod) => `pod ${pod.metadata?.namespace}/${pod.metadata?.name} (${waitingReasons(pod)[0] ?? 'not ready'})`,
+        );
+      if (missing.length === 0) return;
+      throw new WorkloadsNotReadyError(missing);
+    }
+    if (pending !== undefined) detail(`waiting for ${pending.length}`);
+    await sleep(clock, pollMs);
   }
 }

@@ -4,7 +4,9 @@ import path from 'node:path';
 import { errorCode, errorMessage } from '../../base/errors.ts';
 import { replaceFile } from '../../base/replace-file.ts';
 import { ClusterError } from '../cluster-error.ts';
-import { addOnNames, driverNames, type ClusterSpec } from './cluster-spec.ts';
+import { addOnNames, type ClusterSpec } from './cluster-spec.ts';
+import { findDriver } from '../config/driver-features.ts';
+import { pathExists } from '../host/path-exists.ts';
 
 /** What a state directory says about its cluster. */
 export interface ClusterRecord {
@@ -39,7 +41,9 @@ export function readRecord(stateDirectory: string): ClusterRecord | undefined {
         : 'restore the file, or remove the cluster with "coxswain delete"';
     throw new ClusterError('bad-file', `cannot read ${file}: ${errorMessage(cause)}`, fix, { cause });
   }
-  if (record?.version === 1 && driverNames.some((name) => name === record.spec?.driver)) return record as ClusterRecord;
+  const driver = findDriver(record?.spec?.driver);
+  if (record?.version === 1 && driver !== undefined)
+    return { ...(record as ClusterRecord), spec: { ...record.spec, driver } };
   throw new ClusterError(
     'bad-file',
     `${file} is damaged, or a later release of Coxswain wrote it`,
@@ -64,16 +68,16 @@ export function addOnsOfPhases(phases: readonly string[]): readonly string[] {
 /** Releases without records kept the flags of a lab's first start in lab/begun.json, and had no outbound access. */
 export function recordOfEarlierRelease(stateDirectory: string): ClusterRecord | undefined {
   const lab = (name: string): string => path.join(stateDirectory, 'lab', name);
-  if (!existsSync(lab('machines.json'))) return undefined;
-  const flags = existsSync(lab('begun.json')) ? (JSON.parse(readFileSync(lab('begun.json'), 'utf8')) as string[]) : [];
+  if (!pathExists(lab('machines.json'))) return undefined;
+  const flags = pathExists(lab('begun.json')) ? (JSON.parse(readFileSync(lab('begun.json'), 'utf8')) as string[]) : [];
   const value = (name: string): string | undefined =>
     flags.find((flag) => flag.startsWith(`--${name}=`))?.split('=')[1];
   const spec: ClusterSpec = {
-    driver: 'lab',
+    driver: 'namespaces',
     allInOne: value('all-in-one') === 'true',
     disable: addOnsOfPhases(value('skip-phases')?.split(',') ?? []),
     podNetworkCidr: value('pod-network-cidr'),
-    offline: !existsSync(lab('uplink.pid')),
+    offline: !pathExists(lab('uplink.pid')),
   };
   return { version: 1, spec, isComplete: true };
 }

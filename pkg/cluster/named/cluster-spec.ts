@@ -9,9 +9,7 @@ import {
 import type { ComponentSettings } from '../config/component-settings.ts';
 import type { Environment } from '../images/host-user.ts';
 import { nodeSpecsOf, type NodeSpec } from '../topology.ts';
-
-export const driverNames = ['lab', 'docker', 'vagrant'] as const;
-export type DriverName = (typeof driverNames)[number];
+import { requireFeatures, type DriverFeature, type DriverName } from '../config/driver-features.ts';
 
 /** The add-ons of a new cluster. Each one is a phase `addon/NAME` of `kubeadm init`. */
 export const addOnNames = [
@@ -95,25 +93,22 @@ function kubeadmFlags(spec: ClusterSpec): readonly string[] {
   ];
 }
 
-/** The flags behind the settings that a driver does not implement. */
-export function unsupportedFlags(spec: ClusterSpec, driver: DriverName): readonly string[] {
-  const labOnly = {
-    'control-planes': (spec.controlPlanes ?? 1) !== 1,
-    quick: spec.quick === true,
-    runtime: spec.runtime === 'docker',
-  };
-  const notVagrant = {
-    'disable (--skip-phases)': (spec.disable ?? []).length > 0,
-    'pod-network-cidr': spec.podNetworkCidr !== undefined,
-    'feature-gates': Object.keys(spec.featureGates ?? {}).length > 0,
-    arg: (spec.extraArgs ?? []).length > 0,
-    mount: (spec.mounts ?? []).length > 0,
-    mirror: (spec.mirrors ?? []).length > 0,
-    ca: (spec.caFiles ?? []).length > 0,
-    registry: spec.registryPort !== undefined,
-  };
-  const used = { lab: {}, docker: labOnly, vagrant: { ...labOnly, ...notVagrant } }[driver];
-  return Object.entries(used).flatMap(([flag, isUsed]) => (isUsed ? [flag] : []));
+/** Returns the settings of `spec` that not every driver supports. */
+export function featuresOf(spec: ClusterSpec): readonly DriverFeature[] {
+  const used: readonly (readonly [DriverFeature, boolean])[] = [
+    ['--control-planes', (spec.controlPlanes ?? 1) !== 1],
+    ['--quick', spec.quick === true],
+    ['--runtime', spec.runtime === 'docker'],
+    ['--disable', (spec.disable ?? []).length > 0],
+    ['--pod-network-cidr', spec.podNetworkCidr !== undefined],
+    ['--feature-gates', Object.keys(spec.featureGates ?? {}).length > 0],
+    ['--arg', (spec.extraArgs ?? []).length > 0],
+    ['--mount', (spec.mounts ?? []).length > 0],
+    ['--mirror', (spec.mirrors ?? []).length > 0],
+    ['--ca', (spec.caFiles ?? []).length > 0],
+    ['--registry', spec.registryPort !== undefined],
+  ];
+  return used.flatMap(([feature, isUsed]) => (isUsed ? [feature] : []));
 }
 
 /** Throws an OptionError for a value out of range, and for settings that exclude each other. */
@@ -141,9 +136,7 @@ export function checkSpec(spec: ClusterSpec): void {
   const [ofKubeadm] = spec.quick === true ? kubeadmFlags(spec) : [];
   if (ofKubeadm !== undefined)
     throw new OptionError(`--${ofKubeadm}: a quick cluster has one process on each node; omit this flag or --quick`);
-  const [unsupported] = spec.driver === undefined ? [] : unsupportedFlags(spec, spec.driver);
-  if (unsupported !== undefined)
-    throw new OptionError(`--${unsupported}: the driver ${spec.driver} does not support this; use the driver lab`);
+  if (spec.driver !== undefined) requireFeatures(spec.driver, ...featuresOf(spec));
 }
 
 /** A saved cluster brings its own control plane. Throws when `spec` would change it. */

@@ -57,7 +57,7 @@ test.each([
   ['disable: [traefik]', 'there is no add-on "traefik"'],
   ['podNetworkCidr: 10.0.0.0', 'is not an IPv4 range'],
   ['quick: true\ncontrolPlanes: 3', '--control-planes: a quick cluster'],
-  ['quick: true\ndriver: docker', 'the driver docker does not support'],
+  ['quick: true\ndriver: docker', '--quick: not supported by the docker driver'],
 ])('%j is rejected', (text, message) => {
   expect(() => checkSpec(parse(text).spec)).toThrow(message);
 });

@@ -7,7 +7,7 @@ import type { JsonValue } from '../../base/json.ts';
 import { OptionError } from '../../base/option-error.ts';
 import type { HostMount } from '../config/cluster-settings.ts';
 import { componentNames, type ComponentArg } from '../config/component-settings.ts';
-import { driverNames, type ClusterSpec } from './cluster-spec.ts';
+import type { ClusterSpec } from './cluster-spec.ts';
 import { Fields, type ClusterConfig } from './config-fields.ts';
 import { kindApiVersion, kindConfig } from './kind-config.ts';
 import {
@@ -21,6 +21,7 @@ import {
   parseMount,
   registryMirror,
 } from './spec-values.ts';
+import { parseDriver } from '../config/driver-features.ts';
 
 const apiVersion = 'coxswain.io/v1alpha1';
 
@@ -56,7 +57,7 @@ export function specOfFields(fields: Fields, directory: string): ClusterSpec {
   const extraArgs = extraArgsOf(fields.mapping('extraArgs', componentNames));
   const mirror = (name: string) => mirrors.parsed(name, (url) => registryMirror(name, url)) ?? [];
   return {
-    driver: fields.parsed('driver', (name) => choiceOf(name, driverNames)),
+    driver: fields.parsed('driver', parseDriver),
     controlPlanes: fields.number('controlPlanes'),
     workers: fields.number('workers'),
     quick: fields.boolean('quick'),

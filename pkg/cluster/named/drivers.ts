@@ -8,12 +8,13 @@ import { ClusterError } from '../cluster-error.ts';
 import type { NodeDriver } from '../node.ts';
 import { apiPort } from '../topology.ts';
 import { VagrantDriver } from '../drivers/vagrant/vagrant-driver.ts';
-import { nodesOf, settingsOf, unsupportedFlags, type ClusterSpec, type DriverName } from './cluster-spec.ts';
+import { nodesOf, settingsOf, featuresOf, type ClusterSpec } from './cluster-spec.ts';
 import { namespaceDriverOf, type ClusterPaths } from './lab-of-spec.ts';
+import { requireFeatures, supports, type DriverName } from '../config/driver-features.ts';
 
 export function driverOfSpec(spec: ClusterSpec, paths: ClusterPaths, env: Environment): NodeDriver {
-  switch (spec.driver ?? defaultDriver(process.platform)) {
-    case 'lab':
+  switch (spec.driver ?? platformDriver) {
+    case 'namespaces':
       return namespaceDriverOf(spec, paths, env);
     case 'docker':
       return new DockerDriver({
@@ -35,18 +36,17 @@ export function driverOfSpec(spec: ClusterSpec, paths: ClusterPaths, env: Enviro
   }
 }
 
-function defaultDriver(platform: NodeJS.Platform): DriverName {
-  return platform === 'linux' ? 'lab' : 'docker';
-}
+/** The driver for a cluster that names none, without checking the host. */
+export const platformDriver: DriverName = process.platform === 'linux' ? 'namespaces' : 'docker';
 
 /** The drivers that `coxswain create` tries, best first. Vagrant takes minutes, so the user has to ask for it. */
-export const automaticDrivers = ['lab', 'docker'] as const;
+export const automaticDrivers = ['namespaces', 'docker'] as const;
 
 export type DriverChecks = (driver: DriverName) => Promise<readonly HostCheck[]>;
 
 /** Checks whether this host and this user meet the requirements of a driver. */
-export const checkDriver: DriverChecks = (driver) =>
-  driver === 'docker' ? dockerChecks() : Promise.resolve(driver === 'lab' ? namespaceHostChecks() : []);
+export const checkDriver: DriverChecks = async (driver) =>
+  ({ namespaces: namespaceHostChecks, docker: dockerChecks, vagrant: () => [] })[driver]();
 
 export interface DriverChoice {
   readonly driver: DriverName;
@@ -57,11 +57,14 @@ export interface DriverChoice {
 }
 
 /** Returns the driver that `spec` names, or else the best one that supports it. Throws when that one cannot work. */
-export async function chooseDriver(spec: ClusterSpec, check: DriverChecks = checkDriver): Promise<DriverChoice> {
+export async function chooseDriver(
+  spec: ClusterSpec & { readonly from?: string | undefined },
+  check: DriverChecks = checkDriver,
+): Promise<DriverChoice> {
+  const features = [...featuresOf(spec), ...(spec.from === undefined ? [] : (['--from'] as const))];
+  if (spec.driver !== undefined) requireFeatures(spec.driver, ...features);
   const candidates =
-    spec.driver === undefined
-      ? automaticDrivers.filter((driver) => unsupportedFlags(spec, driver).length === 0)
-      : [spec.driver];
+    spec.driver === undefined ? automaticDrivers.filter((driver) => supports(driver, ...features)) : [spec.driver];
   const [skipped, fixes]: [string[], string[]] = [[], []];
   for (const driver of candidates) {
     const checks = await check(driver);

@@ -8,7 +8,7 @@ import type { CommandResult, ClusterNode } from '../node.ts';
 const logBytesMax = 32 * 2 ** 20;
 
 /** The logs of the node's services, and those of its containers. */
-const listLogs = 'for file in /var/log/*.log /var/log/pods/*/*/*; do [ ! -f "$file" ] || echo "$file"; done';
+const listLogs = ['find', '/var/log', '-xtype', 'f', '-regex', '/var/log/\\([^/]*\\.log\\|pods/[^/]*/[^/]*/[^/]*\\)'];
 
 const reports: Readonly<Record<string, readonly string[]>> = {
   'nodes.txt': ['describe', 'nodes'],
@@ -38,7 +38,9 @@ export async function exportLogs(
   };
   const ofNode = async (node: ClusterNode): Promise<void> => {
     if (!node.isUp) throw new Error('the node is stopped');
-    const files = (await node.exec(['sh', '-c', listLogs])).stdout.split('\n');
+    const listed = await node.exec(listLogs);
+    if (listed.code !== 0) problems.push(`${node.name}: cannot list all logs: ${listed.stderr.trim()}`);
+    const files = listed.stdout.split('\n');
     for (const file of files.filter((name) => name.startsWith('/var/log/') && path.posix.normalize(name) === name))
       await save(
         path.join(node.name, file.slice('/var/log/'.length)),

@@ -1,25 +1,21 @@
 import path from 'node:path';
-import { DockerDriver } from '../drivers/docker/docker-driver.ts';
 import { loadImages, type LoadedImage } from '../images/load-images.ts';
 import { ClusterError } from '../cluster-error.ts';
 import type { LocalCluster } from './local-cluster.ts';
+import { requireFeatures } from '../config/driver-features.ts';
 
 /** Copies images to every node of a cluster, and to nodes that are added later. */
 export function loadClusterImages(cluster: LocalCluster, sources: readonly string[]): Promise<readonly LoadedImage[]> {
   return cluster.locked(async () => {
     const { driver, progress, stateDirectory } = cluster.open();
+    requireFeatures(driver.name, 'load');
     const nodes = await driver.nodes();
     // Its nodes would keep the image that they have under that name.
     if (driver.isHalted === true) throw new ClusterError('not-up', 'the cluster is stopped', 'run "coxswain start"');
-    if (driver instanceof DockerDriver)
-      return progress.phase('images loaded', (detail) => driver.loadImages(sources, detail));
-    if (driver.name !== 'lab')
-      throw new ClusterError(
-        'command-failed',
-        `the driver ${driver.name} cannot load images`,
-        'push the image to a registry that the nodes can reach',
-      );
     const delivery = { layout: path.join(stateDirectory, 'cache', 'layout') };
-    return progress.phase('images loaded', (detail) => loadImages({ sources, nodes, delivery, progress: detail }));
+    return progress.phase(
+      'images loaded',
+      (detail) => driver.loadImages?.(sources, detail) ?? loadImages({ sources, nodes, delivery, progress: detail }),
+    );
   });
 }

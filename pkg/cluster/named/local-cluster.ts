@@ -5,7 +5,6 @@ import { SystemClock } from '../../base/clock.ts';
 import { bringUp, type BringUpOptions } from '../bootstrap/bring-up.ts';
 import { announceRegistry } from '../images/announce-registry.ts';
 import type { Environment } from '../images/host-user.ts';
-import { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
 import { ClusterError } from '../cluster-error.ts';
 import type { ClusterNode, NodeDriver } from '../node.ts';
 import { isOwnKubeconfig, removeEmpty } from '../host/state-directory.ts';
@@ -14,7 +13,7 @@ import { bringUpQuick, isQuick, flushState } from '../quick/quick-cluster.ts';
 import { removeWorkers } from '../bootstrap/remove-workers.ts';
 import { openedManifest, readManifest } from '../snapshot/open-cluster.ts';
 import { isControlPlane } from '../topology.ts';
-import { isOtherRelease, upgradeCluster } from '../bootstrap/upgrade.ts';
+import { runsOtherRelease, upgradeCluster } from '../bootstrap/upgrade.ts';
 import { withClusterLock } from './cluster-lock.ts';
 import {
   hasRecord,
@@ -28,6 +27,9 @@ import { changeableFields, checkSpec, settingsOf, withChanges, type ClusterSpec 
 import { freePort, isFreePort } from './free-port.ts';
 import type { ClusterPaths } from './lab-of-spec.ts';
 import { resetNodes, restoreCluster, saveCluster, withForkFile, type SaveResult } from './snapshots.ts';
+import { driverTraits, supports } from '../config/driver-features.ts';
+import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
+import { platformDriver } from './drivers.ts';
 
 /** What all clusters of one command or program share. */
 export interface ClusterHost extends Omit<ClusterPaths, 'stateDirectory'> {
@@ -95,7 +97,7 @@ export class LocalCluster {
     const asked = withChanges(this.#asked, changes);
     const spec = withChanges(record?.spec ?? {}, asked);
     // The lab knows its nodes best: a reset or an earlier release may have changed them.
-    const keepsNodes = record?.isComplete === true && spec.driver === 'lab';
+    const keepsNodes = record?.isComplete === true && driverTraits[spec.driver ?? platformDriver].isSelfContained;
     return keepsNodes && asked.workers === undefined && asked.controlPlanes === undefined
       ? { ...spec, workers: undefined, controlPlanes: undefined }
       : spec;
@@ -138,7 +140,7 @@ export class LocalCluster {
     const existing = await present.nodes();
     // Without nodes, a record is that of a start that failed early, perhaps because of its settings, or of a lab whose
     // files were removed. Containers and virtual machines that were removed are created again with the same settings.
-    const outlivesNodes = present.name !== 'lab' && this.record?.isComplete === true;
+    const outlivesNodes = !driverTraits[present.name].isSelfContained && this.record?.isComplete === true;
     const stored = existing.length > 0 || present.isHalted === true || outlivesNodes ? this.record : undefined;
     const changes = withChanges(this.#asked, withChanges(given, await this.#movedPort(stored, present, given)));
     const spec = this.#specOf(stored, changes);
@@ -147,7 +149,7 @@ export class LocalCluster {
     const options = this.#options(spec, hasImages);
     const first: ClusterSpec = {
       ...spec,
-      driver: options.driver.name as ClusterSpec['driver'],
+      driver: options.driver.name,
       // A cluster that was created offline stays so in a shell without the variable.
       offline: spec.offline ?? (settingsOf(spec, this.#host.env).network.offline || undefined),
       ...(manifest !== undefined && { controlPlanes: manifest.machines.filter(isControlPlane).length }),
@@ -163,29 +165,42 @@ export class LocalCluster {
     if (!record.isComplete) await this.write(record);
     if (from !== undefined && !(await restoreCluster(options, from)))
       this.#host.say(`The cluster of ${from} is here already, and keeps its changes`);
-    const nodes = await (isQuick(options) ? bringUpQuick(options) : (this.#host.bringUp ?? bringUp)(options));
-    if (!isQuick(options) && options.driver.name === 'lab' && existing.some(({ isUp }) => isUp))
-      if (await isOtherRelease(nodes))
-        this.#host.say('The cluster runs another release of Coxswain; "coxswain upgrade" upgrades it');
+    const { nodes, notReady } = await this.#bringUp(options);
+    const canUpgrade = !isQuick(options) && supports(options.driver.name, 'upgrade');
+    if (canUpgrade && existing.some(({ isUp }) => isUp) && (await runsOtherRelease(nodes)))
+      this.#host.say('The cluster runs another release of Coxswain; "coxswain upgrade" upgrades it');
     await removeSurplus(options, nodes);
     if (spec.registryPort !== undefined) await announceRegistry(this.kubeconfigFile, spec.registryPort);
     const { apiServer } = options.driver;
     const port = apiServer === undefined ? undefined : Number(apiServer.split(':').at(-1));
     if (changes.apiPort !== undefined && port !== undefined && port !== changes.apiPort)
-      this.#host.say(`The API server stays at port ${port}: only a stopped cluster of the driver lab can change it`);
+      this.#host.say(`Keeping API server port ${port}: it can change only while a namespaces cluster is stopped`);
     const workers = nodes.filter((node) => !isControlPlane(node)).length;
-    if (options.driver.name !== 'lab' && workers > (changes.workers ?? workers))
-      this.#host.say(`All ${workers} workers stay: the driver ${options.driver.name} cannot remove nodes`);
+    if (options.driver.surplus === undefined && workers > (changes.workers ?? workers))
+      this.#host.say(`Keeping all ${workers} workers: the ${options.driver.name} driver cannot remove nodes`);
     const kept = withChanges(record.spec, { apiPort: port });
     await this.write({ ...record, spec: kept, isComplete: true });
+    if (notReady !== undefined) throw notReady;
     return { options, nodes, spec: kept };
+  }
+
+  /** A cluster whose workloads do not recover is still complete, so that error is thrown after the record is written. */
+  async #bringUp(
+    options: BringUpOptions,
+  ): Promise<{ readonly nodes: readonly ClusterNode[]; readonly notReady?: WorkloadsNotReadyError }> {
+    try {
+      return { nodes: await (isQuick(options) ? bringUpQuick(options) : (this.#host.bringUp ?? bringUp)(options)) };
+    } catch (err) {
+      if (!(err instanceof WorkloadsNotReadyError)) throw err;
+      return { nodes: await options.driver.nodes(), notReady: err };
+    }
   }
 
   /** A stopped lab whose port was chosen for it takes another one when that port is in use. */
   async #movedPort(record: ClusterRecord | undefined, driver: NodeDriver, given: ClusterSpec): Promise<ClusterSpec> {
     const port = record?.hasAnyPort === true ? record.spec.apiPort : undefined;
     if (port === undefined || (given.apiPort ?? this.#asked.apiPort) !== undefined) return {};
-    if (driver.name !== 'lab' || driver.isHalted !== true || (await isFreePort(port))) return {};
+    if (!driverTraits[driver.name].isSelfContained || driver.isHalted !== true || (await isFreePort(port))) return {};
     return { apiPort: await freePort() };
   }
 
@@ -270,8 +285,8 @@ export class LocalCluster {
 /** Drains and removes the workers that the user no longer wants. */
 async function removeSurplus({ driver, progress }: BringUpOptions, nodes: readonly ClusterNode[]): Promise<void> {
   const [control] = nodes.filter(isControlPlane);
-  if (!(driver instanceof NamespaceDriver) || control === undefined) return;
-  const workers = driver.surplus;
+  const workers = driver.surplus ?? [];
+  if (control === undefined) return;
   const left = nodes.length - nodes.filter(isControlPlane).length - workers.length;
-  await removeWorkers({ control, workers, left, remove: (node) => driver.remove(node), progress });
+  await removeWorkers({ control, workers, left, remove: async (node) => driver.remove?.(node), progress });
 }

@@ -10,6 +10,7 @@ import type { ClusterSpec } from './cluster-spec.ts';
 import { chooseDriver } from './drivers.ts';
 import { withContext } from './kubeconfig-text.ts';
 import { NamedClusters } from './named-clusters.ts';
+import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
 
 let home = '';
 beforeEach(() => void (home = mkdtempSync(path.join(tmpdir(), 'named-clusters-'))));
@@ -40,10 +41,10 @@ function rig(env: Readonly<Record<string, string>> = {}) {
   };
   const bringUp = async ({ driver, stateDirectory }: BringUpOptions): Promise<readonly ClusterNode[]> => {
     const nodes = await driver.up('', () => undefined);
-    if (state.failure !== undefined) throw state.failure;
     const names = { context: 'admin', cluster: 'kubernetes', user: 'admin' };
     const entries = { names, cluster: { server: driver.apiServer ?? '' }, user: { token: 't' } };
     writeFileSync(path.join(stateDirectory, 'kubeconfig'), withContext('', entries, true));
+    if (state.failure !== undefined) throw state.failure;
     return nodes;
   };
   const quiet = (): void => undefined;
@@ -100,6 +101,40 @@ test('a failed creation is removed, or with retain kept until the next one', asy
   expect(await clusters.deleteIfIncomplete('a')).toBe(false);
 });
 
+test('when workloads do not recover, create and start fail but keep the cluster and its context', async () => {
+  const { clusters, state } = rig();
+  state.failure = new WorkloadsNotReadyError(['pod default/web (CrashLoopBackOff)']);
+  await expect(clusters.create('a', docker)).rejects.toBe(state.failure);
+  expect(await clusters.list()).toMatchObject([{ name: 'a', status: 'Running' }]);
+  expect(readFileSync(userFile(), 'utf8')).toContain('current-context: coxswain-a');
+  writeFileSync(userFile(), '');
+  await expect(clusters.start('a')).rejects.toBe(state.failure);
+  expect(readFileSync(userFile(), 'utf8')).toContain('coxswain-a');
+});
+
+test('a cluster whose record cannot be read is not deleted as if the record were damaged', async () => {
+  const { clusters, isUp } = rig();
+  await clusters.create('a', docker);
+  const record = path.join(clusters.directoryOf('a'), 'coxswain-cluster.json');
+  rmSync(record);
+  mkdirSync(record);
+  await expect(clusters.delete('a')).rejects.toThrow('cannot read');
+  expect([isUp.size, existsSync(clusters.get('a').kubeconfigFile)]).toEqual([1, true]);
+});
+
+test('a command that the driver lacks is rejected before it changes anything', async () => {
+  const { clusters } = rig();
+  await clusters.create('a', docker);
+  const cluster = clusters.get('a');
+  for (const command of [() => cluster.upgrade(), () => cluster.reset(), () => cluster.save('a.tar')])
+    await expect(command()).rejects.toThrow(
+      'not supported by the docker driver; create the cluster with --driver=namespaces',
+    );
+  await expect(chooseDriver({ ...docker, from: 'a.tar' })).rejects.toThrow(
+    '--from: not supported by the docker driver',
+  );
+});
+
 test('a start uses the stored settings, stores changes that worked, and keeps the current context', async () => {
   const { clusters, state } = rig({ COXSWAIN_OFFLINE: '1' });
   const settings = { ...docker, featureGates: { A: true }, mirrors: [{ registry: 'docker.io', url: 'http://m' }] };
@@ -153,14 +188,14 @@ test.each(['', '..', 'a/b', 'Dev', '-a', 'a'.repeat(51)])('%j is not a cluster n
 
 test('the best driver that works and supports the settings is chosen', async () => {
   const failed = { name: 'user namespaces', status: 'failed', detail: 'disabled', fix: 'enable them' } as const;
-  const noLab = (driver: string) => Promise.resolve(driver === 'lab' ? [failed] : []);
-  expect(await chooseDriver({}, () => Promise.resolve([]))).toMatchObject({ driver: 'lab', skipped: [] });
-  expect(await chooseDriver({}, noLab)).toMatchObject({
+  const noNamespaces = (driver: string) => Promise.resolve(driver === 'namespaces' ? [failed] : []);
+  expect(await chooseDriver({}, () => Promise.resolve([]))).toMatchObject({ driver: 'namespaces', skipped: [] });
+  expect(await chooseDriver({}, noNamespaces)).toMatchObject({
     driver: 'docker',
-    skipped: ['lab: user namespaces: disabled'],
+    skipped: ['namespaces: user namespaces: disabled'],
   });
-  for (const spec of [{ quick: true }, { driver: 'lab' }] as const)
-    await expect(chooseDriver(spec, noLab)).rejects.toMatchObject({
+  for (const spec of [{ quick: true }, { driver: 'namespaces' }] as const)
+    await expect(chooseDriver(spec, noNamespaces)).rejects.toMatchObject({
       fix: expect.stringContaining('enable them') as string,
     });
 });

@@ -1,9 +1,9 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { errorMessage } from '../../base/errors.ts';
+import { errorCode, errorMessage } from '../../base/errors.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { toolboxFor } from '../drivers/namespaces/toolbox.ts';
-import { ClusterError } from '../cluster-error.ts';
+import { ClusterError, type ClusterErrorCode } from '../cluster-error.ts';
 import { removeEmpty } from '../host/state-directory.ts';
 import { lockHolder } from './cluster-lock.ts';
 import { hasRecord, readRecord, removeRecord, type ClusterRecord } from './cluster-record.ts';
@@ -13,8 +13,14 @@ import { clustersDirectory } from './home-directories.ts';
 import { entriesOf, entryNames, withContext, withoutContext } from './kubeconfig-text.ts';
 import { LocalCluster, type ClusterHost, type RunningCluster, type StartOptions } from './local-cluster.ts';
 import { checkUpdatable, kubeconfigFiles, kubeconfigTargets, updateKubeconfig } from './user-kubeconfig.ts';
+import { driverTraits } from '../config/driver-features.ts';
+import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
+import { platformDriver } from './drivers.ts';
 
 export const defaultName = 'default';
+
+/** Failures whose cause is in the logs of the nodes. */
+const nodeFailures: readonly ClusterErrorCode[] = ['boot-failed', 'command-failed', 'timeout'];
 
 const namePattern = /^[a-z0-9]([a-z0-9.-]{0,48}[a-z0-9])?$/;
 
@@ -39,7 +45,7 @@ export interface ClusterSummary {
 }
 
 const serverOf = (record?: ClusterRecord): string | undefined =>
-  record?.spec.apiPort === undefined || record.spec.driver === 'vagrant'
+  record?.spec.apiPort === undefined || !driverTraits[record.spec.driver ?? platformDriver].publishesApi
     ? undefined
     : `https://127.0.0.1:${record.spec.apiPort}`;
 
@@ -91,7 +97,8 @@ export class NamedClusters {
     try {
       return readRecord(this.directoryOf(name));
     } catch (err) {
-      if (!(err instanceof ClusterError)) throw err;
+      // After an I/O error, the record may be intact and its cluster running.
+      if (!(err instanceof ClusterError) || errorCode(err.cause) !== undefined) throw err;
       return undefined;
     }
   }
@@ -146,13 +153,13 @@ export class NamedClusters {
         this.checkFree(name);
         options.onBegin?.();
         if (hasRecord(cluster.stateDirectory)) await cluster.delete();
-        const started = await this.#firstStart(cluster, spec, options);
-        await this.#addContext(name, cluster, targets, true).catch((err: unknown) => {
-          if (!(err instanceof ClusterError)) throw err;
-          const fix = `${err.fix}. The cluster is running; "coxswain kubeconfig ${name} --merge" adds its context`;
-          throw new ClusterError(err.code, err.message, fix, { cause: err });
-        });
-        return started;
+        return withContextUpdate(this.#firstStart(cluster, spec, options), () =>
+          this.#addContext(name, cluster, targets, true).catch((err: unknown) => {
+            if (!(err instanceof ClusterError)) throw err;
+            const fix = `${err.fix}. The cluster is running; "coxswain kubeconfig ${name} --merge" adds its context`;
+            throw new ClusterError(err.code, err.message, fix, { cause: err });
+          }),
+        );
       });
     } finally {
       await removeEmpty(cluster.stateDirectory);
@@ -168,15 +175,13 @@ export class NamedClusters {
       const apiPort = spec.apiPort ?? (await freePort(reserved));
       return await cluster.start({ ...options, hasAnyPort: spec.apiPort === undefined }, { ...spec, apiPort });
     } catch (err) {
-      if (options.retain === true) throw err;
+      if (options.retain === true || err instanceof WorkloadsNotReadyError) throw err;
       const hadNodes = hasRecord(cluster.stateDirectory);
       await this.#remove(cluster).catch((cause: unknown) =>
         this.#host.say(`Cannot remove the incomplete cluster: ${errorMessage(cause)}`),
       );
-      if (!(err instanceof ClusterError) || !hadNodes || !/"coxswain (start|shell|status|reset)/.test(err.fix))
-        throw err;
-      const fix =
-        'the incomplete cluster was deleted; add --retain to keep it, then collect its logs with "coxswain logs"';
+      if (!(err instanceof ClusterError) || !hadNodes || !nodeFailures.includes(err.code)) throw err;
+      const fix = `${err.fix}\n        The incomplete cluster was deleted. To inspect it, create it again with --retain.`;
       throw new ClusterError(err.code, err.message, fix, { cause: err });
     }
   }
@@ -204,12 +209,12 @@ export class NamedClusters {
       return await cluster.locked(async () => {
         // The command that held the lock may have deleted it.
         this.get(name);
-        const running = await work(cluster);
-        const known = cluster.record?.kubeconfigs;
-        // A temporary kubeconfig that the user has removed does not come back.
-        const files = known?.filter((file) => existsSync(file)) ?? kubeconfigTargets(this.#host.env);
-        await this.#addContext(name, cluster, files, known === undefined);
-        return running;
+        return withContextUpdate(work(cluster), () => {
+          const known = cluster.record?.kubeconfigs;
+          // Do not recreate a temporary kubeconfig that the user has removed.
+          const files = known?.filter((file) => existsSync(file)) ?? kubeconfigTargets(this.#host.env);
+          return this.#addContext(name, cluster, files, known === undefined);
+        });
       });
     } finally {
       await removeEmpty(cluster.stateDirectory);
@@ -291,10 +296,21 @@ export class NamedClusters {
   /** Empties the state directory, apart from locks. The images stay in the user's cache, and in Docker. */
   async #remove(cluster: LocalCluster): Promise<void> {
     const { stateDirectory, record } = cluster;
-    if (record !== undefined) await cluster.delete({ purge: record.spec.driver === 'lab' });
+    if (record !== undefined)
+      await cluster.delete({ purge: driverTraits[record.spec.driver ?? platformDriver].isSelfContained });
     for (const entry of readdirSync(stateDirectory).filter((name) => !name.startsWith('.coxswain-lock-')))
       await toolboxFor(stateDirectory).remove(path.join(stateDirectory, entry));
   }
+}
+
+/** Updates the context once the cluster runs, even if its workloads are not ready: the user needs it to fix them. */
+async function withContextUpdate(start: Promise<RunningCluster>, update: () => Promise<void>): Promise<RunningCluster> {
+  const running = await start.catch(async (err: unknown) => {
+    if (err instanceof WorkloadsNotReadyError) await update();
+    throw err;
+  });
+  await update();
+  return running;
 }
 
 function readOwnKubeconfig({ kubeconfigFile }: LocalCluster): string {

@@ -1,6 +1,7 @@
-import { OptionError } from '../../base/option-error.ts';
 import { ClusterError } from '../cluster-error.ts';
 import type { ClusterNode, NodeDriver } from '../node.ts';
+import { assert } from '../../base/assert.ts';
+import { requireFeatures } from '../config/driver-features.ts';
 
 export function isNodeName(word: string): boolean {
   return /^[mw]\d*-k8s$/.test(word);
@@ -26,9 +27,9 @@ export async function runningNode(driver: NodeDriver, name?: string): Promise<Cl
 
 /** Disconnects a node from the network, or reconnects it. Returns a line for the user. */
 export async function setNodeLink(driver: NodeDriver, name: string, isUp: boolean): Promise<string> {
+  requireFeatures(driver.name, 'disconnect');
   const node = await runningNode(driver, name);
-  if (node.setLink === undefined)
-    throw new OptionError(`the driver ${driver.name} cannot disconnect a node; use the driver lab`);
+  assert(node.setLink !== undefined, 'a driver that supports disconnect implements setLink');
   await node.setLink(isUp);
   return isUp ? `${name} is connected again` : `${name} is disconnected; "coxswain connect ${name}" reconnects it`;
 }

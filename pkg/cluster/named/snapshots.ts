@@ -2,7 +2,6 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, rmSync, statSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
-import { OptionError } from '../../base/option-error.ts';
 import { ensureImages, type BringUpOptions } from '../bootstrap/bring-up.ts';
 import { findExecutable } from '../host/find-executable.ts';
 import { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
@@ -20,11 +19,14 @@ import {
   type ClusterCopy,
   type SnapshotPaths,
 } from '../snapshot/save-cluster.ts';
+import { assert } from '../../base/assert.ts';
+import { requireFeatures, type DriverFeature } from '../config/driver-features.ts';
+import { pathExists } from '../host/path-exists.ts';
 
-/** Only the lab keeps the disks of its nodes in the state directory. */
-function requireLab({ driver }: BringUpOptions, command: string): NamespaceDriver {
-  if (!(driver instanceof NamespaceDriver))
-    throw new OptionError(`${command}: the driver ${driver.name} does not support this; use the driver lab`);
+/** Returns the driver of a cluster whose disks can be saved and replaced. Throws for other clusters. */
+function snapshotDriver({ driver }: BringUpOptions, command: DriverFeature): NamespaceDriver {
+  requireFeatures(driver.name, command);
+  assert(driver instanceof NamespaceDriver, 'only the namespaces driver supports snapshots');
   if (driver.runtime === 'docker')
     throw new ClusterError(
       'command-failed',
@@ -34,7 +36,7 @@ function requireLab({ driver }: BringUpOptions, command: string): NamespaceDrive
   return driver;
 }
 
-function placesOf({ stateDirectory, deployDirectory }: BringUpOptions): SnapshotPaths {
+function pathsOf({ stateDirectory, deployDirectory }: BringUpOptions): SnapshotPaths {
   return {
     root: path.join(stateDirectory, 'lab'),
     scripts: path.join(deployDirectory, 'node'),
@@ -44,7 +46,7 @@ function placesOf({ stateDirectory, deployDirectory }: BringUpOptions): Snapshot
 
 async function copyOf(cluster: BringUpOptions, driver: NamespaceDriver): Promise<ClusterCopy> {
   if (driver.quick !== undefined) await flushState({ driver });
-  return copyCluster(placesOf(cluster), driver.nodes(), cluster.progress);
+  return copyCluster(pathsOf(cluster), driver.nodes(), cluster.progress);
 }
 
 /** Fails before the cluster is copied, which can take minutes. */
@@ -67,7 +69,7 @@ export interface SaveResult {
 }
 
 export async function saveCluster(cluster: BringUpOptions, file: string): Promise<SaveResult> {
-  const driver = requireLab(cluster, 'save');
+  const driver = snapshotDriver(cluster, 'save');
   requireWritable(file);
   const copy = await copyOf(cluster, driver);
   try {
@@ -85,27 +87,27 @@ export function discardSave(stateDirectory: string, file: string): void {
   spawnSync(program, args);
 }
 
+/** Copies the image cache with hard links, which take no space, or in full if the target is on another file system. */
+async function cloneCache(stateDirectory: string, target: string): Promise<void> {
+  const [toolbox, source] = [toolboxFor(stateDirectory), path.join(stateDirectory, 'cache')];
+  if ((await toolbox.run(['cp', '-al', source, target])).code === 0) return;
+  await toolbox.remove(target);
+  await toolbox.mustRun(['cp', '-a', source, target]);
+}
+
 /** Saves a running cluster to a temporary file for a copy in `stateDirectory`, and calls `start` with that file. */
 export async function withForkFile<T>(
   cluster: BringUpOptions,
   stateDirectory: string,
   start: (file: string) => Promise<T>,
 ): Promise<T> {
-  const copy = await copyOf(cluster, requireLab(cluster, 'fork'));
+  const copy = await copyOf(cluster, snapshotDriver(cluster, 'fork'));
   const file = path.join(copy.folder, 'fork.tar');
   try {
     await packCopy(copy, file, cluster.progress);
     await mkdir(stateDirectory, { recursive: true });
     const cache = path.join(stateDirectory, 'cache');
-    // Hard links take no space, but cannot cross file systems.
-    if (!existsSync(cache))
-      await toolboxFor(cluster.stateDirectory).mustRun([
-        'sh',
-        '-c',
-        'cp -al "$0" "$1" 2> /dev/null || { rm -rf "$1"; cp -a "$0" "$1"; }',
-        path.join(cluster.stateDirectory, 'cache'),
-        cache,
-      ]);
+    if (!existsSync(cache)) await cloneCache(cluster.stateDirectory, cache);
     return await start(file);
   } finally {
     await toolboxFor(copy.folder).remove(copy.folder);
@@ -114,7 +116,7 @@ export async function withForkFile<T>(
 
 /** Creates stopped nodes from a saved cluster. Returns false when the state directory has that cluster already. */
 export async function restoreCluster(cluster: BringUpOptions, file: string): Promise<boolean> {
-  const { hostPort } = requireLab(cluster, '--from');
+  const { hostPort } = snapshotDriver(cluster, '--from');
   // Otherwise the disks are extracted with the root filesystem's tools, in a user namespace.
   const canUseHost = isRoot() && ['tar', 'zstd', 'gzip'].every((name) => findExecutable(name) !== undefined);
   if (!canUseHost && !existsSync(currentRootfs(path.join(cluster.stateDirectory, 'cache'))))
@@ -124,9 +126,9 @@ export async function restoreCluster(cluster: BringUpOptions, file: string): Pro
 
 /** Stops the nodes and gives them their first disks. Returns whether those came from a saved cluster. */
 export async function resetNodes(cluster: BringUpOptions): Promise<boolean> {
-  const driver = requireLab(cluster, 'reset');
-  const { root } = placesOf(cluster);
-  if (!existsSync(path.join(root, 'machines.json')))
+  const driver = snapshotDriver(cluster, 'reset');
+  const { root } = pathsOf(cluster);
+  if (!pathExists(path.join(root, 'machines.json')))
     throw new ClusterError('not-up', 'there is no cluster to reset', 'run "coxswain create"');
   return resetDisks(root, () => driver.halt(), cluster.progress);
 }

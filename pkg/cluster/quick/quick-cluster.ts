@@ -9,7 +9,7 @@ import type { NamespaceNode } from '../drivers/namespaces/namespace-node.ts';
 import { ClusterError, type ClusterErrorCode } from '../cluster-error.ts';
 import type { ClusterNode } from '../node.ts';
 import { withServer } from '../host/admin-kubeconfig.ts';
-import { reportMissing } from '../bootstrap/wait-for-pods.ts';
+import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
 import { apiPort } from '../topology.ts';
 import { ControlClient } from './control-client.ts';
 import { exitReasonFromLog } from './exit-reason.ts';
@@ -58,11 +58,11 @@ export async function bringUpQuick(options: QuickOptions): Promise<readonly Clus
   // The machines boot again, and what their processes have in memory must outlive that.
   if (driver.lacksUplink) await flushState(options);
   const bootTimesOf = await trackBoots(driver, options.clock);
-  const nodes = await progress.phase('machines', (detail) => driver.up(images, detail));
+  const nodes = await progress.phase('nodes started', (detail) => driver.up(images, detail));
   const [control, ...workers] = nodes;
-  if (control === undefined) throw new Error('a lab has a machine');
-  await reportMissing(progress, 'cluster', async (detail) => {
-    detail('control plane');
+  if (control === undefined) throw new Error('a quick cluster must have a node');
+  const notReady = await progress.phase('control plane', async (detail) => {
+    detail('starting');
     const begunMs = Date.now();
     await waitForControl(begunMs, control);
     const outside = (text: string): string => withServer(text, `https://${control.ip}:${apiPort}`);
@@ -80,11 +80,14 @@ export async function bringUpQuick(options: QuickOptions): Promise<readonly Clus
     });
   });
   await writeKubeconfig(control, options);
+  const boots = await bootTimesOf(nodes);
   if (workers.length > 0)
     await progress.phase('nodes ready', async (detail) => {
       const api = connectNodeWaiter(options);
-      await api.ready(nodes, detail, await bootTimesOf(nodes)).finally(() => api.close());
+      await api.ready(nodes, detail, boots).finally(() => api.close());
     });
+  // The list dates from the start of the process, so it says nothing about a cluster that was already running.
+  if (notReady.length > 0 && boots.has(control.name)) throw new WorkloadsNotReadyError(notReady);
   return nodes;
 }
 

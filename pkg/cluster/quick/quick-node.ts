@@ -1,8 +1,9 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { replaceFile } from '../../base/replace-file.ts';
 import type { NodeService } from '../drivers/namespaces/services.ts';
 import { balancerPool, isControlPlane, type NodeSpec } from '../topology.ts';
+import { pathExists } from '../host/path-exists.ts';
 
 /** On the machine's disk: the objects and keys with which the process begins. */
 const stateFile = '/var/lib/coxswain/state.tar';
@@ -17,7 +18,7 @@ const quickFile = 'quick.json';
 
 export function quickFlags(root: string): readonly string[] | undefined {
   const file = path.join(root, quickFile);
-  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as readonly string[]) : undefined;
+  return pathExists(file) ? (JSON.parse(readFileSync(file, 'utf8')) as readonly string[]) : undefined;
 }
 
 export async function saveQuickFlags(root: string, flags: readonly string[]): Promise<void> {

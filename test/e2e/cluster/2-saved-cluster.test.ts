@@ -103,7 +103,7 @@ test('workers join and leave a cluster that runs, but not with the data of a vol
   must('up', '--workers=2', `--state-dir=${other}`);
   expect(await nodes()).toEqual(['node/m-k8s', 'node/w1-k8s', 'node/w2-k8s']);
   const [text, status] = cluster('up', '--workers=0', `--state-dir=${other}`);
-  expect([text, status]).toEqual([expect.stringMatching(/stays: it has the data of .*saved\/data/), 1]);
+  expect([text, status]).toEqual([expect.stringMatching(/it stores the data of .*saved\/data/), 1]);
 }, 120_000);
 
 test('what is no whole file with a cluster is refused, and leaves nothing', () => {

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { buildImages } from '../../bootstrap/bring-up.ts';
+import { buildImages } from '../../rootfs/build-images.ts';
 import { packageDirectory } from '../../host/package-directory.ts';
 import { Progress } from '../../progress.ts';
 import { ensureNodeImage, type ImageEngine } from './node-image.ts';

@@ -65,7 +65,7 @@ const systemTools = ['systemctl', 'service', 'journalctl', 'poweroff', 'halt', '
 
 /** Three nodes on one Linux host, made of namespaces on a bridge. See README.md. */
 export class NamespaceDriver implements NodeDriver {
-  readonly name = 'lab';
+  readonly name = 'namespaces';
   readonly #options: NamespaceDriverOptions;
   readonly #paths: SandboxPaths;
   readonly #cache: string;

@@ -9,6 +9,7 @@ import type { Snapshot } from '../../../embedded/control-plane.ts';
 import type { Pod, Service } from '../../../generated/types/core-v1.ts';
 import type { EndpointSlice } from '../../../generated/types/discovery-v1.ts';
 import { objectsOf } from './relocate-objects.ts';
+import { hasCode } from '../../../client/client-error.ts';
 
 /** Some pods may never come back: those are their owner's business. */
 const waitMs = 60_000;
@@ -110,11 +111,15 @@ async function serviceToCome(
   client: Pick<ApiClient, 'raw'>,
   { namespace, name, port }: ServicePort,
 ): Promise<readonly string[]> {
-  const service = await client
-    .raw<Service>('GET', `/api/v1/namespaces/${namespace}/services/${name}`)
-    .catch(() => undefined);
-  const address = service?.spec.clusterIP;
+  const missing = [`service ${namespace}/${name}`];
+  let service: Service;
+  try {
+    service = await client.raw<Service>('GET', `/api/v1/namespaces/${namespace}/services/${name}`);
+  } catch (err) {
+    return hasCode(err, 'notFound') ? [] : missing;
+  }
+  const address = service.spec.clusterIP;
   if (address === undefined || address === 'None') return [];
   const isReached = await canConnect({ host: address, port, timeout: connectMs });
-  return isReached ? [] : [`service ${namespace}/${name}`];
+  return isReached ? [] : missing;
 }

@@ -4,13 +4,13 @@ import { connectClient } from '../../../client/connect-client.ts';
 import { parseKubeconfig } from '../../../client/kubeconfig.ts';
 import { jsonText } from '../../../base/json-text.ts';
 import type { JsonObject } from '../../../base/json.ts';
-import { SystemClock } from '../../../base/clock.ts';
+import { SystemClock, VirtualClock } from '../../../base/clock.ts';
 import { silentLogger } from '../../../base/log.ts';
 import { SystemRandom } from '../../../base/random.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
 import { until } from '../../../client/testing/until.ts';
 import { dnsObjects } from '../../quick/node/dns.ts';
-import { expectedOf } from './expected-workloads.ts';
+import { expectedOf, waitForExpected } from './expected-workloads.ts';
 import { relocateObjects, packObjects, unpackObjects } from './relocate-objects.ts';
 import { isInternal, ObjectPacker } from '../../../embedded/state/packed-objects.ts';
 
@@ -198,4 +198,25 @@ test('pods that were ready are awaited, and webhooks whose Service had such a po
     services: [{ namespace: 'default', name: 'hook', port: 443 }],
   });
   expect(expectedOf(withHook(false)).services).toEqual([]);
+});
+
+test('a restore does not wait for pods that have terminated, but for a Service that cannot be read', async () => {
+  const items = ['Failed', 'Succeeded'].map((phase) => ({ metadata: { uid: phase }, status: { phase } }));
+  const raw = async <T>(_method: string, path: string): Promise<T> => {
+    if (path === '/api/v1/pods') return { items } as T;
+    throw new Error('connection reset');
+  };
+  const deps = { clock: new VirtualClock(), logger: silentLogger };
+  const { signal } = new AbortController();
+  const pods = new Set(['Failed', 'Succeeded']);
+  // The clock does not advance, so any wait would hang.
+  expect(await waitForExpected({ raw }, { pods, services: [] }, deps, signal)).toEqual([]);
+  const waiting = waitForExpected(
+    { raw },
+    { pods, services: [{ namespace: 'a', name: 'hook', port: 443 }] },
+    deps,
+    signal,
+  );
+  await deps.clock.advanceAsync(61_000);
+  expect(await waiting).toEqual(['service a/hook']);
 });
