@@ -41,10 +41,10 @@ const directory = (name) => `test/${directories[name]}/**/*.test.ts`;
 const suffix = (name) => `**/*.${name}.test.ts`;
 const hasSuffix = '\\.(integration|smoke|slow|e2e)\\.test\\.ts$';
 const ownProject = `<rootDir>/test/(bench|${Object.values(directories).join('|')})/`;
-const documentation = 'test/docs/page*.test.ts';
+const documentation = 'test/docs/lint.test.ts';
 
 const parallel = [
-  project('unit', ['**/*.test.ts'], { exclude: [hasSuffix, ownProject, '<rootDir>/test/docs/page'] }),
+  project('unit', ['**/*.test.ts'], { exclude: [hasSuffix, ownProject, documentation] }),
   project('tidy', [directory('tidy'), documentation], { exclude: [hasSuffix] }),
   project('integration', [suffix('integration'), directory('contract'), directory('hostile')], {
     exclude: ['\\.(smoke|slow|e2e)\\.test\\.ts$'],

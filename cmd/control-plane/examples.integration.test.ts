@@ -4,10 +4,10 @@ import { chmodSync, copyFileSync, existsSync, mkdtempSync, rmSync, symlinkSync, 
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { shellQuote } from '../../pkg/base/persistent-shell.ts';
-import { blockOf, repository } from '../../test/docs/page-blocks.ts';
+import { blockOf, repository } from '../../test/docs/code-blocks.ts';
 import { coxswain } from './test-process.ts';
 
-const page = 'cmd/control-plane/README.md';
+const page = 'docs/testing.md';
 const directory = mkdtempSync(path.join(tmpdir(), 'control-plane-examples-'));
 const environment = { ...process.env, PATH: `${directory}:${process.env['PATH'] ?? ''}` };
 const missing = (program: string, ...args: readonly string[]): boolean =>

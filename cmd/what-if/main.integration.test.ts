@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { SmallCluster } from '../../pkg/what-if/testing/small-cluster.ts';
-import { blockOf } from '../../test/docs/page-blocks.ts';
+import { blockOf } from '../../test/docs/code-blocks.ts';
 import { coxswain } from '../control-plane/test-process.ts';
 
 const directory = mkdtempSync(path.join(tmpdir(), 'what-if-'));
@@ -49,7 +49,7 @@ function run(...args: readonly string[]): Promise<Ended> {
 }
 
 test('the documented commands exit with the documented codes', async () => {
-  const lines = blockOf('pkg/what-if/README.md', 'coxswain what-if drain w1-k8s').trim().split('\n');
+  const lines = blockOf('docs/what-if.md', 'coxswain what-if drain w1-k8s').trim().split('\n');
   const ended: Ended[] = [];
   for (const line of lines) ended.push(await run(...line.split(' ').slice(1)));
   const [drained, deleted, scaled, upgraded] = ended;

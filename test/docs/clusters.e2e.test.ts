@@ -4,12 +4,12 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, 
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { runCommand } from '../../pkg/cluster/host/run-command.ts';
-import { blockOf, repository } from './page-blocks.ts';
+import { blockOf, repository } from './code-blocks.ts';
 
 jest.setTimeout(600_000);
 
 const root = mkdtempSync(path.join(tmpdir(), 'clusters-'));
-/** Longer than the 108 bytes that the path of a socket can have. */
+/** Longer than the 108-byte limit of a Unix socket path. */
 const home = path.join(root, 'a-home-directory-with-a-long-name-'.repeat(4));
 const [bin, clusters] = [path.join(root, 'bin'), path.join(home, '.local/state/coxswain/clusters')];
 const start = path.join(repository, 'dist/coxswain/start.cjs');
@@ -23,7 +23,7 @@ const env = {
 async function run(commands: string, directory = home): Promise<string> {
   const script = `cd "$0"; kubectl() { coxswain kubectl "$@"; }\n${commands}`;
   const { code, stdout, stderr } = await runCommand('bash', ['-euo', 'pipefail', '-c', script, directory], { env });
-  if (code !== 0) throw new Error(`${commands} ended with ${code}: ${stdout}${stderr}`);
+  if (code !== 0) throw new Error(`${commands} exited with ${code}: ${stdout}${stderr}`);
   return stdout;
 }
 
@@ -40,8 +40,8 @@ test("the README's commands link the CLI and create a cluster", async () => {
   expect(await run(blockOf('README.md', 'coxswain create dev'), repository)).toMatch(/w2-k8s +Ready/);
 });
 
-test('a cluster is created, stopped, started and deleted, and its context goes with it', async () => {
-  expect(await run(blockOf('docs/clusters.md', 'coxswain list'))).toMatch(/dev +Running +3\/3 +lab/);
+test('the lifecycle example runs, and deleting the cluster removes its context', async () => {
+  expect(await run(blockOf('docs/clusters.md', 'coxswain list'))).toMatch(/dev +Running +3\/3 +(lab|namespaces)/);
   expect(readFileSync(path.join(home, '.kube/config'), 'utf8')).not.toContain('coxswain');
   expect(existsSync(path.join(clusters, 'dev'))).toBe(false);
 });
@@ -67,6 +67,20 @@ test.each([
   await run('coxswain delete restored experiment; coxswain reset shop');
   await expectSettings('shop');
   expect(await run('coxswain logs logs > /dev/null; ls logs/w1-k8s')).toContain('containerd.log');
+});
+
+test('the CI example saves a cluster in the first job and restores it in the second', async () => {
+  const job = blockOf('docs/testing.md', 'coxswain save ci');
+  expect(await run(job)).toContain('successfully rolled out');
+  await run('coxswain delete ci');
+  expect(await run(job)).not.toContain('successfully rolled out');
+  expect(await run('kubectl get deployment web')).toMatch(/^web +1\/1 /m);
+});
+
+test('the troubleshooting commands show the conditions and the kubelet of a node', async () => {
+  await run('coxswain create --workers=1');
+  const output = await run(blockOf('docs/troubleshooting.md', 'kubectl describe node'));
+  expect(output).toMatch(/Ready +True[^]*active \(running\)/);
 });
 
 test('an interrupted creation leaves nothing behind', async () => {

@@ -1,82 +1,80 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { blocksOf, repository } from './page-blocks.ts';
+import { blocksOf, repository } from './code-blocks.ts';
 import { ScratchCopy } from './scratch-copy.ts';
 
-/** "New file `FILE`:", "`FILE`, below `WORDS`:" or "`FILE`, at its end:", and the block that belongs there. */
+/** Matches a shell block, or a code block after "New file `FILE`:", "`FILE`, below `TEXT`:" or "`FILE`, at its end:". */
 const step =
-  /^(?:New file `(?<created>[^`]+)`|`(?<changed>[^`]+)`, (?:(?<where>above|below) `(?<words>[^`]+)`|at its end)):\n\n```\w+\n(?<text>[^]*?)^```$|^```sh\n(?<commands>[^]*?)^```$/gm;
+  /^(?:New file `(?<created>[^`]+)`|`(?<changed>[^`]+)`, (?:(?<where>above|below) `(?<marker>[^`]+)`|at its end)):\n\n```\w+\n(?<text>[^]*?)^```$|^```sh\n(?<commands>[^]*?)^```$/gm;
 
-/** Each page runs a Jest of its own, which begins without a cache. */
-const limitMs = 600_000;
+/** Each guide runs Jest in the copy, with a cold cache. */
+const timeoutMs = 600_000;
 const copy = new ScratchCopy();
 const created: string[] = [];
 afterAll(() => copy.remove());
 
-/** Does what a page says, from its top to its end, and returns what its commands print. */
-async function follow(page: string): Promise<string> {
-  const steps = [...readFileSync(path.join(repository, page), 'utf8').matchAll(step)];
-  expect(steps).toHaveLength(blocksOf(page).length);
+/** Performs the steps of a guide in order, and returns the output of its commands. */
+async function follow(guide: string): Promise<string> {
+  const steps = [...readFileSync(path.join(repository, guide), 'utf8').matchAll(step)];
+  expect(steps).toHaveLength(blocksOf(guide).length);
   let printed = '';
   for (const { groups } of steps) {
-    const { created: file, changed = '', where = '', words = '', text = '', commands } = groups ?? {};
+    const { created: file, changed = '', where = '', marker = '', text = '', commands } = groups ?? {};
     if (commands !== undefined) {
-      const { status, text: said } = await copy.run(commands);
-      if (status !== 0) throw new Error(`${page}: the commands ended with ${String(status)}\n${commands}${said}`);
-      printed += said;
+      const { status, text: output } = await copy.run(commands);
+      if (status !== 0) throw new Error(`${guide}: the commands exited with ${String(status)}\n${commands}${output}`);
+      printed += output;
     } else if (file !== undefined) {
       copy.create(file, text);
       created.push(file);
     } else if (where === '') copy.append(changed, text);
-    else copy.insert(changed, where === 'above' ? 'above' : 'below', words, text);
+    else copy.insert(changed, where === 'above' ? 'above' : 'below', marker, text);
   }
   return printed;
 }
 
 test(
-  'a controller',
+  'the controller guide works',
   async () => {
     expect(await follow('docs/development/controller.md')).toMatch(/Tests: +\d+ passed, \d+ total/);
   },
-  limitMs,
+  timeoutMs,
 );
 
 test(
-  'a kind',
+  'the built-in resource guide works',
   async () => {
     expect(await follow('docs/development/kind.md')).toMatch(/Tests: +\d+ passed, \d+ total/);
   },
-  limitMs,
+  timeoutMs,
 );
 
 test(
-  'an admission check',
+  'the admission plugin guide works',
   async () => {
     expect(await follow('docs/development/admission-check.md')).toContain('Tests:       1 passed, 1 total');
   },
-  limitMs,
+  timeoutMs,
 );
 
 test(
-  'a flag',
+  'the flag guide works',
   async () => {
-    expect(await follow('docs/development/flag.md')).toMatch(
-      /--pidfile <string> +File that holds the number of this process/,
-    );
+    expect(await follow('docs/development/flag.md')).toMatch(/--pidfile <string> +Write the process ID to this file/);
   },
-  limitMs,
+  timeoutMs,
 );
 
 test(
-  'a lesson',
+  'the lesson guide works',
   async () => {
     expect(await follow('docs/development/lesson.md')).toMatch(/Tests: +\d+ skipped, 3 passed/);
   },
-  limitMs,
+  timeoutMs,
 );
 
 test(
-  'what the pages add has the types and the layout of the rest',
+  'the files that the guides create pass the type and format checks',
   async () => {
     expect(created.length).toBeGreaterThan(6);
     copy.create('added.json', JSON.stringify({ extends: './tsconfig.json', include: created }));
@@ -86,5 +84,5 @@ test(
     );
     if (status !== 0) throw new Error(text);
   },
-  limitMs,
+  timeoutMs,
 );

@@ -12,9 +12,9 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { repository } from './page-blocks.ts';
+import { repository } from './code-blocks.ts';
 
-/** All that the sources and their unit tests need. */
+/** The paths that the sources and their unit tests need. */
 const parts = [
   'cmd',
   'deploy',
@@ -33,40 +33,40 @@ export interface Output {
   readonly text: string;
 }
 
-/** A copy of the sources in which a test may do what a page says. */
+/** A temporary copy of the sources, in which a test can follow a guide. */
 export class ScratchCopy {
-  readonly folder = mkdtempSync(path.join(tmpdir(), 'guide-'));
+  readonly directory = mkdtempSync(path.join(tmpdir(), 'guide-'));
   constructor() {
     for (const part of [...parts, ...packages])
-      cpSync(path.join(repository, part), path.join(this.folder, part), { recursive: true });
-    symlinkSync(path.join(repository, 'node_modules'), path.join(this.folder, 'node_modules'));
-    // Older than the installed packages, so that make does not install them again.
-    for (const file of packages) utimesSync(path.join(this.folder, file), 0, 0);
+      cpSync(path.join(repository, part), path.join(this.directory, part), { recursive: true });
+    symlinkSync(path.join(repository, 'node_modules'), path.join(this.directory, 'node_modules'));
+    // Backdate the manifests, so that make does not reinstall the packages.
+    for (const file of packages) utimesSync(path.join(this.directory, file), 0, 0);
   }
 
   create(file: string, text: string): void {
-    mkdirSync(path.dirname(path.join(this.folder, file)), { recursive: true });
-    writeFileSync(path.join(this.folder, file), text, { flag: 'wx' });
+    mkdirSync(path.dirname(path.join(this.directory, file)), { recursive: true });
+    writeFileSync(path.join(this.directory, file), text, { flag: 'wx' });
   }
 
   append(file: string, text: string): void {
-    appendFileSync(path.join(this.folder, file), text);
+    appendFileSync(path.join(this.directory, file), text);
   }
 
-  /** Puts lines above or below the one line that has these words. */
-  insert(file: string, where: 'above' | 'below', words: string, text: string): void {
-    const lines = readFileSync(path.join(this.folder, file), 'utf8').split('\n');
-    const found = lines.flatMap((line, index) => (line.includes(words) ? [index] : []));
+  /** Inserts `text` above or below the only line that contains `marker`. */
+  insert(file: string, where: 'above' | 'below', marker: string, text: string): void {
+    const lines = readFileSync(path.join(this.directory, file), 'utf8').split('\n');
+    const found = lines.flatMap((line, index) => (line.includes(marker) ? [index] : []));
     const [at] = found;
-    if (at === undefined || found.length > 1) throw new Error(`${file} has ${found.length} lines with "${words}"`);
+    if (at === undefined || found.length > 1) throw new Error(`${file} has ${found.length} lines with "${marker}"`);
     lines.splice(where === 'above' ? at : at + 1, 0, text.replace(/\n$/, ''));
-    writeFileSync(path.join(this.folder, file), lines.join('\n'));
+    writeFileSync(path.join(this.directory, file), lines.join('\n'));
   }
 
-  /** Runs commands of a shell to their end. */
+  /** Runs a shell script, and resolves with its exit status and combined output. */
   run(commands: string): Promise<Output> {
     const { JEST_WORKER_ID: _worker, NODE_ENV: _environment, ...env } = process.env;
-    const shell = spawn('bash', ['-euo', 'pipefail', '-c', commands], { cwd: this.folder, env });
+    const shell = spawn('bash', ['-euo', 'pipefail', '-c', commands], { cwd: this.directory, env });
     let text = '';
     for (const stream of [shell.stdout, shell.stderr])
       stream.setEncoding('utf8').on('data', (part: string) => {
@@ -78,6 +78,6 @@ export class ScratchCopy {
   }
 
   remove(): void {
-    rmSync(this.folder, { recursive: true });
+    rmSync(this.directory, { recursive: true });
   }
 }

@@ -1,17 +1,17 @@
 import { spawnSync } from 'node:child_process';
 import { shellQuote } from '../../pkg/base/persistent-shell.ts';
-import { blockOf, repository } from './page-blocks.ts';
+import { blockOf, repository } from './code-blocks.ts';
 
-const page = 'docs/development/tour.md';
+const tour = 'docs/development/tour.md';
 const asRoot = process.getuid?.() === 0 ? test : test.skip;
 
 asRoot(
-  'the end of the tour: an API server from its sources answers, and a debugger stops in it (needs root)',
+  'the API server runs from source and stops at a breakpoint (needs root)',
   () => {
-    const request = blockOf(page, 'curl -k');
-    // Its ports and files are free in a network and a folder of their own.
+    const request = blockOf(tour, 'curl -k');
+    // A private network and a tmpfs keep the tour's ports and files free.
     const script = `ip link set lo up; mkdir -p .cache/tour; mount -t tmpfs t .cache/tour
-${blockOf(page, 'node --inspect').replace(/ &$/gm, ' 2>> .cache/tour/log &')}
+${blockOf(tour, 'node --inspect').replace(/ &$/gm, ' 2>> .cache/tour/log &')}
 until grep -q 'bootstrap objects written' .cache/tour/log; do sleep 0.2; done
 ${request}
 npx tsx test/docs/stop-in-create.ts ${shellQuote(request)}

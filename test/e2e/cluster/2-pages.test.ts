@@ -4,7 +4,7 @@ import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { shellQuote } from '../../../pkg/base/persistent-shell.ts';
 import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
-import { blockOf } from '../../docs/page-blocks.ts';
+import { blockOf } from '../../docs/code-blocks.ts';
 import { apply, eventually, kubeconfig, kubectl, machine, readyPods, repository, tryKubectl } from './cluster.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'pages-'));
@@ -31,7 +31,7 @@ describe('what runs in a cluster is reached', () => {
   });
 
   test('at this machine, by a load balancer', async () => {
-    expect(await run(blockOf('docs/clusters.md', 'kubectl expose'))).toContain('<title>Welcome to nginx!</title>');
+    expect(await run(blockOf('docs/networking.md', 'kubectl expose'))).toContain('<title>Welcome to nginx!</title>');
   });
 
   test('on the machines, by an Ingress', async () => {
@@ -42,7 +42,7 @@ describe('what runs in a cluster is reached', () => {
       () => kubectl('get', 'ingress', 'page', '-o', 'jsonpath={.status.loadBalancer.ingress[0].ip}'),
       (ip) => ip !== '',
     );
-    const commands = blockOf('pkg/addons/ingress/README.md', 'kubectl get ingress').replace('ADDRESS/', `${address}/`);
+    const commands = blockOf('docs/networking.md', 'kubectl get ingress').replace('ADDRESS/', `${address}/`);
     expect(
       await eventually(
         'nginx answers',
@@ -70,13 +70,13 @@ spec:
 `;
   await apply(claim + user);
   await readyPods('run=data', 1);
-  expect(await run(blockOf('pkg/controller/snapshot/README.md', 'kind: VolumeSnapshot\n'))).toContain('condition met');
+  expect(await run(blockOf('docs/storage.md', 'kind: VolumeSnapshot\n'))).toContain('condition met');
   await kubectl('delete', 'volumesnapshot/before-upgrade', 'pod/data', 'pvc/data');
 });
 
 test('the VerticalPodAutoscaler is installed', async () => {
-  const [, file = ''] = blockOf('pkg/addons/vpa/README.md', 'vpa.yaml').trim().split(' -f ');
-  expect(await run(blockOf('pkg/addons/vpa/README.md', 'vpa.yaml'))).toContain('created');
+  const [, file = ''] = blockOf('docs/clusters.md', 'vpa.yaml').trim().split(' -f ');
+  expect(await run(blockOf('docs/clusters.md', 'vpa.yaml'))).toContain('created');
   await run(`kubectl delete -f ${file}`);
 });
 
@@ -84,7 +84,7 @@ describe('on a machine', () => {
   test('crictl shows containers, their logs and processes', async () => {
     const id = (await runOn('m-k8s', 'crictl ps --name kube-apiserver -q')).trim();
     expect(id).toMatch(/^\w{64}$/);
-    const commands = blockOf('cmd/crictl/README.md', 'crictl ps -a').replaceAll(/\bID\b/g, id);
+    const commands = blockOf('docs/troubleshooting.md', 'crictl ps -a').replaceAll(/\bID\b/g, id);
     expect(await runOn('m-k8s', commands)).toMatch(/CONTAINER +IMAGE[^]*\n\d+\n\w{64}\n$/);
   });
 
@@ -115,10 +115,7 @@ describe('with a Docker Engine', () => {
   }, 300_000);
 
   test('one is started for tests', async () => {
-    const commands = blockOf('test/support/docker/README.md', 'engine.sh start').replaceAll(
-      '/tmp/engine',
-      `${folder}/engine`,
-    );
+    const commands = blockOf('test/README.md', 'engine.sh start').replaceAll('/tmp/engine', `${folder}/engine`);
     expect(await run(docker + commands)).toMatch(/Loaded image: \S*busybox:latest\n.* 20\d\d\n$/);
   });
 
@@ -126,8 +123,8 @@ describe('with a Docker Engine', () => {
     const project = path.join(folder, 'my-app');
     mkdirSync(project);
     writeFileSync(path.join(project, 'Dockerfile'), 'FROM docker.io/library/busybox:latest\nCMD ["sleep", "3600"]\n');
-    const commands = blockOf('docs/clusters.md', 'docker build')
-      .replace('../my-app', project)
+    const commands = blockOf('docs/images.md', 'coxswain load app:1')
+      .replace('my-app', project)
       .replace('coxswain load', 'node dist/coxswain.cjs load --state-dir=.coxswain');
     await run(`${docker}eval "export $(test/support/docker/engine.sh start ${folder}/engine)"
 trap 'test/support/docker/engine.sh stop ${folder}/engine' EXIT
@@ -147,7 +144,7 @@ test('a program starts a second cluster beside this one', async () => {
       recursive: true,
       verbatimSymlinks: true,
     });
-    const program = blockOf('pkg/cluster/README.md', 'startCluster').replace(
+    const program = blockOf('docs/reference/library.md', 'startCluster').replace(
       'await cluster.stop',
       'console.log(process.env.KUBECONFIG);\n$&',
     );

@@ -2,7 +2,7 @@ import { buildSync } from 'esbuild';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
-import { blockOf } from '../../docs/page-blocks.ts';
+import { blockOf } from '../../docs/code-blocks.ts';
 import {
   apply,
   eventually,
@@ -390,7 +390,7 @@ metadata: {name: ${driver}, annotations: {groupsnapshot.storage.kubernetes.io/is
 driver: ${driver}
 deletionPolicy: Delete
 `);
-    const commands = blockOf('pkg/controller/snapshot/README.md', 'kind: VolumeGroupSnapshot');
+    const commands = blockOf('docs/storage.md', 'kind: VolumeGroupSnapshot');
     await mustRun('bash', ['-euo', 'pipefail', '-c', commands], { env: { KUBECONFIG: kubeconfig } });
     // From here on, what the driver's csi-snapshotter does.
     const uid = await kubectl('get', 'volumegroupsnapshot', 'ledger', '-o', 'jsonpath={.metadata.uid}');

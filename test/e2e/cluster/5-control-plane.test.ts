@@ -1,5 +1,5 @@
 import { afterAll, expect, test } from '@jest/globals';
-import { blockOf } from '../../docs/page-blocks.ts';
+import { blockOf } from '../../docs/code-blocks.ts';
 import { eventually, machine, runCluster } from './cluster.ts';
 
 const address = machine('m-k8s').ip;
@@ -53,7 +53,7 @@ test('a control plane grows by a machine and shrinks again, with kubeadm killed 
   for (const name of ['w2-k8s', 'w1-k8s', 'm-k8s']) await run(name, 'kubeadm', 'reset', '--force');
   // After a restore etcd's data was elsewhere: reset empties that directory, and init refuses what lies in this one.
   await run('m-k8s', 'sh', '-c', 'rm -rf /var/lib/etcd/*');
-  const [first = '', others = ''] = blockOf('pkg/kubeadm/README.md', 'kubeadm init').split('\n');
+  const [first = '', others = ''] = blockOf('docs/servers.md', '--upload-certs').split('\n');
   const init = [...first.split(' '), `--apiserver-advertise-address=${address}`];
   await killAt('m-k8s', '[wait-control-plane]', init);
   const said = await run('m-k8s', ...init);

@@ -7,7 +7,7 @@ import { CoreV1Api, KubeConfig, NetworkingV1Api, Watch } from '@kubernetes/clien
 import { GenericContainer, Network, type StartedNetwork } from 'testcontainers';
 import { CoxswainContainer, type StartedCoxswainContainer } from '../../../pkg/cluster/testcontainers/library.ts';
 import { nodeImage } from '../../../pkg/cluster/topology.ts';
-import { blockOf } from '../../docs/page-blocks.ts';
+import { blockOf } from '../../docs/code-blocks.ts';
 import { makeLocalImage } from './local-image.ts';
 import { until } from './until.ts';
 
@@ -83,7 +83,7 @@ test('a local image serves a page: to pods by the name of its Service, to other 
 });
 
 test("the program of the room's page starts a cluster, uses a local image and ends", async () => {
-  const program = blockOf('pkg/cluster/testcontainers/README.md', 'my-app:latest').replace('my-app:latest', localImage);
+  const program = blockOf('docs/testing.md', 'my-app:latest').replace('my-app:latest', localImage);
   // In this folder the package has its own name, as it has in projects that installed it.
   const file = path.resolve('.cache/containers/page.mjs');
   writeFileSync(file, `const myPod = ${JSON.stringify(pod('mine', serve).body)};\n${program}`);

@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import { AdmissionregistrationV1Api, AppsV1Api, CoreV1Api, KubeConfig, StorageV1Api } from '@kubernetes/client-node';
 import { createCa, createCertificate } from '../../../pkg/pki/certificates.ts';
 import { CoxswainContainer, type StartedCoxswainContainer } from '../../../pkg/cluster/testcontainers/library.ts';
-import { blockOf } from '../../docs/page-blocks.ts';
+import { blockOf } from '../../docs/code-blocks.ts';
 import { makeLocalImage } from './local-image.ts';
 import { until } from './until.ts';
 
@@ -206,7 +206,7 @@ test('a file that is none is refused before any container is made', async () => 
 
 test("the program of the room's page prepares a cluster, and begins with it", async () => {
   const prepared = path.join(folder, 'prepared.tar');
-  const program = blockOf('pkg/cluster/testcontainers/README.md', 'withSavedCluster').replace('prepared.tar', prepared);
+  const program = blockOf('docs/testing.md', 'withSavedCluster').replace('prepared.tar', prepared);
   // In this folder the package has its own name, as it has in projects that installed it.
   const script = path.resolve('.cache/containers/saved-page.mjs');
   writeFileSync(script, `const installOperator = async () => undefined;\n${program}`);

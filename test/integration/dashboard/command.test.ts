@@ -5,7 +5,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { blockOf, repository } from '../../docs/page-blocks.ts';
+import { blockOf, repository } from '../../docs/code-blocks.ts';
 
 let home = '';
 let cluster: Server;
@@ -62,7 +62,7 @@ async function ask(address: URL, asked: string): Promise<string> {
   return `${answer.status} ${await answer.text()}`;
 }
 
-const [ofCluster = '', ofRecording = ''] = blockOf('README.md', 'make page').trim().split('\n');
+const [ofCluster = '', ofRecording = ''] = blockOf('docs/dashboard.md', 'make dashboard').trim().split('\n');
 
 test('the page of any cluster', async () => {
   await withAddress(ofCluster, async (address) => {
@@ -82,7 +82,7 @@ test('the page of a recording', async () => {
 });
 
 test('a cluster in the browser alone', async () => {
-  await withAddress(blockOf('README.md', 'make play'), async (address) => {
+  await withAddress(blockOf('docs/dashboard.md', 'make playground'), async (address) => {
     const page = await (await fetch(address)).text();
     const [, worker = ''] = /data-worker="([^"]+)"/.exec(page) ?? [];
     expect((await fetch(new URL(worker, address))).status).toBe(200);

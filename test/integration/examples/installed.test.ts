@@ -3,7 +3,7 @@ import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, 
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
-import { blockOf } from '../../docs/page-blocks.ts';
+import { blockOf } from '../../docs/code-blocks.ts';
 
 const examples = path.join(__dirname, 'project');
 const testTimeoutMs = 120_000;
@@ -69,12 +69,12 @@ describe.each(Object.entries(projects))('%s', (name, packages) => {
   });
 
   test('the documented startControlPlane example exits by itself', async () => {
-    writeFileSync(path.join(project, 'embedded.mjs'), blockOf('pkg/embedded/README.md', 'startControlPlane'));
+    writeFileSync(path.join(project, 'embedded.mjs'), blockOf('docs/testing.md', 'controlPlane.reset()'));
     await run(project, 'npx', 'node', 'embedded.mjs');
   });
 
   test('a failed test prints the command that opens its recording', async () => {
-    const failing = blockOf('pkg/embedded/README.md', 'recordOnFailure');
+    const failing = blockOf('docs/testing.md', 'recordOnFailure');
     const around = `import { startControlPlane } from 'coxswain/testing';
       let controlPlane;
       beforeAll(async () => (controlPlane = await startControlPlane({ nodes: 1 })), 60_000);

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { blockOf, repository } from '../../docs/page-blocks.ts';
+import { blockOf, repository } from '../../docs/code-blocks.ts';
 
 const project = mkdtempSync(path.join(tmpdir(), 'coxswain-packed-'));
 const inProject = (file: string): string => path.join(project, file);

@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { DockerEngine } from '../../../pkg/cluster/drivers/namespaces/docker-engine.ts';
 import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
 import { sampleImage, sampleLayoutFiles, tarOf } from '../../../pkg/cluster/testing/sample-images.ts';
-import { blockOf, repository } from '../../docs/page-blocks.ts';
+import { blockOf, repository } from '../../docs/code-blocks.ts';
 import { MockHost } from './mock-host.ts';
 import { busyboxLayers } from './mock-registries.ts';
 

@@ -1,0 +1,82 @@
+/** Marks a code block that no test can run. */
+interface Untested {
+  readonly reason: string;
+}
+
+const clusters = 'test/docs/clusters.e2e.test.ts';
+const etcd = 'test/docs/etcd.integration.test.ts';
+const embedded = 'test/docs/embedded.test.ts';
+const guides = 'test/docs/guide.e2e.test.ts';
+const running = 'test/e2e/cluster/2-pages.test.ts';
+const dashboard = 'test/integration/dashboard/command.test.ts';
+const installed = 'test/integration/examples/installed.test.ts';
+const controlPlane = 'cmd/control-plane/examples.integration.test.ts';
+const images = 'test/support/registries/own-images.e2e.test.ts';
+
+/**
+ * Maps each Markdown file to the test that follows all of its steps, or maps a marker in each of its code blocks to the
+ * test that runs that block.
+ */
+export const examples: Readonly<Record<string, string | Readonly<Record<string, string | Untested>>>> = {
+  'README.md': {
+    'make demo': 'test/platforms/hosts/newcomer.sh',
+    'make status': 'test/platforms/hosts/newcomer.sh',
+    'coxswain create dev': clusters,
+    '--install-links': installed,
+    "from 'coxswain/testing'": installed,
+  },
+  'docs/installation.md': { 'npm install --global': 'test/platforms/hosts/first-cluster.ts' },
+  'docs/clusters.md': {
+    'coxswain list': clusters,
+    'name: shop': clusters,
+    'coxswain fork': clusters,
+    'vpa.yaml': running,
+  },
+  'docs/images.md': { 'coxswain load app:1': images, 'docker push': images },
+  'docs/networking.md': { 'kubectl expose': running, 'kubectl get ingress': running },
+  'docs/storage.md': {
+    'kind: VolumeSnapshot': running,
+    'kind: VolumeGroupSnapshot': 'test/e2e/cluster/2-storage.test.ts',
+  },
+  'docs/testing.md': {
+    'go test': { reason: 'needs Go; envtest.integration.test.ts repeats the steps of the envtest library' },
+    'controlPlane.reset()': installed,
+    "containers: 'simulated'": embedded,
+    VirtualClock: embedded,
+    recordOnFailure: installed,
+    'import pytest': controlPlane,
+    'until [ -s ready ]': controlPlane,
+    "from 'node:child_process'": controlPlane,
+    '--state=etcd.db': controlPlane,
+    'my-app:latest': 'test/e2e/containers/cluster.test.ts',
+    'coxswain save ci': clusters,
+    withSavedCluster: 'test/e2e/containers/saved.test.ts',
+  },
+  'docs/dashboard.md': { 'make dashboard': dashboard, 'make playground': dashboard },
+  'docs/what-if.md': { 'coxswain what-if drain w1-k8s': 'cmd/what-if/main.integration.test.ts' },
+  'docs/servers.md': {
+    'vagrant halt': { reason: 'needs Vagrant; "make vagrant-test" runs these commands' },
+    'vagrant box add': { reason: 'needs Vagrant; "make vagrant-test" builds and adds the same box' },
+    'apt install': { reason: 'changes the host; "make vagrant-test" installs the package in VMs' },
+    '--upload-certs': 'test/e2e/cluster/5-control-plane.test.ts',
+    'coxswain etcd --name': etcd,
+    'snapshot restore': etcd,
+  },
+  'docs/troubleshooting.md': { 'kubectl describe node': clusters, 'crictl ps -a': running },
+  'docs/compatibility.md': { 'e2e.test': { reason: "needs upstream's e2e.test binary" } },
+  'docs/reference/library.md': { startCluster: running },
+  'docs/development/tour.md': {
+    'node --inspect': 'test/docs/tour.integration.test.ts',
+    'curl -k': 'test/docs/tour.integration.test.ts',
+  },
+  'docs/development/admission-check.md': guides,
+  'docs/development/controller.md': guides,
+  'docs/development/flag.md': guides,
+  'docs/development/kind.md': guides,
+  'docs/development/lesson.md': guides,
+  'test/README.md': { 'engine.sh start': running },
+  'test/parity/README.md': {
+    ORACLE_RECORD: { reason: "needs upstream's kube-apiserver" },
+    'record.ts': { reason: "needs upstream's kube-apiserver" },
+  },
+};
