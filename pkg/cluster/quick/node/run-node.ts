@@ -1,0 +1,157 @@
+/** The process of a quick cluster's first node: the control plane, DNS and the node's components. */
+import { readFile } from 'node:fs/promises';
+import { SystemClock } from '../../../base/clock.ts';
+import { decodeText } from '../../../base/text-file.ts';
+import { runServices } from '../../../base/lifecycle.ts';
+import type { Logger } from '../../../base/log.ts';
+import { SystemRandom } from '../../../base/random.ts';
+import { connectClient } from '../../../client/connect-client.ts';
+import { loadKubeconfig } from '../../../client/kubeconfig.ts';
+import { adminKubeconfig } from '../../../embedded/admin-kubeconfig.ts';
+import { startControlPlane } from '../../../embedded/control-plane.ts';
+import { createIdentity, tokenKeyOf } from '../../../embedded/identity.ts';
+import { completeCluster } from '../../../kubeadm/config/defaults.ts';
+import { NodeFiles } from '../../../kubeadm/node/files.ts';
+import { kubeadmPaths } from '../../../kubeadm/config/constants.ts';
+import { defaultSettings } from '../../config/cluster-settings.ts';
+import { Reachability } from '../../images/reachability.ts';
+import { LayoutRegistry } from '../../drivers/namespaces/registry.ts';
+import { ControlServer, type ControlHandlers } from './control-server.ts';
+import { dnsCorefile, dnsReadyUrl } from './dns.ts';
+import { initialObjects } from './initial-objects.ts';
+import { ImageIndex } from './image-index.ts';
+import { grantNodeNetwork, nodeKubeconfig, splitKubeconfig } from './node-credentials.ts';
+import { systemPodProcesses } from './pod-processes.ts';
+import { waitUntilUsable } from './readiness.ts';
+import { waitForExpected } from '../../snapshot/node/expected-workloads.ts';
+import { StateWriter, reserveRevisions } from '../../snapshot/node/state-writer.ts';
+import { fillDisks, openNode } from '../../snapshot/node/open-node.ts';
+import { saveNode } from '../../snapshot/node/save-node.ts';
+import { SnapshotStore } from './snapshot-store.ts';
+import type { ControlPlaneSettings } from '../../../embedded/core.ts';
+import { pathExists } from '../../host/path-exists.ts';
+import { configureNode, nodeAddress, startNode, type ComponentMains, type NodeSettings } from './node-components.ts';
+
+export interface FirstNodeOptions extends NodeSettings {
+  readonly apiPort: number;
+  /** The port or the socket path of the control server. */
+  readonly controlAddress: number | string;
+  /** Persists the objects and keys between starts. */
+  readonly stateFile: string | undefined;
+  /** A snapshot to restore. It takes precedence over `stateFile`. */
+  readonly from: string | undefined;
+  readonly tlsSans: readonly string[];
+  readonly balancerAddresses: string | undefined;
+  /** What `extraArgs` change in the control plane. */
+  readonly settings: ControlPlaneSettings & { readonly controllers?: readonly string[] };
+}
+
+const corefilePath = '/etc/coredns/Corefile';
+/** Must match /etc/containerd/certs.d/_default/hosts.toml in the node image. */
+const registryPort = 5000;
+
+/** Runs until `signal` aborts. If a component exits, it ends the process. */
+export async function runFirstNode(
+  options: FirstNodeOptions,
+  mains: ComponentMains,
+  logger: Logger,
+  signal: AbortSignal,
+): Promise<void> {
+  const address = nodeAddress();
+  const clock = new SystemClock();
+  const bootMs = clock.nowMs();
+  const { nodeName, podNetworkCidr, stateFile, balancerAddresses } = options;
+  const images = new ImageIndex('/var/lib/coxswain/layout');
+  const place = { node: nodeName, address, podNetworkCidr, clock, logger };
+  const from = options.from ?? (stateFile !== undefined && pathExists(stateFile) ? stateFile : undefined);
+  const saved = from === undefined ? undefined : await openNode(from, place);
+  const disks = saved === undefined ? undefined : fillDisks(saved, images);
+  // Awaited below.
+  disks?.catch(() => undefined);
+  const serviceAccountKeyPem = saved?.keys.serviceAccountKeyPem ?? tokenKeyOf().privateKey;
+  const identity = await createIdentity([address, nodeName, ...options.tlsSans], saved?.keys.authority);
+  const after = saved === undefined ? undefined : await reserveRevisions(saved.file, stateFile, place);
+  const { controllers, ...settings } = options.settings;
+  const controlPlane = await startControlPlane(
+    {
+      port: options.apiPort,
+      access: { address, identity, podNetworkCidr, serviceAccountKeyPem },
+      logger,
+      ...(saved !== undefined && { from: saved.snapshot }),
+      ...(after !== undefined && { after }),
+      ...(controllers !== undefined && { controllers }),
+    },
+    { ...settings, readText: async (file) => decodeText(await readFile(file)) },
+  );
+  const kubeconfigOf = async (user: string): Promise<string> =>
+    adminKubeconfig(controlPlane.url, identity.authority.certPem, await identity.issue(user, 'system:masters'));
+  const admitNode = (name: string): Promise<string> => nodeKubeconfig(identity, controlPlane.url, name);
+  let markReady = (_: ControlHandlers): void => undefined;
+  const ready = new Promise<ControlHandlers>((resolve) => (markReady = resolve));
+  const files = new NodeFiles();
+  await Promise.all([
+    configureNode(identity.authority.certPem),
+    files.write(kubeadmPaths.adminConf, controlPlane.kubeconfig),
+    files.write(kubeadmPaths.kubeletConf, await admitNode(nodeName)),
+    files.write(
+      corefilePath,
+      dnsCorefile(completeCluster({}).networking.dnsDomain, kubeadmPaths.adminConf, address),
+      0o644,
+    ),
+  ]);
+  const client = connectClient(loadKubeconfig(kubeadmPaths.adminConf), { clock, random: new SystemRandom(), logger });
+  // A saved cluster has them.
+  const objects = saved === undefined ? initialObjects({ address, balancerAddresses }) : [];
+  for (const [path, object] of objects) await client.raw('POST', path, object);
+  await grantNodeNetwork(client);
+  const parts = {
+    node: nodeName,
+    keys: { authority: identity.authority, serviceAccountKeyPem },
+    snapshot: () => controlPlane.snapshot(),
+    currentRevision: () => controlPlane.currentRevision(),
+    images,
+  };
+  const writer = stateFile === undefined ? undefined : new StateWriter(stateFile, parts, { clock, logger });
+  // A pod that starts before its image is there would wait for the next attempt. With --state, all is on this disk.
+  if (from !== stateFile) await disks;
+  const reachability = new Reachability(defaultSettings(process.env).network, process.env);
+  const running = [
+    runServices(
+      [
+        new LayoutRegistry(images.layout, '127.0.0.1', registryPort, {
+          isReachable: (name) => reachability.check(name),
+        }),
+        new ControlServer(options.controlAddress, { identity, admitNode }, ready),
+      ],
+      signal,
+    ),
+    // The API server accepts writes already, and pods can take a minute to come back.
+    ...(writer === undefined ? [] : [runServices([writer], signal)]),
+    ...startNode(options, await splitKubeconfig(kubeadmPaths.kubeletConf), mains),
+    mains.dns([`-conf=${corefilePath}`]),
+  ];
+  await waitUntilUsable({ client, clock, nodeName, dnsReadyUrl }, signal);
+  await (disks ?? images.start());
+  const notReady = saved === undefined ? [] : await waitForExpected(client, saved.expected, place, signal);
+  client.close();
+  if (balancerAddresses !== undefined) {
+    await files.write(kubeadmPaths.controllerManagerConf, await kubeconfigOf('system:cloud-controller-manager'));
+    running.push(
+      mains.cloud([`--kubeconfig=${kubeadmPaths.controllerManagerConf}`, '--leader-elect=false', '--secure-port=0']),
+    );
+  }
+  const states = new SnapshotStore({ controlPlane, processes: systemPodProcesses(), clock });
+  // With its keys, so that kubeconfigs stay good when the machine loses its power.
+  if (saved === undefined) await writer?.write();
+  markReady({
+    states,
+    images,
+    notReady,
+    keep: writer === undefined ? undefined : () => writer.write(),
+    save: () => saveNode({ ...parts, bootMs }),
+  });
+  // testcontainers waits for this line.
+  logger.info({ node: nodeName, address }, 'the cluster is ready');
+  await Promise.all(running);
+  await writer?.write();
+}
