@@ -13,7 +13,7 @@ import { checkKubeconfigFile, writeKubeconfig } from '../../pkg/embedded/server/
 import { checkSaveFile, writeSaveFile } from '../../pkg/embedded/server/save-file.ts';
 import { controlPlaneOptions } from './options.ts';
 import { ControlPlaneServer } from '../../pkg/embedded/server/control-plane-server.ts';
-import { readSavedState } from '../../pkg/embedded/state/read-state.ts';
+import { openState } from '../../pkg/embedded/state/read-state.ts';
 
 const outputs = ['text', 'json'];
 
@@ -50,11 +50,11 @@ function clockOf(options: Options): VirtualClock | undefined {
 }
 
 /** Reads --state, and reports each skipped object on stderr. */
-function savedState(options: Options, nowMs: number): Snapshot | undefined {
+async function savedState(options: Options, nowMs: number): Promise<Snapshot | undefined> {
   const file = options.optional('state');
   if (file === undefined) return undefined;
   try {
-    const { snapshot, leftOut } = readSavedState(file, nowMs);
+    const { snapshot, leftOut } = await openState(file, nowMs);
     for (const line of leftOut) process.stderr.write(`left out: ${line}\n`);
     return snapshot;
   } catch (err) {
@@ -82,7 +82,7 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
     );
   const end = shutdownSignal(options, signal);
   const clock = clockOf(options);
-  const from = savedState(options, clock?.nowMs() ?? Date.now());
+  const from = await savedState(options, clock?.nowMs() ?? Date.now());
   const server = await start(
     {
       port: options.int('port'),

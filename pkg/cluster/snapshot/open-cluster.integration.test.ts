@@ -9,7 +9,7 @@ import { copyDirectory } from '../../kubelet/volumes/copy-folder.ts';
 import { Progress } from '../progress.ts';
 import { reportFullDisk } from './disk-full.ts';
 import { rejectHostLinks } from './host-paths.ts';
-import type { Manifest } from '../../embedded/saved-file/cluster-manifest.ts';
+import type { ClusterManifest } from '../../embedded/saved-file/cluster-file.ts';
 import { openCluster, readManifest } from './open-cluster.ts';
 import { packCopy } from './save-cluster.ts';
 
@@ -32,7 +32,7 @@ afterEach(async () => removeTree(work));
 
 async function save(diskBytes = 4096): Promise<void> {
   const folder = path.join(work, 'copy');
-  const manifest: Manifest = {
+  const manifest: ClusterManifest = {
     ...{ format: 'coxswain-cluster', version: 1, id: 'a', savedAt: '2026-12-01T00:00:00Z', processor: process.arch },
     ...{ compression: 'gzip', diskBytes, builtImages: [], ownImages: {} },
     machines: [{ name: 'm-k8s', ip: '192.168.1.10', role: 'control-plane' }],

@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { createReadStream, existsSync } from 'node:fs';
+import { createReadStream } from 'node:fs';
 import { mkdir, readFile, rename, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { savedAtFile } from '../../base/restored-node.ts';
@@ -12,26 +12,41 @@ import { ClusterError } from '../cluster-error.ts';
 import { claimDirectories } from '../host/state-directory.ts';
 import type { Progress } from '../progress.ts';
 import { saveQuickFlags } from '../quick/quick-node.ts';
-import { damaged, listArchive, memberStream, readMember } from '../../embedded/saved-file/archive.ts';
+import { listArchive, memberStream } from '../../embedded/saved-file/archive.ts';
 import { reportFullDisk, requireSpace } from './disk-full.ts';
 import { isUsedByHost } from './host-paths.ts';
-import { parseManifest, type Manifest } from '../../embedded/saved-file/cluster-manifest.ts';
+import { clusterSchema, type ClusterManifest } from '../../embedded/saved-file/cluster-file.ts';
+import { parseManifest, requireArchitecture } from '../../embedded/saved-file/manifest.ts';
+import { openSavedFile } from '../../embedded/saved-file/open-saved-file.ts';
+import { damaged, SavedFileError } from '../../embedded/saved-file/saved-file-error.ts';
+import { pathExists } from '../host/path-exists.ts';
 
 /** Below a lab: the state that it was opened with. */
 export const savedDirectory = 'saved';
 
-/** Reads what a file says of itself; throws when it is no whole file with a cluster that this release can open. */
-export async function readManifest(file: string): Promise<Manifest> {
-  const [first, ...others] = await listArchive(file);
-  const manifest = parseManifest(first?.name === 'manifest.json' ? await readMember(file, first) : '', file);
-  if (!others.some(({ name }) => name === 'disks')) throw damaged(file, 'it has no disks');
-  return manifest;
+/** Reports the SavedFileError of `work` as a ClusterError, which is what the CLI and the library's callers handle. */
+async function withClusterErrors<T>(work: () => Promise<T>): Promise<T> {
+  try {
+    return await work();
+  } catch (cause) {
+    throw cause instanceof SavedFileError ? new ClusterError('bad-file', cause.message, cause.fix, { cause }) : cause;
+  }
 }
 
-/** The state that a lab was opened with; undefined for others. */
-export async function openedManifest(root: string): Promise<Manifest | undefined> {
+/** Reads the manifest of a cluster snapshot. Throws unless this release can restore the file on this host. */
+export function readManifest(file: string): Promise<ClusterManifest> {
+  return withClusterErrors(async () => {
+    const { manifest } = await openSavedFile(file, 'cluster');
+    requireArchitecture(file, manifest);
+    return manifest;
+  });
+}
+
+/** Returns the manifest of the snapshot that a cluster was restored from, if it was. */
+export async function openedManifest(root: string): Promise<ClusterManifest | undefined> {
   const file = path.join(root, savedDirectory, 'manifest.json');
-  return existsSync(file) ? parseManifest(await readFile(file, 'utf8'), file) : undefined;
+  if (!pathExists(file)) return undefined;
+  return withClusterErrors(async () => parseManifest(await readFile(file, 'utf8'), file, clusterSchema));
 }
 
 /**
@@ -47,7 +62,7 @@ export async function openCluster(
   const manifest = await readManifest(file);
   const root = path.join(stateDirectory, 'lab');
   await claimDirectories(stateDirectory, 'lab');
-  if (existsSync(path.join(root, 'machines.json'))) {
+  if (pathExists(path.join(root, 'machines.json'))) {
     if ((await openedManifest(root))?.id === manifest.id) return false;
     throw new ClusterError(
       'boot-failed',
@@ -58,7 +73,9 @@ export async function openCluster(
   await mkdir(root, { recursive: true });
   // First: with it, the folder is known as a lab's.
   await writeFile(path.join(root, 'host-port'), String(hostPort));
-  await progress.phase('file opened', () => reportFullDisk(root, unpack(file, root, manifest)));
+  await progress.phase('snapshot extracted', () =>
+    withClusterErrors(() => reportFullDisk(root, unpack(file, root, manifest))),
+  );
   return true;
 }
 
@@ -74,11 +91,13 @@ export async function resetDisks(root: string, halt: () => Promise<void>, progre
     string,
   ];
   if (manifest !== undefined)
-    await progress.phase('disks of the beginning', () => unpackDisks(root, manifest, path.join(root, savedDirectory)));
-  await progress.phase('machines off', halt);
+    await progress.phase('initial disks extracted', () =>
+      withClusterErrors(() => unpackDisks(root, manifest, path.join(root, savedDirectory))),
+    );
+  await progress.phase('nodes stopped', halt);
   // At once: an interruption must not leave a cluster without disks, which would start as a new one.
   await toolboxFor(root).remove(former);
-  if (existsSync(nodes)) await rename(nodes, former);
+  if (pathExists(nodes)) await rename(nodes, former);
   if (manifest !== undefined) {
     await rename(fresh, nodes);
     await replaceFile(path.join(root, 'machines.json'), JSON.stringify(manifest.machines));
@@ -89,7 +108,7 @@ export async function resetDisks(root: string, halt: () => Promise<void>, progre
   return manifest !== undefined;
 }
 
-async function unpack(file: string, root: string, manifest: Manifest): Promise<void> {
+async function unpack(file: string, root: string, manifest: ClusterManifest): Promise<void> {
   const [saved, nodes] = [path.join(root, savedDirectory), path.join(root, 'nodes')];
   for (const left of [saved, nodes, `${nodes}.new`]) await toolboxFor(root).remove(left);
   await requireSpace(root, (await stat(file)).size + manifest.diskBytes);
@@ -133,7 +152,7 @@ const unpackedBytesMax = (diskBytes: number, packedBytes: number): number =>
   2 * diskBytes + 20 * packedBytes + 16 * 2 ** 20;
 
 /** Unpacks the disks with which a cluster was opened to `nodes.new`. `origin` names them in errors. */
-async function unpackDisks(root: string, manifest: Manifest, origin: string): Promise<void> {
+async function unpackDisks(root: string, manifest: ClusterManifest, origin: string): Promise<void> {
   const { compression, diskBytes, machines: nodes, savedAt } = manifest;
   const [fresh, disks] = [path.join(root, 'nodes.new'), path.join(root, savedDirectory, 'disks')];
   await toolboxFor(root).remove(fresh);

@@ -5,7 +5,8 @@ import { importImages, type Alias } from '../drivers/namespaces/import-images.ts
 import { imageName, layoutImages } from '../images/layout-index.ts';
 import { seedImages } from '../drivers/namespaces/seed-images.ts';
 import { toolboxFor } from '../drivers/namespaces/toolbox.ts';
-import type { Manifest } from '../../embedded/saved-file/cluster-manifest.ts';
+import type { ClusterManifest } from '../../embedded/saved-file/cluster-file.ts';
+import { pathExists } from '../host/path-exists.ts';
 
 /**
  * Names that pods of a saved cluster have for images that another release builds under other names. The tag of the
@@ -44,8 +45,8 @@ export class RestoredImages {
   /** The containerd root that this machine starts from. */
   async templateFor(node: string, digest: string): Promise<string> {
     const file = path.join(this.#folder, 'manifest.json');
-    if (!existsSync(file)) return this.#base;
-    const { builtImages, ownImages } = JSON.parse(await readFile(file, 'utf8')) as Manifest;
+    if (!pathExists(file)) return this.#base;
+    const { builtImages, ownImages } = JSON.parse(await readFile(file, 'utf8')) as ClusterManifest;
     const aliases = imageAliases(builtImages, layoutImages(this.#layout).map(imageName));
     const hasOwn = Object.values(ownImages).some((names) => names.length > 0);
     if (aliases.length === 0 && (ownImages[node] ?? []).length === 0) return this.#base;

@@ -16,7 +16,7 @@ import { reportFullDisk } from './disk-full.ts';
 import { hasOnlyHostLines, writtenAtBoot } from './host-files.ts';
 import { userImages, imagesOf, isBuiltImage, writeLayout, type ImageName } from './node-images.ts';
 import { savedDirectory } from './open-cluster.ts';
-import { formatVersion, type Compression, type Manifest } from '../../embedded/saved-file/cluster-manifest.ts';
+import { formatVersion, type Compression, type ClusterManifest } from '../../embedded/saved-file/cluster-file.ts';
 
 export interface SnapshotPaths {
   /** .coxswain/lab */
@@ -30,7 +30,7 @@ export interface SnapshotPaths {
 /** A cluster as it was at one moment, in a folder: `manifest.json`, `nodes` and `images`. */
 export interface ClusterCopy {
   readonly folder: string;
-  readonly manifest: Manifest;
+  readonly manifest: ClusterManifest;
   /** For how long the cluster stood still. */
   readonly pausedMs: number;
 }
@@ -84,13 +84,13 @@ export async function copyCluster(
   const disks = path.join(folder, 'nodes');
   await toolboxFor(root).remove(folder);
   await mkdir(folder, { mode: 0o700 });
-  const pausedMs = await progress.phase('disks copied, while the cluster stands still', async () =>
+  const pausedMs = await progress.phase('disks copied (cluster paused)', async () =>
     reportFullDisk(root, copyDisks(scripts, root, disks)),
   );
   const rootfs = currentRootfs(path.join(root, '../cache'));
   // Nodes that an earlier release has booted lie over the host's files.
   await dropHostFiles(disks, existsSync(rootfs) ? rootfs : '/');
-  return progress.phase('images that others have not', async () => {
+  return progress.phase('images collected', async () => {
     // After the disks: an image that a pod had by then is still there.
     const lists = await Promise.all(nodes.map(imagesOf));
     const isBuilt = isBuiltImage(layout);
@@ -103,7 +103,7 @@ export async function copyCluster(
     const layouts = [layout, opened].map((name) => path.join(name, 'blobs/sha256'));
     await reportFullDisk(root, writeLayout(path.join(folder, 'images'), [...own.values()], [...stores, ...layouts]));
     const quick = quickFlags(root);
-    const manifest: Manifest = {
+    const manifest: ClusterManifest = {
       format: 'coxswain-cluster',
       // Earlier releases open the others.
       version: quick === undefined ? 1 : formatVersion,
@@ -119,7 +119,7 @@ export async function copyCluster(
         }),
       ),
       ...(quick !== undefined && { quick }),
-      diskBytes: 1024 * Number.parseInt((await toolboxFor(root).run(['du', '-sk', disks])).stdout),
+      diskBytes: 1024 * Number.parseInt(await toolboxFor(root).mustRun(['du', '-sk', disks])),
       builtImages: [...new Set(onNodes.map(({ name }) => name))].filter((name) => !own.has(name)).sort(),
       ownImages: Object.fromEntries(
         nodes.map(({ name }, index) => [
@@ -134,7 +134,8 @@ export async function copyCluster(
 }
 
 async function compression(root: string): Promise<Compression> {
-  return (await toolboxFor(root).run(['sh', '-c', 'command -v zstd'])).code === 0 ? 'zstd' : 'gzip';
+  // env exits with 127 if the command is missing, where spawning it directly would throw.
+  return (await toolboxFor(root).run(['env', 'zstd', '--version'])).code === 0 ? 'zstd' : 'gzip';
 }
 
 /** The three members of etcd have the same entries: a window that spans all of them stores these once. */
@@ -145,12 +146,12 @@ const packers: Readonly<Record<Compression, string>> = { zstd: 'zstd -q -T0 --lo
  * `images`, and the packed disks.
  */
 export async function packCopy({ folder, manifest }: ClusterCopy, file: string, progress: Progress): Promise<number> {
-  const script = `set -o pipefail; LC_ALL=C tar -C "$0" "$@" | ${packers[manifest.compression]} > "$0/disks"`;
-  const flags = [...tarCreateFlags, '--xattrs-exclude=trusted.overlay.origin', 'nodes'];
-  await progress.phase('disks packed', (detail) =>
-    showingSize(path.join(folder, 'disks'), detail, () =>
-      reportFullDisk(folder, toolboxFor(folder).mustRun(['bash', '-c', script, folder, ...flags])),
-    ),
+  const tar = [
+    ...['env', 'LC_ALL=C', 'tar', '-C', folder, ...tarCreateFlags, '--xattrs-exclude=trusted.overlay.origin'],
+    ...[`--use-compress-program=${packers[manifest.compression]}`, `--file=${path.join(folder, 'disks')}`, 'nodes'],
+  ];
+  await progress.phase('disks compressed', (detail) =>
+    showingSize(path.join(folder, 'disks'), detail, () => reportFullDisk(folder, toolboxFor(folder).mustRun(tar))),
   );
   await progress.phase('file written', (detail) =>
     showingSize(partialName(file), detail, () => reportFullDisk(path.dirname(file), writeSavedFile(folder, file))),

@@ -10,7 +10,7 @@ function archive(text: string): Buffer {
 
 test('the file of an archive, whatever its characters', () => {
   expect(fileOfArchive(archive('a: ü\n'))).toBe('a: ü\n');
-  expect(() => fileOfArchive(archive('x'.repeat(100)).subarray(0, 520))).toThrow('no whole archive');
+  expect(() => fileOfArchive(archive('x'.repeat(100)).subarray(0, 520))).toThrow('truncated archive');
 });
 
 test('a container that did not start: its own words on cause and fix, or its last ones', () => {

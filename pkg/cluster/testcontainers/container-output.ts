@@ -1,10 +1,11 @@
+import { Header } from 'tar/header';
+
 const headerBytes = 512;
 
-/** The text of the only file in a tar archive. */
+/** Returns the text of the only file in a tar archive. */
 export function fileOfArchive(archive: Buffer): string {
-  // A header has the name in 100 bytes, and the size as octal digits from byte 124.
-  const size = Number.parseInt(archive.toString('latin1', 124, 136), 8);
-  if (!(archive.length >= headerBytes + size)) throw new Error('the container gave no whole archive');
+  const { size = Infinity } = archive.length < headerBytes ? {} : new Header(archive);
+  if (archive.length < headerBytes + size) throw new Error('the container returned a truncated archive');
   return archive.toString('utf8', headerBytes, headerBytes + size);
 }
 

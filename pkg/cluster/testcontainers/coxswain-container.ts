@@ -20,7 +20,8 @@ import { noteCluster, recordCluster, type RecordOptions } from '../../recording/
 import { withServer } from '../host/admin-kubeconfig.ts';
 import { ControlClient } from '../quick/control-client.ts';
 import { fileOfArchive, startFailure } from './container-output.ts';
-import { readSavedFile } from '../../embedded/saved-file/node-file.ts';
+import { openSavedFile } from '../../embedded/saved-file/open-saved-file.ts';
+import { describeFailure } from '../../embedded/saved-file/saved-file-error.ts';
 
 const apiPort = 6443;
 const controlPort = 6444;
@@ -115,7 +116,9 @@ export class CoxswainContainer extends GenericContainer {
   }
 
   async #bringSaved(source: string): Promise<readonly string[]> {
-    const { manifest } = await readSavedFile(source);
+    const { manifest } = await openSavedFile(source, 'node').catch((cause: Error) => {
+      throw new Error(`the saved cluster cannot be opened: ${describeFailure(cause)}`, { cause });
+    });
     this.withCopyFilesToContainer([{ source, target: savedFile }]);
     return [`--from=${savedFile}`, `--node-name=${manifest.node}`];
   }
@@ -200,7 +203,7 @@ export class StartedCoxswainContainer extends AbstractStartedContainer {
    */
   async saveTo(file: string): Promise<readonly string[]> {
     await this.#connection.control.download('/saved', file);
-    const { leftOut } = (await readSavedFile(file)).manifest;
+    const { leftOut } = (await openSavedFile(file, 'node')).manifest;
     if (leftOut.length > 0) process.emitWarning(`${file} is without:\n  ${leftOut.join('\n  ')}`, 'CoxswainWarning');
     return leftOut;
   }

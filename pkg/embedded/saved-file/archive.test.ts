@@ -1,16 +1,16 @@
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { mustRun } from '../../cluster/host/run-command.ts';
 import { listArchive, readMember } from './archive.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'archive-'));
 const file = path.join(folder, 'a.tar');
-beforeAll(async () => {
+beforeAll(() => {
   mkdirSync(path.join(folder, 'images'));
   writeFileSync(path.join(folder, 'manifest.json'), 'text');
   writeFileSync(path.join(folder, 'images/one'), 'x'.repeat(600));
-  await mustRun('tar', ['-C', folder, '--format=gnu', '-cf', file, 'manifest.json', 'images']);
+  execFileSync('tar', ['-C', folder, '--format=gnu', '-cf', file, 'manifest.json', 'images']);
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -24,15 +24,15 @@ test('members are found by their headers', async () => {
   expect(await readMember(file, { name: '', offset: 512, bytes: 4 })).toBe('text');
 });
 
-test('a file that ends too early, or is something else, is refused', async () => {
+test('a truncated file, or one that is not an archive, is rejected', async () => {
   const other = path.join(folder, 'other');
   for (const length of [1100, 2100, 2500]) {
     writeFileSync(other, readFileSync(file).subarray(0, length));
-    await expect(listArchive(other)).rejects.toThrow('is cut off');
+    await expect(listArchive(other)).rejects.toThrow('is truncated');
   }
   for (const text of ['', 'kind: Pod\n', 'x'.repeat(2000)]) {
     writeFileSync(other, text);
-    await expect(listArchive(other)).rejects.toThrow('has no saved cluster');
+    await expect(listArchive(other)).rejects.toThrow(/is truncated|invalid tar header/);
   }
   await expect(listArchive(path.join(folder, 'absent'))).rejects.toThrow('cannot be read');
 });

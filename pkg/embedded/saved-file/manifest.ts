@@ -1,61 +1,69 @@
-/** What a file with a cluster says of itself has this, whatever cluster it is. */
-export interface Heading {
+import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
+import { listArchive, readMember, type Member } from './archive.ts';
+import { damaged, SavedFileError } from './saved-file-error.ts';
+
+/** The fields that the manifests of both tar formats have. */
+export interface ManifestHeader {
   readonly format: string;
   readonly version: number;
-  /** As Node.js names it. Images run on one kind of processor. */
+  /** The CPU architecture of the images, as `process.arch` names it. */
   readonly processor: string;
 }
 
-export interface Format<T extends Heading> {
+export interface ManifestSchema<T extends ManifestHeader> {
   readonly format: T['format'];
-  /** The newest version that this release reads. It reads every earlier one. */
+  /** The newest version that this release reads. It also reads every earlier one. */
   readonly version: number;
-  /** Fields that must be there, besides these three. */
-  readonly shapes: Readonly<Partial<Record<keyof T, (value: unknown) => boolean>>>;
+  /** A validator for each field that readers rely on. */
+  readonly fields: Readonly<Partial<Record<keyof T, (value: unknown) => boolean>>>;
 }
 
-interface Refusal {
-  readonly cause: string;
-  readonly fix: string;
+export const isStringList = (value: unknown): boolean =>
+  Array.isArray(value) && value.every((item) => typeof item === 'string');
+
+/** Throws if the images in a file cannot run on this host. */
+export function requireArchitecture(file: string, { processor }: ManifestHeader): void {
+  if (processor === process.arch) return;
+  throw new SavedFileError(
+    `${file} contains images for ${processor}, but this host is ${process.arch}`,
+    `save the cluster on an ${process.arch} host`,
+  );
 }
 
-export type ManifestFault =
-  /** `format` is that of another kind of file, if it says any. */
-  { readonly kind: 'other file'; readonly format: unknown } | (Refusal & { readonly kind: 'refused' });
-
-/** Why the images of a cluster don't run here; undefined when they do. */
-export function architectureMismatch({ processor }: Heading): Refusal | undefined {
-  if (processor === process.arch) return undefined;
-  return {
-    cause: `has images for processors of the kind ${processor}, and this machine's is ${process.arch}`,
-    fix: 'save the cluster on a machine of this kind',
-  };
-}
-
-/** Reads a manifest; returns why this release cannot open what it describes. */
-export function checkManifest<T extends Heading>(
-  text: string,
-  { format, version, shapes }: Format<T>,
-): { readonly manifest: T } | { readonly fault: ManifestFault } {
-  let found: Partial<Record<string, unknown>> | null = null;
+function parseObject(text: string): JsonObject {
   try {
-    found = JSON.parse(text) as Partial<Record<string, unknown>> | null;
+    const value = JSON.parse(text) as JsonValue;
+    return isJsonObject(value) ? value : {};
   } catch {
-    // Told below.
+    return {};
   }
-  const refused = (cause: string, fix: string): { readonly fault: ManifestFault } => ({
-    fault: { kind: 'refused', cause, fix },
-  });
-  if (found?.['format'] !== format || !Number.isInteger(found['version']))
-    return { fault: { kind: 'other file', format: found?.['format'] } };
-  if (Number(found['version']) > version)
-    return refused(
-      `was saved by a later release: its format is ${String(found['version'])}, and this one reads up to ${version}`,
-      'update this installation, or save the cluster again with this release',
+}
+
+/** Parses and validates a manifest. Unknown fields are kept. Throws a SavedFileError that names `file`. */
+export function parseManifest<T extends ManifestHeader>(text: string, file: string, schema: ManifestSchema<T>): T {
+  const found: Readonly<Record<string, unknown>> = parseObject(text);
+  const { format, version } = found;
+  if (format !== schema.format || !Number.isInteger(version)) throw damaged(file, 'it has no valid manifest');
+  if (Number(version) > schema.version)
+    throw new SavedFileError(
+      `${file} was saved by a newer release: it has format version ${Number(version)}, and this release reads up to ${schema.version}`,
+      'update Coxswain, or save the cluster again with this release',
     );
-  const rows = Object.entries(shapes) as readonly (readonly [string, (value: unknown) => boolean])[];
-  const wrong = rows.find(([name, isRight]) => !isRight(found[name]));
-  if (wrong !== undefined)
-    return refused(`is damaged: its manifest has no valid "${wrong[0]}"`, 'copy it again, or save the cluster again');
-  return { manifest: found as unknown as T };
+  for (const [name, isValid] of Object.entries<((value: unknown) => boolean) | undefined>(schema.fields))
+    if (isValid?.(found[name]) === false) throw damaged(file, `its manifest has no valid "${name}"`);
+  return found as T;
+}
+
+/** Lists an archive whose first member is its manifest. Throws a SavedFileError if a `required` member is missing. */
+export async function readManifestArchive<T extends ManifestHeader>(
+  file: string,
+  schema: ManifestSchema<T>,
+  required: readonly string[],
+): Promise<{ readonly file: string; readonly manifest: T; readonly parts: ReadonlyMap<string, Member> }> {
+  const members = await listArchive(file);
+  const [first] = members;
+  const manifest = parseManifest(first?.name === 'manifest.json' ? await readMember(file, first) : '', file, schema);
+  const parts = new Map(members.map((member) => [member.name, member]));
+  for (const name of required) if (!parts.has(name)) throw damaged(file, `it has no ${name}`);
+  return { file, manifest, parts };
 }

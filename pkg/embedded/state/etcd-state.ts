@@ -52,6 +52,11 @@ export function readEtcdState(name: string, bytes: Buffer): SavedState {
   if (hasDigest(source)) verifyDigest(source);
   const store = new Store(() => undefined);
   store.restore(decodeDatabase(source).store);
+  return stateOfStore(store);
+}
+
+/** Decodes the API objects in a key-value store. */
+export function stateOfStore(store: Store): SavedState {
   const values = valuesOf(store.range({ key: '', end: '', revision: 0, limit: 0 }).versions);
   const resources = new Map(
     builtInResources()

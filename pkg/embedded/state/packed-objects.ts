@@ -129,8 +129,8 @@ function itemsOf(list: Buffer): readonly JsonObject[] {
 }
 
 /** Keeps webhooks and APIServices, because their pods are restored too. */
-export function unpackObjects(packed: Buffer, nowMs: number): SavedState {
+export function unpackObjects(packed: Buffer, nowMs: number, keepsWebhooks = true): SavedState {
   // Larger output would not fit in memory.
   const maxOutputLength = Math.min(getHeapStatistics().heap_size_limit, 2 ** 32);
-  return stateOfObjects(itemsOf(gunzipSync(packed, { maxOutputLength })), nowMs, true);
+  return stateOfObjects(itemsOf(gunzipSync(packed, { maxOutputLength })), nowMs, keepsWebhooks);
 }

@@ -132,7 +132,7 @@ test('items in a "kubectl cluster-info dump" directory inherit the kind of their
 });
 
 test('rejects an unrelated or corrupt file with the reason', async () => {
-  expect(() => read('')).toThrow('list.yaml has no objects of Kubernetes: it is empty');
+  expect(() => read('')).toThrow('list.yaml has no Kubernetes objects: it is empty');
   expect(() => read('{"a": [')).toThrow(/^list\.yaml is neither JSON nor YAML: /);
   const { kubeconfig } = await open();
   const api = apiOf(kubeconfig);

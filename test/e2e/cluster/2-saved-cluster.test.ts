@@ -110,7 +110,7 @@ test('what is no whole file with a cluster is refused, and leaves nothing', () =
   const [half, fresh] = [path.join(home, 'half.tar'), path.join(home, 'fresh')];
   const whole = readFileSync(file);
   writeFileSync(half, whole.subarray(0, whole.length / 2));
-  expect(cluster('up', `--from=${half}`, `--state-dir=${fresh}`)).toEqual([expect.stringContaining('is cut off'), 1]);
+  expect(cluster('up', `--from=${half}`, `--state-dir=${fresh}`)).toEqual([expect.stringContaining('is truncated'), 1]);
   expect(cluster('up', `--from=${file}`, `--state-dir=${stateDirectory}`)).toEqual([
     expect.stringContaining('there is another cluster'),
     1,

@@ -200,7 +200,7 @@ test('a file that is none is refused before any container is made', async () => 
   const other = path.join(folder, 'pod.yaml');
   writeFileSync(other, 'kind: Pod\n');
   await expect(new CoxswainContainer().withSavedCluster(other).start()).rejects.toThrow(
-    `${other} has no saved cluster`,
+    `${other} is a JSON or YAML dump`,
   );
 });
 

@@ -1,10 +1,9 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { rm } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer } from 'node:https';
 import { pipeline } from 'node:stream/promises';
 import type { TLSSocket } from 'node:tls';
+import { create } from 'tar';
 import { errorMessage } from '../../../base/errors.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
 import { aborted } from '../../../base/signals.ts';
@@ -113,14 +112,9 @@ export class ControlServer implements Runnable {
     this.#lastSave = saved.catch(() => undefined);
     const { folder, files } = await saved;
     try {
-      const archive = spawn('tar', ['-C', folder, '-cf', '-', ...files], { stdio: ['ignore', 'pipe', 'inherit'] });
-      const ended = once(archive, 'close') as Promise<[number | null]>;
       response.writeHead(200, { 'content-type': 'application/x-tar' });
-      await pipeline(archive.stdout, response, { end: false });
-      const [code] = await ended;
-      // Without its end, the client knows that the answer is not whole.
-      if (code === 0) response.end();
-      else response.destroy();
+      // On an error, pipeline destroys the response, so the client sees that it is incomplete.
+      await pipeline(create({ cwd: folder, portable: true, strict: true }, [...files]), response);
     } finally {
       await rm(folder, { recursive: true, force: true });
     }

@@ -1,6 +1,5 @@
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
-import { buffer } from 'node:stream/consumers';
 import type { Readable } from 'node:stream';
 import { claimFoldersRoot } from '../../../api/claim-folders.ts';
 import { savedAtFile } from '../../../base/restored-node.ts';
@@ -12,16 +11,18 @@ import { OptionError } from '../../../base/option-error.ts';
 import { replaceFile } from '../../../base/replace-file.ts';
 import type { Snapshot } from '../../../embedded/control-plane.ts';
 import { memberStream } from '../../../embedded/saved-file/archive.ts';
-import { architectureMismatch } from '../../../embedded/saved-file/manifest.ts';
+import { requireArchitecture } from '../../../embedded/saved-file/manifest.ts';
 import { imageAliases } from '../restored-images.ts';
 import type { SavedState } from '../../../embedded/state/saved-state.ts';
-import { readSavedFile, type SavedFile, type SavedPart } from '../../../embedded/saved-file/node-file.ts';
+import { readPart, type NodeFile, type SavedPart } from '../../../embedded/saved-file/node-file.ts';
 import type { ImageIndex } from '../../quick/node/image-index.ts';
 import { expectedOf, type ExpectedWorkloads } from './expected-workloads.ts';
 import { relocateObjects, type NodeLocation } from './relocate-objects.ts';
 import { unpackObjects } from '../../../embedded/state/packed-objects.ts';
 import type { SavedKeys } from './save-node.ts';
 import { kubeletRoot } from './volume-paths.ts';
+import { openSavedFile } from '../../../embedded/saved-file/open-saved-file.ts';
+import { describeFailure } from '../../../embedded/saved-file/saved-file-error.ts';
 
 /** Where a cluster begins. */
 export interface Place extends NodeLocation {
@@ -31,19 +32,14 @@ export interface Place extends NodeLocation {
 }
 
 /** The bytes of one member of the file. */
-function partOf({ file, parts }: SavedFile, name: SavedPart): Readable | undefined {
+function partOf({ file, parts }: NodeFile, name: SavedPart): Readable | undefined {
   const member = parts.get(name);
   if (member === undefined || member.bytes === 0) return undefined;
   return memberStream(file, member);
 }
 
-async function partBytes(file: SavedFile, name: SavedPart): Promise<Buffer> {
-  const part = partOf(file, name);
-  return part === undefined ? Buffer.alloc(0) : buffer(part);
-}
-
 export interface OpenedNode {
-  readonly file: SavedFile;
+  readonly file: NodeFile;
   readonly keys: SavedKeys;
   /** Before anything of it runs here. */
   readonly snapshot: Snapshot;
@@ -52,22 +48,24 @@ export interface OpenedNode {
 
 /** Reads keys and objects. `nowMs` is for objects without a time. */
 export async function readState(
-  file: SavedFile,
+  file: NodeFile,
   nowMs: number,
 ): Promise<{ readonly keys: SavedKeys; readonly state: SavedState }> {
-  const [keys, objects] = await Promise.all([partBytes(file, 'keys.json'), partBytes(file, 'objects.json.gz')]);
+  const [keys, objects] = await Promise.all([readPart(file, 'keys.json'), readPart(file, 'objects.json.gz')]);
   return { keys: JSON.parse(keys.toString()) as SavedKeys, state: unpackObjects(objects, nowMs) };
 }
 
 /** Reads all but the disks of a saved cluster. Throws when it cannot begin here. */
 export async function openNode(name: string, place: Place): Promise<OpenedNode> {
   const { node, clock, logger } = place;
-  const file = await readSavedFile(name).catch((cause: unknown) => {
-    throw new OptionError((cause as Error).message, { cause });
-  });
+  let file: NodeFile;
+  try {
+    file = await openSavedFile(name, 'node');
+    requireArchitecture(name, file.manifest);
+  } catch (cause) {
+    throw new OptionError(`the saved cluster cannot be opened: ${describeFailure(cause as Error)}`, { cause });
+  }
   const { node: savedNode, leftOut } = file.manifest;
-  const refusal = architectureMismatch(file.manifest);
-  if (refusal !== undefined) throw new OptionError(`--from: ${name} ${refusal.cause}; ${refusal.fix}`);
   if (savedNode !== node)
     throw new OptionError(
       `--from: the pods of the saved cluster are on the node ${savedNode}; start with --node-name=${savedNode}`,

@@ -8,7 +8,7 @@ import { json } from 'node:stream/consumers';
 import { gunzipSync } from 'node:zlib';
 import { startControlPlane } from '../../../embedded/control-plane.ts';
 import { createIdentity } from '../../../embedded/identity.ts';
-import { readSavedFile } from '../../../embedded/saved-file/node-file.ts';
+import { readNodeFile } from '../../../embedded/saved-file/node-file.ts';
 import { readState } from './open-node.ts';
 import { relocateObjects } from './relocate-objects.ts';
 
@@ -19,7 +19,7 @@ test('a file of format 1 opens whole: who trusted that cluster trusts this one, 
   const file = path.join(folder, 'app.tar');
   writeFileSync(file, gunzipSync(readFileSync(recorded)));
   try {
-    const saved = await readSavedFile(file);
+    const saved = await readNodeFile(file);
     expect(saved.manifest).toMatchObject({ version: 1, node: 'node-1' });
     const { keys, state } = await readState(saved, 0);
     expect(state.leftOut).toEqual([]);

@@ -83,7 +83,7 @@ async function copyVolumes(
 
 /**
  * Writes the cluster to files in a new folder, which the caller removes. An archive of these, in this order, is what
- * `readSavedFile` reads.
+ * `readNodeFile` reads.
  */
 export async function saveNode(
   parts: SavedParts,

@@ -6,7 +6,7 @@ import { VirtualClock } from '../../../base/clock.ts';
 import { silentLogger } from '../../../base/log.ts';
 import { testIdempotence } from '../../../base/testing/idempotence.ts';
 import { type Snapshot, startControlPlane } from '../../../embedded/control-plane.ts';
-import { readSavedFile } from '../../../embedded/saved-file/node-file.ts';
+import { readNodeFile } from '../../../embedded/saved-file/node-file.ts';
 import { StateWriter, reserveRevisions } from './state-writer.ts';
 import { readState } from './open-node.ts';
 import { ObjectPacker } from '../../../embedded/state/packed-objects.ts';
@@ -62,7 +62,7 @@ test('what changes is in the file within ten seconds, with the revision that cli
   [state, revision] = [snapshotOf('changed', 2), 50];
   await clock.advanceAsync(10_000);
   while (statSync(file).ino === first.ino) await new Promise(setImmediate);
-  const saved = await readSavedFile(file);
+  const saved = await readNodeFile(file);
   expect(saved.manifest).toMatchObject({ node: 'm-k8s', revision: 50 });
   const { keys, state: read } = await readState(saved, 0);
   expect(keys.authority).toEqual(authority);
@@ -85,7 +85,7 @@ const partsOf = (greeting: string): ConstructorParameters<typeof StateWriter>[1]
 test('each start gets new revisions, even if it is killed before it writes or its file is set back', async () => {
   await new StateWriter(file, partsOf('hello'), deps).write();
   const start = async (nowMs: number): Promise<number> =>
-    reserveRevisions(await readSavedFile(file), file, { ...deps, clock: new VirtualClock(nowMs) });
+    reserveRevisions(await readNodeFile(file), file, { ...deps, clock: new VirtualClock(nowMs) });
   expect([await start(0), await start(0)]).toEqual([1_000_040, 2_000_040]);
   const nowMs = Date.UTC(2027, 0, 1);
   const beforeReset = await start(nowMs);
@@ -125,12 +125,12 @@ testIdempotence<string>('the state file', {
   },
   folder: path.dirname,
   run: async (own) => {
-    await reserveRevisions(await readSavedFile(own), own, deps);
+    await reserveRevisions(await readNodeFile(own), own, deps);
     await new StateWriter(own, partsOf('new'), deps).write();
   },
   outcome: async (own) => [
     readdirSync(path.dirname(own)),
-    await readState(await readSavedFile(own), 0).then(({ keys }) => keys),
+    await readState(await readNodeFile(own), 0).then(({ keys }) => keys),
   ],
   failsEachCall: true,
   end: (own) => rmSync(path.dirname(own), { recursive: true }),

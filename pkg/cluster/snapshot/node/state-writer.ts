@@ -7,7 +7,7 @@ import type { Runnable } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/log.ts';
 import { isTemporaryName, replaceFile } from '../../../base/replace-file.ts';
 import { memberStream, type NewMember, writeArchive } from '../../../embedded/saved-file/archive.ts';
-import type { SavedFile } from '../../../embedded/saved-file/node-file.ts';
+import type { NodeFile } from '../../../embedded/saved-file/node-file.ts';
 import { ObjectPacker } from '../../../embedded/state/packed-objects.ts';
 import { manifestMember, stateMembers, type StateParts } from './save-node.ts';
 
@@ -88,7 +88,7 @@ const epochMs = Date.UTC(2026, 0, 1);
  * a file that goes back in time, as in a reset.
  */
 export async function reserveRevisions(
-  saved: SavedFile,
+  saved: NodeFile,
   stateFile: string | undefined,
   { clock, logger }: Deps,
 ): Promise<number> {

@@ -1,0 +1,60 @@
+/** The `coxswain-cluster` format, which `coxswain save` writes: a tar archive of a manifest, images and node disks. */
+import type { Member } from './archive.ts';
+import { isStringList, readManifestArchive, type ManifestHeader, type ManifestSchema } from './manifest.ts';
+
+/** Increment this when an earlier release could no longer read the file. */
+export const formatVersion = 2;
+
+export type Compression = 'zstd' | 'gzip';
+
+interface SavedNode {
+  readonly name: string;
+  readonly ip: string;
+  readonly role: 'control-plane' | 'worker';
+}
+
+export interface ClusterManifest extends ManifestHeader {
+  readonly format: 'coxswain-cluster';
+  /** Identifies this snapshot. */
+  readonly id: string;
+  readonly savedAt: string;
+  readonly compression: Compression;
+  /** The nodes. */
+  readonly machines: readonly SavedNode[];
+  /** The flags of `coxswain single-node`, for a quick cluster. Added in version 2. */
+  readonly quick?: readonly string[];
+  /** The disk usage of the extracted disks. */
+  readonly diskBytes: number;
+  /** Images that the nodes have but the file omits, because every installation builds them. */
+  readonly builtImages: readonly string[];
+  /** The images that the file contains, by node name. */
+  readonly ownImages: Readonly<Record<string, readonly string[]>>;
+}
+
+export interface ClusterFile {
+  readonly format: 'cluster';
+  readonly file: string;
+  readonly manifest: ClusterManifest;
+  readonly parts: ReadonlyMap<string, Member>;
+}
+
+const isNode = (node: Partial<SavedNode> | null): boolean =>
+  node !== null && /^[mw]\d*-k8s$/.test(node.name ?? '') && /^192\.168\.1\.\d+$/.test(node.ip ?? '');
+
+export const clusterSchema: ManifestSchema<ClusterManifest> = {
+  format: 'coxswain-cluster',
+  version: formatVersion,
+  fields: {
+    id: (value) => typeof value === 'string' && /^[\w-]+$/.test(value),
+    compression: (value) => value === 'zstd' || value === 'gzip',
+    machines: (value) => Array.isArray(value) && value.every(isNode),
+    quick: (value) => value === undefined || isStringList(value),
+    diskBytes: (value) => Number.isSafeInteger(value) && Number(value) >= 0,
+    builtImages: isStringList,
+    ownImages: (value) => typeof value === 'object' && value !== null && Object.values(value).every(isStringList),
+  },
+};
+
+export async function readClusterFile(file: string): Promise<ClusterFile> {
+  return { format: 'cluster', ...(await readManifestArchive(file, clusterSchema, ['disks'])) };
+}

@@ -1,0 +1,50 @@
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync, appendFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { tarCreateFlags } from '../../base/extract-tar.ts';
+import { startControlPlane } from '../control-plane.ts';
+import { extractDiskFiles } from '../saved-file/disk-files.ts';
+import { openSavedFile } from '../saved-file/open-saved-file.ts';
+import { openState } from './read-state.ts';
+
+const released = (name: string): string => path.resolve(__dirname, '../../../test/recorded/stores/29933703', name);
+
+test.each([
+  ['cluster.tar', 3],
+  ['quick-cluster.tar', 1],
+])('a control plane starts with the objects of %s of release 29933703', async (name, nodes) => {
+  const { snapshot } = await openState(released(name), Date.now());
+  const controlPlane = await startControlPlane({ from: snapshot, controllers: [], scheduler: false });
+  const objects = (resource: string) =>
+    [...controlPlane.snapshot().values()]
+      .filter((row) => row.resource.name === resource)
+      .flatMap(({ items }) => [...items.values()].map(({ object }) => object));
+  try {
+    expect(objects('nodes')).toHaveLength(nodes);
+    expect(objects('persistentvolumeclaims')).toMatchObject([
+      { metadata: { name: 'data' }, status: { phase: 'Bound' } },
+    ]);
+    expect(objects('configmaps').map(({ data }) => data)).toContainEqual({ greeting: 'Grüße, 안녕', answer: '42' });
+  } finally {
+    await controlPlane.stop();
+  }
+});
+
+test('a sparse file is extracted with its holes, and counts against the limit with its full size', async () => {
+  const directory = mkdtempSync(path.join(tmpdir(), 'disk-files-'));
+  const [source, target] = [path.join(directory, 'log'), path.join(directory, 'out')];
+  writeFileSync(source, 'start');
+  truncateSync(source, 2 ** 21);
+  appendFileSync(source, 'end');
+  mkdirSync(target);
+  const { manifest } = await openSavedFile(released('cluster.tar'), 'cluster');
+  writeFileSync(path.join(directory, 'manifest.json'), JSON.stringify({ ...manifest, compression: 'gzip' }));
+  execFileSync('tar', [...tarCreateFlags, '--gzip', '--file=disks', 'log'], { cwd: directory });
+  execFileSync('tar', ['-cf', 'saved.tar', 'manifest.json', 'disks'], { cwd: directory });
+  const saved = await openSavedFile(path.join(directory, 'saved.tar'), 'cluster');
+  expect(await extractDiskFiles(saved, /^log$/, target, 2 ** 22)).toEqual(['log']);
+  expect(readFileSync(path.join(target, 'log')).equals(readFileSync(source))).toBe(true);
+  await expect(extractDiskFiles(saved, /^log$/, target, 2 ** 20)).rejects.toThrow('more than 1 MiB');
+  rmSync(directory, { recursive: true });
+});
