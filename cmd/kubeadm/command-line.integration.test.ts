@@ -6,7 +6,7 @@ import { kubeadmCommands } from './main.ts';
 
 const find = (text: string): Found => findKubeadmCommand(kubeadmCommands, text.split(' ')) as Found;
 
-describe('a command is found wherever its flags stand', () => {
+describe('finds a command wherever its flags are placed', () => {
   test.each([
     ['init --token a --token-ttl 0', 'init', []],
     ['token --kubeconfig /x create --ttl=1h abcdef.0123456789abcdef', 'token create', ['abcdef.0123456789abcdef']],
@@ -15,26 +15,26 @@ describe('a command is found wherever its flags stand', () => {
     ['join --token a --discovery-token-unsafe-skip-ca-verification 1.2.3.4:6443', 'join', ['1.2.3.4:6443']],
     ['upgrade apply -y v1.36.2', 'upgrade apply', ['v1.36.2']],
     ['config images list', 'config images list', []],
-  ])('%s', (text, words, args) => {
+  ])('%s', (text, commandPath, args) => {
     const { command, invocation } = find(text);
-    expect(command.words.join(' ')).toBe(words);
+    expect(command.commandPath.join(' ')).toBe(commandPath);
     expect(invocation.args).toEqual(args);
   });
 
-  test('short flags are long ones', () => {
+  test('short flags are equivalent to long flags', () => {
     for (const text of ['token list -o json', 'token list -o=json', 'token list -ojson'])
       expect(find(text).invocation.options.string('output')).toBe('json');
     expect(find('reset -f').invocation.options.bool('force')).toBe(true);
   });
 });
 
-describe('what is wrong is refused with what there is', () => {
+describe('rejects invalid input and lists the valid choices', () => {
   test.each([
     ['inti', 'unknown command "inti" for "kubeadm"; there are init, join, reset'],
     ['token make', 'unknown command "make" for "kubeadm token"; there are create, list, delete, generate'],
-    ['certs', 'missing subcommand; "certs" is not meant to be run on its own: there are check-expiration'],
+    ['certs', 'missing subcommand; "certs" is not meant to be run on its own; valid subcommands: check-expiration'],
     ['init --fro 1', 'unknown flag: --fro'],
-    ['reset --token a', 'unknown flag: --token; "kubeadm reset --help" lists those of this command'],
+    ['reset --token a', 'unknown flag: --token; run "kubeadm reset --help" for usage'],
     ['join a:1 b:2', 'unknown argument "b:2" for "kubeadm join"'],
   ])('%s', (text, message) => {
     expect(() => find(text)).toThrow(message);
@@ -55,15 +55,15 @@ const upstream: Readonly<Record<string, string>> = {
   'certs check-expiration': 'allow-missing-template-keys cert-dir config kubeconfig output show-managed-fields',
   'kubeconfig user': 'client-name config org token validity-period',
 };
-test.each(Object.entries(upstream))("%s knows every flag of upstream's", (words, flags) => {
-  const known = Object.keys(find(words).invocation.options.all());
+test.each(Object.entries(upstream))('%s accepts every upstream flag', (commandPath, flags) => {
+  const known = Object.keys(find(commandPath).invocation.options.all());
   expect(flags.split(' ').filter((name) => !known.includes(name))).toEqual([]);
 });
 
-test('completion offers the next word, or the flags', () => {
+test('completion suggests the next subcommand or flag', () => {
   const offer = (line: string): string => {
-    const words = line.split(' ');
-    const script = `${completionScript(kubeadmCommands)}COMP_WORDS=(${words.map((word) => `"${word}"`).join(' ')}); COMP_CWORD=${words.length - 1}; _kubeadm; echo "\${COMPREPLY[*]}"`;
+    const commandPath = line.split(' ');
+    const script = `${completionScript(kubeadmCommands)}COMP_WORDS=(${commandPath.map((word) => `"${word}"`).join(' ')}); COMP_CWORD=${commandPath.length - 1}; _kubeadm; echo "\${COMPREPLY[*]}"`;
     return spawnSync('bash', ['-c', script]).stdout.toString().trim();
   };
   expect(offer('kubeadm to')).toBe('token');

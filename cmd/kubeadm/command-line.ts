@@ -1,22 +1,15 @@
-import { OptionError, parseOptions, type OptionRow, type Options } from '../../pkg/base/options.ts';
+import { OptionError, parseOptions, type OptionRow } from '../../pkg/base/options.ts';
 import { kubernetesVersion } from '../../pkg/kubeadm/config/constants.ts';
 import { allRows, commonRows, rowsOf, type OptionName } from '../../pkg/kubeadm/commands/options.ts';
-
-export interface Invocation {
-  readonly options: Options;
-  /** Words behind the command that are no flags. */
-  readonly args: readonly string[];
-  /** Names of the flags that were typed. */
-  readonly given: readonly string[];
-}
+import type { Invocation } from '../../pkg/kubeadm/commands/invocation.ts';
 
 export interface KubeadmCommand {
-  /** ['token', 'create'] */
-  readonly words: readonly string[];
-  readonly prose: string;
-  /** What --help says before the flags. */
+  /** The command path, such as ['token', 'create']. */
+  readonly commandPath: readonly string[];
+  readonly description: string;
+  /** Text that --help prints before the flags. */
   readonly details?: string;
-  /** Words that may follow, for --help. */
+  /** The positional arguments, as --help shows them. */
   readonly usage?: string;
   readonly argsMax: number;
   readonly flags: readonly OptionName[];
@@ -33,7 +26,7 @@ interface Scan {
   readonly given: readonly OptionRow[];
 }
 
-/** Tells flags and their values from other words, wherever they stand. */
+/** Separates flags and their values from positional arguments. */
 function scan(argv: readonly string[]): Scan {
   const positional: Word[] = [];
   const given: OptionRow[] = [];
@@ -60,15 +53,15 @@ function scan(argv: readonly string[]): Scan {
   return { positional, given };
 }
 
-const isPrefix = (words: readonly string[], of: readonly string[]): boolean =>
-  words.every((word, index) => of[index] === word);
+const isPrefix = (commandPath: readonly string[], of: readonly string[]): boolean =>
+  commandPath.every((word, index) => of[index] === word);
 
-/** The text for a command that is not complete. */
-function groupHelp(commands: readonly KubeadmCommand[], words: readonly string[]): string {
-  const below = commands.filter((command) => isPrefix(words, command.words));
-  const width = Math.max(...below.map((command) => command.words.join(' ').length)) + 2;
-  const lines = below.map((command) => `  ${command.words.join(' ').padEnd(width)}${command.prose}`);
-  return `usage: kubeadm ${[...words, 'COMMAND'].join(' ')} [flags]\n\n${lines.join('\n')}\n\nkubeadm COMMAND --help lists its flags.\n`;
+/** Returns the help text for a command group. */
+function groupHelp(commands: readonly KubeadmCommand[], commandPath: readonly string[]): string {
+  const below = commands.filter((command) => isPrefix(commandPath, command.commandPath));
+  const width = Math.max(...below.map((command) => command.commandPath.join(' ').length)) + 2;
+  const lines = below.map((command) => `  ${command.commandPath.join(' ').padEnd(width)}${command.description}`);
+  return `usage: kubeadm ${[...commandPath, 'COMMAND'].join(' ')} [flags]\n\n${lines.join('\n')}\n\nUse "kubeadm COMMAND --help" for more information about a command.\n`;
 }
 
 export interface Found {
@@ -76,48 +69,51 @@ export interface Found {
   readonly invocation: Invocation;
 }
 
-/** -o=json and -ojson as --output=json. */
+/** Rewrites -o=json and -ojson as --output=json. */
 function longForm(word: string, rows: readonly OptionRow[]): string {
   const [, short, value = ''] = /^-([a-z])=?(.*)$/.exec(word) ?? [];
   const row = short === undefined || short === 'h' ? undefined : rows.find((known) => known.short === short);
   return row === undefined ? word : `--${row.name}${value === '' ? '' : `=${value}`}`;
 }
 
-/** The command that the words name, with its options; a text to print when they ask for help on a group of commands. */
+/** Returns the named command with its options, or the help text if the arguments ask for help on a command group. */
 export function findKubeadmCommand(commands: readonly KubeadmCommand[], argv: readonly string[]): Found | string {
   const { positional, given } = scan(argv);
-  const words = positional.map(({ text }) => text);
+  const commandPath = positional.map(({ text }) => text);
   const command = [...commands]
-    .sort((a, b) => b.words.length - a.words.length)
-    .find((candidate) => isPrefix(candidate.words, words));
+    .sort((a, b) => b.commandPath.length - a.commandPath.length)
+    .find((candidate) => isPrefix(candidate.commandPath, commandPath));
   if (command === undefined) {
-    const known = words.filter((_, index) => commands.some((row) => isPrefix(words.slice(0, index + 1), row.words)));
-    const wrong = words[known.length];
-    if (wrong === undefined && (words.length === 0 || argv.includes('--help') || argv.includes('-h')))
-      return groupHelp(commands, words);
-    const below = commands.filter((row) => isPrefix(known, row.words)).map((row) => row.words[known.length]);
+    const known = commandPath.filter((_, index) =>
+      commands.some((row) => isPrefix(commandPath.slice(0, index + 1), row.commandPath)),
+    );
+    const wrong = commandPath[known.length];
+    if (wrong === undefined && (commandPath.length === 0 || argv.includes('--help') || argv.includes('-h')))
+      return groupHelp(commands, commandPath);
+    const below = commands
+      .filter((row) => isPrefix(known, row.commandPath))
+      .map((row) => row.commandPath[known.length]);
     throw new OptionError(
       wrong === undefined
-        ? `missing subcommand; "${words.at(-1)}" is not meant to be run on its own: there are ${[...new Set(below)].join(', ')}`
-        : `unknown command "${wrong}" for "${['kubeadm', ...known].join(' ')}"; there are ${[...new Set(below)].join(', ')}`,
+        ? `missing subcommand; "${commandPath.at(-1)}" is not meant to be run on its own; valid subcommands: ${[...new Set(below)].join(', ')}`
+        : `unknown command "${wrong}" for "${['kubeadm', ...known].join(' ')}"; valid subcommands: ${[...new Set(below)].join(', ')}`,
     );
   }
-  const path = `kubeadm ${command.words.join(' ')}`;
+  const path = `kubeadm ${command.commandPath.join(' ')}`;
   const rows = [...rowsOf(command.flags), ...commonRows];
   const foreign = given.find(({ name }) => !rows.some((row) => row.name === name));
-  if (foreign !== undefined)
-    throw new OptionError(`unknown flag: --${foreign.name}; "${path} --help" lists those of this command`);
-  const args = words.slice(command.words.length);
+  if (foreign !== undefined) throw new OptionError(`unknown flag: --${foreign.name}; run "${path} --help" for usage`);
+  const args = commandPath.slice(command.commandPath.length);
   if (args.length > command.argsMax) throw new OptionError(`unknown argument "${args[command.argsMax]}" for "${path}"`);
-  // parseOptions prints the help and ends this process.
+  // parseOptions prints the help and exits the process.
   if (command.details !== undefined && (argv.includes('--help') || argv.includes('-h')))
     process.stdout.write(`${command.details}\n`);
-  const named = new Set(positional.slice(0, command.words.length).map(({ index }) => index));
+  const named = new Set(positional.slice(0, command.commandPath.length).map(({ index }) => index));
   const options = parseOptions(
     {
       name: path,
       version: kubernetesVersion,
-      prose: command.prose,
+      prose: command.description,
       rows,
       ...(command.usage !== undefined && { usage: `${command.usage} [flags]` }),
     },

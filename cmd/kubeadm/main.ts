@@ -23,7 +23,7 @@ export const kubeadmCommands: readonly KubeadmCommand[] = [
   completionCommand(() => kubeadmCommands),
 ];
 
-/** Upstream's: 2 for a machine that is not fit. Ours: 2 for a command line or a file that is wrong. */
+/** Upstream exits with 2 for a failed preflight check. We also use 2 for an invalid command line or file. */
 function exitCode(err: unknown): number {
   const isInput =
     err instanceof OptionError || (err instanceof KubeadmError && ['bad-input', 'preflight'].includes(err.code));
@@ -53,13 +53,11 @@ export async function main(argv: readonly string[]): Promise<void> {
   const { options } = invocation;
   try {
     if (options.optional('rootfs') !== undefined)
-      throw new OptionError(
-        '--rootfs is refused: run kubeadm inside of that root, with "chroot DIRECTORY kubeadm ..."',
-      );
+      throw new OptionError('--rootfs is not supported: use "chroot DIRECTORY kubeadm ..." instead');
     await command.run(invocation);
   } catch (err) {
     fail(err, options.int('v'));
   }
-  // Connections to the API may linger.
+  // Exit explicitly, because connections to the API server may linger.
   process.exit(0);
 }

@@ -5,33 +5,33 @@ import { ClusterSession } from '../../pkg/kubeadm/cluster/session.ts';
 import type { InitContext } from '../../pkg/kubeadm/init/init-context.ts';
 import { initPhases } from '../../pkg/kubeadm/init/init-phases.ts';
 import { runPhases } from '../../pkg/kubeadm/phases/phase.ts';
-import { makeRig, nodeOf, settingsOf, type Rig } from '../../pkg/kubeadm/testing/fixture.ts';
+import { createFixture, nodeOf, settingsOf, type NodeFixture } from '../../pkg/kubeadm/testing/fixture.ts';
 
-let rig: Rig;
+let fixture: NodeFixture;
 let server: ControlPlane;
 let session: ClusterSession;
 const clock = new SystemClock();
 
 beforeAll(async () => {
-  rig = makeRig();
+  fixture = createFixture();
   server = await startControlPlane();
-  await rig.files.write('/etc/kubernetes/admin.conf', server.kubeconfig);
-  await rig.files.write('/etc/kubernetes/pki/ca.crt', 'any');
-  session = new ClusterSession({ ...rig.context, clock, timeoutMs: 20_000 });
+  await fixture.files.write('/etc/kubernetes/admin.conf', server.kubeconfig);
+  await fixture.files.write('/etc/kubernetes/pki/ca.crt', 'any');
+  session = new ClusterSession({ ...fixture.context, clock, timeoutMs: 20_000 });
 });
 afterAll(async () => {
   session.close();
   await server.stop();
-  rig.remove();
+  fixture.remove();
 });
 
-/** Writes what init writes through the API. */
+/** Writes the API objects that init creates. */
 function write(ttl: string): Promise<void> {
   const settings = settingsOf(
     `apiVersion: kubeadm.k8s.io/v1beta4\nkind: InitConfiguration\nbootstrapTokens: [{token: abcdef.0123456789abcdef, ttl: ${ttl}}]\n`,
   );
   const context: InitContext = {
-    ...rig.context,
+    ...fixture.context,
     clock,
     settings,
     node: nodeOf(settings),
@@ -47,7 +47,7 @@ function write(ttl: string): Promise<void> {
   return runPhases(initPhases, context, { only: ['upload-config', 'upload-certs', 'bootstrap-token', 'addon'] });
 }
 
-test('a real API server takes everything twice, also a class that was made anew with other settings', async () => {
+test('a real API server accepts every object twice, including a class that was recreated with other settings', async () => {
   await write('24h');
   const { metadata: _, ...standard } = await session.client.get(storageClasses, { name: 'standard' });
   await session.client.delete(storageClasses, { name: 'standard' });

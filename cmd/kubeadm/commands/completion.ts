@@ -3,20 +3,22 @@ import type { KubeadmCommand } from '../command-line.ts';
 import { commonRows } from '../../../pkg/kubeadm/commands/options.ts';
 
 /**
- * A shell function that offers the next words of a command, or its flags:
+ * Returns a shell function that completes subcommands and flags. Each command has one case:
  *
  *   "token create") words="" flags="--ttl --usages" ;;
  */
 export function completionScript(commands: readonly KubeadmCommand[]): string {
-  const groups = new Set(commands.flatMap(({ words }) => words.map((_, index) => words.slice(0, index).join(' '))));
-  const paths = [...new Set([...groups, ...commands.map(({ words }) => words.join(' '))])].sort();
+  const groups = new Set(
+    commands.flatMap(({ commandPath }) => commandPath.map((_, index) => commandPath.slice(0, index).join(' '))),
+  );
+  const paths = [...new Set([...groups, ...commands.map(({ commandPath }) => commandPath.join(' '))])].sort();
   const cases = paths.map((path) => {
     const depth = path === '' ? 0 : path.split(' ').length;
     const below = commands
-      .filter(({ words }) => words.length > depth && words.slice(0, depth).join(' ') === path)
-      .map(({ words }) => words[depth] ?? '');
+      .filter(({ commandPath }) => commandPath.length > depth && commandPath.slice(0, depth).join(' ') === path)
+      .map(({ commandPath }) => commandPath[depth] ?? '');
     const flags = [
-      ...(commands.find(({ words }) => words.join(' ') === path)?.flags ?? []),
+      ...(commands.find(({ commandPath }) => commandPath.join(' ') === path)?.flags ?? []),
       ...commonRows.map(({ name }) => name),
     ];
     return `    "${path}") words="${[...new Set(below)].join(' ')}"; flags="${flags.map((name) => `--${name}`).join(' ')}" ;;`;
@@ -40,19 +42,19 @@ complete -o default -F _kubeadm kubeadm
 `;
 }
 
-/** `commands` is called late: this command is one of them. */
+/** `commands` is a function because its result includes this command. */
 export function completionCommand(commands: () => readonly KubeadmCommand[]): KubeadmCommand {
   return {
-    words: ['completion'],
-    prose: 'Prints a completion script: source <(kubeadm completion bash)',
+    commandPath: ['completion'],
+    description: 'Print a shell completion script. Load it with: source <(kubeadm completion bash)',
     usage: 'bash|zsh',
     argsMax: 1,
     flags: [],
     run: ({ args }) => {
       const [shell] = args;
-      if (shell === undefined) throw new OptionError('shell not specified; there are bash and zsh');
+      if (shell === undefined) throw new OptionError('shell not specified; supported shells: bash, zsh');
       if (shell !== 'bash' && shell !== 'zsh')
-        throw new OptionError(`unsupported shell type "${shell}"; there are bash and zsh`);
+        throw new OptionError(`unsupported shell type "${shell}"; supported shells: bash, zsh`);
       const forZsh = 'autoload -U +X compinit && compinit\nautoload -U +X bashcompinit && bashcompinit\n';
       process.stdout.write(`${shell === 'zsh' ? forZsh : ''}${completionScript(commands())}`);
     },

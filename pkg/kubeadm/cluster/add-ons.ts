@@ -11,15 +11,12 @@ import { groupSnapshotDefinitions } from './group-snapshot-crds.ts';
 import { snapshotDefinitions } from './snapshot-crds.ts';
 
 export interface AddOn {
-  /** `kubeadm init --skip-phases=addon/NAME` leaves it out. */
+  /** `kubeadm init --skip-phases=addon/NAME` skips the add-on. */
   readonly name: string;
-  readonly prose: string;
-  /**
-   * With one Deployment or DaemonSet of the add-on's name in kube-system, by which an upgrade sees that it is
-   * installed.
-   */
+  readonly description: string;
+  /** Includes one Deployment or DaemonSet with the add-on's name in kube-system, so that an upgrade can detect it. */
   readonly objects: (node: ControlPlaneNode) => readonly JsonObject[];
-  /** For an add-on without such an object: whether it is installed, and which objects an upgrade renews. */
+  /** For an add-on without such a workload: how to detect it, and which objects an upgrade updates. */
   readonly upgrade?: {
     readonly isInstalled: (session: ClusterSession) => Promise<boolean>;
     readonly objects: readonly JsonObject[];
@@ -31,25 +28,25 @@ async function hasRole(session: ClusterSession, name: string): Promise<boolean> 
 }
 
 /**
- * What a cluster gets beside cluster DNS and kube-proxy, in this order. Anyone may leave one out and install another
- * program for the same purpose: `kubeadm upgrade` renews only those that it finds.
+ * The add-ons besides cluster DNS and kube-proxy, in installation order. A user can skip one and install a replacement,
+ * because `kubeadm upgrade` updates only those that are installed.
  */
 export const addOns: readonly AddOn[] = [
   {
     name: 'node-network',
-    prose: 'The pod network; skip it to apply another one by hand',
+    description: 'Install the pod network; skip it to use another CNI plugin',
     objects: nodeNetworkObjects,
   },
   {
     name: 'metrics-server',
-    prose: 'What nodes and pods use, for kubectl top and autoscalers',
+    description: 'Install the metrics server for kubectl top and autoscalers',
     objects: metricsServerObjects,
   },
   {
     name: 'local-storage',
-    prose: 'The default StorageClass; skip it to install another provisioner',
+    description: 'Install the default StorageClass; skip it to use another provisioner',
     objects: () => [...localStorageRbac, standardClass],
-    // The class is the user's once it is made: whether it is the default, for instance.
+    // The user owns the class after its creation, including whether it is the default.
     upgrade: {
       isInstalled: async (session) => hasRole(session, 'coxswain:local-storage'),
       objects: localStorageRbac,
@@ -57,7 +54,8 @@ export const addOns: readonly AddOn[] = [
   },
   {
     name: 'volume-snapshots',
-    prose: 'VolumeSnapshots, with a default class for local-storage; skip it to install another snapshot controller',
+    description:
+      'Install VolumeSnapshot support and a default class for local-storage; skip it to use another snapshot controller',
     objects: () => [...volumeSnapshotRbac, ...groupSnapshotDefinitions, ...snapshotDefinitions, standardSnapshotClass],
     upgrade: {
       isInstalled: async (session) => hasRole(session, 'coxswain:volume-snapshots'),
@@ -66,7 +64,7 @@ export const addOns: readonly AddOn[] = [
   },
   {
     name: 'ingress',
-    prose: 'A controller for Ingresses and the Gateway API; skip it to install another one',
+    description: 'Install the Ingress and Gateway API controller; skip it to use another one',
     objects: ingressObjects,
   },
 ];

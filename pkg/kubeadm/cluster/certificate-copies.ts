@@ -12,10 +12,11 @@ import type { NodeFiles } from '../node/files.ts';
 import { defaultNodeTokenGroup } from '../config/constants.ts';
 
 /**
- * What every machine of a control plane has a copy of, encrypted in a Secret for the machines that join:
+ * The certificates that all control plane nodes share are stored in an encrypted Secret for joining nodes:
  *
- *   kubeadm-certs   data: ca.crt, ca.key, etcd-ca.crt ...   each: 12 bytes nonce, AES-256-GCM text, 16 bytes tag
- *     owned by a bootstrap token of two hours, with which it is collected
+ *   kubeadm-certs   data: ca.crt, ca.key, etcd-ca.crt ...   each: 12-byte nonce, AES-256-GCM text, 16-byte tag
+ *
+ * A bootstrap token with a two-hour TTL owns the Secret, so it is garbage collected when the token expires.
  */
 const secretName = 'kubeadm-certs';
 const nonceBytes = 12;
@@ -31,7 +32,7 @@ export function encrypt(text: string, keyHex: string, nonce: Uint8Array): Buffer
   return Buffer.concat([nonce, cipher.update(text, 'utf8'), cipher.final(), cipher.getAuthTag()]);
 }
 
-/** Throws KubeadmError when the key is another one. */
+/** Throws KubeadmError if the key is wrong. */
 export function decrypt(data: Buffer, keyHex: string): string {
   try {
     const decipher = createDecipheriv('aes-256-gcm', Buffer.from(keyHex, 'hex'), data.subarray(0, nonceBytes));
@@ -41,13 +42,13 @@ export function decrypt(data: Buffer, keyHex: string): string {
   } catch (cause) {
     throw new KubeadmError(
       'bad-input',
-      'error decoding secret data with provided key: the certificate key is not the one that encrypted the certificates; "kubeadm init phase upload-certs --upload-certs" on a control-plane machine prints a new one',
+      'error decoding secret data with provided key: the certificate key is wrong; run "kubeadm init phase upload-certs --upload-certs" on a control plane node to get a new one',
       { cause },
     );
   }
 }
 
-/** Name in the Secret -> file. */
+/** Maps each key of the Secret to its file. */
 function copiedFiles(cluster: ClusterConfiguration): ReadonlyMap<string, string> {
   const { certificatesDir, etcd } = cluster;
   const names = ['ca.crt', 'ca.key', 'front-proxy-ca.crt', 'front-proxy-ca.key', 'sa.pub', 'sa.key'];
@@ -70,7 +71,7 @@ export async function uploadCertificates(
     token: randomToken(context.random),
     description: 'Proxy for managing TTL for the kubeadm-certs secret',
     ttl: lifetime,
-    // It can do nothing: the Secret goes when it ends, and that is all.
+    // The token has no usages. It only limits the lifetime of the Secret.
     usages: [],
     groups: [],
   };
@@ -83,7 +84,7 @@ export async function uploadCertificates(
         .metadata.uid;
   const data: Record<string, string> = {};
   for (const [entry, file] of copiedFiles(cluster)) {
-    const text = file === '' ? undefined : await context.files.readIfThere(file);
+    const text = file === '' ? undefined : await context.files.readIfExists(file);
     data[entry] = text === undefined ? '' : encrypt(text, key, context.random.bytes(nonceBytes)).toString('base64');
   }
   const secret: JsonObject = {
@@ -129,7 +130,7 @@ export async function downloadCertificates(
       );
     return { name, file, text: entry === '' ? '' : decrypt(Buffer.from(entry, 'base64'), key) };
   });
-  // Keys first: an authority's certificate without its key would pass for one that is kept elsewhere.
+  // Write keys first: a CA certificate without its key would be mistaken for an external CA.
   for (const { name, file, text } of [...texts].sort(
     (a, b) => Number(a.name.endsWith('.crt')) - Number(b.name.endsWith('.crt')),
   ))

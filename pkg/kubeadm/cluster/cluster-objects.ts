@@ -30,7 +30,7 @@ function clusterRoleBinding(name: string, role: string, rows: readonly Subject[]
   };
 }
 
-/** A role that may read one object of a namespace, and its binding. */
+/** Returns a Role that can read one object in a namespace, and its RoleBinding. */
 export function reader(
   namespace: string,
   name: string,
@@ -58,7 +58,7 @@ function configMap(namespace: string, name: string, data: Readonly<Record<string
   return { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, namespace }, data };
 }
 
-/** kubernetes-admin becomes an administrator by this binding alone; super-admin makes it. */
+/** This binding alone makes kubernetes-admin an administrator. It is created with the super-admin credentials. */
 export const adminBinding: JsonObject = clusterRoleBinding(adminGroup, 'cluster-admin', [['Group', adminGroup]]);
 
 /** Allows the API server to call kubelets, for logs, exec and port-forward. Its certificate has no group. */
@@ -82,7 +82,7 @@ export function kubeletConfigObjects(configuration: JsonObject): readonly JsonOb
   ];
 }
 
-/** Where machines that join find the cluster. */
+/** Returns the cluster-info ConfigMap, which joining nodes use for discovery. */
 export function clusterInfo(node: ControlPlaneNode, caPem: string): JsonObject {
   return configMap('kube-public', 'cluster-info', {
     kubeconfig: kubeconfig('', `https://${commonEndpoint(node)}`, caPem, ''),

@@ -8,7 +8,7 @@ import type { ApiObject, ObjectKey, Resource } from '../../client/resource.ts';
 import { configMaps, deployments, ingressClasses, secrets, services } from '../../client/resources.ts';
 import { kindRow } from '../../client/testing/kind-row.ts';
 import { uploadCertificates } from './certificate-copies.ts';
-import { makeRig, nodeOf, plainKubeconfig, startMs, type Rig } from '../testing/fixture.ts';
+import { createFixture, nodeOf, plainKubeconfig, startMs, type NodeFixture } from '../testing/fixture.ts';
 import { addOns } from './add-ons.ts';
 import { kubeProxyObjects, nodeNetworkObjects } from './node-daemons.ts';
 import { waitFor } from '../connections/api.ts';
@@ -34,12 +34,12 @@ describe('tokens', () => {
     return value === undefined ? undefined : Buffer.from(value, 'base64').toString();
   };
 
-  test('without an end have no expiration, with one they have', () => {
+  test('have an expiration only if they have a TTL', () => {
     expect(text(tokenSecret({ ...token, ttl: '0s' }, startMs), 'expiration')).toBeUndefined();
     expect(text(tokenSecret({ ...token, ttl: '24h' }, startMs), 'expiration')).toBe('2026-06-02T00:00:00Z');
   });
 
-  test('are listed as they were made', () => {
+  test('are listed with the fields that they were created with', () => {
     const found = tokenFrom(tokenSecret({ ...token, ttl: '24h', description: 'x' }, startMs) as unknown as Secret);
     expect(found && tokenCells(found, startMs)).toEqual([
       token.token,
@@ -71,30 +71,30 @@ test('add-ons tolerate every taint and read their own configuration', () => {
   expect(JSON.stringify(objects)).toContain('metricsBindAddress: 0.0.0.0:1');
 });
 
-test('kubectl drain deletes every pod of an add-on: none has an emptyDir', () => {
+test('kubectl drain can delete every add-on pod, because none has an emptyDir', () => {
   const deployments = addOns.flatMap(({ objects }) => objects(node)).filter(({ kind }) => kind === 'Deployment');
   expect(deployments.length).toBeGreaterThan(1);
   expect(JSON.stringify(deployments)).not.toContain('emptyDir');
 });
 
-describe('a session', () => {
-  let rig: Rig;
+describe('ClusterSession', () => {
+  let fixture: NodeFixture;
   let server: FakeApiServer;
   let session: ClusterSession;
   const open = (dryRun: boolean): ClusterSession =>
-    new ClusterSession({ files: rig.files, clock, say: rig.context.say, dryRun, timeoutMs: 2000 });
+    new ClusterSession({ files: fixture.files, clock, printLine: fixture.context.printLine, dryRun, timeoutMs: 2000 });
 
   beforeEach(async () => {
-    rig = makeRig();
+    fixture = createFixture();
     server = new FakeApiServer({ clock, random: new SeededRandom(1) });
     await server.start();
-    await rig.files.write('/etc/kubernetes/admin.conf', plainKubeconfig(server.url));
+    await fixture.files.write('/etc/kubernetes/admin.conf', plainKubeconfig(server.url));
     session = open(false);
   });
   afterEach(async () => {
     session.close();
     await server.stop();
-    rig.remove();
+    fixture.remove();
   });
 
   test('writes the same objects twice, and reads its configuration back', async () => {
@@ -104,7 +104,7 @@ describe('a session', () => {
     expect(await session.clusterConfiguration()).toEqual(node.cluster);
   });
 
-  test('changes an object that is there already, though the server calls it invalid', async () => {
+  test('updates an existing object even if the server rejects its creation as invalid', async () => {
     const objects = dnsAddonObjects(node.cluster).filter(({ kind }) => kind === 'Service');
     await session.apply(objects);
     server.failNext(1, 422, 'Invalid', (method) => method === 'POST');
@@ -112,7 +112,7 @@ describe('a session', () => {
     expect(server.requests.at(-1)).toContain('PATCH /api/v1/namespaces/kube-system/services/kube-dns');
   });
 
-  test('applies add-ons a second time without undoing what a person has changed', async () => {
+  test('reapplies add-ons without reverting user changes', async () => {
     const objects = [...dnsAddonObjects(node.cluster), ...addOns.find(({ name }) => name === 'ingress')!.objects(node)];
     await session.apply(await keepChanges(session, objects));
     const [dns, ingress] = [
@@ -133,8 +133,8 @@ describe('a session', () => {
     expect((await session.find(ingressClasses, { name: 'coxswain' }))?.metadata.annotations).toBeUndefined();
   });
 
-  test('lets nobody join by the token that only times the copies of the certificates', async () => {
-    const context = { files: rig.files, random: new SeededRandom(1), nowMs: startMs, dryRun: false };
+  test('does not let nodes join with the token that owns the certificates Secret', async () => {
+    const context = { files: fixture.files, random: new SeededRandom(1), nowMs: startMs, dryRun: false };
     await uploadCertificates(session, node.cluster, 'ab'.repeat(32), context);
     const { items } = await session.client.list(secrets, { namespace: 'kube-system' });
     const tokens = items.flatMap((secret) => tokenFrom(secret) ?? []);
@@ -143,7 +143,7 @@ describe('a session', () => {
     ]);
   });
 
-  test('waits until the kind of a definition is served', async () => {
+  test('waits until the kind of a CRD is served', async () => {
     const group = '/apis/snapshot.storage.k8s.io/v1';
     await server.stop();
     const row = { group: 'snapshot.storage.k8s.io', version: 'v1', plural: 'volumesnapshotclasses', namespaced: false };
@@ -151,26 +151,26 @@ describe('a session', () => {
       kindRow({ ...row, kind: 'VolumeSnapshotClass' }),
     ]);
     await server.start();
-    await rig.files.write('/etc/kubernetes/admin.conf', plainKubeconfig(server.url));
+    await fixture.files.write('/etc/kubernetes/admin.conf', plainKubeconfig(server.url));
     server.failNext(2, 404, 'NotFound', (_, path) => path === group);
     await session.apply([standardSnapshotClass]);
     expect(server.requests.at(-1)).toBe(`POST ${group}/volumesnapshotclasses`);
   });
 
-  test('says what a dry run would write, but no secret', async () => {
+  test('prints the objects of a dry run, except secrets', async () => {
     const dry = open(true);
     await dry.apply([tokenSecret({ token: '123456.1234567890123456', usages: [], groups: [] }, startMs)]);
-    expect(rig.lines.join('\n')).toContain(
+    expect(fixture.lines.join('\n')).toContain(
       '[dryrun] Would create Secret "bootstrap-token-123456" in namespace "kube-system"',
     );
-    expect(rig.lines.join('\n')).not.toContain(Buffer.from('1234567890123456').toString('base64'));
+    expect(fixture.lines.join('\n')).not.toContain(Buffer.from('1234567890123456').toString('base64'));
     expect(server.requests).toEqual([]);
   });
 
   test.each([
     [500, 'InternalError'],
     [503, 'ServiceUnavailable'],
-  ])('reads again what the server answers with %d', async (status, reason) => {
+  ])('retries a read that fails with status %d', async (status, reason) => {
     await session.apply(dnsAddonObjects(node.cluster));
     server.failNext(2, status, reason, (method) => method === 'GET');
     expect(await session.find(deployments, { namespace: 'kube-system', name: 'coredns' })).toBeDefined();
@@ -181,16 +181,16 @@ describe('a session', () => {
     });
   });
 
-  test('names what is missing', async () => {
+  test('names the missing object in its error', async () => {
     await expect(session.clusterConfiguration()).rejects.toThrow(
-      'the ConfigMap kubeadm-config in kube-system does not exist: was this cluster made by kubeadm?',
+      'the ConfigMap kubeadm-config in kube-system does not exist: was this cluster created by kubeadm?',
     );
-    writeFileSync(rig.files.resolve('/etc/kubernetes/admin.conf'), '');
+    writeFileSync(fixture.files.resolve('/etc/kubernetes/admin.conf'), '');
     await expect(open(false).clusterConfiguration()).rejects.toThrow('is empty');
   });
 });
 
-test('who waits in vain learns for what, and why', async () => {
+test('a timeout reports what was awaited and the last error', async () => {
   const wait = waitFor('the moon', () => Promise.reject(new Error('clouds')), { timeoutMs: 20, intervalMs: 5 });
   await expect(wait).rejects.toMatchObject({
     message: 'timed out after 0.02 s waiting for the moon',
@@ -201,14 +201,14 @@ test('who waits in vain learns for what, and why', async () => {
 test.each([
   ['a slow server has most of its time for other things than our questions', 2500, [0, 7000, 14_000]],
   ['a server that takes a second to answer while it starts is asked again soon', 1000, [0, 1500, 3000]],
-])('%s', async (_, answerMs, expected) => {
+])('%s', async (_, responseMs, expected) => {
   const virtual = new VirtualClock();
   const begunMs: number[] = [];
   const wait = waitFor(
     'a slow server',
     async () => {
       begunMs.push(virtual.monotonicMs());
-      await sleep(virtual, answerMs);
+      await sleep(virtual, responseMs);
       return begunMs.length === 3 ? true : undefined;
     },
     { timeoutMs: 60_000, clock: virtual },

@@ -1,6 +1,6 @@
 import type { JsonObject } from '../../base/json.ts';
 
-/** What the definitions of snapshots and of groups of snapshots are made of. */
+/** Schema fragments shared by the snapshot and group snapshot CRDs. */
 
 export const textSchema = (description: string, more: JsonObject = {}): JsonObject => ({
   type: 'string',
@@ -47,27 +47,27 @@ export const reference = (description: string, ...list: readonly SchemaRule[]): 
       kind: textSchema('Its kind.'),
       name: textSchema('Its name.'),
       namespace: textSchema('Its namespace.'),
-      resourceVersion: textSchema('The version that was referred to.'),
-      uid: textSchema('Its uid, set when both are bound.'),
+      resourceVersion: textSchema('The resource version of the referent.'),
+      uid: textSchema('The UID of the referent, set once the objects are bound.'),
     },
     { 'x-kubernetes-map-type': 'atomic', ...rules(...list) },
   );
 export const parameters = (more: JsonObject = {}): JsonObject => ({
   type: 'object',
-  description: 'Settings that only the driver understands.',
+  description: 'Driver-specific parameters.',
   additionalProperties: { type: 'string' },
   ...more,
 });
 
 export const deletionPolicy = textSchema(
-  'Whether the snapshot in the storage system goes with its VolumeSnapshot, or stays.',
+  'Whether the snapshot in the storage system is deleted with its VolumeSnapshot or retained.',
   {
     enum: ['Delete', 'Retain'],
   },
 );
-export const error = objectSchema('The last error while the snapshot was taken; gone once that succeeded.', {
-  message: textSchema('What went wrong. It is logged, so it holds no secrets.'),
-  time: textSchema('When it went wrong.', { format: 'date-time' }),
+export const error = objectSchema('The last error during snapshot creation. Cleared on success.', {
+  message: textSchema('The error message. It may be logged, so it must not contain secrets.'),
+  time: textSchema('The time of the error.', { format: 'date-time' }),
 });
 export const quantitySchema =
   '^(\\+|-)?(([0-9]+(\\.[0-9]*)?)|(\\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\\+|-)?(([0-9]+(\\.[0-9]*)?)|(\\.[0-9]+))))?$';
@@ -77,9 +77,9 @@ export const ageColumn: Column = ['Age', 'date', '.metadata.creationTimestamp'];
 
 export interface DefinitionParts {
   readonly group: string;
-  /** All have the same schema; the last one is stored. */
+  /** All versions have the same schema. The last one is the storage version. */
   readonly versions: readonly string[];
-  /** Not served, but perhaps stored: the API server refuses a definition that lacks a version which once was. */
+  /** Not served, but possibly stored. The API server rejects a CRD that drops a stored version. */
   readonly earlierVersions?: readonly string[];
   readonly kind: string;
   readonly plural: string;
@@ -101,7 +101,7 @@ export function definition(source: DefinitionParts): JsonObject {
     kind: 'CustomResourceDefinition',
     metadata: {
       name: `${plural}.${group}`,
-      // Groups below k8s.io name the review that approved them.
+      // CRDs in k8s.io groups must name the API review that approved them.
       annotations: {
         'api-approved.kubernetes.io': `https://github.com/kubernetes-csi/external-snapshotter/pull/${approval}`,
       },

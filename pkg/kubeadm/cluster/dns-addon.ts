@@ -10,8 +10,8 @@ const namespace = 'kube-system';
 const labels = { 'k8s-app': 'kube-dns' };
 
 /**
- * The Corefile that upstream's kubeadm writes. Cluster names are live, and not cached; everything else is the node's
- * resolvers' to answer.
+ * The Corefile that upstream's kubeadm writes. Cluster names are not cached. Other queries are forwarded to the node's
+ * resolvers.
  */
 export function corefile(dnsDomain: string): string {
   return `.:53 {
@@ -98,7 +98,7 @@ const deployment = (image: string): JsonObject => ({
         ],
         nodeSelector: { 'kubernetes.io/os': 'linux' },
         containers: [{ ...container, image }],
-        // Not the cluster's own DNS: that would be this pod itself.
+        // The cluster DNS policy would make this pod query itself.
         dnsPolicy: 'Default',
         volumes: [
           { name: 'config-volume', configMap: { name: 'coredns', items: [{ key: 'Corefile', path: 'Corefile' }] } },
@@ -108,7 +108,7 @@ const deployment = (image: string): JsonObject => ({
   },
 });
 
-/** Cluster DNS as upstream's kubeadm installs it: a real CoreDNS takes its place when only the image is changed. */
+/** Cluster DNS as upstream's kubeadm installs it, so that changing the image is enough to run the real CoreDNS. */
 export function dnsAddonObjects({ networking, ...cluster }: ClusterConfiguration): readonly JsonObject[] {
   const role = 'system:coredns';
   const reads = ['list', 'watch'];

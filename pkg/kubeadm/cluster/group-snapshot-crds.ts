@@ -19,9 +19,8 @@ import {
 } from './crd-parts.ts';
 
 /**
- * The definitions of groupsnapshot.storage.k8s.io, snapshots of several volumes at one moment, with the fields and rules
- * that the Kubernetes storage group publishes. v1beta1, which is deprecated, lists the snapshots of a content in
- * another form and is not served.
+ * The CRDs of groupsnapshot.storage.k8s.io, with the fields and rules that SIG Storage publishes. The deprecated
+ * v1beta1 lists the snapshots of a content in a different form and is not served.
  */
 const api = {
   group: 'groupsnapshot.storage.k8s.io',
@@ -51,9 +50,9 @@ const volumeGroupSnapshotClass: DefinitionParts = {
   columns: [['Driver', 'string', '.driver'], ['DeletionPolicy', 'string', '.deletionPolicy'], ageColumn],
   hasStatus: false,
   schema: objectSchema(
-    'How a storage driver takes snapshots of several volumes at once.',
+    'Parameters that a CSI driver uses to create volume group snapshots.',
     {
-      driver: textSchema('The storage driver that serves this class.', rules(fixed('driver'))),
+      driver: textSchema('The name of the CSI driver that handles this class.', rules(fixed('driver'))),
       deletionPolicy: { ...deletionPolicy, ...rules(fixed('deletionPolicy')) },
       parameters: parameters(rules(fixed('parameters', 'are'))),
     },
@@ -62,7 +61,7 @@ const volumeGroupSnapshotClass: DefinitionParts = {
 };
 
 const groupRef = reference(
-  'The VolumeGroupSnapshot that this content belongs to.',
+  'The VolumeGroupSnapshot that this content is bound to.',
   {
     message: 'both volumeGroupSnapshotRef.name and volumeGroupSnapshotRef.namespace must be set',
     rule: 'has(self.name) && has(self.__namespace__)',
@@ -78,14 +77,14 @@ const groupRef = reference(
 );
 
 const contentSource = objectSchema(
-  'Volumes to take snapshots of, or a group of snapshots that exists.',
+  'The volumes to snapshot, or an existing group snapshot.',
   {
-    volumeHandles: list("The driver's names of the volumes.", string, immutableField('volumeHandles')),
+    volumeHandles: list('The CSI handles of the volumes.', string, immutableField('volumeHandles')),
     groupSnapshotHandles: objectSchema(
-      "The driver's names of a group and of the snapshots in it.",
+      'The CSI handles of an existing group snapshot and its member snapshots.',
       {
-        volumeGroupSnapshotHandle: textSchema("The driver's name of the group."),
-        volumeSnapshotHandles: list("The driver's names of the snapshots.", string),
+        volumeGroupSnapshotHandle: textSchema('The CSI handle of the group snapshot.'),
+        volumeSnapshotHandles: list('The CSI handles of the member snapshots.', string),
       },
       { required: ['volumeGroupSnapshotHandle', 'volumeSnapshotHandles'], ...immutableField('groupSnapshotHandles') },
     ),
@@ -114,38 +113,38 @@ const volumeGroupSnapshotContent: DefinitionParts = {
   ],
   hasStatus: true,
   schema: objectSchema(
-    'Snapshots of several volumes in a storage system, taken at one moment.',
+    'A point-in-time snapshot of a group of volumes in the storage system.',
     {
       spec: objectSchema(
-        'Which snapshots these are, and of whom.',
+        'The source of the group snapshot and its binding.',
         {
           deletionPolicy,
-          driver: textSchema('The storage driver that has the snapshots.', rules(fixed('driver'))),
+          driver: textSchema('The name of the CSI driver that manages the group snapshot.', rules(fixed('driver'))),
           source: contentSource,
           volumeGroupSnapshotClassName: textSchema(
-            'The class by which the snapshots were taken.',
+            'The VolumeGroupSnapshotClass that was used to create the group snapshot.',
             rules(fixed('volumeGroupSnapshotClassName')),
           ),
           volumeGroupSnapshotRef: groupRef,
         },
         { required: ['deletionPolicy', 'driver', 'source', 'volumeGroupSnapshotRef'] },
       ),
-      status: objectSchema('What the driver reports about the snapshots.', {
-        creationTime: textSchema('When they were taken.', { format: 'date-time' }),
+      status: objectSchema('The status that the CSI driver reports.', {
+        creationTime: textSchema('The time when the group snapshot was taken.', { format: 'date-time' }),
         error,
-        readyToUse: booleanSchema('Whether volumes can be made from all of them.'),
+        readyToUse: booleanSchema('Whether all member snapshots are ready to restore volumes.'),
         volumeGroupSnapshotHandle: textSchema(
-          "The driver's name of the group.",
+          'The CSI handle of the group snapshot.',
           rules(fixed('volumeGroupSnapshotHandle')),
         ),
         volumeSnapshotInfoList: list(
           'The snapshots in the group.',
           objectSchema('One snapshot.', {
-            creationTime: int64Schema('When it was taken, in nanoseconds since 1970.'),
-            readyToUse: booleanSchema('Whether a volume can be made from it.'),
-            restoreSize: int64Schema('The least size in bytes of a volume that is made from it.'),
-            snapshotHandle: textSchema("The driver's name of the snapshot."),
-            volumeHandle: textSchema("The driver's name of the volume."),
+            creationTime: int64Schema('The creation time, in nanoseconds since the Unix epoch.'),
+            readyToUse: booleanSchema('Whether the snapshot is ready to restore a volume.'),
+            restoreSize: int64Schema('The minimum size in bytes of a volume restored from the snapshot.'),
+            snapshotHandle: textSchema('The CSI handle of the snapshot.'),
+            volumeHandle: textSchema('The CSI handle of the source volume.'),
           }),
         ),
       }),
@@ -155,16 +154,16 @@ const volumeGroupSnapshotContent: DefinitionParts = {
 };
 
 const selector = objectSchema(
-  'Selects the claims of this namespace of which snapshots are taken.',
+  'Selects the PersistentVolumeClaims in this namespace to snapshot.',
   {
     matchExpressions: list(
-      'Conditions that the labels have to meet.',
+      'Label selector requirements, all of which must match.',
       objectSchema(
         'One condition.',
         {
-          key: textSchema('The name of the label.'),
+          key: textSchema('The label key.'),
           operator: textSchema('In, NotIn, Exists or DoesNotExist.'),
-          values: list('The values that In and NotIn compare with.', string, { 'x-kubernetes-list-type': 'atomic' }),
+          values: list('The values for the operators In and NotIn.', string, { 'x-kubernetes-list-type': 'atomic' }),
         },
         { required: ['key', 'operator'] },
       ),
@@ -172,7 +171,7 @@ const selector = objectSchema(
     ),
     matchLabels: {
       type: 'object',
-      description: 'Labels that a claim has to have.',
+      description: 'Labels that a PersistentVolumeClaim must have.',
       additionalProperties: string,
     },
   },
@@ -194,13 +193,13 @@ const volumeGroupSnapshot: DefinitionParts = {
   ],
   hasStatus: true,
   schema: objectSchema(
-    'The state of several volumes at one moment.',
+    'A request for a point-in-time snapshot of a group of volumes.',
     {
       spec: objectSchema(
-        'What is wanted.',
+        'The desired state.',
         {
           source: objectSchema(
-            'Claims to take snapshots of, or a content with snapshots that exist.',
+            'The PersistentVolumeClaims to snapshot, or an existing VolumeGroupSnapshotContent.',
             {
               selector,
               volumeGroupSnapshotContentName: textSchema(
@@ -215,7 +214,7 @@ const volumeGroupSnapshot: DefinitionParts = {
             ),
           ),
           volumeGroupSnapshotClassName: textSchema(
-            "The VolumeGroupSnapshotClass; without one, the default class of the volumes' driver.",
+            "The name of the VolumeGroupSnapshotClass. Defaults to the default class of the volumes' driver.",
             rules({
               message: 'volumeGroupSnapshotClassName must not be the empty string when set',
               rule: 'size(self) > 0',
@@ -224,14 +223,14 @@ const volumeGroupSnapshot: DefinitionParts = {
         },
         { required: ['source'] },
       ),
-      status: objectSchema('What has become of it.', {
+      status: objectSchema('The observed state.', {
         boundVolumeGroupSnapshotContentName: textSchema(
-          'Its VolumeGroupSnapshotContent, which has to point back.',
+          'The bound VolumeGroupSnapshotContent, which must refer back to this object.',
           rules(fixed('boundVolumeGroupSnapshotContentName')),
         ),
-        creationTime: textSchema('When the snapshots were taken.', { format: 'date-time' }),
+        creationTime: textSchema('The time when the group snapshot was taken.', { format: 'date-time' }),
         error,
-        readyToUse: booleanSchema('Whether claims can be made from all snapshots of the group.'),
+        readyToUse: booleanSchema('Whether all member snapshots are ready to restore volumes.'),
       }),
     },
     { required: ['spec'] },

@@ -26,7 +26,7 @@ const clusterRules: readonly JsonObject[] = [
     resources: gatewayKinds.map((kind) => `${kind}/status`),
     verbs: ['patch'],
   },
-  // The definitions of the Gateway API, which the controller installs once the cluster runs.
+  // The controller installs the Gateway API CRDs once the cluster is running.
   {
     apiGroups: ['apiextensions.k8s.io'],
     resources: ['customresourcedefinitions'],
@@ -36,8 +36,8 @@ const clusterRules: readonly JsonObject[] = [
 
 const subject = { kind: 'ServiceAccount', name, namespace };
 /**
- * Every pod has this memory of its own; certificates with their keys lie in it. An emptyDir would do as well, but
- * "kubectl drain" refuses to delete pods that have one.
+ * Certificates and keys are kept in the pod's shared memory. An emptyDir would also work, but "kubectl drain" refuses
+ * to delete pods that have one.
  */
 const directory = '/dev/shm/ingress';
 
@@ -51,7 +51,7 @@ function container({ cluster }: ControlPlaneNode): JsonObject {
       { name: 'http', containerPort: 8080, protocol: 'TCP' },
       { name: 'https', containerPort: 8443, protocol: 'TCP' },
     ],
-    // Answered by the proxy, so that the pod stays in service while its controller starts again.
+    // The proxy serves this endpoint, so the pod stays ready while its controller restarts.
     ...readyProbes({ path: '/healthz', port: healthPort }),
     securityContext: {
       allowPrivilegeEscalation: false,
@@ -62,8 +62,8 @@ function container({ cluster }: ControlPlaneNode): JsonObject {
 }
 
 /**
- * One proxy with its controller, behind the Service `ingress`. Requests nothing, so that on a busy machine it starts
- * after what does.
+ * One proxy and its controller, behind the Service `ingress`. The pod has no resource requests, so on a busy node it
+ * starts after the pods that do.
  */
 export function ingressObjects(node: ControlPlaneNode): readonly JsonObject[] {
   return [
@@ -80,7 +80,7 @@ export function ingressObjects(node: ControlPlaneNode): readonly JsonObject[] {
       apiVersion: `${rbac}/v1`,
       kind: 'Role',
       metadata: { name: role, namespace },
-      // Each Gateway has a Service beside the proxy.
+      // Each Gateway gets a Service in the proxy's namespace.
       rules: [{ apiGroups: [''], resources: ['services'], verbs: ['create', 'patch', 'delete'] }],
     },
     {
@@ -123,7 +123,7 @@ export function ingressObjects(node: ControlPlaneNode): readonly JsonObject[] {
             serviceAccountName: name,
             nodeSelector: { 'kubernetes.io/os': 'linux' },
             tolerations: [
-              // Somewhere else soon when its machine is lost: all requests from outside come in through it.
+              // Reschedule quickly after a node failure, because all external traffic enters through this pod.
               ...['not-ready', 'unreachable'].map((state) => ({
                 key: `node.kubernetes.io/${state}`,
                 operator: 'Exists',

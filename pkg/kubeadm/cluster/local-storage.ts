@@ -2,7 +2,7 @@ import { folderProvisioner } from '../../api/claim-folders.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { serviceAccountRbac } from './service-account-rbac.ts';
 
-/** What the controller manager needs to have folders copied and removed by their node, and to find the data of a snapshot. */
+/** Lets the controller manager have nodes copy and remove volume directories, and look up the data of a snapshot. */
 export const localStorageRbac = serviceAccountRbac('coxswain:local-storage', 'persistent-volume-binder', [
   { apiGroups: [''], resources: ['nodes'], verbs: ['patch'] },
   {
@@ -12,7 +12,7 @@ export const localStorageRbac = serviceAccountRbac('coxswain:local-storage', 'pe
   },
 ]);
 
-/** The class of claims that name none. */
+/** The default StorageClass. */
 export const standardClass: JsonObject = {
   apiVersion: 'storage.k8s.io/v1',
   kind: 'StorageClass',

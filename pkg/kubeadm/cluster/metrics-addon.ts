@@ -30,7 +30,7 @@ function clusterRole(role: string, rules: readonly JsonObject[], aggregatedTo: r
 
 const page = (path: string): JsonObject => ({ path, port: 'https', scheme: 'HTTPS' });
 
-/** Longer than usual: each question costs both sides a TLS handshake. */
+/** Longer than usual, because each probe costs both sides a TLS handshake. */
 const probeSeconds = 20;
 
 const container: JsonObject = {
@@ -40,7 +40,7 @@ const container: JsonObject = {
     '--secure-port=10250',
     '--kubelet-preferred-address-types=InternalIP,ExternalIP,Hostname',
     '--kubelet-use-node-status-port',
-    // Kubelets of kubeadm sign their serving certificates themselves.
+    // Under kubeadm, kubelets use self-signed serving certificates.
     '--kubelet-insecure-tls',
     '--metric-resolution=15s',
   ],
@@ -59,8 +59,8 @@ const container: JsonObject = {
 };
 
 /**
- * What `kubectl top` and autoscalers ask, under the names of upstream's own manifest: applying that one replaces this
- * one.
+ * The metrics server for `kubectl top` and autoscalers. The objects have upstream's names, so applying upstream's
+ * manifest replaces them.
  */
 export function metricsServerObjects(node: ControlPlaneNode): readonly JsonObject[] {
   const reads = ['get', 'list', 'watch'];

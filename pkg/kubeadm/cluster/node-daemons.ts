@@ -7,7 +7,7 @@ import { kubeconfig } from '../pki/kubeconfigs.ts';
 
 const rbac = 'rbac.authorization.k8s.io';
 
-/** `given` are fields of the user. */
+/** `given` holds the user's overrides. */
 export function kubeProxyConfiguration(
   { cluster }: Pick<ControlPlaneNode, 'cluster'>,
   given: JsonObject = {},
@@ -23,8 +23,7 @@ export function kubeProxyConfiguration(
 }
 
 /**
- * The in-cluster kubeconfig that names the control plane by its own address: kube-proxy is what makes the service
- * address work.
+ * An in-cluster kubeconfig with the control plane's real address. The Service address only works once kube-proxy runs.
  */
 function podKubeconfig(node: ControlPlaneNode): string {
   return kubeconfig('default', `https://${commonEndpoint(node)}`, '', 'default', { token: '' })
@@ -106,7 +105,7 @@ function daemon(row: NodeDaemon): readonly JsonObject[] {
   ];
 }
 
-/** One pod on every node, tolerating every taint. */
+/** A DaemonSet that tolerates every taint. */
 export function kubeProxyObjects(node: ControlPlaneNode, given: JsonObject = {}): readonly JsonObject[] {
   return daemon({
     name: 'kube-proxy',
@@ -128,7 +127,7 @@ export const nodeNetworkRules: readonly JsonObject[] = [
   { apiGroups: ['networking.k8s.io'], resources: ['networkpolicies'], verbs: ['get', 'list', 'watch'] },
 ];
 
-/** The pod network: what a user of upstream's kubeadm applies by hand. On every node, tolerating every taint. */
+/** The pod network DaemonSet, which users of upstream's kubeadm install themselves. It tolerates every taint. */
 export function nodeNetworkObjects(node: ControlPlaneNode): readonly JsonObject[] {
   return daemon({
     name: 'node-network',

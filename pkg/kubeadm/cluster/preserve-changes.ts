@@ -6,7 +6,7 @@ import type { Patches } from '../node/patches.ts';
 import { dnsAddonObjects } from './dns-addon.ts';
 import type { ClusterSession } from './session.ts';
 
-/** Whose users choose among several, and which of them is the default one. */
+/** Kinds of class objects. Users choose among them and decide which is the default. */
 const classes: Readonly<Record<string, Resource>> = {
   IngressClass: ingressClasses,
   StorageClass: storageClasses,
@@ -24,8 +24,8 @@ export function isClass(object: JsonObject): boolean {
 }
 
 /**
- * Returns the objects of an add-on as they are to be written to a cluster that may have them. What people change in them
- * is theirs: the Corefile, the number of pods, how a Service is reached, and all of a class.
+ * Merges an add-on's objects with those already in the cluster. User changes to the Corefile, replica counts, Service
+ * exposure and class objects are preserved.
  */
 export async function keepChanges(
   session: Pick<ClusterSession, 'find'>,
@@ -35,20 +35,20 @@ export async function keepChanges(
   return kept.filter((object) => object !== undefined);
 }
 
-/** Cluster DNS, patched as the person who runs kubeadm wants it. */
+/** Returns the cluster DNS objects with the user's patches applied. */
 export async function dnsAddon(
   session: Pick<ClusterSession, 'find'>,
   cluster: ClusterConfiguration,
   patches: Patches,
-  say: (line: string) => void,
+  printLine: (line: string) => void,
 ): Promise<readonly JsonObject[]> {
   const objects = await keepChanges(session, dnsAddonObjects(cluster));
   return objects.map((object) =>
-    object['kind'] === 'Deployment' ? patches.apply('corednsdeployment', object, say) : object,
+    object['kind'] === 'Deployment' ? patches.apply('corednsdeployment', object, printLine) : object,
   );
 }
 
-/** Undefined for an object that stays as it is. */
+/** Returns undefined if the object must not be updated. */
 async function keepChange(session: Pick<ClusterSession, 'find'>, object: JsonObject): Promise<JsonObject | undefined> {
   const { name, namespace } = object['metadata'] as { readonly name: string; readonly namespace?: string };
   const key = { name, ...(namespace !== undefined && { namespace }) };
@@ -60,7 +60,7 @@ async function keepChange(session: Pick<ClusterSession, 'find'>, object: JsonObj
   if (ownClass !== undefined) return (await session.find(ownClass, key)) === undefined ? object : undefined;
   switch (object['kind']) {
     case 'ConfigMap':
-      // Other ones hold kubeadm's own settings.
+      // The other ConfigMaps hold kubeadm's own settings.
       return name !== 'coredns' || (await session.find(configMaps, key)) === undefined ? object : undefined;
     case 'Deployment': {
       const replicas = (await session.find(deployments, key))?.spec?.replicas;

@@ -1,9 +1,9 @@
 import type { JsonObject } from '../../base/json.ts';
 
 /**
- * Asks each second until a container has begun to serve, and then every `periodSeconds`. The first question comes before a
- * process listens: with the usual period alone, a new cluster waits ten seconds for the next one. Asking each second for
- * ever is a tenth of what an idle cluster does.
+ * Probes every second until the container serves, then every `periodSeconds`. The first probe runs before the process
+ * listens, so with the usual period a new cluster would wait ten seconds for the next one. Probing every second
+ * permanently would be a tenth of an idle cluster's work.
  */
 export function readyProbes(
   httpGet: JsonObject,
@@ -13,7 +13,7 @@ export function readyProbes(
   readonly readinessProbe: JsonObject;
 } {
   return {
-    // A container that has not begun after ten minutes is started again.
+    // A container that has not started after ten minutes is restarted.
     startupProbe: { httpGet, periodSeconds: 1, failureThreshold: 600 },
     readinessProbe: { httpGet, periodSeconds, failureThreshold: 3 },
   };

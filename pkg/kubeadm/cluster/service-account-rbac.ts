@@ -2,7 +2,7 @@ import type { JsonObject } from '../../base/json.ts';
 
 const rbac = 'rbac.authorization.k8s.io';
 
-/** A role for the service account of one controller, in kube-system. */
+/** Returns the RBAC objects for one controller's service account in kube-system. */
 export function serviceAccountRbac(name: string, account: string, rules: readonly JsonObject[]): readonly JsonObject[] {
   return [
     { apiVersion: `${rbac}/v1`, kind: 'ClusterRole', metadata: { name }, rules },

@@ -17,24 +17,23 @@ import {
   type Connect,
   connectToApi as connectOverNetwork,
   ensure,
-  readPatiently,
+  readWithRetries,
   waitFor,
 } from '../connections/api.ts';
 
 export interface SessionOptions {
   readonly files: NodeFiles;
   readonly clock: Clock;
-  readonly say: (line: string) => void;
+  readonly printLine: (line: string) => void;
   readonly dryRun: boolean;
   readonly kubeconfig?: string;
-  /** How long one request is tried again. */
+  /** How long a request is retried. */
   readonly timeoutMs: number;
   readonly connect?: Connect;
 }
 
 /**
- * The API server as an administrator sees it. A dry run shows what it would write, and reads only where its phase
- * allows it.
+ * Administrator access to the API server. A dry run prints what it would write, and reads only in phases that allow it.
  */
 export class ClusterSession {
   readonly #options: SessionOptions;
@@ -43,25 +42,25 @@ export class ClusterSession {
     this.#options = options;
   }
 
-  /** Whether there may be no API server to read from. */
+  /** In a dry run, there may be no API server to read from. */
   get isDryRun(): boolean {
     return this.#options.dryRun;
   }
 
-  /** Connects with the kubeconfig when it is first needed: `init` writes that file in the middle. */
+  /** Connects on first use, because `init` writes the kubeconfig in an earlier phase. */
   get client(): ApiClient {
     const { files, kubeconfig = kubeadmPaths.adminConf, clock, connect = connectOverNetwork } = this.#options;
     this.#client ??= connect(loadKubeconfig(files.resolve(kubeconfig)), clock);
     return this.#client;
   }
 
-  /** Reads when the API server answers, which it may not do for a while. Rejects with ClientError for what it refuses. */
+  /** Retries while the API server is unavailable. Throws ClientError if it rejects the request. */
   async read<T>(what: string, read: (client: ApiClient) => Promise<T>): Promise<T> {
     const { timeoutMs, clock } = this.#options;
-    return readPatiently(what, () => read(this.client), { timeoutMs, clock });
+    return readWithRetries(what, () => read(this.client), { timeoutMs, clock });
   }
 
-  /** Undefined when there is no such object. */
+  /** Returns undefined if the object does not exist. */
   async find<T extends ApiObject>(resource: Resource<T>, key: ObjectKey): Promise<T | undefined> {
     return readOrUndefined(this.read(`${resource.kind} ${key.name}`, (client) => client.get(resource, key)));
   }
@@ -71,17 +70,17 @@ export class ClusterSession {
     this.#client = undefined;
   }
 
-  /** Brings every object to its form, all at once. */
+  /** Creates or updates the objects concurrently. */
   async apply(objects: readonly JsonObject[]): Promise<void> {
-    const { dryRun, say, clock, timeoutMs } = this.#options;
+    const { dryRun, printLine, clock, timeoutMs } = this.#options;
     if (dryRun) {
-      for (const object of objects) say(wouldWrite(object));
+      for (const object of objects) printLine(wouldWrite(object));
       return;
     }
     await Promise.all(
       objects.map((object) =>
         waitFor(
-          `the API server to take ${String(object['kind'])} ${(object['metadata'] as { readonly name: string }).name}`,
+          `the API server to accept ${String(object['kind'])} ${(object['metadata'] as { readonly name: string }).name}`,
           async () => (await ensure(this.client, object), true),
           { timeoutMs, clock },
         ),
@@ -89,16 +88,16 @@ export class ClusterSession {
     );
   }
 
-  /** Labels and taints a node as part of the control plane, once it is there. */
+  /** Waits for the node to register, then adds the control plane label and taints. */
   async markControlPlane(name: string, taints: readonly Taint[], timeoutMs: number): Promise<void> {
-    const { dryRun, say, clock } = this.#options;
+    const { dryRun, printLine, clock } = this.#options;
     const labels = { [controlPlaneLabel]: '', 'node.kubernetes.io/exclude-from-external-load-balancers': '' };
-    say(
+    printLine(
       `[mark-control-plane] Marking the node ${name} as control-plane by adding the labels: [${Object.keys(labels).join(' ')}]`,
     );
     if (dryRun) return;
     await waitFor(
-      `the kubelet to register the node ${name}; its log has the reason if it does not ("journalctl -xeu kubelet")`,
+      `the kubelet to register the node ${name} (see "journalctl -xeu kubelet")`,
       async () => {
         try {
           const { spec } = await this.client.get(nodes, { name });
@@ -116,7 +115,7 @@ export class ClusterSession {
           throw err;
         }
       },
-      { timeoutMs, intervalMs: 50, clock, tell: say },
+      { timeoutMs, intervalMs: 50, clock, onProgress: printLine },
     );
   }
 
@@ -134,7 +133,7 @@ export function parseCluster(text: string): ClusterConfiguration {
   return storedCluster(readDocuments(Buffer.from(text), 'ConfigMap kubeadm-config'));
 }
 
-/** One entry of a ConfigMap in kube-system. */
+/** Reads one key of a ConfigMap in kube-system. */
 export async function readConfigMap(
   client: ApiClient,
   name: string,
@@ -150,7 +149,7 @@ export async function readConfigMap(
         if (hasCode(err, 'notFound'))
           throw new KubeadmError(
             'api',
-            `the ConfigMap ${name} in kube-system does not exist: was this cluster made by kubeadm?`,
+            `the ConfigMap ${name} in kube-system does not exist: was this cluster created by kubeadm?`,
           );
         throw err;
       }

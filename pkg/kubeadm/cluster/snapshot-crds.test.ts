@@ -7,7 +7,7 @@ import { snapshotDefinitions } from './snapshot-crds.ts';
 
 const behavior = behaviorOf('apiextensions.k8s.io', 'v1', 'CustomResourceDefinition');
 
-/** What the API server finds wrong when objects of these versions are in its store. */
+/** Returns the validation errors of a CRD that has these stored versions. */
 function wrongWith(definition: JsonObject, storedVersions: readonly string[]): readonly string[] {
   const whole = behavior?.defaults?.(definition) ?? definition;
   return (behavior?.validate?.({ ...whole, status: { storedVersions: [...storedVersions] } }) ?? []).map(
@@ -15,7 +15,7 @@ function wrongWith(definition: JsonObject, storedVersions: readonly string[]): r
   );
 }
 
-test('the definitions are valid, also where those of a storage driver were installed before', () => {
+test('the CRDs are valid, even if a CSI driver installed its own versions earlier', () => {
   expect(snapshotDefinitions.flatMap((each) => wrongWith(each, ['v1beta1', 'v1']))).toEqual([]);
   expect(groupSnapshotDefinitions.flatMap((each) => wrongWith(each, ['v1beta1', 'v1beta2']))).toEqual([]);
 });

@@ -19,8 +19,8 @@ import {
 } from './crd-parts.ts';
 
 /**
- * The definitions of snapshot.storage.k8s.io/v1 as drivers, sidecars and backup programs expect them: names, fields,
- * rules with their messages and printer columns are those that the Kubernetes storage group publishes.
+ * The CRDs of snapshot.storage.k8s.io/v1 as CSI drivers, sidecars and backup tools expect them. Names, fields,
+ * validation rules and printer columns are those that SIG Storage publishes.
  */
 const api = { group: 'snapshot.storage.k8s.io', versions: ['v1'], earlierVersions: ['v1beta1'] };
 
@@ -34,9 +34,9 @@ const volumeSnapshotClass: DefinitionParts = {
   columns: [['Driver', 'string', '.driver'], ['DeletionPolicy', 'string', '.deletionPolicy'], ageColumn],
   hasStatus: false,
   schema: objectSchema(
-    'How a storage driver takes snapshots.',
+    'Parameters that a CSI driver uses to create volume snapshots.',
     {
-      driver: textSchema('The storage driver that serves this class.'),
+      driver: textSchema('The name of the CSI driver that handles this class.'),
       deletionPolicy,
       parameters: parameters(),
     },
@@ -66,15 +66,15 @@ const volumeSnapshotContent: DefinitionParts = {
     'A snapshot in a storage system.',
     {
       spec: objectSchema(
-        'Which snapshot this is, and of whom.',
+        'The source of the snapshot and its binding.',
         {
           deletionPolicy,
-          driver: textSchema('The storage driver that has the snapshot.'),
+          driver: textSchema('The name of the CSI driver that manages the snapshot.'),
           source: objectSchema(
-            'A volume to take a snapshot of, or a snapshot that exists.',
+            'The volume to snapshot, or an existing snapshot.',
             {
-              volumeHandle: textSchema("The driver's name of the volume.", immutableField('volumeHandle')),
-              snapshotHandle: textSchema("The driver's name of the snapshot.", immutableField('snapshotHandle')),
+              volumeHandle: textSchema('The CSI handle of the source volume.', immutableField('volumeHandle')),
+              snapshotHandle: textSchema('The CSI handle of the snapshot.', immutableField('snapshotHandle')),
             },
             rules(
               keptOnceSet('volumeHandle'),
@@ -83,11 +83,11 @@ const volumeSnapshotContent: DefinitionParts = {
             ),
           ),
           sourceVolumeMode: textSchema(
-            'The mode of the volume that the snapshot is of: Filesystem or Block.',
+            'The mode of the source volume: Filesystem or Block.',
             immutableField('sourceVolumeMode'),
           ),
-          volumeSnapshotClassName: textSchema('The class by which the snapshot was taken.'),
-          volumeSnapshotRef: reference('The VolumeSnapshot that this content belongs to.', {
+          volumeSnapshotClassName: textSchema('The VolumeSnapshotClass that was used to create the snapshot.'),
+          volumeSnapshotRef: reference('The VolumeSnapshot that this content is bound to.', {
             message: 'both spec.volumeSnapshotRef.name and spec.volumeSnapshotRef.namespace must be set',
             rule: 'has(self.name) && has(self.__namespace__)',
           }),
@@ -97,13 +97,13 @@ const volumeSnapshotContent: DefinitionParts = {
           ...rules(keptOnceSet('sourceVolumeMode')),
         },
       ),
-      status: objectSchema('What the driver reports about the snapshot.', {
-        creationTime: int64Schema('When it was taken, in nanoseconds since 1970.'),
+      status: objectSchema('The status that the CSI driver reports.', {
+        creationTime: int64Schema('The creation time, in nanoseconds since the Unix epoch.'),
         error,
-        readyToUse: booleanSchema('Whether a volume can be made from it.'),
-        restoreSize: int64Schema('The least size in bytes of a volume that is made from it.', { minimum: 0 }),
-        snapshotHandle: textSchema("The driver's name of the snapshot."),
-        volumeGroupSnapshotHandle: textSchema("The driver's name of the group that the snapshot was taken in."),
+        readyToUse: booleanSchema('Whether the snapshot is ready to restore a volume.'),
+        restoreSize: int64Schema('The minimum size in bytes of a volume restored from the snapshot.', { minimum: 0 }),
+        snapshotHandle: textSchema('The CSI handle of the snapshot.'),
+        volumeGroupSnapshotHandle: textSchema('The CSI handle of the group snapshot that this snapshot is part of.'),
       }),
     },
     { required: ['spec'] },
@@ -129,16 +129,16 @@ const volumeSnapshot: DefinitionParts = {
   ],
   hasStatus: true,
   schema: objectSchema(
-    'The state of a volume at one moment.',
+    'A request for a point-in-time snapshot of a volume.',
     {
       spec: objectSchema(
-        'What is wanted.',
+        'The desired state.',
         {
           source: objectSchema(
-            'A claim to take a snapshot of, or a content with a snapshot that exists.',
+            'The PersistentVolumeClaim to snapshot, or an existing VolumeSnapshotContent.',
             {
               persistentVolumeClaimName: textSchema(
-                'A claim of this namespace.',
+                'The name of a PersistentVolumeClaim in the same namespace.',
                 immutableField('persistentVolumeClaimName'),
               ),
               volumeSnapshotContentName: textSchema(
@@ -153,22 +153,24 @@ const volumeSnapshot: DefinitionParts = {
             ),
           ),
           volumeSnapshotClassName: textSchema(
-            "The VolumeSnapshotClass; without one, the default class of the volume's driver.",
+            "The name of the VolumeSnapshotClass. Defaults to the default class of the volume's driver.",
             rules({ message: 'volumeSnapshotClassName must not be the empty string when set', rule: 'size(self) > 0' }),
           ),
         },
         { required: ['source'] },
       ),
-      status: objectSchema('What has become of it.', {
-        boundVolumeSnapshotContentName: textSchema('Its VolumeSnapshotContent, which has to point back.'),
-        creationTime: textSchema('When it was taken.', { format: 'date-time' }),
+      status: objectSchema('The observed state.', {
+        boundVolumeSnapshotContentName: textSchema(
+          'The bound VolumeSnapshotContent, which must refer back to this object.',
+        ),
+        creationTime: textSchema('The time when the snapshot was taken.', { format: 'date-time' }),
         error,
-        readyToUse: booleanSchema('Whether a claim can be made from it.'),
-        restoreSize: textSchema('The least size of a claim that is made from it.', {
+        readyToUse: booleanSchema('Whether the snapshot is ready to restore a volume.'),
+        restoreSize: textSchema('The minimum size of a volume restored from the snapshot.', {
           pattern: quantitySchema,
           'x-kubernetes-int-or-string': true,
         }),
-        volumeGroupSnapshotName: textSchema('The VolumeGroupSnapshot that it belongs to.'),
+        volumeGroupSnapshotName: textSchema('The VolumeGroupSnapshot that this snapshot is part of.'),
       }),
     },
     { required: ['spec'] },

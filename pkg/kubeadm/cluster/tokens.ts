@@ -16,14 +16,14 @@ export function randomToken(random: Random): string {
   return `${part(6)}.${part(16)}`;
 }
 
-/** When a token made now ends; undefined: never. */
+/** Returns the expiration of a token created now, or undefined if it never expires. */
 function expiration({ ttl = '0', expires }: BootstrapToken, nowMs: number): string | undefined {
   if (expires !== undefined) return expires;
   const ttlMs = parseDurationMs(ttl);
   return ttlMs === 0 ? undefined : formatTime(nowMs + ttlMs);
 }
 
-/** The Secret behind a bootstrap token. */
+/** Returns the Secret that stores a bootstrap token. */
 export function tokenSecret(token: BootstrapToken, nowMs: number): JsonObject {
   const [id, secret] = parseToken(token.token);
   const expires = expiration(token, nowMs);
@@ -44,7 +44,7 @@ export function tokenSecret(token: BootstrapToken, nowMs: number): JsonObject {
   };
 }
 
-/** The token that a Secret holds; undefined when it holds none. */
+/** Returns the bootstrap token in a Secret, or undefined if it has none. */
 export function tokenFrom({ data = {} }: Secret): BootstrapToken | undefined {
   const text = (key: string): string => Buffer.from(data[key] ?? '', 'base64').toString();
   if (text('token-id') === '' || text('token-secret') === '') return undefined;

@@ -7,7 +7,9 @@ const groups = 'groupsnapshot.storage.k8s.io';
 
 const events = { apiGroups: [''], resources: ['events'], verbs: ['create', 'patch'] };
 
-/** What the controller manager needs for snapshots: one part for all drivers, one for the folders of local-storage. */
+/**
+ * The controller manager's permissions for snapshots: one part for all drivers, and one for local-storage directories.
+ */
 export const volumeSnapshotRbac: readonly JsonObject[] = [
   ...serviceAccountRbac('coxswain:volume-snapshots', 'snapshot-controller', [
     events,
@@ -31,7 +33,7 @@ export const volumeSnapshotRbac: readonly JsonObject[] = [
   ]),
 ];
 
-/** The class of snapshots that name none, for volumes of the class `standard`. */
+/** The default VolumeSnapshotClass for volumes of the StorageClass `standard`. */
 export const standardSnapshotClass: JsonObject = {
   apiVersion: `${group}/v1`,
   kind: 'VolumeSnapshotClass',

@@ -4,11 +4,11 @@ import type { JsonObject, JsonValue } from '../../base/json.ts';
 import { OptionError, type Options } from '../../base/options.ts';
 import { apiVersion, timeoutNames } from '../config/kinds.ts';
 import { readDocuments, type ConfigDocument } from '../config/read-documents.ts';
-import type { Invocation } from '../../../cmd/kubeadm/command-line.ts';
+import type { Invocation } from './invocation.ts';
 import type { OptionName } from './options.ts';
 
-/** Flags that go with --config; others would set a field of the file a second time. */
-const besideConfig: readonly string[] = [
+/** Flags that can be combined with --config. The others would conflict with fields of the file. */
+const allowedWithConfig: readonly string[] = [
   'config',
   'cri-socket',
   'dry-run',
@@ -33,21 +33,21 @@ export function readConfigFile(file: string): readonly ConfigDocument[] {
   try {
     bytes = readFileSync(file);
   } catch (cause) {
-    if (isNotFound(cause)) throw new OptionError(`unable to read config from "${file}": there is no such file`);
+    if (isNotFound(cause)) throw new OptionError(`unable to read config from "${file}": no such file or directory`);
     throw new OptionError(`unable to read config from "${file}"`, { cause });
   }
   return readDocuments(bytes, file);
 }
 
-function refuseMixed(given: readonly string[]): void {
-  const mixed = given.filter((name) => !besideConfig.includes(name) && !name.startsWith('skip-'));
+function rejectMixed(given: readonly string[]): void {
+  const mixed = given.filter((name) => !allowedWithConfig.includes(name) && !name.startsWith('skip-'));
   if (mixed.length > 0)
     throw new OptionError(
       `can not mix '--config' with arguments [${[...new Set(mixed)].sort().join(' ')}]; set it in the file`,
     );
 }
 
-/** Options that a command may lack read as not given. */
+/** Reads options. An option that the command does not have counts as unset. */
 export class GivenOptions {
   readonly #options: Options;
   readonly #known: ReadonlySet<string>;
@@ -67,7 +67,7 @@ export class GivenOptions {
   flag(name: OptionName): boolean {
     return this.#known.has(name) && this.#options.bool(name);
   }
-  /** Go durations as they were typed, checked. */
+  /** Validates a Go duration and returns it as written. */
   duration(name: OptionName): string | undefined {
     if (this.text(name) !== undefined) this.#options.durationMs(name);
     return this.text(name);
@@ -77,7 +77,7 @@ export class GivenOptions {
   }
 }
 
-/** An object without the members that are undefined, null or empty; undefined when none is left. */
+/** Drops the fields that are undefined, null or empty lists. Returns undefined if none remains. */
 export function given(members: Readonly<Record<string, JsonValue | undefined>>): JsonObject | undefined {
   const kept = Object.entries(members).filter(
     ([, value]) => value !== undefined && value !== null && !(Array.isArray(value) && value.length === 0),
@@ -86,8 +86,8 @@ export function given(members: Readonly<Record<string, JsonValue | undefined>>):
 }
 
 /**
- * The documents of --config, or those with the same settings as the flags. --node-name, --cri-socket and --timeout win
- * over the file.
+ * Returns the documents of --config, or equivalent documents built from the flags. --node-name, --cri-socket and
+ * --timeout override the file.
  */
 export function configDocuments(
   invocation: Invocation,
@@ -96,7 +96,7 @@ export function configDocuments(
 ): readonly ConfigDocument[] {
   const options = new GivenOptions(invocation);
   const file = options.text('config');
-  if (file !== undefined) refuseMixed(invocation.given);
+  if (file !== undefined) rejectMixed(invocation.given);
   const documents = file === undefined ? fromFlags(options) : readConfigFile(file);
   const node = given({ name: options.text('node-name'), criSocket: options.text('cri-socket') });
   const timeout = options.duration('timeout');

@@ -5,19 +5,19 @@ import { createInterface } from 'node:readline';
 import { SystemClock } from '../../base/clock.ts';
 import { SystemRandom } from '../../base/random.ts';
 import { randomToken } from '../cluster/tokens.ts';
-import type { MachineDefaults } from '../config/defaults.ts';
+import type { HostDefaults } from '../config/defaults.ts';
 import { Patches } from '../node/patches.ts';
 import { KubeadmError } from '../config/kubeadm-error.ts';
 import { NodeFiles } from '../node/files.ts';
 import { SystemHost } from '../node/host.ts';
 import type { RunContext } from '../node/run-context.ts';
 
-/** The real machine, clock and random numbers; nothing below cmd/ reaches for them itself. */
+/** The real host, clock and random source. Phases receive them through their context. */
 export const clock = new SystemClock();
 export const random = new SystemRandom();
 export const host = new SystemHost(clock);
 
-export function say(line: string): void {
+export function printLine(line: string): void {
   process.stdout.write(`${line}\n`);
 }
 
@@ -25,11 +25,11 @@ export function printWarning(line: string): void {
   process.stderr.write(`${line}\n`);
 }
 
-export function machineDefaults(token?: string): MachineDefaults {
+export function hostDefaults(token?: string): HostDefaults {
   return { hostname: host.hostname, address: () => host.address(), randomToken: () => token ?? randomToken(random) };
 }
 
-/** `name` is that of the directory that a dry run writes to. */
+/** `name` becomes part of the name of a dry run's output directory. */
 export async function runContext(
   name: string,
   { dryRun, patches }: { readonly dryRun: boolean; readonly patches?: string | undefined },
@@ -42,25 +42,25 @@ export async function runContext(
     host,
     clock,
     random,
-    say,
+    printLine,
     warn: printWarning,
     dryRun,
     patches: patches === undefined ? new Patches() : await Patches.load(path.resolve(patches), files, printWarning),
   };
 }
 
-/** Asks on the terminal, or reads the answer of a script. No answer is a no. */
-export async function confirm(question: string): Promise<void> {
-  process.stdout.write(`${question} [y/N]: `);
+/** Prompts for confirmation on standard input. End of input counts as no. */
+export async function confirm(requestOptions: string): Promise<void> {
+  process.stdout.write(`${requestOptions} [y/N]: `);
   const lines = createInterface({ input: process.stdin });
-  const answer = await new Promise<string>((resolve) => {
+  const reply = await new Promise<string>((resolve) => {
     lines.once('line', resolve);
     lines.once('close', () => resolve(''));
   });
   lines.close();
-  if (answer.trim().toLowerCase() !== 'y')
+  if (reply.trim().toLowerCase() !== 'y')
     throw new KubeadmError(
       'bad-input',
-      "won't proceed; the user didn't answer (Y|y) in order to continue; --force or --yes, where the command has it, goes on without asking",
+      "won't proceed; the user didn't answer (Y|y) in order to continue; use --force to skip this prompt",
     );
 }

@@ -12,17 +12,17 @@ import type {
   UpgradeConfiguration,
 } from './kinds.ts';
 
-/** What is read from the machine where its configuration has nothing. */
-export interface MachineDefaults {
+/** Defaults that come from the host. */
+export interface HostDefaults {
   readonly hostname: string;
-  /** Throws when the machine has none. */
+  /** Throws if the host has no address. */
   readonly address: () => string;
   readonly randomToken: () => string;
 }
 
 export const defaultCriSocket = 'unix:///run/containerd/containerd.sock';
 export const defaultBindPort = 6443;
-/** Pods of this network get their addresses from the cluster, so there is a range even where none is given. */
+/** The built-in pod network allocates from the cluster's pod CIDR, so there is always a default. */
 export const defaultPodSubnet = '172.16.0.0/16';
 
 export const defaultTimeouts: Timeouts = {
@@ -39,7 +39,7 @@ function objectAt(value: JsonValue | undefined): JsonObject {
   return isJsonObject(value) ? value : {};
 }
 
-/** Null and the empty text mean "not given", as in Go. */
+/** As in Go, null and the empty string mean unset. */
 function filled<T extends object>(defaults: T, given: JsonValue | undefined): T {
   const kept = Object.entries(objectAt(given)).filter(
     ([, value]) => value !== undefined && value !== null && value !== '',
@@ -65,44 +65,44 @@ export function withScheme(socket: string): string {
   return socket.includes('://') ? socket : `unix://${socket}`;
 }
 
-function nodeRegistration(given: JsonValue | undefined, machine: MachineDefaults): NodeRegistration {
+function nodeRegistration(given: JsonValue | undefined, hostValues: HostDefaults): NodeRegistration {
   const node = filled<NodeRegistration>(
-    { name: machine.hostname, criSocket: defaultCriSocket, imagePullPolicy: 'IfNotPresent', imagePullSerial: true },
+    { name: hostValues.hostname, criSocket: defaultCriSocket, imagePullPolicy: 'IfNotPresent', imagePullSerial: true },
     given,
   );
   return { ...node, name: node.name.toLowerCase(), criSocket: withScheme(node.criSocket) };
 }
 
-/** 0.0.0.0 stands for this machine's first address. */
-function endpoint(given: JsonValue | undefined, machine: MachineDefaults): ApiEndpoint {
+/** 0.0.0.0 means the host's default address. */
+function endpoint(given: JsonValue | undefined, hostValues: HostDefaults): ApiEndpoint {
   const found = filled<Partial<ApiEndpoint>>({ bindPort: defaultBindPort }, given);
   const address = found.advertiseAddress;
   return {
-    advertiseAddress: address === undefined || address === '0.0.0.0' ? machine.address() : address,
+    advertiseAddress: address === undefined || address === '0.0.0.0' ? hostValues.address() : address,
     bindPort: found.bindPort === undefined || found.bindPort === 0 ? defaultBindPort : found.bindPort,
   };
 }
 
-export function completeToken(given: JsonValue, machine: Pick<MachineDefaults, 'randomToken'>): BootstrapToken {
+export function completeToken(given: JsonValue, hostValues: Pick<HostDefaults, 'randomToken'>): BootstrapToken {
   const token = filled<Partial<BootstrapToken>>({}, given);
   const usages = token.usages ?? [];
   const groups = token.groups ?? [];
   return {
     ...token,
-    token: token.token ?? machine.randomToken(),
+    token: token.token ?? hostValues.randomToken(),
     ...(token.expires === undefined && { ttl: token.ttl ?? '24h0m0s' }),
     usages: usages.length === 0 ? ['signing', 'authentication'] : usages,
     groups: groups.length === 0 ? [defaultNodeTokenGroup] : groups,
   };
 }
 
-export function completeInit(given: JsonObject, machine: MachineDefaults): InitConfiguration {
+export function completeInit(given: JsonObject, hostValues: HostDefaults): InitConfiguration {
   const tokens = (given['bootstrapTokens'] ?? []) as readonly JsonValue[];
   return {
     ...filled<object>({}, given),
-    bootstrapTokens: (tokens.length === 0 ? [{}] : tokens).map((token) => completeToken(token, machine)),
-    nodeRegistration: nodeRegistration(given['nodeRegistration'], machine),
-    localAPIEndpoint: endpoint(given['localAPIEndpoint'], machine),
+    bootstrapTokens: (tokens.length === 0 ? [{}] : tokens).map((token) => completeToken(token, hostValues)),
+    nodeRegistration: nodeRegistration(given['nodeRegistration'], hostValues),
+    localAPIEndpoint: endpoint(given['localAPIEndpoint'], hostValues),
     timeouts: filled(defaultTimeouts, given['timeouts']),
   };
 }
@@ -144,12 +144,12 @@ export function completeCluster(given: JsonObject, bindPort = defaultBindPort): 
   };
 }
 
-export function completeJoin(given: JsonObject, machine: MachineDefaults): JoinConfiguration {
+export function completeJoin(given: JsonObject, hostValues: HostDefaults): JoinConfiguration {
   const discovery = objectAt(given['discovery']) as JoinConfiguration['discovery'];
   const controlPlane = given['controlPlane'];
   return {
     ...filled({ caCertPath: `${kubeadmPaths.pki}/ca.crt` }, given),
-    nodeRegistration: nodeRegistration(given['nodeRegistration'], machine),
+    nodeRegistration: nodeRegistration(given['nodeRegistration'], hostValues),
     discovery:
       discovery.bootstrapToken === undefined || (discovery.tlsBootstrapToken ?? '') !== ''
         ? discovery
@@ -157,7 +157,7 @@ export function completeJoin(given: JsonObject, machine: MachineDefaults): JoinC
     ...(isJsonObject(controlPlane) && {
       controlPlane: {
         ...filled<object>({}, controlPlane),
-        localAPIEndpoint: endpoint(controlPlane['localAPIEndpoint'], machine),
+        localAPIEndpoint: endpoint(controlPlane['localAPIEndpoint'], hostValues),
       },
     }),
     timeouts: filled(defaultTimeouts, given['timeouts']),

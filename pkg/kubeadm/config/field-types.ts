@@ -1,6 +1,6 @@
 /**
- * Fields of the kinds that a configuration file may hold, with their types: a scalar, `duration`, `any`, the name of
- * another row, `[]TYPE` for a list and `map[TYPE]` for a map.
+ * The fields of each configuration kind, with their types: a scalar, `duration`, `any`, the name of another entry,
+ * `[]TYPE` for a list or `map[TYPE]` for a map.
  */
 export type FieldTypes = Readonly<Record<string, string>>;
 export type FieldTable = Readonly<Record<string, FieldTypes>>;
@@ -153,7 +153,7 @@ function without(fields: FieldTypes | undefined, ...names: readonly string[]): F
 
 const oldComponent: FieldTypes = { extraArgs: 'map[string]', extraVolumes: '[]HostPathMount' };
 
-/** Arguments are maps here, and time-outs stand where they are used. */
+/** In v1beta3, extra arguments are maps and timeouts are spread over several structs. */
 export const v1beta3: FieldTable = {
   ...v1beta4,
   InitConfiguration: without(v1beta4['InitConfiguration'], 'dryRun', 'timeouts'),
@@ -176,5 +176,5 @@ export const v1beta3: FieldTable = {
     kubeletExtraArgs: 'map[string]',
   },
 };
-/** Kinds of v1beta4 that the version before lacks. */
+/** Kinds that v1beta3 does not have. */
 export const newInV1beta4: readonly string[] = ['ResetConfiguration', 'UpgradeConfiguration'];

@@ -2,7 +2,7 @@ import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.t
 import type { ConfigDocument } from './read-documents.ts';
 import { apiVersion } from './kinds.ts';
 
-/** v1beta3 has arguments as a map; the order of its keys has no meaning there. */
+/** v1beta3 stores arguments in a map, where order is not significant. */
 function argumentList(value: JsonValue | undefined): JsonValue | undefined {
   if (!isJsonObject(value)) return value;
   return Object.entries(value)
@@ -34,8 +34,8 @@ function takeTimeout(owner: JsonValue | undefined, field: string): Moved {
 }
 
 /**
- * Documents of v1beta3 as v1beta4 writes them. Two time-outs move: that of the control plane from ClusterConfiguration
- * to InitConfiguration, that of discovery from `discovery` to `timeouts`.
+ * Converts v1beta3 documents to v1beta4. The control plane timeout moves from ClusterConfiguration to
+ * InitConfiguration, and the discovery timeout from `discovery` to `timeouts`.
  */
 export function fromV1beta3(documents: readonly ConfigDocument[]): readonly ConfigDocument[] {
   let controlPlaneTimeout: JsonValue | undefined;

@@ -1,6 +1,6 @@
 import type { EnvVar, Taint } from '../../generated/types/core-v1.ts';
 
-/** The kinds of kubeadm.k8s.io/v1beta4, in wire spelling. Older versions are read and become these. */
+/** The kinds of kubeadm.k8s.io/v1beta4, with their JSON field names. Older versions are converted to these. */
 export const apiVersion = 'kubeadm.k8s.io/v1beta4';
 
 export interface Arg {
@@ -49,7 +49,7 @@ export interface ExternalEtcd {
 export const keyAlgorithms = ['ECDSA-P256', 'ECDSA-P384', 'RSA-2048', 'RSA-3072', 'RSA-4096'] as const;
 export type EncryptionAlgorithm = (typeof keyAlgorithms)[number];
 
-/** What every machine of a cluster shares; kept in the ConfigMap kubeadm-config. */
+/** Cluster-wide settings, stored in the ConfigMap kubeadm-config. */
 export interface ClusterConfiguration {
   readonly apiServer: ComponentSettings & { readonly certSANs?: readonly string[] };
   readonly controllerManager: ComponentSettings;
@@ -59,7 +59,7 @@ export interface ClusterConfiguration {
   readonly etcd: { readonly local?: LocalEtcd; readonly external?: ExternalEtcd };
   readonly networking: { readonly serviceSubnet: string; readonly podSubnet: string; readonly dnsDomain: string };
   readonly kubernetesVersion: string;
-  /** host:port that all clients use instead of one machine's address. */
+  /** The host:port that clients use instead of the address of a single node. */
   readonly controlPlaneEndpoint?: string;
   readonly certificatesDir: string;
   readonly imageRepository: string;
@@ -73,7 +73,7 @@ export interface ClusterConfiguration {
 export interface BootstrapToken {
   readonly token: string;
   readonly description?: string;
-  /** Go duration; 0s: for ever. */
+  /** A Go duration. 0s means that the token never expires. */
   readonly ttl?: string;
   readonly expires?: string;
   readonly usages: readonly string[];
@@ -82,9 +82,9 @@ export interface BootstrapToken {
 
 export interface NodeRegistration {
   readonly name: string;
-  /** unix:///path. */
+  /** In the form unix:///path. */
   readonly criSocket: string;
-  /** Absent: the default of the node's role. */
+  /** If unset, the node gets the default taints of its role. */
   readonly taints?: readonly Taint[] | null;
   readonly kubeletExtraArgs?: readonly Arg[];
   readonly ignorePreflightErrors?: readonly string[];

@@ -1,14 +1,14 @@
 /**
- *   bad-input   a flag, a configuration file or a patch is wrong
- *   preflight   the machine is not ready for it
- *   timeout     something did not become ready in time
- *   discovery   the cluster to join cannot be found or trusted
- *   api         the cluster lacks an object or a kind that kubeadm needs
- *   failed      a step failed
+ * - bad-input: a flag, configuration file or patch is invalid
+ * - preflight: the node failed a preflight check
+ * - timeout: a component or object did not become ready in time
+ * - discovery: the cluster to join cannot be found or trusted
+ * - api: the cluster lacks an object or kind that kubeadm needs
+ * - failed: a step failed
  */
 export type KubeadmErrorCode = 'bad-input' | 'preflight' | 'timeout' | 'discovery' | 'api' | 'failed';
 
-/** The message names the cause and what to do. */
+/** An error whose message names the cause and the fix. */
 export class KubeadmError extends Error {
   override readonly name = 'KubeadmError';
   readonly code: KubeadmErrorCode;
@@ -18,7 +18,7 @@ export class KubeadmError extends Error {
   }
 }
 
-/** The text of anything that was thrown, with those of its causes that it does not repeat already. */
+/** Returns the message of an error, followed by those of its causes unless it already includes them. */
 export function explain(thrown: unknown): string {
   if (!(thrown instanceof Error)) return String(thrown);
   const cause = thrown.cause === undefined ? '' : explain(thrown.cause);

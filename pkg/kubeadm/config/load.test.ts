@@ -3,14 +3,14 @@ import { parse } from 'yaml';
 import { kubeProxyConfiguration } from '../cluster/node-daemons.ts';
 import { componentPod } from '../control-plane/static-pods.ts';
 import { kubeletConfiguration } from '../kubelet/kubelet-files.ts';
-import { machine, nodeOf, settingsOf } from '../testing/fixture.ts';
+import { testHostDefaults, nodeOf, settingsOf } from '../testing/fixture.ts';
 import { joinSettings, resolveVersion, upgradeSettings, withSkippedAddOns } from './load.ts';
 import { clusterText, initText } from './print.ts';
 import { readDocuments } from './read-documents.ts';
 
 const header = 'apiVersion: kubeadm.k8s.io/v1beta4\n';
 
-test('what is not said is filled in', () => {
+test('unset fields get defaults', () => {
   const { init, cluster } = settingsOf(`${header}kind: ClusterConfiguration\ncontrolPlaneEndpoint: api.example\n`);
   expect(init).toMatchObject({
     nodeRegistration: { name: 'm-k8s', criSocket: 'unix:///run/containerd/containerd.sock' },
@@ -26,7 +26,7 @@ test('what is not said is filled in', () => {
   });
 });
 
-test('a file of v1beta3 means what it meant, and what is written is read as the same', () => {
+test('a v1beta3 file is converted, and the result survives a round trip', () => {
   const old = `apiVersion: kubeadm.k8s.io/v1beta3
 kind: ClusterConfiguration
 apiServer:
@@ -56,13 +56,13 @@ nodeRegistration: {kubeletExtraArgs: {v: "4"}, criSocket: /run/x.sock}
   expect(parse(initText(again.init))).toEqual(parse(initText(settings.init)));
 });
 
-test('a cluster may have a range of each family', () => {
+test('a cluster can be dual-stack', () => {
   const networking = { podSubnet: '172.16.0.0/16,fd00::/48', serviceSubnet: '10.96.0.0/12,fd01::/108' };
   const text = `${header}kind: ClusterConfiguration\nnetworking: ${JSON.stringify(networking)}\n`;
   expect(settingsOf(text).cluster.networking).toMatchObject(networking);
 });
 
-test("a pod range is measured by the nodes' mask that kube-controller-manager gets", () => {
+test('the pod CIDR is validated against the node mask size of kube-controller-manager', () => {
   const check = (podSubnet: string, value: string): unknown => {
     const args = JSON.stringify([{ name: 'node-cidr-mask-size-ipv4', value }]);
     return settingsOf(
@@ -74,15 +74,15 @@ test("a pod range is measured by the nodes' mask that kube-controller-manager ge
   expect(() => check('10.20.0.0/20', 'x')).toThrow('could not parse the value');
 });
 
-describe('values that no cluster can have are refused', () => {
+describe('invalid values are rejected', () => {
   test.each([
     ['networking: {podSubnet: x}', `networking.podSubnet: Invalid value: "x": couldn't parse subnet`],
-    ['networking: {podSubnet: "fd00::/48"}', 'the first range must be one of IPv4'],
-    ['networking: {podSubnet: "fd00::/48,10.0.0.0/16"}', 'the first range must be one of IPv4'],
-    ['networking: {podSubnet: "10.0.0.0/16,10.1.0.0/16"}', 'expected one range, or one of IPv4 and one of IPv6'],
+    ['networking: {podSubnet: "fd00::/48"}', 'the first CIDR must be IPv4'],
+    ['networking: {podSubnet: "fd00::/48,10.0.0.0/16"}', 'the first CIDR must be IPv4'],
+    ['networking: {podSubnet: "10.0.0.0/16,10.1.0.0/16"}', 'expected one CIDR, or one IPv4 and one IPv6 CIDR'],
     ['networking: {podSubnet: "10.0.0.0/16,fd00::/72"}', 'is smaller than the size of node subnet with mask 64'],
     ['networking: {serviceSubnet: "10.96.0.0/12,fd01::/64"}', 'for 128-bit addresses, the mask must be >= 108'],
-    ['networking: {serviceSubnet: "10.96.0.0/12,fd01::/108"}', 'needs a pod subnet of IPv6, too'],
+    ['networking: {serviceSubnet: "10.96.0.0/12,fd01::/108"}', 'also requires an IPv6 pod subnet'],
     ['networking: {podSubnet: 10.0.0.0/25}', 'is smaller than the size of node subnet with mask 24'],
     ['networking: {serviceSubnet: 10.0.0.0/8}', 'specified service subnet is too large; for 32-bit addresses'],
     ['networking: {dnsDomain: Not_A_Domain}', 'networking.dnsDomain: Invalid value'],
@@ -125,9 +125,9 @@ describe('values that no cluster can have are refused', () => {
   });
 });
 
-test('join asks for a way to know the cluster', () => {
+test('join requires a discovery method', () => {
   const join = (text: string): unknown =>
-    joinSettings(readDocuments(Buffer.from(`${header}kind: JoinConfiguration\n${text}\n`), 'a.yaml'), machine);
+    joinSettings(readDocuments(Buffer.from(`${header}kind: JoinConfiguration\n${text}\n`), 'a.yaml'), testHostDefaults);
   expect(() => join('')).toThrow('discovery: Invalid value: "": bootstrapToken or file must be set');
   const token = 'token: abcdef.0123456789abcdef';
   expect(() => join(`discovery: {bootstrapToken: {${token}, apiServerEndpoint: "1.2.3.4:6443"}}`)).toThrow(
@@ -141,10 +141,10 @@ test('join asks for a way to know the cluster', () => {
   ).toMatchObject({ discovery: { tlsBootstrapToken: 'abcdef.0123456789abcdef' } });
 });
 
-test('a kubeadm deploys its own version', () => {
-  for (const asked of ['', 'stable-1', 'stable-1.36', 'v1.36.0', '1.36.9'])
-    expect(resolveVersion(asked)).toBe('v1.36.2');
-  expect(() => resolveVersion('v1.35.0')).toThrow('no other minor version than 1.36: not v1.35.0');
+test('kubeadm deploys only its own version', () => {
+  for (const requested of ['', 'stable-1', 'stable-1.36', 'v1.36.0', '1.36.9'])
+    expect(resolveVersion(requested)).toBe('v1.36.2');
+  expect(() => resolveVersion('v1.35.0')).toThrow('supports only minor version 1.36, not v1.35.0');
   expect(() => resolveVersion('newest')).toThrow(`doesn't match patterns`);
 });
 
@@ -171,7 +171,7 @@ test("a partial component configuration keeps kubeadm's other values", () => {
   });
 });
 
-test("an extra volume replaces kubeadm's of the same name, and an argument needs no value", () => {
+test('an extra volume replaces a built-in volume of the same name, and an argument needs no value', () => {
   const text = `${header}kind: ClusterConfiguration
 scheduler:
   extraArgs: [{name: config}]

@@ -8,7 +8,7 @@ import {
   completeJoin,
   completeReset,
   completeUpgrade,
-  type MachineDefaults,
+  type HostDefaults,
 } from './defaults.ts';
 import { fromV1beta3 } from './from-v1beta3.ts';
 import type {
@@ -21,13 +21,13 @@ import type {
 import type { ConfigDocument } from './read-documents.ts';
 import { checkCluster, checkInit, checkJoin, checkReset, checkUpgrade, throwFieldErrors } from './validate.ts';
 
-/** The whole configuration of `init`, complete and valid. */
+/** The defaulted and validated configuration of `init`. */
 export interface InitSettings {
   readonly init: InitConfiguration;
   readonly cluster: ClusterConfiguration;
-  /** Fields of a KubeletConfiguration that win over kubeadm's own. */
+  /** KubeletConfiguration fields that override kubeadm's defaults. */
   readonly kubelet: JsonObject;
-  /** The same of a KubeProxyConfiguration. */
+  /** KubeProxyConfiguration fields that override kubeadm's defaults. */
   readonly proxy: JsonObject;
 }
 
@@ -38,20 +38,23 @@ function fieldsOf(documents: readonly ConfigDocument[], kind: string): JsonObjec
 const ownMinor = kubernetesVersion.replace(/^v(\d+\.\d+)\..*$/, '$1');
 const labels = ['', 'stable', 'stable-1', 'latest', 'latest-1', `stable-${ownMinor}`, `latest-${ownMinor}`];
 
-/** The version that is deployed: this kubeadm's own. Labels and patch releases of the same minor stand for it. */
-export function resolveVersion(asked: string): string {
-  const plain = asked.replace(/^v/, '');
-  if (labels.includes(asked) || (parseSemanticVersion(plain) !== undefined && plain.startsWith(`${ownMinor}.`)))
+/**
+ * Returns kubeadm's own version, the only one that it deploys. Labels and patch releases of the same minor version
+ * resolve to it.
+ */
+export function resolveVersion(requested: string): string {
+  const plain = requested.replace(/^v/, '');
+  if (labels.includes(requested) || (parseSemanticVersion(plain) !== undefined && plain.startsWith(`${ownMinor}.`)))
     return kubernetesVersion;
   throw new KubeadmError(
     'bad-input',
     parseSemanticVersion(plain) === undefined
-      ? `version "${asked}" doesn't match patterns for neither semantic version nor labels (stable, latest, ...)`
-      : `this kubeadm deploys ${kubernetesVersion}, and no other minor version than ${ownMinor}: not ${asked}; leave the version out, or use the kubeadm of that release`,
+      ? `version "${requested}" doesn't match patterns for neither semantic version nor labels (stable, latest, ...)`
+      : `this kubeadm deploys ${kubernetesVersion} and supports only minor version ${ownMinor}, not ${requested}; omit the version, or use the kubeadm of that release`,
   );
 }
 
-export function initSettings(given: readonly ConfigDocument[], machine: MachineDefaults): InitSettings {
+export function initSettings(given: readonly ConfigDocument[], hostValues: HostDefaults): InitSettings {
   const documents = fromV1beta3(given);
   const init = fieldsOf(documents, 'InitConfiguration');
   const cluster = fieldsOf(documents, 'ClusterConfiguration');
@@ -60,7 +63,7 @@ export function initSettings(given: readonly ConfigDocument[], machine: MachineD
       'bad-input',
       'no InitConfiguration or ClusterConfiguration kind was found in the configuration file',
     );
-  const completeInitConfiguration = completeInit(init ?? {}, machine);
+  const completeInitConfiguration = completeInit(init ?? {}, hostValues);
   const complete = completeCluster(cluster ?? {}, completeInitConfiguration.localAPIEndpoint.bindPort);
   throwFieldErrors([...checkInit(completeInitConfiguration), ...checkCluster(complete)]);
   return {
@@ -71,10 +74,10 @@ export function initSettings(given: readonly ConfigDocument[], machine: MachineD
   };
 }
 
-export function joinSettings(given: readonly ConfigDocument[], machine: MachineDefaults): JoinConfiguration {
+export function joinSettings(given: readonly ConfigDocument[], hostValues: HostDefaults): JoinConfiguration {
   const fields = fieldsOf(fromV1beta3(given), 'JoinConfiguration');
   if (fields === undefined) throw new KubeadmError('bad-input', 'no JoinConfiguration found in the supplied config');
-  const join = completeJoin(fields, machine);
+  const join = completeJoin(fields, hostValues);
   throwFieldErrors(checkJoin(join));
   return join;
 }
@@ -95,11 +98,11 @@ export function upgradeSettings(documents: readonly ConfigDocument[]): UpgradeCo
   return upgrade;
 }
 
-/** ClusterConfiguration as the ConfigMap kubeadm-config holds it, of this release or an older one. */
+/** Reads the ClusterConfiguration that this or an older release stored in the ConfigMap kubeadm-config. */
 export function storedCluster(documents: readonly ConfigDocument[]): ClusterConfiguration {
   const fields = fieldsOf(fromV1beta3(documents), 'ClusterConfiguration');
   if (fields === undefined)
-    throw new KubeadmError('api', 'the ConfigMap kubeadm-config in kube-system holds no ClusterConfiguration');
+    throw new KubeadmError('api', 'the ConfigMap kubeadm-config in kube-system contains no ClusterConfiguration');
   return completeCluster(fields);
 }
 

@@ -2,7 +2,7 @@ import { yamlText } from '../../api/yaml/yaml-text.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { apiVersion, type ClusterConfiguration, type InitConfiguration, type JoinConfiguration } from './kinds.ts';
 
-/** One document as upstream writes it: sorted keys, nothing that is undefined. */
+/** Formats one document as upstream does, with sorted keys and without undefined fields. */
 export function documentText(kind: string, fields: object, version = apiVersion): string {
   return yamlText({ apiVersion: version, kind, ...(fields as JsonObject) });
 }
@@ -23,7 +23,7 @@ export function joinText(join: JoinConfiguration): string {
   return documentText('JoinConfiguration', withTaints(join));
 }
 
-/** `taints: null` stands for the default of the role; without the line a reader would not learn of the field. */
+/** Prints `taints: null`, which selects the default taints, so that users can discover the field. */
 function withTaints<T extends { readonly nodeRegistration: { readonly taints?: unknown } }>(run: T): T {
   return { ...run, nodeRegistration: { ...run.nodeRegistration, taints: run.nodeRegistration.taints ?? null } };
 }

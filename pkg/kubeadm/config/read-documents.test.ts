@@ -7,7 +7,7 @@ const cluster = (more: string): string => `apiVersion: kubeadm.k8s.io/v1beta4\nk
 const gvk = (kind: string, group = 'kubeadm.k8s.io', version = 'v1beta4'): string =>
   `schema.GroupVersionKind{Group:"${group}", Version:"${version}", Kind:"${kind}"}`;
 
-describe('a file is read as editors save it', () => {
+describe('reads files with common encodings and line endings', () => {
   const text = cluster('clusterName: école\n');
   const utf16 = Buffer.from(`\ufeff${text}`, 'utf16le');
   test.each([
@@ -26,12 +26,12 @@ describe('a file is read as editors save it', () => {
     ]);
   });
 
-  test('another encoding is refused, not guessed', () => {
+  test('rejects other encodings instead of guessing', () => {
     expect(() => read(Buffer.from([0x61, 0xe9, 0x0a]))).toThrow('line 1: the file is not UTF-8');
   });
 });
 
-test('empty documents are passed over; a token of digits keeps its digits', () => {
+test('skips empty documents, and keeps the digits of a numeric token', () => {
   const text = `---\n# nothing\n---\napiVersion: kubeadm.k8s.io/v1beta4\nkind: InitConfiguration\nbootstrapTokens:\n- token: 123456.1234567890123456\n---\n`;
   expect(read(text)).toEqual([
     {
@@ -42,7 +42,7 @@ test('empty documents are passed over; a token of digits keeps its digits', () =
   ]);
 });
 
-describe('what is wrong is refused', () => {
+describe('rejects invalid documents', () => {
   test.each([
     [
       'an unknown field',
@@ -80,7 +80,7 @@ describe('what is wrong is refused', () => {
     ['a kind twice', `${cluster('')}---\n${cluster('')}`, 'is specified twice in YAML file'],
     ['a key twice', cluster('clusterName: a\nclusterName: b\n'), 'key "clusterName" already set in map'],
     ['no YAML', 'a: [', 'a.yaml: error converting YAML to JSON'],
-    ['no object', '- a\n', 'not an object with a kind'],
+    ['no object', '- a\n', 'expected an object with a kind'],
     [
       "the kubelet's unknown field",
       'apiVersion: kubelet.config.k8s.io/v1beta1\nkind: KubeletConfiguration\nmaxPod: 1\n',

@@ -21,7 +21,7 @@ const kubeadmKinds = [
   'ResetConfiguration',
   'UpgradeConfiguration',
 ];
-/** The last kubeadm that reads each version, for those that must be migrated by an older one first. */
+/** The last kubeadm release that can migrate each old API version. */
 const oldVersions: Readonly<Record<string, string>> = {
   v1alpha1: 'v1.11',
   v1alpha2: 'v1.12',
@@ -35,20 +35,20 @@ function bad(message: string): KubeadmError {
 }
 
 /**
- * The documents of a configuration file, YAML or JSON. A document of an unknown kind, an
- * unknown field and a value of the wrong type are refused.
+ * Reads the documents of a YAML or JSON configuration file. Rejects unknown kinds, unknown fields and values of the
+ * wrong type.
  */
 export function readDocuments(bytes: Uint8Array, file: string): readonly ConfigDocument[] {
   let values: readonly JsonValue[];
   try {
-    // A token of digits alone looks like a number, and would lose its last digits.
+    // An all-digit token looks like a float and would lose its last digits.
     values = [...readYamlDocuments(bytes, { ...rejectRepeatedKeys, textKeys: ['token', 'tlsBootstrapToken'] })];
   } catch (cause) {
     throw bad(`${file}: error converting YAML to JSON: ${errorMessage(cause)}`);
   }
   const found: ConfigDocument[] = [];
   for (const value of values) {
-    if (!isJsonObject(value)) throw bad(`${file}: a document holds ${typeof value}, not an object with a kind`);
+    if (!isJsonObject(value)) throw bad(`${file}: expected an object with a kind, but found ${goKind(value)}`);
     const document = documentOf(value);
     if (found.some(({ apiVersion, kind }) => apiVersion === document.apiVersion && kind === document.kind))
       throw bad(
@@ -59,7 +59,7 @@ export function readDocuments(bytes: Uint8Array, file: string): readonly ConfigD
   return found;
 }
 
-/** As Go prints a GroupVersionKind. */
+/** Formats a GroupVersionKind as Go prints it. */
 function gvkText(apiVersion: string, kind: string): string {
   const [group, version] = apiVersion.includes('/') ? apiVersion.split('/') : ['', apiVersion];
   return `schema.GroupVersionKind{Group:"${group}", Version:"${version}", Kind:"${kind}"}`;
@@ -71,23 +71,24 @@ function documentOf({ apiVersion, kind, ...fields }: JsonObject): ConfigDocument
       `invalid configuration for ${gvkText(typeof apiVersion === 'string' ? apiVersion : '', typeof kind === 'string' ? kind : '')}: kind and apiVersion is mandatory information that must be specified`,
     );
   const check = checkerOf(apiVersion, kind);
-  const faults: Faults = { unknown: [] };
-  check(fields, faults);
+  const problems: Problems = { unknown: [] };
+  check(fields, problems);
   const gvk = gvkText(apiVersion, kind);
-  if (faults.wrongType !== undefined) throw bad(`error unmarshaling configuration ${gvk}: json: ${faults.wrongType}`);
-  if (faults.unknown.length > 0)
+  if (problems.wrongType !== undefined)
+    throw bad(`error unmarshaling configuration ${gvk}: json: ${problems.wrongType}`);
+  if (problems.unknown.length > 0)
     throw bad(
-      `error unmarshaling configuration ${gvk}: strict decoding error: ${faults.unknown.map((name) => `unknown field "${name}"`).join(', ')}`,
+      `error unmarshaling configuration ${gvk}: strict decoding error: ${problems.unknown.map((name) => `unknown field "${name}"`).join(', ')}`,
     );
   return { apiVersion, kind, fields };
 }
 
-interface Faults {
+interface Problems {
   readonly unknown: string[];
   wrongType?: string;
 }
 
-function checkerOf(apiVersion: string, kind: string): (fields: JsonObject, faults: Faults) => void {
+function checkerOf(apiVersion: string, kind: string): (fields: JsonObject, problems: Problems) => void {
   const [group = '', version = ''] = apiVersion.split('/');
   if (group === 'kubeadm.k8s.io') {
     const lastReader = oldVersions[version];
@@ -97,7 +98,7 @@ function checkerOf(apiVersion: string, kind: string): (fields: JsonObject, fault
       );
     const table = version === 'v1beta4' ? v1beta4 : version === 'v1beta3' ? v1beta3 : undefined;
     if (table !== undefined && kubeadmKinds.includes(kind) && (table === v1beta4 || !newInV1beta4.includes(kind)))
-      return (fields, faults) => checkFields(table, kind, kind, '', fields, faults);
+      return (fields, problems) => checkFields(table, kind, kind, '', fields, problems);
   }
   if (apiVersion === 'kubelet.config.k8s.io/v1beta1' && kind === 'KubeletConfiguration') {
     const types: Readonly<Record<string, FieldType>> = Object.fromEntries(
@@ -106,10 +107,10 @@ function checkerOf(apiVersion: string, kind: string): (fields: JsonObject, fault
         type === 'object' || type === 'list' ? 'any' : type,
       ]),
     );
-    return (fields, faults) => checkComponent(types, kind, '', fields, faults);
+    return (fields, problems) => checkComponent(types, kind, '', fields, problems);
   }
   if (apiVersion === 'kubeproxy.config.k8s.io/v1alpha1' && kind === 'KubeProxyConfiguration')
-    return (fields, faults) => checkComponent(proxyFields, kind, '', fields, faults);
+    return (fields, problems) => checkComponent(proxyFields, kind, '', fields, problems);
   throw bad(
     `unknown configuration ${gvkText(apiVersion, kind)}; this kubeadm reads ${kubeadmKinds.join(', ')} of kubeadm.k8s.io/v1beta4 and v1beta3, KubeletConfiguration of kubelet.config.k8s.io/v1beta1 and KubeProxyConfiguration of kubeproxy.config.k8s.io/v1alpha1`,
   );
@@ -121,8 +122,8 @@ function goKind(value: JsonValue): string {
   return typeof value === 'bigint' ? 'number' : typeof value;
 }
 
-function wrong(faults: Faults, value: JsonValue, place: string, type: string): void {
-  faults.wrongType ??= `cannot unmarshal ${goKind(value)} into Go struct field ${place} of type ${type}`;
+function wrong(problems: Problems, value: JsonValue, place: string, type: string): void {
+  problems.wrongType ??= `cannot unmarshal ${goKind(value)} into Go struct field ${place} of type ${type}`;
 }
 
 function checkFields(
@@ -131,13 +132,13 @@ function checkFields(
   root: string,
   path: string,
   value: JsonObject,
-  faults: Faults,
+  problems: Problems,
 ): void {
   for (const [name, inner] of Object.entries(value)) {
     const expected = Object.hasOwn(table[type] ?? {}, name) ? table[type]?.[name] : undefined;
     const at = path === '' ? name : `${path}.${name}`;
-    if (expected === undefined) faults.unknown.push(at);
-    else if (inner !== undefined && inner !== null) checkValue(table, expected, root, at, inner, faults);
+    if (expected === undefined) problems.unknown.push(at);
+    else if (inner !== undefined && inner !== null) checkValue(table, expected, root, at, inner, problems);
   }
 }
 
@@ -147,33 +148,33 @@ function checkValue(
   root: string,
   path: string,
   value: JsonValue,
-  faults: Faults,
+  problems: Problems,
 ): void {
   const place = `${root}.${path}`;
   if (type === 'any') return;
   if (type.startsWith('[]')) {
-    if (!Array.isArray(value)) wrong(faults, value, place, type);
+    if (!Array.isArray(value)) wrong(problems, value, place, type);
     else
       (value as readonly JsonValue[]).forEach((item, index) =>
-        checkValue(table, type.slice(2), root, `${path}[${index}]`, item, faults),
+        checkValue(table, type.slice(2), root, `${path}[${index}]`, item, problems),
       );
   } else if (type.startsWith('map[')) {
-    if (!isJsonObject(value)) wrong(faults, value, place, `map[string]${type.slice(4, -1)}`);
+    if (!isJsonObject(value)) wrong(problems, value, place, `map[string]${type.slice(4, -1)}`);
     else
       for (const [key, item] of Object.entries(value))
-        checkValue(table, type.slice(4, -1), root, `${path}.${key}`, item ?? null, faults);
+        checkValue(table, type.slice(4, -1), root, `${path}.${key}`, item ?? null, problems);
   } else if (table[type] !== undefined) {
-    if (isJsonObject(value)) checkFields(table, type, root, path, value, faults);
-    else wrong(faults, value, place, type);
-  } else checkScalar(type, place, value, faults);
+    if (isJsonObject(value)) checkFields(table, type, root, path, value, problems);
+    else wrong(problems, value, place, type);
+  } else checkScalar(type, place, value, problems);
 }
 
-function checkScalar(type: string, place: string, value: JsonValue, faults: Faults): void {
+function checkScalar(type: string, place: string, value: JsonValue, problems: Problems): void {
   if (type === 'duration') {
-    if (typeof value !== 'string') wrong(faults, value, place, 'string');
+    if (typeof value !== 'string') wrong(problems, value, place, 'string');
     else {
-      const fault = durationFault(value);
-      if (fault !== undefined) faults.wrongType ??= `${place}: ${fault}`;
+      const problem = durationFault(value);
+      if (problem !== undefined) problems.wrongType ??= `${place}: ${problem}`;
     }
     return;
   }
@@ -183,7 +184,7 @@ function checkScalar(type: string, place: string, value: JsonValue, faults: Faul
       : type === 'string'
         ? typeof value === 'string'
         : Number.isInteger(value);
-  if (!fits) wrong(faults, value, place, type);
+  if (!fits) wrong(problems, value, place, type);
 }
 
 function checkComponent(
@@ -191,17 +192,17 @@ function checkComponent(
   root: string,
   path: string,
   value: JsonObject,
-  faults: Faults,
+  problems: Problems,
 ): void {
   for (const [name, inner] of Object.entries(value)) {
     const type = Object.hasOwn(types, name) ? types[name] : undefined;
     const at = path === '' ? name : `${path}.${name}`;
-    if (type === undefined) faults.unknown.push(at);
+    if (type === undefined) problems.unknown.push(at);
     else if (inner === undefined || inner === null || type === 'any') continue;
     else if (typeof type === 'object') {
-      if (isJsonObject(inner)) checkComponent(type, root, at, inner, faults);
-      else wrong(faults, inner, `${root}.${at}`, 'object');
+      if (isJsonObject(inner)) checkComponent(type, root, at, inner, problems);
+      else wrong(problems, inner, `${root}.${at}`, 'object');
     } else if (type === 'strings' ? !Array.isArray(inner) : typeof inner !== (type === 'duration' ? 'string' : type))
-      wrong(faults, inner, `${root}.${at}`, type === 'strings' ? '[]string' : type);
+      wrong(problems, inner, `${root}.${at}`, type === 'strings' ? '[]string' : type);
   }
 }

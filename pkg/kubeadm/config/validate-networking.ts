@@ -6,24 +6,24 @@ import type { ClusterConfiguration } from './kinds.ts';
 
 type Errors = readonly FieldError[];
 
-/** With fewer there is no room for the DNS service, whose address is the tenth. */
+/** The DNS Service uses the tenth address of the range. */
 const serviceAddressesMin = 10;
 const serviceBitsMax = 20;
-/** Mask of the part that each node gets, unless a flag of kube-controller-manager names another. */
+/** The default mask size of a node's pod CIDR. Flags of kube-controller-manager override it. */
 const nodeMasks = { IPv4: 24, IPv6: 64 } as const;
 const nodeMaskDifferenceMax = 16;
 
 const bitsOf = ({ bytes }: Cidr): number => bytes.length * 8;
 
-/** Checks one range, or one of each family, separated by a comma. */
+/** Validates one CIDR, or a comma-separated CIDR for each IP family. */
 function checkRanges(field: string, text: string, check: (cidr: Cidr) => string | undefined): Errors {
   const ranges = text.split(',').map(parseCidr);
   const wrong = (why: string): Errors => [invalid(field, text, why)];
   const [first, second] = ranges;
   if (first === undefined || ranges.includes(undefined)) return wrong("couldn't parse subnet");
   if (ranges.length > 2 || first.family === second?.family)
-    return wrong('expected one range, or one of IPv4 and one of IPv6');
-  if (first.family === 'IPv6') return wrong('the first range must be one of IPv4: the control plane is reached by it');
+    return wrong('expected one CIDR, or one IPv4 and one IPv6 CIDR');
+  if (first.family === 'IPv6') return wrong('the first CIDR must be IPv4, because the control plane uses IPv4');
   return ranges.flatMap((range) => {
     const why = range && check(range);
     return why === undefined ? [] : wrong(why);
@@ -62,6 +62,6 @@ export function checkNetworking({ networking, controllerManager }: ClusterConfig
     ...checkRanges('networking.podSubnet', podSubnet, (cidr) => checkPodRange(cidr, flag)),
   ];
   return errors.length === 0 && serviceSubnet.includes(',') && !podSubnet.includes(',')
-    ? [invalid('networking.serviceSubnet', serviceSubnet, 'needs a pod subnet of IPv6, too')]
+    ? [invalid('networking.serviceSubnet', serviceSubnet, 'also requires an IPv6 pod subnet')]
     : errors;
 }

@@ -20,12 +20,12 @@ import {
 
 type Errors = readonly FieldError[];
 
-/** Throws one error that names every wrong field, in upstream's words. */
+/** Throws one error that lists every invalid field, in upstream's format. */
 export function throwFieldErrors(errors: Errors): void {
   if (errors.length > 0) throw new KubeadmError('bad-input', formatFieldErrors(errors));
 }
 
-/** AllInOne is this kubeadm's own. */
+/** AllInOne is specific to Coxswain. */
 const gates: readonly string[] = [
   'AllInOne',
   'ControlPlaneKubeletLocalMode',
@@ -34,7 +34,7 @@ const gates: readonly string[] = [
   'RootlessControlPlane',
   'WaitForAllControlPlaneComponents',
 ];
-/** What this kubeadm does whatever the gate says; the other value is refused. */
+/** Feature gates with a fixed value. The other value is rejected. */
 const fixedGates: Readonly<Record<string, readonly [value: boolean, why: string]>> = {
   RootlessControlPlane: [false, 'the control plane runs as root'],
 };
@@ -86,7 +86,7 @@ function checkPullPolicy(field: string, policy = ''): Errors {
     : [invalid(field, policy, 'invalid pull policy')];
 }
 
-/** The part of an image name before its last slash: an optional registry, and path components in lower case. */
+/** Validates the part of an image name before its last slash: an optional registry and lowercase path components. */
 function checkRepository(field: string, repository = ''): Errors {
   const [first = '', ...rest] = repository.split('/');
   const isComponent = (text: string): boolean => /^[a-z0-9]+((\.|__?|-+)[a-z0-9]+)*$/.test(text);
@@ -260,7 +260,7 @@ export function checkCluster(cluster: ClusterConfiguration): Errors {
 export function checkCertificateKey(field: string, key = ''): Errors {
   if (key === '') return [];
   if (!/^([0-9a-f]{2})+$/i.test(key))
-    return [invalid(field, key, 'certificate key decoding error: it is not a text of hexadecimal digits')];
+    return [invalid(field, key, 'certificate key decoding error: the key is not hexadecimal')];
   return key.length === 64
     ? []
     : [invalid(field, key, `invalid certificate key size ${key.length / 2}, the key must be an AES key of size 32`)];
@@ -296,7 +296,7 @@ export function checkJoin(join: JoinConfiguration): Errors {
                   invalid(
                     `${field}.apiServerEndpoint`,
                     bootstrapToken.apiServerEndpoint,
-                    `address ${bootstrapToken.apiServerEndpoint}: missing port in address; it is HOST:PORT, such as 192.168.1.10:6443`,
+                    `address ${bootstrapToken.apiServerEndpoint}: missing port in address; use HOST:PORT, such as 192.168.1.10:6443`,
                   ),
                 ]),
           ...((bootstrapToken.caCertHashes ?? []).length === 0 && bootstrapToken.unsafeSkipCAVerification !== true
@@ -337,7 +337,7 @@ export function checkReset(reset: ResetConfiguration): Errors {
             invalid(
               'unmountFlags',
               `index ${index}`,
-              `unknown unmount flag ${flag}; there are ${unmountFlags.join(', ')}`,
+              `unknown unmount flag ${flag}; valid flags: ${unmountFlags.join(', ')}`,
             ),
           ],
     ),

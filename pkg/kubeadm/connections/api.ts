@@ -10,7 +10,7 @@ import type { ClientConfig } from '../../client/kubeconfig.ts';
 import { kinds } from '../../generated/schema.ts';
 import { explain, KubeadmError } from '../config/kubeadm-error.ts';
 
-/** Makes a client of an API server; the tests make theirs of a server in memory. */
+/** Creates an API client. Tests connect to an in-memory server instead. */
 export type Connect = (config: ClientConfig, clock: Clock) => ApiClient;
 
 export function connectToApi(config: ClientConfig, clock: Clock = new SystemClock()): ApiClient {
@@ -24,7 +24,7 @@ interface ResourceList {
   readonly resources: readonly { readonly name: string; readonly kind: string }[];
 }
 
-/** Returns the plural of a kind: of a built-in one, or of one whose definition the server has. */
+/** Returns the plural resource name of a built-in kind or an installed CRD. */
 async function pluralOf(client: ApiClient, apiVersion: string, kind: string, signal?: AbortSignal): Promise<string> {
   const [group, version] = apiVersion.includes('/') ? (apiVersion.split('/') as [string, string]) : ['', apiVersion];
   const known = kinds.find((row) => row.group === group && row.version === version && row.kind === kind);
@@ -43,15 +43,15 @@ async function collection(client: ApiClient, object: JsonObject, signal?: AbortS
   return `${apiVersion.includes('/') ? `/apis/${apiVersion}` : '/api/v1'}${namespace === undefined ? '' : `/namespaces/${namespace}`}/${plural}`;
 }
 
-export async function createUnlessThere(client: ApiClient, object: JsonObject): Promise<void> {
+export async function createIfMissing(client: ApiClient, object: JsonObject): Promise<void> {
   await client.raw('POST', await collection(client, object), object).catch((err: unknown) => {
     if (!hasCode(err, 'alreadyExists')) throw err;
   });
 }
 
 /**
- * Creates the object, or brings an existing one to this form. Fields that others have added stay, but for Secrets: a token
- * may do what its fields say, and must not keep an end or a use that was taken from it.
+ * Creates or updates the object. Fields added by others are kept, except in Secrets: a token must not keep an
+ * expiration or a usage that was removed from it.
  */
 export async function ensure(client: ApiClient, object: JsonObject, signal?: AbortSignal): Promise<void> {
   const path = await collection(client, object, signal);
@@ -59,7 +59,7 @@ export async function ensure(client: ApiClient, object: JsonObject, signal?: Abo
   try {
     await client.raw('POST', path, object, { signal });
   } catch (err) {
-    // A Service that is there already is called invalid: its address is taken, by itself.
+    // Creating an existing Service fails as invalid, because its cluster IP is already allocated.
     if (!hasCode(err, 'alreadyExists', 'invalid')) throw err;
     const written =
       object['kind'] === 'Secret'
@@ -75,23 +75,23 @@ export interface WaitOptions {
   readonly timeoutMs: number;
   readonly intervalMs?: number;
   readonly clock?: Clock;
-  /** Hears after some seconds why it takes so long. */
-  readonly tell?: (line: string) => void;
+  /** Receives a progress message if the wait takes more than a few seconds. */
+  readonly onProgress?: (line: string) => void;
 }
 
 const patienceMs = 10_000;
 
 /**
- * Asks until `attempt` gives a value; names `what` and the last failure when time runs out. A KubeadmError, and what the
- * server calls invalid, will not become better and is thrown at once.
+ * Retries until `attempt` returns a value. On timeout, the error names `what` and the last failure. A KubeadmError or
+ * an Invalid response is permanent and is thrown immediately.
  */
 export async function waitFor<T>(
   what: string,
   attempt: () => Promise<T | undefined>,
-  { timeoutMs, intervalMs = 100, clock = new SystemClock(), tell }: WaitOptions,
+  { timeoutMs, intervalMs = 100, clock = new SystemClock(), onProgress }: WaitOptions,
 ): Promise<T> {
   const startMs = clock.monotonicMs();
-  let tellAtMs = startMs + patienceMs;
+  let reportAtMs = startMs + patienceMs;
   let cause: unknown;
   for (;;) {
     const attemptMs = clock.monotonicMs();
@@ -105,9 +105,9 @@ export async function waitFor<T>(
     const nowMs = clock.monotonicMs();
     if (nowMs > startMs + timeoutMs)
       throw new KubeadmError('timeout', `timed out after ${timeoutMs / 1000} s waiting for ${what}`, { cause });
-    if (nowMs > tellAtMs) {
-      tell?.(`still waiting for ${what}${cause === undefined ? '' : `: ${explain(cause)}`}`);
-      tellAtMs = nowMs + 3 * patienceMs;
+    if (nowMs > reportAtMs) {
+      onProgress?.(`still waiting for ${what}${cause === undefined ? '' : `: ${explain(cause)}`}`);
+      reportAtMs = nowMs + 3 * patienceMs;
     }
     await sleep(clock, Math.max(intervalMs, pollDelayMs(nowMs - attemptMs)));
   }
@@ -116,12 +116,12 @@ export async function waitFor<T>(
 const passing: readonly ClientErrorCode[] = ['unavailable', 'tooManyRequests', 'other'];
 
 /**
- * Reads from an API server that may be away for a while, or whose etcd has no leader. What it refuses is thrown at once,
- * as ClientError.
+ * Retries a read while the API server is unavailable or etcd has no leader. Other errors are thrown immediately as
+ * ClientError.
  */
-export async function readPatiently<T>(what: string, read: () => Promise<T>, options: WaitOptions): Promise<T> {
-  const answer = await waitFor(
-    `the API server to answer about ${what}`,
+export async function readWithRetries<T>(what: string, read: () => Promise<T>, options: WaitOptions): Promise<T> {
+  const reply = await waitFor(
+    `the API server to return ${what}`,
     () =>
       read().then(
         (value) => ({ value }),
@@ -132,6 +132,6 @@ export async function readPatiently<T>(what: string, read: () => Promise<T>, opt
       ),
     options,
   );
-  if ('err' in answer) throw answer.err;
-  return answer.value;
+  if ('err' in reply) throw reply.err;
+  return reply.value;
 }

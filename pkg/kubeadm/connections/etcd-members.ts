@@ -1,7 +1,7 @@
 import { KubeadmError } from '../config/kubeadm-error.ts';
-import { ask } from './http-get.ts';
+import { sendRequest } from './http-get.ts';
 
-/** PEM texts of a client of etcd. */
+/** PEM-encoded credentials of an etcd client. */
 export interface EtcdCredentials {
   readonly ca: string;
   readonly cert: string;
@@ -9,7 +9,7 @@ export interface EtcdCredentials {
 }
 
 export interface EtcdClusterMember {
-  /** 64 bits, in decimal digits. */
+  /** A 64-bit ID in decimal. */
   readonly id: string;
   /** Empty until the member has started for the first time. */
   readonly name: string;
@@ -18,7 +18,7 @@ export interface EtcdClusterMember {
   readonly isLearner: boolean;
 }
 
-interface MemberAnswer {
+interface MemberResponse {
   readonly ID?: string;
   readonly name?: string;
   readonly peerURLs?: readonly string[];
@@ -26,14 +26,14 @@ interface MemberAnswer {
   readonly isLearner?: boolean;
 }
 
-const answerMsMax = 5000;
+const responseMsMax = 5000;
 
-/** The members of an etcd cluster, and changes of them. */
+/** Lists and changes the members of an etcd cluster. */
 export type EtcdMembership = Pick<EtcdMembers, 'list' | 'addLearner' | 'promote' | 'remove'>;
 export type ConnectEtcd = (endpoints: readonly string[], credentials: EtcdCredentials) => EtcdMembership;
 export const connectEtcd: ConnectEtcd = (endpoints, credentials) => new EtcdMembers(endpoints, credentials);
 
-/** The members of an etcd cluster, read and changed over its HTTP form. The first endpoint that answers is used. */
+/** A client of etcd's membership API over its HTTP gateway. It uses the first endpoint that responds. */
 export class EtcdMembers {
   readonly #endpoints: readonly string[];
   readonly #credentials: EtcdCredentials;
@@ -43,7 +43,7 @@ export class EtcdMembers {
   }
 
   async list(): Promise<readonly EtcdClusterMember[]> {
-    const { members = [] } = await this.#call<{ readonly members?: readonly MemberAnswer[] }>('list', {});
+    const { members = [] } = await this.#call<{ readonly members?: readonly MemberResponse[] }>('list', {});
     return members.map(({ ID = '', name = '', peerURLs = [], clientURLs = [], isLearner = false }) => ({
       id: ID,
       name,
@@ -53,12 +53,12 @@ export class EtcdMembers {
     }));
   }
 
-  /** Adds a member that copies the data first and has no vote until it is promoted. */
+  /** Adds a member that replicates the data but does not vote until it is promoted. */
   async addLearner(peerUrl: string): Promise<void> {
     await this.#call('add', { peerURLs: [peerUrl], isLearner: true });
   }
 
-  /** Throws while the learner is behind. */
+  /** Throws if the learner has not caught up. */
   async promote(id: string): Promise<void> {
     await this.#call('promote', { ID: id });
   }
@@ -70,25 +70,25 @@ export class EtcdMembers {
   async #call<T>(action: string, body: object): Promise<T> {
     const failures: string[] = [];
     for (const endpoint of this.#endpoints) {
-      const answer = await ask(`${endpoint}/v3/cluster/member/${action}`, {
+      const reply = await sendRequest(`${endpoint}/v3/cluster/member/${action}`, {
         method: 'POST',
         body: JSON.stringify(body),
         tls: this.#credentials,
-        timeoutMs: answerMsMax,
+        timeoutMs: responseMsMax,
       }).catch((err: unknown) => (err as Error).message);
-      if (typeof answer === 'string') failures.push(`${endpoint}: ${answer}`);
-      else if (answer.status === 200) return JSON.parse(answer.text) as T;
-      else throw new Error(`etcd refuses (member ${action}): ${refusal(answer.text)}`);
+      if (typeof reply === 'string') failures.push(`${endpoint}: ${reply}`);
+      else if (reply.status === 200) return JSON.parse(reply.text) as T;
+      else throw new Error(`etcd rejected the request (member ${action}): ${errorDetail(reply.text)}`);
     }
-    throw new Error(`no etcd member answers: ${failures.join('; ')}`);
+    throw new Error(`no etcd member responded: ${failures.join('; ')}`);
   }
 }
 
-function refusal(text: string): string {
+function errorDetail(text: string): string {
   return /"message":\s*"((?:[^"\\]|\\.)*)"/.exec(text)?.[1] ?? text;
 }
 
-/** The member at a peer URL, which names it before it has a name of its own. */
+/** Finds a member by peer URL, because a member has no name until it has started. */
 export function memberAt(members: readonly EtcdClusterMember[], peerUrl: string): EtcdClusterMember {
   const found = members.find(({ peerURLs }) => peerURLs.includes(peerUrl));
   if (found === undefined) throw new KubeadmError('failed', `etcd has no member at ${peerUrl}`);

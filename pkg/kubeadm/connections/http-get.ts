@@ -4,38 +4,38 @@ import { connect, isIP, type Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
 import { connectVerified } from '../../pki/verify-peer.ts';
 
-export interface AskOptions {
+export interface RequestOptions {
   readonly method?: 'GET' | 'POST';
   readonly body?: string;
-  /** Credentials, or how the server is checked. */
+  /** Client credentials and server verification options. */
   readonly tls?: ConnectionOptions;
-  /** For the whole answer. */
+  /** Covers the entire response. */
   readonly timeoutMs: number;
 }
 
-export interface AskedAnswer {
+export interface HttpResponse {
   readonly status: number;
   readonly text: string;
 }
 
 /**
- * Asks a server that may not run yet, over http or https, on a connection of its own. Callers that wait for a server
- * ask ten times a second, so TLS begins only once the port is open. Rejects when there is no whole answer in time.
+ * Sends a request over a new HTTP or HTTPS connection to a server that may not be running yet. Callers poll ten times a
+ * second, so TLS is set up only once the port is open. Rejects if the response is not complete in time.
  */
-export async function ask(address: string, question: AskOptions): Promise<AskedAnswer> {
-  const signal = AbortSignal.timeout(question.timeoutMs);
+export async function sendRequest(address: string, requestOptions: RequestOptions): Promise<HttpResponse> {
+  const signal = AbortSignal.timeout(requestOptions.timeoutMs);
   const url = new URL(address);
   const host = url.hostname.replace(/^\[|\]$/g, '');
   try {
     const socket = await dial(host, Number(url.port || (url.protocol === 'https:' ? 443 : 80)), signal);
     try {
-      return await send(url, host, question, { socket, signal });
+      return await send(url, host, requestOptions, { socket, signal });
     } finally {
       socket.destroy();
     }
   } catch (err) {
-    // The connection below TLS ends first, which looks like a server that hung up.
-    if (signal.aborted) throw new Error(`${address} does not answer within ${question.timeoutMs / 1000} s`);
+    // On timeout the TCP socket closes first, which would look like the server hanging up.
+    if (signal.aborted) throw new Error(`${address} did not respond within ${requestOptions.timeoutMs / 1000} s`);
     throw err;
   }
 }
@@ -50,10 +50,10 @@ function dial(host: string, port: number, signal: AbortSignal): Promise<Socket> 
 function send(
   url: URL,
   host: string,
-  { method = 'GET', body, tls }: AskOptions,
+  { method = 'GET', body, tls }: RequestOptions,
   { socket, signal }: { readonly socket: Socket; readonly signal: AbortSignal },
-): Promise<AskedAnswer> {
-  // The certificate is for the host, which the socket does not know.
+): Promise<HttpResponse> {
+  // Pass the host for certificate verification, because the socket does not know it.
   const secure = { ...tls, socket, host, ...(isIP(host) === 0 && { servername: host }) };
   const call =
     url.protocol === 'https:'

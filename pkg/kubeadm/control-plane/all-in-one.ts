@@ -2,12 +2,12 @@ import { basename } from 'node:path';
 import type { ClusterConfiguration } from '../config/kinds.ts';
 import { type ControlPlaneContainer, withExtraArgs } from '../plan/pod-parts.ts';
 
-/** Whether kube-apiserver, kube-controller-manager and kube-scheduler share a process, beside a single etcd member. */
+/** Whether kube-apiserver, kube-controller-manager and kube-scheduler share one process, with a single etcd member. */
 export function isAllInOne({ featureGates }: Pick<ClusterConfiguration, 'featureGates'>): boolean {
   return featureGates?.['AllInOne'] === true;
 }
 
-/** Returns one container for several programs; its name and probes are those of the first. */
+/** Returns one container that runs several components. It has the name and probes of the first. */
 export function inOneProcess(
   first: ControlPlaneContainer,
   others: readonly ControlPlaneContainer[],
@@ -25,7 +25,7 @@ export function inOneProcess(
       extraEnvs: all.flatMap(({ settings }) => settings?.extraEnvs ?? []),
     },
     cpu: `${milliCpus}m`,
-    // Each program calls its kubeconfig the same.
+    // The components use the same volume name for their kubeconfigs.
     mounts: [...mounts.values()].map((mount) =>
       mount.name === 'kubeconfig' ? { ...mount, name: `kubeconfig-${basename(mount.path, '.conf')}` } : mount,
     ),

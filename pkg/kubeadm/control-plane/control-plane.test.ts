@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
-import { makeRig, nodeOf, settingsOf, type Rig } from '../testing/fixture.ts';
+import { createFixture, nodeOf, settingsOf, type NodeFixture } from '../testing/fixture.ts';
 import { nthAddress, parseToken, type ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { newEtcdPlan, readEtcdPlan } from './etcd-plan.ts';
 import { allImages } from '../plan/images.ts';
@@ -21,13 +21,13 @@ const value = ({ command }: Container, flag: string): string | undefined =>
   command?.find((word) => word.startsWith(`--${flag}=`))?.slice(flag.length + 3);
 
 describe('static pods', () => {
-  test("are the four of a control plane, on the host's network", () => {
+  test('are the four control plane components, on the host network', () => {
     const pods = podsOf(configured());
     expect(pods.map(({ metadata }) => metadata.name)).toEqual([...components]);
     for (const { spec } of pods) expect(spec?.hostNetwork).toBe(true);
   });
 
-  test('three etcd members know one another, and share no port or directory', () => {
+  test('three etcd members are peers, and share no port or directory', () => {
     const members = containersOf(configured(), 'etcd');
     expect(members).toHaveLength(3);
     expect(new Set(members.map((row) => value(row, 'initial-cluster'))).size).toBe(1);
@@ -35,7 +35,7 @@ describe('static pods', () => {
       expect(new Set(members.map((row) => value(row, flag))).size).toBe(3);
   });
 
-  test('AllInOne: one pod for all but etcd, which has a single member', () => {
+  test('AllInOne: one pod for all components except etcd, which has a single member', () => {
     const node = configured(`featureGates: {AllInOne: true}
 scheduler:
   extraArgs: [{name: v, value: "4"}]
@@ -58,14 +58,14 @@ scheduler:
     expect(resources?.requests).toEqual({ cpu: '550m' });
   });
 
-  test('components may take as long to start as kubeadm waits for them', () => {
+  test('startup probes allow as much time as kubeadm waits', () => {
     const patience = (node: ControlPlaneNode): readonly unknown[] =>
       podsOf(node).flatMap(({ spec }) => spec?.containers.map((row) => row.startupProbe?.failureThreshold) ?? []);
     expect(new Set(patience(configured()))).toEqual(new Set([240]));
     expect(new Set(patience({ ...configured(), startTimeout: '30m0s' }))).toEqual(new Set([1800]));
   });
 
-  test('a control plane that can grow has one member on each machine', () => {
+  test('a control plane with an endpoint has one etcd member per node', () => {
     const node = configured('controlPlaneEndpoint: api.example\n');
     const [member, ...more] = containersOf(node, 'etcd');
     expect(more).toEqual([]);
@@ -78,7 +78,7 @@ scheduler:
   });
 
   test.each(['', 'controlPlaneEndpoint: api.example\n'])(
-    'the plan of etcd is read back from its manifest (%j)',
+    'the etcd plan is read back from its manifest (%j)',
     (fields) => {
       const node = configured(fields);
       const plan = newEtcdPlan(node);
@@ -89,31 +89,31 @@ scheduler:
     },
   );
 
-  test('an etcd outside of the cluster has no pod here', () => {
+  test('external etcd has no static pod', () => {
     const node = configured(
       'etcd: {external: {endpoints: ["https://1.2.3.4:2379"], caFile: /etc/etcd/ca.crt, certFile: /etc/etcd/c.crt, keyFile: /etc/keys/c.key}}\n',
     );
     expect(podsOf(node).map(({ metadata }) => metadata.name)).toEqual(components.slice(1));
     const [apiserver] = containersOf(node, 'kube-apiserver');
     expect(value(apiserver as Container, 'etcd-servers')).toBe('https://1.2.3.4:2379');
-    const folders = apiserver?.volumeMounts?.map(({ mountPath }) => mountPath);
-    expect(folders).toEqual(expect.arrayContaining(['/etc/etcd', '/etc/keys']));
+    const directories = apiserver?.volumeMounts?.map(({ mountPath }) => mountPath);
+    expect(directories).toEqual(expect.arrayContaining(['/etc/etcd', '/etc/keys']));
   });
 
-  test.each(['kube-apiserver', 'kube-controller-manager'] as const)('%s knows whom the machine trusts', (name) => {
+  test.each(['kube-apiserver', 'kube-controller-manager'] as const)("%s mounts the host's trusted CAs", (name) => {
     const [program] = containersOf(configured(), name);
     expect(program?.volumeMounts).toContainEqual({ name: 'ca-certs', mountPath: '/etc/ssl/certs', readOnly: true });
   });
 
-  test('the API server takes rights from a file, which no flag may contradict', () => {
+  test('the API server gets no authorization mode flag if it has an authorization config file', () => {
     const fields = 'apiServer: {extraArgs: [{name: authorization-config, value: /etc/kubernetes/pki/rights.yaml}]}\n';
     const [apiserver] = containersOf(configured(fields), 'kube-apiserver');
     expect(value(apiserver as Container, 'authorization-mode')).toBeUndefined();
   });
 
-  test('links in /etc/ssl/certs lead somewhere, and nobody signs without the key', () => {
-    const machine = { hasForeignAuthority: true, trustFolders: ['/etc/pki/ca-trust'] };
-    const [program] = containersOf({ ...configured(), machine }, 'kube-controller-manager');
+  test('symlink targets of /etc/ssl/certs are mounted, and signing is disabled without the CA key', () => {
+    const hostFacts = { hasExternalCa: true, trustDirectories: ['/etc/pki/ca-trust'] };
+    const [program] = containersOf({ ...configured(), hostFacts }, 'kube-controller-manager');
     expect(program?.volumeMounts).toContainEqual({
       name: 'etc-pki-ca-trust',
       mountPath: '/etc/pki/ca-trust',
@@ -125,13 +125,13 @@ scheduler:
   test.each([
     ['apiServer: {extraVolumes: [{name: own, hostPath: /srv/certs, mountPath: /etc/ssl/certs}]}\n', ['own']],
     ['etcd: {external: {endpoints: ["https://1.2.3.4:2379"], caFile: /etc/ssl/certs/etcd.pem}}\n', ['ca-certs']],
-  ])('nothing is mounted twice at a path (%j)', (fields, expected) => {
+  ])('no path is mounted twice (%j)', (fields, expected) => {
     const [apiserver] = containersOf(configured(fields), 'kube-apiserver');
     const mounts = (apiserver?.volumeMounts ?? []).filter(({ mountPath }) => mountPath === '/etc/ssl/certs');
     expect(mounts.map(({ name }) => name)).toEqual(expected);
   });
 
-  test('arguments, volumes and variables of the configuration reach the component', () => {
+  test('extra arguments, volumes and environment variables reach the component', () => {
     const [scheduler] = containersOf(
       configured(
         'scheduler: {extraArgs: [{name: v, value: "4"}, {name: leader-elect, value: "false"}], extraEnvs: [{name: A, value: b}], extraVolumes: [{name: x, hostPath: /a, mountPath: /b, readOnly: true}]}\n',
@@ -154,7 +154,7 @@ scheduler:
   });
 });
 
-test("upstream's programs start with the same flags", () => {
+test("upstream's binaries start with the same flags", () => {
   const { flags: known } = recordedFacts<{
     readonly flags: Readonly<Record<string, readonly { readonly name: string }[]>>;
   }>('flags');
@@ -188,16 +188,16 @@ test('addresses and tokens', () => {
 });
 
 describe('patches', () => {
-  let rig: Rig;
-  afterEach(() => rig.remove());
+  let fixture: NodeFixture;
+  afterEach(() => fixture.remove());
   const load = async (files: Readonly<Record<string, string>>): Promise<Patches> => {
-    rig = makeRig();
-    for (const [name, text] of Object.entries(files)) await rig.files.write(`/patches/${name}`, text);
-    return Patches.load('/patches', rig.files, rig.context.warn);
+    fixture = createFixture();
+    for (const [name, text] of Object.entries(files)) await fixture.files.write(`/patches/${name}`, text);
+    return Patches.load('/patches', fixture.files, fixture.context.warn);
   };
   const scheduler = (): Pod => componentPod('kube-scheduler', configured(), undefined) as Pod;
 
-  test('are applied in the order of their names, each by its type', async () => {
+  test('are applied in file name order, each according to its type', async () => {
     const patches = await load({
       'kube-scheduler1+json.yaml': '- {op: add, path: /metadata/annotations/x, value: second}\n',
       'kube-scheduler0.yaml':
@@ -205,13 +205,13 @@ describe('patches', () => {
       'kubeletconfiguration+merge.json': '{"maxPods": 7}',
       'README.md': 'about these',
     });
-    const pod = patches.apply('kube-scheduler', scheduler(), rig.context.say);
+    const pod = patches.apply('kube-scheduler', scheduler(), fixture.context.printLine);
     expect(pod.metadata.annotations).toEqual({ x: 'second' });
     expect(pod.spec?.containers[0]?.resources?.requests).toEqual({ cpu: '77m' });
     expect(pod.spec?.containers[0]?.command?.length).toBeGreaterThan(3);
     expect(patches.apply('kubeletconfiguration', { maxPods: 1, a: 2 })).toEqual({ maxPods: 7, a: 2 });
-    expect(rig.lines).toEqual([
-      '[patches] the file "README.md" is no patch: patches end in .json, .yaml or .yml',
+    expect(fixture.lines).toEqual([
+      '[patches] Ignoring "README.md": patch files must end in .json, .yaml or .yml',
       '[patches] Applied patch of type "strategic" to target "kube-scheduler"',
       '[patches] Applied patch of type "json" to target "kube-scheduler"',
     ]);
@@ -221,11 +221,11 @@ describe('patches', () => {
     ['kube-shceduler.yaml', 'a: b', 'unknown target in the patch file name "kube-shceduler.yaml"'],
     ['etcd+stratgic.yaml', 'a: b', 'unknown patch type "stratgic" from "etcd+stratgic.yaml"'],
     ['etcd.yaml', 'a: [', '/patches/etcd.yaml'],
-  ])('%s is refused', async (name, text, message) => {
+  ])('%s is rejected', async (name, text, message) => {
     await expect(load({ [name]: text })).rejects.toThrow(message);
   });
 
-  test('that do not fit name their file', async () => {
+  test('that cannot be applied are reported with their file name', async () => {
     const patches = await load({ 'etcd+json.yaml': '[{op: remove, path: /nothing/here}]' });
     expect(() => patches.apply('etcd', scheduler())).toThrow('could not apply the patch etcd+json.yaml to etcd');
   });

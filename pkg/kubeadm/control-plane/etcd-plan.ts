@@ -12,18 +12,18 @@ export interface PlannedMember {
   readonly metricsPort: number;
 }
 
-/** The etcd members of one machine, and the cluster that they start as part of. */
+/** The etcd members on one node, and the cluster that they start in. */
 export interface EtcdPlan {
   readonly members: readonly PlannedMember[];
-  /** name=https://address:port for every member of the cluster, this machine's included. */
+  /** name=https://address:port for every member of the cluster, including this node's. */
   readonly initialCluster: string;
-  /** etcd's --initial-cluster-state: `new` founds the cluster, `existing` joins one that runs. */
+  /** etcd's --initial-cluster-state: `new` bootstraps a cluster, and `existing` joins a running one. */
   readonly state: 'new' | 'existing';
-  /** Where the data lies; absent: where the configuration says. */
+  /** The data directory. Defaults to the one in the configuration. */
   readonly data?: { readonly hostPath: string; readonly mountPath: string };
 }
 
-/** The volume of a manifest that holds the data. */
+/** The name of the data volume in the manifest. */
 export const dataVolume = 'etcd-data';
 
 const firstPorts = { clientPort: 2379, peerPort: 2380, metricsPort: 2381 };
@@ -32,15 +32,15 @@ export function peerUrl(address: string, { peerPort }: PlannedMember): string {
   return `https://${address}:${peerPort}`;
 }
 
-/** One member under the node's name, as on each machine of a control plane that has several. */
+/** One member named after the node, as on each node of a highly available control plane. */
 export function singleMember({ cluster, nodeName }: ControlPlaneNode): PlannedMember {
   return { name: nodeName, dataDir: cluster.etcd.local?.dataDir ?? kubeadmPaths.etcdData, ...firstPorts };
 }
 
 /**
- * The members of a new cluster. A control plane with an endpoint of its own is meant to grow: its first machine has one
- * member, like those that follow, and so has one that is to be small. Otherwise this machine is all there is, and three
- * members on it show what a quorum does.
+ * Plans the members of a new cluster. With a control plane endpoint, more nodes are expected to join, so the first gets
+ * one member, as does a cluster that is meant to be small. Otherwise this is the only control plane node, and it runs
+ * three members to demonstrate quorum.
  */
 export function newEtcdPlan(node: ControlPlaneNode): EtcdPlan {
   const single = singleMember(node);
@@ -62,7 +62,7 @@ export function newEtcdPlan(node: ControlPlaneNode): EtcdPlan {
   };
 }
 
-/** The plan that a machine's manifest follows: its data belongs to these members and no others. */
+/** Reads the plan from an existing manifest. The data on the node belongs to exactly these members. */
 export function readEtcdPlan(manifest: string): EtcdPlan {
   const pod = readYaml(manifest) as Pod;
   const commands = (pod.spec?.containers ?? []).map(({ command = [] }) => command);

@@ -1,22 +1,22 @@
 import type { RunContext } from '../node/run-context.ts';
 import { isExternal } from '../pki/renew.ts';
-import type { ControlPlaneNode, MachineFacts } from '../plan/control-plane-node.ts';
+import type { ControlPlaneNode, HostFacts } from '../plan/control-plane-node.ts';
 import { newEtcdPlan, readEtcdPlan, type EtcdPlan } from './etcd-plan.ts';
 import { componentPod, manifestFile, manifestText, type Component } from './static-pods.ts';
 
-type ManifestContext = Pick<RunContext, 'files' | 'patches' | 'say'>;
+type ManifestContext = Pick<RunContext, 'files' | 'patches' | 'printLine'>;
 
-/** The etcd of this machine: as its manifest has it, or a new one. Undefined when etcd is outside of the cluster. */
-export async function presentEtcdPlan(
+/** Returns the plan in this node's etcd manifest, or a new plan. Returns undefined for external etcd. */
+export async function currentEtcdPlan(
   node: ControlPlaneNode,
   { files }: Pick<RunContext, 'files'>,
 ): Promise<EtcdPlan | undefined> {
   if (node.cluster.etcd.external !== undefined) return undefined;
-  const manifest = await files.readIfThere(manifestFile('etcd'));
+  const manifest = await files.readIfExists(manifestFile('etcd'));
   return manifest === undefined ? newEtcdPlan(node) : readEtcdPlan(manifest);
 }
 
-const trustFolders = [
+const trustDirectories = [
   '/etc/pki/ca-trust',
   '/etc/pki/tls/certs',
   '/etc/ca-certificates',
@@ -24,20 +24,20 @@ const trustFolders = [
   '/usr/local/share/ca-certificates',
 ];
 
-/** The manifest that this kubeadm would write; undefined when the cluster has no such component here. */
+/** Returns the manifest that kubeadm would write, or undefined if the component has no static pod on this node. */
 export async function renderManifest(
   component: Component,
   node: ControlPlaneNode,
   etcd: EtcdPlan | undefined,
-  { files, patches, say }: ManifestContext,
+  { files, patches, printLine }: ManifestContext,
 ): Promise<string | undefined> {
-  const real = await Promise.all(trustFolders.map((folder) => files.realPath(folder)));
-  const machine: MachineFacts = {
-    hasForeignAuthority: isExternal('ca', node.cluster, files),
-    trustFolders: trustFolders.filter((_, index) => real[index] !== undefined),
+  const real = await Promise.all(trustDirectories.map((folder) => files.realPath(folder)));
+  const hostFacts: HostFacts = {
+    hasExternalCa: isExternal('ca', node.cluster, files),
+    trustDirectories: trustDirectories.filter((_, index) => real[index] !== undefined),
   };
-  const pod = componentPod(component, { ...node, machine }, etcd);
-  return pod === undefined ? undefined : manifestText(patches.apply(component, pod, say));
+  const pod = componentPod(component, { ...node, hostFacts }, etcd);
+  return pod === undefined ? undefined : manifestText(patches.apply(component, pod, printLine));
 }
 
 export async function writeManifest(
@@ -48,7 +48,7 @@ export async function writeManifest(
 ): Promise<void> {
   const text = await renderManifest(component, node, etcd, context);
   if (component !== 'etcd')
-    context.say(
+    context.printLine(
       text === undefined
         ? `[control-plane] "${component}" runs in the process of "kube-apiserver"`
         : `[control-plane] Creating static Pod manifest for "${component}"`,

@@ -3,18 +3,18 @@ import type { Pod } from '../../generated/types/core-v1.ts';
 import { kubeadmPaths } from '../config/constants.ts';
 import { localEndpoint, type ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { dataVolume, peerUrl, type EtcdPlan } from './etcd-plan.ts';
-import { controlPlaneImage, foreignEtcdImage } from '../plan/images.ts';
+import { controlPlaneImage, customEtcdImage } from '../plan/images.ts';
 import { inOneProcess, isAllInOne } from './all-in-one.ts';
 import { type ControlPlaneContainer, type HostMount, probes, staticPod } from '../plan/pod-parts.ts';
 
-/** One pod for all members of this machine; each is a process that can fail alone. */
+/** One pod runs all members on this node. Each is a separate process that can fail independently. */
 export function etcdPod(node: ControlPlaneNode, plan: EtcdPlan): Pod {
   const { cluster, endpoint } = node;
   const ip = endpoint.advertiseAddress;
   const pki = cluster.certificatesDir;
-  const foreign = foreignEtcdImage(cluster);
+  const foreign = customEtcdImage(cluster);
   const configured = cluster.etcd.local?.dataDir ?? kubeadmPaths.etcdData;
-  // Somebody may have moved the data to another disk: an etcd that looks for it elsewhere begins an empty cluster.
+  // The user may have moved the data to another disk. With the wrong directory, etcd would start an empty cluster.
   const { hostPath, mountPath } = plan.data ?? { hostPath: configured, mountPath: configured };
   const mounts: readonly HostMount[] = [
     { name: dataVolume, path: hostPath, inside: mountPath, type: 'DirectoryOrCreate', writable: true },
@@ -48,16 +48,16 @@ export function etcdPod(node: ControlPlaneNode, plan: EtcdPlan): Pod {
         `--peer-key-file=${pki}/etcd/peer.key`,
         `--peer-trusted-ca-file=${pki}/etcd/ca.crt`,
         '--snapshot-count=10000',
-        // Everything on one machine may start at once, and starve the leader for longer than a second. One that has ended
-        // is replaced sooner anyway, but a machine that loses its power does not give up its Lease: its cluster waits
-        // for this long. Most of what idle members cost is their heartbeats. There must be five in an election timeout.
+        // When all components on a node start together, they can starve the leader for more than a second. A leader
+        // that exits is replaced sooner anyway, but after a power loss the cluster waits for the full timeout.
+        // Heartbeats are most of the cost of idle members, and an election timeout must span five of them.
         ...(plan.members.length === 1
           ? ['--election-timeout=1500', '--heartbeat-interval=300']
           : ['--election-timeout=3000', '--heartbeat-interval=600']),
       ],
-      // API servers that run on while a snapshot is restored have seen later revisions than it holds. At least so much is
-      // added, and more the more time has passed. A variable, since upstream's etcd does not start with a flag that it
-      // does not know.
+      // API servers that keep running during a restore have seen later revisions than the snapshot holds. The revision
+      // is raised by at least this much, and by more for older snapshots. This is an environment variable because
+      // upstream's etcd rejects unknown flags.
       env: foreign === undefined ? [{ name: 'ETCD_RESTORED_BUMP_REVISION', value: '1000000000' }] : [],
       probes: probes(node, '127.0.0.1', member.metricsPort, 'HTTP', { live: '/health?serializable=true' }),
     }),
@@ -67,17 +67,17 @@ export function etcdPod(node: ControlPlaneNode, plan: EtcdPlan): Pod {
   });
 }
 
-/** The authorities that the machine trusts, for webhooks and providers of identities with a certificate of a company's. */
-function systemAuthorities({ machine }: ControlPlaneNode): readonly HostMount[] {
+/** Mounts the host's trusted CAs, for webhooks and identity providers with certificates from a corporate CA. */
+function systemCaMounts({ hostFacts }: ControlPlaneNode): readonly HostMount[] {
   return [
     { name: 'ca-certs', path: '/etc/ssl/certs', type: 'DirectoryOrCreate' },
-    ...(machine?.trustFolders ?? []).map(
+    ...(hostFacts?.trustDirectories ?? []).map(
       (path): HostMount => ({ name: path.slice(1).replaceAll('/', '-'), path, type: 'DirectoryOrCreate' }),
     ),
   ];
 }
 
-/** `etcd` is absent when the cluster's etcd is outside of it. */
+/** `etcd` is undefined for external etcd. */
 function etcdFlags({ cluster }: ControlPlaneNode, etcd: EtcdPlan | undefined): readonly string[] {
   const { external } = cluster.etcd;
   const pki = cluster.certificatesDir;
@@ -97,10 +97,10 @@ function etcdFlags({ cluster }: ControlPlaneNode, etcd: EtcdPlan | undefined): r
   ];
 }
 
-/** Directories of certificates that the API server reads besides its own. */
+/** Mounts the certificate directories of external etcd. */
 function externalEtcdMounts(node: ControlPlaneNode): readonly HostMount[] {
   const { cluster } = node;
-  const mounted = [cluster.certificatesDir, ...systemAuthorities(node).map(({ path }) => path)];
+  const mounted = [cluster.certificatesDir, ...systemCaMounts(node).map(({ path }) => path)];
   const { caFile = '', certFile = '', keyFile = '' } = cluster.etcd.external ?? {};
   const directories = new Set(
     [caFile, certFile, keyFile]
@@ -117,7 +117,7 @@ function apiserver(node: ControlPlaneNode, etcd: EtcdPlan | undefined): ControlP
   const flags = [
     `--advertise-address=${endpoint.advertiseAddress}`,
     '--allow-privileged=true',
-    // The server takes either this flag or a file with all of it.
+    // The API server accepts either this flag or an authorization config file.
     ...(cluster.apiServer.extraArgs?.some(({ name }) => name === 'authorization-config') === true
       ? []
       : ['--authorization-mode=Node,RBAC']),
@@ -152,7 +152,7 @@ function apiserver(node: ControlPlaneNode, etcd: EtcdPlan | undefined): ControlP
     cpu: '250m',
     mounts: [
       { name: 'k8s-certs', path: pki, type: 'DirectoryOrCreate' },
-      ...systemAuthorities(node),
+      ...systemCaMounts(node),
       ...externalEtcdMounts(node),
     ],
     probes: probes(node, endpoint.advertiseAddress, endpoint.bindPort, 'HTTPS', { live: '/livez', ready: '/readyz' }),
@@ -160,7 +160,7 @@ function apiserver(node: ControlPlaneNode, etcd: EtcdPlan | undefined): ControlP
 }
 
 function controllerManager(node: ControlPlaneNode): ControlPlaneContainer {
-  const { cluster, machine } = node;
+  const { cluster, hostFacts } = node;
   const conf = kubeadmPaths.controllerManagerConf;
   const pki = cluster.certificatesDir;
   const flags = [
@@ -171,7 +171,7 @@ function controllerManager(node: ControlPlaneNode): ControlPlaneContainer {
     `--client-ca-file=${pki}/ca.crt`,
     `--cluster-cidr=${cluster.networking.podSubnet}`,
     `--cluster-name=${cluster.clusterName}`,
-    ...(machine?.hasForeignAuthority === true
+    ...(hostFacts?.hasExternalCa === true
       ? []
       : [`--cluster-signing-cert-file=${pki}/ca.crt`, `--cluster-signing-key-file=${pki}/ca.key`]),
     '--controllers=*,bootstrapsigner,tokencleaner',
@@ -192,7 +192,7 @@ function controllerManager(node: ControlPlaneNode): ControlPlaneContainer {
     cpu: '200m',
     mounts: [
       { name: 'k8s-certs', path: pki, type: 'DirectoryOrCreate' },
-      ...systemAuthorities(node),
+      ...systemCaMounts(node),
       { name: 'kubeconfig', path: conf, type: 'FileOrCreate' },
     ],
     probes: probes(node, '127.0.0.1', 10257, 'HTTPS', { live: '/healthz' }),
@@ -228,8 +228,8 @@ export function manifestFile(component: Component): string {
 }
 
 /**
- * The static pod of a component. Undefined for the etcd of a cluster that has an outside one, and for programs that run
- * in the process of kube-apiserver.
+ * Returns the static pod of a component. Returns undefined for external etcd, and for components that run in the
+ * kube-apiserver process.
  */
 export function componentPod(
   component: Component,

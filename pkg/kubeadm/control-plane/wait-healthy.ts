@@ -8,20 +8,20 @@ import { hasSystemd } from '../node/service-manager.ts';
 import { localEndpoint } from '../plan/control-plane-node.ts';
 import type { Component } from './static-pods.ts';
 
-type WaitContext = Pick<RunContext, 'files' | 'host' | 'clock' | 'say'>;
+type WaitContext = Pick<RunContext, 'files' | 'host' | 'clock' | 'printLine'>;
 
 const kubeletHealth = 'http://127.0.0.1:10248/healthz';
 
-/** Waits for the kubelet; its failure names the place of its log. */
+/** Waits for the kubelet to be healthy. The error says where to find its log. */
 export async function waitForKubelet(context: WaitContext, timeouts: Timeouts): Promise<void> {
   const log = hasSystemd(context)
     ? 'see "systemctl status kubelet" and "journalctl -xeu kubelet"'
     : 'see /var/log/kubelet.log';
-  await waitFor(`a healthy kubelet at ${kubeletHealth}; ${log}`, () => context.host.askHealth(kubeletHealth), {
+  await waitFor(`a healthy kubelet at ${kubeletHealth}; ${log}`, () => context.host.checkHealth(kubeletHealth), {
     timeoutMs: parseDurationMs(timeouts.kubeletHealthCheck),
     intervalMs: 50,
     clock: context.clock,
-    tell: (line) => context.say(`[kubelet-check] ${line}`),
+    onProgress: (line) => context.printLine(`[kubelet-check] ${line}`),
   });
 }
 
@@ -37,22 +37,22 @@ export function healthUrl(component: Exclude<Component, 'etcd'>, endpoint: ApiEn
 }
 
 /**
- * Waits for one component of this machine; its failure ends with the last line of the component's log. `ask` is there for
- * callers with more rights than anonymous ones.
+ * Waits for a component on this node to be healthy. The error includes its last log line. Pass `ask` to check with
+ * credentials instead of anonymously.
  */
 export async function waitForComponent(
   component: Exclude<Component, 'etcd'>,
   endpoint: ApiEndpoint,
   context: WaitContext,
   timeouts: Timeouts,
-  ask = (): Promise<true> => context.host.askHealth(healthUrl(component, endpoint)),
+  sendRequest = (): Promise<true> => context.host.checkHealth(healthUrl(component, endpoint)),
 ): Promise<void> {
   try {
-    await waitFor(`${component} to be healthy`, ask, {
+    await waitFor(`${component} to be healthy`, sendRequest, {
       timeoutMs: parseDurationMs(timeouts.controlPlaneComponentHealthCheck),
       intervalMs: 50,
       clock: context.clock,
-      tell: (line) => context.say(`[control-plane-check] ${line}`),
+      onProgress: (line) => context.printLine(`[control-plane-check] ${line}`),
     });
   } catch (cause) {
     const guilty = component === 'kube-apiserver' ? (['etcd', component] as const) : ([component] as const);
@@ -67,7 +67,7 @@ export async function waitForComponent(
     }
     throw new KubeadmError(
       'timeout',
-      `${explain(cause)}; ${lines.join('; ')}; "crictl ps -a" lists its containers, /var/log/pods holds their logs`,
+      `${explain(cause)}; ${lines.join('; ')}; list its containers with "crictl ps -a", and see their logs in /var/log/pods`,
     );
   }
 }

@@ -11,11 +11,11 @@ import { readEtcdPlan } from '../control-plane/etcd-plan.ts';
 import { etcdPod, manifestFile, manifestText } from '../control-plane/static-pods.ts';
 import type { RunContext } from '../node/run-context.ts';
 import { ensureCertificates } from '../pki/certificates.ts';
-import { makeRig, nodeOf, plainKubeconfig, settingsOf, type Rig } from '../testing/fixture.ts';
+import { createFixture, nodeOf, plainKubeconfig, settingsOf, type NodeFixture } from '../testing/fixture.ts';
 import { joinEtcd } from './join-etcd.ts';
 import { leaveEtcd } from './leave-etcd.ts';
 
-// A dozen keys are made for each test.
+// Each test generates a dozen keys.
 interface Member {
   readonly ID: string;
   name?: string;
@@ -33,24 +33,24 @@ const node: ControlPlaneNode = {
   endpoint: { advertiseAddress: '192.168.1.11', bindPort: 6443 },
 };
 
-let rig: Rig;
+let fixture: NodeFixture;
 let api: FakeApiServer;
 let etcd: Server;
 let members: Member[];
-/** What was asked of etcd, lists left out. */
+/** The calls that etcd received, except lists. */
 let calls: string[];
-/** So often a learner is behind when it is to be promoted. */
+/** How many promotions fail because the learner has not caught up. */
 let behind: number;
-/** So often etcd takes its members for unhealthy when one is to be removed. */
+/** How many removals fail because etcd considers its members unhealthy. */
 let unhealthy: number;
 let session: ClusterSession;
 let context: RunContext;
 
-/** The HTTP form of etcd's member calls; a member starts when its machine has a manifest. */
+/** Fakes etcd's HTTP membership API. A member starts when its node has a manifest. */
 function serve(action: string, body: { readonly peerURLs?: readonly string[]; readonly ID?: string }): object {
   if (action === 'list') {
     for (const member of members)
-      if (member.peerURLs.includes(ownPeer) && rig.files.exists(manifestFile('etcd'))) member.name = 'w1-k8s';
+      if (member.peerURLs.includes(ownPeer) && fixture.files.exists(manifestFile('etcd'))) member.name = 'w1-k8s';
     return { members };
   }
   if (action === 'remove' && unhealthy-- > 0) throw new Error('etcdserver: unhealthy cluster');
@@ -65,11 +65,11 @@ function serve(action: string, body: { readonly peerURLs?: readonly string[]; re
 }
 
 beforeEach(async () => {
-  rig = makeRig();
+  fixture = createFixture();
   [members, calls, behind, unhealthy] = [[{ ...first }], [], 2, 0];
-  context = { ...rig.context, clock };
-  await ensureCertificates(node, { files: rig.files, nowMs: Date.now(), say: () => undefined });
-  const pem = (name: string): Promise<string> => rig.files.read(`/etc/kubernetes/pki/etcd/${name}`);
+  context = { ...fixture.context, clock };
+  await ensureCertificates(node, { files: fixture.files, nowMs: Date.now(), printLine: () => undefined });
+  const pem = (name: string): Promise<string> => fixture.files.read(`/etc/kubernetes/pki/etcd/${name}`);
   etcd = createServer(
     {
       cert: await pem('server.crt'),
@@ -97,7 +97,7 @@ beforeEach(async () => {
   });
   api = new FakeApiServer({ clock, random: new SeededRandom(1) });
   await api.start();
-  await rig.files.write('/etc/kubernetes/admin.conf', plainKubeconfig(api.url));
+  await fixture.files.write('/etc/kubernetes/admin.conf', plainKubeconfig(api.url));
   session = new ClusterSession({ ...context, timeoutMs: 2000 });
   await session.apply([
     {
@@ -116,15 +116,15 @@ afterEach(async () => {
   session.close();
   await api.stop();
   etcd.close();
-  rig.remove();
+  fixture.remove();
 });
 const etcdUrl = (): string => `https://127.0.0.1:${(etcd.address() as AddressInfo).port}`;
 const join = (): Promise<void> => joinEtcd(node, session, defaultTimeouts, context);
 
-test('a machine joins as a learner, and votes once it has the data', async () => {
+test('a node joins as a learner, and is promoted once it has caught up', async () => {
   await join();
   expect(calls).toEqual([`add ${ownPeer}`, 'promote 2', 'promote 2', 'promote 2']);
-  expect(readEtcdPlan(await rig.files.read(manifestFile('etcd')))).toMatchObject({
+  expect(readEtcdPlan(await fixture.files.read(manifestFile('etcd')))).toMatchObject({
     members: [{ name: 'w1-k8s', dataDir: '/var/lib/etcd' }],
     initialCluster: `m-k8s=https://192.168.1.10:2380,w1-k8s=${ownPeer}`,
     state: 'existing',
@@ -134,25 +134,25 @@ test('a machine joins as a learner, and votes once it has the data', async () =>
   expect(calls).toEqual([]);
 });
 
-test('a join that was ended after the announcement does not announce again', async () => {
+test('a join that was interrupted after adding the member does not add it again', async () => {
   members.push({ ID: '2', peerURLs: [ownPeer], isLearner: true });
   behind = 0;
   await join();
   expect(calls).toEqual(['promote 2']);
 });
 
-test('a member that has lost its data comes back as another one', async () => {
+test('a member that has lost its data rejoins with a new identity', async () => {
   members.push({ ID: '2', name: 'w1-k8s', peerURLs: [ownPeer] });
   behind = 0;
   await join();
   expect(calls).toEqual(['remove 2', `add ${ownPeer}`, 'promote 2']);
 });
 
-test('who leaves is removed by those who stay; the last one is not', async () => {
+test('a leaving member is removed through the others, unless it is the last one', async () => {
   const port = (etcd.address() as AddressInfo).port;
   const own = { name: 'w1-k8s', dataDir: '/var/lib/etcd', clientPort: port, peerPort: 2380, metricsPort: 2381 };
   const plan = { members: [own], initialCluster: `w1-k8s=${ownPeer}`, state: 'existing' } as const;
-  await rig.files.write(manifestFile('etcd'), manifestText(etcdPod(node, plan)));
+  await fixture.files.write(manifestFile('etcd'), manifestText(etcdPod(node, plan)));
   members = [
     { ...first, clientURLs: [etcdUrl()] },
     { ID: '2', name: 'w1-k8s', peerURLs: [ownPeer], clientURLs: [etcdUrl()] },
@@ -165,5 +165,5 @@ test('who leaves is removed by those who stay; the last one is not', async () =>
   members = [{ ID: '2', name: 'w1-k8s', peerURLs: [ownPeer], clientURLs: [etcdUrl()] }];
   await leaveEtcd('/etc/kubernetes/pki', context);
   expect(calls).toEqual(['remove 2']);
-  expect(rig.lines.at(-1)).toContain('is all there is of its cluster');
+  expect(fixture.lines.at(-1)).toContain('has the only members of its etcd cluster');
 });

@@ -29,7 +29,7 @@ export async function etcdCredentials(files: NodeFiles, certificatesDir: string)
   return { ca: ca as string, cert: cert as string, key: key as string };
 }
 
-/** The client URLs of every etcd of the control plane, as their static pods name them. */
+/** Returns the client URLs of all etcd members, read from their mirror pods. */
 async function knownEndpoints(session: ClusterSession): Promise<readonly string[]> {
   const { items } = await session.client.list(pods, {
     namespace: 'kube-system',
@@ -39,8 +39,8 @@ async function knownEndpoints(session: ClusterSession): Promise<readonly string[
 }
 
 /**
- * Makes this machine's etcd a member of the cluster's: announced as a learner, started, and given its vote once it has
- * the data. Each step looks first whether it has been done.
+ * Joins this node's etcd to the cluster: adds it as a learner, starts it, and promotes it once it has caught up. Each
+ * step is skipped if it is already done.
  */
 export async function joinEtcd(
   node: ControlPlaneNode,
@@ -48,7 +48,7 @@ export async function joinEtcd(
   timeouts: Timeouts,
   context: RunContext,
 ): Promise<void> {
-  const { files, clock, say } = context;
+  const { files, clock, printLine } = context;
   const own = singleMember(node);
   const peer = peerUrl(node.endpoint.advertiseAddress, own);
   const timeoutMs = parseDurationMs(timeouts.etcdAPICall);
@@ -64,27 +64,30 @@ export async function joinEtcd(
     { timeoutMs, clock },
   );
   const etcd = (context.connectEtcd ?? connectEtcd)(endpoints, credentials);
-  const manifest = await files.readIfThere(manifestFile('etcd'));
+  const manifest = await files.readIfExists(manifestFile('etcd'));
   if (manifest === undefined) {
     const hasData = !(await files.isEmptyDirectory(own.dataDir));
-    const members = await waitFor('etcd to take the new member', () => announce(etcd, peer, { hasData, say }), {
+    const members = await waitFor('etcd to accept the new member', () => announce(etcd, peer, { hasData, printLine }), {
       timeoutMs,
       intervalMs: 500,
       clock,
-      tell: (line) => say(`[etcd] ${line}`),
+      onProgress: (line) => printLine(`[etcd] ${line}`),
     });
     const plan: EtcdPlan = {
       members: [own],
       initialCluster: initialCluster(members, peer, own.name),
       state: 'existing',
     };
-    say('[etcd] Creating static Pod manifest for "etcd"');
+    printLine('[etcd] Creating static Pod manifest for "etcd"');
     await writeManifest('etcd', node, plan, context);
   } else if (!readEtcdPlan(manifest).initialCluster.includes(`=${peer}`))
-    throw new KubeadmError('failed', `${manifestFile('etcd')} is of another cluster; "kubeadm reset" removes it`);
-  say('[etcd] Waiting for the new etcd member to join the cluster. This can take up to 4m0s');
+    throw new KubeadmError(
+      'failed',
+      `${manifestFile('etcd')} belongs to another cluster; run "kubeadm reset" to remove it`,
+    );
+  printLine('[etcd] Waiting for the new etcd member to join the cluster. This can take up to 4m0s');
   await waitFor(
-    'the new etcd member to have the data of the others; its logs are in /var/log/pods',
+    'the new etcd member to catch up (see its logs in /var/log/pods)',
     async () => {
       const member = memberAt(await etcd.list(), peer);
       if (!member.isLearner) return true;
@@ -96,32 +99,32 @@ export async function joinEtcd(
       timeoutMs: parseDurationMs(timeouts.controlPlaneComponentHealthCheck),
       intervalMs: 200,
       clock,
-      tell: (line) => say(`[etcd] ${line}`),
+      onProgress: (line) => printLine(`[etcd] ${line}`),
     },
   );
 }
 
-/** The members with the new one among them. */
+/** Adds the new member and returns all members. */
 async function announce(
   etcd: EtcdMembership,
   peer: string,
-  { hasData, say }: { readonly hasData: boolean; readonly say: (line: string) => void },
+  { hasData, printLine }: { readonly hasData: boolean; readonly printLine: (line: string) => void },
 ): Promise<readonly EtcdClusterMember[]> {
   const before = await etcd.list();
   const present = before.find(({ peerURLs }) => peerURLs.includes(peer));
-  // One that has run and lost its data must not come back under its old identity: the others count on what it knew.
+  // A member that lost its data must not rejoin under its old ID, because its peers rely on what it acknowledged.
   const isGone = present !== undefined && present.name !== '' && !hasData;
   if (present !== undefined && !isGone) return before;
   if (isGone) {
-    say(`[etcd] Removing the former member ${present.name} of this address, whose data is gone`);
+    printLine(`[etcd] Removing the previous member ${present.name} at this address, because its data is gone`);
     await etcd.remove(present.id);
   }
-  say(`[etcd] Announced new etcd member joining to the existing etcd cluster: ${peer}`);
+  printLine(`[etcd] Announced new etcd member joining to the existing etcd cluster: ${peer}`);
   await etcd.addLearner(peer);
   return etcd.list();
 }
 
-/** A member that has not started has no name yet: ours gets its own, another one is named by its id. */
+/** A member has no name until it starts. Ours gets its future name, and any other its ID. */
 function initialCluster(members: readonly EtcdClusterMember[], ownPeer: string, ownName: string): string {
   return members
     .flatMap(({ id, name, peerURLs }) =>

@@ -9,23 +9,23 @@ import { etcdCredentials } from './join-etcd.ts';
 const removalTimeoutMs = 20_000;
 
 /**
- * Takes this machine's members out of an etcd cluster that goes on without them. Members that never come back
- * would still count when the others vote.
+ * Removes this node's members from an etcd cluster that has other members. Otherwise they would still count toward
+ * quorum.
  */
 export async function leaveEtcd(
   certificatesDir: string,
   {
     files,
-    say,
+    printLine,
     warn,
     dryRun,
     clock,
     connectEtcd = connectOverNetwork,
-  }: Pick<RunContext, 'files' | 'say' | 'warn' | 'dryRun' | 'clock' | 'connectEtcd'>,
+  }: Pick<RunContext, 'files' | 'printLine' | 'warn' | 'dryRun' | 'clock' | 'connectEtcd'>,
 ): Promise<void> {
-  const manifest = await files.readIfThere(manifestFile('etcd'));
+  const manifest = await files.readIfExists(manifestFile('etcd'));
   if (manifest === undefined) {
-    say('[reset] No etcd manifest found: there is no local etcd member to remove');
+    printLine('[reset] No etcd manifest found: there is no local etcd member to remove');
     return;
   }
   const { members, initialCluster } = readEtcdPlan(manifest);
@@ -42,7 +42,7 @@ export async function leaveEtcd(
     const staying = present.filter(({ name }) => !own.has(name));
     const leaving = present.filter(({ name }) => own.has(name));
     if (staying.length === 0) {
-      say("[reset] This machine's etcd is all there is of its cluster: its data goes with it");
+      printLine('[reset] This node has the only members of its etcd cluster; their data will be deleted');
       return;
     }
     const remaining = connectEtcd(
@@ -50,10 +50,10 @@ export async function leaveEtcd(
       credentials,
     );
     for (const { id, name } of leaving) {
-      if (dryRun) say(`[dryrun] Would remove the etcd member ${name}`);
+      if (dryRun) printLine(`[dryrun] Would remove the etcd member ${name}`);
       else {
-        say(`[reset] Removing the etcd member ${name}`);
-        // etcd removes no member while one has been connected for less than five seconds.
+        printLine(`[reset] Removing the etcd member ${name}`);
+        // etcd rejects a removal while any member has been connected for less than five seconds.
         await waitFor(`etcd to remove ${name}`, () => remaining.remove(id).then(() => true), {
           timeoutMs: removalTimeoutMs,
           intervalMs: 500,
@@ -63,7 +63,7 @@ export async function leaveEtcd(
     }
   } catch (err) {
     warn(
-      `[reset] Failed to remove etcd member: ${explain(err)}; remove it on another machine of the control plane: "etcdctl member list", then "etcdctl member remove ID"`,
+      `[reset] Failed to remove etcd member: ${explain(err)}; remove it from another control plane node with "etcdctl member list" and "etcdctl member remove ID"`,
     );
   }
 }

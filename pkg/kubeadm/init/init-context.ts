@@ -5,13 +5,13 @@ import type { RunContext } from '../node/run-context.ts';
 
 export interface InitContext extends RunContext {
   readonly settings: InitSettings;
-  /** This machine as part of the control plane. */
+  /** This control plane node. */
   readonly node: ControlPlaneNode;
   readonly session: ClusterSession;
-  /** A run that was ended in the middle goes on. */
+  /** Whether this run resumes an interrupted one. */
   readonly resumed: boolean;
   readonly ignoredChecks: ReadonlySet<string>;
-  /** Called when the machine is found fit, before anything on it changes. */
+  /** Called after the preflight checks pass, before anything on the node changes. */
   readonly begin: () => Promise<void>;
   readonly kubeconfigDirectory: string;
   readonly uploadCerts: boolean;

@@ -2,7 +2,7 @@ import { parseDurationMs } from '../../base/duration.ts';
 import { loadKubeconfig } from '../../client/kubeconfig.ts';
 import { addOns } from '../cluster/add-ons.ts';
 import { kubeProxyObjects } from '../cluster/node-daemons.ts';
-import { connectToApi, createUnlessThere, waitFor } from '../connections/api.ts';
+import { connectToApi, createIfMissing, waitFor } from '../connections/api.ts';
 import {
   adminBinding,
   bootstrapRbac,
@@ -14,7 +14,7 @@ import { dnsAddon, keepChanges } from '../cluster/preserve-changes.ts';
 import type { ClusterSession } from '../cluster/session.ts';
 import { tokenSecret } from '../cluster/tokens.ts';
 import type { InitSettings } from '../config/load.ts';
-import { presentEtcdPlan, writeManifest } from '../control-plane/manifests.ts';
+import { currentEtcdPlan, writeManifest } from '../control-plane/manifests.ts';
 import type { Component } from '../control-plane/static-pods.ts';
 import { waitForComponent, waitForKubelet } from '../control-plane/wait-healthy.ts';
 import { finalizeKubelet } from '../kubelet/finalize-kubelet.ts';
@@ -23,8 +23,8 @@ import { startKubelet } from '../kubelet/start-kubelet.ts';
 import type { Phase } from '../phases/phase.ts';
 import { uploadCertificates } from '../cluster/certificate-copies.ts';
 import {
-  authorities,
-  ensureAuthority,
+  caSpecs,
+  ensureCa,
   ensureLeaf,
   ensureServiceAccountKeys,
   prepareServiceAccountKeys,
@@ -41,16 +41,16 @@ import { showJoinCommand } from './show-join-command.ts';
 
 export type InitPhase = Phase<InitContext>;
 
-function certificateContext({ files, clock, say }: InitContext): CertificateContext {
-  return { files, nowMs: clock.nowMs(), say };
+function certificateContext({ files, clock, printLine }: InitContext): CertificateContext {
+  return { files, nowMs: clock.nowMs(), printLine };
 }
 
 const preflight: InitPhase = {
   name: 'preflight',
-  prose: 'Look whether this machine is fit',
+  description: 'Run pre-flight checks',
   run: async (context) => {
     const { settings, node, resumed, ignoredChecks } = context;
-    context.say('[preflight] Running pre-flight checks');
+    context.printLine('[preflight] Running pre-flight checks');
     await runChecks([isPrivilegedUser], context, ignoredChecks);
     const options = { registration: settings.init.nodeRegistration, resumed };
     await runChecks(initChecks(node.cluster, node.endpoint, options), context, ignoredChecks);
@@ -60,26 +60,26 @@ const preflight: InitPhase = {
 
 const certs: InitPhase = {
   name: 'certs',
-  prose: 'Make the certificates',
-  run: ({ node, files, say }) => {
-    say(`[certs] Using certificateDir folder "${node.cluster.certificatesDir}"`);
+  description: 'Generate certificates',
+  run: ({ node, files, printLine }) => {
+    printLine(`[certs] Using certificateDir folder "${node.cluster.certificatesDir}"`);
     prepareServiceAccountKeys(node.cluster, files);
   },
   phases: [
-    ...authorities.map(
+    ...caSpecs.map(
       (row): InitPhase => ({
         name: row.name,
-        prose: `Make the authority ${row.commonName}, unless there is one`,
+        description: `Generate the CA ${row.commonName}, unless it exists`,
         run: async (context) => {
           if (neededRows([row], context.node.cluster).length > 0)
-            await ensureAuthority(row, context.node.cluster, certificateContext(context));
+            await ensureCa(row, context.node.cluster, certificateContext(context));
         },
       }),
     ),
     ...leafCertificates.map(
       (row): InitPhase => ({
         name: row.name,
-        prose: `Make the ${row.longName}`,
+        description: `Generate the ${row.longName}`,
         run: async (context) => {
           if (neededRows([row], context.node.cluster).length > 0)
             await ensureLeaf(row, context.node, certificateContext(context));
@@ -88,7 +88,7 @@ const certs: InitPhase = {
     ),
     {
       name: 'sa',
-      prose: 'Make the key pair that signs the tokens of service accounts',
+      description: 'Generate the key pair that signs service account tokens',
       run: (context) => ensureServiceAccountKeys(context.node.cluster, certificateContext(context)),
     },
   ],
@@ -96,11 +96,12 @@ const certs: InitPhase = {
 
 const kubeconfigs: InitPhase = {
   name: 'kubeconfig',
-  prose: 'Write the kubeconfigs of the control plane and its administrators',
-  run: ({ kubeconfigDirectory, say }) => say(`[kubeconfig] Using kubeconfig folder "${kubeconfigDirectory}"`),
+  description: 'Generate kubeconfig files for the control plane and its administrators',
+  run: ({ kubeconfigDirectory, printLine }) =>
+    printLine(`[kubeconfig] Using kubeconfig folder "${kubeconfigDirectory}"`),
   phases: kubeconfigRows.map((row) => ({
     name: row.name,
-    prose: `Write ${row.file.slice(kubeadmPaths.kubernetes.length + 1)}`,
+    description: `Write ${row.file.slice(kubeadmPaths.kubernetes.length + 1)}`,
     run: async (context) => {
       await ensureKubeconfig(row, context.node, certificateContext(context), context.kubeconfigDirectory);
     },
@@ -110,27 +111,27 @@ const kubeconfigs: InitPhase = {
 function manifest(name: string, component: Component): InitPhase {
   return {
     name,
-    prose: `Write the static pod of ${component}`,
+    description: `Generate the static Pod manifest for ${component}`,
     run: async (context) => {
-      await writeManifest(component, context.node, await presentEtcdPlan(context.node, context), context);
+      await writeManifest(component, context.node, await currentEtcdPlan(context.node, context), context);
     },
   };
 }
 
 const etcd: InitPhase = {
   name: 'etcd',
-  prose: 'Write the static pod of etcd',
+  description: 'Generate the static Pod manifest for etcd',
   phases: [
     {
       name: 'local',
-      prose: 'Write the static pod of an etcd on this machine',
+      description: 'Generate the static Pod manifest for local etcd',
       run: async (context) => {
         if (context.node.cluster.etcd.external !== undefined) {
-          context.say('[etcd] Using the external etcd of the configuration');
+          context.printLine('[etcd] Using external etcd');
           return;
         }
-        context.say(`[etcd] Creating static Pod manifest for local etcd in "${kubeadmPaths.manifests}"`);
-        await writeManifest('etcd', context.node, await presentEtcdPlan(context.node, context), context);
+        context.printLine(`[etcd] Creating static Pod manifest for local etcd in "${kubeadmPaths.manifests}"`);
+        await writeManifest('etcd', context.node, await currentEtcdPlan(context.node, context), context);
       },
     },
   ],
@@ -138,8 +139,8 @@ const etcd: InitPhase = {
 
 const controlPlane: InitPhase = {
   name: 'control-plane',
-  prose: 'Write the static pods of the control plane',
-  run: ({ say }) => say(`[control-plane] Using manifest folder "${kubeadmPaths.manifests}"`),
+  description: 'Generate the static Pod manifests for the control plane',
+  run: ({ printLine }) => printLine(`[control-plane] Using manifest folder "${kubeadmPaths.manifests}"`),
   phases: [
     manifest('apiserver', 'kube-apiserver'),
     manifest('controller-manager', 'kube-controller-manager'),
@@ -147,14 +148,14 @@ const controlPlane: InitPhase = {
   ],
 };
 
-/** What all nodes share, with the user's own fields. */
+/** Returns the cluster-wide kubelet configuration with the user's overrides. */
 function sharedKubeletConfiguration({ cluster, kubelet }: InitSettings): ReturnType<typeof kubeletConfiguration> {
   return kubeletConfiguration(cluster, kubelet);
 }
 
 const kubeletStart: InitPhase = {
   name: 'kubelet-start',
-  prose: 'Write the settings of the kubelet and start it',
+  description: 'Write the kubelet settings and start the kubelet',
   run: async (context) => {
     const { settings, node, files } = context;
     const registration = settings.init.nodeRegistration;
@@ -168,20 +169,20 @@ const kubeletStart: InitPhase = {
 
 const waitControlPlane: InitPhase = {
   name: 'wait-control-plane',
-  prose: 'Wait for the control plane to start',
+  description: 'Wait for the control plane to start',
   run: async (context) => {
-    const { settings, node, files, clock, say, dryRun } = context;
+    const { settings, node, files, clock, printLine, dryRun } = context;
     if (dryRun) {
-      say('[dryrun] Would wait for the kubelet to boot up the control plane as static Pods');
+      printLine('[dryrun] Would wait for the kubelet to boot up the control plane as static Pods');
       return;
     }
     const { timeouts } = settings.init;
-    say(
+    printLine(
       `[wait-control-plane] Waiting for the kubelet to boot up the control plane as static Pods from directory "${kubeadmPaths.manifests}"`,
     );
     await waitForKubelet(context, timeouts);
     const timeoutMs = parseDurationMs(timeouts.kubernetesAPICall);
-    // Nobody else may ask a server that has not read its rules yet.
+    // Only the super-admin is authorized before the API server has loaded its RBAC rules.
     const superAdmin = (context.connect ?? connectToApi)(
       loadKubeconfig(files.resolve(kubeadmPaths.superAdminConf)),
       clock,
@@ -191,18 +192,14 @@ const waitControlPlane: InitPhase = {
         await superAdmin.raw('GET', '/readyz', undefined, { deadlineMs: 2000 });
         return true;
       });
-      await waitFor(
-        "the administrators' group",
-        async () => (await createUnlessThere(superAdmin, adminBinding), true),
-        {
-          timeoutMs,
-          clock,
-        },
-      );
+      await waitFor("the administrators' group", async () => (await createIfMissing(superAdmin, adminBinding), true), {
+        timeoutMs,
+        clock,
+      });
     } finally {
       superAdmin.close();
     }
-    // The binding reaches the authorizer by watch: the first request may still be refused.
+    // The authorizer learns of the binding through a watch, so the first request may still be forbidden.
     await waitFor(
       "the administrator's rights",
       async () => (
@@ -215,13 +212,13 @@ const waitControlPlane: InitPhase = {
 
 const uploadConfig: InitPhase = {
   name: 'upload-config',
-  prose: 'Keep the configuration in the cluster, for nodes that join and for upgrades',
+  description: 'Upload the configuration to the cluster, for joining nodes and upgrades',
   phases: [
     {
       name: 'kubeadm',
-      prose: 'Write the ConfigMap kubeadm-config',
-      run: async ({ settings, session, say }) => {
-        say(
+      description: 'Write the ConfigMap kubeadm-config',
+      run: async ({ settings, session, printLine }) => {
+        printLine(
           '[upload-config] Storing the configuration used in ConfigMap "kubeadm-config" in the "kube-system" Namespace',
         );
         await session.apply(kubeadmConfigObjects(settings.cluster));
@@ -229,9 +226,9 @@ const uploadConfig: InitPhase = {
     },
     {
       name: 'kubelet',
-      prose: 'Write the ConfigMap kubelet-config',
-      run: async ({ settings, session, say }) => {
-        say(
+      description: 'Write the ConfigMap kubelet-config',
+      run: async ({ settings, session, printLine }) => {
+        printLine(
           '[kubelet] Creating a ConfigMap "kubelet-config" in namespace kube-system with the configuration for the kubelets in the cluster',
         );
         await session.apply(kubeletConfigObjects(sharedKubeletConfiguration(settings)));
@@ -242,21 +239,21 @@ const uploadConfig: InitPhase = {
 
 const uploadCerts: InitPhase = {
   name: 'upload-certs',
-  prose: 'Give the certificates to machines that will join the control plane, encrypted',
-  run: async ({ node, session, certificateKey, files, random, clock, say, dryRun, ...context }) => {
+  description: 'Upload the encrypted certificates for joining control plane nodes',
+  run: async ({ node, session, certificateKey, files, random, clock, printLine, dryRun, ...context }) => {
     if (!context.uploadCerts) {
-      say('[upload-certs] Skipping phase. Please see --upload-certs');
+      printLine('[upload-certs] Skipping phase. Please see --upload-certs');
       return;
     }
-    say('[upload-certs] Storing the certificates in Secret "kubeadm-certs" in the "kube-system" Namespace');
+    printLine('[upload-certs] Storing the certificates in Secret "kubeadm-certs" in the "kube-system" Namespace');
     await uploadCertificates(session, node.cluster, certificateKey, { files, random, nowMs: clock.nowMs(), dryRun });
-    if (!context.hides.certificateKey) say(`[upload-certs] Using certificate key:\n${certificateKey}`);
+    if (!context.hides.certificateKey) printLine(`[upload-certs] Using certificate key:\n${certificateKey}`);
   },
 };
 
 const markControlPlane: InitPhase = {
   name: 'mark-control-plane',
-  prose: 'Label and taint the node as part of the control plane',
+  description: 'Label and taint the node as part of the control plane',
   run: async ({ settings, session }) => {
     const { name, taints } = settings.init.nodeRegistration;
     await session.markControlPlane(
@@ -269,11 +266,11 @@ const markControlPlane: InitPhase = {
 
 const bootstrapToken: InitPhase = {
   name: 'bootstrap-token',
-  prose: 'Make the tokens with which nodes join, and the rights of those who have one',
-  run: async ({ settings, node, session, files, clock, say, hides }) => {
+  description: 'Create bootstrap tokens and their RBAC rules',
+  run: async ({ settings, node, session, files, clock, printLine, hides }) => {
     const tokens = settings.init.bootstrapTokens;
-    if (!hides.token) say(`[bootstrap-token] Using token: ${tokens.map(({ token }) => token).join(', ')}`);
-    say('[bootstrap-token] Configuring bootstrap tokens, cluster-info ConfigMap, RBAC Roles');
+    if (!hides.token) printLine(`[bootstrap-token] Using token: ${tokens.map(({ token }) => token).join(', ')}`);
+    printLine('[bootstrap-token] Configuring bootstrap tokens, cluster-info ConfigMap, RBAC Roles');
     const caPem = await files.read(`${node.cluster.certificatesDir}/ca.crt`);
     const description = "The default bootstrap token generated by 'kubeadm init'.";
     await session.apply([
@@ -286,57 +283,57 @@ const bootstrapToken: InitPhase = {
 
 const kubeletFinalize: InitPhase = {
   name: 'kubelet-finalize',
-  prose: "Settle the kubelet's credentials",
+  description: "Update the kubelet's credentials after TLS bootstrap",
   phases: [
     {
       name: 'enable-client-cert-rotation',
-      prose: "Point the kubelet's kubeconfig to the certificate that it renews itself",
+      description: "Enable rotation of the kubelet's client certificate",
       run: (context) => finalizeKubelet(context, context.settings.init.nodeRegistration),
     },
   ],
 };
 
-/** A phase may be run on a living cluster; during a dry run there is none to ask. */
-function presentIn({ session }: InitContext): Pick<ClusterSession, 'find'> {
+/** A phase may run against a live cluster. A dry run has no cluster to query. */
+function liveSession({ session }: InitContext): Pick<ClusterSession, 'find'> {
   return session.isDryRun ? { find: () => Promise.resolve(undefined) } : session;
 }
 
 const addon: InitPhase = {
   name: 'addon',
-  prose: 'Install what every cluster needs',
+  description: 'Install add-ons',
   phases: [
     {
       name: 'coredns',
-      prose: 'Install cluster DNS',
+      description: 'Install cluster DNS',
       run: async (context) => {
-        const { node, session, patches, say } = context;
+        const { node, session, patches, printLine } = context;
         if (node.cluster.dns.disabled === true) return;
-        await session.apply(await dnsAddon(presentIn(context), node.cluster, patches, say));
-        say('[addons] Applied essential addon: CoreDNS');
+        await session.apply(await dnsAddon(liveSession(context), node.cluster, patches, printLine));
+        printLine('[addons] Applied essential addon: CoreDNS');
       },
     },
     {
       name: 'kube-proxy',
-      prose: 'Install kube-proxy',
-      run: async ({ settings, node, session, say }) => {
+      description: 'Install kube-proxy',
+      run: async ({ settings, node, session, printLine }) => {
         if (node.cluster.proxy.disabled === true) return;
         await session.apply(kubeProxyObjects(node, settings.proxy));
-        say('[addons] Applied essential addon: kube-proxy');
+        printLine('[addons] Applied essential addon: kube-proxy');
       },
     },
-    ...addOns.map(({ name, prose, objects }) => ({
+    ...addOns.map(({ name, description, objects }) => ({
       name,
-      prose: `Install ${name}: ${prose}`,
+      description: `Install ${name}: ${description}`,
       run: async (context: InitContext) => {
-        const { node, session, say } = context;
-        await session.apply(await keepChanges(presentIn(context), objects(node)));
-        say(`[addons] Applied addon: ${name}`);
+        const { node, session, printLine } = context;
+        await session.apply(await keepChanges(liveSession(context), objects(node)));
+        printLine(`[addons] Applied addon: ${name}`);
       },
     })),
   ],
 };
 
-/** Everything of `kubeadm init`, in upstream's order and under upstream's names. */
+/** The phases of `kubeadm init`, with upstream's names and order. */
 export const initPhases: readonly InitPhase[] = [
   preflight,
   certs,
@@ -353,20 +350,22 @@ export const initPhases: readonly InitPhase[] = [
   addon,
   {
     name: 'show-join-command',
-    prose: 'Say how to use the cluster and how nodes join it',
+    description: 'Show how to use the cluster and how to join nodes',
     run: showJoinCommand,
   },
 ];
 
-/** The files of a dry run that hold no secret. */
-export async function showDryRun({ files, say }: Pick<InitContext, 'files' | 'say'>): Promise<void> {
-  say(`[dryrun] Wrote certificates, kubeconfig files and control plane manifests to the "${files.overlay}" directory`);
-  say('[dryrun] The certificates or kubeconfig files would not be printed due to their sensitive nature');
+/** Prints the files that a dry run wrote, except those with secrets. */
+export async function showDryRun({ files, printLine }: Pick<InitContext, 'files' | 'printLine'>): Promise<void> {
+  printLine(
+    `[dryrun] Wrote certificates, kubeconfig files and control plane manifests to the "${files.overlay}" directory`,
+  );
+  printLine('[dryrun] The certificates or kubeconfig files would not be printed due to their sensitive nature');
   for (const file of files.written.filter(
     (name) => name.startsWith(kubeadmPaths.manifests) || name.startsWith(kubeadmPaths.kubelet),
   )) {
     const text = (await files.read(file)).trimEnd().replaceAll('\n', '\n\t');
-    say(`[dryrun] Would write file "${file}" with content:\n\t${text}`);
+    printLine(`[dryrun] Would write file "${file}" with content:\n\t${text}`);
   }
-  say('[dryrun] Finished dry-running successfully. Above are the resources that would be created');
+  printLine('[dryrun] Finished dry-running successfully. Above are the resources that would be created');
 }

@@ -13,16 +13,16 @@ import {
 } from '../../client/resources.ts';
 import { kubeadmPaths } from '../config/constants.ts';
 import { initContextOf } from '../testing/initialized-node.ts';
-import { LivingMachine } from '../testing/simulated-node.ts';
-import { phasesTwice, type PhaseTwice } from '../testing/phases-twice.ts';
+import { SimulatedNode } from '../testing/simulated-node.ts';
+import { testPhaseIdempotence, type PhaseExpectation } from '../testing/phases-twice.ts';
 import {
   edited,
   editYaml,
   extraFlag,
   moveEtcdData,
   otherServer,
-  ownAuthority,
-  ownCertificate,
+  customCa,
+  customCertificate,
   secondCluster,
 } from '../testing/user-changes.ts';
 import { initPhases } from './init-phases.ts';
@@ -39,26 +39,26 @@ const entry =
   (key: string, text: string) =>
   (map: ConfigMap): ConfigMap => ({ ...map, data: { ...map.data, [key]: text } });
 
-const authority = (base: string): PhaseTwice => ({
+const authority = (base: string): PhaseExpectation => ({
   keeps: {
-    "the authority for a company's own": ownAuthority(base),
-    'where its key is kept': (machine) => machine.files.remove(`${kubeadmPaths.pki}/${base}.key`),
+    "the authority for a company's own": customCa(base),
+    'where its key is kept': (simulated) => simulated.files.remove(`${kubeadmPaths.pki}/${base}.key`),
   },
 });
-const certificate = (base: string, signer: string): PhaseTwice => ({
-  keeps: { 'the certificate for one with more names': ownCertificate(base, signer) },
+const certificate = (base: string, signer: string): PhaseExpectation => ({
+  keeps: { 'the certificate for one with more names': customCertificate(base, signer) },
 });
-const kubeconfig = (file: string): PhaseTwice => ({
+const kubeconfig = (file: string): PhaseExpectation => ({
   keeps: { 'the server to a load balancer': otherServer(file), 'nothing but adds a cluster': secondCluster(file) },
 });
-const manifest = (component: string): PhaseTwice => ({
-  setsBack: { 'an extra flag, which belongs into extraArgs': extraFlag(component) },
+const manifest = (component: string): PhaseExpectation => ({
+  reverts: { 'an extra flag, which belongs into extraArgs': extraFlag(component) },
 });
 
-phasesTwice('kubeadm init', {
+testPhaseIdempotence('kubeadm init', {
   phases: initPhases,
-  begin: () => new LivingMachine(),
-  context: (machine, life) => initContextOf(machine, life),
+  begin: () => new SimulatedNode(),
+  context: (simulated, faultyRun) => initContextOf(simulated, faultyRun),
   rows: {
     preflight: 'writes nothing',
     certs: 'writes nothing',
@@ -91,9 +91,9 @@ phasesTwice('kubeadm init', {
     'control-plane/controller-manager': manifest('kube-controller-manager'),
     'control-plane/scheduler': manifest('kube-scheduler'),
     'kubelet-start': {
-      setsBack: {
-        'a setting of the kubelet, which belongs into the configuration or a patch': (machine) =>
-          editYaml<{ maxPods: number }>(machine, kubeadmPaths.kubeletConfig, (config) => {
+      reverts: {
+        'a setting of the kubelet, which belongs into the configuration or a patch': (simulated) =>
+          editYaml<{ maxPods: number }>(simulated, kubeadmPaths.kubeletConfig, (config) => {
             config.maxPods = 20;
           }),
       },
@@ -111,17 +111,17 @@ phasesTwice('kubeadm init', {
     },
     'upload-config': 'writes nothing',
     'upload-config/kubeadm': {
-      setsBack: {
+      reverts: {
         'the configuration': edited(configMaps, kubeSystem('kubeadm-config'), entry('ClusterConfiguration', '')),
       },
       keeps: { 'nothing but adds a note': edited(configMaps, kubeSystem('kubeadm-config'), entry('note', 'mine')) },
     },
     'upload-config/kubelet': {
-      setsBack: { 'the configuration': edited(configMaps, kubeSystem('kubelet-config'), entry('kubelet', '')) },
+      reverts: { 'the configuration': edited(configMaps, kubeSystem('kubelet-config'), entry('kubelet', '')) },
     },
     'upload-certs': { renews: true },
     'mark-control-plane': {
-      setsBack: {
+      reverts: {
         'the taint, to run pods here': edited(nodes, 'm-k8s', (node) => ({
           ...node,
           spec: { ...node.spec, taints: [] },
@@ -136,7 +136,7 @@ phasesTwice('kubeadm init', {
       },
     },
     'bootstrap-token': {
-      setsBack: {
+      reverts: {
         'the address of the cluster': edited(configMaps, 'kube-public/cluster-info', entry('kubeconfig', '')),
         'what the token is for': edited(secrets, kubeSystem('bootstrap-token-abcdef'), (secret) => ({
           ...secret,
@@ -157,7 +157,7 @@ phasesTwice('kubeadm init', {
       },
     },
     'addon/kube-proxy': {
-      setsBack: {
+      reverts: {
         'its mode, which belongs into the configuration': edited(
           configMaps,
           kubeSystem('kube-proxy'),

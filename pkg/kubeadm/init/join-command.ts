@@ -1,10 +1,7 @@
 import { createHash, X509Certificate } from 'node:crypto';
 import { certificatesIn } from '../pki/certificates.ts';
 
-/**
- * sha256:<hex> of an authority's public key (SubjectPublicKeyInfo), as `kubeadm token create --print-join-command`
- * prints it.
- */
+/** Returns sha256:<hex> of a CA's SubjectPublicKeyInfo, as `kubeadm token create --print-join-command` prints it. */
 export function publicKeyHash(caPem: string): string {
   return `sha256:${createHash('sha256')
     .update(new X509Certificate(caPem).publicKey.export({ type: 'spki', format: 'der' }))
@@ -21,11 +18,11 @@ export interface JoinCommand {
   readonly endpoint: string;
   readonly token: string;
   readonly caPem: string;
-  /** Present: the machine becomes part of the control plane. */
+  /** If set, the node joins the control plane. */
   readonly certificateKey?: string;
 }
 
-/** The words of the command, in groups that stay on one line. */
+/** Returns the parts of the command that each stay on one line. */
 function parts({ endpoint, token, caPem, certificateKey }: JoinCommand): readonly string[] {
   return [
     `kubeadm join ${endpoint} --token ${token}`,
@@ -40,7 +37,7 @@ export function joinCommandLine(command: JoinCommand): string {
   return parts(command).join(' ');
 }
 
-/** The same for a person to read and copy. */
+/** Formats the join command on several lines. */
 export function joinCommandLines(command: JoinCommand): string {
   return parts(command).join(' \\\n\t');
 }

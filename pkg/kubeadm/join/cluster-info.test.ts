@@ -8,7 +8,7 @@ import { defaultTimeouts } from '../config/defaults.ts';
 import type { JoinConfiguration, TokenDiscovery } from '../config/kinds.ts';
 import { joinCommandLine, publicKeyHash } from '../init/join-command.ts';
 import { kubeconfig } from '../pki/kubeconfigs.ts';
-import { makeRig } from '../testing/fixture.ts';
+import { createFixture } from '../testing/fixture.ts';
 import { clusterOf, discoverByToken, verifySignature } from './cluster-info.ts';
 import { Discovery } from './discovery.ts';
 
@@ -19,7 +19,7 @@ const sign = (text: string, key: string): string =>
     .update(`${header}.${Buffer.from(text).toString('base64url')}`)
     .digest('base64url')}`;
 
-test("believes what the token's secret signed, and nothing else", () => {
+test("accepts only data signed with the token's secret", () => {
   const text = kubeconfig('', 'https://192.168.1.10:6443', 'CA', '');
   expect(verifySignature(text, sign(text, secret), id, secret)).toBe(true);
   expect(verifySignature(text, sign(text, 'another-secret-0'), id, secret)).toBe(false);
@@ -28,12 +28,12 @@ test("believes what the token's secret signed, and nothing else", () => {
 });
 
 describe('discovery by token', () => {
-  const rig = makeRig();
+  const fixture = createFixture();
   let server: Server;
   let ca: KeyPair;
   let info: string;
-  let asked = 0;
-  /** What the ConfigMap holds. */
+  let requested = 0;
+  /** The data of the cluster-info ConfigMap. */
   let data: Readonly<Record<string, string>> = {};
   const discovery = (more: Partial<TokenDiscovery> = {}): TokenDiscovery => ({
     token: `${id}.${secret}`,
@@ -53,7 +53,7 @@ describe('discovery by token', () => {
     });
     info = kubeconfig('', 'https://192.168.1.10:6443', ca.certPem, '');
     server = createServer({ cert: certPem, key: keyPem }, (_, response) => {
-      asked++;
+      requested++;
       response.end(JSON.stringify({ data }));
     });
     await new Promise<void>((resolve) => {
@@ -61,11 +61,11 @@ describe('discovery by token', () => {
     });
   });
   afterAll(() => {
-    rig.remove();
+    fixture.remove();
     server.close();
   });
 
-  test('finds the cluster and its authority', async () => {
+  test('finds the cluster and its CA', async () => {
     data = { kubeconfig: info, [`jws-kubeconfig-${id}`]: sign(info, secret) };
     const found = { server: 'https://192.168.1.10:6443', caPem: ca.certPem };
     expect(await discoverByToken(discovery())).toEqual(found);
@@ -85,20 +85,20 @@ describe('discovery by token', () => {
     }
   });
 
-  test('tells a wrong hash, a wrong secret and an ended token apart', async () => {
+  test('distinguishes a wrong hash, a wrong secret and an expired token', async () => {
     data = { kubeconfig: info, [`jws-kubeconfig-${id}`]: sign(info, secret) };
     await expect(discoverByToken(discovery({ caCertHashes: [`sha256:${'0'.repeat(64)}`] }))).rejects.toThrow(
-      `has the hash ${publicKeyHash(ca.certPem)}, which is none of those given`,
+      `its hash ${publicKeyHash(ca.certPem)} matches none of the given hashes`,
     );
     await expect(discoverByToken(discovery({ token: `${id}.aaaaaaaaaaaaaaaa` }))).rejects.toThrow(
-      'the signature of cluster-info does not fit the token',
+      'the signature of cluster-info does not match the token',
     );
     await expect(discoverByToken(discovery({ token: `abcdef.${secret}` }))).rejects.toThrow(
-      'there is no signature for the token ID "abcdef": the token does not exist or has ended',
+      'there is no signature for the token ID "abcdef": the token does not exist or has expired',
     );
   });
 
-  test('gives up on a token that stays unknown, long before it would on a silent server', async () => {
+  test('gives up on an unknown token much sooner than on an unreachable server', async () => {
     data = { kubeconfig: info };
     const clock = new VirtualClock();
     const join = {
@@ -106,15 +106,15 @@ describe('discovery by token', () => {
       timeouts: defaultTimeouts,
     } as unknown as JoinConfiguration;
     let failure: unknown;
-    const finding = new Discovery(join, { ...rig.context, clock }).find().catch((err: unknown) => {
+    const finding = new Discovery(join, { ...fixture.context, clock }).find().catch((err: unknown) => {
       failure = err;
     });
-    let seen = asked;
+    let seen = requested;
     while (failure === undefined) {
-      // The answers come over a real socket; six seconds pass after each.
+      // Responses arrive over a real socket. Advance the clock by six seconds after each.
       await new Promise(setImmediate);
-      const stepMs = asked > seen ? 6000 : 20;
-      seen = asked;
+      const stepMs = requested > seen ? 6000 : 20;
+      seen = requested;
       await clock.advanceAsync(stepMs);
     }
     await finding;
@@ -123,7 +123,7 @@ describe('discovery by token', () => {
 });
 
 test('a discovery file must name a cluster', () => {
-  expect(() => clusterOf('a: b', '/x.conf')).toThrow('/x.conf names no cluster with a server');
+  expect(() => clusterOf('a: b', '/x.conf')).toThrow('/x.conf has no cluster with a server');
 });
 
 test('a discovery file names its cluster by the current context, and may name its CA by a path', () => {
@@ -136,5 +136,5 @@ clusters:
     server: 'https://second',
     caPem: 'ca.crt',
   });
-  expect(() => clusterOf(text, 'cluster-info')).toThrow('names no cluster');
+  expect(() => clusterOf(text, 'cluster-info')).toThrow('has no cluster');
 });

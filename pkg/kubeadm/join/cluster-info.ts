@@ -1,13 +1,13 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { readYaml } from '../../api/yaml/read-yaml.ts';
-import { ask } from '../connections/http-get.ts';
+import { sendRequest } from '../connections/http-get.ts';
 import type { ConfigMap } from '../../generated/types/core-v1.ts';
 import type { TokenDiscovery } from '../config/kinds.ts';
 import { parseToken } from '../plan/control-plane-node.ts';
 import { publicKeyHashes } from '../init/join-command.ts';
 import { KubeadmError } from '../config/kubeadm-error.ts';
 
-/** The address of a cluster and its authority. */
+/** The address of a cluster and its CA. */
 export interface ClusterInfo {
   /** https://host:port */
   readonly server: string;
@@ -34,18 +34,18 @@ export function clusterOf(text: string, source: string, readFile?: (file: string
   const [data, file] = [cluster['certificate-authority-data'], cluster['certificate-authority']];
   const ca = data ? Buffer.from(data, 'base64') : file ? readFile?.(file) : undefined;
   if (server === undefined || ca === undefined)
-    throw new KubeadmError('discovery', `${source} names no cluster with a server and certificate-authority-data`);
+    throw new KubeadmError('discovery', `${source} has no cluster with a server and certificate-authority-data`);
   return { server, caPem: ca.toString() };
 }
 
-/** The server answers, and knows no such token. */
+/** The server responded, but has no signature for the token. */
 export class UnsignedClusterInfo extends Error {
   override readonly name = 'UnsignedClusterInfo';
 }
 
 /**
- * The cluster behind an endpoint, believed because the token's secret signed for it and because its authority has one of
- * the given hashes. Throws KubeadmError when another cluster answers, and any other error when asking again may help.
+ * Fetches the cluster info from an endpoint. It is trusted if it is signed with the token's secret and its CA has one
+ * of the given hashes. Throws KubeadmError if it belongs to a different cluster, and other errors if a retry may help.
  */
 export async function discoverByToken(discovery: TokenDiscovery): Promise<ClusterInfo> {
   const [id, secret] = parseToken(discovery.token);
@@ -54,12 +54,12 @@ export async function discoverByToken(discovery: TokenDiscovery): Promise<Cluste
   const signature = data[`jws-kubeconfig-${id}`];
   if (text === undefined || signature === undefined)
     throw new UnsignedClusterInfo(
-      `there is no signature for the token ID "${id}": the token does not exist or has ended; "kubeadm token create" on a control-plane machine makes a new one`,
+      `there is no signature for the token ID "${id}": the token does not exist or has expired; run "kubeadm token create" on a control plane node to create one`,
     );
   if (!verifySignature(text, signature, id, secret))
     throw new KubeadmError(
       'discovery',
-      'the signature of cluster-info does not fit the token: another cluster answers, or the second half of the token is wrong',
+      "the signature of cluster-info does not match the token: the endpoint belongs to another cluster, or the token's secret is wrong",
     );
   const info = clusterOf(text, 'cluster-info');
   const hashes = discovery.caCertHashes ?? [];
@@ -67,14 +67,12 @@ export async function discoverByToken(discovery: TokenDiscovery): Promise<Cluste
   if (hashes.length > 0 && !hashes.some((given) => present.includes(given.toLowerCase())))
     throw new KubeadmError(
       'discovery',
-      `cluster CA found in cluster-info ConfigMap is invalid: the cluster's authority has the hash ${present.join(' or ')}, which is none of those given; "kubeadm token create --print-join-command" on a control-plane machine prints the right one`,
+      `cluster CA found in cluster-info ConfigMap is invalid: its hash ${present.join(' or ')} matches none of the given hashes; run "kubeadm token create --print-join-command" on a control plane node to get the correct one`,
     );
   return info;
 }
 
-/**
- * Checks a detached JWS (RFC 7515 appendix F, HS256) over `text`, made with the token's secret under the token's id.
- */
+/** Verifies a detached JWS (RFC 7515 appendix F, HS256) of `text`, signed with the token's secret under its ID. */
 export function verifySignature(text: string, signature: string, id: string, secret: string): boolean {
   const [header = '', , mac = ''] = signature.split('.');
   const { alg, kid } = JSON.parse(Buffer.from(header, 'base64url').toString()) as {
@@ -89,17 +87,17 @@ export function verifySignature(text: string, signature: string, id: string, sec
   return given.length === expected.length && timingSafeEqual(given, expected);
 }
 
-/** Read without checking the server's certificate: the signature and the hash are what is checked. */
+/** Skips TLS verification, because the caller verifies the signature and the CA hash instead. */
 function fetchClusterInfo(endpoint: string): Promise<ConfigMap> {
   const url = `https://${endpoint}/api/v1/namespaces/kube-public/configmaps/cluster-info`;
   return fetchText(url, { rejectUnauthorized: false }).then((text) => JSON.parse(text) as ConfigMap);
 }
 
-const answerMsMax = 5000;
+const responseMsMax = 5000;
 
-/** Rejects for any answer but 200. */
+/** Rejects unless the status is 200. */
 export async function fetchText(url: string, tls: { readonly rejectUnauthorized?: boolean } = {}): Promise<string> {
-  const { status, text } = await ask(url, { tls, timeoutMs: answerMsMax });
+  const { status, text } = await sendRequest(url, { tls, timeoutMs: responseMsMax });
   if (status !== 200) throw new Error(`${url} answers ${status}`);
   return text;
 }

@@ -8,7 +8,7 @@ import type { ApiClient } from '../../client/api-client.ts';
 import { hasCode } from '../../client/client-error.ts';
 import { parseKubeconfig } from '../../client/kubeconfig.ts';
 import { nodes } from '../../client/resources.ts';
-import { connectToApi as connectOverNetwork, readPatiently, waitFor } from '../connections/api.ts';
+import { connectToApi as connectOverNetwork, readWithRetries, waitFor } from '../connections/api.ts';
 import { parseCluster, readConfigMap } from '../cluster/session.ts';
 import type { ClusterConfiguration, JoinConfiguration } from '../config/kinds.ts';
 import { KubeadmError } from '../config/kubeadm-error.ts';
@@ -18,23 +18,23 @@ import { kubeadmPaths } from '../config/constants.ts';
 import { clusterOf, discoverByToken, fetchText, UnsignedClusterInfo, type ClusterInfo } from './cluster-info.ts';
 
 /**
- * A token that was made a moment ago is signed within seconds, or once another controller manager has taken over from one
- * that was lost. One that is not signed by then does not exist.
+ * A new token is signed within seconds, or after a controller manager failover. A token that is still unsigned after
+ * this time does not exist.
  */
 const signatureMs = 60_000;
 
-/** What a joining machine learns of its cluster. */
+/** The result of discovery. */
 export interface DiscoveredCluster extends ClusterInfo {
-  /** With the token, or with the credentials of the discovery file. */
+  /** Uses the token, or the credentials in the discovery file. */
   readonly bootstrapKubeconfig: string;
   readonly cluster: ClusterConfiguration;
-  /** KubeletConfiguration that all nodes share. */
+  /** The cluster-wide KubeletConfiguration. */
   readonly kubelet: JsonObject;
 }
 
-type DiscoveryContext = Pick<RunContext, 'files' | 'clock' | 'say' | 'connect'>;
+type DiscoveryContext = Pick<RunContext, 'files' | 'clock' | 'printLine' | 'connect'>;
 
-/** Finds the cluster when it is first needed, and once only. */
+/** Discovers the cluster on first use and caches the result. */
 export class Discovery {
   readonly #join: JoinConfiguration;
   readonly #context: DiscoveryContext;
@@ -50,12 +50,12 @@ export class Discovery {
     return this.#found;
   }
 
-  /** Reads as the holder of the bootstrap token, once the API server answers. */
+  /** Reads with the bootstrap credentials, and retries while the API server is unavailable. */
   async read<T>(what: string, read: (client: ApiClient) => Promise<T>): Promise<T> {
     const { bootstrapKubeconfig } = await this.find();
     this.#client ??= this.#connect(bootstrapKubeconfig);
     const client = this.#client;
-    return readPatiently(what, () => read(client), this.#apiCall());
+    return readWithRetries(what, () => read(client), this.#apiCall());
   }
 
   close(): void {
@@ -63,8 +63,8 @@ export class Discovery {
     this.#client = undefined;
   }
 
-  /** A second node of the same name would take the place of the first one, and its pods. */
-  async refuseTakenName(): Promise<void> {
+  /** A second node with the same name would take over the first node and its pods. */
+  async rejectDuplicateName(): Promise<void> {
     const { name } = this.#join.nodeRegistration;
     const node = await this.read(`Node ${name}`, (client) => client.get(nodes, { name })).catch((err: unknown) => {
       if (hasCode(err, 'notFound', 'forbidden')) return undefined;
@@ -90,7 +90,7 @@ export class Discovery {
     const found = await this.#cluster();
     this.#client = this.#connect(found.bootstrapKubeconfig);
     const client = this.#client;
-    this.#context.say(
+    this.#context.printLine(
       '[preflight] Reading configuration from the "kubeadm-config" ConfigMap in namespace "kube-system"...',
     );
     const options = this.#apiCall();
@@ -103,11 +103,11 @@ export class Discovery {
 
   async #cluster(): Promise<ClusterInfo & Pick<DiscoveredCluster, 'bootstrapKubeconfig'>> {
     const { discovery, timeouts } = this.#join;
-    const { clock, say } = this.#context;
+    const { clock, printLine } = this.#context;
     const options = {
       timeoutMs: parseDurationMs(timeouts.discovery),
       clock,
-      tell: (line: string) => say(`[discovery] ${line}`),
+      onProgress: (line: string) => printLine(`[discovery] ${line}`),
     };
     if (discovery.bootstrapToken === undefined) return this.#fromFile(discovery.file?.kubeConfigPath ?? '', options);
     const byToken = discovery.bootstrapToken;
@@ -143,8 +143,8 @@ export class Discovery {
     const text = source.startsWith('https://')
       ? await waitFor(`the discovery file at ${source}`, () => fetchText(source), options)
       : await files.read(source);
-    const readBeside = (file: string): Buffer => files.readBytes(path.resolve(path.dirname(source), file));
-    const info = clusterOf(text, source, source.startsWith('https://') ? undefined : readBeside);
+    const readRelative = (file: string): Buffer => files.readBytes(path.resolve(path.dirname(source), file));
+    const info = clusterOf(text, source, source.startsWith('https://') ? undefined : readRelative);
     if ((this.#join.discovery.tlsBootstrapToken ?? '') !== '')
       return { ...info, bootstrapKubeconfig: this.#withToken(info) };
     const config = readYaml(text) as {
@@ -154,7 +154,7 @@ export class Discovery {
     if ((config.users ?? []).length === 0 || (config['current-context'] ?? '') === '')
       throw new KubeadmError(
         'bad-input',
-        `${source} holds no credentials: give --tls-bootstrap-token with a token of the cluster ("kubeadm token create" makes one)`,
+        `${source} contains no credentials: pass --tls-bootstrap-token with a token from "kubeadm token create"`,
       );
     return { ...info, bootstrapKubeconfig: stringify(config, { lineWidth: 0, compat: 'yaml-1.1' }) };
   }

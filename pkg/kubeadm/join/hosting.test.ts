@@ -1,18 +1,20 @@
 import { ensureCertificates } from '../pki/certificates.ts';
-import { makeRig, nodeOf, settingsOf, startMs } from '../testing/fixture.ts';
-import { hostingFaults } from './join-phases.ts';
+import { createFixture, nodeOf, settingsOf, startMs } from '../testing/fixture.ts';
+import { controlPlaneJoinErrors } from './join-phases.ts';
 
-test('a machine joins the control plane without the key of an authority that has signed for it', async () => {
-  const rig = makeRig();
+test('a node joins the control plane without the CA key if an external CA has signed its certificates', async () => {
+  const fixture = createFixture();
   const node = nodeOf(
     settingsOf('apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\ncontrolPlaneEndpoint: a.b\n'),
   );
-  const faults = (): readonly string[] => hostingFaults(node.cluster, false, rig.files);
-  expect(faults()).toEqual([expect.stringContaining('ca.crt, ca.key, front-proxy-ca.crt')]);
-  await ensureCertificates(node, { files: rig.files, nowMs: startMs, say: () => undefined });
-  await rig.files.remove('/etc/kubernetes/pki/ca.key');
-  expect(faults()).toEqual([]);
-  await rig.files.remove('/etc/kubernetes/pki/apiserver.crt');
-  expect(faults()).toEqual([expect.stringContaining('/etc/kubernetes/pki: ca.key; give --certificate-key')]);
-  rig.remove();
+  const problems = (): readonly string[] => controlPlaneJoinErrors(node.cluster, false, fixture.files);
+  expect(problems()).toEqual([expect.stringContaining('ca.crt, ca.key, front-proxy-ca.crt')]);
+  await ensureCertificates(node, { files: fixture.files, nowMs: startMs, printLine: () => undefined });
+  await fixture.files.remove('/etc/kubernetes/pki/ca.key');
+  expect(problems()).toEqual([]);
+  await fixture.files.remove('/etc/kubernetes/pki/apiserver.crt');
+  expect(problems()).toEqual([
+    expect.stringContaining('/etc/kubernetes/pki: ca.key; copy them from a control plane node'),
+  ]);
+  fixture.remove();
 });

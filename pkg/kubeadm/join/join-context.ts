@@ -6,13 +6,13 @@ import type { Discovery } from './discovery.ts';
 export interface JoinContext extends RunContext {
   readonly join: JoinConfiguration;
   readonly discovery: Discovery;
-  /** As an administrator; only on machines of the control plane. */
+  /** Administrator access. Available only on control plane nodes. */
   readonly session: ClusterSession;
-  /** Undefined: the address from which the cluster is reached. */
+  /** Defaults to the address from which the node reaches the cluster. */
   readonly nodeIp: string | undefined;
-  /** A run that was ended in the middle goes on. */
+  /** Whether this run resumes an interrupted one. */
   readonly resumed: boolean;
   readonly ignoredChecks: ReadonlySet<string>;
-  /** Called when the machine is found fit, before anything on it changes. */
+  /** Called after the preflight checks pass, before anything on the node changes. */
   readonly begin: () => Promise<void>;
 }

@@ -11,11 +11,11 @@ import { KubeadmError } from '../config/kubeadm-error.ts';
 import type { NodeFiles } from '../node/files.ts';
 import { instanceConfiguration, kubeletFlags } from '../kubelet/kubelet-files.ts';
 import { hasSystemd, runKubelet } from '../node/service-manager.ts';
-import { flagWords, startKubelet } from '../kubelet/start-kubelet.ts';
+import { parseKubeletFlags, startKubelet } from '../kubelet/start-kubelet.ts';
 import type { Phase } from '../phases/phase.ts';
 import { downloadCertificates } from '../cluster/certificate-copies.ts';
 import {
-  authorities,
+  caSpecs,
   ensureCertificates,
   leafCertificates,
   neededRows,
@@ -31,7 +31,7 @@ import type { JoinContext } from './join-context.ts';
 
 export type JoinPhase = Phase<JoinContext>;
 
-/** Undefined when the machine joins as a worker. */
+/** Returns undefined if the node joins as a worker. */
 async function controlPlaneNode({ join, discovery }: JoinContext): Promise<ControlPlaneNode | undefined> {
   if (join.controlPlane === undefined) return undefined;
   const { cluster } = await discovery.find();
@@ -43,15 +43,15 @@ async function controlPlaneNode({ join, discovery }: JoinContext): Promise<Contr
   };
 }
 
-/** A phase of machines that join the control plane; on a worker it does nothing. */
+/** Wraps a phase so that it is skipped on worker nodes. */
 function forControlPlane(
   name: string,
-  prose: string,
+  description: string,
   run: (node: ControlPlaneNode, context: JoinContext) => Promise<void>,
 ): JoinPhase {
   return {
     name,
-    prose,
+    description,
     run: async (context) => {
       const node = await controlPlaneNode(context);
       if (node !== undefined) await run(node, context);
@@ -59,28 +59,32 @@ function forControlPlane(
   };
 }
 
-/** An authority has its key here, or has signed all that the machine needs elsewhere. */
+/** Each CA needs either its key on this node, or all certificates already signed externally. */
 function missingFiles(cluster: ClusterConfiguration, files: NodeFiles): readonly string[] {
   const isMissing = (name: string): boolean => !files.exists(`${cluster.certificatesDir}/${name}`);
-  const signers = neededRows(authorities, cluster).flatMap(({ name, base }) => {
+  const signers = neededRows(caSpecs, cluster).flatMap(({ name, base }) => {
     const signed = leafCertificates.filter((row) => row.authority === name).map((row) => `${row.base}.crt`);
     return [`${base}.crt`, ...(signed.some(isMissing) ? [`${base}.key`] : [])];
   });
   return [...signers, 'sa.key', 'sa.pub'].filter(isMissing);
 }
 
-/** Why the cluster cannot have another control-plane machine. */
-export function hostingFaults(cluster: ClusterConfiguration, hasKey: boolean, files: NodeFiles): readonly string[] {
+/** Returns the reasons why the cluster cannot accept another control plane node. */
+export function controlPlaneJoinErrors(
+  cluster: ClusterConfiguration,
+  hasKey: boolean,
+  files: NodeFiles,
+): readonly string[] {
   const missing = hasKey ? [] : missingFiles(cluster, files);
   return [
     ...(cluster.controlPlaneEndpoint === undefined
       ? [
-          "unable to add a new control plane instance to a cluster that doesn't have a stable controlPlaneEndpoint address; it was made without --control-plane-endpoint, and all members of its etcd are on its first machine",
+          "unable to add a new control plane instance to a cluster that doesn't have a stable controlPlaneEndpoint address; it was created without --control-plane-endpoint, so all its etcd members are on the first node",
         ]
       : []),
     ...(missing.length > 0
       ? [
-          `these shared certificates are missing in ${cluster.certificatesDir}: ${missing.join(', ')}; give --certificate-key ("kubeadm init phase upload-certs --upload-certs" on a control-plane machine prints it), or copy them from there`,
+          `these shared certificates are missing in ${cluster.certificatesDir}: ${missing.join(', ')}; copy them from a control plane node, or run "kubeadm init phase upload-certs --upload-certs" there and pass --certificate-key`,
         ]
       : []),
   ];
@@ -88,21 +92,21 @@ export function hostingFaults(cluster: ClusterConfiguration, hasKey: boolean, fi
 
 const preflight: JoinPhase = {
   name: 'preflight',
-  prose: 'Look whether this machine is fit, and find the cluster',
+  description: 'Run pre-flight checks and discover the cluster',
   run: async (context) => {
     const { join, resumed, ignoredChecks, files, discovery } = context;
-    context.say('[preflight] Running pre-flight checks');
+    context.printLine('[preflight] Running pre-flight checks');
     await runChecks([isPrivilegedUser], context, ignoredChecks);
     await runChecks(joinChecks(join, resumed), context, ignoredChecks);
     const { cluster } = await discovery.find();
     if (join.controlPlane !== undefined) {
-      const faults = hostingFaults(cluster, (join.controlPlane.certificateKey ?? '') !== '', files);
-      if (faults.length > 0)
+      const problems = controlPlaneJoinErrors(cluster, (join.controlPlane.certificateKey ?? '') !== '', files);
+      if (problems.length > 0)
         throw new KubeadmError(
           'preflight',
-          `One or more conditions for hosting a new control plane instance is not satisfied.\n\n${faults.join('\n')}`,
+          `One or more conditions for hosting a new control plane instance is not satisfied.\n\n${problems.join('\n')}`,
         );
-      context.say('[preflight] Running pre-flight checks before initializing the new control plane instance');
+      context.printLine('[preflight] Running pre-flight checks before initializing the new control plane instance');
       const options = { registration: join.nodeRegistration, resumed };
       await runChecks(
         joinControlPlaneChecks(cluster, join.controlPlane.localAPIEndpoint, options),
@@ -110,13 +114,13 @@ const preflight: JoinPhase = {
         ignoredChecks,
       );
     }
-    if (!resumed) await discovery.refuseTakenName();
+    if (!resumed) await discovery.rejectDuplicateName();
     await context.begin();
   },
 };
 
-function certificateContext({ files, clock, say }: JoinContext): CertificateContext {
-  return { files, nowMs: clock.nowMs(), say };
+function certificateContext({ files, clock, printLine }: JoinContext): CertificateContext {
+  return { files, nowMs: clock.nowMs(), printLine };
 }
 
 function ownEtcd(node: ControlPlaneNode): EtcdPlan | undefined {
@@ -127,36 +131,42 @@ function ownEtcd(node: ControlPlaneNode): EtcdPlan | undefined {
 
 const controlPlanePrepare: JoinPhase = {
   name: 'control-plane-prepare',
-  prose: 'Prepare the machine for serving a control plane',
+  description: 'Prepare the node to serve a control plane',
   phases: [
     forControlPlane(
       'download-certs',
-      'Fetch the certificates that all control-plane machines share',
-      async (node, { join, discovery, files, say }) => {
+      'Download the certificates that control plane nodes share',
+      async (node, { join, discovery, files, printLine }) => {
         const key = join.controlPlane?.certificateKey ?? '';
         if (key === '') return;
-        say('[download-certs] Downloading the certificates in Secret "kubeadm-certs" in the "kube-system" Namespace');
+        printLine(
+          '[download-certs] Downloading the certificates in Secret "kubeadm-certs" in the "kube-system" Namespace',
+        );
         await downloadCertificates(discovery, node.cluster, key, files);
       },
     ),
-    forControlPlane('certs', 'Make the certificates of this machine', (node, context) =>
+    forControlPlane('certs', 'Generate the certificates for this node', (node, context) =>
       ensureCertificates(node, certificateContext(context)),
     ),
-    forControlPlane('kubeconfig', 'Write the kubeconfigs of the control plane', async (node, context) => {
+    forControlPlane('kubeconfig', 'Generate kubeconfig files for the control plane', async (node, context) => {
       for (const row of kubeconfigRows)
         if (row.name !== 'kubelet' && row.name !== 'super-admin')
           await ensureKubeconfig(row, node, certificateContext(context));
     }),
-    forControlPlane('control-plane', 'Write the static pods of the control plane', async (node, context) => {
-      for (const component of components)
-        if (component !== 'etcd') await writeManifest(component, node, ownEtcd(node), context);
-    }),
+    forControlPlane(
+      'control-plane',
+      'Generate the static Pod manifests for the control plane',
+      async (node, context) => {
+        for (const component of components)
+          if (component !== 'etcd') await writeManifest(component, node, ownEtcd(node), context);
+      },
+    ),
   ],
 };
 
 const kubeletStart: JoinPhase = {
   name: 'kubelet-start',
-  prose: 'Write the settings and credentials of the kubelet and start it',
+  description: "Write the kubelet's settings and credentials, and start the kubelet",
   run: async (context) => {
     const { join, discovery, files, host } = context;
     const found = await discovery.find();
@@ -178,64 +188,63 @@ const kubeletStart: JoinPhase = {
 
 const kubeletWaitBootstrap: JoinPhase = {
   name: 'kubelet-wait-bootstrap',
-  prose: 'Wait until the kubelet has a certificate of its own',
+  description: 'Wait for the kubelet to complete TLS bootstrap',
   run: async (context) => {
-    const { files, join, clock, say, dryRun } = context;
+    const { files, join, clock, printLine, dryRun } = context;
     if (dryRun) {
-      say('[dryrun] Would wait for the kubelet to bootstrap itself');
+      printLine('[dryrun] Would wait for the kubelet to bootstrap itself');
       return;
     }
-    say('[kubelet-start] Waiting for the kubelet to perform the TLS Bootstrap');
-    const log = hasSystemd(context) ? '"journalctl -xeu kubelet" names' : '/var/log/kubelet.log names';
+    printLine('[kubelet-start] Waiting for the kubelet to perform the TLS Bootstrap');
+    const log = hasSystemd(context) ? '"journalctl -xeu kubelet"' : '/var/log/kubelet.log';
     await waitFor(
-      `the kubelet to get its certificate; ${log} what failed`,
+      `the kubelet to get its certificate (see ${log})`,
       () => Promise.resolve(files.exists(kubeadmPaths.kubeletConf) ? true : undefined),
       {
         timeoutMs: parseDurationMs(join.timeouts.tlsBootstrap),
         intervalMs: 30,
         clock,
-        tell: (line) => say(`[kubelet-check] ${line}`),
+        onProgress: (line) => printLine(`[kubelet-check] ${line}`),
       },
     );
-    // It holds the token, which is of no more use here.
+    // The file contains the bootstrap token, which is no longer needed.
     await files.remove(kubeadmPaths.bootstrapKubeletConf);
   },
 };
 
-/** The kubelet of a control-plane machine asks the API server beside it, so that it depends on no other machine. */
+/** Points the kubelet of a control plane node to the local API server, so that it does not depend on another node. */
 async function useLocalServer(node: ControlPlaneNode, context: JoinContext): Promise<void> {
-  const { files, say, discovery } = context;
+  const { files, printLine, discovery } = context;
   const server = `https://${localEndpoint(node.endpoint)}`;
   const text = await files.read(kubeadmPaths.kubeletConf);
-  // Another server, such as a load balancer, was chosen by the user and stays.
+  // Keep a server that the user has chosen, such as a load balancer.
   if (contextInUse(text, kubeadmPaths.kubeletConf).cluster['server'] !== (await discovery.find()).server) return;
-  say(`[kubelet-finalize] Pointing the kubelet to the API server of this machine, ${server}`);
+  printLine(`[kubelet-finalize] Pointing the kubelet to the local API server at ${server}`);
   await files.write(
     kubeadmPaths.kubeletConf,
     withCurrentContext(text, kubeadmPaths.kubeletConf, { cluster: { server } }),
   );
-  const flags = flagWords(await files.read(kubeadmPaths.kubeletFlags));
+  const flags = parseKubeletFlags(await files.read(kubeadmPaths.kubeletFlags));
   await runKubelet(context, flags, { changed: true });
 }
 
-/** Everything of `kubeadm join`, in upstream's order and under upstream's names. */
+/** The phases of `kubeadm join`, with upstream's names and order. */
 export const joinPhases: readonly JoinPhase[] = [
   preflight,
   controlPlanePrepare,
   kubeletStart,
-  forControlPlane('etcd-join', "Make this machine's etcd a member of the cluster's", async (node, context) => {
+  forControlPlane('etcd-join', "Add this node's etcd member to the etcd cluster", async (node, context) => {
     if (node.cluster.etcd.external !== undefined) {
-      context.say('[etcd-join] Using external etcd - no local stacked instance added');
+      context.printLine('[etcd-join] Using external etcd - no local stacked instance added');
       return;
     }
-    if (context.dryRun)
-      context.say('[dryrun] Would add a new etcd member, and wait until it has the data of the others');
+    if (context.dryRun) context.printLine('[dryrun] Would add a new etcd member and wait for it to catch up');
     else await joinEtcd(node, context.session, context.join.timeouts, context);
   }),
   kubeletWaitBootstrap,
   {
     name: 'control-plane-join',
-    prose: 'Make the machine part of the control plane',
+    description: 'Join the node to the control plane',
     phases: [
       forControlPlane(
         'mark-control-plane',
@@ -252,14 +261,10 @@ export const joinPhases: readonly JoinPhase[] = [
       ),
     ],
   },
-  forControlPlane(
-    'wait-control-plane',
-    'Wait for the control plane of this machine to start',
-    async (node, context) => {
-      if (context.dryRun) return;
-      for (const component of components)
-        if (component !== 'etcd') await waitForComponent(component, node.endpoint, context, context.join.timeouts);
-      await useLocalServer(node, context);
-    },
-  ),
+  forControlPlane('wait-control-plane', 'Wait for the control plane on this node to start', async (node, context) => {
+    if (context.dryRun) return;
+    for (const component of components)
+      if (component !== 'etcd') await waitForComponent(component, node.endpoint, context, context.join.timeouts);
+    await useLocalServer(node, context);
+  }),
 ];

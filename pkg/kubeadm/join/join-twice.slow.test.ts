@@ -5,17 +5,17 @@ import { ClusterSession } from '../cluster/session.ts';
 import { joinSettings } from '../config/load.ts';
 import { readDocuments } from '../config/read-documents.ts';
 import { kubeadmPaths } from '../config/constants.ts';
-import { initializedMachine } from '../testing/initialized-node.ts';
-import { LivingMachine } from '../testing/simulated-node.ts';
-import { phasesTwice } from '../testing/phases-twice.ts';
-import { machine as defaults, settingsOf } from '../testing/fixture.ts';
+import { initializedNode } from '../testing/initialized-node.ts';
+import { SimulatedNode } from '../testing/simulated-node.ts';
+import { testPhaseIdempotence } from '../testing/phases-twice.ts';
+import { testHostDefaults as defaults, settingsOf } from '../testing/fixture.ts';
 import {
   edited,
   editFile,
   extraFlag,
   otherServer,
-  ownAuthority,
-  ownCertificate,
+  customCa,
+  customCertificate,
   secondCluster,
 } from '../testing/user-changes.ts';
 import { Discovery } from './discovery.ts';
@@ -24,25 +24,25 @@ import { joinPhases } from './join-phases.ts';
 
 const info = '/root/cluster.conf';
 
-/** An empty machine beside one on which a cluster was made. */
-async function secondMachine(): Promise<LivingMachine> {
-  const first = await initializedMachine({
+/** Returns a fresh node next to an initialized cluster. */
+async function secondNode(): Promise<SimulatedNode> {
+  const first = await initializedNode({
     settings: settingsOf(
       'apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\ncontrolPlaneEndpoint: api.example.com\n',
     ),
   });
-  const machine = new LivingMachine(first);
+  const testHostDefaults = new SimulatedNode(first);
   const admin = await first.files.read(kubeadmPaths.adminConf);
-  rmSync(machine.folder, { recursive: true });
-  await machine.files.write(info, admin);
+  rmSync(testHostDefaults.folder, { recursive: true });
+  await testHostDefaults.files.write(info, admin);
   const url = 'https://192.168.1.10:2380';
-  machine.etcdMembers = [{ id: '1', name: 'm-k8s', peerURLs: [url], clientURLs: [url], isLearner: false }];
+  testHostDefaults.etcdMembers = [{ id: '1', name: 'm-k8s', peerURLs: [url], clientURLs: [url], isLearner: false }];
   first.end();
-  return machine;
+  return testHostDefaults;
 }
 
-function contextOf(machine: LivingMachine, life: FaultyRun, more: string): JoinContext {
-  const context = machine.context(life);
+function contextOf(testHostDefaults: SimulatedNode, faultyRun: FaultyRun, more: string): JoinContext {
+  const context = testHostDefaults.context(faultyRun);
   const text = `apiVersion: kubeadm.k8s.io/v1beta4
 kind: JoinConfiguration
 nodeRegistration: {name: m2-k8s}
@@ -62,29 +62,29 @@ ${more}`;
 }
 
 const kubeletStart = {
-  setsBack: {
-    'a setting of the kubelet, which belongs into a patch': (machine: LivingMachine) =>
-      editFile(machine, kubeadmPaths.kubeletConfig, (config) => `${config}maxPods: 20\n`),
+  reverts: {
+    'a setting of the kubelet, which belongs into a patch': (testHostDefaults: SimulatedNode) =>
+      editFile(testHostDefaults, kubeadmPaths.kubeletConfig, (config) => `${config}maxPods: 20\n`),
   },
 };
 
-phasesTwice('kubeadm join --control-plane', {
+testPhaseIdempotence('kubeadm join --control-plane', {
   phases: joinPhases,
-  begin: secondMachine,
-  context: (machine, life) =>
+  begin: secondNode,
+  context: (testHostDefaults, faultyRun) =>
     contextOf(
-      machine,
-      life,
+      testHostDefaults,
+      faultyRun,
       `controlPlane: {localAPIEndpoint: {advertiseAddress: 192.168.1.11}, certificateKey: ${'ab'.repeat(32)}}\n`,
     ),
   rows: {
     preflight: 'writes nothing',
     'control-plane-prepare': 'writes nothing',
     'control-plane-prepare/download-certs': {
-      setsBack: { 'the authority, which all machines share': ownAuthority('ca') },
+      reverts: { 'the authority, which all machines share': customCa('ca') },
     },
     'control-plane-prepare/certs': {
-      keeps: { 'the certificate for one with more names': ownCertificate('apiserver', 'ca') },
+      keeps: { 'the certificate for one with more names': customCertificate('apiserver', 'ca') },
     },
     'control-plane-prepare/kubeconfig': {
       keeps: {
@@ -93,7 +93,7 @@ phasesTwice('kubeadm join --control-plane', {
       },
     },
     'control-plane-prepare/control-plane': {
-      setsBack: { 'an extra flag, which belongs into extraArgs': extraFlag('kube-apiserver') },
+      reverts: { 'an extra flag, which belongs into extraArgs': extraFlag('kube-apiserver') },
     },
     'kubelet-start': kubeletStart,
     'etcd-join': {},
@@ -111,10 +111,10 @@ phasesTwice('kubeadm join --control-plane', {
   },
 });
 
-phasesTwice('kubeadm join', {
+testPhaseIdempotence('kubeadm join', {
   phases: joinPhases,
-  begin: secondMachine,
-  context: (machine, life) => contextOf(machine, life, ''),
+  begin: secondNode,
+  context: (testHostDefaults, faultyRun) => contextOf(testHostDefaults, faultyRun, ''),
   rows: {
     preflight: 'writes nothing',
     'control-plane-prepare': 'writes nothing',

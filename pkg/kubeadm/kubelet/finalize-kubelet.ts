@@ -3,9 +3,9 @@ import type { NodeRegistration } from '../config/kinds.ts';
 import { kubeadmPaths } from '../config/constants.ts';
 import type { RunContext } from '../node/run-context.ts';
 
-/** The kubelet's kubeconfig names the file that the kubelet keeps renewing, instead of holding a certificate that ends. */
+/** Points the kubelet's kubeconfig to the rotated certificate file, instead of embedding a certificate that expires. */
 export async function finalizeKubelet(
-  { files, say }: Pick<RunContext, 'files' | 'say'>,
+  { files, printLine }: Pick<RunContext, 'files' | 'printLine'>,
   { kubeletExtraArgs = [] }: Pick<NodeRegistration, 'kubeletExtraArgs'> = {},
 ): Promise<void> {
   const directory =
@@ -14,7 +14,7 @@ export async function finalizeKubelet(
   if (!files.exists(pair) || !files.exists(kubeadmPaths.kubeletConf)) return;
   const text = await files.read(kubeadmPaths.kubeletConf);
   if (contextInUse(text, kubeadmPaths.kubeletConf).user['client-certificate'] === pair) return;
-  say(
+  printLine(
     `[kubelet-finalize] Updating "${kubeadmPaths.kubeletConf}" to point to a rotatable kubelet client certificate and key`,
   );
   const user = {

@@ -6,10 +6,10 @@ import { withExtraArgs } from '../plan/pod-parts.ts';
 import { controlPlaneLabel, kubeadmPaths } from '../config/constants.ts';
 import type { NodeFiles } from '../node/files.ts';
 
-/** Where systemd-resolved keeps the servers that it asks; /etc/resolv.conf names only itself, which no pod reaches. */
+/** The upstream servers of systemd-resolved. /etc/resolv.conf lists only its local stub, which pods cannot reach. */
 const resolvedServers = '/run/systemd/resolve/resolv.conf';
 
-/** KubeletConfiguration for every node of the cluster, as kubeadm uploads it. `given` are fields of the user. */
+/** Returns the cluster-wide KubeletConfiguration that kubeadm uploads. `given` holds the user's overrides. */
 export function kubeletConfiguration(cluster: ClusterConfiguration, given: JsonObject = {}): JsonObject {
   return overDefaults(
     {
@@ -34,7 +34,7 @@ export function kubeletConfiguration(cluster: ClusterConfiguration, given: JsonO
   );
 }
 
-/** What one node's kubelet runs by: the cluster's configuration with the node's own runtime and name servers. */
+/** Returns one node's kubelet configuration: the cluster-wide one with the node's container runtime and resolvers. */
 export function instanceConfiguration(
   shared: JsonObject,
   { criSocket }: Pick<NodeRegistration, 'criSocket'>,
@@ -47,7 +47,7 @@ export function instanceConfiguration(
   };
 }
 
-/** /var/lib/kubelet/kubeadm-flags.env: what differs from node to node. */
+/** Returns the content of /var/lib/kubelet/kubeadm-flags.env, which holds the node-specific flags. */
 export function kubeletFlags(node: {
   readonly registration: Pick<NodeRegistration, 'name' | 'taints' | 'kubeletExtraArgs'>;
   readonly ip: string;

@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { NodeFiles } from './files.ts';
 
-test('what cannot be read does not count as missing', async () => {
+test('an unreadable file is not treated as missing', async () => {
   const root = mkdtempSync(path.join(tmpdir(), 'files-'));
   const files = new NodeFiles(root);
   await files.write('/pki/ca.key', 'key');
-  // Nobody can follow it, root neither.
+  // A symlink loop fails even for root.
   symlinkSync('loop', path.join(root, 'loop'));
   expect([files.exists('/pki/ca.key'), files.exists('/pki/no.key'), files.exists('/pki/ca.key/x')]).toEqual([
     true,
@@ -22,7 +22,7 @@ test('what cannot be read does not count as missing', async () => {
     [],
   ]);
   expect(() => files.exists('/loop')).toThrow('ELOOP');
-  await expect(files.readIfThere('/loop')).rejects.toThrow('ELOOP');
+  await expect(files.readIfExists('/loop')).rejects.toThrow('ELOOP');
   await expect(files.isEmptyDirectory('/loop')).rejects.toThrow('ELOOP');
   rmSync(root, { recursive: true });
 });

@@ -4,14 +4,14 @@ import path from 'node:path';
 import { errorCode } from '../../base/errors.ts';
 import { isTemporaryName, replaceFile } from '../../base/replace-file.ts';
 
-/** Whether there is nothing at a path, or a file in the place of one of its directories. */
+/** Whether the path does not exist, or one of its parent directories is a file. */
 function isMissing(err: unknown): boolean {
   return ['ENOENT', 'ENOTDIR'].includes(errorCode(err) ?? '');
 }
 
 /**
- * The disk of the node, under a prefix that tests choose. With `overlay` nothing on it is changed: what is written goes
- * below that directory, and is read from there afterwards.
+ * The node's file system, under a root that tests can change. With `overlay`, writes go to that directory instead, and
+ * later reads see them.
  */
 export class NodeFiles {
   readonly #root: string;
@@ -21,12 +21,14 @@ export class NodeFiles {
     this.#root = root;
     this.overlay = overlay;
   }
-  /** Where a file is to be read. */
+  /** Returns the real path to read a file from. */
   resolve(file: string): string {
     const changed = this.overlay === undefined ? undefined : path.join(this.overlay, file);
     return changed !== undefined && existsSync(changed) ? changed : path.join(this.#root, file);
   }
-  /** Where a directory really lies: larger disks are often lent by a link. Undefined when there is none. */
+  /**
+   * Resolves the symlinks of a directory, which often point to a larger disk. Returns undefined if it does not exist.
+   */
   async realPath(directory: string): Promise<string | undefined> {
     return realpath(this.resolve(directory)).catch((err: NodeJS.ErrnoException) => {
       if (err.code === 'ENOENT') return undefined;
@@ -38,8 +40,8 @@ export class NodeFiles {
     return [...this.#written];
   }
   /**
-   * Throws for what cannot be looked at: taken for missing it would be replaced, such as an authority, and taken for there
-   * it would never be made.
+   * Throws if the file cannot be checked. Assuming that it is missing could overwrite a CA, and assuming that it exists
+   * would skip its creation.
    */
   exists(file: string): boolean {
     try {
@@ -52,7 +54,7 @@ export class NodeFiles {
   isEmptyDirectory(directory: string): Promise<boolean> {
     return this.list(directory).then((names) => names.length === 0);
   }
-  /** Names in a directory; none when there is no such directory. Rejects for one that cannot be read. */
+  /** Lists a directory. Returns no names if it does not exist, and rejects if it cannot be read. */
   async list(directory: string): Promise<readonly string[]> {
     return readdir(this.resolve(directory)).catch((err: unknown): string[] => {
       if (isMissing(err)) return [];
@@ -65,8 +67,8 @@ export class NodeFiles {
   readBytes(file: string): Buffer {
     return readFileSync(this.resolve(file));
   }
-  /** Undefined when there is no such file. */
-  async readIfThere(file: string): Promise<string | undefined> {
+  /** Returns undefined if the file does not exist. */
+  async readIfExists(file: string): Promise<string | undefined> {
     return this.exists(file) ? this.read(file) : undefined;
   }
   mode(file: string): number {

@@ -1,19 +1,19 @@
 import { insecureTlsOptions } from '../../base/insecure-tls.ts';
 import { kubeadmPaths } from '../config/constants.ts';
-import { ask } from '../connections/http-get.ts';
+import { sendRequest } from '../connections/http-get.ts';
 import type { NodeFiles } from './files.ts';
 
-/** A process that is starting on a slow machine accepts the connection and answers when it can: asking again would only make it later. */
-const answerMsMax = 15_000;
+/** On a slow host, a starting process accepts the connection and responds later. Retrying would only slow it down. */
+const responseMsMax = 15_000;
 
-/** Resolves when a process of this machine answers that it is healthy; rejects with its last other answer. */
-export async function askHealth(url: string): Promise<true> {
-  const { status, text } = await ask(url, { tls: insecureTlsOptions(), timeoutMs: answerMsMax });
+/** Resolves if the health endpoint reports success. Otherwise rejects with its response. */
+export async function checkHealth(url: string): Promise<true> {
+  const { status, text } = await sendRequest(url, { tls: insecureTlsOptions(), timeoutMs: responseMsMax });
   if (status !== 200) throw new Error(`${url} answers ${status}: ${text.slice(0, 200)}`);
   return true;
 }
 
-/** The last line that a container of a static pod wrote, which is often why it ended; undefined when there is none. */
+/** Returns the last log line of a static pod's container, which often explains why it exited. */
 export async function lastLogLine(files: NodeFiles, component: string): Promise<string | undefined> {
   const found: string[] = [];
   for (const pod of await files.list(kubeadmPaths.podLogs))
@@ -22,9 +22,9 @@ export async function lastLogLine(files: NodeFiles, component: string): Promise<
         for (const log of await files.list(`${kubeadmPaths.podLogs}/${pod}/${container}`))
           found.push(`${kubeadmPaths.podLogs}/${pod}/${container}/${log}`);
   const number = (file: string): number => Number(/\/(\d+)\.log$/.exec(file)?.[1] ?? -1);
-  // The newest may be empty still: a component that keeps ending is started over and over.
+  // The newest log may still be empty if the component is in a crash loop.
   for (const file of found.sort((a, b) => number(b) - number(a))) {
-    // TIME STREAM TAG TEXT, as container runtimes write it.
+    // The CRI log format is TIME STREAM TAG TEXT.
     const lines = (await files.read(file)).trimEnd().split('\n');
     const text = lines.at(-1)?.split(' ').slice(3).join(' ');
     if (text !== undefined && text !== '') return text;

@@ -6,39 +6,39 @@ import { availableParallelism, hostname, networkInterfaces, totalmem } from 'nod
 import path from 'node:path';
 import { type Clock, sleep } from '../../base/clock.ts';
 import { explain, KubeadmError } from '../config/kubeadm-error.ts';
-import { askHealth } from './health.ts';
+import { checkHealth } from './health.ts';
 import type { ShellResult } from '../../base/persistent-shell.ts';
-import { runProgram } from './run-command.ts';
+import { runCommand } from './run-command.ts';
 
 export interface HostProcess {
   readonly pid: string;
   readonly words: readonly string[];
 }
 
-/** What kubeadm asks of the machine that it runs on, besides its files. */
+/** Host operations that kubeadm needs, other than file access. */
 export interface Host {
   readonly hostname: string;
   readonly isRoot: boolean;
-  readonly processors: number;
+  readonly cpuCount: number;
   readonly memoryBytes: number;
-  /** The address of the interface with the default route, else the first one. Throws when there is none. */
+  /** Returns the address of the interface with the default route, or else of the first one. Throws if there is none. */
   address(): string;
-  /** The address from which this machine reaches another. Nothing is sent. */
+  /** Returns the source address for connections to a destination, without sending anything. */
   addressTowards(address: string, port: number): Promise<string>;
   isPortFree(port: number): Promise<boolean>;
-  /** Why a Unix socket accepts no connections, tried until `waitMs` are over; undefined when it does. */
-  socketFault(path: string, waitMs: number): Promise<string | undefined>;
-  /** Why a name has no address; undefined when it has one. */
-  lookupFault(name: string): Promise<string | undefined>;
-  /** Resolves when a process of this machine answers that it is healthy; rejects with its last other answer. */
-  askHealth(url: string): Promise<true>;
-  hasProgram(name: string): boolean;
-  /** Processes of this machine, and not of others that share its kernel, with the words of their command lines. */
+  /** Tries to connect to a Unix socket for up to `waitMs`. Returns the error, or undefined on success. */
+  socketError(path: string, waitMs: number): Promise<string | undefined>;
+  /** Resolves a host name. Returns the error, or undefined on success. */
+  lookupError(name: string): Promise<string | undefined>;
+  /** Resolves if the health endpoint reports success. Otherwise rejects with its response. */
+  checkHealth(url: string): Promise<true>;
+  hasCommand(name: string): boolean;
+  /** Lists this node's processes with their arguments, excluding those of other nodes that share the kernel. */
   processes(): readonly HostProcess[];
   run(program: string, args: readonly string[]): Promise<ShellResult>;
 }
 
-/** Without a name server a look-up takes half a minute, for no more than a warning. */
+/** Without a DNS server a lookup takes 30 seconds, and its failure is only a warning. */
 const lookupMs = 2000;
 
 export class SystemHost implements Host {
@@ -48,7 +48,7 @@ export class SystemHost implements Host {
   }
   readonly hostname = hostname();
   readonly isRoot = process.getuid?.() === 0;
-  readonly processors = availableParallelism();
+  readonly cpuCount = availableParallelism();
   readonly memoryBytes = totalmem();
 
   address(): string {
@@ -59,7 +59,7 @@ export class SystemHost implements Host {
     if (found === undefined)
       throw new KubeadmError(
         'preflight',
-        'this machine has no IPv4 address; give --apiserver-advertise-address or --node-ip',
+        'this node has no IPv4 address; pass --apiserver-advertise-address or --node-ip',
       );
     return found;
   }
@@ -84,32 +84,32 @@ export class SystemHost implements Host {
     });
   }
 
-  async socketFault(path: string, waitMs: number): Promise<string | undefined> {
+  async socketError(path: string, waitMs: number): Promise<string | undefined> {
     const deadline = this.#clock.monotonicMs() + waitMs;
     for (;;) {
-      const fault = await connectFault(path);
-      if (fault === undefined || this.#clock.monotonicMs() > deadline) return fault;
+      const problem = await connectError(path);
+      if (problem === undefined || this.#clock.monotonicMs() > deadline) return problem;
       await sleep(this.#clock, 50);
     }
   }
 
-  lookupFault(name: string): Promise<string | undefined> {
+  lookupError(name: string): Promise<string | undefined> {
     return new Promise((resolve) => {
-      const timer = this.#clock.after(lookupMs, () => resolve(`no answer within ${lookupMs / 1000} s`));
+      const timer = this.#clock.after(lookupMs, () => resolve(`no response within ${lookupMs / 1000} s`));
       lookup(name)
         .then(() => undefined, explain)
-        .then((fault) => {
+        .then((problem) => {
           timer.cancel();
-          resolve(fault);
+          resolve(problem);
         }, resolve);
     });
   }
 
-  askHealth(url: string): Promise<true> {
-    return askHealth(url);
+  checkHealth(url: string): Promise<true> {
+    return checkHealth(url);
   }
 
-  hasProgram(name: string): boolean {
+  hasCommand(name: string): boolean {
     return (process.env['PATH'] ?? '').split(':').some((directory) => {
       try {
         accessSync(path.join(directory, name), constants.X_OK);
@@ -129,18 +129,18 @@ export class SystemHost implements Host {
           if (readlinkSync(`/proc/${pid}/ns/pid`) !== own) return [];
           return [{ pid, words: readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0') }];
         } catch {
-          // It has ended.
+          // The process has exited.
           return [];
         }
       });
   }
 
   run(program: string, args: readonly string[]): Promise<ShellResult> {
-    return runProgram(program, args);
+    return runCommand(program, args);
   }
 }
 
-function connectFault(path: string): Promise<string | undefined> {
+function connectError(path: string): Promise<string | undefined> {
   return new Promise((resolve) => {
     const socket = connect(path);
     socket.once('connect', () => {
@@ -151,7 +151,7 @@ function connectFault(path: string): Promise<string | undefined> {
   });
 }
 
-/** The interface of the route to everywhere, from the kernel's table: columns name, destination, ..., mask. */
+/** Returns the interface of the default route. The kernel's table has the columns name, destination, ..., mask. */
 function defaultInterface(): string | undefined {
   let table: string;
   try {

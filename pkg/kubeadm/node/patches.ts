@@ -8,7 +8,7 @@ import { explain, KubeadmError } from '../config/kubeadm-error.ts';
 import type { NodeFiles } from './files.ts';
 
 const pod = 'io.k8s.api.core.v1.Pod';
-/** What may be patched, with its type where a strategic merge follows one. */
+/** The patch targets, with the API type to use for strategic merge patches. */
 const targets = {
   etcd: pod,
   'kube-apiserver': pod,
@@ -29,7 +29,7 @@ interface Patch {
   readonly body: JsonValue;
 }
 
-/** The files of a --patches directory: target[suffix][+patchtype].extension, applied in the order of their names. */
+/** The files in a --patches directory, named target[suffix][+patchtype].extension and applied in name order. */
 export class Patches {
   readonly #patches: readonly Patch[];
   constructor(patches: readonly Patch[] = []) {
@@ -48,7 +48,7 @@ export class Patches {
       names.flatMap((name) => {
         const parsed = parseName(name);
         if (parsed === undefined) {
-          warn(`[patches] the file "${name}" is no patch: patches end in .json, .yaml or .yml`);
+          warn(`[patches] Ignoring "${name}": patch files must end in .json, .yaml or .yml`);
           return [];
         }
         return bodies(`${directory}/${name}`, files).map((body) => ({ ...parsed, file: name, body }));
@@ -56,8 +56,8 @@ export class Patches {
     );
   }
 
-  /** The object with every patch of the target applied, with a printed line for each. */
-  apply<T extends object>(target: PatchTarget, object: T, say: (line: string) => void = () => undefined): T {
+  /** Applies all patches for the target, and prints a line for each. */
+  apply<T extends object>(target: PatchTarget, object: T, printLine: (line: string) => void = () => undefined): T {
     let result = object as JsonObject;
     for (const patch of this.#patches.filter((row) => row.target === target)) {
       try {
@@ -67,9 +67,9 @@ export class Patches {
           cause,
         });
       }
-      say(`[patches] Applied patch of type "${patch.kind}" to target "${target}"`);
+      printLine(`[patches] Applied patch of type "${patch.kind}" to target "${target}"`);
     }
-    return result as unknown as T;
+    return result as T;
   }
 }
 

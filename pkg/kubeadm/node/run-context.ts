@@ -6,20 +6,20 @@ import type { ConnectEtcd } from '../connections/etcd-members.ts';
 import type { NodeFiles } from './files.ts';
 import type { Host } from './host.ts';
 
-/** What every command works with. */
+/** The dependencies of every command. */
 export interface RunContext {
-  /** In a dry run they leave the disk as it is. */
+  /** In a dry run, writes go to a temporary directory. */
   readonly files: NodeFiles;
   readonly host: Host;
   readonly clock: Clock;
   readonly random: Random;
-  /** One line for a person. */
-  readonly say: (line: string) => void;
-  /** One line for a person who should look at something. */
+  /** Prints a line of progress. */
+  readonly printLine: (line: string) => void;
+  /** Prints a warning. */
   readonly warn: (line: string) => void;
   readonly dryRun: boolean;
   readonly patches: Patches;
-  /** Over the network, unless given. */
+  /** Defaults to a network connection. */
   readonly connect?: Connect;
   readonly connectEtcd?: ConnectEtcd;
 }

@@ -6,11 +6,10 @@ import type { RunContext } from './run-context.ts';
 type ServiceContext = Pick<RunContext, 'files' | 'host' | 'clock' | 'warn'>;
 
 /**
- * The kubelet is a service. Under systemd kubeadm starts and stops it; elsewhere a supervisor does, which starts a
- * kubelet that has ended again.
+ * Under systemd, kubeadm starts and stops the kubelet. Otherwise a supervisor restarts the kubelet whenever it exits.
  */
 export function hasSystemd({ files, host }: Pick<ServiceContext, 'files' | 'host'>): boolean {
-  return files.exists('/run/systemd/system') && host.hasProgram('systemctl');
+  return files.exists('/run/systemd/system') && host.hasCommand('systemctl');
 }
 
 function kubelets({ host }: Pick<ServiceContext, 'host'>): readonly HostProcess[] {
@@ -22,8 +21,8 @@ const superviseMs = 5_000;
 const pollMs = 50;
 
 /**
- * Has the kubelet run with the settings that are on the disk. `flags` are those of the flags file. `changed`: one that
- * has these flags read other settings.
+ * Makes the kubelet run with the settings on disk. `flags` are those in the flags file. `changed` forces a restart even
+ * if the running kubelet has these flags.
  */
 export async function runKubelet(
   context: ServiceContext,
@@ -36,12 +35,12 @@ export async function runKubelet(
     const result = await host.run('systemctl', ['restart', 'kubelet']);
     if (result.code !== 0)
       warn(
-        `[kubelet-start] WARNING: unable to start the kubelet service: [${result.stderr.trim()}]; start it yourself ("systemctl status kubelet" has the reason)`,
+        `[kubelet-start] WARNING: unable to start the kubelet service: [${result.stderr.trim()}]; start it manually (see "systemctl status kubelet")`,
       );
     return;
   }
   if (changed) await end(kubelets(context), context);
-  // One that was started a moment too early has no flags: it would register under a wrong name, without its taints.
+  // A kubelet that started too early has no flags, and would register with the wrong name and without its taints.
   const deadline = clock.monotonicMs() + superviseMs;
   while (clock.monotonicMs() < deadline) {
     const running = kubelets(context);

@@ -1,6 +1,6 @@
 import { humanDuration } from '../../api/meta/time.ts';
 
-/** Rows as columns with three blanks between them; a cell is ten characters wide at least. */
+/** Formats rows as columns that are at least ten characters wide and three spaces apart. */
 export function tableText(rows: readonly (readonly string[])[]): string {
   const widths = (rows[0] ?? []).map((_, column) => Math.max(10, ...rows.map((row) => (row[column] ?? '').length + 3)));
   return rows
@@ -11,7 +11,7 @@ export function tableText(rows: readonly (readonly string[])[]): string {
     .join('');
 }
 
-/** A duration in its largest unit alone: 23h, 364d, 9y. */
+/** Formats a duration in its largest unit only: 23h, 364d, 9y. */
 export function shortDuration(ms: number): string {
   const seconds = Math.trunc(ms / 1000);
   if (seconds < 60) return humanDuration(ms);

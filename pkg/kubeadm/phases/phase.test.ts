@@ -2,11 +2,15 @@ import { describe, expect, test } from '@jest/globals';
 import { KubeadmError } from '../config/kubeadm-error.ts';
 import { phaseList, runPhases, type Phase } from './phase.ts';
 
-const note = (name: string): Phase<string[]> => ({ name, prose: `does ${name}`, run: (log) => void log.push(name) });
+const note = (name: string): Phase<string[]> => ({
+  name,
+  description: `does ${name}`,
+  run: (log) => void log.push(name),
+});
 const phases: readonly Phase<string[]>[] = [
   note('first'),
   { ...note('group'), phases: [note('a'), note('b')] },
-  { ...note('rare'), onlyAlone: true },
+  { ...note('rare'), explicitOnly: true },
   note('last'),
 ];
 
@@ -24,10 +28,10 @@ describe('phases', () => {
     expect(log).toEqual(expected);
   });
 
-  test('a wrong name is refused before anything runs', async () => {
+  test('an invalid name is rejected before any phase runs', async () => {
     const log: string[] = [];
     await expect(runPhases(phases, log, { skip: ['grup'] })).rejects.toThrow(
-      'invalid phase name: grup; there are first, group, group/a, group/b, rare, last',
+      'invalid phase name: grup; valid phases: first, group, group/a, group/b, rare, last',
     );
     expect(log).toEqual([]);
   });
@@ -36,12 +40,12 @@ describe('phases', () => {
     const cause = new Error('the disk is full');
     const failing: Phase<string[]> = {
       name: 'x',
-      prose: '',
+      description: '',
       run: () => {
         throw new KubeadmError('timeout', 'waited', { cause });
       },
     };
-    await expect(runPhases([{ name: 'g', prose: '', phases: [failing] }], [])).rejects.toMatchObject({
+    await expect(runPhases([{ name: 'g', description: '', phases: [failing] }], [])).rejects.toMatchObject({
       code: 'timeout',
       message: 'error execution phase g/x: waited',
       cause,

@@ -1,26 +1,25 @@
 import { explain, KubeadmError } from '../config/kubeadm-error.ts';
 
 /**
- * One step of a command, or a group of steps. Every step may be run again: it completes what a run that was ended in the
- * middle left behind.
+ * One step of a command, or a group of steps. Every step is idempotent and completes the work of an interrupted run.
  */
 export interface Phase<C> {
   readonly name: string;
-  readonly prose: string;
+  readonly description: string;
   readonly run?: (context: C) => Promise<void> | void;
   readonly phases?: readonly Phase<C>[];
-  /** Runs only when it is asked for by name. */
-  readonly onlyAlone?: true;
+  /** Runs only when it is requested by name. */
+  readonly explicitOnly?: true;
 }
 
 export interface PhaseRow<C> {
-  /** certs/apiserver */
+  /** For example, certs/apiserver. */
   readonly path: string;
   readonly depth: number;
   readonly phase: Phase<C>;
 }
 
-/** The phases with those below them, in the order in which they run. */
+/** Flattens phases and their subphases in execution order. */
 export function phaseRows<C>(phases: readonly Phase<C>[], above = '', depth = 0): readonly PhaseRow<C>[] {
   return phases.flatMap((phase) => {
     const path = `${above}${phase.name}`;
@@ -33,7 +32,7 @@ function checkNames<C>(rows: readonly PhaseRow<C>[], names: readonly string[]): 
   if (wrong !== undefined)
     throw new KubeadmError(
       'bad-input',
-      `invalid phase name: ${wrong}; there are ${rows.map(({ path }) => path).join(', ')}`,
+      `invalid phase name: ${wrong}; valid phases: ${rows.map(({ path }) => path).join(', ')}`,
     );
 }
 
@@ -41,8 +40,8 @@ const isWithin = (path: string, names: readonly string[]): boolean =>
   names.some((name) => path === name || path.startsWith(`${name}/`));
 
 /**
- * Runs all phases, or those named by `only` with what is below them, and none that `skip` names. A name that does not
- * exist is refused before anything runs.
+ * Runs all phases, or those in `only` with their subphases, except those in `skip`. An unknown name is rejected before
+ * any phase runs.
  */
 export async function runPhases<C>(
   phases: readonly Phase<C>[],
@@ -53,12 +52,12 @@ export async function runPhases<C>(
   const skipped = skip.map((name) => name.toLowerCase());
   checkNames(rows, [...skipped, ...(only ?? [])]);
   for (const { path, phase } of rows) {
-    const asked = only === undefined ? phase.onlyAlone !== true : isWithin(path, only);
-    if (asked && !isWithin(path, skipped)) await runNamed(path, phase, context);
+    const requested = only === undefined ? phase.explicitOnly !== true : isWithin(path, only);
+    if (requested && !isWithin(path, skipped)) await runNamed(path, phase, context);
   }
 }
 
-/** The message of a failure names its phase. */
+/** Runs a phase and adds its name to any error. */
 async function runNamed<C>(path: string, phase: Phase<C>, context: C): Promise<void> {
   try {
     await phase.run?.(context);
@@ -72,10 +71,10 @@ async function runNamed<C>(path: string, phase: Phase<C>, context: C): Promise<v
   }
 }
 
-/** The phases for a person, indented as they are nested. */
+/** Formats the phases as an indented list for --help. */
 export function phaseList<C>(phases: readonly Phase<C>[]): string {
   const rows = phaseRows(phases);
   const label = ({ depth, phase }: PhaseRow<C>): string => `${'  '.repeat(depth)}${depth > 0 ? '/' : ''}${phase.name}`;
   const width = Math.max(...rows.map((row) => label(row).length)) + 2;
-  return rows.map((row) => `${label(row).padEnd(width)}${row.phase.prose}\n`).join('');
+  return rows.map((row) => `${label(row).padEnd(width)}${row.phase.description}\n`).join('');
 }

@@ -10,17 +10,17 @@ import { KubeadmError } from '../config/kubeadm-error.ts';
 import type { NodeFiles } from '../node/files.ts';
 import { kubeletClientUser } from '../config/constants.ts';
 
-/** Certificates begin five minutes early: clocks of joining machines may be behind. */
+/** Certificates are backdated by five minutes, because the clock of a joining node may be behind. */
 const earlyMs = 300_000;
 
-export interface AuthorityRow {
+export interface CaSpec {
   readonly name: 'ca' | 'front-proxy-ca' | 'etcd-ca';
-  /** File below the certificate directory, without its ending. */
+  /** The path within the certificate directory, without the extension. */
   readonly base: string;
   readonly commonName: string;
 }
 
-export const authorities: readonly AuthorityRow[] = [
+export const caSpecs: readonly CaSpec[] = [
   { name: 'ca', base: 'ca', commonName: 'kubernetes' },
   { name: 'front-proxy-ca', base: 'front-proxy-ca', commonName: 'front-proxy-ca' },
   { name: 'etcd-ca', base: 'etcd/ca', commonName: 'etcd-ca' },
@@ -28,11 +28,11 @@ export const authorities: readonly AuthorityRow[] = [
 
 type LeafRequest = Omit<CertificateRequest, 'notBeforeMs' | 'notAfterMs'>;
 
-export interface LeafRow {
+export interface CertificateSpec {
   readonly name: string;
   readonly base: string;
-  readonly authority: AuthorityRow['name'];
-  /** Reads on from "Renew the". */
+  readonly authority: CaSpec['name'];
+  /** Completes the sentence "Renew the ...". */
   readonly longName: string;
   readonly request: (node: ControlPlaneNode) => LeafRequest;
 }
@@ -71,7 +71,7 @@ function etcdRequest({ nodeName, endpoint }: ControlPlaneNode, extra: readonly s
   };
 }
 
-export const leafCertificates: readonly LeafRow[] = [
+export const leafCertificates: readonly CertificateSpec[] = [
   {
     name: 'apiserver',
     base: 'apiserver',
@@ -123,7 +123,7 @@ export const leafCertificates: readonly LeafRow[] = [
   },
 ];
 
-/** The rows that a cluster needs: an etcd outside of it has certificates of its own. */
+/** Returns the entries that the cluster needs. External etcd has its own certificates. */
 export function neededRows<T extends { readonly name: string }>(
   rows: readonly T[],
   cluster: ClusterConfiguration,
@@ -134,7 +134,7 @@ export function neededRows<T extends { readonly name: string }>(
 export interface CertificateContext {
   readonly files: NodeFiles;
   readonly nowMs: number;
-  readonly say: (line: string) => void;
+  readonly printLine: (line: string) => void;
 }
 
 export function leafLifetime(
@@ -148,96 +148,95 @@ export function leafLifetime(
   };
 }
 
-/** The key first: a certificate without one stands for an authority that somebody else keeps. */
+/** Writes the key first, because a certificate without a key indicates an external CA. */
 export async function writePair(files: NodeFiles, path: string, pair: KeyPair): Promise<void> {
   await files.write(`${path}.key`, pair.keyPem, 0o600);
   await files.write(`${path}.crt`, pair.certPem, 0o644);
 }
 
 async function readPair(files: NodeFiles, path: string): Promise<KeyPair | undefined> {
-  const certPem = await files.readIfThere(`${path}.crt`);
-  const keyPem = await files.readIfThere(`${path}.key`);
+  const certPem = await files.readIfExists(`${path}.crt`);
+  const keyPem = await files.readIfExists(`${path}.key`);
   return certPem === undefined || keyPem === undefined ? undefined : { certPem, keyPem };
 }
 
-function findAuthority(name: string): AuthorityRow {
-  return authorities.find((row) => row.name === name) as AuthorityRow;
+function findCa(name: string): CaSpec {
+  return caSpecs.find((row) => row.name === name) as CaSpec;
 }
 
-/** A certificate authority with its key. Throws when it is missing, or kept by somebody else. */
-export async function readAuthority(
-  name: AuthorityRow['name'],
-  cluster: ClusterConfiguration,
-  files: NodeFiles,
-): Promise<KeyPair> {
-  const path = `${cluster.certificatesDir}/${findAuthority(name).base}`;
+/** Reads a CA and its key. Throws if the CA is missing or external. */
+export async function readCa(name: CaSpec['name'], cluster: ClusterConfiguration, files: NodeFiles): Promise<KeyPair> {
+  const path = `${cluster.certificatesDir}/${findCa(name).base}`;
   const pair = await readPair(files, path);
   if (pair !== undefined) return pair;
   throw new KubeadmError(
     'bad-input',
     files.exists(`${path}.crt`)
-      ? `${path}.key does not exist: this authority is kept elsewhere, and must sign there (see "kubeadm certs generate-csr")`
-      : `couldn't load CA certificate ${path}.crt: it does not exist; "kubeadm init phase certs ${name}" makes it`,
+      ? `${path}.key does not exist: this is an external CA, so certificates must be signed externally (see "kubeadm certs generate-csr")`
+      : `couldn't load CA certificate ${path}.crt: it does not exist; run "kubeadm init phase certs ${name}" to generate it`,
   );
 }
 
-/** Makes an authority, or keeps the one that is there, so that a user may bring one. */
-export async function ensureAuthority(
-  row: AuthorityRow,
+/** Generates a CA unless one exists, so that users can provide their own. */
+export async function ensureCa(
+  row: CaSpec,
   cluster: ClusterConfiguration,
-  { files, nowMs, say }: CertificateContext,
+  { files, nowMs, printLine }: CertificateContext,
 ): Promise<void> {
   const path = `${cluster.certificatesDir}/${row.base}`;
   if (files.exists(`${path}.crt`)) {
     const pair = await readPair(files, path);
-    const [fault] = pair === undefined ? [] : keyPairErrors(pair.certPem, pair.keyPem);
-    if (fault !== undefined)
-      throw new KubeadmError('bad-input', `${path}.crt and ${path}.key do not fit: ${fault}; remove the wrong one`);
+    const [problem] = pair === undefined ? [] : keyPairErrors(pair.certPem, pair.keyPem);
+    if (problem !== undefined)
+      throw new KubeadmError('bad-input', `${path}.crt and ${path}.key do not match: ${problem}; remove the wrong one`);
     const certificate = new X509Certificate(await files.read(`${path}.crt`));
     if (nowMs > Date.parse(certificate.validTo))
-      say(`[certs] WARNING: the authority ${path}.crt has ended on ${certificate.validTo}`);
+      printLine(`[certs] WARNING: CA certificate ${path}.crt expired on ${certificate.validTo}`);
     if (!certificate.ca)
-      throw new KubeadmError('bad-input', `certificate "${row.base}" is not a CA; remove ${path}.crt to have one made`);
-    say(`[certs] Using existing ${row.base} certificate authority`);
+      throw new KubeadmError(
+        'bad-input',
+        `certificate "${row.base}" is not a CA; remove ${path}.crt to generate a new one`,
+      );
+    printLine(`[certs] Using existing ${row.base} certificate authority`);
     return;
   }
-  say(`[certs] Generating "${row.base}" certificate and key`);
+  printLine(`[certs] Generating "${row.base}" certificate and key`);
   const endMs = nowMs + parseDurationMs(cluster.caCertificateValidityPeriod);
   await writePair(files, path, await createCa(row.commonName, nowMs - earlyMs, endMs, cluster.encryptionAlgorithm));
 }
 
 /**
- * Makes a certificate, or keeps the one that is there when its authority signed it. One that lacks names is somebody's on
- * the first machine; on one that joins it was most likely copied from there.
+ * Generates a certificate, or keeps an existing one that its CA has signed. If names are missing, the user has provided
+ * it on the first node, but on a joining node it was most likely copied from the first.
  */
 export async function ensureLeaf(
-  row: LeafRow,
+  row: CertificateSpec,
   node: ControlPlaneNode,
-  { files, nowMs, say }: CertificateContext,
+  { files, nowMs, printLine }: CertificateContext,
   { isJoining = false }: { readonly isJoining?: boolean } = {},
 ): Promise<void> {
   const path = `${node.cluster.certificatesDir}/${row.base}`;
   const request = row.request(node);
   const existing = await readPair(files, path);
   if (existing !== undefined) {
-    const authorityFile = `${node.cluster.certificatesDir}/${findAuthority(row.authority).base}.crt`;
+    const caFile = `${node.cluster.certificatesDir}/${findCa(row.authority).base}.crt`;
     const missing = missingName(existing, request);
-    const fault =
-      leafFault(existing, await files.read(authorityFile), nowMs) ??
+    const problem =
+      leafProblem(existing, await files.read(caFile), nowMs) ??
       (missing === undefined || !isJoining ? undefined : `it is not valid for ${missing}`);
-    if (fault !== undefined)
+    if (problem !== undefined)
       throw new KubeadmError(
         'bad-input',
-        `the certificate ${path}.crt cannot be used: ${fault}; remove ${path}.crt and ${path}.key to have them made anew`,
+        `the certificate ${path}.crt cannot be used: ${problem}; remove ${path}.crt and ${path}.key to regenerate them`,
       );
-    if (missing !== undefined) say(`[certs] WARNING: the certificate ${path}.crt is not valid for ${missing}`);
-    say(`[certs] Using existing ${row.base} certificate and key on disk`);
+    if (missing !== undefined) printLine(`[certs] WARNING: the certificate ${path}.crt is not valid for ${missing}`);
+    printLine(`[certs] Using existing ${row.base} certificate and key on disk`);
     return;
   }
-  const authority = await readAuthority(row.authority, node.cluster, files);
-  say(`[certs] Generating "${row.base}" certificate and key`);
+  const authority = await readCa(row.authority, node.cluster, files);
+  printLine(`[certs] Generating "${row.base}" certificate and key`);
   if (request.dnsNames !== undefined)
-    say(
+    printLine(
       `[certs] ${row.base} serving cert is signed for DNS names [${request.dnsNames.join(' ')}] and IPs [${(request.ipAddresses ?? []).join(' ')}]`,
     );
   await writePair(
@@ -247,17 +246,17 @@ export async function ensureLeaf(
   );
 }
 
-/** The certificates of a PEM text, in their order. */
+/** Parses all certificates in a PEM bundle, in order. */
 export function certificatesIn(text: string): readonly X509Certificate[] {
   const blocks = text.match(/-----BEGIN CERTIFICATE-----[\s\S]+?-----END CERTIFICATE-----/g) ?? [];
   return blocks.map((pem) => new X509Certificate(pem));
 }
 
-/** Why a certificate of somebody's cannot serve; authorities between it and the cluster's stand behind it in its file. */
-function leafFault(pair: KeyPair, authorityPem: string, nowMs: number): string | undefined {
-  const [fault] = keyPairErrors(pair.certPem, pair.keyPem);
-  if (fault !== undefined) return fault;
-  const authorities = certificatesIn(authorityPem);
+/** Returns why a user-provided certificate is unusable. Intermediate CAs follow the certificate in its file. */
+function leafProblem(pair: KeyPair, caCertPem: string, nowMs: number): string | undefined {
+  const [problem] = keyPairErrors(pair.certPem, pair.keyPem);
+  if (problem !== undefined) return problem;
+  const caSpecs = certificatesIn(caCertPem);
   const between = [...certificatesIn(pair.certPem)];
   const isIssuedBy = (certificate: X509Certificate, authority: X509Certificate): boolean =>
     certificate.checkIssued(authority) && certificate.verify(authority.publicKey);
@@ -265,11 +264,11 @@ function leafFault(pair: KeyPair, authorityPem: string, nowMs: number): string |
     const current = next;
     if (nowMs < Date.parse(current.validFrom) || nowMs > Date.parse(current.validTo))
       return `it is valid from ${current.validFrom} to ${current.validTo}`;
-    if (authorities.some((authority) => isIssuedBy(current, authority))) return undefined;
+    if (caSpecs.some((authority) => isIssuedBy(current, authority))) return undefined;
     const found = between.findIndex((authority) => authority.ca && isIssuedBy(current, authority));
     next = found < 0 ? undefined : between.splice(found, 1)[0];
   }
-  return 'it is not signed by the authority beside it';
+  return 'it is not signed by the CA in the certificate directory';
 }
 
 function missingName({ certPem }: KeyPair, request: LeafRequest): string | undefined {
@@ -287,38 +286,38 @@ async function newTokenKey(): Promise<KeyObject> {
 let preparedTokenKey: Promise<KeyObject> | undefined;
 
 /**
- * Begins to make the key for tokens, on another processor: the search for its primes takes longer than all certificates,
- * which are made meanwhile.
+ * Starts generating the service account key in the background. The search for primes takes longer than all the
+ * certificates, which are generated in the meantime.
  */
 export function prepareServiceAccountKeys(cluster: ClusterConfiguration, files: CertificateContext['files']): void {
   if (preparedTokenKey !== undefined || files.exists(`${cluster.certificatesDir}/sa.key`)) return;
   preparedTokenKey = newTokenKey();
-  // A failure is thrown where the key is awaited.
+  // The error is thrown where the key is awaited.
   preparedTokenKey.catch(() => undefined);
 }
 
-/** The key pair that signs the tokens of service accounts. */
+/** Generates the key pair that signs service account tokens, unless it exists. */
 export async function ensureServiceAccountKeys(
   cluster: ClusterConfiguration,
-  { files, say }: CertificateContext,
+  { files, printLine }: CertificateContext,
 ): Promise<void> {
   const path = `${cluster.certificatesDir}/sa`;
   if (!files.exists(`${path}.key`)) {
-    say('[certs] Generating "sa" key and public key');
+    printLine('[certs] Generating "sa" key and public key');
     const privateKey = await (preparedTokenKey ?? newTokenKey());
     preparedTokenKey = undefined;
     await files.write(`${path}.key`, privateKey.export({ type: 'pkcs1', format: 'pem' }).toString());
-  } else say('[certs] Using the existing "sa" key');
+  } else printLine('[certs] Using the existing "sa" key');
   if (!files.exists(`${path}.pub`)) {
     const publicKey = createPublicKey(await files.read(`${path}.key`));
     await files.write(`${path}.pub`, publicKey.export({ type: 'spki', format: 'pem' }).toString());
   }
 }
 
-/** Every authority, certificate and key of a machine that joins a control plane. */
+/** Ensures all CAs, certificates and keys of a node that joins the control plane. */
 export async function ensureCertificates(node: ControlPlaneNode, context: CertificateContext): Promise<void> {
   prepareServiceAccountKeys(node.cluster, context.files);
-  for (const row of neededRows(authorities, node.cluster)) await ensureAuthority(row, node.cluster, context);
+  for (const row of neededRows(caSpecs, node.cluster)) await ensureCa(row, node.cluster, context);
   for (const row of neededRows(leafCertificates, node.cluster))
     await ensureLeaf(row, node, context, { isJoining: true });
   await ensureServiceAccountKeys(node.cluster, context);

@@ -2,14 +2,14 @@ import { X509Certificate } from 'node:crypto';
 import type { ClusterConfiguration } from '../config/kinds.ts';
 import type { NodeFiles } from '../node/files.ts';
 import { shortDuration, tableText } from '../node/table-text.ts';
-import { authorities, neededRows } from './certificates.ts';
-import { isExternal, presentCertificate, renewableOf } from './renew.ts';
+import { caSpecs, neededRows } from './certificates.ts';
+import { isExternal, currentCertificate, renewableOf } from './renew.ts';
 
 export interface Expiration {
   readonly name: string;
-  /** Undefined: the certificate is missing. */
+  /** Undefined if the certificate is missing. */
   readonly endMs: number | undefined;
-  /** Of the authority that signed it; undefined for an authority. */
+  /** The name of the signing CA. Undefined for a CA. */
   readonly authority?: string;
   readonly external: boolean;
 }
@@ -22,7 +22,7 @@ export async function certificateExpirations(
 ): Promise<readonly Expiration[]> {
   const found: Expiration[] = [];
   for (const row of renewableOf(cluster)) {
-    const certificate = await presentCertificate(row, cluster, files);
+    const certificate = await currentCertificate(row, cluster, files);
     found.push({
       name: row.name,
       endMs: certificate === undefined ? undefined : ended(certificate),
@@ -33,13 +33,10 @@ export async function certificateExpirations(
   return found;
 }
 
-export async function authorityExpirations(
-  cluster: ClusterConfiguration,
-  files: NodeFiles,
-): Promise<readonly Expiration[]> {
+export async function caExpirations(cluster: ClusterConfiguration, files: NodeFiles): Promise<readonly Expiration[]> {
   const found: Expiration[] = [];
-  for (const { name, base } of [...neededRows(authorities, cluster)].sort((a, b) => (a.name < b.name ? -1 : 1))) {
-    const pem = await files.readIfThere(`${cluster.certificatesDir}/${base}.crt`);
+  for (const { name, base } of [...neededRows(caSpecs, cluster)].sort((a, b) => (a.name < b.name ? -1 : 1))) {
+    const pem = await files.readIfExists(`${cluster.certificatesDir}/${base}.crt`);
     found.push({
       name,
       endMs: pem === undefined ? undefined : ended(new X509Certificate(pem)),
@@ -51,7 +48,7 @@ export async function authorityExpirations(
 
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 
-/** Dec 31, 2026 23:59 UTC */
+/** Formats a time as Dec 31, 2026 23:59 UTC. */
 function dateText(ms: number): string {
   const date = new Date(ms);
   const two = (value: number): string => String(value).padStart(2, '0');
@@ -70,13 +67,13 @@ function cells({ name, endMs, authority, external }: Expiration, nowMs: number):
   ];
 }
 
-/** Both tables of `kubeadm certs check-expiration`. */
+/** Formats the two tables of `kubeadm certs check-expiration`. */
 export function expirationText(
   certificates: readonly Expiration[],
   signers: readonly Expiration[],
   nowMs: number,
 ): string {
   const rows = certificates.map((row) => cells(row, nowMs));
-  const authorityRows = signers.map((row) => cells(row, nowMs));
-  return `${tableText([['CERTIFICATE', 'EXPIRES', 'RESIDUAL TIME', 'CERTIFICATE AUTHORITY', 'EXTERNALLY MANAGED'], ...rows])}\n${tableText([['CERTIFICATE AUTHORITY', 'EXPIRES', 'RESIDUAL TIME', 'EXTERNALLY MANAGED'], ...authorityRows])}`;
+  const caRows = signers.map((row) => cells(row, nowMs));
+  return `${tableText([['CERTIFICATE', 'EXPIRES', 'RESIDUAL TIME', 'CERTIFICATE AUTHORITY', 'EXTERNALLY MANAGED'], ...rows])}\n${tableText([['CERTIFICATE AUTHORITY', 'EXPIRES', 'RESIDUAL TIME', 'EXTERNALLY MANAGED'], ...caRows])}`;
 }

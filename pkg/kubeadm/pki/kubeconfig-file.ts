@@ -15,7 +15,7 @@ interface KubeconfigFile {
 
 export interface CurrentContext {
   readonly cluster: Fields;
-  /** Empty where the file has no credentials. */
+  /** Empty if the file has no credentials. */
   readonly user: Fields;
 }
 
@@ -39,12 +39,12 @@ function find(config: KubeconfigFile | null, file: string): Found {
   return { cluster: cluster.cluster, clusterName: cluster.name, user: user?.user ?? {}, userName: user?.name };
 }
 
-/** The server and the user of a kubeconfig's current context. Other clusters in the file are the user's own. */
+/** Returns the cluster and user of a kubeconfig's current context. Other entries belong to the user. */
 export function contextInUse(text: string, file: string): CurrentContext {
   return find(readYaml(text) as KubeconfigFile | null, file);
 }
 
-/** Returns the text with other fields for its own cluster and user; undefined takes a field away. */
+/** Updates fields of the current context's cluster and user. An undefined value removes the field. */
 export function withCurrentContext(
   text: string,
   file: string,

@@ -4,14 +4,14 @@ import { commonEndpoint, localEndpoint, type ControlPlaneNode } from '../plan/co
 import { KubeadmError } from '../config/kubeadm-error.ts';
 import type { NodeFiles } from '../node/files.ts';
 import { adminGroup, kubeadmPaths } from '../config/constants.ts';
-import { certificatesIn, leafLifetime, readAuthority, type CertificateContext } from './certificates.ts';
+import { certificatesIn, leafLifetime, readCa, type CertificateContext } from './certificates.ts';
 import { contextInUse, type CurrentContext } from './kubeconfig-file.ts';
 
 export type KubeconfigCredential =
   | { readonly certificate: KeyPair }
   | { readonly token: string }
   | { readonly certificateFile: string }
-  /** The certificate is signed elsewhere and filled in later. */
+  /** An external CA signs the certificate, which is added later. */
   | { readonly keyPem: string };
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
@@ -51,14 +51,14 @@ function userEntry(credential: KubeconfigCredential): object {
 }
 
 export interface KubeconfigRow {
-  /** Of the phase. */
+  /** The name of the phase. */
   readonly name: 'admin' | 'super-admin' | 'kubelet' | 'controller-manager' | 'scheduler';
   readonly file: string;
-  /** Through the common endpoint, or to this machine's own API server. */
+  /** Whether to use the control plane endpoint or this node's API server. */
   readonly server: 'common' | 'local';
   readonly user: (node: ControlPlaneNode) => string;
   readonly organizations: readonly string[];
-  /** Reads on from "Renew the"; absent: the kubelet renews its own. */
+  /** Completes the sentence "Renew the ...". Unset for the kubelet, which rotates its own certificate. */
   readonly longName?: string;
 }
 
@@ -106,7 +106,7 @@ export const kubeconfigRows: readonly KubeconfigRow[] = [
   },
 ];
 
-/** A row of the table below another directory than /etc/kubernetes. */
+/** Returns the path of a kubeconfig in the given directory. */
 export function kubeconfigFile(row: KubeconfigRow, directory: string = kubeadmPaths.kubernetes): string {
   return `${directory}${row.file.slice(kubeadmPaths.kubernetes.length)}`;
 }
@@ -116,34 +116,34 @@ export function serverOf(row: Pick<KubeconfigRow, 'server'>, node: ControlPlaneN
 }
 
 /**
- * Writes the file, or keeps the one that is there when it trusts this cluster. It may go through a load balancer. With an
- * authority that is kept elsewhere, all of them are there.
+ * Writes the kubeconfig, or keeps an existing one that trusts this cluster's CA, which may point to a load balancer.
+ * With an external CA, all kubeconfigs already exist.
  */
 export async function ensureKubeconfig(
   row: KubeconfigRow,
   node: ControlPlaneNode,
-  { files, nowMs, say }: CertificateContext,
+  { files, nowMs, printLine }: CertificateContext,
   directory: string = kubeadmPaths.kubernetes,
 ): Promise<void> {
   const file = kubeconfigFile(row, directory);
   const server = serverOf(row, node);
-  const existing = await files.readIfThere(file);
+  const existing = await files.readIfExists(file);
   if (existing !== undefined) {
     const { cluster } = contextInUse(existing, file);
-    if (!(await trustsAuthority(cluster, `${node.cluster.certificatesDir}/ca.crt`, files)))
+    if (!(await trustsCa(cluster, `${node.cluster.certificatesDir}/ca.crt`, files)))
       throw new KubeadmError(
         'bad-input',
-        `a kubeconfig file "${file}" exists already but has got the wrong CA cert; remove it to have it made anew`,
+        `a kubeconfig file "${file}" exists already but has got the wrong CA cert; remove it to regenerate it`,
       );
     if (cluster['server'] !== server)
-      say(
+      printLine(
         `[kubeconfig] WARNING: a kubeconfig file "${file}" exists already but has an unexpected API Server URL: expected: ${server}, got: ${cluster['server'] ?? 'none'}`,
       );
-    say(`[kubeconfig] Using existing kubeconfig file: "${file}"`);
+    printLine(`[kubeconfig] Using existing kubeconfig file: "${file}"`);
     return;
   }
-  const authority = await readAuthority('ca', node.cluster, files);
-  say(`[kubeconfig] Writing "${file.slice(file.lastIndexOf('/') + 1)}" kubeconfig file`);
+  const authority = await readCa('ca', node.cluster, files);
+  printLine(`[kubeconfig] Writing "${file.slice(file.lastIndexOf('/') + 1)}" kubeconfig file`);
   const certificate = await createCertificate(authority, {
     commonName: row.user(node),
     organizations: row.organizations,
@@ -156,12 +156,8 @@ export async function ensureKubeconfig(
   );
 }
 
-/** Whether the first authority that a kubeconfig names is one of the cluster's, which has two while they change. */
-async function trustsAuthority(
-  cluster: CurrentContext['cluster'],
-  authorityFile: string,
-  files: NodeFiles,
-): Promise<boolean> {
+/** Whether the kubeconfig's first CA is one of the cluster's CAs. The cluster has two during a rotation. */
+async function trustsCa(cluster: CurrentContext['cluster'], caFile: string, files: NodeFiles): Promise<boolean> {
   const data = cluster['certificate-authority-data'];
   const file = cluster['certificate-authority'];
   const given =
@@ -169,8 +165,8 @@ async function trustsAuthority(
       ? Buffer.from(data, 'base64').toString()
       : file === undefined
         ? undefined
-        : await files.readIfThere(file);
+        : await files.readIfExists(file);
   const [first] = certificatesIn(given ?? '');
-  const own = certificatesIn(await files.read(authorityFile));
+  const own = certificatesIn(await files.read(caFile));
   return own.some(({ fingerprint256 }) => fingerprint256 === first?.fingerprint256);
 }

@@ -3,24 +3,16 @@ import { parseIp } from '../../api/addresses.ts';
 import { createCertificate, type KeyPair } from '../../pki/certificates.ts';
 import type { ClusterConfiguration } from '../config/kinds.ts';
 import type { NodeFiles } from '../node/files.ts';
-import {
-  authorities,
-  leafLifetime,
-  leafCertificates,
-  neededRows,
-  readAuthority,
-  writePair,
-  type AuthorityRow,
-} from './certificates.ts';
+import { caSpecs, leafLifetime, leafCertificates, neededRows, readCa, writePair, type CaSpec } from './certificates.ts';
 import { contextInUse, withCurrentContext } from './kubeconfig-file.ts';
 import { kubeconfigRows } from './kubeconfigs.ts';
 import { certificateUser } from '../../base/certificate-user.ts';
 
-/** A certificate that ends and can be renewed: a file of its own, or one inside a kubeconfig. */
+/** A renewable certificate, in its own file or embedded in a kubeconfig. */
 export interface RenewableRow {
   readonly name: string;
   readonly longName: string;
-  readonly authority: AuthorityRow['name'];
+  readonly authority: CaSpec['name'];
   readonly usages: readonly ('server auth' | 'client auth')[];
   readonly place:
     | { readonly kind: 'pair'; readonly base: string }
@@ -60,22 +52,22 @@ export function renewableOf(cluster: ClusterConfiguration): readonly RenewableRo
   return neededRows(renewableRows, cluster);
 }
 
-/** The certificate as it is now; undefined when there is none. */
-export async function presentCertificate(
+/** Returns the current certificate, or undefined if it is missing. */
+export async function currentCertificate(
   { place }: RenewableRow,
   cluster: ClusterConfiguration,
   files: NodeFiles,
 ): Promise<X509Certificate | undefined> {
   if (place.kind === 'pair') {
-    const pem = await files.readIfThere(`${cluster.certificatesDir}/${place.base}.crt`);
+    const pem = await files.readIfExists(`${cluster.certificatesDir}/${place.base}.crt`);
     return pem === undefined ? undefined : new X509Certificate(pem);
   }
-  const text = await files.readIfThere(place.file);
+  const text = await files.readIfExists(place.file);
   const data = text === undefined ? undefined : contextInUse(text, place.file).user['client-certificate-data'];
   return data === undefined ? undefined : new X509Certificate(Buffer.from(data, 'base64'));
 }
 
-/** `DNS:localhost, IP Address:127.0.0.1` */
+/** Parses SANs in the form `DNS:localhost, IP Address:127.0.0.1`. */
 function alternativeNames(certificate: X509Certificate): readonly string[] {
   return (certificate.subjectAltName ?? '')
     .split(', ')
@@ -85,18 +77,18 @@ function alternativeNames(certificate: X509Certificate): readonly string[] {
 
 export type RenewalOutcome = 'renewed' | 'missing' | 'external';
 
-/** Replaces a certificate by one for the same subject and names, without `withoutGroup`, and with a new key. */
+/** Reissues a certificate with a new key and the same subject and SANs, except for the group `withoutGroup`. */
 export async function renewCertificate(
   row: RenewableRow,
   cluster: ClusterConfiguration,
   { files, nowMs, withoutGroup }: { readonly files: NodeFiles; readonly nowMs: number; readonly withoutGroup?: string },
 ): Promise<RenewalOutcome> {
-  const old = await presentCertificate(row, cluster, files);
+  const old = await currentCertificate(row, cluster, files);
   if (old === undefined) return 'missing';
   if (isExternal(row.authority, cluster, files)) return 'external';
   const names = alternativeNames(old);
   const { name, groups } = certificateUser(old);
-  const authority = await readAuthority(row.authority, cluster, files);
+  const authority = await readCa(row.authority, cluster, files);
   const pair = await createCertificate(authority, {
     commonName: name,
     organizations: groups.filter((group) => group !== withoutGroup),
@@ -110,13 +102,13 @@ export async function renewCertificate(
   return 'renewed';
 }
 
-/** The authority's key is kept elsewhere. */
-export function isExternal(name: AuthorityRow['name'], cluster: ClusterConfiguration, files: NodeFiles): boolean {
-  const base = `${cluster.certificatesDir}/${authorities.find((row) => row.name === name)?.base ?? name}`;
+/** Whether the CA is external, that is, its key is not on this node. */
+export function isExternal(name: CaSpec['name'], cluster: ClusterConfiguration, files: NodeFiles): boolean {
+  const base = `${cluster.certificatesDir}/${caSpecs.find((row) => row.name === name)?.base ?? name}`;
   return files.exists(`${base}.crt`) && !files.exists(`${base}.key`);
 }
 
-/** The authority may be another one than when the file was made. */
+/** Also updates the CA, which may have changed since the file was written. */
 function withPair(text: string, file: string, { certPem, keyPem }: KeyPair, authority: KeyPair): string {
   const encoded = (pem: string): string => Buffer.from(pem).toString('base64');
   return withCurrentContext(text, file, {

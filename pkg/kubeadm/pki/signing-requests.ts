@@ -7,27 +7,27 @@ import { kubeconfig, kubeconfigFile, kubeconfigRows, serverOf } from './kubeconf
 
 interface RequestContext {
   readonly files: NodeFiles;
-  readonly say: (line: string) => void;
+  readonly printLine: (line: string) => void;
 }
 
-async function refuseExisting(files: NodeFiles, names: readonly string[]): Promise<void> {
+async function rejectExisting(files: NodeFiles, names: readonly string[]): Promise<void> {
   const existing = names.find((name) => files.exists(name));
   if (existing !== undefined)
     throw new KubeadmError(
       'bad-input',
-      `${existing} already exists: "kubeadm certs generate-csr" replaces no key; name other directories with --cert-dir and --kubeconfig-dir`,
+      `${existing} already exists: "kubeadm certs generate-csr" does not overwrite keys; choose other directories with --cert-dir and --kubeconfig-dir`,
     );
 }
 
-/** Keys and requests for an authority that is kept elsewhere: each KEY beside its CSR, each kubeconfig without its certificate. */
+/** Writes keys and CSRs for an external CA. Each key is next to its CSR, and kubeconfigs have no certificate yet. */
 export async function writeSigningRequests(
   node: ControlPlaneNode,
   kubeconfigDirectory: string,
-  { files, say }: RequestContext,
+  { files, printLine }: RequestContext,
 ): Promise<void> {
   const { cluster } = node;
   const rows = neededRows(leafCertificates, cluster);
-  await refuseExisting(files, [
+  await rejectExisting(files, [
     ...rows.map(({ base }) => `${cluster.certificatesDir}/${base}.key`),
     ...kubeconfigRows.map((row) => kubeconfigFile(row, kubeconfigDirectory)),
   ]);
@@ -39,9 +39,9 @@ export async function writeSigningRequests(
     const path = `${cluster.certificatesDir}/${base}`;
     await files.write(`${path}.key`, keyPem);
     await files.write(`${path}.csr`, csrPem, 0o644);
-    say(`${path}.csr`);
+    printLine(`${path}.csr`);
   }
-  const caPem = (await files.readIfThere(`${cluster.certificatesDir}/ca.crt`)) ?? '';
+  const caPem = (await files.readIfExists(`${cluster.certificatesDir}/ca.crt`)) ?? '';
   for (const row of kubeconfigRows) {
     const user = row.user(node);
     const { csrPem, keyPem } = await createSigningRequest({
@@ -52,6 +52,6 @@ export async function writeSigningRequests(
     const file = kubeconfigFile(row, kubeconfigDirectory);
     await files.write(file, kubeconfig(cluster.clusterName, serverOf(row, node), caPem, user, { keyPem }));
     await files.write(`${file}.csr`, csrPem, 0o644);
-    say(`${file}.csr`);
+    printLine(`${file}.csr`);
   }
 }

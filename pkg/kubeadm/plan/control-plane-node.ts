@@ -1,27 +1,29 @@
-import { Address4 } from 'ip-address';
+import { formatIp, parseCidr } from '../../api/addresses.ts';
 import type { ApiEndpoint, ClusterConfiguration } from '../config/kinds.ts';
 import { tokenPattern } from '../config/token-pattern.ts';
 import { KubeadmError } from '../config/kubeadm-error.ts';
 
-/** What manifests depend on besides the configuration. */
-export interface MachineFacts {
-  /** The key of the cluster's authority is kept elsewhere. */
-  readonly hasForeignAuthority: boolean;
-  /** Folders to which links in /etc/ssl/certs lead. */
-  readonly trustFolders: readonly string[];
+/** Properties of the host that affect the manifests. */
+export interface HostFacts {
+  /** Whether the cluster uses an external CA. */
+  readonly hasExternalCa: boolean;
+  /** The directories that symlinks in /etc/ssl/certs point to. */
+  readonly trustDirectories: readonly string[];
 }
 
-/** One machine of a control plane: what its certificates, kubeconfigs and manifests are made from. */
+/** The inputs for the certificates, kubeconfigs and manifests of one control plane node. */
 export interface ControlPlaneNode {
   readonly cluster: ClusterConfiguration;
   readonly nodeName: string;
   readonly endpoint: ApiEndpoint;
-  /** For how long a component may take to start before the kubelet starts it again: timeouts.controlPlaneComponentHealthCheck. */
+  /**
+   * How long a component may take to start before the kubelet restarts it: timeouts.controlPlaneComponentHealthCheck.
+   */
   readonly startTimeout?: string;
-  readonly machine?: MachineFacts;
+  readonly hostFacts?: HostFacts;
 }
 
-/** host:port that clients outside of this machine use. */
+/** Returns the host:port for clients outside this node. */
 export function commonEndpoint({ cluster, endpoint }: Pick<ControlPlaneNode, 'cluster' | 'endpoint'>): string {
   return cluster.controlPlaneEndpoint ?? localEndpoint(endpoint);
 }
@@ -31,17 +33,20 @@ export function localEndpoint({ advertiseAddress, bindPort }: ApiEndpoint): stri
 }
 
 /**
- * The n-th address of a range, or of the first of two: the first is the API's own service, the tenth the cluster's DNS.
- * Throws for a malformed range.
+ * Returns the nth address of a CIDR, or of the first CIDR in a dual-stack pair. The `kubernetes` Service has the first
+ * address and cluster DNS the tenth. Throws for an invalid CIDR.
  */
 export function nthAddress(ranges: string, n: number): string {
   const cidr = ranges.replace(/,.*/, '');
-  if (!cidr.includes('/') || !Address4.isValid(cidr))
+  const range = parseCidr(cidr);
+  if (range?.family !== 'IPv4')
     throw new KubeadmError('bad-input', `"${cidr}" is not an IPv4 range such as 10.96.0.0/12`);
-  return Address4.fromBigInt(new Address4(cidr).startAddress().bigInt() + BigInt(n)).address;
+  const given = range.bytes.reduce((sum, byte) => sum * 256 + byte, 0);
+  const address = given - (given % 2 ** (32 - range.prefix)) + n;
+  return formatIp([24, 16, 8, 0].map((shift) => (address >>> shift) & 0xff));
 }
 
-/** [id, secret] of a bootstrap token; throws when it has not the form [a-z0-9]{6}.[a-z0-9]{16}. */
+/** Splits a bootstrap token into its ID and secret. Throws unless it matches [a-z0-9]{6}.[a-z0-9]{16}. */
 export function parseToken(token: string): readonly [id: string, secret: string] {
   const match = tokenPattern.exec(token);
   if (match === null)

@@ -3,19 +3,19 @@ import { dnsImage, image, ingressImage, pauseImage } from '../config/constants.t
 
 const upstreamRepository = 'registry.k8s.io';
 
-/** Images keep their names but for the repository. The default one means the names that the machines' runtimes hold. */
+/** Replaces the repository of an image. With the default repository, the names of the preloaded images are used. */
 function moved(name: string, repository: string, tag?: string): string {
   const base = name.slice(name.lastIndexOf('/') + 1);
   const renamed = repository === upstreamRepository ? name : `${repository}/${base}`;
   return tag === undefined ? renamed : `${renamed.slice(0, renamed.lastIndexOf(':'))}:${tag}`;
 }
 
-/** One image holds every process of the control plane, and those of the add-ons on each node. */
+/** One image contains all control plane components and the add-ons that run on every node. */
 export function controlPlaneImage({ imageRepository }: ClusterConfiguration): string {
   return moved(image, imageRepository);
 }
 
-/** Pulled where it runs, not when a cluster is made. */
+/** This image is pulled on demand, not when the cluster is created. */
 export function ingressAddonImage({ imageRepository }: ClusterConfiguration): string {
   return moved(ingressImage, imageRepository);
 }
@@ -24,15 +24,15 @@ export function coreDnsImage({ dns, imageRepository }: ClusterConfiguration): st
   return moved(dnsImage, dns.imageRepository ?? imageRepository, dns.imageTag);
 }
 
-/** An etcd of another image than ours, when the configuration names one. */
-export function foreignEtcdImage({ etcd, imageRepository }: ClusterConfiguration): string | undefined {
+/** Returns the etcd image if the configuration overrides ours. */
+export function customEtcdImage({ etcd, imageRepository }: ClusterConfiguration): string | undefined {
   const { imageRepository: repository, imageTag } = etcd.local ?? {};
   if (repository === undefined && imageTag === undefined) return undefined;
   return `${repository ?? imageRepository}/etcd:${imageTag ?? '3.6.8-0'}`;
 }
 
 export function allImages(cluster: ClusterConfiguration): readonly string[] {
-  const etcd = foreignEtcdImage(cluster);
+  const etcd = customEtcdImage(cluster);
   return [
     controlPlaneImage(cluster),
     ...(cluster.dns.disabled === true ? [] : [coreDnsImage(cluster)]),

@@ -6,7 +6,7 @@ import type { ControlPlaneNode } from './control-plane-node.ts';
 export interface HostMount {
   readonly name: string;
   readonly path: string;
-  /** Where the container sees it; at the same path unless said. */
+  /** The mount path in the container. Defaults to the host path. */
   readonly inside?: string;
   readonly type: HostPathType;
   readonly writable?: boolean;
@@ -23,10 +23,10 @@ function probe(host: string, path: string, port: number, scheme: 'HTTP' | 'HTTPS
 const startSecondsMin = 240;
 
 /**
- * A container that hangs is started again after 80 seconds, as upstream's, but is asked half as often; start-up has four
- * minutes, or as long as kubeadm is configured to wait. Upstream asks each second whether kube-apiserver is ready.
- * Nothing depends on that, and each time both sides open a TLS connection and all members of the store confirm their
- * leader. Its start ends when it is ready, so that it is shown as such at once.
+ * As in upstream, a hung container is restarted after 80 seconds, but it is probed half as often. Startup may take four
+ * minutes, or kubeadm's configured timeout. Upstream probes kube-apiserver's readiness every second. Nothing depends on
+ * that, and each probe costs a TLS handshake and an etcd quorum read. The startup probe checks readiness, so the pod is
+ * reported ready without delay.
  */
 export function probes(
   { startTimeout = '0' }: ControlPlaneNode,
@@ -61,7 +61,7 @@ export interface ControlPlaneContainer {
   readonly probes: Pick<Container, 'livenessProbe' | 'readinessProbe' | 'startupProbe'>;
 }
 
-/** An argument of the configuration takes the place of kubeadm's own; one that is given twice is passed twice. */
+/** Extra arguments override kubeadm's own. An argument that is given twice is passed twice. */
 export function withExtraArgs(flags: readonly string[], extra: readonly Arg[] = []): readonly string[] {
   const names = new Set(extra.map(({ name }) => name));
   return [
@@ -70,7 +70,7 @@ export function withExtraArgs(flags: readonly string[], extra: readonly Arg[] = 
   ];
 }
 
-/** A volume of the configuration takes the place of kubeadm's own with the same name or path. */
+/** An extra volume replaces a built-in volume with the same name or path. */
 function withExtraVolumes(
   mounts: readonly HostMount[],
   { extraVolumes = [] }: ComponentSettings = {},

@@ -8,9 +8,9 @@ import { kubeadmPaths } from '../config/constants.ts';
 import type { Check } from './run-checks.ts';
 
 const megabyte = 2 ** 20;
-/** Below these upstream's control plane does not run well. This one does with less, so that these are warnings. */
-const processorsWanted = 2;
-const memoryWantedMb = 1700;
+/** Upstream's minimums. This control plane needs less, so they only cause warnings. */
+const minCpus = 2;
+const minMemoryMb = 1700;
 const memoryMinMb = 700;
 const kubeletPort = 10250;
 const controllerManagerPort = 10257;
@@ -21,34 +21,34 @@ const pathName = (path: string): string => path.replaceAll('/', '-');
 
 export const isPrivilegedUser: Check = {
   name: 'IsPrivilegedUser',
-  ask: ({ host }) => (host.isRoot ? {} : { errors: ['user is not running as root'] }),
+  sendRequest: ({ host }) => (host.isRoot ? {} : { errors: ['user is not running as root'] }),
 };
 
 function portFree(port: number): Check {
   return {
     name: `Port-${port}`,
-    ask: async ({ host }) => ((await host.isPortFree(port)) ? {} : { errors: [`Port ${port} is in use`] }),
+    sendRequest: async ({ host }) => ((await host.isPortFree(port)) ? {} : { errors: [`Port ${port} is in use`] }),
   };
 }
 
 function fileAvailable(file: string): Check {
   return {
     name: `FileAvailable-${pathName(file)}`,
-    ask: ({ files }) => (files.exists(file) ? { errors: [`${file} already exists`] } : {}),
+    sendRequest: ({ files }) => (files.exists(file) ? { errors: [`${file} already exists`] } : {}),
   };
 }
 
 function fileExisting(file: string): Check {
   return {
     name: `FileExisting-${pathName(file)}`,
-    ask: ({ files }) => (files.exists(file) ? {} : { errors: [`${file} doesn't exist`] }),
+    sendRequest: ({ files }) => (files.exists(file) ? {} : { errors: [`${file} doesn't exist`] }),
   };
 }
 
 function directoryAvailable(directory: string): Check {
   return {
     name: `DirAvailable-${pathName(directory)}`,
-    ask: ({ files }) =>
+    sendRequest: ({ files }) =>
       files.isEmptyDirectory(directory).then(
         (isEmpty) => (isEmpty ? {} : { errors: [`${directory} is not empty`] }),
         (err: unknown) => ({ errors: [`unable to check if ${directory} is empty: ${explain(err)}`] }),
@@ -56,41 +56,41 @@ function directoryAvailable(directory: string): Check {
   };
 }
 
-/** `needed`: without it pods would have no network; otherwise only some of them would miss something. */
+/** If `needed` is true, pod networking requires the setting. Otherwise only some pods depend on it. */
 function switchedOn(file: string, needed: boolean): Check {
   return {
     name: `FileContent-${pathName(file)}`,
-    ask: async ({ files }) => {
-      const text = await files.readIfThere(file);
+    sendRequest: async ({ files }) => {
+      const text = await files.readIfExists(file);
       if (text?.trim() === '1') return {};
-      const fault = text === undefined ? `${file} does not exist` : `${file} contents are not set to 1`;
-      return needed ? { errors: [fault] } : { warnings: [fault] };
+      const problem = text === undefined ? `${file} does not exist` : `${file} contents are not set to 1`;
+      return needed ? { errors: [problem] } : { warnings: [problem] };
     },
   };
 }
 
-function programFound(name: string, needed: boolean): Check {
+function commandFound(name: string, needed: boolean): Check {
   return {
     name: `FileExisting-${name}`,
-    ask: ({ host }) => {
-      if (host.hasProgram(name)) return {};
-      const fault = `${name} not found in system path`;
-      return needed ? { errors: [fault] } : { warnings: [fault] };
+    sendRequest: ({ host }) => {
+      if (host.hasCommand(name)) return {};
+      const problem = `${name} not found in system path`;
+      return needed ? { errors: [problem] } : { warnings: [problem] };
     },
   };
 }
 
-function runtimeAnswers({ criSocket }: NodeRegistration): Check {
+function runtimeResponds({ criSocket }: NodeRegistration): Check {
   const path = criSocket.replace(/^unix:\/\//, '');
   return {
     name: 'CRI',
-    ask: async ({ host }) => {
-      const fault = await host.socketFault(path, runtimeWaitMs);
-      return fault === undefined
+    sendRequest: async ({ host }) => {
+      const problem = await host.socketError(path, runtimeWaitMs);
+      return problem === undefined
         ? {}
         : {
             errors: [
-              `container runtime is not running: no answer at ${criSocket} (${fault}); start it ("systemctl start containerd"), or name its socket with --cri-socket`,
+              `container runtime is not running: no response at ${criSocket} (${problem}); start it ("systemctl start containerd"), or set --cri-socket`,
             ],
           };
     },
@@ -100,13 +100,13 @@ function runtimeAnswers({ criSocket }: NodeRegistration): Check {
 function hostname({ name }: NodeRegistration): Check {
   return {
     name: 'Hostname',
-    ask: async ({ host }) => {
+    sendRequest: async ({ host }) => {
       const errors = checkDns1123Subdomain(name).map((message) => `hostname "${name}" ${message}`);
-      const fault = errors.length > 0 ? undefined : await host.lookupFault(name);
+      const problem = errors.length > 0 ? undefined : await host.lookupError(name);
       return {
         errors,
         warnings:
-          fault === undefined ? [] : [`hostname "${name}" could not be reached`, `hostname "${name}": ${fault}`],
+          problem === undefined ? [] : [`hostname "${name}" could not be reached`, `hostname "${name}": ${problem}`],
       };
     },
   };
@@ -114,7 +114,7 @@ function hostname({ name }: NodeRegistration): Check {
 
 const kubeletService: Check = {
   name: 'Service-Kubelet',
-  ask: async (context) => {
+  sendRequest: async (context) => {
     if (!hasSystemd(context)) return {};
     const { code, stdout } = await context.host.run('systemctl', ['is-enabled', 'kubelet']);
     if (code === 0) return {};
@@ -130,48 +130,46 @@ const kubeletService: Check = {
 
 const swap: Check = {
   name: 'Swap',
-  ask: async ({ files }) => {
-    const lines = ((await files.readIfThere('/proc/swaps')) ?? '').trim().split('\n');
+  sendRequest: async ({ files }) => {
+    const lines = ((await files.readIfExists('/proc/swaps')) ?? '').trim().split('\n');
     return lines.length > 1
-      ? { warnings: ['swap is on: pods may become slow before they are evicted; "swapoff -a" turns it off'] }
+      ? { warnings: ['swap is enabled: pods may slow down before they are evicted; disable it with "swapoff -a"'] }
       : {};
   },
 };
 
 const controlGroups: Check = {
   name: 'SystemVerification',
-  ask: async ({ files }) => {
-    const unified = await files.readIfThere('/sys/fs/cgroup/cgroup.controllers');
-    const rows = ((await files.readIfThere('/proc/cgroups')) ?? '').split('\n').map((line) => line.split('\t'));
+  sendRequest: async ({ files }) => {
+    const unified = await files.readIfExists('/sys/fs/cgroup/cgroup.controllers');
+    const rows = ((await files.readIfExists('/proc/cgroups')) ?? '').split('\n').map((line) => line.split('\t'));
     const there =
       unified !== undefined ? unified.trim().split(' ') : rows.filter((row) => row[3] === '1').map((row) => row[0]);
     const missing = ['cpu', 'memory', 'pids'].filter((name) => !there.includes(name));
     if (missing.length === 0) return {};
     // A kubelet in a user namespace can run without them, with cgroupsPerQOS set to false.
-    const inUserNamespace = (await files.readIfThere('/proc/self/uid_map'))?.includes('4294967295') === false;
+    const inUserNamespace = (await files.readIfExists('/proc/self/uid_map'))?.includes('4294967295') === false;
     return { [inUserNamespace ? 'warnings' : 'errors']: [`missing required cgroups: ${missing.join(' ')}`] };
   },
 };
 
-function machineSize(): readonly Check[] {
+function hostSize(): readonly Check[] {
   return [
     {
       name: 'NumCPU',
-      ask: ({ host }) =>
-        host.processors >= processorsWanted
+      sendRequest: ({ host }) =>
+        host.cpuCount >= minCpus
           ? {}
           : {
-              warnings: [
-                `the number of available CPUs ${host.processors} is less than the required ${processorsWanted}`,
-              ],
+              warnings: [`the number of available CPUs ${host.cpuCount} is less than the required ${minCpus}`],
             },
     },
     {
       name: 'Mem',
-      ask: ({ host }) => {
+      sendRequest: ({ host }) => {
         const memoryMb = Math.floor(host.memoryBytes / megabyte);
-        const fault = `the system RAM (${memoryMb} MB) is less than the minimum ${memoryWantedMb} MB`;
-        return memoryMb >= memoryWantedMb ? {} : memoryMb >= memoryMinMb ? { warnings: [fault] } : { errors: [fault] };
+        const problem = `the system RAM (${memoryMb} MB) is less than the minimum ${minMemoryMb} MB`;
+        return memoryMb >= minMemoryMb ? {} : memoryMb >= memoryMinMb ? { warnings: [problem] } : { errors: [problem] };
       },
     },
   ];
@@ -179,22 +177,22 @@ function machineSize(): readonly Check[] {
 
 function anyNode(registration: NodeRegistration): readonly Check[] {
   return [
-    runtimeAnswers(registration),
+    runtimeResponds(registration),
     kubeletService,
     switchedOn('/proc/sys/net/ipv4/ip_forward', true),
     switchedOn('/proc/sys/net/bridge/bridge-nf-call-iptables', false),
     swap,
-    programFound('kubelet', true),
-    programFound('mount', true),
-    programFound('ip', false),
-    programFound('iptables', false),
-    programFound('nsenter', false),
+    commandFound('kubelet', true),
+    commandFound('mount', true),
+    commandFound('ip', false),
+    commandFound('iptables', false),
+    commandFound('nsenter', false),
     controlGroups,
     hostname(registration),
   ];
 }
 
-/** What an interrupted run leaves behind is no fault when the run is continued. */
+/** Files left by an interrupted run are not an error when that run is resumed. */
 function untouched(
   cluster: ClusterConfiguration,
   { bindPort }: ApiEndpoint,
@@ -220,7 +218,7 @@ function externalEtcdFiles({ etcd: { external } }: ClusterConfiguration): readon
 
 export interface ChecksOptions {
   readonly registration: NodeRegistration;
-  /** A run that was ended in the middle goes on. */
+  /** Whether this run resumes an interrupted one. */
   readonly resumed: boolean;
 }
 
@@ -231,7 +229,7 @@ export function initChecks(
 ): readonly Check[] {
   const plan = newEtcdPlan({ cluster, endpoint, nodeName: registration.name });
   return [
-    ...machineSize(),
+    ...hostSize(),
     ...(resumed ? [] : untouched(cluster, endpoint, plan.members)),
     ...externalEtcdFiles(cluster),
     ...anyNode(registration),
@@ -254,7 +252,7 @@ export function joinChecks(join: JoinConfiguration, resumed: boolean): readonly 
   ];
 }
 
-/** Asked once the cluster's configuration is known. */
+/** These checks run after the cluster's configuration has been fetched. */
 export function joinControlPlaneChecks(
   cluster: ClusterConfiguration,
   endpoint: ApiEndpoint,
@@ -262,7 +260,7 @@ export function joinControlPlaneChecks(
 ): readonly Check[] {
   const member = singleMember({ cluster, endpoint, nodeName: registration.name });
   return [
-    ...machineSize(),
+    ...hostSize(),
     ...(resumed ? [] : untouched(cluster, endpoint, [member]).filter(({ name }) => name !== `Port-${kubeletPort}`)),
     ...externalEtcdFiles(cluster),
   ];

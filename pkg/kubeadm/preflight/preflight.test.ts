@@ -2,22 +2,26 @@ import { afterEach, describe, expect, test } from '@jest/globals';
 import { joinSettings } from '../config/load.ts';
 import { readDocuments } from '../config/read-documents.ts';
 import type { Host } from '../node/host.ts';
-import { machine, makeRig, nodeOf, settingsOf, type Rig } from '../testing/fixture.ts';
+import { testHostDefaults, createFixture, nodeOf, settingsOf, type NodeFixture } from '../testing/fixture.ts';
 import { initChecks, isPrivilegedUser, joinChecks } from './checks.ts';
 import { ignoredChecks, runChecks } from './run-checks.ts';
 
-let rig: Rig | undefined;
-afterEach(() => rig?.remove());
+let fixture: NodeFixture | undefined;
+afterEach(() => fixture?.remove());
 
-async function fitMachine(host: Partial<Host> = {}): Promise<Rig> {
-  rig = makeRig(host);
-  await rig.files.write('/proc/sys/net/ipv4/ip_forward', '1\n');
-  await rig.files.write('/proc/sys/net/bridge/bridge-nf-call-iptables', '1\n');
-  await rig.files.write('/sys/fs/cgroup/cgroup.controllers', 'cpuset cpu io memory pids\n');
-  return rig;
+async function hostChecks(host: Partial<Host> = {}): Promise<NodeFixture> {
+  fixture = createFixture(host);
+  await fixture.files.write('/proc/sys/net/ipv4/ip_forward', '1\n');
+  await fixture.files.write('/proc/sys/net/bridge/bridge-nf-call-iptables', '1\n');
+  await fixture.files.write('/sys/fs/cgroup/cgroup.controllers', 'cpuset cpu io memory pids\n');
+  return fixture;
 }
 
-async function check({ context, lines }: Rig, ignored: readonly string[] = [], resumed = false): Promise<string> {
+async function check(
+  { context, lines }: NodeFixture,
+  ignored: readonly string[] = [],
+  resumed = false,
+): Promise<string> {
   const settings = settingsOf();
   const { cluster, endpoint } = nodeOf(settings);
   const registration = settings.init.nodeRegistration;
@@ -30,11 +34,11 @@ async function check({ context, lines }: Rig, ignored: readonly string[] = [], r
   }
 }
 
-test('a fit machine is not spoken of', async () => {
-  expect(await check(await fitMachine())).toBe('');
+test('a node that passes all checks produces no output', async () => {
+  expect(await check(await hostChecks())).toBe('');
 });
 
-describe('each fault has its name', () => {
+describe('each failure is reported under the name of its check', () => {
   const files: readonly (readonly [string, string, string])[] = [
     [
       '/etc/kubernetes/manifests/kube-apiserver.yaml',
@@ -48,10 +52,10 @@ describe('each fault has its name', () => {
       '[ERROR FileContent--proc-sys-net-ipv4-ip_forward]: /proc/sys/net/ipv4/ip_forward contents are not set to 1',
     ],
     ['/sys/fs/cgroup/cgroup.controllers', 'cpu pids', '[ERROR SystemVerification]: missing required cgroups: memory'],
-    ['/proc/swaps', 'Filename\n/dev/sda2 partition\n', '[WARNING Swap]: swap is on'],
+    ['/proc/swaps', 'Filename\n/dev/sda2 partition\n', '[WARNING Swap]: swap is enabled'],
   ];
   test.each(files)('%s', async (file, content, expected) => {
-    const fit = await fitMachine();
+    const fit = await hostChecks();
     await fit.files.write(file, content);
     expect(await check(fit)).toContain(expected);
   });
@@ -61,51 +65,47 @@ describe('each fault has its name', () => {
     ['a port', { isPortFree: (port) => Promise.resolve(port !== 10250) }, '[ERROR Port-10250]: Port 10250 is in use'],
     [
       'a runtime',
-      { socketFault: () => Promise.resolve('connect ENOENT') },
-      '[ERROR CRI]: container runtime is not running: no answer at unix:///run/containerd/containerd.sock (connect ENOENT)',
+      { socketError: () => Promise.resolve('connect ENOENT') },
+      '[ERROR CRI]: container runtime is not running: no response at unix:///run/containerd/containerd.sock (connect ENOENT)',
     ],
     [
       'little memory',
       { memoryBytes: 512 * 2 ** 20 },
       '[ERROR Mem]: the system RAM (512 MB) is less than the minimum 1700 MB',
     ],
-    [
-      'one processor',
-      { processors: 1 },
-      '[WARNING NumCPU]: the number of available CPUs 1 is less than the required 2',
-    ],
+    ['one processor', { cpuCount: 1 }, '[WARNING NumCPU]: the number of available CPUs 1 is less than the required 2'],
     [
       'a name',
-      { lookupFault: () => Promise.resolve('ENOTFOUND') },
+      { lookupError: () => Promise.resolve('ENOTFOUND') },
       '[WARNING Hostname]: hostname "m-k8s" could not be reached',
     ],
-    ['a program', { hasProgram: () => false }, '[ERROR FileExisting-kubelet]: kubelet not found in system path'],
+    ['a program', { hasCommand: () => false }, '[ERROR FileExisting-kubelet]: kubelet not found in system path'],
   ];
   test.each(hosts)('%s', async (_, host, expected) => {
-    expect(await check(await fitMachine(host))).toContain(expected);
+    expect(await check(await hostChecks(host))).toContain(expected);
   });
 });
 
-test('an ignored error is a warning, whatever the case of its name', async () => {
-  const fit = await fitMachine({ isPortFree: (port) => Promise.resolve(port !== 10250) });
+test('an ignored error becomes a warning, and check names are case-insensitive', async () => {
+  const fit = await hostChecks({ isPortFree: (port) => Promise.resolve(port !== 10250) });
   expect(await check(fit, ['port-10250'])).toBe('\t[WARNING Port-10250]: Port 10250 is in use');
   expect(() => ignoredChecks(['all'], ['Swap'])).toThrow(`don't specify individual checks if 'all' is used`);
 });
 
-test('what an interrupted run left does not stop it when it goes on', async () => {
-  const fit = await fitMachine();
+test('files from an interrupted run do not block its resumption', async () => {
+  const fit = await hostChecks();
   await fit.files.write('/etc/kubernetes/manifests/etcd.yaml', 'x');
-  expect(await check(fit)).toContain('"kubeadm reset" removes it');
+  expect(await check(fit)).toContain('run "kubeadm reset" to remove them');
   expect(await check(fit, [], true)).toBe('');
 });
 
-test('a machine that has joined is told so', async () => {
-  const fit = await fitMachine();
+test('a node that has already joined gets a hint to reset', async () => {
+  const fit = await hostChecks();
   const text = `apiVersion: kubeadm.k8s.io/v1beta4
 kind: JoinConfiguration
 discovery: {bootstrapToken: {token: abcdef.0123456789abcdef, apiServerEndpoint: "1.2.3.4:6443", unsafeSkipCAVerification: true}}
 `;
-  const join = joinSettings(readDocuments(Buffer.from(text), 'a.yaml'), machine);
+  const join = joinSettings(readDocuments(Buffer.from(text), 'a.yaml'), testHostDefaults);
   await runChecks(joinChecks(join, false), fit.context, new Set());
   await fit.files.write('/etc/kubernetes/kubelet.conf', 'x');
   await expect(runChecks(joinChecks(join, false), fit.context, new Set())).rejects.toThrow(

@@ -6,13 +6,13 @@ export interface Findings {
   readonly errors?: readonly string[];
 }
 
-/** A question about the machine, under the name that --ignore-preflight-errors takes. */
+/** A preflight check. Its name is the one that --ignore-preflight-errors accepts. */
 export interface Check {
   readonly name: string;
-  readonly ask: (context: Pick<RunContext, 'files' | 'host'>) => Promise<Findings> | Findings;
+  readonly sendRequest: (context: Pick<RunContext, 'files' | 'host'>) => Promise<Findings> | Findings;
 }
 
-/** Names are compared without regard to case; `all` ignores every check and stands alone. */
+/** Names are case-insensitive. `all` ignores every check and cannot be combined with other names. */
 export function ignoredChecks(...lists: readonly (readonly string[] | undefined)[]): ReadonlySet<string> {
   const names = new Set(lists.flatMap((list) => list ?? []).map((name) => name.toLowerCase()));
   if (names.has('all') && names.size > 1)
@@ -23,13 +23,13 @@ export function ignoredChecks(...lists: readonly (readonly string[] | undefined)
   return names;
 }
 
-/** Asks every check, and throws one error with all that was found. */
+/** Runs every check, and throws one error that lists all failures. */
 export async function runChecks(
   checks: readonly Check[],
   context: Pick<RunContext, 'files' | 'host' | 'warn'>,
   ignored: ReadonlySet<string>,
 ): Promise<void> {
-  const found = await Promise.all(checks.map(async (check) => ({ check, findings: await check.ask(context) })));
+  const found = await Promise.all(checks.map(async (check) => ({ check, findings: await check.sendRequest(context) })));
   const errors: string[] = [];
   for (const { check, findings } of found) {
     const { warnings = [], errors: wrong = [] } = findings;
@@ -39,7 +39,7 @@ export async function runChecks(
   }
   if (errors.length === 0) return;
   const before = errors.some((text) => /already exists|is not empty/.test(text))
-    ? '[preflight] What is there already may be from a cluster that this machine was part of: "kubeadm reset" removes it\n'
+    ? '[preflight] The existing files may be from a cluster that this node belonged to: run "kubeadm reset" to remove them\n'
     : '';
   throw new KubeadmError(
     'preflight',

@@ -3,12 +3,12 @@ import type { RunContext } from '../node/run-context.ts';
 
 type MountContext = Pick<RunContext, 'files' | 'host' | 'warn'>;
 
-/** What is mounted in a directory, the innermost first; a file system that is the directory itself does not count. */
+/** Lists the mounts below a directory, innermost first. A mount at the directory itself is excluded. */
 async function mountsBelow(directory: string, { files, host }: MountContext): Promise<readonly string[]> {
   const real = await files.realPath(directory);
   if (real === undefined) return [];
   const { code, stdout, stderr } = await host.run('findmnt', ['-rno', 'TARGET']);
-  if (code !== 0) throw new KubeadmError('failed', `cannot list what is mounted below ${directory}: ${stderr.trim()}`);
+  if (code !== 0) throw new KubeadmError('failed', `cannot list the mounts below ${directory}: ${stderr.trim()}`);
   return stdout
     .split('\n')
     .map((line) =>
@@ -18,8 +18,8 @@ async function mountsBelow(directory: string, { files, host }: MountContext): Pr
     .reverse();
 }
 
-/** Deleting a directory deletes what is mounted in it, too, such as the only copy of somebody's files on a server. */
-export async function refuseMounts(directory: string, context: MountContext): Promise<void> {
+/** Deleting a directory would also delete the contents of its mounts, such as the only copy of files on a server. */
+export async function rejectMounts(directory: string, context: MountContext): Promise<void> {
   const mounts = await mountsBelow(directory, context);
   if (mounts.length > 0)
     throw new KubeadmError(

@@ -10,7 +10,7 @@ import type { Phase } from '../phases/phase.ts';
 import { kubeadmPaths } from '../config/constants.ts';
 import { isPrivilegedUser } from '../preflight/checks.ts';
 import { runChecks } from '../preflight/run-checks.ts';
-import { refuseMounts, unmountBelow } from './mounts.ts';
+import { rejectMounts, unmountBelow } from './mounts.ts';
 
 export interface ResetContext extends RunContext {
   readonly reset: ResetConfiguration;
@@ -18,11 +18,11 @@ export interface ResetContext extends RunContext {
 }
 
 /**
- * Stops this node's pods and removes what init or join wrote, etcd's data included. The machine can then init or join
- * again. Doing it again does what is missing.
+ * Stops this node's pods and removes everything that init or join wrote, including etcd's data, so that the node can
+ * init or join again. It is idempotent.
  */
 async function cleanUp(context: ResetContext): Promise<void> {
-  const { files, host, say, dryRun, reset } = context;
+  const { files, host, printLine, dryRun, reset } = context;
   const etcdData = await etcdDirectory(context);
   const removed = [
     kubeadmPaths.kubeletFlags,
@@ -44,58 +44,57 @@ async function cleanUp(context: ResetContext): Promise<void> {
     kubeadmPaths.podLogs,
   ];
   if (dryRun) {
-    say('[dryrun] Would stop the kubelet and the pods of this node');
-    say(`[dryrun] Would delete files: [${[...removed, kubeadmPaths.cniConfig].join(' ')}]`);
-    say(`[dryrun] Would delete contents of directories: [${[...emptied, kubeadmPaths.kubelet].join(' ')}]`);
+    printLine('[dryrun] Would stop the kubelet and the pods of this node');
+    printLine(`[dryrun] Would delete files: [${[...removed, kubeadmPaths.cniConfig].join(' ')}]`);
+    printLine(`[dryrun] Would delete contents of directories: [${[...emptied, kubeadmPaths.kubelet].join(' ')}]`);
     return;
   }
-  for (const directory of emptied) await refuseMounts(directory, context);
-  say(`[reset] Deleting files: [${removed.join(' ')}]`);
-  const manifest = await files.readIfThere(manifestFile('etcd'));
+  for (const directory of emptied) await rejectMounts(directory, context);
+  printLine(`[reset] Deleting files: [${removed.join(' ')}]`);
+  const manifest = await files.readIfExists(manifestFile('etcd'));
   if (manifest !== undefined) await files.write(kubeadmPaths.resetEtcd, manifest);
-  // Before the kubelet ends: it would start the control plane's pods again.
+  // Remove the manifests before stopping the kubelet, or it would restart the control plane pods.
   await emptyDirectory(kubeadmPaths.manifests, context);
   for (const file of removed) await files.remove(file);
-  say('[reset] Stopping the kubelet and the pods of this node');
+  printLine('[reset] Stopping the kubelet and the pods of this node');
   await stopKubelet(context);
   await removeSandboxes(context);
   if (files.exists(kubeadmPaths.cniConfig)) {
-    // The next pod range will be another one: the bridge must not keep this one's address.
+    // The node may get a different pod CIDR next time, so the bridge must not keep its address.
     await host.run('ip', ['link', 'delete', kubeadmPaths.bridge]);
     await files.remove(kubeadmPaths.cniConfig);
   }
   for (const directory of emptied) {
-    say(`[reset] Deleting contents of ${directory}`);
+    printLine(`[reset] Deleting contents of ${directory}`);
     await emptyDirectory(directory, context);
   }
   await files.remove(kubeadmPaths.resetEtcd);
   await unmountBelow(kubeadmPaths.kubelet, reset.unmountFlags ?? [], context);
-  say(`[reset] Deleting contents of ${kubeadmPaths.kubelet}`);
+  printLine(`[reset] Deleting contents of ${kubeadmPaths.kubelet}`);
   await emptyDirectory(kubeadmPaths.kubelet, context);
-  if (etcdData === undefined) say('[reset] No etcd ran here by kubeadm: the data of an external one stays.');
-  say(
-    '\nRules that kube-proxy made in iptables stay until the machine starts anew, and so do copies of kubeconfigs such as $HOME/.kube/config. Pod networks that others made in /etc/cni/net.d stay, with their interfaces.',
+  if (etcdData === undefined)
+    printLine('[reset] This node has no etcd managed by kubeadm. The data of an external etcd is not deleted.');
+  printLine(
+    "\nThe reset does not remove kube-proxy's iptables rules, which remain until the next reboot, or copies of kubeconfigs such as $HOME/.kube/config. It also keeps other pod networks in /etc/cni/net.d and their interfaces.",
   );
 }
 
 /**
- * The directory that etcd's manifest names, which may have been changed by hand. Undefined where kubeadm runs no etcd:
- * /var/lib/etcd may be that of an external one.
+ * Returns the data directory in etcd's manifest, which the user may have edited. Returns undefined if kubeadm runs no
+ * etcd here, because /var/lib/etcd may belong to an external etcd.
  */
 async function etcdDirectory({ files }: ResetContext): Promise<string | undefined> {
-  const manifest = (await files.readIfThere(manifestFile('etcd'))) ?? (await files.readIfThere(kubeadmPaths.resetEtcd));
+  const manifest =
+    (await files.readIfExists(manifestFile('etcd'))) ?? (await files.readIfExists(kubeadmPaths.resetEtcd));
   if (manifest === undefined) return undefined;
   const volumes = (readYaml(manifest) as Pod).spec?.volumes ?? [];
   return volumes.find(({ name }) => name === dataVolume)?.hostPath?.path ?? kubeadmPaths.etcdData;
 }
 
-/**
- * The directory itself stays: the container runtime watches that of the CNI configurations, and a new one of the same
- * name it would not see.
- */
+/** Keeps the directory itself. The container runtime watches the CNI directory and would not notice a recreated one. */
 async function emptyDirectory(directory: string, context: ResetContext): Promise<void> {
   const { files } = context;
-  await refuseMounts(directory, context);
+  await rejectMounts(directory, context);
   for (const name of await files.list(directory)) await files.remove(`${directory}/${name}`);
 }
 
@@ -114,7 +113,7 @@ async function removeSandboxes({ host, reset, warn }: ResetContext): Promise<voi
     return;
   }
   const runtime = ['-a', reset.criSocket.replace(/^unix:\/\//, ''), '-n', 'k8s.io'];
-  // Containers of pods; "nerdctl --namespace k8s.io run" makes others.
+  // Selects only pod containers. "nerdctl --namespace k8s.io run" creates others.
   const stdout = await listed('ctr', [...runtime, 'containers', 'list', '-q', 'labels."io.cri-containerd.kind"']);
   for (const task of stdout.split('\n').filter((line) => line !== '')) {
     await host.run('ctr', [...runtime, 'tasks', 'delete', '-f', task]);
@@ -122,20 +121,20 @@ async function removeSandboxes({ host, reset, warn }: ResetContext): Promise<voi
   }
 }
 
-/** Everything of `kubeadm reset`. */
+/** The phases of `kubeadm reset`. */
 export const resetPhases: readonly Phase<ResetContext>[] = [
   {
     name: 'preflight',
-    prose: 'Look whether this may be done',
+    description: 'Run reset pre-flight checks',
     run: async (context) => {
-      context.say('[preflight] Running pre-flight checks');
+      context.printLine('[preflight] Running pre-flight checks');
       await runChecks([isPrivilegedUser], context, context.ignoredChecks);
     },
   },
   {
     name: 'remove-etcd-member',
-    prose: "Take this machine's etcd out of a cluster that goes on",
+    description: "Remove this node's etcd members from the etcd cluster",
     run: (context) => leaveEtcd(context.reset.certificatesDir, context),
   },
-  { name: 'cleanup-node', prose: 'Stop all pods and remove every file of kubeadm', run: cleanUp },
+  { name: 'cleanup-node', description: 'Stop all pods and remove the files that kubeadm created', run: cleanUp },
 ];

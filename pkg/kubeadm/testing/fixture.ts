@@ -3,7 +3,7 @@ import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { memoryDirectory } from '../../base/testing/memory-directory.ts';
-import type { MachineDefaults } from '../config/defaults.ts';
+import type { HostDefaults } from '../config/defaults.ts';
 import { initSettings, type InitSettings } from '../config/load.ts';
 import { readDocuments } from '../config/read-documents.ts';
 import type { ControlPlaneNode } from '../plan/control-plane-node.ts';
@@ -12,7 +12,7 @@ import { NodeFiles } from '../node/files.ts';
 import type { Host } from '../node/host.ts';
 import type { RunContext } from '../node/run-context.ts';
 
-export const machine: MachineDefaults = {
+export const testHostDefaults: HostDefaults = {
   hostname: 'm-k8s',
   address: () => '192.168.1.10',
   randomToken: () => 'abcdef.0123456789abcdef',
@@ -20,44 +20,44 @@ export const machine: MachineDefaults = {
 
 export const startMs = Date.UTC(2026, 5, 1);
 
-/** Settings as a configuration file gives them. */
+/** Returns the settings for a configuration file. */
 export function settingsOf(text = 'apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\n'): InitSettings {
-  return initSettings(readDocuments(Buffer.from(text), 'test.yaml'), machine);
+  return initSettings(readDocuments(Buffer.from(text), 'test.yaml'), testHostDefaults);
 }
 
 export function nodeOf({ cluster, init }: InitSettings = settingsOf()): ControlPlaneNode {
   return { cluster, nodeName: init.nodeRegistration.name, endpoint: init.localAPIEndpoint };
 }
 
-/** A machine on which nothing is wrong. */
+/** Returns a host that passes all preflight checks. */
 export function fakeHost(changes: Partial<Host> = {}): Host {
   return {
     hostname: 'm-k8s',
     isRoot: true,
-    processors: 2,
+    cpuCount: 2,
     memoryBytes: 4 * 2 ** 30,
     address: () => '192.168.1.10',
     addressTowards: () => Promise.resolve('192.168.1.10'),
     isPortFree: () => Promise.resolve(true),
-    socketFault: () => Promise.resolve(undefined),
-    lookupFault: () => Promise.resolve(undefined),
-    askHealth: () => Promise.resolve(true),
-    hasProgram: (name) => name !== 'systemctl',
+    socketError: () => Promise.resolve(undefined),
+    lookupError: () => Promise.resolve(undefined),
+    checkHealth: () => Promise.resolve(true),
+    hasCommand: (name) => name !== 'systemctl',
     processes: () => [],
     run: () => Promise.resolve({ code: 0, stdout: '', stderr: '' }),
     ...changes,
   };
 }
 
-export interface Rig {
+export interface NodeFixture {
   readonly context: RunContext;
   readonly files: NodeFiles;
-  /** Everything that was printed, warnings too, in order. */
+  /** All output in order, including warnings. */
   readonly lines: string[];
   remove(): void;
 }
 
-/** A kubeconfig without credentials, as a fake API server takes it. */
+/** Returns a kubeconfig without credentials, for a fake API server. */
 export function plainKubeconfig(server: string): string {
   return JSON.stringify({
     apiVersion: 'v1',
@@ -69,12 +69,12 @@ export function plainKubeconfig(server: string): string {
   });
 }
 
-/** A node whose disk is a temporary directory. */
-export function makeRig(host: Partial<Host> = {}): Rig {
+/** Returns a node whose file system is a temporary directory. */
+export function createFixture(host: Partial<Host> = {}): NodeFixture {
   const directory = mkdtempSync(path.join(memoryDirectory, 'kubeadm-test-'));
   const files = new NodeFiles(directory);
   const lines: string[] = [];
-  const tell = (line: string): void => {
+  const onProgress = (line: string): void => {
     lines.push(line);
   };
   return {
@@ -86,8 +86,8 @@ export function makeRig(host: Partial<Host> = {}): Rig {
       host: fakeHost(host),
       clock: new VirtualClock(startMs),
       random: new SeededRandom(1),
-      say: tell,
-      warn: tell,
+      printLine: onProgress,
+      warn: onProgress,
       dryRun: false,
       patches: new Patches(),
     },

@@ -5,15 +5,15 @@ import type { InitContext } from '../init/init-context.ts';
 import { initPhases } from '../init/init-phases.ts';
 import { runPhases } from '../phases/phase.ts';
 import { kubeadmPaths } from '../config/constants.ts';
-import { LivingMachine } from './simulated-node.ts';
+import { SimulatedNode } from './simulated-node.ts';
 import { nodeOf, settingsOf } from './fixture.ts';
 
 export function initContextOf(
-  machine: LivingMachine,
-  life: FaultyRun,
+  simulated: SimulatedNode,
+  faultyRun: FaultyRun,
   settings: InitSettings = settingsOf(),
 ): InitContext {
-  const context = machine.context(life);
+  const context = simulated.context(faultyRun);
   return {
     ...context,
     settings,
@@ -29,16 +29,16 @@ export function initContextOf(
   };
 }
 
-/** A machine on which `kubeadm init` has run, or some of its phases. */
-export async function initializedMachine({
+/** Returns a node on which `kubeadm init`, or some of its phases, has run. */
+export async function initializedNode({
   settings = settingsOf(),
   only,
 }: {
   readonly settings?: InitSettings;
   readonly only?: readonly string[];
-} = {}): Promise<LivingMachine> {
-  const machine = new LivingMachine();
-  const context = initContextOf(machine, new FaultyRun(machine.folder), settings);
+} = {}): Promise<SimulatedNode> {
+  const simulated = new SimulatedNode();
+  const context = initContextOf(simulated, new FaultyRun(simulated.folder), settings);
   await runPhases(initPhases, context, only === undefined ? {} : { only });
-  return machine;
+  return simulated;
 }

@@ -4,16 +4,16 @@ import path from 'node:path';
 import { isJsonObject, type JsonValue } from '../../base/json.ts';
 import { isTemporaryName } from '../../base/replace-file.ts';
 import { kubeadmPaths } from '../config/constants.ts';
-import type { LivingMachine } from './simulated-node.ts';
+import type { SimulatedNode } from './simulated-node.ts';
 
 function textsOf(folder: string): ReadonlyMap<string, string> {
   const entries = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   return new Map(
     entries
       .map((entry) => path.join(entry.parentPath, entry.name))
-      // A file that was not finished lies beside the one that it was to become.
+      // An interrupted write leaves a temporary file next to its target.
       .filter((file) => !isTemporaryName(path.basename(file)))
-      // Copies of what was there before.
+      // Skip backups.
       .filter((file) => !file.includes(kubeadmPaths.temporary))
       .sort()
       .map((file) => [file.slice(folder.length), readFileSync(file, 'utf8')]),
@@ -21,13 +21,13 @@ function textsOf(folder: string): ReadonlyMap<string, string> {
 }
 
 const pemBlock = /-----BEGIN ([A-Z ]+)-----[\s\S]+?-----END \1-----\n?/g;
-/** A PEM text in base64, as kubeconfigs hold it. */
+/** Matches base64-encoded PEM, as embedded in kubeconfigs. */
 const encodedPem = /LS0tLS1CRUdJTi[\w+/]+=*/g;
 
 const read = new Map<string, X509Certificate>();
 const checked = new Map<string, boolean>();
 
-/** The same certificates are read over and over, and each takes a millisecond. */
+/** Cached, because the same certificates are parsed repeatedly and each takes a millisecond. */
 function certificateIn(pem: string): X509Certificate {
   const certificate = read.get(pem) ?? new X509Certificate(pem);
   read.set(pem, certificate);
@@ -41,7 +41,7 @@ function isSignedBy(certificate: X509Certificate, authority: X509Certificate): b
   return isSigned;
 }
 
-/** Replaces certificates by whom they are for and who signed them, and keys by a word. */
+/** Replaces certificates with their subject and issuer, and keys with a placeholder. */
 function withoutKeys(text: string, signers: ReadonlyMap<string, X509Certificate>): string {
   const meaning = (block: string, type: string): string => {
     if (type !== 'CERTIFICATE') return `(${type.toLowerCase()})`;
@@ -60,9 +60,9 @@ function mapTexts(value: JsonValue, change: (text: string) => string): JsonValue
   return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, mapTexts(field ?? null, change)]));
 }
 
-/** What the user has: files, objects and containers, without the keys that each run may choose. */
-export function outcomeOf(machine: LivingMachine): object {
-  const texts = textsOf(machine.folder);
+/** Returns the node's files, objects and containers, without the keys that differ between runs. */
+export function outcomeOf(simulated: SimulatedNode): object {
+  const texts = textsOf(simulated.folder);
   const signers = new Map(
     [...texts]
       .filter(([file]) => /\/pki\/.*ca\.crt$/.test(file))
@@ -71,15 +71,15 @@ export function outcomeOf(machine: LivingMachine): object {
   const told = (text: string): string => withoutKeys(text, signers);
   return {
     files: Object.fromEntries([...texts].map(([file, text]) => [file, told(text)])),
-    objects: mapTexts(machine.objects(), told),
-    containers: [...machine.containers],
-    etcdMembers: machine.etcdMembers,
+    objects: mapTexts(simulated.objects(), told),
+    containers: [...simulated.containers],
+    etcdMembers: simulated.etcdMembers,
   };
 }
 
-/** Every file as it is, by its hash. */
-export function identityOf(machine: LivingMachine): object {
+/** Returns the hash of every file. */
+export function identityOf(simulated: SimulatedNode): object {
   return Object.fromEntries(
-    [...textsOf(machine.folder)].map(([file, text]) => [file, createHash('sha256').update(text).digest('hex')]),
+    [...textsOf(simulated.folder)].map(([file, text]) => [file, createHash('sha256').update(text).digest('hex')]),
   );
 }

@@ -2,54 +2,54 @@ import { describe, expect, test } from '@jest/globals';
 import { testIdempotence } from '../../base/testing/idempotence.ts';
 import { FaultyRun } from '../../base/testing/faulty-run.ts';
 import { phaseRows, type Phase } from '../phases/phase.ts';
-import { LivingMachine } from './simulated-node.ts';
+import { SimulatedNode } from './simulated-node.ts';
 import { identityOf, outcomeOf } from './node-state.ts';
 
-type Changes = Readonly<Record<string, (machine: LivingMachine) => unknown>>;
+type Changes = Readonly<Record<string, (simulated: SimulatedNode) => unknown>>;
 
-export interface PhaseTwice {
-  /** What users change after the phase, and a second run keeps. */
+export interface PhaseExpectation {
+  /** User changes that a second run preserves. */
   readonly keeps?: Changes;
-  /** What a second run sets back on purpose, as upstream's does. */
-  readonly setsBack?: Changes;
-  /** Each run makes new keys, as it is asked to. */
+  /** User changes that a second run reverts on purpose, as upstream does. */
+  readonly reverts?: Changes;
+  /** The phase generates new keys on every run. */
   readonly renews?: true;
-  /** What fails is left out with a warning, as upstream's does. */
+  /** The phase turns failures into warnings, as upstream does. */
   readonly warns?: true;
 }
 
-export interface PhasesTwice<C> {
+export interface PhaseSuite<C> {
   readonly phases: readonly Phase<C>[];
-  /** One row for each phase, by its path; those that only read or print have the word. */
-  readonly rows: Readonly<Record<string, PhaseTwice | 'writes nothing'>>;
-  /** The machine before the first phase. */
-  readonly begin: () => LivingMachine | Promise<LivingMachine>;
-  readonly context: (machine: LivingMachine, life: FaultyRun) => C | Promise<C>;
+  /** One entry for each phase, by path. Phases that only read or print are marked 'writes nothing'. */
+  readonly rows: Readonly<Record<string, PhaseExpectation | 'writes nothing'>>;
+  /** Returns the node before the first phase. */
+  readonly begin: () => SimulatedNode | Promise<SimulatedNode>;
+  readonly context: (simulated: SimulatedNode, faultyRun: FaultyRun) => C | Promise<C>;
 }
 
-/** Runs each phase of a command a second time, on a machine on which those before it have run. */
-export function phasesTwice<C>(title: string, { phases, rows, begin, context }: PhasesTwice<C>): void {
+/** Tests that each phase of a command is idempotent, on a node where the earlier phases have run. */
+export function testPhaseIdempotence<C>(title: string, { phases, rows, begin, context }: PhaseSuite<C>): void {
   const listed = phaseRows(phases);
-  /** The machine before each phase. */
-  let stages: Promise<ReadonlyMap<string, LivingMachine>> | undefined;
-  const runAll = async (): Promise<ReadonlyMap<string, LivingMachine>> => {
-    const made = new Map<string, LivingMachine>();
-    const machine = await begin();
+  /** The state of the node before each phase. */
+  let stages: Promise<ReadonlyMap<string, SimulatedNode>> | undefined;
+  const runAll = async (): Promise<ReadonlyMap<string, SimulatedNode>> => {
+    const made = new Map<string, SimulatedNode>();
+    const simulated = await begin();
     for (const { path, phase } of listed) {
-      made.set(path, new LivingMachine(machine));
-      await phase.run?.(await context(machine, new FaultyRun(machine.folder)));
+      made.set(path, new SimulatedNode(simulated));
+      await phase.run?.(await context(simulated, new FaultyRun(simulated.folder)));
     }
-    machine.end();
+    simulated.end();
     return made;
   };
-  const machineBefore = async (path: string): Promise<LivingMachine> => {
+  const nodeBefore = async (path: string): Promise<SimulatedNode> => {
     stages ??= runAll();
-    return new LivingMachine((await stages).get(path));
+    return new SimulatedNode((await stages).get(path));
   };
 
   describe(title, () => {
     afterAll(async () => {
-      for (const machine of (await stages)?.values() ?? []) machine.end();
+      for (const simulated of (await stages)?.values() ?? []) simulated.end();
     });
 
     test('has a row for each phase', () => {
@@ -58,27 +58,27 @@ export function phasesTwice<C>(title: string, { phases, rows, begin, context }: 
 
     for (const { path, phase } of listed) {
       const row = rows[path];
-      const run = async (machine: LivingMachine, life: FaultyRun): Promise<void> => {
-        await phase.run?.(await context(machine, life));
+      const run = async (simulated: SimulatedNode, faultyRun: FaultyRun): Promise<void> => {
+        await phase.run?.(await context(simulated, faultyRun));
       };
       if (row === undefined) continue;
       if (row === 'writes nothing')
         test(`${path} writes nothing`, async () => {
-          const machine = await machineBefore(path);
-          const before = [outcomeOf(machine), identityOf(machine)];
-          await run(machine, new FaultyRun(machine.folder));
-          expect([outcomeOf(machine), identityOf(machine)]).toEqual(before);
-          machine.end();
+          const simulated = await nodeBefore(path);
+          const before = [outcomeOf(simulated), identityOf(simulated)];
+          await run(simulated, new FaultyRun(simulated.folder));
+          expect([outcomeOf(simulated), identityOf(simulated)]).toEqual(before);
+          simulated.end();
         });
       else
         testIdempotence(path, {
-          world: () => machineBefore(path),
-          end: (machine) => machine.end(),
-          folder: (machine) => machine.folder,
+          world: () => nodeBefore(path),
+          end: (simulated) => simulated.end(),
+          folder: (simulated) => simulated.folder,
           outcome: outcomeOf,
           ...(row.renews !== true && { identity: identityOf }),
           ...(row.keeps !== undefined && { changes: row.keeps }),
-          ...(row.setsBack !== undefined && { undone: row.setsBack }),
+          ...(row.reverts !== undefined && { undone: row.reverts }),
           ...(row.warns !== true && { tellsFailures: true }),
           run,
         });

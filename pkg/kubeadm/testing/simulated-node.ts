@@ -21,7 +21,7 @@ import { NodeFiles } from '../node/files.ts';
 import type { Host } from '../node/host.ts';
 import type { ShellResult } from '../../base/persistent-shell.ts';
 import type { RunContext } from '../node/run-context.ts';
-import { flagWords } from '../kubelet/start-kubelet.ts';
+import { parseKubeletFlags } from '../kubelet/start-kubelet.ts';
 import { kubeadmPaths } from '../config/constants.ts';
 import { fakeHost, startMs } from './fixture.ts';
 
@@ -33,8 +33,8 @@ const snapshotClasses = kindRow({
   namespaced: false,
 });
 
-/** The date stands still, so that what is made twice is the same; pauses between two questions are short. */
-class HastyClock implements Clock {
+/** The wall clock is frozen, so that repeated runs give the same output. Polling delays are shortened. */
+class FastClock implements Clock {
   readonly #system = new SystemClock();
   readonly #timers = new Set<Timer>();
   #ended = false;
@@ -58,7 +58,7 @@ class HastyClock implements Clock {
       },
     };
   }
-  /** Programs that were killed wake up no more. */
+  /** Stops the timers of a killed run. */
   end(): void {
     this.#ended = true;
     for (const timer of this.#timers) timer.cancel();
@@ -66,19 +66,19 @@ class HastyClock implements Clock {
 }
 
 /**
- * A machine with a kubelet, containers and an API server, whose kubeadm can be killed at each write to the disk or the
- * server. `from` is another one whose state it begins with.
+ * A simulated node with a kubelet, containers and an API server. Its kubeadm can be killed at any write to the disk or
+ * the server. `from` is another node whose state is copied.
  */
-export class LivingMachine {
+export class SimulatedNode {
   readonly folder = mkdtempSync(path.join(memoryDirectory, 'kubeadm-machine-'));
   readonly server: FakeApiServer;
-  readonly clock = new HastyClock();
+  readonly clock = new FastClock();
   readonly lines: string[] = [];
-  /** Of the cluster's etcd; one without a name has not started yet. */
+  /** A member without a name has not started yet. */
   etcdMembers: readonly EtcdClusterMember[] = [];
-  /** Containers of pods, by name. */
+  /** The names of pod containers. */
   readonly containers = new Set<string>();
-  constructor(from?: LivingMachine) {
+  constructor(from?: SimulatedNode) {
     this.server = new FakeApiServer({ clock: this.clock, random: new SeededRandom(1) }, [snapshotClasses]);
     this.server.documents.set('/readyz', {});
     if (from === undefined) {
@@ -102,19 +102,19 @@ export class LivingMachine {
     rmSync(this.folder, { recursive: true, force: true });
   }
 
-  /** What one run of kubeadm works with. */
-  context(life: FaultyRun): RunContext {
-    const tell = (line: string): void => void this.lines.push(line);
+  /** Returns the context for one run of kubeadm. */
+  context(faultyRun: FaultyRun): RunContext {
+    const onProgress = (line: string): void => void this.lines.push(line);
     return {
       files: this.files,
-      host: this.#host(life),
+      host: this.#host(faultyRun),
       clock: this.clock,
       random: new SeededRandom(1),
-      say: tell,
-      warn: tell,
+      printLine: onProgress,
+      warn: onProgress,
       dryRun: false,
       patches: new Patches(),
-      connectEtcd: () => this.#etcd(life),
+      connectEtcd: () => this.#etcd(faultyRun),
       connect: (config, clock) => {
         const memory = new MemoryTransport(this.server);
         const transport = new FaultyTransport(
@@ -125,18 +125,18 @@ export class LivingMachine {
             },
             close: () => memory.close(),
           },
-          life,
+          faultyRun,
         );
         return new ApiClient(config, transport, { token: () => undefined }, { clock });
       },
     };
   }
 
-  #etcd(life: FaultyRun): EtcdMembership {
-    const read = <T>(answer: () => T): Promise<T> =>
-      life.read() ? Promise.resolve(answer()) : Promise.reject(new Error('the connection was lost'));
+  #etcd(faultyRun: FaultyRun): EtcdMembership {
+    const read = <T>(reply: () => T): Promise<T> =>
+      faultyRun.read() ? Promise.resolve(reply()) : Promise.reject(new Error('the connection was lost'));
     const write = (change: () => readonly EtcdClusterMember[]): Promise<void> => {
-      if (!life.write()) return never;
+      if (!faultyRun.write()) return never;
       this.etcdMembers = change();
       return Promise.resolve();
     };
@@ -157,23 +157,23 @@ export class LivingMachine {
     };
   }
 
-  #host(life: FaultyRun): Host {
+  #host(faultyRun: FaultyRun): Host {
     return fakeHost({
       processes: () => {
         elsewhere(() => this.runKubelet());
         const flags = this.#textOf(kubeadmPaths.kubeletFlags);
         if (flags === undefined || this.#textOf(kubeadmPaths.kubeletConfig) === undefined) return [];
-        return [{ pid: '7', words: [`--config=${kubeadmPaths.kubeletConfig}`, ...flagWords(flags)] }];
+        return [{ pid: '7', words: [`--config=${kubeadmPaths.kubeletConfig}`, ...parseKubeletFlags(flags)] }];
       },
-      run: (program, args) => this.#run(life, program, args),
+      run: (program, args) => this.#run(faultyRun, program, args),
     });
   }
 
-  async #run(life: FaultyRun, program: string, args: readonly string[]): Promise<ShellResult> {
+  async #run(faultyRun: FaultyRun, program: string, args: readonly string[]): Promise<ShellResult> {
     const words = args.join(' ');
     const isRead = program === 'findmnt' || words.includes(' list');
-    if (isRead && !life.read()) return { code: 1, stdout: '', stderr: `${program}: input/output error` };
-    if (!isRead && !life.write()) return never;
+    if (isRead && !faultyRun.read()) return { code: 1, stdout: '', stderr: `${program}: input/output error` };
+    if (!isRead && !faultyRun.write()) return never;
     if (program === 'findmnt') return { code: 0, stdout: '/\n', stderr: '' };
     if (words.includes('containers list')) return { code: 0, stdout: [...this.containers].join('\n'), stderr: '' };
     if (words.includes('containers delete')) this.containers.delete(args.at(-1) ?? '');
@@ -184,7 +184,7 @@ export class LivingMachine {
     return this.files.exists(file) ? this.files.readBytes(file).toString() : undefined;
   }
 
-  /** The kubelet gets its certificate, registers its node and shows the static pods that it runs. */
+  /** Simulates the kubelet: gets its certificate, registers the node and creates mirror pods. */
   runKubelet(): void {
     const name = /--hostname-override=([^\s"]+)/.exec(this.#textOf(kubeadmPaths.kubeletFlags) ?? '')?.[1];
     if (name === undefined) return;
@@ -203,7 +203,7 @@ export class LivingMachine {
     }
   }
 
-  /** A member that was announced begins with the name that its manifest gives it. */
+  /** Starts an added member under the name in its manifest. */
   #startEtcd(manifest: string): void {
     const url = /--listen-peer-urls=(\S+)/.exec(manifest)?.[1] ?? '';
     const name = /--name=(\S+)/.exec(manifest)?.[1] ?? '';
@@ -228,10 +228,10 @@ export class LivingMachine {
       },
       spec: { ...spec, nodeName },
       status: { conditions: [{ type: 'Ready', status: 'True' }] },
-    } as never);
+    });
   }
 
-  /** Every object of the cluster, without what the server counts and dates. */
+  /** Returns all objects in the cluster, without resource versions and timestamps. */
   objects(): Readonly<Record<string, JsonObject>> {
     this.runKubelet();
     const found: Record<string, JsonObject> = {};

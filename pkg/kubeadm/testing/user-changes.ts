@@ -5,51 +5,51 @@ import type { JsonObject } from '../../base/json.ts';
 import type { ApiObject, Resource } from '../../client/resource.ts';
 import { createCa, createCertificate, type KeyPair } from '../../pki/certificates.ts';
 import { kubeadmPaths } from '../config/constants.ts';
-import type { LivingMachine } from './simulated-node.ts';
+import type { SimulatedNode } from './simulated-node.ts';
 import { startMs } from './fixture.ts';
 
-/** What people do on a machine of a cluster, and in it. */
+/** Changes that users make to a node or to cluster objects. */
 
 const yearMs = 365 * 86_400_000;
 
-export async function editFile(machine: LivingMachine, file: string, edit: (text: string) => string): Promise<void> {
-  await machine.files.write(file, edit(await machine.files.read(file)), machine.files.mode(file));
+export async function editFile(simulated: SimulatedNode, file: string, edit: (text: string) => string): Promise<void> {
+  await simulated.files.write(file, edit(await simulated.files.read(file)), simulated.files.mode(file));
 }
 
-/** Changes a YAML file by its fields. */
+/** Edits the fields of a YAML file. */
 export function editYaml<T extends object>(
-  machine: LivingMachine,
+  simulated: SimulatedNode,
   file: string,
   edit: (object: T) => void,
 ): Promise<void> {
-  return editFile(machine, file, (text) => {
+  return editFile(simulated, file, (text) => {
     const object = readYaml(text) as T;
     edit(object);
     return stringify(object, { lineWidth: 0, compat: 'yaml-1.1' });
   });
 }
 
-async function writePair(machine: LivingMachine, base: string, { certPem, keyPem }: KeyPair): Promise<void> {
-  await machine.files.write(`${kubeadmPaths.pki}/${base}.key`, keyPem);
-  await machine.files.write(`${kubeadmPaths.pki}/${base}.crt`, certPem, 0o644);
+async function writePair(simulated: SimulatedNode, base: string, { certPem, keyPem }: KeyPair): Promise<void> {
+  await simulated.files.write(`${kubeadmPaths.pki}/${base}.key`, keyPem);
+  await simulated.files.write(`${kubeadmPaths.pki}/${base}.crt`, certPem, 0o644);
 }
 
-/** An authority of a company's takes the place of kubeadm's. */
-export const ownAuthority =
+/** Replaces kubeadm's CA with a corporate CA. */
+export const customCa =
   (base: string) =>
-  async (machine: LivingMachine): Promise<void> =>
-    writePair(machine, base, await createCa('Example Corp', startMs, startMs + yearMs));
+  async (simulated: SimulatedNode): Promise<void> =>
+    writePair(simulated, base, await createCa('Example Corp', startMs, startMs + yearMs));
 
-/** A certificate of the cluster's authority with names, or an end, that kubeadm would not give it. */
-export const ownCertificate =
+/** Issues a certificate from the cluster's CA with custom SANs or a custom expiration. */
+export const customCertificate =
   (base: string, authority: string, years = 3) =>
-  async (machine: LivingMachine): Promise<void> => {
-    const read = (name: string): Promise<string> => machine.files.read(`${kubeadmPaths.pki}/${name}`);
+  async (simulated: SimulatedNode): Promise<void> => {
+    const read = (name: string): Promise<string> => simulated.files.read(`${kubeadmPaths.pki}/${name}`);
     const old = new X509Certificate(await read(`${base}.crt`));
     const names = (old.subjectAltName ?? '').split(', ').filter((name) => name !== '');
     const signer = { certPem: await read(`${authority}.crt`), keyPem: await read(`${authority}.key`) };
     await writePair(
-      machine,
+      simulated,
       base,
       await createCertificate(signer, {
         commonName: old.subject.replace(/^[\s\S]*CN=/, ''),
@@ -75,39 +75,39 @@ interface KubeconfigFile {
 /** The API server is reached through a load balancer. */
 export const otherServer =
   (file: string) =>
-  (machine: LivingMachine): Promise<void> =>
-    editYaml<KubeconfigFile>(machine, file, ({ clusters }) => {
+  (simulated: SimulatedNode): Promise<void> =>
+    editYaml<KubeconfigFile>(simulated, file, ({ clusters }) => {
       clusters[0]!.cluster.server = 'https://balancer.example.com:6443';
     });
 
-/** The file has the access to a second cluster, too. */
+/** Adds a second cluster to a kubeconfig. */
 export const secondCluster =
   (file: string) =>
-  (machine: LivingMachine): Promise<void> =>
-    editYaml<KubeconfigFile>(machine, file, ({ clusters, contexts, users }) => {
+  (simulated: SimulatedNode): Promise<void> =>
+    editYaml<KubeconfigFile>(simulated, file, ({ clusters, contexts, users }) => {
       clusters.push({ name: 'staging', cluster: { server: 'https://staging.example.com' } });
       contexts.push({ name: 'staging', context: { cluster: 'staging', user: 'staging' } });
       users.push({ name: 'staging', user: { token: 'abc' } });
     });
 
-/** `kubectl edit`. */
+/** Simulates `kubectl edit`. */
 export const edited =
   <T extends ApiObject>(resource: Resource<T>, key: string, edit: (object: T) => T) =>
-  (machine: LivingMachine): void =>
-    void machine.server.change(resource, key, edit);
+  (simulated: SimulatedNode): void =>
+    void simulated.server.change(resource, key, edit);
 
-/** A flag that somebody has added to a static pod. */
+/** Adds a flag to a static pod. */
 export const extraFlag =
   (component: string) =>
-  (machine: LivingMachine): Promise<void> =>
-    editFile(machine, `${kubeadmPaths.manifests}/${component}.yaml`, (text) =>
+  (simulated: SimulatedNode): Promise<void> =>
+    editFile(simulated, `${kubeadmPaths.manifests}/${component}.yaml`, (text) =>
       text.replace(/^( +- )(--[^\n]+)$/m, '$1$2\n$1--v=4'),
     );
 
-/** etcd's data moves to a faster disk. */
-export const moveEtcdData = (machine: LivingMachine): Promise<void> =>
+/** Moves etcd's data to another disk. */
+export const moveEtcdData = (simulated: SimulatedNode): Promise<void> =>
   editYaml<{ spec: { volumes: { name: string; hostPath: { path: string } }[] } }>(
-    machine,
+    simulated,
     `${kubeadmPaths.manifests}/etcd.yaml`,
     ({ spec }) => {
       spec.volumes.find(({ name }) => name === 'etcd-data')!.hostPath.path = '/fast/etcd';

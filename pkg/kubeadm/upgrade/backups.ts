@@ -10,7 +10,7 @@ import type { UpgradeContext } from './upgrade-context.ts';
 
 const copyAttempts = 5;
 
-/** A new directory such as /etc/kubernetes/tmp/kubeadm-backup-etcd-2026-06-01-12-00-00. */
+/** Returns a new directory name, such as /etc/kubernetes/tmp/kubeadm-backup-etcd-2026-06-01-12-00-00. */
 export function backupDirectory(name: string, { clock, files }: Pick<UpgradeContext, 'clock' | 'files'>): string {
   const dated = `${kubeadmPaths.temporary}/${name}-${new Date(clock.nowMs()).toISOString().slice(0, 19).replace(/[T:]/g, '-')}`;
   for (let count = 1; ; count++) {
@@ -27,11 +27,11 @@ export interface EtcdBackup {
 
 /** Copies the data of this node's etcd members while they run. Returns undefined if there is none. */
 export async function backUpEtcd(plan: EtcdPlan, context: UpgradeContext): Promise<EtcdBackup | undefined> {
-  const { files, node, clock, say } = context;
+  const { files, node, clock, printLine } = context;
   const dataDirectory = plan.data?.hostPath ?? node.cluster.etcd.local?.dataDir ?? kubeadmPaths.etcdData;
   if (!files.exists(dataDirectory)) return undefined;
   const directory = backupDirectory('kubeadm-backup-etcd', context);
-  say(`[upgrade/staticpods] Backing up the etcd data in "${dataDirectory}" to "${directory}"`);
+  printLine(`[upgrade/staticpods] Backing up the etcd data in "${dataDirectory}" to "${directory}"`);
   for (let attempt = 1; ; attempt++)
     try {
       await files.copyDirectory(dataDirectory, directory);
@@ -47,9 +47,9 @@ export async function backUpEtcd(plan: EtcdPlan, context: UpgradeContext): Promi
 
 /** Stops etcd, restores its data, and starts it from `manifest`. The replaced data is kept beside the backup. */
 export async function restoreEtcd(backup: EtcdBackup, manifest: string, context: UpgradeContext): Promise<void> {
-  const { files, host, clock, say, timeouts } = context;
+  const { files, host, clock, printLine, timeouts } = context;
   const { plan, dataDirectory, directory } = backup;
-  say(`[upgrade/etcd] Rolling back etcd data from "${directory}"`);
+  printLine(`[upgrade/etcd] Rolling back etcd data from "${directory}"`);
   const isStopped = async (): Promise<true | undefined> =>
     (await Promise.all(plan.members.map(({ peerPort }) => host.isPortFree(peerPort)))).every(Boolean) || undefined;
   await files.remove(manifestFile('etcd'));

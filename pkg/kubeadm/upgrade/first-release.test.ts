@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
 import { parseCluster } from '../cluster/session.ts';
 import { newEtcdPlan } from '../control-plane/etcd-plan.ts';
-import { presentEtcdPlan, renderManifest } from '../control-plane/manifests.ts';
+import { currentEtcdPlan, renderManifest } from '../control-plane/manifests.ts';
 import { manifestFile } from '../control-plane/static-pods.ts';
-import { makeRig, nodeOf } from '../testing/fixture.ts';
+import { createFixture, nodeOf } from '../testing/fixture.ts';
 import { upgradeTarget } from './version-policy.ts';
 
 /** The ConfigMap kubeadm-config as the first release wrote it. */
@@ -29,24 +29,24 @@ networking:
   serviceSubnet: 10.96.0.0/12
 `;
 
-test('a cluster of the first release can be upgraded, and keeps the three members of its one machine', async () => {
+test('a cluster from the first release can be upgraded, and keeps the three etcd members on its only node', async () => {
   const cluster = parseCluster(stored);
   expect(upgradeTarget(cluster.kubernetesVersion, '')).toBe('v1.36.2');
-  const rig = makeRig();
+  const fixture = createFixture();
   try {
     const { controlPlaneEndpoint: _, ...alone } = cluster;
     const before = { ...nodeOf(), cluster: alone };
-    const manifest = (await renderManifest('etcd', before, newEtcdPlan(before), rig.context)) ?? '';
-    await rig.files.write(manifestFile('etcd'), manifest);
+    const manifest = (await renderManifest('etcd', before, newEtcdPlan(before), fixture.context)) ?? '';
+    await fixture.files.write(manifestFile('etcd'), manifest);
     const node = { ...before, cluster };
-    const plan = await presentEtcdPlan(node, rig.context);
+    const plan = await currentEtcdPlan(node, fixture.context);
     expect(plan?.members.map(({ name, dataDir }) => `${name} ${dataDir}`)).toEqual([
       'etcd-0 /var/lib/etcd/etcd-0',
       'etcd-1 /var/lib/etcd/etcd-1',
       'etcd-2 /var/lib/etcd/etcd-2',
     ]);
-    expect(await renderManifest('etcd', node, plan, rig.context)).toBe(manifest);
+    expect(await renderManifest('etcd', node, plan, fixture.context)).toBe(manifest);
   } finally {
-    rig.remove();
+    fixture.remove();
   }
 });

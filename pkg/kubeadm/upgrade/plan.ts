@@ -1,6 +1,6 @@
 import { unifiedDiff } from '../../api/line-diff.ts';
 import { nodes } from '../../client/resources.ts';
-import { presentEtcdPlan, renderManifest } from '../control-plane/manifests.ts';
+import { currentEtcdPlan, renderManifest } from '../control-plane/manifests.ts';
 import { components, manifestFile, type Component } from '../control-plane/static-pods.ts';
 import { tableText } from '../node/table-text.ts';
 import { dnsImage, image } from '../config/constants.ts';
@@ -13,13 +13,13 @@ export interface ManifestChange {
   readonly after: string;
 }
 
-/** The static pods of this machine that this kubeadm would write differently. */
+/** Returns the static pod manifests on this node that an upgrade would change. */
 export async function manifestChanges(context: UpgradeContext): Promise<readonly ManifestChange[]> {
-  const etcd = await presentEtcdPlan(context.node, context);
+  const etcd = await currentEtcdPlan(context.node, context);
   const changes: ManifestChange[] = [];
   for (const component of components) {
     const after = await renderManifest(component, context.node, etcd, context);
-    const before = (await context.files.readIfThere(manifestFile(component))) ?? '';
+    const before = (await context.files.readIfExists(manifestFile(component))) ?? '';
     if (after !== undefined && !sameManifest(before, after)) changes.push({ component, before, after });
   }
   return changes;
@@ -36,11 +36,11 @@ export async function diffText(context: UpgradeContext, contextLines: number): P
 
 const tagOf = (name: string): string => name.slice(name.lastIndexOf(':') + 1);
 
-function presentTag({ before }: { readonly before: string }): string {
+function currentTag({ before }: { readonly before: string }): string {
   return /^\s+image: "?[^\s"]+:([^\s":]+)"?$/m.exec(before)?.[1] ?? '-';
 }
 
-/** What `kubeadm upgrade plan` shows: what runs, and what `upgrade apply` would make of it. */
+/** Returns the output of `kubeadm upgrade plan`: the current and target versions. */
 export async function planText(context: UpgradeContext, clusterVersion: string): Promise<string> {
   const { session, node, files } = context;
   const target = node.cluster.kubernetesVersion;
@@ -52,12 +52,12 @@ export async function planText(context: UpgradeContext, clusterVersion: string):
     return `${head}Awesome, you're up-to-date! Enjoy!\n`;
   const rows: (readonly string[])[] = [];
   for (const component of components) {
-    const before = (await files.readIfThere(manifestFile(component))) ?? '';
+    const before = (await files.readIfExists(manifestFile(component))) ?? '';
     const changed = changes.some((change) => change.component === component);
     rows.push([
       component,
       node.nodeName,
-      `${clusterVersion} (${presentTag({ before })})`,
+      `${clusterVersion} (${currentTag({ before })})`,
       `${target} (${tagOf(image)})`,
       changed ? 'yes' : 'no',
     ]);

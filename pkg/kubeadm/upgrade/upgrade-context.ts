@@ -8,31 +8,30 @@ import { kubeadmPaths } from '../config/constants.ts';
 
 export interface UpgradeContext extends RunContext {
   readonly session: ClusterSession;
-  /** From the cluster, with the version that it is to have. */
+  /** Read from the cluster, with the target version. */
   readonly node: ControlPlaneNode;
-  /** KubeletConfiguration of the cluster as it was. */
+  /** The cluster's KubeletConfiguration before the upgrade. */
   readonly kubelet: JsonObject;
-  /** This machine runs a part of the control plane. */
   readonly isControlPlane: boolean;
   readonly ignoredChecks: ReadonlySet<string>;
   readonly renewsCertificates: boolean;
   readonly upgradesEtcd: boolean;
   readonly timeouts: Timeouts;
-  /** Asks a person; throws when the answer is no. */
+  /** Prompts for confirmation, and throws if the user declines. */
   readonly confirm: () => Promise<void>;
 }
 
-/** Where the API server of this machine listens; undefined when there is none. */
-export async function presentEndpoint({
+/** Returns the endpoint of this node's API server, or undefined if it has none. */
+export async function currentEndpoint({
   files,
 }: Pick<RunContext, 'files'>): Promise<ControlPlaneNode['endpoint'] | undefined> {
-  const manifest = await files.readIfThere(manifestFile('kube-apiserver'));
+  const manifest = await files.readIfExists(manifestFile('kube-apiserver'));
   const match = /advertise-address\.endpoint: "?([\d.]+):(\d+)/.exec(manifest ?? '');
   return match === null ? undefined : { advertiseAddress: match[1] as string, bindPort: Number(match[2]) };
 }
 
-/** The name under which this machine's kubelet registered it. */
-export async function presentNodeName({ files, host }: Pick<RunContext, 'files' | 'host'>): Promise<string> {
-  const flags = (await files.readIfThere(kubeadmPaths.kubeletFlags)) ?? '';
+/** Returns the name that this node's kubelet registered. */
+export async function currentNodeName({ files, host }: Pick<RunContext, 'files' | 'host'>): Promise<string> {
+  const flags = (await files.readIfExists(kubeadmPaths.kubeletFlags)) ?? '';
   return /--hostname-override=([^\s"]+)/.exec(flags)?.[1] ?? host.hostname.toLowerCase();
 }

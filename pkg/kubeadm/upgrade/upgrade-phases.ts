@@ -19,11 +19,11 @@ import { upgradeStaticPods } from './upgrade-static-pods.ts';
 
 export type UpgradePhase = Phase<UpgradeContext>;
 
-/** An upgrade of a control plane that is not whole could end it. */
+/** Upgrading a degraded control plane could take it down. */
 function controlPlaneHealthy({ session }: UpgradeContext): Check {
   return {
     name: 'ControlPlaneNodesReady',
-    ask: async () => {
+    sendRequest: async () => {
       const { items } = await session.read('the nodes', (client) =>
         client.list(nodes, { labelSelector: controlPlaneLabel }),
       );
@@ -43,9 +43,9 @@ function controlPlaneHealthy({ session }: UpgradeContext): Check {
 
 const preflight: UpgradePhase = {
   name: 'preflight',
-  prose: 'Look whether the cluster can be upgraded',
+  description: 'Run upgrade pre-flight checks',
   run: async (context) => {
-    context.say('[upgrade/preflight] Running pre-flight checks');
+    context.printLine('[upgrade/preflight] Running pre-flight checks');
     await runChecks([isPrivilegedUser], context, context.ignoredChecks);
     if (context.isControlPlane) await runChecks([controlPlaneHealthy(context)], context, context.ignoredChecks);
     await context.confirm();
@@ -54,14 +54,14 @@ const preflight: UpgradePhase = {
 
 const controlPlane: UpgradePhase = {
   name: 'control-plane',
-  prose: 'Replace the static pods of the control plane on this machine',
+  description: 'Upgrade the control plane static Pods on this node',
   run: async (context) => {
     if (!context.isControlPlane) {
-      context.say('[upgrade/control-plane] Skipping phase. Not a control plane node');
+      context.printLine('[upgrade/control-plane] Skipping phase. Not a control plane node');
       return;
     }
-    context.say(
-      `[upgrade/control-plane] Upgrading the control plane of this machine to ${context.node.cluster.kubernetesVersion}`,
+    context.printLine(
+      `[upgrade/control-plane] Upgrading the control plane on this node to ${context.node.cluster.kubernetesVersion}`,
     );
     await upgradeStaticPods(context);
   },
@@ -69,16 +69,16 @@ const controlPlane: UpgradePhase = {
 
 const uploadConfig: UpgradePhase = {
   name: 'upload-config',
-  prose: 'Keep the new configuration in the cluster',
+  description: 'Upload the new configuration to the cluster',
   phases: [
     {
       name: 'kubeadm',
-      prose: 'Write the ConfigMap kubeadm-config',
+      description: 'Write the ConfigMap kubeadm-config',
       run: ({ session, node }) => session.apply(kubeadmConfigObjects(node.cluster)),
     },
     {
       name: 'kubelet',
-      prose: 'Write the ConfigMap kubelet-config',
+      description: 'Write the ConfigMap kubelet-config',
       run: ({ session, node, kubelet }) =>
         session.apply(kubeletConfigObjects(kubeletConfiguration(node.cluster, kubelet))),
     },
@@ -87,10 +87,10 @@ const uploadConfig: UpgradePhase = {
 
 const kubeletConfig: UpgradePhase = {
   name: 'kubelet-config',
-  prose: "Write this node's kubelet configuration from the cluster's",
+  description: "Upgrade this node's kubelet configuration",
   run: async (context) => {
     const { files, node, kubelet, isControlPlane } = context;
-    const present = readYaml((await files.readIfThere(kubeadmPaths.kubeletConfig)) ?? '{}') as JsonObject;
+    const present = readYaml((await files.readIfExists(kubeadmPaths.kubeletConfig)) ?? '{}') as JsonObject;
     const criSocket = String(present['containerRuntimeEndpoint'] ?? 'unix:///run/containerd/containerd.sock');
     const shared = isControlPlane ? kubeletConfiguration(node.cluster, kubelet) : kubelet;
     await startKubelet(context, {
@@ -103,16 +103,16 @@ const kubeletConfig: UpgradePhase = {
 
 const bootstrapToken: UpgradePhase = {
   name: 'bootstrap-token',
-  prose: 'Renew the rights of those who join',
-  // Not cluster-info: it may name a load balancer that came later.
+  description: 'Update the RBAC rules for bootstrap tokens',
+  // Do not update cluster-info, which may point to a load balancer that was added later.
   run: ({ session }) => session.apply(bootstrapRbac()),
 };
 
 /**
- * Add-ons may not be newer than an API server that they ask: they wait for the last machine of the control plane. Returns
- * whether that is this one.
+ * Add-ons must not be newer than any API server, so they are upgraded with the last control plane node. Returns whether
+ * this is that node.
  */
-async function mayUpgradeAddOns({ isControlPlane, session, node, say }: UpgradeContext): Promise<boolean> {
+async function mayUpgradeAddOns({ isControlPlane, session, node, printLine }: UpgradeContext): Promise<boolean> {
   if (!isControlPlane) return false;
   const { items } = await session.read('the API servers', (client) =>
     client.list(pods, { namespace: 'kube-system', labelSelector: 'component=kube-apiserver' }),
@@ -121,69 +121,69 @@ async function mayUpgradeAddOns({ isControlPlane, session, node, say }: UpgradeC
   const own = items.find(({ spec }) => spec?.nodeName === node.nodeName);
   const late = items.filter((pod) => own !== undefined && imageOf(pod) !== imageOf(own));
   if (late.length === 0) return true;
-  say(
+  printLine(
     `[upgrade/addon] Skipping upgrade of addons because control plane instances [${late.map(({ spec }) => spec?.nodeName).join(' ')}] have not been upgraded`,
   );
   return false;
 }
 
 /** Earlier releases did not record the add-ons that init skipped. Such a cluster lacks the add-on's ConfigMap. */
-async function isInstalled(name: string, { session, say }: UpgradeContext): Promise<boolean> {
+async function isInstalled(name: string, { session, printLine }: UpgradeContext): Promise<boolean> {
   if ((await session.find(configMaps, { namespace: 'kube-system', name })) !== undefined) return true;
-  say(`[upgrade/addon] Skipping ${name}: its ConfigMap in kube-system does not exist, so it is not installed`);
+  printLine(`[upgrade/addon] Skipping ${name}: its ConfigMap in kube-system does not exist, so it is not installed`);
   return false;
 }
 
 const addon: UpgradePhase = {
   name: 'addon',
-  prose: 'Upgrade what every cluster needs',
+  description: 'Upgrade add-ons',
   phases: [
     {
       name: 'coredns',
-      prose: 'Upgrade cluster DNS',
+      description: 'Upgrade cluster DNS',
       run: async (context) => {
         if (context.node.cluster.dns.disabled === true || !(await mayUpgradeAddOns(context))) return;
         if (!(await isInstalled('coredns', context))) return;
-        const { session, node, patches, say } = context;
-        await session.apply(await dnsAddon(session, node.cluster, patches, say));
-        context.say('[addons] Applied essential addon: CoreDNS');
+        const { session, node, patches, printLine } = context;
+        await session.apply(await dnsAddon(session, node.cluster, patches, printLine));
+        context.printLine('[addons] Applied essential addon: CoreDNS');
       },
     },
     {
       name: 'kube-proxy',
-      prose: 'Upgrade kube-proxy',
+      description: 'Upgrade kube-proxy',
       run: async (context) => {
-        const { session, node, say } = context;
+        const { session, node, printLine } = context;
         if (node.cluster.proxy.disabled === true || !(await mayUpgradeAddOns(context))) return;
         if (!(await isInstalled('kube-proxy', context))) return;
         const present = readYaml(await session.configMap('kube-proxy', 'config.conf')) as JsonObject;
         await session.apply(kubeProxyObjects(node, present));
-        say('[addons] Applied essential addon: kube-proxy');
+        printLine('[addons] Applied essential addon: kube-proxy');
       },
     },
     ...addOns.map(({ name, objects, upgrade }) => ({
       name,
-      prose: `Upgrade ${name}, where it is installed`,
+      description: `Upgrade ${name} if it is installed`,
       run: async (context: UpgradeContext) => {
-        const { session, node, say } = context;
+        const { session, node, printLine } = context;
         if (!(await mayUpgradeAddOns(context))) return;
         if (upgrade !== undefined) {
           if (!(await upgrade.isInstalled(session))) return;
           await session.apply(upgrade.objects);
-          say(`[addons] Applied addon: ${name}`);
+          printLine(`[addons] Applied addon: ${name}`);
           return;
         }
         const key = { namespace: 'kube-system', name };
         const found = await Promise.all([session.find(deployments, key), session.find(daemonSets, key)]);
         if (found.every((workload) => workload === undefined)) return;
-        // A class that the user has removed stays away.
+        // Do not recreate a class that the user has deleted.
         await session.apply(
           await keepChanges(
             session,
             objects(node).filter((object) => !isClass(object)),
           ),
         );
-        say(`[addons] Applied addon: ${name}`);
+        printLine(`[addons] Applied addon: ${name}`);
       },
     })),
   ],
@@ -191,16 +191,16 @@ const addon: UpgradePhase = {
 
 const postUpgrade: UpgradePhase = {
   name: 'post-upgrade',
-  prose: "Renew the administrators' certificates",
-  run: async ({ node, files, clock, say, isControlPlane, renewsCertificates, dryRun }) => {
+  description: "Renew the administrators' certificates",
+  run: async ({ node, files, clock, printLine, isControlPlane, renewsCertificates, dryRun }) => {
     if (!isControlPlane || !renewsCertificates || dryRun) return;
     for (const row of renewableOf(node.cluster).filter(({ name }) => /^(super-)?admin\.conf$/.test(name)))
       if ((await renewCertificate(row, node.cluster, { files, nowMs: clock.nowMs() })) === 'renewed')
-        say(`[upgrade/post-upgrade] Renewed ${row.name}`);
+        printLine(`[upgrade/post-upgrade] Renewed ${row.name}`);
   },
 };
 
-/** `kubeadm upgrade apply`, on the first machine of the control plane. */
+/** The phases of `kubeadm upgrade apply`, which runs on the first control plane node. */
 export const upgradeApplyPhases: readonly UpgradePhase[] = [
   preflight,
   controlPlane,
@@ -211,5 +211,5 @@ export const upgradeApplyPhases: readonly UpgradePhase[] = [
   postUpgrade,
 ];
 
-/** `kubeadm upgrade node`, on every other machine. */
+/** The phases of `kubeadm upgrade node`, which runs on every other node. */
 export const upgradeNodePhases: readonly UpgradePhase[] = [preflight, controlPlane, kubeletConfig, addon, postUpgrade];

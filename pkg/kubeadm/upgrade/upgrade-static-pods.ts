@@ -4,7 +4,7 @@ import { parseDurationMs } from '../../base/duration.ts';
 import { hasCode } from '../../client/client-error.ts';
 import { pods } from '../../client/resources.ts';
 import { waitFor } from '../connections/api.ts';
-import { presentEtcdPlan, renderManifest } from '../control-plane/manifests.ts';
+import { currentEtcdPlan, renderManifest } from '../control-plane/manifests.ts';
 import { components, manifestFile, type Component } from '../control-plane/static-pods.ts';
 import { isAllInOne } from '../control-plane/all-in-one.ts';
 import { waitForComponent } from '../control-plane/wait-healthy.ts';
@@ -23,7 +23,7 @@ const certificatesOf: Readonly<Record<Component, readonly string[]>> = {
   'kube-scheduler': ['scheduler.conf'],
 };
 
-/** The API server's process may be that of the others, too. */
+/** In all-in-one mode, the API server's process also runs the other components. */
 function certificatesFor(component: Component, { cluster }: UpgradeContext['node']): readonly string[] {
   return component === 'kube-apiserver' && isAllInOne(cluster)
     ? components.filter((each) => each !== 'etcd').flatMap((each) => certificatesOf[each])
@@ -35,7 +35,7 @@ export function sameManifest(left: string, right: string): boolean {
 }
 
 interface RunningPod {
-  /** Of the manifest that the kubelet runs; undefined if it runs none. */
+  /** The hash of the manifest that the kubelet runs, or undefined if it runs none. */
   readonly hash: string | undefined;
   readonly isReady: boolean;
 }
@@ -53,30 +53,29 @@ async function runningPod(component: Component, { session, node }: UpgradeContex
 }
 
 /**
- * Replaces the static pods of this machine one after the other, each when the one before is well again. A new one that
- * does not become well is taken back. What is as it should be is left alone, so that an upgrade that was ended in the
- * middle goes on where it was.
+ * Replaces this node's static pods one at a time, and waits for each to be healthy. A pod that does not become healthy
+ * is rolled back. Up-to-date pods are skipped, so an interrupted upgrade resumes.
  */
 export async function upgradeStaticPods(context: UpgradeContext): Promise<void> {
-  const { files, node, say, dryRun, upgradesEtcd } = context;
-  const etcd = await presentEtcdPlan(node, context);
+  const { files, node, printLine, dryRun, upgradesEtcd } = context;
+  const etcd = await currentEtcdPlan(node, context);
   const replaced = new Map<Component, string>();
   const backups = backupDirectory('kubeadm-backup-manifests', context);
   for (const component of components) {
     if (component === 'etcd' && !upgradesEtcd) continue;
     const text = await renderManifest(component, node, etcd, context);
-    const before = await files.readIfThere(manifestFile(component));
+    const before = await files.readIfExists(manifestFile(component));
     if (text === undefined) continue;
     if (before !== undefined && sameManifest(before, text))
-      say(`[upgrade/staticpods] Current and new manifests of ${component} are equal, skipping upgrade`);
+      printLine(`[upgrade/staticpods] Current and new manifests of ${component} are equal, skipping upgrade`);
     else if (dryRun)
-      say(
+      printLine(
         `[dryrun] Would write file "${manifestFile(component)}" with content:\n\t${text.trimEnd().replaceAll('\n', '\n\t')}`,
       );
     else {
       const data = component === 'etcd' && etcd !== undefined ? await backUpEtcd(etcd, context) : undefined;
       await replacePod(component, { before, text, backups, data }, context).catch(async (err: unknown) => {
-        await takeBack(replaced, context);
+        await rollBack(replaced, context);
         throw err;
       });
       if (before !== undefined) replaced.set(component, before);
@@ -85,8 +84,8 @@ export async function upgradeStaticPods(context: UpgradeContext): Promise<void> 
   }
 }
 
-/** The control plane is of one release again. etcd stays: its data may have a newer form. */
-async function takeBack(replaced: ReadonlyMap<Component, string>, { files }: UpgradeContext): Promise<void> {
+/** Rolls the control plane back to one version. etcd is not rolled back, because its data may have a newer format. */
+async function rollBack(replaced: ReadonlyMap<Component, string>, { files }: UpgradeContext): Promise<void> {
   for (const [component, before] of replaced)
     if (component !== 'etcd') await files.write(manifestFile(component), before);
 }
@@ -94,11 +93,11 @@ async function takeBack(replaced: ReadonlyMap<Component, string>, { files }: Upg
 /** Renews the certificates that a component reads when it starts. */
 async function renewCertificates(
   component: Component,
-  { files, node, session, say, clock }: UpgradeContext,
+  { files, node, session, printLine, clock }: UpgradeContext,
 ): Promise<void> {
   for (const row of renewableOf(node.cluster).filter(({ name }) => certificatesFor(component, node).includes(name))) {
-    say(`[upgrade/staticpods] Renewing ${row.name} certificate`);
-    // Earlier releases made this certificate a cluster administrator's. The binding takes the place of that group.
+    printLine(`[upgrade/staticpods] Renewing ${row.name} certificate`);
+    // Earlier releases put this certificate in the administrators' group. A binding replaces that group.
     const isKubeletClient = row.name === 'apiserver-kubelet-client';
     if (isKubeletClient) await session.apply([kubeletClientBinding]);
     const options = { files, nowMs: clock.nowMs(), ...(isKubeletClient && { withoutGroup: adminGroup }) };
@@ -111,7 +110,7 @@ interface Replacement {
   readonly text: string;
   /** The directory for the old manifest. */
   readonly backups: string;
-  /** Present for etcd. */
+  /** Set only for etcd. */
   readonly data: EtcdBackup | undefined;
 }
 
@@ -120,23 +119,23 @@ async function replacePod(
   { before, text, backups, data }: Replacement,
   context: UpgradeContext,
 ): Promise<void> {
-  const { files, say, clock, timeouts } = context;
+  const { files, printLine, clock, timeouts } = context;
   const waiting = {
     timeoutMs: parseDurationMs(timeouts.upgradeManifests),
     intervalMs: 250,
     clock,
-    tell: (line: string) => say(`[upgrade/staticpods] ${line}`),
+    onProgress: (line: string) => printLine(`[upgrade/staticpods] ${line}`),
   };
-  // Without it, the old pod would be taken for the new one.
-  const old = await waitFor(`the API server to show ${component}`, () => runningPod(component, context), waiting);
+  // Without the old hash, the old pod would be mistaken for the new one.
+  const old = await waitFor(`the mirror pod of ${component}`, () => runningPod(component, context), waiting);
   if (context.renewsCertificates) await renewCertificates(component, context);
   const backup = `${backups}/${component}.yaml`;
   if (before !== undefined) await files.write(backup, before);
   await files.write(manifestFile(component), text);
-  say(
+  printLine(
     `[upgrade/staticpods] Moving new manifest to "${manifestFile(component)}" and backing up old manifest to "${backup}"`,
   );
-  say('[upgrade/staticpods] Waiting for the kubelet to restart the component');
+  printLine('[upgrade/staticpods] Waiting for the kubelet to restart the component');
   try {
     await waitFor(
       `the kubelet to run the new ${component}`,
@@ -161,5 +160,5 @@ async function replacePod(
       `couldn't upgrade control plane. kubeadm has tried to recover everything into the earlier state. Errors faced: ${explain(cause)}; /var/log/pods holds the logs of the new ${component}`,
     );
   }
-  say(`[upgrade/staticpods] Component "${component}" upgraded successfully!`);
+  printLine(`[upgrade/staticpods] Component "${component}" upgraded successfully!`);
 }

@@ -21,32 +21,36 @@ import { clusterText } from '../config/print.ts';
 import { manifestFile } from '../control-plane/static-pods.ts';
 import { runPhases } from '../phases/phase.ts';
 import { createCertificate } from '../../pki/certificates.ts';
-import { leafLifetime, readAuthority, writePair } from '../pki/certificates.ts';
+import { leafLifetime, readCa, writePair } from '../pki/certificates.ts';
 import { kubeadmPaths } from '../config/constants.ts';
-import { initializedMachine } from '../testing/initialized-node.ts';
-import type { LivingMachine } from '../testing/simulated-node.ts';
-import { phasesTwice, type PhaseTwice } from '../testing/phases-twice.ts';
+import { initializedNode } from '../testing/initialized-node.ts';
+import type { SimulatedNode } from '../testing/simulated-node.ts';
+import { testPhaseIdempotence, type PhaseExpectation } from '../testing/phases-twice.ts';
 import { edited, editFile, moveEtcdData } from '../testing/user-changes.ts';
-import { presentEndpoint, presentNodeName, type UpgradeContext } from './upgrade-context.ts';
+import { currentEndpoint, currentNodeName, type UpgradeContext } from './upgrade-context.ts';
 import { upgradeApplyPhases, upgradeNodePhases } from './upgrade-phases.ts';
 
-/** A cluster with a part of an earlier release: one, since each takes as long as the next. */
-async function olderCluster(): Promise<LivingMachine> {
-  const machine = await initializedMachine();
-  await editFile(machine, manifestFile('etcd'), (text) => text.replaceAll('coxswain:1.36.0', 'coxswain:1.35.0'));
-  return machine;
+/** Returns a cluster with one component from an earlier release. More would only make the test slower. */
+async function olderCluster(): Promise<SimulatedNode> {
+  const simulated = await initializedNode();
+  await editFile(simulated, manifestFile('etcd'), (text) => text.replaceAll('coxswain:1.36.0', 'coxswain:1.35.0'));
+  return simulated;
 }
 
-async function contextOf(machine: LivingMachine, life: FaultyRun, isControlPlane = true): Promise<UpgradeContext> {
-  const context = machine.context(life);
+async function contextOf(
+  simulated: SimulatedNode,
+  faultyRun: FaultyRun,
+  isControlPlane = true,
+): Promise<UpgradeContext> {
+  const context = simulated.context(faultyRun);
   const session = new ClusterSession({ ...context, timeoutMs: 5000 });
   return {
     ...context,
     session,
     node: {
       cluster: await session.clusterConfiguration(),
-      nodeName: await presentNodeName(context),
-      endpoint: (await presentEndpoint(context)) ?? { advertiseAddress: '', bindPort: 0 },
+      nodeName: await currentNodeName(context),
+      endpoint: (await currentEndpoint(context)) ?? { advertiseAddress: '', bindPort: 0 },
     },
     kubelet: parse(await session.configMap('kubelet-config', 'kubelet')) as JsonObject,
     isControlPlane,
@@ -59,32 +63,32 @@ async function contextOf(machine: LivingMachine, life: FaultyRun, isControlPlane
 }
 
 const kubeSystem = (name: string): string => `kube-system/${name}`;
-const text = (name: string, key: string, edit: (text: string) => string): ((machine: LivingMachine) => void) =>
+const text = (name: string, key: string, edit: (text: string) => string): ((simulated: SimulatedNode) => void) =>
   edited(configMaps, name, (map) => ({ ...map, data: { ...map.data, [key]: edit(map.data?.[key] ?? '') } }));
 const removed =
   (resource: Resource, key: string) =>
-  (machine: LivingMachine): void =>
-    machine.server.remove(resource, key);
-const labelled = <T extends ApiObject>(resource: Resource<T>, key: string): ((machine: LivingMachine) => void) =>
+  (simulated: SimulatedNode): void =>
+    simulated.server.remove(resource, key);
+const labelled = <T extends ApiObject>(resource: Resource<T>, key: string): ((simulated: SimulatedNode) => void) =>
   edited(resource, key, (object) => ({
     ...object,
     metadata: { ...object.metadata, labels: { ...object.metadata.labels, team: 'x' } },
   }));
 
-const kubeletConfig: PhaseTwice = {
+const kubeletConfig: PhaseExpectation = {
   keeps: {
-    'where the runtime listens': (machine) =>
-      editFile(machine, kubeadmPaths.kubeletConfig, (config) => config.replace('containerd/containerd', 'crio/crio')),
-    'nothing but adds a flag': (machine) =>
-      editFile(machine, kubeadmPaths.kubeletFlags, (flags) => flags.replace('"\n', ' --v=4"\n')),
+    'where the runtime listens': (simulated) =>
+      editFile(simulated, kubeadmPaths.kubeletConfig, (config) => config.replace('containerd/containerd', 'crio/crio')),
+    'nothing but adds a flag': (simulated) =>
+      editFile(simulated, kubeadmPaths.kubeletFlags, (flags) => flags.replace('"\n', ' --v=4"\n')),
   },
-  setsBack: {
-    'a setting of this kubelet alone, which belongs into a patch': (machine) =>
-      editFile(machine, kubeadmPaths.kubeletConfig, (config) => `${config}maxPods: 20\n`),
+  reverts: {
+    'a setting of this kubelet alone, which belongs into a patch': (simulated) =>
+      editFile(simulated, kubeadmPaths.kubeletConfig, (config) => `${config}maxPods: 20\n`),
   },
 };
 
-phasesTwice('kubeadm upgrade apply', {
+testPhaseIdempotence('kubeadm upgrade apply', {
   phases: upgradeApplyPhases,
   begin: olderCluster,
   context: contextOf,
@@ -116,12 +120,12 @@ phasesTwice('kubeadm upgrade apply', {
           old.replace('192.168.1.10', 'balancer.example.com'),
         ),
       },
-      setsBack: { 'nothing but removes a role': removed(roles, 'kube-public/kubeadm:bootstrap-signer-clusterinfo') },
+      reverts: { 'nothing but removes a role': removed(roles, 'kube-public/kubeadm:bootstrap-signer-clusterinfo') },
     },
     addon: 'writes nothing',
     'addon/coredns': {
       keeps: { 'the Corefile': text(kubeSystem('coredns'), 'Corefile', () => 'corp.example:53 {}') },
-      setsBack: { 'nothing but removes it': removed(deployments, kubeSystem('coredns')) },
+      reverts: { 'nothing but removes it': removed(deployments, kubeSystem('coredns')) },
     },
     'addon/kube-proxy': {
       keeps: { 'its mode': text(kubeSystem('kube-proxy'), 'config.conf', (old) => old.replace('iptables', 'ipvs')) },
@@ -154,10 +158,10 @@ phasesTwice('kubeadm upgrade apply', {
   },
 });
 
-phasesTwice('kubeadm upgrade node, on a worker', {
+testPhaseIdempotence('kubeadm upgrade node, on a worker', {
   phases: upgradeNodePhases,
   begin: olderCluster,
-  context: (machine, life) => contextOf(machine, life, false),
+  context: (simulated, faultyRun) => contextOf(simulated, faultyRun, false),
   rows: {
     preflight: 'writes nothing',
     'control-plane': 'writes nothing',
@@ -174,65 +178,65 @@ phasesTwice('kubeadm upgrade node, on a worker', {
   },
 });
 
-test('what an upgrade sets back in the settings of a kubelet is kept beside them', async () => {
-  const machine = await initializedMachine();
-  await editFile(machine, kubeadmPaths.kubeletConfig, (config) => `${config}maxPods: 20\n`);
-  await runPhases(upgradeNodePhases, await contextOf(machine, new FaultyRun(machine.folder)), {
+test('an upgrade backs up the kubelet configuration that it replaces', async () => {
+  const simulated = await initializedNode();
+  await editFile(simulated, kubeadmPaths.kubeletConfig, (config) => `${config}maxPods: 20\n`);
+  await runPhases(upgradeNodePhases, await contextOf(simulated, new FaultyRun(simulated.folder)), {
     only: ['kubelet-config'],
   });
-  const dated = (await machine.files.list(kubeadmPaths.temporary)).find((name) =>
+  const dated = (await simulated.files.list(kubeadmPaths.temporary)).find((name) =>
     name.startsWith('kubeadm-kubelet-config-'),
   );
-  const backup = await machine.files.read(`${kubeadmPaths.temporary}/${dated}/config.yaml`);
-  expect([backup, await machine.files.read(kubeadmPaths.kubeletConfig)]).toEqual([
+  const backup = await simulated.files.read(`${kubeadmPaths.temporary}/${dated}/config.yaml`);
+  expect([backup, await simulated.files.read(kubeadmPaths.kubeletConfig)]).toEqual([
     expect.stringContaining('maxPods: 20'),
     expect.not.stringContaining('maxPods'),
   ]);
-  machine.end();
+  simulated.end();
 });
 
-test('add-ons wait until each machine of the control plane is upgraded', async () => {
-  const machine = await initializedMachine();
+test('add-ons are upgraded only after every control plane node', async () => {
+  const simulated = await initializedNode();
   const other = { name: 'kube-apiserver-m2', namespace: 'kube-system', labels: { component: 'kube-apiserver' } };
   const container = { name: 'kube-apiserver', image: 'docker.io/library/coxswain:1.35.0' };
-  machine.server.seed(pods, { metadata: other, spec: { nodeName: 'm2', containers: [container] } });
-  const before = machine.objects();
+  simulated.server.seed(pods, { metadata: other, spec: { nodeName: 'm2', containers: [container] } });
+  const before = simulated.objects();
   const upgrade = async (): Promise<void> =>
-    runPhases(upgradeNodePhases, await contextOf(machine, new FaultyRun(machine.folder)), { only: ['addon'] });
-  machine.server.remove(deployments, kubeSystem('coredns'));
+    runPhases(upgradeNodePhases, await contextOf(simulated, new FaultyRun(simulated.folder)), { only: ['addon'] });
+  simulated.server.remove(deployments, kubeSystem('coredns'));
   await upgrade();
-  expect(machine.server.get(deployments, kubeSystem('coredns'))).toBeUndefined();
-  expect(machine.lines.at(-1)).toContain('control plane instances [m2] have not been upgraded');
-  machine.server.remove(pods, 'kube-system/kube-apiserver-m2');
+  expect(simulated.server.get(deployments, kubeSystem('coredns'))).toBeUndefined();
+  expect(simulated.lines.at(-1)).toContain('control plane instances [m2] have not been upgraded');
+  simulated.server.remove(pods, 'kube-system/kube-apiserver-m2');
   await upgrade();
-  expect(Object.keys(machine.objects())).toEqual(
+  expect(Object.keys(simulated.objects())).toEqual(
     expect.arrayContaining(Object.keys(before).filter((key) => !key.endsWith('-m2'))),
   );
-  machine.end();
+  simulated.end();
 });
 
 test('an upgrade does not install the add-ons that an earlier release skipped without recording it', async () => {
-  const machine = await initializedMachine();
+  const simulated = await initializedNode();
   for (const [resource, name] of [
     [configMaps, 'coredns'],
     [deployments, 'coredns'],
     [configMaps, 'kube-proxy'],
     [daemonSets, 'kube-proxy'],
   ] as const)
-    machine.server.remove(resource, kubeSystem(name));
-  const context = await contextOf(machine, new FaultyRun(machine.folder));
+    simulated.server.remove(resource, kubeSystem(name));
+  const context = await contextOf(simulated, new FaultyRun(simulated.folder));
   await runPhases(upgradeApplyPhases, context, { only: ['addon'] });
   expect(await context.session.find(deployments, { namespace: 'kube-system', name: 'coredns' })).toBeUndefined();
   expect(await context.session.find(daemonSets, { namespace: 'kube-system', name: 'kube-proxy' })).toBeUndefined();
-  machine.end();
+  simulated.end();
 });
 
 test("the API server's kubelet client certificate has a binding, and loses the administrators' group", async () => {
-  const machine = await initializedMachine();
-  const { files } = machine;
+  const simulated = await initializedNode();
+  const { files } = simulated;
   const base = `${kubeadmPaths.pki}/apiserver-kubelet-client`;
   const subject = async (): Promise<string> => new X509Certificate(await files.read(`${base}.crt`)).subject;
-  const context = await contextOf(machine, new FaultyRun(machine.folder));
+  const context = await contextOf(simulated, new FaultyRun(simulated.folder));
   const name = 'kubeadm:apiserver-kubelet-client';
   const binding = {
     roleRef: { name: 'system:kubelet-api-admin' },
@@ -241,19 +245,21 @@ test("the API server's kubelet client certificate has a binding, and loses the a
   expect(await subject()).toBe('CN=kube-apiserver-kubelet-client');
   expect(await context.session.find(clusterRoleBindings, { name })).toMatchObject(binding);
 
-  // As an earlier release left it.
-  machine.server.remove(clusterRoleBindings, name);
+  // Recreate the state that an earlier release left.
+  simulated.server.remove(clusterRoleBindings, name);
   const { cluster } = context.node;
-  const pair = await createCertificate(await readAuthority('ca', cluster, files), {
+  const pair = await createCertificate(await readCa('ca', cluster, files), {
     commonName: 'kube-apiserver-kubelet-client',
     organizations: ['kubeadm:cluster-admins'],
     usages: ['client auth'],
     ...leafLifetime(cluster, context.clock.nowMs()),
   });
   await writePair(files, base, pair);
-  await editFile(machine, manifestFile('kube-apiserver'), (yaml) => yaml.replace('coxswain:1.36.0', 'coxswain:1.35.0'));
+  await editFile(simulated, manifestFile('kube-apiserver'), (yaml) =>
+    yaml.replace('coxswain:1.36.0', 'coxswain:1.35.0'),
+  );
   await runPhases(upgradeApplyPhases, context, { only: ['control-plane'] });
   expect(await subject()).toBe('CN=kube-apiserver-kubelet-client');
   expect(await context.session.find(clusterRoleBindings, { name })).toMatchObject(binding);
-  machine.end();
+  simulated.end();
 });

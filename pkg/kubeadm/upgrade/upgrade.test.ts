@@ -8,37 +8,37 @@ import { defaultTimeouts } from '../config/defaults.ts';
 import { newEtcdPlan } from '../control-plane/etcd-plan.ts';
 import { writeManifest } from '../control-plane/manifests.ts';
 import { components, manifestFile } from '../control-plane/static-pods.ts';
-import { makeRig, nodeOf, plainKubeconfig, type Rig } from '../testing/fixture.ts';
+import { createFixture, nodeOf, plainKubeconfig, type NodeFixture } from '../testing/fixture.ts';
 import { diffText, manifestChanges } from './plan.ts';
-import { presentEndpoint, presentNodeName, type UpgradeContext } from './upgrade-context.ts';
+import { currentEndpoint, currentNodeName, type UpgradeContext } from './upgrade-context.ts';
 import { upgradeStaticPods } from './upgrade-static-pods.ts';
 import { upgradeTarget } from './version-policy.ts';
 
-describe('a cluster goes to the version of this kubeadm', () => {
+describe("a cluster is upgraded to kubeadm's own version", () => {
   test.each([
     ['v1.36.2', '', 'v1.36.2'],
     ['v1.35.4', 'v1.36.0', 'v1.36.2'],
-  ])('from %s when %j is asked for: to %s', (current, asked, target) => {
-    expect(upgradeTarget(current, asked)).toBe(target);
+  ])('from %s with target %j: upgrades to %s', (current, requested, target) => {
+    expect(upgradeTarget(current, requested)).toBe(target);
   });
   test.each([
     ['v1.36.2', 'v1.37.0', 'is higher than the kubeadm version "v1.36.2". Upgrade kubeadm first'],
-    ['v1.37.1', '', 'there is no way back'],
+    ['v1.37.1', '', 'downgrades are not supported'],
     ['v1.34.0', '', 'kubeadm can upgrade only 1 minor version at a time'],
-    ['v1.36.2', 'v1.35.0', 'no other minor version than 1.36'],
-  ])('not from %s when %j is asked for', (current, asked, message) => {
-    expect(() => upgradeTarget(current, asked)).toThrow(message);
+    ['v1.36.2', 'v1.35.0', 'supports only minor version 1.36'],
+  ])('from %s with target %j: is rejected', (current, requested, message) => {
+    expect(() => upgradeTarget(current, requested)).toThrow(message);
   });
 });
 
 describe('static pods', () => {
   const clock = new SystemClock();
   const node = nodeOf();
-  let rig: Rig;
+  let fixture: NodeFixture;
   let api: FakeApiServer;
   let context: UpgradeContext;
 
-  /** What the kubelet shows of a static pod that it runs. */
+  /** Returns the mirror pod of a running static pod. */
   const mirror = (component: string, hash: string, ready = 'True'): Promise<void> =>
     context.session.apply([
       {
@@ -54,15 +54,15 @@ describe('static pods', () => {
     ]);
 
   beforeEach(async () => {
-    rig = makeRig();
+    fixture = createFixture();
     api = new FakeApiServer({ clock, random: new SeededRandom(1) });
     await api.start();
-    await rig.files.write('/etc/kubernetes/admin.conf', plainKubeconfig(api.url));
-    for (const component of components) await writeManifest(component, node, newEtcdPlan(node), rig.context);
+    await fixture.files.write('/etc/kubernetes/admin.conf', plainKubeconfig(api.url));
+    for (const component of components) await writeManifest(component, node, newEtcdPlan(node), fixture.context);
     context = {
-      ...rig.context,
+      ...fixture.context,
       clock,
-      session: new ClusterSession({ ...rig.context, clock, timeoutMs: 2000 }),
+      session: new ClusterSession({ ...fixture.context, clock, timeoutMs: 2000 }),
       node,
       kubelet: {},
       isControlPlane: true,
@@ -76,40 +76,40 @@ describe('static pods', () => {
   afterEach(async () => {
     context.session.close();
     await api.stop();
-    rig.remove();
+    fixture.remove();
   });
 
   const old = async (): Promise<string> => {
     const file = manifestFile('kube-scheduler');
-    const text = (await rig.files.read(file)).replace('cpu: 100m', 'cpu: 150m');
-    await rig.files.write(file, text);
+    const text = (await fixture.files.read(file)).replace('cpu: 100m', 'cpu: 150m');
+    await fixture.files.write(file, text);
     return text;
   };
 
-  test('that are as they should be are left alone, and nothing differs', async () => {
+  test('that are up to date are not touched, and have no diff', async () => {
     await upgradeStaticPods(context);
-    expect(rig.lines.filter((line) => line.includes('are equal, skipping upgrade'))).toHaveLength(4);
+    expect(fixture.lines.filter((line) => line.includes('are equal, skipping upgrade'))).toHaveLength(4);
     expect(await diffText(context, 3)).toBe('');
-    expect(await presentEndpoint(context)).toEqual(node.endpoint);
-    expect(await presentNodeName(context)).toBe('m-k8s');
+    expect(await currentEndpoint(context)).toEqual(node.endpoint);
+    expect(await currentNodeName(context)).toBe('m-k8s');
   });
 
-  test('that differ are shown, and replaced when the kubelet runs the new ones', async () => {
+  test('that differ appear in the diff, and are replaced once the kubelet runs the new ones', async () => {
     await old();
     expect((await manifestChanges(context)).map(({ component }) => component)).toEqual(['kube-scheduler']);
     expect(await diffText(context, 0)).toContain('-          cpu: 150m\n+          cpu: 100m\n');
     await mirror('kube-scheduler', 'before');
     const upgrade = upgradeStaticPods({
       ...context,
-      say: (line) => {
+      printLine: (line) => {
         if (line.includes('Waiting for the kubelet')) void mirror('kube-scheduler', 'after');
       },
     });
     await upgrade;
     expect(await manifestChanges(context)).toEqual([]);
-    const [backups = ''] = await rig.files.list('/etc/kubernetes/tmp');
+    const [backups = ''] = await fixture.files.list('/etc/kubernetes/tmp');
     expect(backups).toMatch(/^kubeadm-backup-manifests-\d{4}(-\d\d){5}$/);
-    expect(await rig.files.read(`/etc/kubernetes/tmp/${backups}/kube-scheduler.yaml`)).toContain('150m');
+    expect(await fixture.files.read(`/etc/kubernetes/tmp/${backups}/kube-scheduler.yaml`)).toContain('150m');
   });
 
   test.each([
@@ -117,60 +117,60 @@ describe('static pods', () => {
     ['is kept if the old etcd comes back', 'True', 'new format'],
   ])("etcd's data is backed up, and %s", async (_, isOldReady, expected) => {
     const [file, data] = [manifestFile('etcd'), '/var/lib/etcd/etcd-0/member/wal/0.wal'];
-    const manifest = (await rig.files.read(file)).replace(/cpu: \d+m/, 'cpu: 150m');
-    await rig.files.write(file, manifest);
-    await rig.files.write(data, 'old format');
+    const manifest = (await fixture.files.read(file)).replace(/cpu: \d+m/, 'cpu: 150m');
+    await fixture.files.write(file, manifest);
+    await fixture.files.write(data, 'old format');
     await mirror('etcd', 'before', isOldReady);
     const upgrade = upgradeStaticPods({
       ...context,
-      say: (line) => {
-        if (line.includes('Waiting for the kubelet')) writeFileSync(rig.files.resolve(data), 'new format');
+      printLine: (line) => {
+        if (line.includes('Waiting for the kubelet')) writeFileSync(fixture.files.resolve(data), 'new format');
       },
     });
     await expect(upgrade).rejects.toThrow("couldn't upgrade control plane");
-    expect([await rig.files.read(file), await rig.files.read(data)]).toEqual([manifest, expected]);
-    const [backup] = await rig.files.list('/etc/kubernetes/tmp');
-    expect(await rig.files.read(`/etc/kubernetes/tmp/${backup}/etcd-0/member/wal/0.wal`)).toBe('old format');
+    expect([await fixture.files.read(file), await fixture.files.read(data)]).toEqual([manifest, expected]);
+    const [backup] = await fixture.files.list('/etc/kubernetes/tmp');
+    expect(await fixture.files.read(`/etc/kubernetes/tmp/${backup}/etcd-0/member/wal/0.wal`)).toBe('old format');
   });
 
-  test('are not replaced as long as the old pod runs, which was not ready before', async () => {
+  test('do not count as replaced while the old, unready pod still runs', async () => {
     await old();
     await mirror('kube-scheduler', 'before', 'False');
     const upgrade = upgradeStaticPods({
       ...context,
-      say: (line) => {
+      printLine: (line) => {
         if (line.includes('Waiting for the kubelet')) void mirror('kube-scheduler', 'before');
       },
     });
     await expect(upgrade).rejects.toThrow("couldn't upgrade control plane");
   });
 
-  test('come back with those before it when one does not run, but for etcd', async () => {
+  test('are all rolled back if one fails to start, except etcd', async () => {
     const before: string[] = [];
     for (const component of components) {
-      const text = (await rig.files.read(manifestFile(component))).replace(/cpu: \d+m/, 'cpu: 150m');
-      await rig.files.write(manifestFile(component), text);
+      const text = (await fixture.files.read(manifestFile(component))).replace(/cpu: \d+m/, 'cpu: 150m');
+      await fixture.files.write(manifestFile(component), text);
       before.push(text);
       await mirror(component, 'before');
     }
     const upgrade = upgradeStaticPods({
       ...context,
-      say: (line) => {
+      printLine: (line) => {
         const [, moved] = /Moving new manifest to ".*\/(.*)\.yaml"/.exec(line) ?? [];
         if (moved !== undefined && moved !== 'kube-scheduler') void mirror(moved, 'after');
       },
     });
     await expect(upgrade).rejects.toThrow("couldn't upgrade control plane");
-    const after = await Promise.all(components.map((component) => rig.files.read(manifestFile(component))));
+    const after = await Promise.all(components.map((component) => fixture.files.read(manifestFile(component))));
     expect(after.map((text, index) => text === before[index])).toEqual([false, true, true, true]);
   });
 
-  test('come back when the new ones do not run', async () => {
+  test('are rolled back if the new ones fail to start', async () => {
     const text = await old();
     await mirror('kube-scheduler', 'before');
     await expect(upgradeStaticPods(context)).rejects.toThrow(
       "couldn't upgrade control plane. kubeadm has tried to recover everything into the earlier state",
     );
-    expect(await rig.files.read(manifestFile('kube-scheduler'))).toBe(text);
+    expect(await fixture.files.read(manifestFile('kube-scheduler'))).toBe(text);
   });
 });

@@ -6,24 +6,24 @@ import { kubernetesVersion } from '../config/constants.ts';
 function parsed(version: string): SemanticVersion {
   const found = parseSemanticVersion(version.replace(/^v/, ''));
   if (found === undefined)
-    throw new KubeadmError('bad-input', `"${version}" is no version such as ${kubernetesVersion}`);
+    throw new KubeadmError('bad-input', `"${version}" is not a valid version, such as ${kubernetesVersion}`);
   return found;
 }
 
-/** The version that a cluster may be brought to by this kubeadm; throws with the reason when it may not. */
-export function upgradeTarget(clusterVersion: string, asked: string): string {
+/** Returns the version to upgrade to. Throws if the version skew policy forbids the upgrade. */
+export function upgradeTarget(clusterVersion: string, requested: string): string {
   const own = parsed(kubernetesVersion);
-  if (/^v?\d+\.\d+\.\d+/.test(asked) && compareSemanticVersions(parsed(asked), own) > 0)
+  if (/^v?\d+\.\d+\.\d+/.test(requested) && compareSemanticVersions(parsed(requested), own) > 0)
     throw new KubeadmError(
       'bad-input',
-      `Specified version to upgrade to "${asked}" is higher than the kubeadm version "${kubernetesVersion}". Upgrade kubeadm first using the tool you used to install kubeadm`,
+      `Specified version to upgrade to "${requested}" is higher than the kubeadm version "${kubernetesVersion}". Upgrade kubeadm first using the tool you used to install kubeadm`,
     );
-  const target = resolveVersion(asked);
+  const target = resolveVersion(requested);
   const current = parsed(clusterVersion);
   if (compareSemanticVersions(current, own) > 0)
     throw new KubeadmError(
       'bad-input',
-      `the cluster has version ${clusterVersion}, which is later than ${target}: there is no way back; use the kubeadm of that release`,
+      `the cluster has version ${clusterVersion}, which is newer than ${target}: downgrades are not supported; use the kubeadm of that release`,
     );
   const [major, minor] = current.numbers;
   if (major !== own.numbers[0] || (own.numbers[1] ?? 0n) - (minor ?? 0n) > 1n)
