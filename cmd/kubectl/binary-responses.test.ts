@@ -17,8 +17,8 @@ const all = Buffer.from(Array.from({ length: 256 }, (_, byte) => byte));
 const servers: Server[] = [];
 const transports: Record<string, Transport> = {};
 
-/** Each byte, in two pieces; a refusal whose words are not all ASCII. */
-function answer(
+/** Responds with every byte value in two chunks, or with an error that has non-ASCII characters. */
+function reply(
   { url = '' }: Pick<IncomingMessage, 'url'>,
   response: Pick<ServerResponse, 'writeHead' | 'write' | 'end'>,
 ): void {
@@ -36,10 +36,10 @@ async function listen(server: Server): Promise<string> {
 }
 
 beforeAll(async () => {
-  transports['HTTP/1.1'] = new Http1Transport(new URL(`http://${await listen(createServer(answer))}`), undefined);
+  transports['HTTP/1.1'] = new Http1Transport(new URL(`http://${await listen(createServer(reply))}`), undefined);
   const { authority, serving } = await createIdentity();
   const secure = createSecureServer({ cert: serving.certPem, key: serving.keyPem }, (request, response) =>
-    answer(request, response as unknown as ServerResponse),
+    reply(request, response as unknown as ServerResponse),
   );
   const server = `https://${await listen(secure)}`;
   const config = { server, ca: { kind: 'inline', text: authority.certPem } } as const;
@@ -66,7 +66,7 @@ async function kubectl(protocol: string, ...words: readonly string[]): Promise<r
   return [Buffer.concat(pieces), err];
 }
 
-test.each(['HTTP/1.1', 'HTTP/2'])('an answer over %s that is no text comes out as it is', async (protocol) => {
+test.each(['HTTP/1.1', 'HTTP/2'])('a binary response over %s is printed unchanged', async (protocol) => {
   for (const words of [['get'], ['create', '-f', 'a'], ['replace', '-f', 'a'], ['delete']])
     expect(await kubectl(protocol, ...words, '--raw=/bytes')).toEqual([all, '']);
   expect(await kubectl(protocol, 'get', '--raw=/refused')).toEqual([Buffer.alloc(0), 'Error from server: “no”\n']);

@@ -80,7 +80,7 @@ describe('Secrets and ConfigMaps', () => {
     expect((await kubectl(`create configmap a --from-env-file=${key}`)).err).toContain('invalid utf8 bytes at line 1');
   });
 
-  test('get no file from outside a kustomization through a link', async () => {
+  test('do not read a file outside a kustomization through a symlink', async () => {
     file('linked/kustomization.yaml', 'configMapGenerator: [{name: s, files: [link]}]');
     symlinkSync('../admin', path.join(directory, 'linked/link'));
     expect(await kubectl(`kustomize ${directory}/linked`)).toMatchObject({
@@ -105,7 +105,7 @@ describe('-f', () => {
     expect((await kubectl(`apply -f ${job('9007199254740992')}`)).out).toContain('configured');
   });
 
-  test('reads patterns, UTF-16, JSON streams and typed lists, and goes on after a bad file', async () => {
+  test('reads patterns, UTF-16, JSON streams and typed lists, and continues after an invalid file', async () => {
     file('all/a.yaml', Buffer.from(`\ufeff${configMap('a')}`, 'utf16le'));
     file('all/b.yaml', 'replicas: 3');
     file('all/c.json', '{"apiVersion":"v1","kind":"ConfigMapList","items":[{"metadata":{"name":"c"}}]}'.repeat(2));
@@ -149,7 +149,7 @@ clusters: [{name: prod, cluster: {server: p}}, {name: dev, cluster: {server: d, 
 users: [{name: prod, user: {token: of-prod}}, {name: dev, user: {token: of-dev}}]
 contexts: [{name: prod, context: {cluster: prod, user: prod}}, {name: dev, context: {cluster: dev, user: dev}}]`;
 
-  test('view --minify prints the context of --context, with files from beside the kubeconfig', async () => {
+  test('view --minify prints the context of --context, with paths relative to the kubeconfig', async () => {
     file('kube/ca.crt', 'hi');
     const { out } = await kubectl(
       `--kubeconfig=${file('kube/config', content)} config view --minify --flatten --context=dev`,
@@ -172,7 +172,7 @@ contexts: [{name: prod, context: {cluster: prod, user: prod}}, {name: dev, conte
     });
   });
 
-  test('writes no cache, and a new kubeconfig only for its owner', async () => {
+  test('writes no cache, and makes a new kubeconfig readable only by its owner', async () => {
     expect((await kubectl(`--cache-dir=${directory}/cache get namespaces`)).code).toBe(0);
     expect(readdirSync(directory)).not.toContain('cache');
     await kubectl(`--kubeconfig=${directory}/new config set-credentials a --token=b`);
@@ -201,7 +201,7 @@ describe('text from the cluster', () => {
 });
 
 describe('global flags', () => {
-  test('-v=6 logs each request, and higher levels say that they add nothing', async () => {
+  test('-v=6 logs each request, and higher levels warn that they add nothing', async () => {
     const line =
       /^I\d{4} .*\] "Response" verb="GET" url="https:.*\/nodes\/nope" status="404 Not Found" milliseconds=\d+$/m;
     expect((await kubectl('get node nope -v=5')).err).not.toMatch(line);
@@ -226,7 +226,7 @@ describe('global flags', () => {
     expect((await kubectl(`--as=reader ${line}`)).err).toMatch(/User "reader" cannot \w+ resource "pods\/\w+"/);
   });
 
-  test('--match-server-version rejects only another version', async () => {
+  test('--match-server-version rejects only a different version', async () => {
     expect((await kubectl('get namespaces --match-server-version')).code).toBe(0);
     const server = createServer((_, response) => response.end('{"gitVersion":"v1.2.3"}'));
     await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -269,14 +269,24 @@ test.each([
   ],
   ['delete pods --all -l a=b', "error: setting 'all' parameter but found a non empty selector. "],
   ['auth reconcile -f - --dry-run=server', 'error: --dry-run=server for command reconcile is not supported yet'],
-])('%s prints the message of upstream', async (line, message) => {
+  ['logs nope --since-time=x', 'error: parsing time "x" as "2006-01-02T15:04:05Z07:00": cannot parse "x" as "2006"'],
+  [
+    'create deployment x y --image=a --dry-run',
+    "error: exactly one NAME is required, got 2\nSee 'kubectl create deployment -h' for help and examples",
+  ],
+  [
+    'rollout pause crd -l a=b',
+    'no kind "CustomResourceDefinitionList" is registered for version "apiextensions.k8s.io/v1" in scheme "pkg/scheme/scheme.go:28"',
+  ],
+])("%s prints upstream's error", async (line, message) => {
   expect((await kubectl(line)).err).toBe(`${message}\n`);
 });
 
 test.each([
   ['patch namespace default -p {"metadata":{"labels":{"a":"b"}}} --dry-run=client', 'namespace/default patched\n'],
   ['get namespace default --sort-by=.nope --no-headers', 'default '],
-])('%s prints the result of upstream', async (line, start) => {
+  ['create role r --verb=get --resource=* --dry-run=client -o jsonpath={.rules[0].apiGroups}', '[""]'],
+])("%s prints upstream's result", async (line, start) => {
   expect((await kubectl(line)).out.slice(0, start.length)).toBe(start);
 });
 

@@ -12,7 +12,7 @@ import { KubeconfigFiles } from '../../pkg/kubectl/host/kubeconfig-files.ts';
 import { processTerminal, type Streams } from '../../pkg/kubectl/host/process-terminal.ts';
 
 export async function main(argv: readonly string[]): Promise<void> {
-  // Each request listens to one signal, and a drain asks all pods of a node at once. Node would warn of a leak.
+  // All requests listen to one signal, and a drain evicts all pods concurrently. Node.js would warn of a leak.
   setMaxListeners(0);
   const stopping = new AbortController();
   process.once('SIGINT', () => stopping.abort(new Error('interrupted')));
@@ -52,7 +52,7 @@ export async function runInProcess(argv: readonly string[], streams: Streams, si
   }
 }
 
-/** Upstream takes aliases and default flags from this file. */
+/** Upstream reads aliases and default flags from this file. */
 function warnOfPreferences({ stderr }: Streams): void {
   const { KUBERC: named = '', KUBECTL_KUBERC: enabled } = process.env;
   const file = named === '' ? path.join(homedir(), '.kube/kuberc') : named;
@@ -69,7 +69,7 @@ function missingContextOf(files: KubeconfigFiles, name: string | undefined): str
   }
 }
 
-/** A command that needs no server needs no context either; any other one says what is wrong when it connects. */
+/** Falls back to `default`: offline commands need no context, and the others report the error when they connect. */
 function namespaceOf(...chosen: Parameters<typeof chooseContext>): string {
   try {
     return chooseContext(...chosen).namespace;

@@ -15,14 +15,14 @@ import { processTerminal } from '../../pkg/kubectl/host/process-terminal.ts';
 
 const clock = new SystemClock();
 let plane: ControlPlane;
-let folder: string;
+let directoryPath: string;
 let transport: LazyTransport;
 let terminal: ExtendedTerminal;
 
 beforeAll(async () => {
   plane = await startControlPlane({ nodes: 1, containers: 'played' });
-  folder = mkdtempSync(path.join(tmpdir(), 'served-ports-'));
-  const file = path.join(folder, 'kubeconfig');
+  directoryPath = mkdtempSync(path.join(tmpdir(), 'served-ports-'));
+  const file = path.join(directoryPath, 'kubeconfig');
   writeFileSync(file, plane.kubeconfig);
   const { connection } = splitConnectionFlags([`--kubeconfig=${file}`]);
   const files = new KubeconfigFiles(file);
@@ -34,11 +34,11 @@ beforeAll(async () => {
 afterAll(async () => {
   transport.close();
   await plane.stop();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directoryPath, { recursive: true, force: true });
 });
 
 interface Running {
-  /** What is on standard output until now. */
+  /** Returns the standard output so far. */
   readonly out: () => string;
   readonly ended: Promise<number>;
   stop(): void;
@@ -58,7 +58,7 @@ async function kubectl(line: string, more?: Partial<ExtendedTerminal>): Promise<
   return running.out();
 }
 
-/** Waits for an address in what a command prints. */
+/** Waits for the command to print an address. */
 async function addressOf({ out, ended }: Running, pattern: RegExp): Promise<string> {
   let hasEnded = false;
   void ended.then(() => {
@@ -72,18 +72,18 @@ async function addressOf({ out, ended }: Running, pattern: RegExp): Promise<stri
   }
 }
 
-test('port-forward leads a port of this computer to the pod', async () => {
+test('port-forward forwards a local port to the pod', async () => {
   const running = start('port-forward pod/web :80 --address=127.0.0.1');
   const address = await addressOf(running, /Forwarding from (127\.0\.0\.1:\d+) -> 80\n/);
-  const answer = await fetch(`http://${address}/`);
-  expect([answer.status, await answer.text()]).toEqual([200, expect.stringContaining('nginx')]);
+  const reply = await fetch(`http://${address}/`);
+  expect([reply.status, await reply.text()]).toEqual([200, expect.stringContaining('nginx')]);
   expect(running.out()).toContain(`Handling connection for ${address.split(':')[1]}\n`);
   running.stop();
   await running.ended;
   await expect(fetch(`http://${address}/`)).rejects.toThrow();
 });
 
-test('proxy serves the API, but not to other hosts, and no commands in pods', async () => {
+test('proxy serves the API, but rejects other hosts and exec requests', async () => {
   const running = start('proxy --port=0 --api-prefix=/k8s');
   const address = await addressOf(running, /Starting to serve on (127\.0\.0\.1:\d+)\n/);
   const ask = async (where: string): Promise<number> => (await fetch(`http://${address}${where}`)).status;
@@ -91,15 +91,17 @@ test('proxy serves the API, but not to other hosts, and no commands in pods', as
     metadata: { name: 'default' },
   });
   expect(await ask('/k8s/api/v1/namespaces/default/pods/web/exec?command=ls')).toBe(403);
+  expect(await ask('/k8s/api/v1/namespaces/default/pods/web/%65xec?command=ls')).toBe(403);
+  expect(await ask('/k8s//api/v1/namespaces/default/pods/web/exec?command=ls')).toBe(403);
   expect(await ask('/api/v1')).toBe(404);
   running.stop();
   await running.ended;
 });
 
-/** A container whose programs are those of this computer, in a folder of it. */
+/** Fakes a container by running its commands on the host, in a temporary directory. */
 async function openContainer(where: string): Promise<MessageSocket> {
   const [program = '', ...words] = new URL(where, 'http://server').searchParams.getAll('command');
-  const child: ChildProcess = spawn(program, words, { cwd: folder, stdio: ['pipe', 'pipe', 'pipe'] });
+  const child: ChildProcess = spawn(program, words, { cwd: directoryPath, stdio: ['pipe', 'pipe', 'pipe'] });
   async function* messages(): AsyncGenerator<Uint8Array> {
     const closed = once(child, 'close');
     for await (const chunk of child.stdout ?? []) yield Buffer.concat([Buffer.of(1), chunk as Buffer]);
@@ -120,12 +122,12 @@ async function openContainer(where: string): Promise<MessageSocket> {
 
 test('cp copies a file into a pod, and back', async () => {
   const openSocket = { openSocket: openContainer };
-  const [from, to] = [path.join(folder, 'from'), path.join(folder, 'to')];
+  const [from, to] = [path.join(directoryPath, 'from'), path.join(directoryPath, 'to')];
   writeFileSync(from, 'copied');
   expect(await kubectl(`cp ${from} default/web:there`, openSocket)).toBe('');
   expect(await kubectl(`cp web:there ${to}`, openSocket)).toBe('');
   expect(await terminal.readFile(to)).toBe('copied');
-  expect(await kubectl(`cp ${folder}/none web:x`, openSocket)).toBe(
-    `error: ${folder}/none doesn't exist in local filesystem\n`,
+  expect(await kubectl(`cp ${directoryPath}/none web:x`, openSocket)).toBe(
+    `error: ${directoryPath}/none doesn't exist in local filesystem\n`,
   );
 });

@@ -3,40 +3,40 @@ import type { Flags } from './flags/flags.ts';
 import type { Server } from './server/server.ts';
 import type { ExtendedTerminal } from './terminal.ts';
 
-/** All that a command gets. */
+/** The context of one command invocation. */
 export interface Call {
-  /** The command's own words: "create deployment". */
+  /** The command path, such as "create deployment". */
   readonly command: string;
   readonly flags: Flags;
   readonly server: Server;
   readonly terminal: ExtendedTerminal;
   readonly signal: AbortSignal;
-  /** From --namespace, else from the context. */
+  /** The value of --namespace, or the namespace of the context. */
   readonly namespace: string;
 }
 
-/** `objects`: a kind, then names; `pods` and `nodes`: names of these. */
-export type NamedThing = 'objects' | 'kinds' | 'pods' | 'nodes' | 'contexts';
+/** `objects` completes a resource type and then names. `pods` and `nodes` complete names of that type. */
+export type CompletionTarget = 'objects' | 'kinds' | 'pods' | 'nodes' | 'contexts';
 
 export interface Command {
-  /** One line for the list of commands. */
+  /** A one-line description for the command list. */
   readonly summary: string;
-  /** What follows the command's name. */
+  /** The arguments, as --help shows them. */
   readonly usage?: string;
   readonly flags: FlagTable;
-  /** Flags without which the command does not run. */
+  /** The names of required flags. */
   readonly required?: readonly string[];
-  /** What its words name, to complete them. */
-  readonly names?: NamedThing;
-  /** Whether it changes objects of the server, so that a read-only terminal refuses it. */
+  /** What to complete for positional arguments. */
+  readonly names?: CompletionTarget;
+  /** Whether the command modifies the cluster. A read-only terminal rejects such commands. */
   readonly writes?: boolean;
-  /** Whether the words after `--` are a command for a container, and not more arguments. */
+  /** Whether the arguments after `--` are a container command instead of more positional arguments. */
   readonly takesCommand?: boolean;
   readonly aliases?: readonly string[];
   readonly commands?: CommandTable;
-  /** Of a command that only upstream has: what to do without it. Its flags are not looked at. */
+  /** Marks an unsupported command, and suggests an alternative. Its flags are not parsed. */
   readonly instead?: string;
-  /** Returns the exit code when it is not 0. */
+  /** Returns the exit code, or undefined for 0. */
   readonly run?: (call: Call) => Promise<number | undefined>;
 }
 

@@ -70,7 +70,7 @@ spec:
     spec: {containers: [{name: c, image: "nginx:1", ports: [{containerPort: 80}]}]}
 `;
 
-test('a deployment from a file to its end', async () => {
+test('creates a deployment from a file, changes it and deletes it', async () => {
   files['web.yaml'] = web;
   expect(await ok('apply -f web.yaml')).toBe('deployment.apps/web created\n');
   expect(await ok('apply -f web.yaml')).toBe('deployment.apps/web unchanged\n');
@@ -88,7 +88,7 @@ test('a deployment from a file to its end', async () => {
   expect(await ok('delete -f web.yaml')).toBe('deployment.apps "web" deleted from default namespace\n');
 });
 
-test('a pod runs, is waited for, and its node is emptied', async () => {
+test('runs a pod, waits for it and drains its node', async () => {
   expect(await ok('run p --image=nginx')).toBe('pod/p created\n');
   expect(await ok('wait --for=condition=Ready pod/p')).toBe('pod/p condition met\n');
   const node = (await ok('get nodes -o name')).trim().replace('node/', '');
@@ -101,7 +101,7 @@ test('a pod runs, is waited for, and its node is emptied', async () => {
   expect(await ok(`uncordon ${node}`)).toBe(`node/${node} uncordoned\n`);
 });
 
-test('what the server refuses is printed, and never thrown', async () => {
+test('prints server errors instead of throwing them', async () => {
   expect(await kubectl('get pods nope')).toEqual({
     code: 1,
     out: '',
@@ -110,7 +110,7 @@ test('what the server refuses is printed, and never thrown', async () => {
   expect((await kubectl('get nopes')).err).toBe('error: the server doesn\'t have a resource type "nopes"\n');
 });
 
-test('a read-only terminal refuses writes before any request', async () => {
+test('a read-only terminal rejects writes before sending any request', async () => {
   const unused: Transport = {
     send: () => Promise.reject(new Error('no request was expected')),
     close: () => undefined,
@@ -119,17 +119,17 @@ test('a read-only terminal refuses writes before any request', async () => {
   expect(await kubectl('delete pod p', more)).toEqual({ code: 1, out: '', err: `${more.readOnly}\n` });
 });
 
-test('a command of upstream that is missing says what to do without it, whatever its flags', async () => {
+test('an unsupported command suggests an alternative, regardless of its flags', async () => {
   expect((await kubectl('port-forward p 80 --address=x')).err).toBe(
-    'error: this kubectl has no port-forward: expose the pod with a NodePort service\n',
+    'error: port-forward is not supported in this terminal: expose the pod with a NodePort Service\n',
   );
 });
 
-test('a terminal without a connection both ways says so', async () => {
+test('a terminal without streaming support reports an error', async () => {
   await ok('run q --image=nginx');
   await ok('wait --for=condition=Ready pod/q');
   expect((await kubectl('exec q -- ls')).err).toBe(
-    'error: exec needs a connection that stays open both ways, and this terminal has none\n',
+    'error: exec requires a streaming connection, which this terminal does not support\n',
   );
 });
 
@@ -139,7 +139,7 @@ metadata: {name: reader}
 rules: [{apiGroups: [""], resources: [pods], verbs: [${verbs}]}]
 `;
 
-test('auth reconcile adds what a role lacks, and takes away only when asked to', async () => {
+test('auth reconcile adds missing rules, and removes extra rules only on request', async () => {
   files['role.yaml'] = role('get, list');
   const done = 'role.rbac.authorization.k8s.io/reader reconciled\n';
   const rule = (verb: string): string =>
@@ -159,7 +159,7 @@ test('auth reconcile adds what a role lacks, and takes away only when asked to',
   expect(await ok('get role reader -o go-template-file=verbs.tmpl')).toBe('[get watch]');
 });
 
-test('debug adds a container to a pod, or makes a copy that nothing finds', async () => {
+test('debug adds a container to a pod, or creates a copy without labels', async () => {
   await ok('run d --image=nginx --labels=app=d');
   await ok('wait --for=condition=Ready pod/d');
   expect(await ok('debug d --image=busybox -c tools')).toBe('');
@@ -176,7 +176,7 @@ test('debug adds a container to a pod, or makes a copy that nothing finds', asyn
   expect((await kubectl('debug nope --image=x')).err).toBe('Error from server (NotFound): pods "nope" not found\n');
 });
 
-test('certificate approves a request once, and denies none that is approved', async () => {
+test('certificate approves a request once, and cannot deny an approved request', async () => {
   const signingRequest = toBase64((await createSigningRequest({ commonName: 'me' })).csrPem);
   files['csr.yaml'] = `apiVersion: certificates.k8s.io/v1
 kind: CertificateSigningRequest
@@ -193,7 +193,7 @@ spec: {request: ${signingRequest}, signerName: kubernetes.io/kube-apiserver-clie
   );
 });
 
-test('words are completed: commands, flags, kinds, names and namespaces', async () => {
+test('completes commands, flags, resource types, names and namespaces', async () => {
   const words = (line: string): Promise<readonly string[]> => complete(line.split(' '), terminal([]), signal);
   expect(await words('des')).toEqual(['describe']);
   expect(await words('rollout un')).toEqual(['undo']);

@@ -41,7 +41,7 @@ import { top } from './verbs/top/top.ts';
 import { version } from './verbs/version.ts';
 import { wait } from './verbs/wait/wait.ts';
 
-/** In the order of the help, by headings. */
+/** The commands in the order and groups of --help. */
 export const commandGroups: Readonly<Record<string, CommandTable>> = {
   'Basic Commands (Beginner)': { create, expose, run: runPod, set },
   'Basic Commands (Intermediate)': { explain, get, edit, delete: remove },

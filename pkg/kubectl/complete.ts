@@ -1,4 +1,4 @@
-import type { Command, CommandTable, NamedThing } from './command.ts';
+import type { Command, CommandTable, CompletionTarget } from './command.ts';
 import { commands } from './commands.ts';
 import { Failure, StatusError } from './failure.ts';
 import { findCommand } from './find-command.ts';
@@ -8,11 +8,12 @@ import { kindsNamed } from './objects/choose.ts';
 import { containerNames } from './objects/containers.ts';
 import { formats } from './output/printer.ts';
 import { pluralOf } from './server/kind.ts';
-import { objectName } from './server/object.ts';
+import { asTyped, objectName } from './server/object.ts';
 import { Server } from './server/server.ts';
 import type { Pod } from '../generated/types/core-v1.ts';
 import { readKubeconfig } from './kubeconfig/kubeconfig.ts';
 import type { ExtendedTerminal } from './terminal.ts';
+import { ClientError } from '../client/client-error.ts';
 
 interface Place {
   readonly server: Server;
@@ -21,8 +22,8 @@ interface Place {
 }
 
 /**
- * What the last of the words may become, the empty one too: commands, flags, kinds, names, namespaces. Nothing when the
- * server does not answer.
+ * Returns the completions of the last argument, which may be empty: commands, flags, resource types, names or
+ * namespaces. Returns none if the server is unavailable.
  */
 export async function complete(
   args: readonly string[],
@@ -37,8 +38,7 @@ export async function complete(
     const found = await candidates(before, last, { server, terminal, namespace: namespaceOf(before, terminal) });
     return [...new Set(found)].filter((word) => word.startsWith(last)).sort();
   } catch (err) {
-    if (err instanceof Failure || err instanceof StatusError || (err instanceof Error && err.name === 'ClientError'))
-      return [];
+    if (err instanceof Failure || err instanceof StatusError || err instanceof ClientError) return [];
     throw err;
   }
 }
@@ -59,9 +59,9 @@ async function candidates(before: readonly string[], last: string, place: Place)
   const open = flagNamed(before.at(-1) ?? '');
   const positional = rest.filter((word, at) => {
     const previous = flagNamed(rest[at - 1] ?? '');
-    return !word.startsWith('-') && (previous === undefined || previous[1].alone !== undefined);
+    return !word.startsWith('-') && (previous === undefined || previous[1].impliedValue !== undefined);
   });
-  if (open !== undefined && open[1].alone === undefined) return valuesOf(open[0], positional, place);
+  if (open !== undefined && open[1].impliedValue === undefined) return valuesOf(open[0], positional, place);
   if (last.startsWith('-')) return Object.keys(table).map((name) => `--${name}`);
   if (positional.length === 0 && command.commands !== undefined) {
     const below = tableOf(command.commands);
@@ -81,7 +81,7 @@ async function valuesOf(flag: string, words: readonly string[], place: Place): P
   if (flag !== 'container' || words[0] === undefined) return [];
   const { server, namespace } = place;
   const pod = await server.get({ kind: await server.kind('pods'), namespace, name: words[0].replace(/^pods?\//, '') });
-  return containerNames(pod as unknown as Pod);
+  return containerNames(asTyped<Pod>(pod));
 }
 
 async function contextsOf({ terminal }: Place): Promise<readonly string[]> {
@@ -96,8 +96,8 @@ async function namesOf(type: string, { server, namespace }: Place): Promise<read
   return names;
 }
 
-/** Where every word names one thing of a kind. */
-const fixedKinds: Partial<Record<NamedThing, string>> = { nodes: 'nodes', pods: 'pods' };
+/** Targets for which every argument is the name of one resource type. */
+const fixedKinds: Partial<Record<CompletionTarget, string>> = { nodes: 'nodes', pods: 'pods' };
 
 async function named(
   { names }: Command,

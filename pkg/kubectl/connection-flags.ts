@@ -6,8 +6,8 @@ import { connectionFlags } from './flags/flag-sets.ts';
 import { type Flags, parseFlags } from './flags/flags.ts';
 
 /**
- * Takes the flags that choose a server and a user out of a command line, wherever they stand before `--`. A program needs
- * them before there is a terminal.
+ * Extracts the flags that select a server and a user from anywhere before `--`. The process needs them to create its
+ * terminal.
  */
 export function splitConnectionFlags(args: readonly string[]): {
   readonly connection: Flags;
@@ -27,7 +27,7 @@ export function splitConnectionFlags(args: readonly string[]): {
     }
     own.push(word);
     const next = before[at + 1];
-    if (flag.alone === undefined && !word.includes('=') && next !== undefined) {
+    if (flag.impliedValue === undefined && !word.includes('=') && next !== undefined) {
       own.push(next);
       at++;
     }
@@ -35,7 +35,7 @@ export function splitConnectionFlags(args: readonly string[]): {
   return { connection: parseFlags(own, connectionFlags, ''), rest: [...rest, ...(end < 0 ? [] : args.slice(end))] };
 }
 
-/** `create rolebinding --user=a` means a subject and not the caller. */
+/** A command's own flags take precedence: in `create rolebinding --user=a`, the user is a subject. */
 function withoutOwn(args: readonly string[]): FlagTable {
   const own = ownFlags(args);
   return Object.fromEntries(Object.entries(connectionFlags).filter(([name]) => !Object.hasOwn(own, name)));

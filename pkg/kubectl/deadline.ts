@@ -6,7 +6,7 @@ export interface Deadline {
   end(): void;
 }
 
-/** A signal that aborts with its parent, and with `reason` after some time; 0 is no limit. */
+/** Returns a signal that aborts with its parent, or with `reason` after `ms`. With 0, there is no timeout. */
 export function startDeadline(parent: AbortSignal, clock: Clock, ms: number, reason: Error): Deadline {
   const controller = new AbortController();
   const follow = (): void => controller.abort(parent.reason);

@@ -1,7 +1,7 @@
 import { errorMessage } from '../base/errors.ts';
 import type { Status } from '../generated/types/meta-v1.ts';
 
-/** Ends a command with these words on its error output; an empty text ends it silently. */
+/** Fails a command and prints the message to standard error. An empty message prints nothing. */
 export class Failure extends Error {
   override readonly name = 'Failure';
   readonly exitCode: number;
@@ -11,8 +11,8 @@ export class Failure extends Error {
   }
 }
 
-/** The end of --request-timeout. A watch just ends then. */
-export class TimeOut extends Failure {
+/** --request-timeout has expired. A watch ends without an error in this case. */
+export class RequestTimeout extends Failure {
   constructor() {
     super(
       'Unable to connect to the server: net/http: request canceled (Client.Timeout exceeded while awaiting headers)',
@@ -20,9 +20,9 @@ export class TimeOut extends Failure {
   }
 }
 
-/** What the server refused, as its Status. */
+/** An error response from the API server. */
 export class StatusError extends Error {
-  override readonly name = 'Refusal';
+  override readonly name = 'StatusError';
   readonly status: Partial<Status>;
   constructor(status: Partial<Status>) {
     super(status.message ?? '');
@@ -36,7 +36,7 @@ export class StatusError extends Error {
 /** An error that upstream prints with its "error: " even in a list of errors. */
 export class PrefixedFailure extends Failure {}
 
-/** Several of a command's objects failed; the others are done. Each cause is printed on a line of its own. */
+/** An aggregate of errors for some of a command's objects. Each cause is printed on its own line. */
 export class Failures extends Error {
   override readonly name = 'Failures';
   readonly causes: readonly unknown[];
@@ -58,9 +58,13 @@ export function plainMessage(err: unknown): string {
     : errorMessage(err);
 }
 
-/** Whether a command goes on with its other objects after this error. */
+/** Whether a command continues with its other objects after this error. */
 export function isExpected(err: unknown): err is Failure | Failures | StatusError {
-  return err instanceof StatusError || err instanceof Failures || (err instanceof Failure && !(err instanceof TimeOut));
+  return (
+    err instanceof StatusError ||
+    err instanceof Failures ||
+    (err instanceof Failure && !(err instanceof RequestTimeout))
+  );
 }
 
 /** Throws the only error, or all of them as Failures. */
@@ -68,7 +72,7 @@ export function throwAll(causes: readonly unknown[]): void {
   if (causes.length > 0) throw causes.length === 1 ? causes[0] : new Failures(causes);
 }
 
-/** Throws the message of the first rule that is broken. */
+/** Throws the message of the first violated rule. */
 export function rejectIf(...rules: readonly (readonly [isBroken: boolean, message: string])[]): void {
   const broken = rules.find(([isBroken]) => isBroken);
   if (broken !== undefined) throw new Failure(`error: ${broken[1]}`);
@@ -81,16 +85,16 @@ export function unsupported(feature: string, instead?: string): Failure {
   );
 }
 
-/** A wrong use of a command, with a pointer to its help. */
+/** Returns a usage error that refers to the command's help. */
 export function usageFailure(command: string, message: string): Failure {
   return new Failure(`error: ${message}\nSee 'kubectl ${command} -h' for help and examples`);
 }
 
-/** The server's answer with what was being done: error when creating "a.yaml": ... */
-export function whileDoing(doing: string, file: string | undefined): (err: unknown) => never {
+/** Returns an error handler that adds the operation and file, as in: error when creating "a.yaml": ... */
+export function withOperation(operationName: string, file: string | undefined): (err: unknown) => never {
   return (err) => {
     if (!isExpected(err) || file === undefined) throw err;
-    const message = `error when ${doing} ${JSON.stringify(file)}: ${plainMessage(err)}`;
+    const message = `error when ${operationName} ${JSON.stringify(file)}: ${plainMessage(err)}`;
     throw err instanceof StatusError ? new StatusError({ ...err.status, message }) : new Failure(`error: ${message}`);
   };
 }

@@ -4,15 +4,15 @@ import { connectionFlags, globalFlags } from './flags/flag-sets.ts';
 import type { FlagTable } from './flags/flag.ts';
 
 export interface FoundCommand {
-  /** Its full name: create, deployment. */
+  /** The command path, such as ['create', 'deployment']. */
   readonly words: readonly string[];
   readonly command: Command;
-  /** All other words, flags before the command among them. */
+  /** The remaining arguments, including flags that precede the command. */
   readonly rest: readonly string[];
 }
 
-/** The place of the first word that is neither a flag nor a flag's value; -1 when there is none before `--`. */
-function firstWord(args: readonly string[], table: FlagTable): number {
+/** Returns the index of the first positional argument before `--`, or -1 if there is none. */
+function firstPositional(args: readonly string[], table: FlagTable): number {
   for (let at = 0; at < args.length; at++) {
     const word = args[at] ?? '';
     if (word === '--') return -1;
@@ -21,18 +21,18 @@ function firstWord(args: readonly string[], table: FlagTable): number {
     const flag = word.startsWith('--')
       ? table[word.slice(2)]
       : Object.values(table).find(({ short }) => word.length === 2 && short === word[1]);
-    if (flag !== undefined && flag.alone === undefined) at++;
+    if (flag !== undefined && flag.impliedValue === undefined) at++;
   }
   return -1;
 }
 
-/** Whose words are which: `kubectl -n x create deployment web --image=a`. */
+/** Separates the command path from the other arguments, as in `kubectl -n x create deployment web --image=a`. */
 export function findCommand(args: readonly string[], commands: CommandTable): FoundCommand {
   let command: Command = { summary: '', flags: {}, commands };
   let words: readonly string[] = [];
   let rest = args;
   while (command.commands !== undefined) {
-    const at = firstWord(rest, { ...connectionFlags, ...globalFlags, ...command.flags });
+    const at = firstPositional(rest, { ...connectionFlags, ...globalFlags, ...command.flags });
     const word = at < 0 ? undefined : rest[at];
     if (word === undefined) break;
     const found = named(command.commands, word);
@@ -66,7 +66,7 @@ function unknownCommand(word: string, commands: CommandTable): string {
   return `error: unknown command ${JSON.stringify(word)} for "kubectl"${hint}`;
 }
 
-/** Letters to add, leave out or change to get from one word to the other. */
+/** Returns the Levenshtein distance, ignoring case. */
 function distance(from: string, to: string): number {
   let row = Array.from({ length: to.length + 1 }, (_, at) => at);
   for (let a = 1; a <= from.length; a++) {

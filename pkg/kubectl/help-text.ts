@@ -2,7 +2,7 @@ import type { Command, CommandTable } from './command.ts';
 import type { Flag, FlagTable } from './flags/flag.ts';
 import { globalFlags } from './flags/flag-sets.ts';
 
-/** Behind the longest name of a list. */
+/** The number of spaces after the longest command name. */
 const nameGap = 3;
 
 function listText(table: CommandTable, width: number): string {
@@ -18,7 +18,7 @@ const moreHelp = (name: string): string => `Use "${name} <command> --help" for m
 Use "kubectl options" for a list of global command-line options (applies to all commands).
 `;
 
-/** What `--help` prints of the whole program. */
+/** Returns the output of `kubectl --help`. */
 export function mainHelpText(groups: Readonly<Record<string, CommandTable>>): string {
   const width = widthOf(...Object.values(groups));
   const lists = Object.entries(groups).map(([title, table]) => `${title}:\n${listText(table, width)}\n`);
@@ -32,7 +32,7 @@ ${lists.join('')}Usage:
 ${moreHelp('kubectl')}`;
 }
 
-/** What `--help` prints of one command. */
+/** Returns the output of `--help` for one command. */
 export function helpText(name: string, { summary, usage = '', commands, flags }: Command): string {
   const start = `${summary}.\n\n`;
   const lines = (table: FlagTable): string => Object.entries(table).map(flagLine).join('');

@@ -1,10 +1,9 @@
 import { durationMs } from '../base/duration.ts';
-import { warnOfDryRun } from './changes/dry-run.ts';
 import { commandGroups, commands } from './commands.ts';
 import type { Command } from './command.ts';
 import { startDeadline } from './deadline.ts';
 import { errorText } from './error-text.ts';
-import { Failure, TimeOut } from './failure.ts';
+import { Failure, RequestTimeout } from './failure.ts';
 import { findCommand } from './find-command.ts';
 import { connectionFlags, globalFlags } from './flags/flag-sets.ts';
 import { type Flags, parseFlags } from './flags/flags.ts';
@@ -16,15 +15,16 @@ import { checkServerVersion } from './verbs/version.ts';
 
 export type { Terminal } from './terminal.ts';
 
-/** Of a process that SIGINT ended, as shells count it. */
+/** The shell's exit code for a process that SIGINT terminated. */
 const interruptedCode = 130;
 
-/** Runs one command line as kubectl does, and answers its exit code. Never throws for a refusal of the server. */
+/** Runs one kubectl command line and returns its exit code. Server errors are printed, never thrown. */
 export async function runKubectl(args: readonly string[], terminal: Terminal, signal: AbortSignal): Promise<number> {
   try {
     const { words, command, rest } = findCommand(args, commands);
     const name = words.join(' ');
-    if (command.instead !== undefined) throw new Failure(`error: this kubectl has no ${name}: ${command.instead}`);
+    if (command.instead !== undefined)
+      throw new Failure(`error: this kubectl does not support ${name}: ${command.instead}`);
     const parsed = parseFlags(rest, { ...connectionFlags, ...globalFlags, ...command.flags }, name);
     const flags = command.takesCommand === true ? parsed : parsed.withoutDashes();
     if (flags.on('help') || name === '') {
@@ -35,18 +35,16 @@ export async function runKubectl(args: readonly string[], terminal: Terminal, si
       terminal.err(helpText(name, command));
       return 1;
     }
-    refuseConnectionFlags(command, flags);
-    refuseWrites(command, flags, terminal);
+    rejectConnectionFlags(command, flags);
+    rejectWrites(command, flags, terminal);
     for (const [given] of flags.given) {
       const reason = command.flags[given]?.deprecated;
       if (reason !== undefined) terminal.err(`Flag --${given} has been deprecated, ${reason}\n`);
     }
     const missing = (command.required ?? []).filter((flag) => !flags.has(flag)).map((flag) => `"${flag}"`);
     if (missing.length > 0) throw new Failure(`error: required flag(s) ${missing.join(', ')} not set`);
-    // delete warns by itself, after its warning about --cascade.
-    if (name !== 'delete') warnOfDryRun(flags, terminal);
     rejectMissingContext(name, flags, terminal);
-    const limit = startDeadline(signal, terminal.clock, timeLimitMs(flags), new TimeOut());
+    const limit = startDeadline(signal, terminal.clock, timeLimitMs(flags), new RequestTimeout());
     try {
       const server = new Server(terminal, applyRequestFlags(flags, terminal), limit.signal);
       const namespace = flags.text('namespace', '') || terminal.namespace;
@@ -68,12 +66,15 @@ export async function runKubectl(args: readonly string[], terminal: Terminal, si
   }
 }
 
-function refuseConnectionFlags(command: Command, flags: Flags): void {
+function rejectConnectionFlags(command: Command, flags: Flags): void {
   const given = Object.keys(connectionFlags).find((name) => flags.has(name) && !Object.hasOwn(command.flags, name));
-  if (given !== undefined) throw new Failure(`error: --${given}: this terminal has one server and one user`);
+  if (given !== undefined)
+    throw new Failure(`error: --${given} is not supported: this terminal has a fixed server and user`);
 }
 
-/** In upstream, these commands look up their namespace before they connect, which words the error differently. */
+/**
+ * In upstream, these commands look up their namespace before they connect, which produces a different error message.
+ */
 const readsNamespaceFirst =
   /^(annotate|attach|auth reconcile|cp|create token|debug|delete|describe|edit|events|exec|get|label|logs|patch|port-forward|rollout .*|scale|set (?!env).*|taint|top pod)$/;
 
@@ -83,12 +84,12 @@ function rejectMissingContext(command: string, flags: Flags, { missingContext }:
     throw new Failure(`Error in configuration: context was not found for specified context: ${missingContext}`);
 }
 
-function refuseWrites({ writes }: Command, flags: Flags, { readOnly }: Terminal): void {
+function rejectWrites({ writes }: Command, flags: Flags, { readOnly }: Terminal): void {
   if (writes === true && readOnly !== undefined && !flags.on('local') && flags.text('dry-run') !== 'client')
     throw new Failure(readOnly);
 }
 
-/** --request-timeout: of the whole command, which for most is one request. */
+/** Parses --request-timeout. It applies to the whole command, which is usually one request. */
 function timeLimitMs(flags: Flags): number {
   const given = flags.text('request-timeout', '0');
   const ms = /^\d+$/.test(given) ? Number(given) * 1000 : durationMs(given);

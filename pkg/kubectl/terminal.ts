@@ -1,89 +1,91 @@
 import type { Clock } from '../base/clock.ts';
 import type { Transport } from '../client/transport.ts';
 
-/** Where a command reads and writes: a program's streams, or a page. */
+/** The input and output of a command: the streams of a process, or a terminal in the browser. */
 export interface Terminal {
   readonly transport: Transport;
-  /** Ages of objects are counted by this clock. */
+  /** Used to compute the ages of objects. */
   readonly clock: Clock;
-  /** Of the current context. */
+  /** The namespace of the current context. */
   readonly namespace: string;
-  /** The text of a file that the user named; '-' is standard input. */
+  /** Reads a text file. The path '-' means standard input. */
   readFile(path: string): Promise<string>;
-  /** The same file as bytes. Without it, files are the UTF-8 form of what `readFile` returns. */
+  /** Reads a file as bytes. If unset, the result of `readFile` is encoded as UTF-8. */
   readBytes?(path: string): Promise<Uint8Array>;
   out(text: string): void;
-  /** For answers that are no text. */
+  /** Writes binary output. */
   outBytes?(bytes: Uint8Array): void;
   err(text: string): void;
   /** For `exec -i` and `attach -i`. */
   readonly input?: AsyncIterable<Uint8Array>;
   readonly columns?: number;
-  /** Of a program, which logs as upstream's does when it cannot reach its server. */
+  /** Set when running as a process, which enables log lines in upstream's klog format. */
   readonly processId?: number;
-  /** If set, commands that write are refused with this sentence, before any request. */
+  /** If set, commands that write are rejected with this message before any request is sent. */
   readonly readOnly?: string;
 }
 
-/** A WebSocket: each message is one piece of bytes. */
+/** A WebSocket with binary messages. */
 export interface MessageSocket {
   readonly messages: AsyncIterable<Uint8Array>;
   send(message: Uint8Array): void;
   close(): void;
 }
 
-/** A port of the user's computer, and the pod's that it leads to. */
+/** A local port and the pod port that it forwards to. */
 export interface PortPair {
-  /** 0: any that is free. */
+  /** 0 selects a free port. */
   readonly local: number;
   readonly remote: number;
 }
 
 export interface ForwardingListener {
-  /** `host` is one address of several; without it, all of this computer's own. */
+  /** `host` is the address that is listening. If unset, the port is open on all loopback addresses. */
   opened(port: PortPair, host?: string): void;
   unopened(port: PortPair, why: string): void;
   used(port: PortPair): void;
   failed(port: PortPair, why: string): void;
 }
 
-/** How `kubectl proxy` serves the API at this computer. */
+/** The settings of `kubectl proxy`. */
 export interface ProxyOptions {
   readonly address: string;
-  /** 0: any that is free. */
+  /** 0 selects a free port. */
   readonly port: number;
   /** The path of a Unix socket, instead of address and port. */
   readonly socket: string | undefined;
-  /** The path that a request has at the API; undefined when there is nothing. */
+  /** Whether the path of the server's URL is put in front of each request path. */
+  readonly appendsServerPath: boolean;
+  /** Maps a request path to the API server path. Returns undefined if it is outside the API prefix. */
   pathOf(path: string): string | undefined;
   accepts(method: string, path: string, host: string): boolean;
   opened(address: string): void;
 }
 
-/** Takes a tar archive piece by piece. */
+/** Extracts a tar archive that arrives in chunks. */
 export interface ArchiveExtractor {
   write(bytes: Uint8Array): void;
   /** Resolves when all files are written. Rejects with Failure. */
   end(): Promise<void>;
 }
 
-/** Files of the user's computer, as tar archives. */
+/** Packs and extracts local files as tar archives. */
 export interface Archives {
-  /** A file or folder, called `name` in the archive. Undefined when there is none. */
+  /** Packs a file or directory under `name`. Returns undefined if the path does not exist. */
   pack(path: string, name: string): AsyncIterable<Uint8Array> | undefined;
-  /** Names have to begin with the prefix, and lose it. */
+  /** Entry names must start with the prefix, which is stripped. */
   unpack(target: string, prefix: string, warn: (text: string) => void): ArchiveExtractor;
 }
 
-/** What the global flags ask of every request, also of the streams of `exec`, `port-forward` and `proxy`. */
+/** Settings from global flags. They apply to every request, including those of `exec`, `port-forward` and `proxy`. */
 export interface RequestSettings {
   /** A list is sent as one header for each value. */
   readonly headers: Readonly<Record<string, string[]>>;
-  /** Takes one line for each response. */
+  /** Receives one line for each response. */
   readonly log?: ((line: string) => void) | undefined;
 }
 
-/** What only some terminals have. A command that needs a missing one fails with a message. */
+/** A terminal with optional capabilities. A command fails with an error if it needs a missing one. */
 export interface ExtendedTerminal extends Terminal {
   /** Called before the first request. */
   readonly configureRequests?: (settings: RequestSettings) => void;
@@ -91,9 +93,9 @@ export interface ExtendedTerminal extends Terminal {
   readonly missingContext?: string | undefined;
   /** The value of --match-server-version. */
   readonly requiresSameVersion?: boolean;
-  /** Where paths of files begin that are not absolute. */
+  /** The working directory for relative paths. */
   readonly directory?: string;
-  /** The files of a directory, by name; undefined when the path is none. */
+  /** Returns the file names in a directory, or undefined if the path is not a directory. */
   readonly listDirectory?: (path: string) => Promise<readonly string[] | undefined>;
   /** Whether the path itself is a symbolic link. */
   readonly isLink?: (path: string) => Promise<boolean>;
@@ -103,38 +105,42 @@ export interface ExtendedTerminal extends Terminal {
   readonly environment?: Readonly<Record<string, string | undefined>>;
   /** Returns why a certificate and a private key in PEM are not a pair, or undefined. */
   readonly keyPairProblem?: (certificate: string, key: string) => Promise<string | undefined>;
-  /** Lets the user change a text, and returns it when the editor is closed. */
+  /** Opens text in an editor, and returns the result when the editor closes. */
   readonly edit?: (text: string, suffix: string) => Promise<string>;
   /** Saves an edit that the server has rejected, and returns the path of the file. */
   readonly keepText?: (text: string, suffix: string) => Promise<string>;
-  /** Joins a running container. Rejects with Refusal when the server refuses. */
+  /** Opens a stream to a running container. Rejects with StatusError if the server denies it. */
   readonly openSocket?: (path: string, protocol: string, signal: AbortSignal) => Promise<MessageSocket>;
-  /** Passes every key on unread, and reports the size at once and after each change; returns what ends that. */
+  /**
+   * Enters raw mode, and reports the terminal size now and after each resize. Returns a function that leaves raw mode.
+   */
   readonly takeOver?: (onSize: (columns: number, rows: number) => void) => () => void;
-  /** Lets ports of the user's computer lead to a pod's. Resolves when the signal has closed them; rejects when the pod is gone. */
+  /**
+   * Forwards local ports to a pod. Resolves when the signal aborts, and rejects if the connection to the pod is lost.
+   */
   readonly forwardPorts?: (
     pod: { readonly namespace: string; readonly name: string },
     ports: readonly PortPair[],
-    notes: ForwardingListener,
+    listener: ForwardingListener,
     signal: AbortSignal,
-    /** Where the ports are opened; `localhost` by default. */
+    /** The addresses to listen on. Defaults to `localhost`. */
     addresses?: readonly string[],
   ) => Promise<void>;
-  /** Serves the API of the server until the signal. */
-  readonly serveApi?: (site: ProxyOptions, signal: AbortSignal) => Promise<void>;
-  /** Loaded when a command needs them. */
+  /** Runs a proxy to the API server until the signal aborts. */
+  readonly serveApi?: (buildContext: ProxyOptions, signal: AbortSignal) => Promise<void>;
+  /** Loads tar support on demand. */
   readonly archives?: () => Promise<Archives>;
-  /** Where the server is, to show it. */
+  /** The URL of the server, for display. */
   readonly serverAddress?: string;
   readonly kubeconfig?: {
-    /** Its name, to show it. */
+    /** The path of the file, for display. */
     readonly file: string;
     /** Whether --kubeconfig names it. */
     readonly isExplicit?: boolean;
     /** The value of --context. */
     readonly context?: string | undefined;
     read(): Promise<string>;
-    /** As `read`, with absolute paths in place of those that are relative to their kubeconfig. */
+    /** Like `read`, but resolves paths that are relative to their kubeconfig. */
     readResolved?(): Promise<string>;
     /** Returns how the kubeconfig refers to a file that the user has named. */
     reference?(path: string): string;

@@ -1,9 +1,17 @@
 import { parseJsonPath } from './json-path.ts';
+import type { JsonValue } from '../../base/json.ts';
 
 test('a path whose matches multiply finds nothing instead of running without end', () => {
   const value = { a: { b: { c: { d: { e: { name: 'x' } } } } } };
   expect(parseJsonPath('..name').find(value)).toEqual(['x']);
-  expect(parseJsonPath(`${'..'.repeat(500)}name`).find(value)).toEqual([]);
+  const deep = Array.from({ length: 60 }).reduce<JsonValue>((a) => ({ a }), 1);
+  expect(parseJsonPath('..a..a').find(deep)).toHaveLength((60 * 59) / 2);
+  expect(parseJsonPath('..a'.repeat(10)).find(deep)).toEqual([]);
+  expect(parseJsonPath(`.a${"['','']".repeat(500)}`).find({ a: [] })).toEqual([]);
+});
+
+test('a wildcard yields list fields whole', () => {
+  expect(parseJsonPath('.*').find({ a: [1, 2], b: 3 })).toEqual([[1, 2], 3]);
 });
 
 test('deeply nested filters are rejected', () => {

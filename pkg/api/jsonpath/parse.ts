@@ -20,11 +20,11 @@ export type PathNode =
       readonly right: readonly PathNode[];
     };
 
-export class PathSyntaxError extends Error {
-  override readonly name = 'PathSyntaxError';
+export class JsonPathSyntaxError extends Error {
+  override readonly name = 'JsonPathSyntaxError';
 }
 
-/** A template is text, and actions in braces; each action is a list of nodes. */
+/** Parses a template of literal text and actions in braces. Returns the nodes of each. Throws JsonPathSyntaxError. */
 export function parseTemplate(template: string): readonly (readonly PathNode[])[] {
   const actions: (readonly PathNode[])[] = [];
   for (let at = 0; at < template.length; ) {
@@ -63,10 +63,10 @@ class ActionReader {
         return nodes;
       }
       if (character === undefined || character === '\n' || character === '\r')
-        throw new PathSyntaxError('unclosed action');
+        throw new JsonPathSyntaxError('unclosed action');
       if (rest.startsWith('[?(')) nodes.push(this.#filter());
       else if (rest.startsWith('..')) {
-        if (nodes.at(-1)?.kind === 'recursive') throw new PathSyntaxError('invalid multiple recursive descent');
+        if (nodes.at(-1)?.kind === 'recursive') throw new JsonPathSyntaxError('invalid multiple recursive descent');
         nodes.push({ kind: 'recursive' });
         this.at += 2;
         if (/^[\p{L}\p{Nd}_]/u.test(rest.slice(2))) nodes.push(this.#field());
@@ -79,13 +79,13 @@ class ActionReader {
       } else if (/[-+\d]/.test(character)) nodes.push(this.#number());
       else if (/[\p{L}_]/u.test(character)) nodes.push(this.#identifier());
       else
-        throw new PathSyntaxError(
+        throw new JsonPathSyntaxError(
           `unrecognized character in action: U+${(character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0')} '${character}'`,
         );
     }
   }
 
-  /** Reads as far as the pattern matches, which must be sticky. */
+  /** Consumes the match of a sticky pattern. */
   #take(pattern: RegExp): string {
     pattern.lastIndex = this.at;
     const [text = ''] = pattern.exec(this.#text) ?? [];
@@ -102,19 +102,19 @@ class ActionReader {
     const word = this.#take(/[^\s.,[\]$@{}]+/y);
     if (word === 'true' || word === 'false') return { kind: 'value', value: word === 'true' };
     if (word === 'range' || word === 'end') return { kind: word };
-    throw new PathSyntaxError(`unrecognized identifier ${word}`);
+    throw new JsonPathSyntaxError(`unrecognized identifier ${word}`);
   }
 
   #number(): PathNode {
     const text = this.#take(/[-+]?[\d.]*/y);
     const value = Number(text);
-    if (text === '' || Number.isNaN(value)) throw new PathSyntaxError(`cannot parse number ${text}`);
+    if (text === '' || Number.isNaN(value)) throw new JsonPathSyntaxError(`cannot parse number ${text}`);
     return { kind: 'value', value };
   }
 
   #quoted(quote: string): string {
     const text = this.#take(quote === '"' ? /"(?:\\[^\n]|[^"\\\n])*"/y : /'(?:\\[^\n]|[^'\\\n])*'/y);
-    if (text === '') throw new PathSyntaxError('unterminated quoted string');
+    if (text === '') throw new JsonPathSyntaxError('unterminated quoted string');
     const escapes: Readonly<Record<string, string>> = {
       n: '\n',
       t: '\t',
@@ -129,7 +129,7 @@ class ActionReader {
 
   #bracket(): readonly PathNode[] {
     const text = this.#take(/\[[^\]\n]*\]/y);
-    if (text === '') throw new PathSyntaxError('unterminated array');
+    if (text === '') throw new JsonPathSyntaxError('unterminated array');
     const inner = text.slice(1, -1);
     const parts = inner.split(',');
     if (parts.length > 1) return [{ kind: 'union', branches: parts.map((part) => parseInside(`[${part.trim()}]`)) }];
@@ -137,7 +137,7 @@ class ActionReader {
     if (key !== undefined) return parseInside(`.${key}`);
     if (inner === '*') return [{ kind: 'slice', single: false }];
     const slice = /^(-?\d*)(:-?\d*)?(:-?\d*)?$/.exec(inner);
-    if (slice === null) throw new PathSyntaxError(`invalid array index ${inner}`);
+    if (slice === null) throw new JsonPathSyntaxError(`invalid array index ${inner}`);
     const number = (part: string | undefined): number | undefined => {
       const digits = part?.replace(':', '') ?? '';
       return digits === '' ? undefined : Number(digits);
@@ -155,8 +155,8 @@ class ActionReader {
 
   #filter(): PathNode {
     const text = this.#take(/\[\?\((?:"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|[^)"'\n])*\)/y);
-    if (text === '') throw new PathSyntaxError('unterminated filter');
-    if (this.#text[this.at++] !== ']') throw new PathSyntaxError('unclosed array expect ]');
+    if (text === '') throw new JsonPathSyntaxError('unterminated filter');
+    if (this.#text[this.at++] !== ']') throw new JsonPathSyntaxError('unclosed array expect ]');
     const condition = text.slice(3, -1);
     const [, left = condition, operator = 'exists', right = ''] = /^([^!<>=]+)([!<>=]+)(.+?)$/.exec(condition) ?? [];
     return { kind: 'filter', left: parseInside(left), operator, right: parseInside(right) };

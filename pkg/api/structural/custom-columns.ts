@@ -5,8 +5,9 @@ import { formatDouble } from '../../cel/value/text.ts';
 import type { Cell, KindBehavior, TableColumn } from '../behavior.ts';
 import { columnsOf, nameOf } from '../columns.ts';
 import { humanDuration, parseTime } from '../meta/time.ts';
-import { JsonPathError, parseJsonPath, pathStepsMax, type JsonPath } from '../jsonpath/json-path.ts';
+import { parseJsonPath, pathStepsMax, type JsonPath } from '../jsonpath/json-path.ts';
 import { textOrEmpty } from './schema.ts';
+import { JsonPathSyntaxError } from '../jsonpath/parse.ts';
 
 interface CustomColumn extends TableColumn {
   readonly path: JsonPath;
@@ -60,7 +61,7 @@ function pathOf(text: string): JsonPath | undefined {
   try {
     return parseJsonPath(text);
   } catch (err) {
-    if (err instanceof JsonPathError) return undefined;
+    if (err instanceof JsonPathSyntaxError) return undefined;
     throw err;
   }
 }

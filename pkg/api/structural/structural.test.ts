@@ -263,14 +263,14 @@ test('paths', () => {
   const find = (path: string): readonly JsonValue[] => parseJsonPath(path).find(object);
   expect([
     find('.a.b\\.c[0]'),
-    find(".a['b.c'][-1]"),
+    find(".a['b\\.c'][-1]"),
     find('.a.b\\.c[0:2]'),
     find('.list[?(@.n>3)].type'),
     find('.list[*].n'),
     find('.deep..name'),
     find('.none.at.all'),
   ]).toEqual([[1], [3], [1, 2], ['Other'], [2, 5], ['x', 'y'], []]);
-  for (const bad of ['.a[', '.a[?(@.b==]', '.a[x]', '.a)']) expect(() => parseJsonPath(bad)).toThrow();
+  for (const bad of ['.a[', '.a[?(@.b==]', '.a[x]', '.a]']) expect(() => parseJsonPath(bad)).toThrow();
 });
 
 describe('rules', () => {

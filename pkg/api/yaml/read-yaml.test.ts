@@ -109,6 +109,7 @@ test.each([
   ['a:\n  b:\n    - 1\n   - 2\n', 'yaml: line 3: did not find expected key'],
   ['a:\n  b:\n    - 1\n    c: 2\n', "yaml: line 3: did not find expected '-' indicator"],
   ['a: *b\n', "yaml: unknown anchor 'b' referenced"],
+  ['a: *b\nc: d: e\n', "yaml: unknown anchor 'b' referenced"],
   ['a: &a [*a]\n', "yaml: anchor 'a' value contains itself"],
   ['a: .inf\n', 'json: unsupported value: +Inf'],
   ['a: {{ .Values.a }}\n', 'invalid map key'],

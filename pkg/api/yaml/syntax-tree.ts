@@ -46,8 +46,25 @@ const costlyTokens = 6;
 /** The characters that YAML does not allow anywhere. */
 const controlCharacter = /[^\t\n\r\x20-\x7e\x85\xa0-\ufffd]/;
 
+/** Finds the first alias without an anchor. go-yaml reports it before any syntax error on a later line. */
+class AliasTracker {
+  readonly #anchors = new Set<string>();
+  unknown: { readonly name: string; readonly offset: number } | undefined;
+
+  add(lexeme: string, offset: number): void {
+    if (lexeme.startsWith('&')) this.#anchors.add(lexeme.slice(1));
+    else if (/^\*[\w-]+$/.test(lexeme) && !this.#anchors.has(lexeme.slice(1)))
+      this.unknown ??= { name: lexeme.slice(1), offset };
+  }
+}
+
 /** Runs the package's lexer and parser to the end of the first document, and checks the limits after each token. */
-function* parseFirstDocument(text: string, lines: LineCounter, limits: YamlLimits): Generator<void, CST.Token[]> {
+function* parseFirstDocument(
+  text: string,
+  lines: LineCounter,
+  limits: YamlLimits,
+  aliases: AliasTracker,
+): Generator<void, CST.Token[]> {
   const parser = new Parser(lines.addNewLine);
   lines.addNewLine(0);
   const found: CST.Token[] = [];
@@ -62,6 +79,7 @@ function* parseFirstDocument(text: string, lines: LineCounter, limits: YamlLimit
       throw new YamlError('limit', `yaml: quoted text is longer than ${String(limits.quotedLengthMax)} characters`);
     // go-yaml also knows the escape \'.
     const hasQuoteEscape = !isPlain && lexeme.startsWith('"') && lexeme.includes("\\'");
+    if (!isPlain) aliases.add(lexeme, parser.offset);
     isPlain = lexeme === CST.SCALAR;
     for (const token of parser.next(hasQuoteEscape ? lexeme.replace(/\\(')|(\\\\)/g, '$1$2') : lexeme)) {
       if (token.type === 'document' || token.type === 'error') return [...found, token];
@@ -91,9 +109,13 @@ export function* syntaxTree(text: string, limits: YamlLimits, linesBefore: numbe
   if (controlCharacter.test(text)) throw new YamlError('syntax', 'yaml: control characters are not allowed');
   const lines = new LineCounter();
   const lineOf = (offset: number): number => lines.linePos(offset).line;
-  const tokens = yield* parseFirstDocument(text, lines, limits);
+  const aliases = new AliasTracker();
+  const tokens = yield* parseFirstDocument(text, lines, limits, aliases);
   let first: YamlError | undefined;
   const fail = (code: string, message: string, offset: number): never => {
+    const { unknown } = aliases;
+    if (unknown !== undefined && lineOf(unknown.offset) < lineOf(offset))
+      first ??= new YamlError('syntax', `yaml: unknown anchor '${unknown.name}' referenced`);
     if (first === undefined) {
       const { reason, line } = upstreamSyntaxError({ code, message, offset }, text);
       first = code === 'RESOURCE_EXHAUSTION' ? tooDeep(limits) : errorAtLine('syntax', reason, line, linesBefore);

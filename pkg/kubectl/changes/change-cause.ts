@@ -1,10 +1,13 @@
 import type { Call } from '../command.ts';
 import type { KubeObject } from '../server/object.ts';
 
-/** Told by `rollout history`. */
+/** The annotation that `rollout history` shows. */
 export const changeCause = 'kubernetes.io/change-cause';
 
-/** With --record the object has the command that changed it: kubectl set image deployment web a=b --record=true */
+/**
+ * With --record, annotates the object with the command line, such as: kubectl set image deployment web a=b
+ * --record=true
+ */
 export function withChangeCause(call: Call, object: KubeObject): KubeObject {
   const cause = causeOf(call);
   if (cause === undefined) return object;

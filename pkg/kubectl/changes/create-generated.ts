@@ -16,6 +16,6 @@ export async function createGenerated(
   const object = withChangeCause(call, generated);
   if (dryRunOf(call) === 'client')
     return flags.isSet('namespace') ? { ...object, metadata: { ...object.metadata, namespace } } : object;
-  const place = { kind: await server.kind(resource), namespace };
-  return createObject(call, place, withSavedTypedConfig(object, flags.on('save-config')), manager, false);
+  const location = { kind: await server.kind(resource), namespace };
+  return createObject(call, location, withSavedTypedConfig(object, flags.on('save-config')), manager, false);
 }

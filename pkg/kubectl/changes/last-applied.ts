@@ -1,20 +1,20 @@
 import { jsonText } from '../../base/json-text.ts';
 import { typedObject } from '../objects/manifests.ts';
-import { sorted } from '../../api/jsonpath/template.ts';
 import { asJson, type KubeObject } from '../server/object.ts';
+import { withSortedKeys } from '../../base/sort-keys.ts';
 
-/** Holds what the last `apply` sent, so that the next one knows what was taken out of the file. */
+/** Stores the last applied configuration, so that the next `apply` can detect removed fields. */
 export const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
 
-/** The object with itself in the annotation: on one line, with sorted keys and a line break at the end. */
+/** Stores the object in its own annotation, as one line of JSON with sorted keys and a trailing newline. */
 export function withAppliedAnnotation(object: KubeObject): KubeObject {
   const { [lastApplied]: _, ...annotations } = object.metadata.annotations ?? {};
   const plain: KubeObject = { ...object, metadata: { ...object.metadata, annotations } };
-  const text = `${jsonText(sorted(asJson(plain)))}\n`;
+  const text = `${jsonText(withSortedKeys(asJson(plain)))}\n`;
   return { ...plain, metadata: { ...plain.metadata, annotations: { ...annotations, [lastApplied]: text } } };
 }
 
-/** For --save-config; without it, an annotation that is there is renewed. */
+/** Implements --save-config. Without the flag, only an existing annotation is updated. */
 export function withSavedConfig(object: KubeObject, wanted: boolean): KubeObject {
   return wanted || object.metadata.annotations?.[lastApplied] !== undefined ? withAppliedAnnotation(object) : object;
 }

@@ -12,7 +12,7 @@ import { asJson, fromJson, type KubeObject } from '../server/object.ts';
 
 export const overrideFlags = { overrides: text(), 'override-type': text() };
 
-/** --overrides: a patch that changes a generated Pod or Service before it is created. */
+/** Applies the --overrides patch to a generated Pod or Service. */
 export function overridden(object: KubeObject, { flags }: Call): KubeObject {
   const [overrides, type] = [flags.text('overrides', ''), flags.text('override-type', 'merge')];
   if (overrides === '') return object;

@@ -2,7 +2,7 @@ import type { Container, PodSpec } from '../../generated/types/core-v1.ts';
 import { Failure } from '../failure.ts';
 import type { KubeObject } from '../server/object.ts';
 
-/** Where each kind keeps its pod's spec. */
+/** The path of the pod spec in each kind. */
 const paths: Readonly<Record<string, readonly string[]>> = {
   Pod: ['spec'],
   CronJob: ['spec', 'jobTemplate', 'spec', 'template', 'spec'],
@@ -20,7 +20,7 @@ export function podSpecOf(object: KubeObject): PodSpec | undefined {
   return path?.reduce<unknown>((value, name) => (value as Fields | undefined)?.[name], object) as PodSpec | undefined;
 }
 
-/** Throws Failure for a kind that makes no pods. */
+/** Throws Failure for a kind without a pod spec. */
 export function withPodSpec(object: KubeObject, change: (spec: PodSpec) => PodSpec): KubeObject {
   const path = pathOf(object.kind);
   if (path === undefined)
@@ -35,7 +35,7 @@ export function withPodSpec(object: KubeObject, change: (spec: PodSpec) => PodSp
   return put(object, path) as KubeObject;
 }
 
-/** Whether a name fits a pattern with stars. */
+/** Whether a name matches a pattern with `*` wildcards. */
 function matchesStars(name: string, pattern: string): boolean {
   const parts = pattern.split('*').map((part) => part.replace(/[.+?^${}()|[\]\\]/g, '\\$&'));
   return new RegExp(`^${parts.join('.*')}$`).test(name);
@@ -45,7 +45,7 @@ export function matchingContainers(spec: PodSpec, pattern: string): readonly Con
   return [...spec.containers, ...(spec.initContainers ?? [])].filter(({ name }) => matchesStars(name, pattern));
 }
 
-/** Changes the containers that the pattern names, init containers too. */
+/** Changes the containers and init containers that match the pattern. */
 export function withContainers(spec: PodSpec, pattern: string, change: (container: Container) => Container): PodSpec {
   const each = (list: readonly Container[]): readonly Container[] =>
     list.map((container) => (matchesStars(container.name, pattern) ? change(container) : container));

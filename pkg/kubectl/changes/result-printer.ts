@@ -4,7 +4,7 @@ import { kindLabel, printerOf } from '../output/printer.ts';
 import { type KubeObject, objectName } from '../server/object.ts';
 import { dryRunNote, dryRunOf } from './dry-run.ts';
 
-/** Prints what became of an object: a line such as "pod/a created", or the object as --output says. */
+/** Prints the result for one object: a line such as "pod/a created", or the object in the --output format. */
 export type ResultPrinter = (object: KubeObject, done: string) => void;
 
 /**
@@ -13,7 +13,7 @@ export type ResultPrinter = (object: KubeObject, done: string) => void;
  */
 export async function resultPrinter(call: Call, { typed = false, separates = true } = {}): Promise<ResultPrinter> {
   const dryRun = dryRunOf(call);
-  // Upstream's patch and taint lose the note when they choose their word for the result.
+  // Upstream's patch and taint drop the dry-run suffix when they set the operation name.
   const note = ['patch', 'taint'].includes(call.command) ? '' : dryRunNote[dryRun];
   const { flags, terminal } = call;
   const print = await printerOf(flags, terminal, { keepsOrder: typed });
@@ -26,7 +26,7 @@ export async function resultPrinter(call: Call, { typed = false, separates = tru
   };
 }
 
-/** For commands in which upstream rejects a wrong --output only when it prints the first result. */
+/** For commands in which upstream rejects an invalid --output only when it prints the first result. */
 export async function lateResultPrinter(call: Call, typed = false): Promise<ResultPrinter> {
   dryRunOf(call);
   return resultPrinter(call, { typed, separates: false }).catch((err: unknown) => () => {

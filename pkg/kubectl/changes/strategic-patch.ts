@@ -7,9 +7,9 @@ import { type MemberSchema, type PatchSchema, patchSchemaOf } from '../../api/pa
 import { isJsonObject, type JsonObject, jsonObjects, type JsonValue } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { goValue } from '../output/go-values.ts';
-import { sorted } from '../../api/jsonpath/template.ts';
+import { withSortedKeys } from '../../base/sort-keys.ts';
 
-/** Which differences a patch carries. */
+/** The kinds of differences to include in a patch. */
 interface Wanted {
   readonly changes: boolean;
   readonly deletions: boolean;
@@ -17,9 +17,23 @@ interface Wanted {
 type Members = Map<string, JsonValue | undefined>;
 
 const isSame = (a: JsonValue | undefined, b: JsonValue | undefined): boolean =>
-  jsonText(sorted(a)) === jsonText(sorted(b));
+  jsonText(withSortedKeys(a)) === jsonText(withSortedKeys(b));
 const has = (object: JsonObject, key: string): boolean => Object.hasOwn(object, key) && object[key] !== undefined;
 const keysOf = (object: JsonObject): readonly string[] => Object.keys(object).filter((key) => has(object, key));
+
+/** Upstream sorts only the old side of a merged list of strings, so an unsorted list always seems to be reordered. */
+function hasUnsortedSet(value: JsonValue | undefined, key: string, schema: PatchSchema): boolean {
+  if (typeof value !== 'object' || value === null) return false;
+  try {
+    const field = schema.member(key);
+    if (isJsonObject(value))
+      return !field.replace && keysOf(value).some((name) => hasUnsortedSet(value[name], name, field.schema));
+    return field.mergeLists && typeof value[0] === 'string' && !isSame([...value].sort(), value);
+  } catch (err) {
+    if (err instanceof PatchError) return false;
+    throw err;
+  }
+}
 
 function diffMaps(
   from: JsonObject,
@@ -31,7 +45,7 @@ function diffMaps(
   const patch: Members = new Map();
   for (const key of keysOf(to)) {
     const [before, after] = [has(from, key) ? from[key] : undefined, to[key]];
-    if (before !== undefined && isSame(before, after)) continue;
+    if (before !== undefined && isSame(before, after) && !hasUnsortedSet(after, key, schema)) continue;
     const areMaps = isJsonObject(before) && isJsonObject(after);
     const member = areMaps || (Array.isArray(before) && Array.isArray(after)) ? schema.member(key) : undefined;
     if (areMaps && member?.replace === false) {
@@ -62,7 +76,10 @@ function diffLists(
     const gone = wanted.deletions ? from.filter((item) => !to.includes(item)).sort() : [];
     put(key, wanted.changes ? to.filter((item) => !from.includes(item)) : []);
     put(`$deleteFromPrimitiveList/${key}`, gone);
-    return put(`$setElementOrder/${key}`, gone.length > 0 || wanted.changes ? to : []);
+    return put(
+      `$setElementOrder/${key}`,
+      gone.length > 0 || (wanted.changes && !isSame([...from].sort(), to)) ? to : [],
+    );
   }
   const { mergeKey, schema, retainKeys } = member;
   const identity = (item: JsonValue): JsonObject => {
@@ -86,7 +103,7 @@ function diffLists(
     put(`$setElementOrder/${key}`, to.map(identity));
 }
 
-/** Joins a patch of deletions with one of changes. */
+/** Merges a patch of deletions with a patch of changes. */
 function joinPatches(deletions: JsonObject, changes: JsonObject, schema: PatchSchema): JsonObject {
   const patch: Members = new Map(Object.entries(deletions));
   for (const [key, change] of Object.entries(changes)) {

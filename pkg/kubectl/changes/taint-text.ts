@@ -4,7 +4,7 @@ interface ShownTaint {
   readonly effect?: string | undefined;
 }
 
-/** key=value:effect, without what is empty. */
+/** Formats a taint as key=value:effect, omitting empty parts. */
 export function formatTaint({ key = '', value = '', effect = '' }: ShownTaint): string {
   return `${key}${value === '' ? '' : `=${value}`}${effect === '' ? '' : `:${effect}`}`;
 }

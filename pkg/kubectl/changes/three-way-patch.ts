@@ -14,18 +14,18 @@ import type { PatchType } from './write-requests.ts';
 export interface ThreeWayPatch {
   readonly type: Extract<PatchType, 'strategic' | 'merge'>;
   readonly body: JsonObject;
-  /** The live object with the patch. */
+  /** Returns the live object with the patch applied. */
   result(): KubeObject;
 }
 
 /**
- * What turns the live object into one that has all of the file, and nothing that only an earlier file had. What others
- * have set stays:
+ * Returns the patch that sets every field of the manifest, and deletes fields that only the last applied manifest had.
+ * Fields set by other clients are kept:
  *
- *   applied before  {a: 1, b: 1}
- *   file now        {a: 2}
- *   live            {a: 1, b: 1, c: 1}
- *   patch           {a: 2, b: null}
+ *   last applied  {a: 1, b: 1}
+ *   manifest      {a: 2}
+ *   live          {a: 1, b: 1, c: 1}
+ *   patch         {a: 2, b: null}
  */
 export function threeWayPatch(live: KubeObject, file: KubeObject, { group, version, kind }: Kind): ThreeWayPatch {
   const typeName = typeNameOf(group, version, kind);
@@ -67,7 +67,7 @@ function asFailure(compute: () => JsonObject): JsonObject {
   }
 }
 
-/** Returns what the last `apply` sent. */
+/** Returns the last applied configuration. */
 export function appliedBefore({ metadata }: KubeObject): JsonObject {
   try {
     const value = readJson(metadata.annotations?.[lastApplied] || '{}');

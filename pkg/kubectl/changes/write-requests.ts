@@ -2,7 +2,7 @@ import type { Call } from '../command.ts';
 import { Failure } from '../failure.ts';
 import { truth } from '../flags/flags.ts';
 import type { KubeObject } from '../server/object.ts';
-import { type ObjectPlace, pathOf, type Query } from '../server/server.ts';
+import { type ObjectLocation, pathOf, type Query } from '../server/server.ts';
 import { dryRunOf } from './dry-run.ts';
 
 export type PatchType = 'strategic' | 'merge' | 'json' | 'apply';
@@ -14,7 +14,7 @@ export const patchTypes: Readonly<Record<PatchType, string>> = {
   apply: 'application/apply-patch+yaml',
 };
 
-/** How the server treats fields that it does not know: from --validate, for commands that have it. */
+/** Converts --validate to the server's fieldValidation parameter. */
 export function validationOf({ flags }: Call): string {
   const value = flags.text('validate', 'strict');
   const meaning = truth(value);
@@ -28,7 +28,7 @@ export function validationOf({ flags }: Call): string {
   return directive;
 }
 
-/** `manager` owns the written fields unless --field-manager names another. */
+/** `manager` is the default for --field-manager. */
 function writeQuery(call: Call, manager: string | undefined, validated: boolean): Query {
   return {
     dryRun: dryRunOf(call) === 'server' ? 'All' : undefined,
@@ -39,7 +39,7 @@ function writeQuery(call: Call, manager: string | undefined, validated: boolean)
 
 export async function createObject(
   call: Call,
-  { kind, namespace }: ObjectPlace,
+  { kind, namespace }: ObjectLocation,
   object: KubeObject,
   manager: string | undefined,
   validated = true,
@@ -54,36 +54,36 @@ export async function createObject(
 export interface Patch {
   readonly type: PatchType;
   readonly body: unknown;
-  /** Undefined for commands that name no field manager. */
+  /** Undefined for commands that send no field manager. */
   readonly manager: string | undefined;
   readonly subresource?: string | undefined;
   readonly force?: boolean;
-  /** Whether --validate counts. */
+  /** Whether --validate applies. */
   readonly validated?: boolean;
 }
 
-export async function patchObject(call: Call, place: ObjectPlace, patch: Patch): Promise<KubeObject> {
-  return call.server.json('PATCH', pathOf(place, patch.subresource), {
+export async function patchObject(call: Call, location: ObjectLocation, patch: Patch): Promise<KubeObject> {
+  return call.server.json('PATCH', pathOf(location, patch.subresource), {
     body: patch.body,
     contentType: patchTypes[patch.type],
     query: { ...writeQuery(call, patch.manager, patch.validated === true), force: patch.force },
   });
 }
 
-/** Without a resourceVersion the object replaces whatever is there now. */
+/** An object without a resourceVersion replaces the current version. */
 export async function replaceObject(
   call: Call,
-  place: ObjectPlace,
+  location: ObjectLocation,
   object: KubeObject,
   { manager, subresource }: { readonly manager: string; readonly subresource?: string | undefined },
 ): Promise<KubeObject> {
   let { resourceVersion } = object.metadata;
   if (resourceVersion === undefined)
-    resourceVersion = await call.server.get(place, subresource).then(
+    resourceVersion = await call.server.get(location, subresource).then(
       ({ metadata }) => metadata.resourceVersion,
       () => undefined,
     );
-  return call.server.json('PUT', pathOf(place, subresource), {
+  return call.server.json('PUT', pathOf(location, subresource), {
     body: { ...object, metadata: { ...object.metadata, resourceVersion } },
     query: writeQuery(call, manager, true),
   });

@@ -16,7 +16,7 @@ const unknown = '<unknown>';
 const amountText = (current: MetricValueStatus | undefined, field: 'value' | 'averageValue'): string =>
   current === undefined ? unknown : (current[field] ?? '<nil>');
 
-/** `20% (50m) / 80%`, or an average beside its goal. */
+/** Formats a metric and its target, such as `20% (50m) / 80%`. */
 function loadCells(title: string, target: MetricTarget, current: MetricValueStatus | undefined): readonly string[] {
   if (target.averageValue) return [`${title}:`, `${amountText(current, 'averageValue')} / ${target.averageValue}`];
   const share = current?.averageUtilization;

@@ -9,7 +9,7 @@ interface ShownCondition {
   readonly lastTransitionTime?: string | undefined;
 }
 
-/** Of workloads: without times and messages. */
+/** Writes the conditions of a workload, without times and messages. */
 export function shortConditionLines(lines: Lines, conditions: readonly ShownCondition[] = []): void {
   if (conditions.length === 0) return;
   lines.add(0, 'Conditions:');

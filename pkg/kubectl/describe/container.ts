@@ -109,9 +109,9 @@ function wordLines(lines: Lines, title: string, words: readonly string[] = []): 
 
 export interface ContainerOptions {
   readonly statuses?: readonly ContainerStatus[] | undefined;
-  /** The value of a pod's field; a template has none. */
+  /** Resolves a downward API field. Unset for pod templates. */
   readonly readField?: EnvironmentReader;
-  /** Inside of a pod template: one blank more before names. */
+  /** In a pod template, names are indented by one more space. */
   readonly inTemplate?: boolean;
 }
 
@@ -123,7 +123,7 @@ export function containerLines(
 ): void {
   lines.add(inTemplate ? 1 : 0, containers.length === 0 ? `${title}: <none>` : `${title}:`);
   for (const container of containers) {
-    const status = statuses.find(({ name }) => name === container.name);
+    const status = statuses.findLast(({ name }) => name === container.name);
     lines.add(1, `${inTemplate ? ' ' : ''}${container.name}:`);
     if (status) lines.add(2, 'Container ID:', status.containerID);
     lines.add(2, 'Image:', container.image);

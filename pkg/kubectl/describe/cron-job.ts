@@ -29,6 +29,6 @@ export const cronJob = withEvents<CronJob>((lines, { metadata, spec, status }) =
     'Last Schedule Time:',
     status.lastScheduleTime === undefined ? unset : dateText(status.lastScheduleTime),
   );
-  const active = (status.active ?? []).map(({ name }) => name).join(', ');
-  lines.add(0, 'Active Jobs:', active === '' ? '<none>' : active);
+  const active = (status.active ?? []).map(({ name }) => name);
+  lines.add(0, 'Active Jobs:', active.length === 0 ? '<none>' : active.join(', '));
 });

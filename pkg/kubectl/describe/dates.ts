@@ -4,7 +4,7 @@ const days = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'];
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 const two = (value: number): string => String(Math.trunc(value)).padStart(2, '0');
 
-/** `Thu, 24 Dec 2026 01:37:30 +0000` in the zone of the machine. */
+/** Formats a time in the local time zone, as `Thu, 24 Dec 2026 01:37:30 +0000`. */
 export function dateText(time: string | undefined): string {
   const ms = parseTime(time);
   if (ms === undefined) return 'Mon, 01 Jan 0001 00:00:00 +0000';

@@ -9,12 +9,13 @@ import { withEvents } from './describer.ts';
 import { labelsAndAnnotations, nameLines } from './metadata.ts';
 import { selectorQuery } from './pod-counts.ts';
 import { podTemplateLines } from './pod-template.ts';
+import { itemsOf } from '../server/object.ts';
 
 async function replicaSetsOf(server: Server, { metadata, spec }: Deployment): Promise<readonly ReplicaSet[]> {
-  const place = { kind: await server.kind('replicasets.apps'), namespace: metadata.namespace };
-  const { items } = await server.list(place, { labelSelector: selectorQuery(spec.selector) });
+  const location = { kind: await server.kind('replicasets.apps'), namespace: metadata.namespace };
+  const { items } = await server.list(location, { labelSelector: selectorQuery(spec.selector) });
   const created = ({ metadata: { creationTimestamp } }: ReplicaSet): number => parseTime(creationTimestamp) ?? 0;
-  return ((items ?? []) as unknown as readonly ReplicaSet[])
+  return itemsOf<ReplicaSet>({ items: items ?? [] })
     .filter((set) => controllerOf(set)?.uid === metadata.uid)
     .sort((a, b) => created(a) - created(b));
 }

@@ -2,7 +2,7 @@ import type { Event } from '../../generated/types/core-v1.ts';
 import type { Kind } from '../server/kind.ts';
 import { type KubeObject, objectName } from '../server/object.ts';
 import type { Server } from '../server/server.ts';
-import { anyKind } from './generic.ts';
+import { genericDescriber } from './generic.ts';
 import { autoscaler } from './autoscaler.ts';
 import { configMap } from './config-map.ts';
 import { cronJob } from './cron-job.ts';
@@ -39,7 +39,7 @@ import { signingRequest } from './signing-request.ts';
 import { statefulSet } from './stateful-set.ts';
 import { storageClass } from './storage-class.ts';
 
-/** By group and kind. */
+/** The describers, keyed by group and kind. */
 const describers: Readonly<Record<string, Describer>> = {
   '/ConfigMap': configMap,
   '/Endpoints': endpoints,
@@ -79,10 +79,10 @@ const describers: Readonly<Record<string, Describer>> = {
   'storage.k8s.io/VolumeAttributesClass': volumeAttributesClass,
 };
 
-/** A node reports its own events under its name, and controllers theirs under its uid. */
+/** The kubelet reports node events under the node's name, and controllers under its UID. */
 async function allEventsOf(server: Server, object: KubeObject): Promise<readonly Event[] | undefined> {
-  const { namespace: place, uid, annotations } = object.metadata;
-  const subject: EventSubject = { name: objectName(object), namespace: place, uid, kind: object.kind };
+  const { namespace: location, uid, annotations } = object.metadata;
+  const subject: EventSubject = { name: objectName(object), namespace: location, uid, kind: object.kind };
   if (object.kind === 'Pod') {
     const { kind: _, ...anyPart } = subject;
     return eventsOf(server, { ...anyPart, uid: annotations?.['kubernetes.io/config.mirror'] ?? uid });
@@ -98,7 +98,7 @@ export async function describeObject(
   { server, nowMs }: DescribeContext,
   withEvents: boolean,
 ): Promise<string> {
-  const describer = describers[`${kind.group}/${kind.kind}`] ?? anyKind;
+  const describer = describers[`${kind.group}/${kind.kind}`] ?? genericDescriber;
   const lines = new Lines();
   await describer.describe(lines, object, { server, nowMs });
   const events = withEvents && describer.hasEvents ? await allEventsOf(server, object) : undefined;

@@ -1,4 +1,4 @@
-import type { KubeObject } from '../server/object.ts';
+import { asTyped, type KubeObject } from '../server/object.ts';
 import type { Server } from '../server/server.ts';
 import type { Lines } from './lines.ts';
 
@@ -7,7 +7,7 @@ export interface DescribeContext {
   readonly nowMs: number;
 }
 
-/** Writes all of an object but its events. */
+/** Writes the description of an object, except its events. */
 export interface Describer {
   readonly describe: (lines: Lines, object: KubeObject, surroundings: DescribeContext) => Promise<void> | void;
   readonly hasEvents: boolean;
@@ -15,10 +15,10 @@ export interface Describer {
 
 type Describe<T> = (lines: Lines, object: T, surroundings: DescribeContext) => Promise<void> | void;
 
-export function withEvents<T>(describe: Describe<T>): Describer {
-  return { hasEvents: true, describe: (lines, object, around) => describe(lines, object as unknown as T, around) };
+export function withEvents<T extends object>(describe: Describe<T>): Describer {
+  return { hasEvents: true, describe: (lines, object, around) => describe(lines, asTyped<T>(object), around) };
 }
 
-export function withoutEvents<T>(describe: Describe<T>): Describer {
+export function withoutEvents<T extends object>(describe: Describe<T>): Describer {
   return { ...withEvents(describe), hasEvents: false };
 }

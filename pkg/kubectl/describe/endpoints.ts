@@ -1,5 +1,6 @@
 import type { EndpointSlice } from '../../generated/types/discovery-v1.ts';
 import type { Server } from '../server/server.ts';
+import { itemsOf } from '../server/object.ts';
 
 const shownMax = 3;
 
@@ -8,12 +9,12 @@ export async function endpointSlicesOf(
   namespace: string | undefined,
   service: string,
 ): Promise<readonly EndpointSlice[]> {
-  const place = { kind: await server.kind('endpointslices.discovery.k8s.io'), namespace };
-  const list = await server.list(place, { labelSelector: `kubernetes.io/service-name=${service}` });
-  return (list.items ?? []) as unknown as readonly EndpointSlice[];
+  const location = { kind: await server.kind('endpointslices.discovery.k8s.io'), namespace };
+  const list = await server.list(location, { labelSelector: `kubernetes.io/service-name=${service}` });
+  return itemsOf<EndpointSlice>(list);
 }
 
-/** The ready addresses behind a named port: `10.0.0.1:80,10.0.0.2:80,10.0.0.3:80 + 2 more...` */
+/** Formats the ready addresses of a port: `10.0.0.1:80,10.0.0.2:80,10.0.0.3:80 + 2 more...` */
 export function addressesText(slices: readonly EndpointSlice[], portName: string): string {
   if (slices.length === 0) return '<none>';
   const bracketed = (address: string): string => (address.includes(':') ? `[${address}]` : address);

@@ -10,7 +10,7 @@ const mapText = (texts: Readonly<Record<string, string>> = {}): string =>
     .map((key) => `${key}=${JSON.stringify(texts[key])}`)
     .join('\n');
 
-/** Only fields of the metadata are shown; the others stay empty. */
+/** Resolves only metadata fields. Other fields are shown as empty. */
 export const fieldsOf =
   ({ metadata }: Pick<Pod, 'metadata'>): EnvironmentReader =>
   (fieldPath) => {

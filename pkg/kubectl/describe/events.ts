@@ -2,8 +2,9 @@ import { ageOf, parseTime } from '../../api/meta/time.ts';
 import type { Event } from '../../generated/types/core-v1.ts';
 import type { Server } from '../server/server.ts';
 import type { Lines } from './lines.ts';
+import { itemsOf } from '../server/object.ts';
 
-/** Whose events are wanted. Without a kind it is left to the uid. */
+/** The involved object of events. Without a kind, events are selected by UID. */
 export interface EventSubject {
   readonly name: string;
   readonly namespace: string | undefined;
@@ -11,7 +12,7 @@ export interface EventSubject {
   readonly uid: string | undefined;
 }
 
-/** Undefined when the user may not read them. */
+/** Returns undefined if the user may not list events. */
 export async function eventsOf(server: Server, subject: EventSubject): Promise<readonly Event[] | undefined> {
   const { name, namespace, kind, uid } = subject;
   const fields = { name, namespace: namespace ?? '', kind, uid };
@@ -20,13 +21,13 @@ export async function eventsOf(server: Server, subject: EventSubject): Promise<r
     .join(',');
   try {
     const list = await server.list({ kind: await server.kind('events'), namespace }, { fieldSelector });
-    return list.items as unknown as readonly Event[];
+    return itemsOf<Event>(list);
   } catch {
     return undefined;
   }
 }
 
-/** `3s (x4 over 2m)`, or only the age. */
+/** Formats an age, with the count for a repeated event: `3s (x4 over 2m)`. */
 export function eventAge(
   { eventTime, firstTimestamp, lastTimestamp, series, count = 0 }: Event,
   nowMs: number,
@@ -50,7 +51,7 @@ export function eventLines(lines: Lines, events: readonly Event[], nowMs: number
     const { type, reason, source, reportingComponent, message = '', involvedObject } = event;
     const from = source?.component === undefined || source.component === '' ? reportingComponent : source.component;
     const field = involvedObject.fieldPath ?? '';
-    const told = `${field === '' ? '' : `${field}: `}${message.trim()}`;
-    lines.add(1, type, reason, eventAge(event, nowMs), from, told);
+    const reported = `${field === '' ? '' : `${field}: `}${message.trim()}`;
+    lines.add(1, type, reason, eventAge(event, nowMs), from, reported);
   }
 }

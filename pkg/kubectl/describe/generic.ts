@@ -6,19 +6,19 @@ import { labelsAndAnnotations, nameLines } from './metadata.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
-const shownElsewhere = ['managedFields', 'name', 'namespace', 'labels', 'annotations'].map(
+const shownSeparately = ['managedFields', 'name', 'namespace', 'labels', 'annotations'].map(
   (field) => `.metadata.${field}`,
 );
 const acronyms = ['API', 'URL', 'UID', 'GUID'];
 
-/** apiVersion: API Version; loadBalancerIP: Load Balancer IP. */
+/** Converts a field name to a title: loadBalancerIP becomes Load Balancer IP. */
 function titleOf(field: string): string {
   if (!/^[\p{L}-]*$/u.test(field)) return field;
   const parts = field.match(/\p{Lu}+(?!\p{Ll})|\p{Lu}?\p{Ll}+|[^\p{Lu}\p{Ll}]+/gu) ?? [];
   const words: string[] = [];
   for (let at = 0; at < parts.length; at++) {
     const [part = '', next = ''] = [parts[at], parts[at + 1]];
-    // CIDRs is one word.
+    // Keep a plural acronym such as CIDRs together.
     if (part.length >= 2 && part.toUpperCase() === part && /^\p{Lu}/u.test(next)) {
       words.push(part + next);
       at++;
@@ -35,7 +35,7 @@ function titleOf(field: string): string {
 function fieldLines(lines: Lines, level: number, fields: Fields, path: string): void {
   for (const field of Object.keys(fields).sort()) {
     const [value, fieldPath] = [fields[field], `${path}.${field}`];
-    if (shownElsewhere.includes(fieldPath)) continue;
+    if (shownSeparately.includes(fieldPath)) continue;
     const title = `${titleOf(field)}:`;
     if (typeof value !== 'object' || value === null) {
       lines.add(level, title, goValue(value));
@@ -51,8 +51,8 @@ function fieldLines(lines: Lines, level: number, fields: Fields, path: string): 
   }
 }
 
-/** Kinds without a text of their own: all their fields. */
-export const anyKind = withEvents<Fields & { readonly metadata: ObjectMeta }>((lines, object) => {
+/** Prints all fields of a kind that has no describer. */
+export const genericDescriber = withEvents<Fields & { readonly metadata: ObjectMeta }>((lines, object) => {
   nameLines(lines, object.metadata);
   labelsAndAnnotations(lines, object.metadata);
   fieldLines(lines, 0, object, '');

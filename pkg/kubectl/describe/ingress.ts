@@ -5,8 +5,9 @@ import type { Server } from '../server/server.ts';
 import { withEvents } from './describer.ts';
 import { addressesText, endpointSlicesOf } from './endpoints.ts';
 import { annotationLines, labelLines } from './metadata.ts';
+import { asTyped } from '../server/object.ts';
 
-/** `web:80 (10.0.0.1:8080)`, or why the addresses are not known. */
+/** Formats a backend as `web:80 (10.0.0.1:8080)`, or with the error from looking up its endpoints. */
 async function backendText(
   server: Server,
   namespace: string | undefined,
@@ -19,7 +20,7 @@ async function backendText(
   try {
     const slices = await endpointSlicesOf(server, namespace, name);
     const found = await server.get({ kind: await server.kind('services'), namespace, name });
-    const wanted = (found as unknown as Service).spec.ports?.find((own) =>
+    const wanted = asTyped<Service>(found).spec.ports?.find((own) =>
       port?.number ? own.port === port.number : own.name === port?.name,
     );
     return `${shown} (${addressesText(slices, wanted?.name ?? '')})`;

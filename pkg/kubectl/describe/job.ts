@@ -9,7 +9,7 @@ import { podTemplateLines } from './pod-template.ts';
 
 const indexTextMax = 50;
 
-/** Cut behind a whole number. */
+/** Truncates the list after a complete index. */
 function indexesText(indexes: string): string {
   if (indexes === '') return '<none>';
   const end = indexes.indexOf(',', indexTextMax);

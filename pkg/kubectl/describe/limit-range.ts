@@ -5,7 +5,7 @@ import { nameLines } from './metadata.ts';
 
 const titles = ['Type', 'Resource', 'Min', 'Max', 'Default Request', 'Default Limit', 'Max Limit/Request Ratio'];
 
-/** Inside of a namespace every line begins with a blank. */
+/** In the description of a namespace, every line is indented by one space. */
 export function limitLines(lines: Lines, ranges: readonly LimitRange[], indent = ''): void {
   lines.add(0, ...titles.map((title, column) => (column === 0 ? indent + title : title)));
   lines.add(0, ...titles.map((title, column) => (column === 0 ? indent : '') + '-'.repeat(title.length)));

@@ -3,7 +3,7 @@ import { escapeTerminal } from '../output/escape-terminal.ts';
 
 type Cell = string | number | bigint | boolean | undefined;
 
-/** What `describe` prints: lines of cells, indented by two blanks a level and aligned at the end. */
+/** Builds the output of `describe`: lines of cells, indented by two spaces per level and aligned at the end. */
 export class Lines {
   #text = '';
 
@@ -11,12 +11,12 @@ export class Lines {
     return alignColumns(this.rawText, describeLayout);
   }
 
-  /** With tabs between cells. What a terminal would obey is shown instead. */
+  /** The tab-separated text, with terminal control characters escaped. */
   get rawText(): string {
     return escapeTerminal(this.#text);
   }
 
-  /** An absent cell is an empty one. */
+  /** An undefined cell is printed as empty. */
   add(level: number, ...cells: readonly Cell[]): void {
     this.#text += `${'  '.repeat(level)}${cells.map((cell) => cell ?? '').join('\t')}\n`;
   }
@@ -26,7 +26,7 @@ export class Lines {
     if (value !== undefined && value !== null && value !== '') this.add(level, title, value);
   }
 
-  /** The values below each other, the first beside the title. */
+  /** Writes one value per line, starting on the line of the title. */
   column(level: number, title: string, values: readonly string[], nextLevel = 0): void {
     this.add(level, title, values[0] ?? '<none>');
     for (const value of values.slice(1)) this.add(nextLevel, '', value);

@@ -21,7 +21,7 @@ export function labelLines(lines: Lines, level: number, title: string, labels: T
 const shortened = (text: string): string =>
   text.length > lineLengthMax - 2 ? `${text.slice(0, lineLengthMax - 2)}...` : text;
 
-/** Long values and those of several lines begin below their key. */
+/** Long and multi-line values start on the line below their key. */
 export function annotationTexts(annotations: Texts): readonly string[] {
   return sortedEntries(annotations)
     .filter(([key]) => key !== lastApplied)

@@ -1,5 +1,5 @@
 import type { LimitRange, Namespace, ResourceQuota } from '../../generated/types/core-v1.ts';
-import type { KubeObject } from '../server/object.ts';
+import { asTyped, type KubeObject } from '../server/object.ts';
 import { conditionLines } from './conditions.ts';
 import { withoutEvents } from './describer.ts';
 import { limitLines } from './limit-range.ts';
@@ -9,8 +9,8 @@ import { quotaLines } from './resource-quota.ts';
 export const namespace = withoutEvents<Namespace>(async (lines, { metadata, status }, { server }) => {
   const all = async (kind: string): Promise<readonly KubeObject[]> =>
     (await server.list({ kind: await server.kind(kind), namespace: metadata.name })).items ?? [];
-  const quotas = (await all('resourcequotas')) as unknown as readonly ResourceQuota[];
-  const ranges = (await all('limitranges')) as unknown as readonly LimitRange[];
+  const quotas = (await all('resourcequotas')).map(asTyped<ResourceQuota>);
+  const ranges = (await all('limitranges')).map(asTyped<LimitRange>);
   lines.add(0, 'Name:', metadata.name);
   labelsAndAnnotations(lines, metadata);
   lines.add(0, 'Status:', status.phase);

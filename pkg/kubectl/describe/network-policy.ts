@@ -43,7 +43,7 @@ function ruleLines(lines: Lines, { word, title, anyPeer }: Direction, rules: rea
     for (const { port, endPort, protocol = 'TCP' } of ports)
       lines.add(
         2,
-        endPort
+        typeof endPort === 'number'
           ? `To Port Range: ${port ?? '<nil>'}-${endPort}/${protocol}`
           : `To Port: ${port ?? '<nil>'}/${protocol}`,
       );
@@ -55,7 +55,7 @@ function ruleLines(lines: Lines, { word, title, anyPeer }: Direction, rules: rea
   }
 }
 
-/** `2026-12-24 01:37:30 +0000 UTC` */
+/** Formats a time as `2026-12-24 01:37:30 +0000 UTC`. */
 function createdText(time: string | undefined): string {
   const [, day, month, year, clock, zone] = dateText(time).split(' ');
   const monthNumber = new Date(`${month} 1 2000`).getMonth() + 1;

@@ -5,10 +5,11 @@ import type { Node, Pod } from '../../generated/types/core-v1.ts';
 import { StatusError } from '../failure.ts';
 import type { Server } from '../server/server.ts';
 import type { Lines } from './lines.ts';
+import { itemsOf } from '../server/object.ts';
 
 const notExtended = ['cpu', 'memory', 'ephemeral-storage', 'pods'];
 
-/** `250m (12%)` of what the node can give. */
+/** Formats an amount with its share of the node's allocatable resources: `250m (12%)`. */
 function shareText(name: string, amount = '0', whole = '0'): string {
   const value = name === 'cpu' ? quantityToMilli : quantityToInteger;
   const all = value(whole);
@@ -25,8 +26,8 @@ function sumOf(lists: readonly ResourceList[]): ResourceList {
   return sum;
 }
 
-/** The running pods of a node and what they take of it. */
-export async function nodeLoadLines(
+/** Writes the non-terminated pods of a node and their allocated resources. */
+export async function nodeResourceLines(
   lines: Lines,
   server: Server,
   { metadata, status }: Pick<Node, 'metadata' | 'status'>,
@@ -41,7 +42,7 @@ export async function nodeLoadLines(
     lines.add(0, 'Pods:', 'not authorized');
     return;
   }
-  const pods = (list.items ?? []) as unknown as readonly Pod[];
+  const pods = itemsOf<Pod>(list);
   const whole = (status.allocatable ?? status.capacity ?? {}) as ResourceList;
   lines.add(0, 'Non-terminated Pods:', `(${pods.length} in total)`);
   lines.add(1, 'Namespace', 'Name', '', 'CPU Requests', 'CPU Limits', 'Memory Requests', 'Memory Limits', 'Age');

@@ -8,7 +8,8 @@ import { dateText } from './dates.ts';
 import { withEvents } from './describer.ts';
 import type { Lines } from './lines.ts';
 import { labelsAndAnnotations } from './metadata.ts';
-import { nodeLoadLines } from './node-resources.ts';
+import { nodeResourceLines } from './node-resources.ts';
+import { asTyped, itemsOf } from '../server/object.ts';
 
 const rolePrefix = 'node-role.kubernetes.io/';
 
@@ -23,7 +24,7 @@ function rolesOf(labels: Readonly<Record<string, string>> = {}): string {
 async function leaseLines(lines: Lines, server: Server, name: string | undefined): Promise<void> {
   try {
     const kind = await server.kind('leases.coordination.k8s.io');
-    const lease = (await server.get({ kind, namespace: 'kube-node-lease', name })) as unknown as Lease;
+    const lease = asTyped<Lease>(await server.get({ kind, namespace: 'kube-node-lease', name }));
     const { holderIdentity, acquireTime, renewTime } = lease.spec ?? {};
     lines.add(0, 'Lease:');
     lines.add(1, 'HolderIdentity:', holderIdentity ?? '<unset>');
@@ -54,11 +55,11 @@ function amountLines(lines: Lines, title: string, amounts: Readonly<Record<strin
 
 const poolsMax = 10;
 
-/** The devices of the node. Left out if the server has no ResourceSlices, or the user may not read them. */
+/** Writes the node's devices. Skipped if the server has no ResourceSlices or the user may not list them. */
 async function sliceLines(lines: Lines, server: Server, name: string): Promise<void> {
   const kind = await server.kindOf({ apiVersion: 'resource.k8s.io/v1', kind: 'ResourceSlice' });
   const list = kind && (await server.list({ kind }, { fieldSelector: `spec.nodeName=${name}` }).catch(() => undefined));
-  const specs = ((list?.items ?? []) as unknown as readonly ResourceSlice[]).map(({ spec }) => spec);
+  const specs = itemsOf<ResourceSlice>(list).map(({ spec }) => spec);
   const poolOf = ({ driver, pool }: ResourceSlice['spec']): string => `${driver}/${pool.name}`;
   const pools = [...new Set(specs.map(poolOf))].sort();
   if (pools.length === 0) return;
@@ -103,5 +104,5 @@ export const node = withEvents<Node>(async (lines, { metadata, spec, status }, {
   lines.addIfSet(0, 'PodCIDR:', spec.podCIDR);
   lines.addIfSet(0, 'PodCIDRs:', spec.podCIDRs?.join(','));
   lines.addIfSet(0, 'ProviderID:', spec.providerID);
-  await nodeLoadLines(lines, server, { metadata, status }, nowMs);
+  await nodeResourceLines(lines, server, { metadata, status }, nowMs);
 });

@@ -6,6 +6,7 @@ import { dateText } from './dates.ts';
 import { withEvents } from './describer.ts';
 import type { Lines } from './lines.ts';
 import { annotationTexts, labelLines, labelsAndAnnotations, labelTexts, nameLines } from './metadata.ts';
+import { itemsOf } from '../server/object.ts';
 
 const classAnnotation = 'volume.beta.kubernetes.io/storage-class';
 const shortModes: Readonly<Record<string, string>> = {
@@ -15,7 +16,7 @@ const shortModes: Readonly<Record<string, string>> = {
   ReadWriteOncePod: 'RWOP',
 };
 
-/** RWO,RWX; always in the same order. */
+/** Formats access modes in a fixed order, such as RWO,RWX. */
 export function accessModesText(modes: readonly string[] = []): string {
   return Object.keys(shortModes)
     .filter((mode) => modes.includes(mode))
@@ -39,7 +40,7 @@ function claimSpecLines(lines: Lines, level: number, { spec }: Pick<PersistentVo
   lines.add(level + 1, 'Name:', spec.dataSource.name);
 }
 
-/** A claim that does not exist yet. Upstream indents values here too. */
+/** Writes a PVC template. Upstream also indents the values here. */
 export function claimLines(lines: Lines, { metadata, spec }: PersistentVolumeClaimTemplate, level: number): void {
   const indented = (text: string): string => '  '.repeat(level) + text;
   lines.add(level, 'StorageClass:', storageClassOf(metadata, spec));
@@ -53,7 +54,7 @@ export function claimLines(lines: Lines, { metadata, spec }: PersistentVolumeCla
   claimSpecLines(lines, level, { spec });
 }
 
-/** Those of a StatefulSet. */
+/** Writes the volume claim templates of a StatefulSet. */
 export function claimTemplateLines(lines: Lines, templates: readonly PersistentVolumeClaim[] = []): void {
   if (templates.length === 0) {
     lines.add(0, 'Volume Claims:', '<none>');
@@ -101,7 +102,7 @@ export const persistentVolumeClaim = withEvents<PersistentVolumeClaim>(async (li
   lines.add(0, 'Capacity:', isBound ? (status.capacity?.['storage'] ?? '0') : '');
   lines.add(0, 'Access Modes:', isBound ? accessModesText(status.accessModes) : '');
   claimSpecLines(lines, 0, claim);
-  lines.column(0, 'Used By:', usersOf(claim, (pods.items ?? []) as unknown as readonly Pod[]));
+  lines.column(0, 'Used By:', usersOf(claim, itemsOf<Pod>(pods)));
   const conditions = status.conditions ?? [];
   if (conditions.length === 0) return;
   lines.add(0, 'Conditions:');

@@ -67,8 +67,8 @@ export const pod = withEvents<Pod>((lines, object, { nowMs }) => {
   lines.addIfSet(0, 'Priority Class Name:', spec.priorityClassName);
   lines.addIfSet(0, 'Runtime Class Name:', spec.runtimeClassName);
   lines.addIfSet(0, 'Service Account:', spec.serviceAccountName);
-  const isPlaced = spec.nodeName !== undefined && spec.nodeName !== '';
-  lines.add(0, 'Node:', isPlaced ? `${spec.nodeName}/${status.hostIP ?? ''}` : '<none>');
+  const hasExplicitNamespace = spec.nodeName !== undefined && spec.nodeName !== '';
+  lines.add(0, 'Node:', hasExplicitNamespace ? `${spec.nodeName}/${status.hostIP ?? ''}` : '<none>');
   if (status.startTime !== undefined) lines.add(0, 'Start Time:', dateText(status.startTime));
   labelsAndAnnotations(lines, metadata);
   statusLines(lines, object, nowMs);

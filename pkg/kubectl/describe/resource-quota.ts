@@ -22,13 +22,13 @@ function scopeLines(lines: Lines, level: number, scopes: readonly string[], mark
   for (const scope of sorted) if (scopeTexts[scope] !== undefined) lines.add(level, `${mark}${scopeTexts[scope]}`);
 }
 
-/** In the form of the limit: Mi beside Mi. */
+/** Formats the used amount in the same notation as the limit, such as Mi. */
 function usedText(used: string, hard: string): string {
   const { format } = parseQuantity(hard);
   return parseQuantity(used).format === format ? used : quantityOfInteger(quantityToInteger(used), format);
 }
 
-/** As a namespace lists them. */
+/** Writes quotas in the format of `describe namespace`. */
 export function quotaLines(lines: Lines, quotas: readonly ResourceQuota[]): void {
   lines.add(0, 'Resource Quotas');
   for (const { metadata, spec, status } of quotas) {

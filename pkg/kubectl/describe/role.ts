@@ -2,7 +2,7 @@ import type { ClusterRole, PolicyRule } from '../../generated/types/rbac-v1.ts';
 import { withoutEvents } from './describer.ts';
 import { labelsAndAnnotations } from './metadata.ts';
 
-/** One resource, or one path, with all its verbs. */
+/** One resource or non-resource URL, with all its verbs. */
 interface ShownRule {
   readonly group?: string;
   readonly resource?: string;
@@ -45,7 +45,7 @@ function joined(rules: readonly ShownRule[]): readonly ShownRule[] {
   return [...found.values()].sort((a, b) => (sortText(a) < sortText(b) ? -1 : 1));
 }
 
-/** deployments.apps/scale */
+/** Formats a resource as deployments.apps/scale. */
 function resourceText({ group = '', resource }: ShownRule): string {
   if (resource === undefined) return '';
   const [plural = '', ...sub] = resource.split('/');
@@ -54,7 +54,7 @@ function resourceText({ group = '', resource }: ShownRule): string {
 
 export const ruleTitles = ['Resources', 'Non-Resource URLs', 'Resource Names', 'Verbs'];
 
-/** One row for each resource or path. */
+/** Returns one row for each resource or non-resource URL. */
 export function ruleRows(rules: readonly PolicyRule[]): readonly (readonly string[])[] {
   return joined(rules.flatMap(singleRules)).map((rule) => [
     resourceText(rule),

@@ -3,7 +3,7 @@ import { fromBase64 } from '../base64.ts';
 import { withoutEvents } from './describer.ts';
 import { labelsAndAnnotations, nameLines } from './metadata.ts';
 
-/** Only sizes, but for the token of a service account. */
+/** Shows only the sizes of values, except for a service account token. */
 export const secret = withoutEvents<Secret>((lines, { metadata, type, data = {} }) => {
   nameLines(lines, metadata);
   labelsAndAnnotations(lines, metadata);

@@ -35,7 +35,8 @@ export const service = withEvents<Service>(async (lines, { metadata, spec, statu
   lines.addIfSet(0, 'External IPs:', spec.externalIPs?.join(','));
   lines.addIfSet(0, 'Desired LoadBalancer IP:', spec.loadBalancerIP);
   lines.addIfSet(0, 'External Name:', spec.externalName);
-  lines.addIfSet(0, 'LoadBalancer Ingress:', status.loadBalancer?.ingress?.map(balancerText).join(', '));
+  const ingress = status.loadBalancer?.ingress ?? [];
+  if (ingress.length > 0) lines.add(0, 'LoadBalancer Ingress:', ingress.map(balancerText).join(', '));
   for (const port of spec.ports ?? []) portLines(lines, port, slices);
   lines.add(0, 'Session Affinity:', spec.sessionAffinity);
   lines.addIfSet(0, 'External Traffic Policy:', spec.externalTrafficPolicy);

@@ -9,12 +9,12 @@ import { goValue } from '../output/go-values.ts';
 import { claimLines } from './persistent-volume-claim.ts';
 import type { Lines } from './lines.ts';
 
-/** A pod's volume or a PersistentVolume; they differ in csi alone. */
+/** A pod volume or a PersistentVolume source. They differ only in `csi`. */
 type AnyVolume = Omit<Partial<Volume> & Partial<PersistentVolumeSpec>, 'csi'> & {
   readonly csi?: Partial<CSIPersistentVolumeSource> | undefined;
 };
 type Source = Readonly<Record<string, unknown>>;
-/** Title, field, and what stands there when the field is absent. */
+/** A title, a field name, and the default to print if the field is unset. */
 type Field = readonly [title: string, field: string, absent?: string];
 type SourceText = readonly [type: string, ...fields: readonly Field[]];
 
@@ -201,7 +201,7 @@ function projectionLines(lines: Lines, projection: VolumeProjection): void {
     lines.add(2, 'TokenExpirationSeconds:', serviceAccountToken.expirationSeconds ?? 3600);
 }
 
-/** The blanks before each value are upstream's. */
+/** The spaces before each value match upstream's output. */
 function attributeLines(lines: Lines, attributes: Readonly<Record<string, string>> = {}): void {
   const [first, ...more] = Object.keys(attributes)
     .sort()

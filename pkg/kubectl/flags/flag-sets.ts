@@ -1,6 +1,6 @@
 import { duration, type FlagTable, int, list, many, on, text } from './flag.ts';
 
-/** Every command takes these. */
+/** The flags that every command accepts. */
 export const globalFlags: FlagTable = {
   namespace: text('n'),
   as: text(),
@@ -13,7 +13,10 @@ export const globalFlags: FlagTable = {
   v: int('v'),
 };
 
-/** They choose a server and a user. A program reads them before it has a terminal; a page has one cluster. */
+/**
+ * Flags that select a server and a user. The CLI reads them before it creates its terminal. The browser has only one
+ * cluster.
+ */
 export const connectionFlags: FlagTable = {
   kubeconfig: text(),
   context: text(),

@@ -12,7 +12,7 @@ const table = {
 };
 const parse = (line: string): ReturnType<typeof parseFlags> => parseFlags(line.split(' '), table, 'get');
 
-test('tells flags from words, long, short and joined', () => {
+test('parses long, short and combined flags among the arguments', () => {
   const flags = parse('pods -An kube-system --filename=a,b -f c web --tail -1');
   expect(flags.args).toEqual(['pods', 'web']);
   expect(flags.on('all')).toBe(true);
@@ -21,12 +21,12 @@ test('tells flags from words, long, short and joined', () => {
   expect(flags.int('tail', 0)).toBe(-1);
 });
 
-test('a flag with a value of its own does not take the next word', () => {
+test('a flag with an implied value does not consume the next argument', () => {
   const flags = parse('--dry-run web');
   expect([flags.text('dry-run'), flags.args]).toEqual(['x', ['web']]);
 });
 
-test('words behind -- are kept apart', () => {
+test('arguments after -- are kept separately', () => {
   const flags = parse('web --env A=b,c -- sh -c date');
   expect([flags.args, flags.rest, flags.all('env')]).toEqual([['web'], ['sh', '-c', 'date'], ['A=b,c']]);
 });
@@ -40,6 +40,6 @@ test.each([
     '--all=maybe',
     'error: invalid argument "maybe" for "-A, --all" flag: strconv.ParseBool: parsing "maybe": invalid syntax',
   ],
-])('refuses %s', (word, message) => {
+])('rejects %s', (word, message) => {
   expect(() => parse(word)).toThrow(`${message}\nSee 'kubectl get --help' for usage.`);
 });

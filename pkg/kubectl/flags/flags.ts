@@ -6,12 +6,12 @@ import type { Flag, FlagTable } from './flag.ts';
 
 export type GivenFlag = readonly [name: string, value: string];
 
-/** The words of one command line: flags, arguments, and what follows `--`. */
+/** A parsed command line: flags, positional arguments and the arguments after `--`. */
 export class Flags {
   readonly args: readonly string[];
-  /** The words behind `--`: a command for a container. */
+  /** The arguments after `--`, which form a container command. */
   readonly rest: readonly string[] | undefined;
-  /** Flags with their values, in their order. */
+  /** The flags and their values, in command-line order. */
   readonly given: readonly GivenFlag[];
   readonly #values: ReadonlyMap<string, readonly string[]>;
   constructor(
@@ -49,7 +49,7 @@ export class Flags {
   all(name: string): readonly string[] {
     return this.#values.get(name) ?? [];
   }
-  /** Whether the flag has a value that is not empty. Upstream treats an empty selector or name like none. */
+  /** Whether the flag has a non-empty value. Upstream treats an empty selector or name as unset. */
   isSet(name: string): boolean {
     return this.text(name, '') !== '';
   }
@@ -57,11 +57,11 @@ export class Flags {
   get hasFiles(): boolean {
     return this.has('filename') || this.isSet('kustomize');
   }
-  /** The same flags, with the words after `--` among the arguments. */
+  /** Returns a copy that treats the arguments after `--` as positional. */
   withoutDashes(): Flags {
     return new Flags([...this.args, ...(this.rest ?? [])], undefined, this.given, this.#values);
   }
-  /** These words alone, with no flag. */
+  /** Returns flags with only these positional arguments. */
   only(args: readonly string[]): Flags {
     return new Flags(args, undefined, [], new Map());
   }
@@ -89,7 +89,7 @@ const unsetWhenEmpty = [
   'resource-version',
 ];
 
-/** Tells flags from words. Throws Failure with upstream's text for a flag that is not in the table or has no value. */
+/** Parses a command line. Throws Failure with upstream's message for an unknown flag or a missing value. */
 export function parseFlags(words: readonly string[], table: FlagTable, command: string): Flags {
   const help =
     command === 'options'
@@ -101,10 +101,10 @@ export function parseFlags(words: readonly string[], table: FlagTable, command: 
   const args: string[] = [];
   const given: GivenFlag[] = [];
   const put = (name: string, flag: Flag, value: string): void => {
-    const fault = faultOf(flag, value);
-    if (fault !== undefined) {
+    const problem = errorOf(flag, value);
+    if (problem !== undefined) {
       const shown = flag.short === undefined ? `--${name}` : `-${flag.short}, --${name}`;
-      throw fail(`invalid argument ${JSON.stringify(value)} for "${shown}" flag: ${fault}`);
+      throw fail(`invalid argument ${JSON.stringify(value)} for "${shown}" flag: ${problem}`);
     }
     given.push([name, value]);
     if (value === '' && unsetWhenEmpty.includes(name)) return void values.delete(name);
@@ -117,7 +117,7 @@ export function parseFlags(words: readonly string[], table: FlagTable, command: 
       const [name = '', ...inline] = word.slice(2).split('=');
       const flag = Object.hasOwn(table, name) ? table[name] : undefined;
       if (flag === undefined) throw fail(`unknown flag: --${name}`);
-      const value = inline.length > 0 ? inline.join('=') : (flag.alone ?? words[++at]);
+      const value = inline.length > 0 ? inline.join('=') : (flag.impliedValue ?? words[++at]);
       if (value === undefined) throw fail(`flag needs an argument: --${name}`);
       put(name, flag, value);
     } else if (word.startsWith('-') && word !== '-') {
@@ -128,8 +128,8 @@ export function parseFlags(words: readonly string[], table: FlagTable, command: 
         if (name === undefined || flag === undefined) throw fail(`unknown shorthand flag: '${letter}' in -${letters}`);
         const behind = letters.slice(1);
         if (behind.startsWith('=') && behind.length > 1) put(name, flag, behind.slice(1));
-        else if (flag.alone !== undefined) {
-          put(name, flag, flag.alone);
+        else if (flag.impliedValue !== undefined) {
+          put(name, flag, flag.impliedValue);
           letters = behind;
           continue;
         } else {
@@ -163,7 +163,7 @@ function splitList(value: string): readonly string[] | undefined {
   return items;
 }
 
-function faultOf({ type }: Flag, value: string): string | undefined {
+function errorOf({ type }: Flag, value: string): string | undefined {
   const quoted = JSON.stringify(value);
   if (type === 'list' && splitList(value) === undefined) return 'parse error on line 1: bare " in non-quoted-field';
   if (type === 'int' && parseInteger(value) === undefined) return `strconv.ParseInt: parsing ${quoted}: invalid syntax`;

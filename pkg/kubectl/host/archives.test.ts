@@ -14,43 +14,45 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { Header, type HeaderData } from 'tar';
 import { archives } from './archives.ts';
 
-let folder: string;
+let directoryPath: string;
 beforeEach(() => {
-  folder = mkdtempSync(path.join(tmpdir(), 'archives-'));
+  directoryPath = mkdtempSync(path.join(tmpdir(), 'archives-'));
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directoryPath, { recursive: true, force: true }));
 
 async function copy(from: string, to: string, prefix: string): Promise<readonly string[]> {
   const warnings: string[] = [];
-  const unpacking = archives.unpack(path.join(folder, to), prefix, (text) => void warnings.push(text));
-  for await (const bytes of archives.pack(path.join(folder, from), 'tmp/new') ?? []) unpacking.write(bytes);
+  const unpacking = archives.unpack(path.join(directoryPath, to), prefix, (text) => void warnings.push(text));
+  for await (const bytes of archives.pack(path.join(directoryPath, from), 'tmp/new') ?? []) unpacking.write(bytes);
   await unpacking.end();
   return warnings;
 }
 
-test('a folder arrives under its new name, without its links', async () => {
-  mkdirSync(path.join(folder, 'a/empty'), { recursive: true });
-  writeFileSync(path.join(folder, 'a/f'), Buffer.of(0, 255, 10));
-  symlinkSync('/etc', path.join(folder, 'a/link'));
+test('a directory is copied under its new name, without its symlinks', async () => {
+  mkdirSync(path.join(directoryPath, 'a/empty'), { recursive: true });
+  writeFileSync(path.join(directoryPath, 'a/f'), Buffer.of(0, 255, 10));
+  symlinkSync('/etc', path.join(directoryPath, 'a/link'));
   const warnings = await copy('a', 'b', 'tmp/new');
-  expect(readdirSync(path.join(folder, 'b')).sort()).toEqual(['empty', 'f']);
-  expect(readFileSync(path.join(folder, 'b/f'))).toEqual(Buffer.of(0, 255, 10));
-  expect(warnings).toEqual([`warning: skipping symlink: ${JSON.stringify(path.join(folder, 'b/link'))} -> "/etc"\n`]);
+  expect(readdirSync(path.join(directoryPath, 'b')).sort()).toEqual(['empty', 'f']);
+  expect(readFileSync(path.join(directoryPath, 'b/f'))).toEqual(Buffer.of(0, 255, 10));
+  expect(warnings).toEqual([
+    `warning: skipping symlink: ${JSON.stringify(path.join(directoryPath, 'b/link'))} -> "/etc"\n`,
+  ]);
 });
 
-test('one file becomes the file that was named', async () => {
-  writeFileSync(path.join(folder, '@f'), 'text');
+test('a single file is copied to the target path', async () => {
+  writeFileSync(path.join(directoryPath, '@f'), 'text');
   expect(await copy('@f', 'g', 'tmp/new')).toEqual([]);
-  expect(readFileSync(path.join(folder, 'g'), 'utf8')).toBe('text');
+  expect(readFileSync(path.join(directoryPath, 'g'), 'utf8')).toBe('text');
 });
 
-test('an archive with other names is refused, and a missing file is none', async () => {
-  writeFileSync(path.join(folder, 'f'), 'text');
+test('an archive with unexpected names is rejected, and a missing file has no archive', async () => {
+  writeFileSync(path.join(directoryPath, 'f'), 'text');
   await expect(copy('f', 'g', 'other')).rejects.toThrow('error: tar contents corrupted');
-  expect(archives.pack(path.join(folder, 'none'), 'x')).toBeUndefined();
+  expect(archives.pack(path.join(directoryPath, 'none'), 'x')).toBeUndefined();
 });
 
-describe('an archive from a container that the user does not trust', () => {
+describe('an archive from an untrusted container', () => {
   /** Returns a tar archive in which every regular file holds "new". */
   function archive(...entries: readonly HeaderData[]): Buffer {
     const blocks = entries.flatMap((entry) => {
@@ -63,21 +65,21 @@ describe('an archive from a container that the user does not trust', () => {
 
   async function unpack(bytes: Buffer): Promise<string> {
     let warnings = '';
-    const unpacking = archives.unpack(path.join(folder, 'target'), 'src', (text) => void (warnings += text));
+    const unpacking = archives.unpack(path.join(directoryPath, 'target'), 'src', (text) => void (warnings += text));
     unpacking.write(bytes);
     await unpacking.end();
     return warnings;
   }
 
   beforeEach(() => {
-    for (const name of ['outside', 'target']) mkdirSync(path.join(folder, name));
-    writeFileSync(path.join(folder, 'outside/kept'), 'old');
+    for (const name of ['outside', 'target']) mkdirSync(path.join(directoryPath, name));
+    writeFileSync(path.join(directoryPath, 'outside/kept'), 'old');
   });
 
   const outside = (): unknown => [
-    readdirSync(folder).sort(),
-    readdirSync(path.join(folder, 'outside')),
-    readFileSync(path.join(folder, 'outside/kept'), 'utf8'),
+    readdirSync(directoryPath).sort(),
+    readdirSync(path.join(directoryPath, 'outside')),
+    readFileSync(path.join(directoryPath, 'outside/kept'), 'utf8'),
   ];
   const untouched = [['outside', 'target'], ['kept'], 'old'];
   const link = (name: string, linkpath: string): HeaderData => ({ path: name, type: 'SymbolicLink', linkpath });
@@ -94,9 +96,9 @@ describe('an archive from a container that the user does not trust', () => {
     expect(outside()).toEqual(untouched);
   });
 
-  test('does not follow links that the target already has', async () => {
-    symlinkSync('../outside', path.join(folder, 'target/directory'));
-    symlinkSync('../outside/kept', path.join(folder, 'target/file'));
+  test('does not follow existing symlinks in the target', async () => {
+    symlinkSync('../outside', path.join(directoryPath, 'target/directory'));
+    symlinkSync('../outside/kept', path.join(directoryPath, 'target/file'));
     const warnings = await unpack(
       archive({ path: 'src/directory/kept' }, { path: 'src/directory/a/b' }, { path: 'src/file' }),
     );
@@ -104,16 +106,16 @@ describe('an archive from a container that the user does not trust', () => {
     expect(outside()).toEqual(untouched);
   });
 
-  test('rejects an absolute name, and an archive that is cut off', async () => {
-    await expect(unpack(archive({ path: path.join(folder, 'outside/kept') }))).rejects.toThrow(
+  test('rejects an absolute name and a truncated archive', async () => {
+    await expect(unpack(archive({ path: path.join(directoryPath, 'outside/kept') }))).rejects.toThrow(
       'tar contents corrupted',
     );
     await expect(unpack(archive({ path: 'src/a' }).subarray(0, 514))).rejects.toThrow('Truncated');
     expect(outside()).toEqual(untouched);
   });
 
-  test('takes no mode from the archive, and prints no control character of a name', async () => {
+  test('ignores file modes in the archive, and escapes control characters in names', async () => {
     expect(await unpack(archive({ path: 'src/a' }, link('src/\x1b[2J', '\x9b')))).toMatch(/^[ -~\n]+$/);
-    expect(statSync(path.join(folder, 'target/a')).mode & 0o7111).toBe(0);
+    expect(statSync(path.join(directoryPath, 'target/a')).mode & 0o7111).toBe(0);
   });
 });

@@ -7,7 +7,7 @@ import { Failure } from '../failure.ts';
 import { escapeTerminal } from '../output/escape-terminal.ts';
 import type { Archives, ArchiveExtractor } from '../terminal.ts';
 
-/** Files of this computer as tar archives, for `kubectl cp`. */
+/** Packs and extracts local files as tar archives, for `kubectl cp`. */
 export const archives: Archives = {
   pack: (file, name) => {
     if (lstatSync(file, { throwIfNoEntry: false }) === undefined) return undefined;
@@ -21,7 +21,7 @@ export const archives: Archives = {
           entry.path = name + entry.path.replace(/^\.\//, '').slice(base.length);
         },
       },
-      // Without the dot, a name with an at sign would be another archive.
+      // Without the ./ prefix, tar would treat a name that starts with @ as an archive to include.
       [`./${base}`],
     );
   },
@@ -38,13 +38,13 @@ class FileWriter implements ArchiveExtractor {
   readonly #warn: (text: string) => void;
   readonly #parser: Parser;
   readonly #ended: Promise<void>;
-  #fault: Error | undefined;
+  #error: Error | undefined;
   constructor(target: string, prefix: string, warn: (text: string) => void) {
     this.#target = target;
     this.#prefix = prefix;
     this.#warn = warn;
-    this.#parser = new Parser({ onReadEntry: (entry) => this.#take(entry) });
-    // The parser only warns of an archive that is cut off or damaged.
+    this.#parser = new Parser({ onReadEntry: (entry) => this.#handleEntry(entry) });
+    // The parser reports a truncated or corrupt archive only as a warning.
     this.#parser.on('warn', (_: string, message: string) => {
       if (message !== 'Unrecognized archive format') this.#fail(new Error(message));
     });
@@ -64,12 +64,12 @@ class FileWriter implements ArchiveExtractor {
   async end(): Promise<void> {
     this.#parser.end();
     await this.#ended;
-    if (this.#fault !== undefined) throw this.#fault;
+    if (this.#error !== undefined) throw this.#error;
   }
 
-  #take(entry: ReadEntry): void {
+  #handleEntry(entry: ReadEntry): void {
     try {
-      const file = this.#fault === undefined ? this.#place(entry) : undefined;
+      const file = this.#error === undefined ? this.#destination(entry) : undefined;
       if (file !== undefined) this.#writeFile(entry, file);
     } catch (err) {
       this.#fail(err);
@@ -77,8 +77,8 @@ class FileWriter implements ArchiveExtractor {
     entry.resume();
   }
 
-  /** Returns undefined for what is not a regular file, and for what would be written outside the target. */
-  #place({ path: name, type, linkpath = '' }: ReadEntry): string | undefined {
+  /** Returns the destination of an entry, or undefined if it is not a regular file or lies outside the target. */
+  #destination({ path: name, type, linkpath = '' }: ReadEntry): string | undefined {
     if (!name.startsWith(this.#prefix)) throw new Failure('error: tar contents corrupted');
     const file = path.join(this.#target, name.slice(this.#prefix.length));
     const skip = (warning: string): undefined => void this.#warn(`warning: ${warning}\n`);
@@ -87,7 +87,7 @@ class FileWriter implements ArchiveExtractor {
       .split(path.sep)
       .filter((part) => part !== '');
     if (parts[0] === '..') return skip(`file ${quoted(file)} is outside target destination, skipping`);
-    // The user has named the target, so it may be a link. The container names everything below it.
+    // The user chose the target, so it may be a symlink. The container chooses every path below it.
     let below = this.#target;
     for (const part of parts) {
       below = path.join(below, part);
@@ -100,14 +100,14 @@ class FileWriter implements ArchiveExtractor {
     return type === 'Directory' ? undefined : file;
   }
 
-  /** Writes at once: the archive then takes no memory while the disk is slower than the network. */
+  /** Writes synchronously, so that the archive is not buffered in memory when the disk is slower than the network. */
   #writeFile(entry: ReadEntry, file: string): void {
     const { O_WRONLY, O_CREAT, O_TRUNC, O_NOFOLLOW } = constants;
     const descriptor = openSync(file, O_WRONLY | O_CREAT | O_TRUNC | (file === this.#target ? 0 : O_NOFOLLOW));
     entry.on('end', () => closeSync(descriptor));
     entry.on('data', (chunk: Buffer) => {
       try {
-        if (this.#fault === undefined) writeFileSync(descriptor, chunk);
+        if (this.#error === undefined) writeFileSync(descriptor, chunk);
       } catch (err) {
         this.#fail(err);
       }
@@ -115,6 +115,6 @@ class FileWriter implements ArchiveExtractor {
   }
 
   #fail(err: unknown): void {
-    this.#fault ??= err instanceof Failure ? err : new Failure(`error: ${escapeTerminal(errorMessage(err))}`);
+    this.#error ??= err instanceof Failure ? err : new Failure(`error: ${escapeTerminal(errorMessage(err))}`);
   }
 }

@@ -22,16 +22,16 @@ const agent = verifyingAgent({ keepAlive: true, timeout: 5000 });
 export const defaultServer = 'http://localhost:8080';
 const serviceAccount = '/var/run/secrets/kubernetes.io/serviceaccount';
 
-/** The context that flags and files choose. */
+/** The context selected by the flags and kubeconfig files. */
 export interface ChosenContext {
-  /** The address of the server. */
+  /** The URL of the API server. */
   readonly server: string;
-  /** May ask another program for the user's credentials. Throws Failure. */
+  /** May run a credential plugin. Throws Failure. */
   readonly config: () => ClientConfig;
   readonly namespace: string;
 }
 
-/** Throws Failure, in upstream's words, for a context, cluster or user that is not there. */
+/** Throws Failure with upstream's message if the context, cluster or user does not exist. */
 export function chooseContext(files: KubeconfigFiles, flags: Flags): ChosenContext {
   const config = files.read();
   const inCluster = process.env['KUBERNETES_SERVICE_HOST'];
@@ -68,7 +68,7 @@ function named(entries: ReadonlyMap<string, Fields>, name: string, what: string,
   return found ?? {};
 }
 
-/** Flags that set the field of their name, each with the field that would otherwise take precedence. */
+/** Flags that override the kubeconfig field of the same name, each with the field that it must clear to take effect. */
 const flagFields = {
   cluster: {
     server: 'tls-server-name',
@@ -125,7 +125,7 @@ function clientConfig(cluster: Fields, user: Fields, flags: Flags): ClientConfig
   }
 }
 
-/** Inside of a pod, its service account is the user. */
+/** Returns the in-cluster configuration, which uses the pod's service account. */
 function podContext(host: string): ChosenContext {
   const port = process.env['KUBERNETES_SERVICE_PORT'] ?? '443';
   const server = `https://${host.includes(':') ? `[${host}]` : host}:${port}`;
@@ -146,7 +146,7 @@ interface Opened {
   readonly credentials: CredentialFiles;
 }
 
-/** Reads its configuration when the first request is made: some commands need no server. */
+/** Loads its configuration on the first request, because some commands need no server. */
 export class LazyTransport implements Transport {
   readonly #choose: () => ChosenContext;
   readonly #clock: Clock;
@@ -171,7 +171,7 @@ export class LazyTransport implements Transport {
       ...this.#settings.headers,
       ...(token !== undefined && { authorization: `Bearer ${token}` }),
     } as TransportRequest['headers'];
-    // A gateway serves several clusters below paths of one host.
+    // A gateway may serve several clusters under different paths of one host.
     const prefix = new URL(config.server).pathname.replace(/\/$/, '');
     const log = this.#startLog(request.method, request.path);
     const response = await transport
@@ -196,7 +196,7 @@ export class LazyTransport implements Transport {
     };
   }
 
-  /** Undefined without a usable configuration. */
+  /** The URL of the server, or undefined if the configuration is unusable. */
   get address(): string | undefined {
     try {
       return this.#choose().server;
@@ -210,13 +210,14 @@ export class LazyTransport implements Transport {
     return openWebSocket({ config, credentials, path, protocol, headers: this.#settings.headers }, signal);
   }
 
-  /** A request of Node's own, for connections that turn into something else than HTTP. The caller ends it. */
-  request(method: string, path: string, headers: OutgoingHttpHeaders): ClientRequest {
+  /** Starts a raw Node.js request, for proxying and connection upgrades. The caller must end it. */
+  request(method: string, path: string, headers: OutgoingHttpHeaders, withServerPath = true): ClientRequest {
     const { config, credentials } = this.#open();
     const token = credentials.token();
-    const address = new URL(config.server.replace(/\/$/, '') + path);
+    const address = new URL(config.server);
     const options = {
       method,
+      path: (withServerPath ? address.pathname.replace(/\/$/, '') : '') + path,
       headers: {
         ...(token !== undefined && { authorization: `Bearer ${token}` }),
         ...headers,
@@ -233,11 +234,16 @@ export class LazyTransport implements Transport {
     });
   }
 
+  /** Throws Failure if the kubeconfig or its credentials are unusable. */
+  checkConfig(): void {
+    this.#open();
+  }
+
   close(): void {
     this.#opened?.transport.close();
   }
 
-  /** Asked once, also when it fails: several requests begin together. */
+  /** Caches a failure too, because concurrent requests would each run the credential plugin. */
   #config(): ClientConfig {
     if (this.#failure !== undefined) throw this.#failure.cause;
     try {

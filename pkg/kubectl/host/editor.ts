@@ -6,18 +6,18 @@ import { shellQuote } from '../../base/persistent-shell.ts';
 import { readTextFile } from '../../base/text-file.ts';
 import { Failure } from '../failure.ts';
 
-/** Opens a text in the user's editor and returns what is there when it is closed. */
+/** Opens text in the user's editor, and returns the result when the editor exits. */
 export async function editText(text: string, suffix: string): Promise<string> {
   const editor = process.env['KUBE_EDITOR'] || process.env['EDITOR'] || 'vi';
-  const folder = mkdtempSync(path.join(tmpdir(), 'kubectl-edit-'));
-  const file = path.join(folder, `edit${suffix}`);
+  const directoryPath = mkdtempSync(path.join(tmpdir(), 'kubectl-edit-'));
+  const file = path.join(directoryPath, `edit${suffix}`);
   try {
     writeFileSync(file, text, { mode: 0o600 });
     const { status } = spawnSync('/bin/sh', ['-c', `${editor} ${shellQuote(file)}`], { stdio: 'inherit' });
     if (status !== 0) throw new Failure(`error: there was a problem with the editor ${JSON.stringify(editor)}`);
     return readTextFile(file);
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directoryPath, { recursive: true, force: true });
   }
 }
 

@@ -6,14 +6,14 @@ import { withExecCredential } from './exec-credential.ts';
 import { KubeconfigFiles } from './kubeconfig-files.ts';
 
 const apiVersion = 'client.authentication.k8s.io/v1';
-const folder = mkdtempSync(path.join(tmpdir(), 'exec-credential-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directoryPath = mkdtempSync(path.join(tmpdir(), 'exec-credential-'));
+afterAll(() => rmSync(directoryPath, { recursive: true }));
 
-/** A program that notes what it is asked, and prints this. */
+/** Returns a credential plugin that records its input and prints this status. */
 function program(status: object, version = apiVersion): string {
-  const file = path.join(folder, 'program');
-  const answer = JSON.stringify({ apiVersion: version, kind: 'ExecCredential', status });
-  writeFileSync(file, `#!/bin/sh\necho "$1 $REGION $KUBERNETES_EXEC_INFO" > ${folder}/asked\necho '${answer}'\n`);
+  const file = path.join(directoryPath, 'program');
+  const reply = JSON.stringify({ apiVersion: version, kind: 'ExecCredential', status });
+  writeFileSync(file, `#!/bin/sh\necho "$1 $REGION $KUBERNETES_EXEC_INFO" > ${directoryPath}/asked\necho '${reply}'\n`);
   chmodSync(file, 0o755);
   return file;
 }
@@ -30,11 +30,11 @@ const user = (command: string, more: Fields = {}): Fields => ({
   },
 });
 
-test('a token comes from the program, which is told of the cluster if it asks for that', () => {
+test('gets a token from the plugin, and passes cluster information if it is requested', () => {
   const command = program({ token: 't-1' });
   expect(withExecCredential(user(command, { provideClusterInfo: true }), cluster)).toEqual({ token: 't-1' });
-  const [word, region, ...asked] = readFileSync(path.join(folder, 'asked'), 'utf8').trim().split(' ');
-  expect([word, region, JSON.parse(asked.join(' '))]).toEqual([
+  const [word, region, ...requested] = readFileSync(path.join(directoryPath, 'asked'), 'utf8').trim().split(' ');
+  expect([word, region, JSON.parse(requested.join(' '))]).toEqual([
     'get-token',
     'north',
     {
@@ -45,7 +45,7 @@ test('a token comes from the program, which is told of the cluster if it asks fo
   ]);
 });
 
-test('a certificate with its key, too; none is asked for where there is a token', () => {
+test('gets a certificate and key, and skips the plugin if the user has a token', () => {
   const command = program({ clientCertificateData: 'c', clientKeyData: 'k' });
   expect(withExecCredential(user(command), cluster)).toEqual({
     'client-certificate-data': 'Yw==',
@@ -54,12 +54,12 @@ test('a certificate with its key, too; none is asked for where there is a token'
   expect(withExecCredential({ ...user('/nowhere'), token: 'own' }, cluster)).toEqual({ token: 'own' });
 });
 
-test('a program beside the kubeconfig is found from anywhere', () => {
-  const file = path.join(folder, 'kubeconfig');
+test('resolves a plugin path relative to the kubeconfig', () => {
+  const file = path.join(directoryPath, 'kubeconfig');
   const users = ['./program', 'program'].map((command) => ({ name: command, user: user(command) }));
   writeFileSync(file, JSON.stringify({ users }));
   const found = [...new KubeconfigFiles(file).read().users.values()].map(({ exec }) => exec);
-  expect(found).toMatchObject([{ command: path.join(folder, 'program') }, { command: 'program' }]);
+  expect(found).toMatchObject([{ command: path.join(directoryPath, 'program') }, { command: 'program' }]);
 });
 
 test.each([
@@ -74,6 +74,6 @@ test.each([
   ],
   [() => user('true', { apiVersion: 'v9' }), 'exec plugin: invalid apiVersion "v9"'],
   [() => user('true', { interactiveMode: 'Sometimes' }), 'unknown interactiveMode: "Sometimes"'],
-])('%#: what is wrong is said', (make, reason) => {
+])('%#: reports the error', (make, reason) => {
   expect(() => withExecCredential(make(), cluster)).toThrow(reason);
 });

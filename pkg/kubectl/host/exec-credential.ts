@@ -11,18 +11,21 @@ const textIn = (object: JsonObject, name: string): string => {
   return typeof value === 'string' ? value : '';
 };
 
-const refuse = (why: string): Failure => new Failure(`Unable to connect to the server: getting credentials: ${why}`);
+const credentialError = (why: string): Failure =>
+  new Failure(`Unable to connect to the server: getting credentials: ${why}`);
 
-/** Whether the program may ask its user. */
+/** Whether the plugin may prompt the user. */
 function isInteractive(mode: string): boolean {
   if (!['Never', 'IfAvailable', 'Always'].includes(mode))
-    throw refuse(`exec plugin cannot support interactive mode: unknown interactiveMode: ${JSON.stringify(mode)}`);
+    throw credentialError(
+      `exec plugin cannot support interactive mode: unknown interactiveMode: ${JSON.stringify(mode)}`,
+    );
   if (mode === 'Always' && !process.stdin.isTTY)
-    throw refuse('exec plugin cannot support interactive mode: standard input is not a terminal');
+    throw credentialError('exec plugin cannot support interactive mode: standard input is not a terminal');
   return mode !== 'Never' && process.stdin.isTTY;
 }
 
-/** Of the cluster, what a program gets that asks for it. */
+/** Returns the cluster information for a plugin that sets provideClusterInfo. */
 function clusterInfo(cluster: Fields): JsonObject {
   const names = ['server', 'tls-server-name', 'insecure-skip-tls-verify', 'certificate-authority-data', 'proxy-url'];
   const extensions = jsonObjects(cluster['extensions'] as JsonValue | undefined);
@@ -48,22 +51,23 @@ function run(exec: JsonObject, apiVersion: string, cluster: Fields): JsonObject 
   });
   if ((error as NodeJS.ErrnoException | undefined)?.code === 'ENOENT') {
     const hint = textIn(exec, 'installHint');
-    throw refuse(`exec: executable ${command} not found${hint === '' ? '' : `\n\n${hint}`}`);
+    throw credentialError(`exec: executable ${command} not found${hint === '' ? '' : `\n\n${hint}`}`);
   }
-  if (error !== undefined) throw refuse(`exec: ${error.message}`);
-  if (status !== 0) throw refuse(`exec: executable ${command} failed with exit code ${status ?? 'of a signal'}`);
+  if (error !== undefined) throw credentialError(`exec: ${error.message}`);
+  if (status !== 0)
+    throw credentialError(`exec: executable ${command} failed with exit code ${status ?? 'of a signal'}`);
   try {
-    const answer: unknown = JSON.parse(stdout);
-    if (isJsonObject(answer)) return answer;
+    const reply: unknown = JSON.parse(stdout);
+    if (isJsonObject(reply)) return reply;
   } catch {
-    // Its text may hold credentials.
+    // Drop the parse error, because it may quote credentials.
   }
-  throw refuse('decoding stdout: it is not a JSON object');
+  throw credentialError('decoding stdout: it is not a JSON object');
 }
 
 /**
- * What a user's `exec` says is asked of a program, as the users of most clouds are: a token, or a certificate with its key.
- * Returns the fields of a user. No program runs for one who has a token already.
+ * Runs the user's exec credential plugin, and returns the user's fields with the resulting token or client certificate.
+ * The plugin is skipped if the user already has a token.
  */
 export function withExecCredential(user: Fields, cluster: Fields): Fields {
   const { exec, ...rest } = user as JsonObject;
@@ -72,18 +76,19 @@ export function withExecCredential(user: Fields, cluster: Fields): Fields {
   const apiVersion = textIn(exec, 'apiVersion');
   if (!apiVersions.includes(apiVersion))
     throw new Failure(`error: exec plugin: invalid apiVersion ${JSON.stringify(apiVersion)}`);
-  const answer = run(exec, apiVersion, cluster);
-  if (answer['apiVersion'] !== apiVersion)
-    throw refuse(
-      `exec plugin is configured to use API version ${apiVersion}, plugin returned version ${textIn(answer, 'apiVersion')}`,
+  const reply = run(exec, apiVersion, cluster);
+  if (reply['apiVersion'] !== apiVersion)
+    throw credentialError(
+      `exec plugin is configured to use API version ${apiVersion}, plugin returned version ${textIn(reply, 'apiVersion')}`,
     );
-  const { status } = answer;
-  if (!isJsonObject(status)) throw refuse("exec plugin didn't return a status field");
+  const { status } = reply;
+  if (!isJsonObject(status)) throw credentialError("exec plugin didn't return a status field");
   const [token, certificate, key] = ['token', 'clientCertificateData', 'clientKeyData'].map((name) =>
     textIn(status, name),
   ) as [string, string, string];
-  if (token + certificate + key === '') throw refuse("exec plugin didn't return a token or cert/key pair");
-  if ((certificate === '') !== (key === '')) throw refuse('exec plugin returned only certificate or key, not both');
+  if (token + certificate + key === '') throw credentialError("exec plugin didn't return a token or cert/key pair");
+  if ((certificate === '') !== (key === ''))
+    throw credentialError('exec plugin returned only certificate or key, not both');
   const inBase64 = (pem: string): string => Buffer.from(pem).toString('base64');
   return {
     ...rest,

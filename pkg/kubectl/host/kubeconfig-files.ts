@@ -16,7 +16,7 @@ import { failedRead } from '../objects/file-bytes.ts';
 
 const fileFields = ['certificate-authority', 'client-certificate', 'client-key', 'tokenFile'];
 
-/** The files that kubectl reads: --kubeconfig, else those of KUBECONFIG, else the one in the home directory. */
+/** The kubeconfig files in use: --kubeconfig, then KUBECONFIG, then ~/.kube/config. */
 export class KubeconfigFiles {
   /** Whether --kubeconfig names the file. */
   readonly isExplicit: boolean;
@@ -30,14 +30,14 @@ export class KubeconfigFiles {
     this.#files = files.length > 0 ? files : [path.join(homedir(), '.kube/config')];
   }
 
-  /** All files as one. Their own paths are made absolute, because they begin at their file. */
+  /** Returns the merged files. Paths are made absolute, because each is relative to its own file. */
   read(): Kubeconfig {
     const [first = ''] = this.#files;
     if (this.isExplicit && !existsSync(first)) throw new Failure(`error: stat ${first}: no such file or directory`);
     return mergeKubeconfigs(this.#files.map((file) => absolute(this.#load(file), file)));
   }
 
-  /** All files as one, with paths as the user wrote them. */
+  /** Returns the merged files, with paths as the user wrote them. */
   readAsWritten(): Kubeconfig {
     return mergeKubeconfigs(this.#files.map((file) => this.#load(file)));
   }
@@ -64,7 +64,7 @@ export class KubeconfigFiles {
     return relative.startsWith('..') ? path.resolve(file) : relative;
   }
 
-  /** Replaces the file at once, so that a full disk or another reader never sees half of it. */
+  /** Replaces the file atomically, so that neither a full disk nor a concurrent reader sees a partial file. */
   write(text: string): void {
     const file = this.#only();
     try {
@@ -94,22 +94,22 @@ function canReplace(file: string, stats: Stats): boolean {
   return stats.isFile() && stats.nlink === 1 && stats.dev === directory.dev && isOwn(stats) && isOwn(directory);
 }
 
-/** One without a slash is found by PATH. */
-function withAbsoluteCommand(exec: JsonObject, folder: string): JsonObject {
+/** A command without a slash is looked up in PATH. */
+function withAbsoluteCommand(exec: JsonObject, directoryPath: string): JsonObject {
   const { command } = exec;
   return typeof command === 'string' && command.includes('/')
-    ? { ...exec, command: path.resolve(folder, command) }
+    ? { ...exec, command: path.resolve(directoryPath, command) }
     : exec;
 }
 
 function absolute(config: Kubeconfig, file: string): Kubeconfig {
-  const folder = path.dirname(path.resolve(file));
+  const directoryPath = path.dirname(path.resolve(file));
   const fixed = (fields: Fields): Fields =>
     Object.fromEntries(
       Object.entries(fields).map(([name, value]) => {
-        if (name === 'exec' && isJsonObject(value)) return [name, withAbsoluteCommand(value, folder)];
+        if (name === 'exec' && isJsonObject(value)) return [name, withAbsoluteCommand(value, directoryPath)];
         const isFile = fileFields.includes(name) && typeof value === 'string' && value !== '';
-        return [name, isFile ? path.resolve(folder, value) : value];
+        return [name, isFile ? path.resolve(directoryPath, value) : value];
       }),
     );
   const all = (entries: ReadonlyMap<string, Fields>): ReadonlyMap<string, Fields> =>

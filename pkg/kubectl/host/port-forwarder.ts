@@ -11,10 +11,10 @@ import type { LazyTransport } from './connection.ts';
 
 type Forward = NonNullable<ExtendedTerminal['forwardPorts']>;
 
-/** Opens ports of this computer that lead to a pod, each connection by streams of one SPDY connection to the API server. */
+/** Forwards local ports to a pod. Each connection uses streams of one SPDY connection to the API server. */
 export async function forwardPorts(
   transport: LazyTransport,
-  ...[pod, ports, notes, signal, addresses = ['localhost']]: Parameters<Forward>
+  ...[pod, ports, listener, signal, addresses = ['localhost']]: Parameters<Forward>
 ): Promise<void> {
   const hosts = addresses.flatMap(hostsOf);
   const [socket, head] = await upgrade(transport, pod);
@@ -28,8 +28,8 @@ export async function forwardPorts(
         for (const connection of waiting) connection.resume();
         waiting.clear();
       });
-      const accept: Accept = (port, connection) => join({ spdy, waiting, notes }, port, connection);
-      openAll(ports, hosts, notes, accept, servers).catch(reject);
+      const accept: Accept = (port, connection) => join({ spdy, waiting, listener }, port, connection);
+      openAll(ports, hosts, listener, accept, servers).catch(reject);
     });
   } finally {
     for (const server of servers) server.close();
@@ -37,7 +37,7 @@ export async function forwardPorts(
   }
 }
 
-/** `localhost` is both loopback addresses, of which one may be missing. */
+/** `localhost` means both loopback addresses, one of which may be unavailable. */
 function hostsOf(address: string): readonly string[] {
   if (address === 'localhost') return ['127.0.0.1', '::1'];
   if (isIP(address) === 0) throw new Failure(`error: ${address} is not a valid IP`);
@@ -56,19 +56,19 @@ async function upgrade(
   });
   return new Promise((resolve, reject) => {
     request.on('upgrade', (_, socket: Duplex, head: Buffer) => resolve([socket, head]));
-    request.on('response', (response) => void refusal(response).then(reject, reject));
+    request.on('response', (response) => void statusError(response).then(reject, reject));
     request.on('error', reject);
     request.end();
   });
 }
 
-async function refusal(response: IncomingMessage): Promise<Failure> {
+async function statusError(response: IncomingMessage): Promise<Failure> {
   const body = await text(response);
   let message = body.trim();
   try {
     message = (JSON.parse(body) as Partial<Status>).message ?? message;
   } catch {
-    // Not every server in between answers with a Status.
+    // A proxy may respond with something other than a Status.
   }
   return new Failure(`error: error upgrading connection: ${message}`);
 }
@@ -78,14 +78,14 @@ type Accept = (port: PortPair, connection: Socket) => void;
 async function openAll(
   ports: readonly PortPair[],
   hosts: readonly string[],
-  notes: ForwardingListener,
+  listener: ForwardingListener,
   accept: Accept,
   servers: Server[],
 ): Promise<void> {
   let opened = 0;
   for (const { local, remote } of ports) {
     let chosen = local;
-    const faults: string[] = [];
+    const problems: string[] = [];
     for (const host of hosts) {
       const server = createServer({ allowHalfOpen: true }, (connection) =>
         accept({ local: chosen, remote }, connection),
@@ -93,17 +93,20 @@ async function openAll(
       try {
         await listen(server, chosen, host);
       } catch (err) {
-        faults.push(`unable to create listener: ${errorMessage(err)}`);
+        problems.push(`unable to create listener: ${errorMessage(err)}`);
         continue;
       }
       servers.push(server);
-      // A port that the system chose is the same at all addresses.
+      // Use the same ephemeral port on all addresses.
       chosen = (server.address() as AddressInfo).port;
-      notes.opened({ local: chosen, remote }, host.includes(':') ? `[${host}]` : host);
+      listener.opened({ local: chosen, remote }, host.includes(':') ? `[${host}]` : host);
     }
-    if (faults.length < hosts.length) opened++;
+    if (problems.length < hosts.length) opened++;
     else
-      notes.unopened({ local, remote }, `Listeners failed to create with the following errors: [${faults.join(' ')}]`);
+      listener.unopened(
+        { local, remote },
+        `Listeners failed to create with the following errors: [${problems.join(' ')}]`,
+      );
   }
   if (opened === 0)
     throw new Failure(
@@ -122,25 +125,25 @@ let requests = 0;
 
 interface Link {
   readonly spdy: SpdyClient;
-  /** Connections that may send on when the link has room again. */
+  /** Connections that are paused until the SPDY connection drains. */
   readonly waiting: Set<Socket>;
-  readonly notes: ForwardingListener;
+  readonly listener: ForwardingListener;
 }
 
-/** One connection has two streams: its bytes, and what went wrong with them. */
-function join({ spdy, waiting, notes }: Link, port: PortPair, connection: Socket): void {
-  notes.used(port);
+/** Each connection has a data stream and an error stream. */
+function join({ spdy, waiting, listener }: Link, port: PortPair, connection: Socket): void {
+  listener.used(port);
   const headers = { port: String(port.remote), requestid: String(requests++) };
-  let fault = '';
+  let problem = '';
   const errors = spdy.open(
     { ...headers, streamtype: 'error' },
     {
       onData: (payload) => {
-        fault += payload.toString();
+        problem += payload.toString();
       },
       onEnd: () => {
-        if (fault === '') return;
-        notes.failed(port, fault);
+        if (problem === '') return;
+        listener.failed(port, problem);
         connection.destroy();
       },
     },
@@ -167,7 +170,7 @@ function join({ spdy, waiting, notes }: Link, port: PortPair, connection: Socket
   connection.on('close', () => {
     waiting.delete(connection);
     stream.end();
-    // What waited for this connection goes on.
+    // Resume reading, in case it was paused for this connection.
     spdy.resume();
   });
 }

@@ -20,12 +20,12 @@ export interface Streams {
   readonly stderr: Writable;
 }
 
-/** How often a manifest is asked for at its URL. */
+/** The maximum number of attempts to download a manifest. */
 const attemptsMax = 3;
 
 async function download(url: string): Promise<Uint8Array> {
   for (let attempt = 1; ; attempt++) {
-    const answer = await fetch(url).catch((cause: unknown) => {
+    const reply = await fetch(url).catch((cause: unknown) => {
       if (attempt < attemptsMax) return undefined;
       throw new Failure(
         `The connection to the server ${new URL(url).host} was refused - did you specify the right host or port?`,
@@ -33,10 +33,10 @@ async function download(url: string): Promise<Uint8Array> {
         { cause },
       );
     });
-    if (answer?.ok === true) return new Uint8Array(await answer.arrayBuffer());
-    if (answer !== undefined && (answer.status < 500 || attempt >= attemptsMax))
+    if (reply?.ok === true) return new Uint8Array(await reply.arrayBuffer());
+    if (reply !== undefined && (reply.status < 500 || attempt >= attemptsMax))
       throw new Failure(
-        `error: unable to read URL ${JSON.stringify(url)}, server reported ${answer.status} ${answer.statusText}, status code=${answer.status}`,
+        `error: unable to read URL ${JSON.stringify(url)}, server reported ${reply.status} ${reply.statusText}, status code=${reply.status}`,
       );
   }
 }
@@ -45,23 +45,23 @@ function isDirectory(path: string): boolean {
   try {
     return statSync(path).isDirectory();
   } catch {
-    // Reading the path reports the reason.
+    // Reading the path will report the error.
     return false;
   }
 }
 
 function takeOver(onSize: (columns: number, rows: number) => void): () => void {
-  const tellSize = (): void => onSize(process.stdout.columns, process.stdout.rows);
+  const reportSize = (): void => onSize(process.stdout.columns, process.stdout.rows);
   process.stdin.setRawMode(true);
-  process.stdout.on('resize', tellSize);
-  tellSize();
+  process.stdout.on('resize', reportSize);
+  reportSize();
   return () => {
     process.stdin.setRawMode(false);
-    process.stdout.off('resize', tellSize);
+    process.stdout.off('resize', reportSize);
   };
 }
 
-/** The streams, files and editor of this process. */
+/** Returns a terminal that uses the streams, files and editor of this process. */
 export function processTerminal(
   {
     transport,
@@ -121,9 +121,9 @@ export function processTerminal(
       const { forwardPorts } = await import('./port-forwarder.ts');
       await forwardPorts(transport, ...forwarding);
     },
-    serveApi: async (site, signal) => {
+    serveApi: async (buildContext, signal) => {
       const { serveApi } = await import('./proxy-server.ts');
-      await serveApi(transport, site, signal);
+      await serveApi(transport, buildContext, signal);
     },
     archives: async () => (await import('./archives.ts')).archives,
     openSocket: (path, protocol, signal) => transport.openSocket(path, protocol, signal),

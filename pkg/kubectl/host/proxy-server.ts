@@ -1,14 +1,15 @@
 import { createServer, type IncomingMessage, type OutgoingHttpHeaders, type ServerResponse } from 'node:http';
 import { rmSync, statSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
+import { posix } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { errorMessage } from '../../base/errors.ts';
 import { Failure } from '../failure.ts';
 import type { ProxyOptions } from '../terminal.ts';
 import type { LazyTransport } from './connection.ts';
 
-/** Headers of one connection, which the next one has anew. */
-const ownHeaders = new Set([
+/** Hop-by-hop headers, which a proxy must not forward. */
+const hopByHopHeaders = new Set([
   'connection',
   'host',
   'keep-alive',
@@ -18,23 +19,24 @@ const ownHeaders = new Set([
   'transfer-encoding',
 ]);
 
-/** A server at this computer that passes requests on to the API with the user's credentials. */
-export async function serveApi(transport: LazyTransport, site: ProxyOptions, signal: AbortSignal): Promise<void> {
-  const server = createServer((request, response) => answer(transport, site, request, response));
+/** Runs a local proxy that forwards requests to the API server with the user's credentials. */
+export async function serveApi(transport: LazyTransport, options: ProxyOptions, signal: AbortSignal): Promise<void> {
+  transport.checkConfig();
+  const server = createServer((request, response) => proxyRequest(transport, options, request, response));
   server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) =>
-    passOn(transport, site, request, socket, head),
+    proxyUpgrade(transport, options, request, socket, head),
   );
   await new Promise<void>((resolve, reject) => {
     server.once('error', (err) => reject(new Failure(`error: ${errorMessage(err)}`)));
-    if (site.socket === undefined) server.listen(site.port, site.address, resolve);
+    if (options.socket === undefined) server.listen(options.port, options.address, resolve);
     else {
-      if (statSync(site.socket, { throwIfNoEntry: false })?.isSocket() === true) rmSync(site.socket);
+      if (statSync(options.socket, { throwIfNoEntry: false })?.isSocket() === true) rmSync(options.socket);
       const mask = process.umask(0o077);
-      server.listen(site.socket, resolve);
+      server.listen(options.socket, resolve);
       process.umask(mask);
     }
   });
-  site.opened(site.socket ?? addressText(server.address() as AddressInfo));
+  options.opened(options.socket ?? addressText(server.address() as AddressInfo));
   await new Promise<void>((resolve) => signal.addEventListener('abort', () => resolve(), { once: true }));
   server.close();
   server.closeAllConnections();
@@ -43,77 +45,97 @@ export async function serveApi(transport: LazyTransport, site: ProxyOptions, sig
 const addressText = ({ address, port }: AddressInfo): string =>
   `${address.includes(':') ? `[${address}]` : address}:${port}`;
 
-/** The path at the API, or why there is none. */
-function place(site: ProxyOptions, { method = '', url = '/', headers }: IncomingMessage): string | 403 | 404 {
-  const [path = ''] = url.split('?');
-  const there = site.pathOf(path);
-  if (there === undefined) return 404;
-  const host = (headers.host ?? '').replace(/^(.*):\d+$/, '$1');
-  if (!site.accepts(method, there, host)) return 403;
-  return there + url.slice(path.length);
+interface Rejection {
+  readonly status: number;
+  readonly text: string;
+  readonly location?: string;
 }
 
-const refusals = { 403: 'Forbidden', 404: '404 page not found' } as const;
+/** Decodes byte by byte, as the API server does before it routes a request. */
+const decodePath = (path: string): string =>
+  path.replace(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)));
 
-function answer(
+/** Returns the path and query to request from the API server. The filter sees the path as the API server will. */
+function route(options: ProxyOptions, { method = '', url = '/', headers }: IncomingMessage): string | Rejection {
+  const [path = ''] = url.split('?');
+  const query = url.slice(path.length);
+  if (!path.startsWith('/') || /%(?![\da-f]{2})/i.test(path)) return { status: 400, text: 'Bad Request' };
+  const clean = posix.normalize(path.replaceAll('\\', '%5C'));
+  if (clean !== path) return { status: 301, text: 'Moved Permanently', location: clean + query };
+  const target = options.pathOf(path);
+  if (target === undefined) return { status: 404, text: '404 page not found' };
+  const host = (headers.host ?? '').replace(/^(.*):\d+$/, '$1');
+  const decoded = decodePath(target);
+  const isAccepted = [decoded, posix.normalize(decoded)].every((form) => options.accepts(method, form, host));
+  return isAccepted ? target + query : { status: 403, text: 'Forbidden' };
+}
+
+function proxyRequest(
   transport: LazyTransport,
-  site: ProxyOptions,
+  options: ProxyOptions,
   request: IncomingMessage,
   response: ServerResponse,
 ): void {
-  const path = place(site, request);
-  if (typeof path === 'number') {
-    response.writeHead(path, { 'content-type': 'text/plain; charset=utf-8' }).end(`${refusals[path]}\n`);
-    return;
-  }
-  const onward = transport.request(request.method ?? 'GET', path, forwarded(request));
+  const reject = ({ status, text, location }: Rejection): void => {
+    const headers = { 'content-type': 'text/plain; charset=utf-8', ...(location !== undefined && { location }) };
+    response.writeHead(status, headers).end(`${text}\n`);
+  };
+  const path = route(options, request);
+  if (typeof path !== 'string') return reject(path);
+  const onward = transport.request(request.method ?? 'GET', path, forwarded(request), options.appendsServerPath);
   onward.on('response', (reply) => {
-    response.writeHead(reply.statusCode ?? 502, forwarded(reply));
-    reply.pipe(response);
+    // A watch may send nothing for a long time, so the client needs the headers now.
+    response.writeHead(reply.statusCode ?? 502, forwarded(reply)).flushHeaders();
+    reply.on('error', () => response.destroy()).pipe(response);
   });
   onward.on('error', (err) => {
     if (response.headersSent) response.destroy();
-    else response.writeHead(502, { 'content-type': 'text/plain; charset=utf-8' }).end(`${errorMessage(err)}\n`);
+    else reject({ status: 500, text: errorMessage(err) });
   });
   response.on('close', () => onward.destroy());
   request.pipe(onward);
 }
 
 function forwarded({ headers }: IncomingMessage): OutgoingHttpHeaders {
-  return Object.fromEntries(Object.entries(headers).filter(([name]) => !ownHeaders.has(name)));
+  return Object.fromEntries(Object.entries(headers).filter(([name]) => !hopByHopHeaders.has(name)));
 }
 
-/** Connections that turn into something else, such as a WebSocket. */
-function passOn(
+/** Proxies a connection upgrade, such as a WebSocket. */
+function proxyUpgrade(
   transport: LazyTransport,
-  site: ProxyOptions,
+  options: ProxyOptions,
   request: IncomingMessage,
   socket: Duplex,
   head: Buffer,
 ): void {
   socket.on('error', () => undefined);
-  const path = place(site, request);
-  if (typeof path === 'number') {
-    socket.end(`HTTP/1.1 ${path} ${refusals[path]}\r\nconnection: close\r\ncontent-length: 0\r\n\r\n`);
+  const path = route(options, request);
+  if (typeof path !== 'string') {
+    socket.end(`HTTP/1.1 ${path.status} ${path.text}\r\nconnection: close\r\ncontent-length: 0\r\n\r\n`);
     return;
   }
-  const onward = transport.request(request.method ?? 'GET', path, { ...forwarded(request), connection: 'Upgrade' });
+  const onward = transport.request(
+    request.method ?? 'GET',
+    path,
+    { ...forwarded(request), connection: 'Upgrade' },
+    options.appendsServerPath,
+  );
   const begin = (reply: IncomingMessage): void => {
     const lines = reply.rawHeaders.flatMap((name, at, all) =>
       at % 2 === 0 ? [`${name}: ${all[at + 1] ?? ''}\r\n`] : [],
     );
     socket.write(`HTTP/1.1 ${reply.statusCode ?? 502} ${reply.statusMessage ?? ''}\r\n${lines.join('')}\r\n`);
   };
-  onward.on('upgrade', (reply, there: Duplex, first: Buffer) => {
+  onward.on('upgrade', (reply, upstream: Duplex, first: Buffer) => {
     begin(reply);
     socket.write(first);
-    there.write(head);
-    there.on('error', () => socket.destroy());
-    there.pipe(socket).pipe(there);
+    upstream.write(head);
+    upstream.on('error', () => socket.destroy());
+    upstream.pipe(socket).pipe(upstream);
   });
   onward.on('response', (reply) => {
     begin(reply);
-    reply.pipe(socket);
+    reply.on('error', () => socket.destroy()).pipe(socket);
   });
   onward.on('error', () => socket.destroy());
   socket.on('close', () => onward.destroy());

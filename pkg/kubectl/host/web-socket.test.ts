@@ -7,7 +7,7 @@ import { runKubectl } from '../run.ts';
 import type { ExtendedTerminal } from '../terminal.ts';
 import { openWebSocket } from './web-socket.ts';
 
-/** Stands for the API server: a pod whose only command repeats its input. */
+/** A fake API server with a pod that echoes its input. */
 let server: WebSocketServer;
 let url: string;
 const clock = new SystemClock();
@@ -44,14 +44,17 @@ beforeAll(async () => {
   server = new WebSocketServer({ host: '127.0.0.1', port: 0, handleProtocols: (names) => [...names][0] ?? false });
   server.on('connection', (socket, { url: path = '' }) => {
     const words = new URL(path, 'http://server').searchParams.getAll('command');
-    const say = (channel: number, said: string | Buffer): void =>
+    const printLine = (channel: number, said: string | Buffer): void =>
       socket.send(Buffer.concat([Buffer.of(channel), Buffer.from(said as string)]));
-    say(1, `${words.join(' ')}: `);
+    printLine(1, `${words.join(' ')}: `);
     socket.on('message', (data: Buffer) => {
-      if (data[0] === 0) say(1, data.subarray(1));
+      if (data[0] === 0) printLine(1, data.subarray(1));
       else {
-        say(2, 'bye\n');
-        say(3, JSON.stringify({ status: 'Failure', details: { causes: [{ reason: 'ExitCode', message: '7' }] } }));
+        printLine(2, 'bye\n');
+        printLine(
+          3,
+          JSON.stringify({ status: 'Failure', details: { causes: [{ reason: 'ExitCode', message: '7' }] } }),
+        );
         socket.close();
       }
     });
@@ -64,13 +67,13 @@ afterAll(() => new Promise<void>((resolve) => server.close(() => resolve())));
 async function* input(): AsyncGenerator<Uint8Array> {
   yield Buffer.from('hello ');
   yield Buffer.from('there\n');
-  // No text: a picture, an archive.
+  // Binary output, such as an image or an archive.
   yield Buffer.of(0xff, 0x80);
 }
 
 test('exec -i passes input, output, errors and the exit code', async () => {
   let [out, err] = ['', ''];
-  const answer = (path: string): string =>
+  const reply = (path: string): string =>
     JSON.stringify(path.includes('/pods/') ? pod : path === '/api' ? discovery : { items: [] });
   const config = { server: url };
   const terminal: ExtendedTerminal = {
@@ -81,7 +84,7 @@ test('exec -i passes input, output, errors and the exit code', async () => {
           header: () => undefined,
           headers: () => [],
           body: (async function* () {
-            yield answer(path);
+            yield reply(path);
           })(),
         }),
       close: () => undefined,

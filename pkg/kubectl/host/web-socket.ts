@@ -17,10 +17,10 @@ export interface SocketRequest {
   readonly headers?: OutgoingHttpHeaders;
 }
 
-/** How many messages wait unread before the server has to. */
+/** The number of unread messages at which backpressure starts. */
 const waitingMax = 64;
 
-async function refusalOf(response: IncomingMessage): Promise<StatusError> {
+async function statusErrorOf(response: IncomingMessage): Promise<StatusError> {
   const body = await text(response);
   try {
     return new StatusError(JSON.parse(body) as Partial<Status>);
@@ -33,7 +33,7 @@ async function* messagesOf(events: AsyncIterable<unknown>): AsyncGenerator<Uint8
   for await (const event of events) yield (event as readonly [Buffer])[0];
 }
 
-/** Opens a stream of messages both ways. Rejects with Refusal when the server does not want it. */
+/** Opens a WebSocket to the API server. Rejects with StatusError if the server denies the upgrade. */
 export async function openWebSocket(
   { config, credentials, path, protocol, headers }: SocketRequest,
   signal: AbortSignal,
@@ -46,13 +46,13 @@ export async function openWebSocket(
     ...(config.serverName !== undefined && { servername: config.serverName }),
     headers: { ...headers, ...(token !== undefined && { authorization: `Bearer ${token}` }) },
   });
-  // The first messages may come with the answer.
+  // The first messages may arrive together with the handshake response.
   const events = on(socket, 'message', { close: ['close'], highWaterMark: waitingMax, signal });
   await new Promise<void>((resolve, reject) => {
     socket.once('open', resolve);
     socket.once('error', reject);
     socket.once('unexpected-response', (_, response) => {
-      refusalOf(response).then(reject, reject);
+      statusErrorOf(response).then(reject, reject);
     });
   });
   return {

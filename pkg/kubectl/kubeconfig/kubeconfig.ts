@@ -4,17 +4,17 @@ import { yamlText } from '../../api/yaml/yaml-text.ts';
 import { compareUtf8 } from '../../base/bytes.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { Failure } from '../failure.ts';
-import { sorted } from '../../api/jsonpath/template.ts';
+import { withSortedKeys } from '../../base/sort-keys.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
-/** A kubeconfig as it is written, its lists by name. */
+/** A kubeconfig file, with its lists converted to maps by name. */
 export interface Kubeconfig {
   readonly currentContext: string;
   readonly clusters: ReadonlyMap<string, Fields>;
   readonly contexts: ReadonlyMap<string, Fields>;
   readonly users: ReadonlyMap<string, Fields>;
-  /** `preferences` and `extensions`, which other tools keep their settings in. */
+  /** `preferences` and `extensions`, where other tools store their settings. */
   readonly others?: Fields;
 }
 
@@ -140,7 +140,7 @@ function writtenExec({
 function writtenExtensions(extensions: unknown): unknown {
   if (!Array.isArray(extensions) || !extensions.every(isJsonObject)) return extensions;
   return extensions
-    .map(({ name = '', ...content }) => ({ name, ...(sorted(content) as JsonObject) }))
+    .map(({ name = '', ...content }) => ({ name, ...(withSortedKeys(content) as JsonObject) }))
     .sort((a, b) => compareUtf8(String(a.name), String(b.name)));
 }
 
@@ -156,7 +156,7 @@ function writtenEntry(list: ListName, fields: Fields): Fields {
   return { ...Object.fromEntries(order.map((field) => [field, undefined])), ...set };
 }
 
-/** As an object to print, or to write: entries by name. */
+/** Converts a kubeconfig to an object for printing or writing, with entries sorted by name. */
 export function kubeconfigObject({ currentContext, others = {}, ...lists }: Kubeconfig): JsonObject {
   const rows = (list: ListName): readonly unknown[] | null =>
     lists[list].size === 0
@@ -173,14 +173,14 @@ export function kubeconfigObject({ currentContext, others = {}, ...lists }: Kube
     contexts: rows('contexts'),
     'current-context': currentContext,
     extensions: writtenExtensions(others['extensions']),
-  } as unknown as JsonObject;
+  } as JsonObject;
 }
 
 export function kubeconfigText(config: Kubeconfig): string {
   return yamlText(kubeconfigObject(config));
 }
 
-/** Several files as one: the first that has a name has it for good. */
+/** Merges several files. For each name, the first file that defines it wins. */
 export function mergeKubeconfigs(configs: readonly Kubeconfig[]): Kubeconfig {
   const merged = (list: ListName): ReadonlyMap<string, Fields> =>
     new Map(configs.toReversed().flatMap((config) => [...config[list]]));

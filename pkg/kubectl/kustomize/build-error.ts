@@ -1,14 +1,14 @@
-/** Why a kustomization cannot be built. What was being done stands in front, as upstream has it. */
+/** An error in building a kustomization. As in upstream, each enclosing step adds a prefix to the message. */
 export class BuildError extends Error {
   override readonly name = 'BuildError';
 }
 
-/** Runs it, and puts the words before the message of a BuildError. */
-export async function during<T>(doing: string, run: () => Promise<T>): Promise<T> {
+/** Runs a step, and prefixes the message of a BuildError with its description. */
+export async function during<T>(operationName: string, run: () => Promise<T>): Promise<T> {
   try {
     return await run();
   } catch (err) {
-    if (err instanceof BuildError) throw new BuildError(`${doing}: ${err.message}`, { cause: err });
+    if (err instanceof BuildError) throw new BuildError(`${operationName}: ${err.message}`, { cause: err });
     throw err;
   }
 }

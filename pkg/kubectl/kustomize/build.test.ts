@@ -3,7 +3,7 @@ import { VirtualClock } from '../../base/clock.ts';
 import type { ExtendedTerminal } from '../terminal.ts';
 import { buildKustomization } from './build.ts';
 
-/** A terminal whose folders are these files. */
+/** Returns a terminal with an in-memory file system. */
 function terminalWith(files: Readonly<Record<string, string>>, errors: string[] = []): ExtendedTerminal {
   const missing = (): never => {
     throw Object.assign(new Error('ENOENT'), { code: 'ENOENT' });
@@ -40,8 +40,8 @@ spec:
       - {name: b, image: redis}
 `;
 
-// Recorded from upstream's kubectl, the hash too.
-test('a base with a patch on top', async () => {
+// The expected output, including the hash, was recorded from upstream's kubectl.
+test('applies a patch to a base', async () => {
   const files = {
     'base/kustomization.yaml':
       'resources: [cm.yaml]\nnamePrefix: pre-\nlabels: [{pairs: {k: z}}]\nconfigMapGenerator: [{name: gen, literals: [a=b]}]\n',
@@ -70,7 +70,7 @@ metadata:
 `);
 });
 
-test('names, namespaces, labels, images and replicas reach all that depends on them', async () => {
+test('changes to names, namespaces, labels, images and replicas update all references', async () => {
   const patch = `apiVersion: apps/v1
 kind: Deployment
 metadata: {name: web}
@@ -140,7 +140,7 @@ spec:
 `);
 });
 
-test('a component changes what its kustomization has, and a generator merges', async () => {
+test("a component transforms its parent's resources, and a generator merges", async () => {
   const files = {
     'kustomization.yaml':
       'resources: [base]\ncomponents: [part]\nconfigMapGenerator: [{name: gen, behavior: merge, literals: [b=2]}]\n',
@@ -163,7 +163,7 @@ test.each([
   [{ 'kustomization.yaml': 'nope: 1' }, 'invalid Kustomization: json: unknown field "nope"'],
   [
     { 'kustomization.yaml': 'replacements: []' },
-    'this kubectl builds no kustomization with "replacements": give it the output of "kustomize build" with -f',
+    'this kubectl does not support "replacements" in a kustomization: pass the output of "kustomize build" with -f',
   ],
   [
     {
@@ -173,6 +173,40 @@ test.each([
     },
     'no resource matches strategic merge patch "ConfigMap.v1.[noGrp]/z.[noNs]": no matches for Id ConfigMap.v1.[noGrp]/z.[noNs]; failed to find unique target for patch ConfigMap.v1.[noGrp]/z.[noNs]',
   ],
-])('refuses %j', async (files, message) => {
+])('rejects %j', async (files, message) => {
   await expect(buildKustomization('.', terminalWith(files))).rejects.toThrow(`error: ${message}`);
+});
+
+const build = (kustomization: string, resources = configMap): Promise<string> =>
+  buildKustomization(
+    '.',
+    terminalWith({ 'kustomization.yaml': `resources: [a.yaml]\n${kustomization}`, 'a.yaml': resources }),
+  );
+
+test('merging into a ConfigMap without a hash does not add one', async () => {
+  expect(await build('configMapGenerator: [{name: kz, behavior: merge, literals: [a=b]}]')).toContain('name: kz\n');
+});
+
+test('a JSON patch can add an annotation to an object without any, and replace a missing field', async () => {
+  const operations = '[{op: add, path: /metadata/annotations/a, value: b}, {op: replace, path: /data/new, value: c}]';
+  expect(await build(`patches: [{target: {name: kz}, patch: '${operations}'}]`)).toMatch(
+    /new: c\n[^]*annotations:\n +a: b/,
+  );
+});
+
+test('a custom kind named like a cluster-scoped one gets the namespace, and sorts before longer kinds', async () => {
+  const resources = ['NodeClass', 'Node'].map((kind) => `apiVersion: a.io/v1\nkind: ${kind}\nmetadata: {name: a}\n`);
+  expect(await build('namespace: team', resources.join('---\n'))).toMatch(
+    /^.*\nkind: Node\n.*\n.*\n {2}namespace: team\n---/,
+  );
+});
+
+test.each([
+  ['images: [{name: a, tag: b}]', 'json: unknown field "tag"'],
+  [
+    'images: [{name: a, newTag: 1.2}]',
+    'cannot unmarshal number into Go struct field Image.images.newTag of type string',
+  ],
+])('rejects the nested field in %s', async (kustomization, message) => {
+  await expect(build(kustomization)).rejects.toThrow(message);
 });

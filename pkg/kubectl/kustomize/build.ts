@@ -1,25 +1,25 @@
-import { isJsonObject, type JsonValue } from '../../base/json.ts';
+import { type JsonObject, isJsonObject, type JsonValue } from '../../base/json.ts';
 import { yamlText } from '../../api/yaml/yaml-text.ts';
 import { Failure } from '../failure.ts';
-import { yamlDocuments } from '../objects/yaml-documents.ts';
 import type { ExtendedTerminal } from '../terminal.ts';
 import { BuildError, during } from './build-error.ts';
-import { Folder } from './directory.ts';
+import { KustomizationRoot } from './directory.ts';
 import { contentHash, generate } from './generate.ts';
 import { type Kustomization, readKustomization } from './kustomization.ts';
 import { renameReferences } from './name-references.ts';
 import { patchResources, patchWithOperations } from './patch.ts';
 import { idOf, idText, BuiltObject, type ResourceId, sameId } from './resource.ts';
 import { addAnnotations, addLabels, addToNames, changeImages, moveToNamespace, setReplicas } from './transform.ts';
+import { compareUtf8 } from '../../base/bytes.ts';
+import { readYamlDocuments } from '../../api/yaml/read-yaml.ts';
+import { YamlError } from '../../api/yaml/errors.ts';
 
-/** The objects of a folder with a kustomization, as YAML. Throws Failure in upstream's words. */
+/** Builds the kustomization in a directory and returns YAML. Throws Failure with upstream's message. */
 export async function buildKustomization(path: string, terminal: ExtendedTerminal): Promise<string> {
   try {
-    const folder = await Folder.open(terminal, path);
-    const kustomization = await readKustomization(folder, terminal.err);
-    if (kustomization.kind === 'Component')
-      throw new BuildError('this kubectl builds a component only as a part of a kustomization');
-    const resources = await accumulate([], kustomization, { folder, warn: terminal.err });
+    const root = await KustomizationRoot.open(terminal, path);
+    const kustomization = await readKustomization(root, terminal.err);
+    const resources = await accumulate([], kustomization, { root, warn: terminal.err });
     for (const resource of resources)
       if (resource.needsHash) {
         const hash = await contentHash(resource.object);
@@ -28,7 +28,7 @@ export async function buildKustomization(path: string, terminal: ExtendedTermina
       }
     renameReferences(resources);
     return inOrder(resources.filter(isSent), kustomization)
-      .map(({ object }) => yamlText(object))
+      .map((resource) => yamlText(withStringAnnotations(resource)))
       .join('---\n');
   } catch (err) {
     if (err instanceof BuildError) throw new Failure(`error: ${err.message}`);
@@ -36,28 +36,32 @@ export async function buildKustomization(path: string, terminal: ExtendedTermina
   }
 }
 
-interface Site {
-  readonly folder: Folder;
+interface BuildContext {
+  readonly root: KustomizationRoot;
   readonly warn: (line: string) => void;
 }
 
-/** Adds what a kustomization has, and changes all that is there then. */
-async function accumulate(resources: BuiltObject[], kustomization: Kustomization, site: Site): Promise<BuiltObject[]> {
-  const { folder } = site;
+/** Adds the resources of a kustomization, then runs its transformers on all resources. */
+async function accumulate(
+  resources: BuiltObject[],
+  kustomization: Kustomization,
+  buildContext: BuildContext,
+): Promise<BuiltObject[]> {
+  const { root } = buildContext;
   const { resources: paths = [], bases = [], components = [], namespace = '' } = kustomization;
   await during('accumulating resources', async () => {
-    for (const path of [...paths, ...bases]) await addFrom(path, resources, site);
+    for (const path of [...paths, ...bases]) await addFrom(path, resources, buildContext);
   });
-  await generate(resources, kustomization, folder);
+  await generate(resources, kustomization, root);
   await during('accumulating components', async () => {
-    for (const path of components) await addComponent(resources, path, site);
+    for (const path of components) await addComponent(resources, path, buildContext);
   });
-  await patchResources(resources, kustomization, folder);
+  await patchResources(resources, kustomization, root);
   if (namespace !== '') moveToNamespace(resources, namespace);
   addToNames(resources, kustomization.namePrefix ?? '', kustomization.nameSuffix ?? '');
   addLabels(resources, kustomization);
   addAnnotations(resources, kustomization.commonAnnotations ?? {});
-  await patchWithOperations(resources, kustomization, folder);
+  await patchWithOperations(resources, kustomization, root);
   setReplicas(resources, kustomization);
   changeImages(resources, kustomization);
   return resources;
@@ -71,60 +75,69 @@ function append(resources: BuiltObject[], more: readonly BuiltObject[]): void {
   }
 }
 
-/** A path is tried as a file, then as a folder with a kustomization of its own. */
-async function addFrom(path: string, resources: BuiltObject[], { folder, warn }: Site): Promise<void> {
-  let fault: BuildError;
+/** Tries the path as a file first, then as a directory with its own kustomization. */
+async function addFrom(path: string, resources: BuiltObject[], { root, warn }: BuildContext): Promise<void> {
+  let problem: BuildError;
   try {
-    const text = await during(`accumulating resources from '${path}'`, () => folder.read(path));
+    const text = await during(`accumulating resources from '${path}'`, () => root.read(path));
     const found = resourcesOf(text, path);
     await during(`merging resources from '${path}'`, async () => append(resources, found));
     return;
   } catch (err) {
     if (!(err instanceof BuildError) || err instanceof MalformedFile) throw err;
-    fault = err;
+    problem = err;
   }
-  await during(`accumulation err='${fault.message}'`, async () => {
-    const below = await folder.folder(path);
+  await during(`accumulation err='${problem.message}'`, async () => {
+    const below = await root.root(path);
     const kustomization = await during(`couldn't make target for path '${below.path}'`, () =>
       readKustomization(below, warn),
     );
     if (kustomization.kind === 'Component')
       throw new BuildError(`expected kind != 'Component' for path '${below.path}'`);
     const found = await during(`recursed accumulation of path '${below.path}'`, () =>
-      accumulate([], kustomization, { folder: below, warn }),
+      accumulate([], kustomization, { root: below, warn }),
     );
     await during(`recursed merging from path '${below.path}'`, async () => append(resources, found));
   });
 }
 
-async function addComponent(resources: BuiltObject[], path: string, { folder, warn }: Site): Promise<void> {
-  const below = await folder.folder(path);
-  const kustomization = await readKustomization(below, warn);
-  if (kustomization.kind !== 'Component')
-    throw new BuildError(
-      `accumulateDirectory: ${JSON.stringify(`expected kind 'Component' for path '${below.path}' but got '${kustomization.kind}'`)}`,
+async function addComponent(resources: BuiltObject[], path: string, { root, warn }: BuildContext): Promise<void> {
+  const quoting =
+    (prefix: string) =>
+    (err: unknown): never => {
+      throw err instanceof BuildError ? new BuildError(`${prefix} ${JSON.stringify(err.message)}`) : err;
+    };
+  const below = await root.root(path).catch(quoting('loader.New'));
+  const add = async (): Promise<void> => {
+    const kustomization = await during(`couldn't make target for path '${below.path}'`, () =>
+      readKustomization(below, warn),
     );
-  await accumulate(resources, kustomization, { folder: below, warn });
+    if (kustomization.kind !== 'Component')
+      throw new BuildError(`expected kind 'Component' for path '${below.path}' but got '${kustomization.kind}'`);
+    await during(`recursed accumulation of path '${below.path}'`, () =>
+      accumulate(resources, kustomization, { root: below, warn }),
+    );
+  };
+  await add().catch(quoting('accumulateDirectory:'));
 }
 
-/** It is a file, so nothing is said about folders. */
+/** The path is a file with invalid content, so it is not retried as a directory. */
 class MalformedFile extends BuildError {}
 
 function resourcesOf(text: Uint8Array | string, path: string): readonly BuiltObject[] {
-  const doing = `accumulating resources from '${path}'`;
+  const operationName = `accumulating resources from '${path}'`;
   let documents: readonly JsonValue[];
   try {
-    documents = yamlDocuments(text, path);
+    documents = [...readYamlDocuments(text)];
   } catch (err) {
-    if (!(err instanceof Failure)) throw err;
-    const reason = err.message.replace(/^.*?converting YAML to JSON: /, '');
-    throw new MalformedFile(`${doing}: MalformedYAMLError: ${reason} in File: ${path}`);
+    if (!(err instanceof YamlError)) throw err;
+    throw new MalformedFile(`${operationName}: MalformedYAMLError: ${err.message} in File: ${path}`);
   }
   return documents.flatMap(itemsOf).map((document) => {
     const { kind, name } = isJsonObject(document) ? idOf(document) : { kind: '', name: '' };
     if (!isJsonObject(document) || kind === '' || name === '')
       throw new MalformedFile(
-        `${doing}: missing ${kind === '' ? 'Resource metadata' : 'metadata.name in object'} in ${path}`,
+        `${operationName}: missing ${kind === '' ? 'Resource metadata' : 'metadata.name in object'} in ${path}`,
       );
     return new BuiltObject(document);
   });
@@ -135,7 +148,7 @@ function itemsOf(value: JsonValue): readonly JsonValue[] {
   return Array.isArray(value['items']) ? (value['items'] as readonly JsonValue[]).flatMap(itemsOf) : [value];
 }
 
-/** Objects for tools on this computer have an annotation that says so. */
+/** Objects with the local-config annotation are for local tools, and are not part of the output. */
 function isSent(resource: BuiltObject): boolean {
   const local = resource.texts('annotations')['config.kubernetes.io/local-config'];
   return local === undefined || local === 'false';
@@ -147,7 +160,7 @@ const firstKinds =
   Deployment StatefulSet CronJob PodDisruptionBudget`.split(/\s+/);
 const lastKinds = ['MutatingWebhookConfiguration', 'ValidatingWebhookConfiguration'];
 
-/** What others need comes before them, unless the kustomization says to keep its own order. */
+/** Sorts dependencies before their dependents, unless the kustomization requests FIFO order. */
 function inOrder(resources: readonly BuiltObject[], { sortOptions }: Kustomization): readonly BuiltObject[] {
   const { order = sortOptions === undefined ? 'legacy' : '', legacySortOptions } = sortOptions ?? {};
   if (order !== 'legacy' && order !== 'fifo')
@@ -164,7 +177,20 @@ function inOrder(resources: readonly BuiltObject[], { sortOptions }: Kustomizati
     const first = orderFirst.indexOf(kind);
     return last >= 0 ? last + 1 : first >= 0 ? first - orderFirst.length : 0;
   };
-  const key = ({ group, version, kind, namespace, name }: ResourceId): string =>
-    `${group || '~G'}_${version || '~V'}_${kind}|${namespace || '~X'}|${name || '~N'}`;
-  return [...resources].sort(({ id: a }, { id: b }) => rank(a) - rank(b) || (key(a) < key(b) ? -1 : 1));
+  const kindKey = ({ group, version, kind }: ResourceId): string => `${group || '~G'}_${version || '~V'}_${kind}`;
+  const nameKey = ({ namespace, name }: ResourceId): string => `${namespace || '~X'}|${name || '~N'}`;
+  return [...resources].sort(
+    ({ id: a }, { id: b }) =>
+      rank(a) - rank(b) || compareUtf8(kindKey(a), kindKey(b)) || compareUtf8(nameKey(a), nameKey(b)),
+  );
+}
+
+/** Upstream rewrites the annotations of every object: values become strings, and an empty map is dropped. */
+function withStringAnnotations(resource: BuiltObject): JsonObject {
+  const entries = Object.entries(resource.texts('annotations')).map(([key, value]) => [
+    key,
+    typeof value === 'object' && value !== null ? '' : String(value),
+  ]);
+  resource.metadata({ annotations: entries.length === 0 ? undefined : (Object.fromEntries(entries) as JsonObject) });
+  return resource.object;
 }

@@ -3,7 +3,7 @@ import { readBytes } from '../objects/file-bytes.ts';
 import type { ExtendedTerminal } from '../terminal.ts';
 import { BuildError } from './build-error.ts';
 
-/** /a/b/../c is /a/c. */
+/** Normalizes an absolute path: /a/b/../c becomes /a/c. */
 function cleaned(path: string): string {
   const parts: string[] = [];
   for (const part of path.split('/'))
@@ -14,11 +14,11 @@ function cleaned(path: string): string {
 
 const isWithin = (path: string, root: string): boolean => root === '/' || path === root || path.startsWith(`${root}/`);
 
-/** The folder of one kustomization. It reads no files outside of itself, except from URLs. */
-export class Folder {
+/** The root directory of one kustomization. It cannot read local files outside itself. */
+export class KustomizationRoot {
   readonly path: string;
   readonly #terminal: ExtendedTerminal;
-  /** Those whose kustomizations led here: a kustomization that needs itself has no end. */
+  /** The roots of the enclosing kustomizations, used to detect cycles. */
   readonly #visited: readonly string[];
   private constructor(terminal: ExtendedTerminal, path: string, visited: readonly string[]) {
     this.#terminal = terminal;
@@ -26,24 +26,24 @@ export class Folder {
     this.#visited = visited;
   }
 
-  /** Throws BuildError when there is no such folder. */
-  static async open(terminal: ExtendedTerminal, path: string): Promise<Folder> {
-    refuseRemote(path);
+  /** Throws BuildError if the directory does not exist. */
+  static async open(terminal: ExtendedTerminal, path: string): Promise<KustomizationRoot> {
+    rejectRemote(path);
     const absolute = cleaned(path.startsWith('/') ? path : `${terminal.directory ?? ''}/${path}`);
     await confirm(terminal, absolute, path);
-    return new Folder(terminal, absolute, []);
+    return new KustomizationRoot(terminal, absolute, []);
   }
 
-  async folder(path: string): Promise<Folder> {
+  async root(path: string): Promise<KustomizationRoot> {
     if (path === '') throw new BuildError('new root cannot be empty');
-    refuseRemote(path);
+    rejectRemote(path);
     if (path.startsWith('/')) throw new BuildError(`new root '${path}' cannot be absolute`);
     const absolute = cleaned(`${this.path}/${path}`);
     await confirm(this.#terminal, absolute, absolute);
     const cycle = [this.path, ...this.#visited].find((visited) => isWithin(visited, absolute));
     if (cycle !== undefined)
       throw new BuildError(`cycle detected: candidate root '${absolute}' contains visited root '${cycle}'`);
-    return new Folder(this.#terminal, absolute, [this.path, ...this.#visited]);
+    return new KustomizationRoot(this.#terminal, absolute, [this.path, ...this.#visited]);
   }
 
   names(): Promise<readonly string[]> {
@@ -60,27 +60,30 @@ export class Folder {
     if ((await this.#terminal.listDirectory?.(absolute)) !== undefined)
       throw new BuildError(`'${absolute}' must resolve to a file`);
     const bytes = await readOrExplain(this.#terminal, absolute, absolute);
-    // A link must not bring another file of the user into the output.
+    // A symlink must not leak a file from outside the root into the output.
     const { realPath = (given: string) => Promise.resolve(given) } = this.#terminal;
-    const [target, root] = [await realPath(absolute), await realPath(this.path)];
-    if (!isWithin(target, root)) throw new BuildError(`security; file '${absolute}' is not in or below '${this.path}'`);
+    const [target, realRoot] = [await realPath(absolute), await realPath(this.path)];
+    if (!isWithin(target, realRoot))
+      throw new BuildError(`security; file '${absolute}' is not in or below '${this.path}'`);
     return bytes;
   }
 }
 
-function refuseRemote(path: string): void {
+function rejectRemote(path: string): void {
   if (/^(?:git@|ssh:|git::|https?:|file:|github\.com[/:])/.test(path) || /\?(?:ref|version)=/.test(path))
-    throw new BuildError(`this kubectl clones no repositories: clone ${path} first, and name its folder`);
+    throw new BuildError(
+      `this kubectl does not support remote repositories: clone ${path} and use the local directory`,
+    );
 }
 
 async function confirm(terminal: ExtendedTerminal, absolute: string, shown: string): Promise<void> {
-  if (terminal.listDirectory === undefined) throw new BuildError('this terminal has no folders');
+  if (terminal.listDirectory === undefined) throw new BuildError('this terminal does not support directories');
   if ((await terminal.listDirectory(absolute)) !== undefined) return;
-  const doing = 'must build at directory';
+  const operationName = 'must build at directory';
   await readOrExplain(terminal, absolute, shown).catch((err: unknown) => {
-    throw err instanceof BuildError ? new BuildError(`${doing}: not a valid directory: ${err.message}`) : err;
+    throw err instanceof BuildError ? new BuildError(`${operationName}: not a valid directory: ${err.message}`) : err;
   });
-  throw new BuildError(`${doing}: '${shown}': file is not directory`);
+  throw new BuildError(`${operationName}: '${shown}': file is not directory`);
 }
 
 async function readOrExplain(terminal: ExtendedTerminal, absolute: string, shown: string): Promise<Uint8Array> {

@@ -1,6 +1,6 @@
 import type { KindField } from './fields.ts';
 
-/** Where kinds have the specification of their pods. */
+/** The path of the pod spec in each kind. */
 export const podSpecs: Readonly<Record<string, string>> = {
   Pod: 'spec',
   PodTemplate: 'template/spec',
@@ -41,7 +41,7 @@ export const annotations: readonly KindField[] = [
   ...inTemplates('annotations'),
 ];
 
-/** LabelRule by which objects find each other, and those of what they find. */
+/** The fields that hold selectors, and the labels that those selectors match. */
 export const selectorLabels: readonly KindField[] = [
   { path: 'spec/selector', create: true, version: 'v1', kind: 'Service' },
   { path: 'spec/selector', create: true, version: 'v1', kind: 'ReplicationController' },

@@ -2,24 +2,28 @@ import { readEnvLines } from '../objects/env-lines.ts';
 import type { JsonObject, JsonValue } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { toBase64, utf8Text } from '../base64.ts';
-import { sorted } from '../../api/jsonpath/template.ts';
 import { BuildError, during } from './build-error.ts';
-import type { Folder } from './directory.ts';
+import type { KustomizationRoot } from './directory.ts';
 import type { GeneratorRule, GeneratorOptions, Kustomization } from './kustomization.ts';
 import { idText, BuiltObject, sameId } from './resource.ts';
+import { withSortedKeys } from '../../base/sort-keys.ts';
 
 type Pair = readonly [key: string, value: Uint8Array | string];
 
-/** Adds the ConfigMaps and Secrets that a kustomization describes, or merges them into those that are there. */
-export async function generate(resources: BuiltObject[], kustomization: Kustomization, folder: Folder): Promise<void> {
+/** Generates the ConfigMaps and Secrets of a kustomization, or merges them into existing ones. */
+export async function generate(
+  resources: BuiltObject[],
+  kustomization: Kustomization,
+  root: KustomizationRoot,
+): Promise<void> {
   const { configMapGenerator = [], secretGenerator = [], generatorOptions = {} } = kustomization;
   for (const [kind, generators] of [
     ['ConfigMap', configMapGenerator],
     ['Secret', secretGenerator],
   ] as const)
     for (const generator of generators) {
-      const made = await resourceOf(kind, generator, merged(generator.options, generatorOptions), folder);
-      put(resources, made, generator.behavior ?? '');
+      const generated = await resourceOf(kind, generator, merged(generator.options, generatorOptions), root);
+      put(resources, generated, generator.behavior ?? '');
     }
 }
 
@@ -36,13 +40,12 @@ async function resourceOf(
   kind: 'ConfigMap' | 'Secret',
   generator: GeneratorRule,
   options: GeneratorOptions,
-  folder: Folder,
+  root: KustomizationRoot,
 ): Promise<BuiltObject> {
-  const { name = '', namespace = '', type = 'Opaque' } = generator;
+  const { name = '', namespace = '', type = '' } = generator;
   if (name === '') throw new BuildError('a configmap must have a name');
   const [data, binary] = [new Map<string, string>(), new Map<string, string>()];
-  for (const [key, value] of await during('loading KV pairs', () => pairsOf(generator, folder))) {
-    if (!/^[-._a-zA-Z0-9]+$/.test(key)) throw new BuildError(`${JSON.stringify(key)} is not a valid key name`);
+  for (const [key, value] of await during('loading KV pairs', () => pairsOf(generator, root))) {
     if (data.has(key) || binary.has(key))
       throw new BuildError(`configmap ${name} illegally repeats the key \`${key}\``);
     const text = kind === 'Secret' ? wrappedBase64(value) : typeof value === 'string' ? value : utf8Text(value);
@@ -59,8 +62,8 @@ async function resourceOf(
       ...(Object.keys(labels).length > 0 && { labels }),
       ...(Object.keys(annotations).length > 0 && { annotations }),
     },
-    ...(kind === 'Secret' && { type }),
-    ...(data.size > 0 && { data: Object.fromEntries(data) }),
+    ...(kind === 'Secret' && { type: type || 'Opaque' }),
+    ...((data.size > 0 || kind === 'Secret') && { data: Object.fromEntries(data) }),
     ...(binary.size > 0 && { binaryData: Object.fromEntries(binary) }),
     ...(immutable === true && { immutable }),
   });
@@ -68,20 +71,26 @@ async function resourceOf(
   return resource;
 }
 
-/** Upstream breaks long values into lines, and the hash of the name counts the breaks. */
+/** Upstream wraps long values, and the line breaks are part of the name hash. */
 function wrappedBase64(value: Uint8Array | string): string {
   const text = toBase64(value);
   return text.length < 70 ? text : text.replace(/.{1,70}/g, '$&\n');
 }
 
-async function pairsOf(generator: GeneratorRule, folder: Folder): Promise<readonly Pair[]> {
+async function pairsOf(generator: GeneratorRule, root: KustomizationRoot): Promise<readonly Pair[]> {
   const { literals = [], files = [], envs = [], env = '' } = generator;
   const pairs: Pair[] = [];
   const listed = (sources: readonly string[]): string => `[${sources.join(' ')}]`;
   const all = env === '' ? envs : [...envs, env];
   await during(`env source files: ${listed(all)}`, async () => {
     for (const file of all)
-      pairs.push(...readEnvLines(await folder.read(file), { file, reject: (message) => new BuildError(message) }));
+      pairs.push(
+        ...readEnvLines(await root.read(file), {
+          file,
+          allowsAnyName: true,
+          reject: (message) => new BuildError(message),
+        }),
+      );
   });
   await during(`literal sources ${listed(literals)}`, async () => {
     for (const literal of literals) {
@@ -91,71 +100,73 @@ async function pairsOf(generator: GeneratorRule, folder: Folder): Promise<readon
     }
   });
   await during(`file sources: ${listed(files)}`, async () => {
-    for (const source of files) pairs.push(await fileOf(source, folder));
+    for (const source of files) pairs.push(await fileOf(source, root));
   });
   return pairs;
 }
 
-async function fileOf(source: string, folder: Folder): Promise<Pair> {
+async function fileOf(source: string, root: KustomizationRoot): Promise<Pair> {
   const [first = '', second, ...more] = source.split('=');
   if (more.length > 0) throw new BuildError(`source ${JSON.stringify(source)} key name or file path contains '='`);
-  if (second === undefined) return [first.split('/').at(-1) ?? '', await folder.read(first)];
+  if (second === undefined) return [first.split('/').at(-1) ?? '', await root.read(first)];
   const [missing, present] = first === '' ? ['key name for file path', second] : ['file path for key name', first];
   if (first === '' || second === '')
     throw new BuildError(`missing ${missing} ${JSON.stringify(present)} in source ${JSON.stringify(source)}`);
-  return [first, await folder.read(second)];
+  return [first, await root.read(second)];
 }
 
-function put(resources: BuiltObject[], made: BuiltObject, behavior: string): void {
-  const matches = resources.filter((resource) => resource.ids.some((id) => sameId(id, made.id)));
+function put(resources: BuiltObject[], generated: BuiltObject, behavior: string): void {
+  const matches = resources.filter((resource) => resource.ids.some((id) => sameId(id, generated.id)));
   const [old] = matches;
   const combines = behavior === 'merge' || behavior === 'replace';
   if (old === undefined) {
-    if (combines) throw new BuildError(`id ${idText(made.id)} does not exist; cannot merge or replace`);
-    resources.push(made);
+    if (combines) throw new BuildError(`id ${idText(generated.id)} does not exist; cannot merge or replace`);
+    resources.push(generated);
     return;
   }
-  if (matches.length > 1) throw new BuildError(`found multiple objects that could accept merge of ${idText(made.id)}`);
+  if (matches.length > 1)
+    throw new BuildError(`found multiple objects that could accept merge of ${idText(generated.id)}`);
   if (!combines)
     throw new BuildError(
-      `id ${idText(made.id)} exists; can not use behavior: '${behavior === '' ? 'unspecified' : behavior}', behavior must be merge or replace`,
+      `id ${idText(generated.id)} exists; can not use behavior: '${behavior === '' ? 'unspecified' : behavior}', behavior must be merge or replace`,
     );
   for (const field of ['data', 'binaryData'])
     if (behavior === 'merge' && old.object[field] !== undefined)
-      made.object = {
-        ...made.object,
-        [field]: { ...(old.object[field] as JsonObject), ...(made.object[field] as JsonObject | undefined) },
+      generated.object = {
+        ...generated.object,
+        [field]: { ...(old.object[field] as JsonObject), ...(generated.object[field] as JsonObject | undefined) },
       };
   const { name, namespace } = old.id;
-  const labels = { ...old.texts('labels'), ...made.texts('labels') };
-  const annotations = { ...old.texts('annotations'), ...made.texts('annotations') };
-  made.metadata({
+  const labels = { ...old.texts('labels'), ...generated.texts('labels') };
+  const annotations = { ...old.texts('annotations'), ...generated.texts('annotations') };
+  generated.metadata({
     name,
     ...(namespace !== '' && { namespace }),
     ...(Object.keys(labels).length > 0 && { labels }),
     ...(Object.keys(annotations).length > 0 && { annotations }),
   });
-  made.earlier.push(...old.earlier);
-  made.prefixes.push(...old.prefixes);
-  made.suffixes.push(...old.suffixes);
-  resources[resources.indexOf(old)] = made;
+  generated.needsHash &&= old.needsHash;
+  generated.earlier.push(...old.earlier);
+  generated.prefixes.push(...old.prefixes);
+  generated.suffixes.push(...old.suffixes);
+  resources[resources.indexOf(old)] = generated;
 }
 
-/** Letters that make no words stand for some digits. */
+/** Replaces some hex digits with consonants, so that a hash cannot spell a word. */
 const replacedDigits: Readonly<Record<string, string>> = { 0: 'g', 1: 'h', 3: 'k', a: 'm', e: 't' };
 
-/** Ten letters that change with the content, so that pods are replaced when their configuration is. */
+/** Returns a ten-character content hash, so that pods are replaced when their configuration changes. */
 export async function contentHash({ kind, type, ...rest }: JsonObject): Promise<string> {
   const [data, more] = kind === 'Secret' ? ['data', 'stringData'] : ['data', 'binaryData'];
   const counted: Readonly<Record<string, JsonValue | undefined>> = {
     kind,
-    // Upstream looks for the name where it is not, and so it never counts.
+    // Upstream looks up the name at the wrong path, so it is always empty.
     name: '',
     ...(kind === 'Secret' && { type: type ?? '' }),
     [data]: rest[data] ?? '',
     ...(rest[more] !== undefined && { [more]: rest[more] }),
   };
-  return nameHash(jsonText(sorted(counted)));
+  return nameHash(jsonText(withSortedKeys(counted)));
 }
 
 export async function nameHash(text: string): Promise<string> {

@@ -1,9 +1,10 @@
-import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
-import { Failure } from '../failure.ts';
-import { yamlDocuments } from '../objects/yaml-documents.ts';
+import { isJsonObject, type JsonObject } from '../../base/json.ts';
 import { BuildError } from './build-error.ts';
 import type { KindField } from './fields.ts';
-import type { Folder } from './directory.ts';
+import type { KustomizationRoot } from './directory.ts';
+import { readYamlDocuments } from '../../api/yaml/read-yaml.ts';
+import { YamlError } from '../../api/yaml/errors.ts';
+import { decodeKustomization } from './schema.ts';
 
 type Texts = Readonly<Record<string, string>>;
 
@@ -37,7 +38,7 @@ export interface GeneratorRule {
   readonly envs?: readonly string[];
   readonly env?: string;
   readonly options?: GeneratorOptions;
-  /** Of a Secret. */
+  /** Only for Secrets. */
   readonly type?: string;
 }
 export interface ImageChange {
@@ -83,41 +84,8 @@ export interface Kustomization {
   };
 }
 
-type Shape = 'text' | 'texts' | 'map' | 'maps';
-const shapes: Readonly<Record<keyof Kustomization, Shape>> = {
-  apiVersion: 'text',
-  kind: 'text',
-  metadata: 'map',
-  resources: 'texts',
-  bases: 'texts',
-  components: 'texts',
-  namePrefix: 'text',
-  nameSuffix: 'text',
-  namespace: 'text',
-  commonLabels: 'map',
-  labels: 'maps',
-  commonAnnotations: 'map',
-  patches: 'maps',
-  patchesStrategicMerge: 'texts',
-  patchesJson6902: 'maps',
-  images: 'maps',
-  imageTags: 'maps',
-  replicas: 'maps',
-  configMapGenerator: 'maps',
-  secretGenerator: 'maps',
-  generatorOptions: 'map',
-  sortOptions: 'map',
-};
-
-const fits: Readonly<Record<Shape, (value: JsonValue) => boolean>> = {
-  text: (value) => typeof value === 'string',
-  texts: (value) => Array.isArray(value) && value.every((item) => typeof item === 'string'),
-  map: isJsonObject,
-  maps: (value) => Array.isArray(value) && value.every(isJsonObject),
-};
-
-/** What only upstream's kustomize does. */
-const elsewhere = new Set([
+/** Fields that only upstream's kustomize supports. */
+const unsupportedFields = new Set([
   'buildMetadata',
   'configurations',
   'crds',
@@ -132,7 +100,7 @@ const elsewhere = new Set([
   'vars',
 ]);
 
-/** Older members, and what took their place. */
+/** Deprecated fields and their replacements. */
 const successors: Readonly<Record<string, string>> = {
   bases: 'resources',
   commonLabels: 'labels',
@@ -143,16 +111,16 @@ const successors: Readonly<Record<string, string>> = {
 
 const fileNames = ['kustomization.yaml', 'kustomization.yml', 'Kustomization'];
 
-/** Reads the kustomization of a folder. `warn` gets a line for each member that is out of use. Throws BuildError. */
-export async function readKustomization(folder: Folder, warn: (line: string) => void): Promise<Kustomization> {
-  const names = await folder.names();
+/** Reads the kustomization in a directory, and calls `warn` for each deprecated field. Throws BuildError. */
+export async function readKustomization(root: KustomizationRoot, warn: (line: string) => void): Promise<Kustomization> {
+  const names = await root.names();
   const [file, ...more] = fileNames.filter((name) => names.includes(name));
   if (file === undefined)
     throw new BuildError(
-      `unable to find one of 'kustomization.yaml', 'kustomization.yml' or 'Kustomization' in directory '${folder.path}'`,
+      `unable to find one of 'kustomization.yaml', 'kustomization.yml' or 'Kustomization' in directory '${root.path}'`,
     );
-  if (more.length > 0) throw new BuildError(`Found multiple kustomization files under: ${folder.path}\n`);
-  const found = checked(documentOf(await folder.read(file)));
+  if (more.length > 0) throw new BuildError(`Found multiple kustomization files under: ${root.path}\n`);
+  const found = checked(documentOf(await root.read(file)));
   for (const [old, present] of Object.entries(successors))
     if (Object.hasOwn(found, old))
       warn(
@@ -161,41 +129,31 @@ export async function readKustomization(folder: Folder, warn: (line: string) => 
   const { kind = 'Kustomization', apiVersion, ...members } = found;
   if (Object.keys(members).length === 0) throw new BuildError('kustomization.yaml is empty');
   const version = `kustomize.config.k8s.io/${kind === 'Component' ? 'v1alpha1' : 'v1beta1'}`;
-  const faults = [
+  const problems = [
     ...(['Kustomization', 'Component'].includes(kind) ? [] : ['kind should be Kustomization or Component']),
     ...([undefined, '', version].includes(apiVersion) ? [] : [`apiVersion for ${kind} should be ${version}`]),
   ];
-  if (faults.length > 0)
-    throw new BuildError(`Failed to read kustomization file under ${folder.path}:\n${faults.join('\n')}`);
+  if (problems.length > 0)
+    throw new BuildError(`Failed to read kustomization file under ${root.path}:\n${problems.join('\n')}`);
   return { ...found, kind };
 }
 
 function documentOf(text: Uint8Array | string): JsonObject {
   try {
-    const [document = {}] = yamlDocuments(text, 'kustomization');
+    const [document = {}] = readYamlDocuments(text);
     if (isJsonObject(document)) return document;
   } catch (err) {
-    if (!(err instanceof Failure)) throw err;
-    throw new BuildError(`invalid Kustomization: ${err.message.replace(/^.*?converting YAML to JSON: /, '')}`);
+    if (!(err instanceof YamlError)) throw err;
+    throw new BuildError(`invalid Kustomization: ${err.message}`);
   }
   throw new BuildError('invalid Kustomization: json: cannot unmarshal into Go value of type types.Kustomization');
 }
 
 function checked(document: JsonObject): Kustomization {
-  for (const [name, value] of Object.entries(document)) {
-    if (elsewhere.has(name))
-      throw new BuildError(
-        `this kubectl builds no kustomization with "${name}": give it the output of "kustomize build" with -f`,
-      );
-    const shape = Object.hasOwn(shapes, name) ? shapes[name as keyof Kustomization] : undefined;
-    if (shape === undefined) throw new BuildError(`invalid Kustomization: json: unknown field ${JSON.stringify(name)}`);
-    if (value !== undefined && value !== null && !fits[shape](value))
-      throw new BuildError(
-        `invalid Kustomization: json: cannot unmarshal ${jsonKind(value)} into Go struct field Kustomization.${name}`,
-      );
-  }
-  return Object.fromEntries(Object.entries(document).filter(([, value]) => value !== null)) as Kustomization;
+  const name = Object.keys(document).find((field) => unsupportedFields.has(field));
+  if (name !== undefined)
+    throw new BuildError(
+      `this kubectl does not support "${name}" in a kustomization: pass the output of "kustomize build" with -f`,
+    );
+  return decodeKustomization(document) as Kustomization;
 }
-
-const jsonKind = (value: JsonValue): string =>
-  Array.isArray(value) ? 'array' : typeof value === 'boolean' ? 'bool' : typeof value;

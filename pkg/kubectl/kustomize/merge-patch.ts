@@ -7,8 +7,8 @@ import { BuildError } from './build-error.ts';
 const directive = '$patch';
 
 /**
- * Lays a patch over an object: maps are merged, and lists where their kind says by which key. Unlike the server's
- * strategic merge, what the patch names comes first in a list. Undefined when the patch deletes the object.
+ * Applies a strategic merge patch. Unlike on the server, the list items in the patch come first in the result. Returns
+ * undefined if the patch deletes the object.
  */
 export function mergePatch(object: JsonObject, patch: JsonObject): JsonObject | undefined {
   const { apiVersion, kind } = object;
@@ -17,7 +17,7 @@ export function mergePatch(object: JsonObject, patch: JsonObject): JsonObject | 
   return mergeMaps(object, patch, typeName === undefined ? undefined : patchSchemaOf(typeName));
 }
 
-/** Unknown members have no schema: their maps are merged and their lists replaced. */
+/** Unknown fields have no schema, so their maps are merged and their lists replaced. */
 function memberOf(schema: PatchSchema | undefined, name: string): MemberSchema | undefined {
   try {
     return schema?.member(name);
@@ -59,7 +59,7 @@ function mergeLists(
   patch: readonly JsonValue[],
   { mergeKey, schema }: MemberSchema,
 ): JsonValue | undefined {
-  // An element with nothing else in it is an order for the whole list.
+  // An item with only a $patch directive applies to the whole list.
   const order = patch.find((item) => isJsonObject(item) && Object.keys(item).join() === directive);
   const items = patch.filter((item) => item !== order);
   if (isJsonObject(order) && order[directive] === 'delete') return undefined;
@@ -76,7 +76,7 @@ function mergeLists(
   return [...first, ...target.filter((item) => !used.has(item))];
 }
 
-/** Without orders and nulls, which mean something only for what is there. */
+/** Removes directives and nulls, which only apply to existing values. */
 function plain(value: JsonValue): JsonValue {
   if (Array.isArray(value)) return (value as readonly JsonValue[]).map(plain);
   if (!isJsonObject(value)) return value;

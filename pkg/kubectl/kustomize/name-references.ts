@@ -22,7 +22,7 @@ const field = (path: string, ...kinds: readonly string[]): readonly KindField[] 
 const rbac = 'rbac.authorization.k8s.io';
 const admission = 'admissionregistration.k8s.io';
 
-/** Which fields hold names of other objects. */
+/** The fields that refer to other objects by name. */
 const references: readonly References[] = [
   ...['Deployment', 'ReplicationController', 'ReplicaSet', 'StatefulSet'].map((kind) => ({
     to: { kind },
@@ -122,7 +122,7 @@ const references: readonly References[] = [
   },
 ];
 
-/** Writes the present names wherever objects call others by an earlier one. Throws BuildError when two could be meant. */
+/** Updates references to renamed objects. Throws BuildError if a reference is ambiguous. */
 export function renameReferences(resources: readonly BuiltObject[]): void {
   for (const from of resources) {
     const near = reachableFrom(from, resources);
@@ -166,7 +166,7 @@ function renamed(value: JsonValue | undefined, search: Search): JsonValue | unde
   return pick(value, search.near, search, false)?.id.name ?? value;
 }
 
-/** An object with a name and perhaps a namespace, such as a subject of a RoleBinding. */
+/** Updates a reference with a name and an optional namespace, such as a RoleBinding subject. */
 function renamedSubject(subject: JsonObject, search: Search): JsonObject {
   const { name, namespace } = subject;
   if (typeof name !== 'string') throw new BuildError("path config error; no 'name' field in node");
@@ -213,11 +213,11 @@ function roleOf({ object }: BuiltObject): KindOf | undefined {
   return typeof apiGroup === 'string' && typeof kind === 'string' ? { group: apiGroup, kind } : undefined;
 }
 
-/** Whether both went through the same kustomizations, as far as those added to names. */
-function sameAffixes(a: BuiltObject, b: BuiltObject, emptyFits: boolean): boolean {
+/** Whether both objects received the same name prefixes and suffixes. */
+function sameAffixes(a: BuiltObject, b: BuiltObject, emptyMatches: boolean): boolean {
   return (['prefixes', 'suffixes'] as const).every((affixes) => {
     const [shorter = [], longer = []] = [a[affixes], b[affixes]].sort((x, y) => x.length - y.length);
-    if (shorter.length === 0) return emptyFits || longer.length === 0;
+    if (shorter.length === 0) return emptyMatches || longer.length === 0;
     return shorter.every((affix, at) => affix === longer[longer.length - shorter.length + at]);
   });
 }

@@ -6,7 +6,7 @@ import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.t
 import { Failure } from '../failure.ts';
 import { yamlDocuments } from '../objects/yaml-documents.ts';
 import { BuildError, during } from './build-error.ts';
-import type { Folder } from './directory.ts';
+import type { KustomizationRoot } from './directory.ts';
 import type { Kustomization, PatchRule, Selector } from './kustomization.ts';
 import { mergePatch } from './merge-patch.ts';
 import { hasNamespace, idOf, idText, namespaceOf, type BuiltObject, type ResourceId, sameId } from './resource.ts';
@@ -15,38 +15,39 @@ import { hasNamespace, idOf, idText, namespaceOf, type BuiltObject, type Resourc
 export async function patchResources(
   resources: BuiltObject[],
   kustomization: Kustomization,
-  folder: Folder,
+  root: KustomizationRoot,
 ): Promise<void> {
   const { patches = [], patchesStrategicMerge = [] } = kustomization;
   for (const source of patchesStrategicMerge) {
-    const isInline = source.includes('\n');
-    await apply(resources, isInline ? { patch: source } : { path: source }, folder);
+    const isInline = source.includes('\n') || source.startsWith('{');
+    await apply(resources, isInline ? { patch: source } : { path: source }, root);
   }
-  for (const patch of patches) await apply(resources, patch, folder);
+  for (const patch of patches) await apply(resources, patch, root);
 }
 
 /** Upstream applies these after names, labels and namespaces. */
 export async function patchWithOperations(
   resources: BuiltObject[],
   { patchesJson6902 = [] }: Kustomization,
-  folder: Folder,
+  root: KustomizationRoot,
 ): Promise<void> {
   for (const patch of patchesJson6902) {
     if ((patch.target?.name ?? '') === '') throw new BuildError('must specify the target name');
-    await apply(resources, patch, folder);
+    await apply(resources, patch, root);
   }
 }
 
-async function apply(resources: BuiltObject[], patch: PatchRule, folder: Folder): Promise<void> {
+async function apply(resources: BuiltObject[], patch: PatchRule, root: KustomizationRoot): Promise<void> {
   const { path = '', target } = patch;
   const inline = (patch.patch ?? '').trim();
   if (path === '' && inline === '') throw new BuildError('must specify one of patch and path in a patch');
   if (path !== '' && inline !== '') throw new BuildError("patch and path can't be set at the same time");
   const text =
-    path === '' ? inline : await during(`failed to get the patch file from path(${path})`, () => folder.read(path));
+    path === '' ? inline : await during(`failed to get the patch file from path(${path})`, () => root.read(path));
   const source = path === '' ? `[patch: ${JSON.stringify(inline)}]` : `[path: ${JSON.stringify(path)}]`;
   const documents = documentsOf(text, source);
   const [operations] = documents;
+  if (operations === undefined) return;
   if (Array.isArray(operations)) {
     if (target === undefined) throw new BuildError(`must specify a target for JSON patch ${source}`);
     for (const resource of selected(resources, target)) operate(resource, operations as readonly JsonValue[]);
@@ -75,10 +76,29 @@ function documentsOf(text: Uint8Array | string, source: string): readonly JsonVa
 
 const isNamed = (patch: JsonObject): boolean => idOf(patch).kind !== '' && idOf(patch).name !== '';
 
+/** Upstream's JSON patch library lets `replace` add a field that the parent object lacks. */
+function lenientOperation(operation: JsonValue, object: JsonObject): JsonValue {
+  if (!isJsonObject(operation) || operation['op'] !== 'replace' || typeof operation['path'] !== 'string')
+    return operation;
+  let parent: JsonValue | undefined = object;
+  for (const token of operation['path'].split('/').slice(1, -1)) {
+    const key = token.replaceAll('~1', '/').replaceAll('~0', '~');
+    parent = Array.isArray(parent)
+      ? (parent as readonly JsonValue[])[Number(key)]
+      : isJsonObject(parent)
+        ? parent[key]
+        : undefined;
+  }
+  return isJsonObject(parent) ? { ...operation, op: 'add' } : operation;
+}
+
 function operate(resource: BuiltObject, operations: readonly JsonValue[]): void {
   resource.keepId();
   try {
-    resource.object = applyJsonPatch(resource.object, operations);
+    // Upstream keeps its own state in annotations, so patches can rely on that map to exist.
+    resource.metadata({ annotations: resource.texts('annotations') });
+    for (const operation of operations)
+      resource.object = applyJsonPatch(resource.object, [lenientOperation(operation, resource.object)]);
   } catch (err) {
     throw new BuildError(errorMessage(err));
   }
@@ -115,9 +135,9 @@ function targetOf(resources: readonly BuiltObject[], id: ResourceId): BuiltObjec
   );
 }
 
-/** Names, kinds and namespaces of a selector are regular expressions for the whole word. */
+/** The name, kind and namespace of a selector are regular expressions that must match the whole value. */
 function selected(resources: readonly BuiltObject[], selector: Selector): readonly BuiltObject[] {
-  const fits = (pattern = '', ...words: readonly (string | undefined)[]): boolean => {
+  const isMatch = (pattern = '', ...words: readonly (string | undefined)[]): boolean => {
     if (pattern === '') return true;
     try {
       const expression = new RegExp(`^(?:${pattern})$`);
@@ -129,11 +149,11 @@ function selected(resources: readonly BuiltObject[], selector: Selector): readon
   return resources.filter((resource) => {
     const { id, firstId } = resource;
     return (
-      fits(selector.namespace, ...[firstId, id].map((each) => (hasNamespace(each) ? namespaceOf(each) : ''))) &&
-      fits(selector.name, firstId.name, id.name) &&
-      fits(selector.group, id.group) &&
-      fits(selector.version, id.version) &&
-      fits(selector.kind, id.kind) &&
+      isMatch(selector.namespace, ...[firstId, id].map((each) => (hasNamespace(each) ? namespaceOf(each) : ''))) &&
+      isMatch(selector.name, firstId.name, id.name) &&
+      isMatch(selector.group, id.group) &&
+      isMatch(selector.version, id.version) &&
+      isMatch(selector.kind, id.kind) &&
       hasTexts(resource.texts('labels'), selector.labelSelector) &&
       hasTexts(resource.texts('annotations'), selector.annotationSelector)
     );

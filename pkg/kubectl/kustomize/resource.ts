@@ -1,7 +1,7 @@
 import { splitApiVersion } from '../../api/meta/accessors.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 
-/** An empty member of a selector fits all. */
+/** An empty field matches any value. */
 export interface KindOf {
   readonly group?: string | undefined;
   readonly version?: string | undefined;
@@ -12,19 +12,30 @@ export interface ResourceId extends Required<{ readonly [K in keyof KindOf]: str
   readonly namespace: string;
 }
 
-/** Kinds of Kubernetes itself without a namespace. All others count as having one: there is no server to ask. */
-const withoutNamespace = new Set(
-  `APIService CSIDriver CSINode CertificateSigningRequest ClusterRole ClusterRoleBinding ClusterTrustBundle ComponentStatus
-  CustomResourceDefinition DeviceClass FlowSchema IPAddress IngressClass MutatingAdmissionPolicy MutatingAdmissionPolicyBinding
-  MutatingWebhookConfiguration Namespace Node PersistentVolume PodSecurityPolicy PriorityClass PriorityLevelConfiguration
-  ResourceSlice RuntimeClass SelfSubjectAccessReview SelfSubjectReview SelfSubjectRulesReview ServiceCIDR StorageClass
-  SubjectAccessReview TokenReview ValidatingAdmissionPolicy ValidatingAdmissionPolicyBinding
-  ValidatingWebhookConfiguration VolumeAttachment VolumeAttributesClass`.split(/\s+/),
+/** The kinds that upstream knows to be cluster-scoped, by group. Without a server, all others count as namespaced. */
+const clusterScoped: ReadonlyMap<string, readonly string[]> = new Map(
+  Object.entries({
+    '': ['ComponentStatus', 'Namespace', 'Node', 'PersistentVolume'],
+    'admissionregistration.k8s.io': [
+      'MutatingWebhookConfiguration',
+      'ValidatingAdmissionPolicy',
+      'ValidatingAdmissionPolicyBinding',
+      'ValidatingWebhookConfiguration',
+    ],
+    'apiextensions.k8s.io': ['CustomResourceDefinition'],
+    'apiregistration.k8s.io': ['APIService'],
+    'certificates.k8s.io': ['CertificateSigningRequest'],
+    'networking.k8s.io': ['IngressClass'],
+    'node.k8s.io': ['RuntimeClass'],
+    'rbac.authorization.k8s.io': ['ClusterRole', 'ClusterRoleBinding'],
+    'scheduling.k8s.io': ['PriorityClass'],
+    'storage.k8s.io': ['CSIDriver', 'CSINode', 'StorageClass', 'VolumeAttachment'],
+  }),
 );
 
-export const hasNamespace = ({ kind }: Pick<ResourceId, 'kind'>): boolean => !withoutNamespace.has(kind);
+export const hasNamespace = ({ group, kind }: ResourceId): boolean => clusterScoped.get(group)?.includes(kind) !== true;
 
-/** Undefined for what has none. */
+/** Returns undefined for a cluster-scoped object. */
 export function namespaceOf(id: ResourceId): string | undefined {
   if (!hasNamespace(id)) return undefined;
   return id.namespace === '' ? 'default' : id.namespace;
@@ -51,7 +62,7 @@ export function sameId(a: ResourceId, b: ResourceId): boolean {
 export const kindText = ({ group = '', version = '', kind = '' }: KindOf): string =>
   `${kind || '[noKind]'}.${version || '[noVer]'}.${group || '[noGrp]'}`;
 
-/** Deployment.v1.apps/web.[noNs] */
+/** Formats an ID as Deployment.v1.apps/web.[noNs]. */
 export const idText = (id: ResourceId): string =>
   `${kindText(id)}/${id.name || '[noName]'}.${id.namespace || '[noNs]'}`;
 
@@ -62,14 +73,14 @@ export function idOf({ apiVersion, kind, metadata }: JsonObject): ResourceId {
   return { ...splitApiVersion(text(apiVersion)), kind: text(kind), name: text(name), namespace: text(namespace) };
 }
 
-/** One object on its way through a kustomization. */
+/** An object that is being transformed by a kustomization. */
 export class BuiltObject {
   object: JsonObject;
-  /** Its earlier ids, first to last: others may still call it by them. */
+  /** Its previous IDs, oldest first. Other objects may still refer to them. */
   readonly earlier: ResourceId[] = [];
   readonly prefixes: string[] = [];
   readonly suffixes: string[] = [];
-  /** Whether its name ends in a hash of its content. */
+  /** Whether a content hash is appended to its name. */
   needsHash = false;
   constructor(object: JsonObject) {
     this.object = object;
@@ -90,7 +101,7 @@ export class BuiltObject {
     const { metadata } = this.object;
     this.object = { ...this.object, metadata: { ...(isJsonObject(metadata) ? metadata : {}), ...changes } };
   }
-  /** Its labels or annotations. */
+  /** Returns its labels or annotations. */
   texts(member: 'labels' | 'annotations'): JsonObject {
     const { metadata } = this.object;
     const found = isJsonObject(metadata) ? metadata[member] : undefined;

@@ -16,7 +16,7 @@ import { hasNamespace, idText, isOfKind, kindText, type BuiltObject, sameId } fr
 
 type Texts = Readonly<Record<string, string>>;
 
-/** Their names are known outside of the kustomization, or made of other fields. */
+/** Kinds that get no prefix or suffix, because their names are referenced externally or derived from other fields. */
 const keepNames = [
   { kind: 'CustomResourceDefinition' },
   { group: 'apiregistration.k8s.io', kind: 'APIService' },
@@ -120,7 +120,7 @@ export function changeImages(
 
 type ImageUpdate = (image: JsonValue | undefined) => JsonValue | undefined;
 
-/** Containers are known by the name of their list, also in custom kinds. */
+/** Finds containers by the name of their list field, so that custom resources are covered too. */
 function inContainers(value: JsonValue, next: ImageUpdate): JsonValue {
   if (Array.isArray(value)) return (value as readonly JsonValue[]).map((item) => inContainers(item, next));
   if (!isJsonObject(value)) return value;

@@ -7,16 +7,16 @@ import type { Kind } from '../server/kind.ts';
 import type { Query } from '../server/server.ts';
 import { type ManifestOptions, type Manifests, readManifests } from './manifests.ts';
 
-export interface NamedPlace {
+export interface NamedLocation {
   readonly kind: Kind;
   readonly namespace: string | undefined;
   readonly name: string;
 }
 
-/** Which objects a command line means. */
+/** The objects that a command line selects. */
 export type ObjectChoice =
   | ({ readonly by: 'file'; readonly selector: readonly Requirement[] } & Manifests)
-  | { readonly by: 'name'; readonly places: readonly NamedPlace[] }
+  | { readonly by: 'name'; readonly locations: readonly NamedLocation[] }
   | {
       readonly by: 'list';
       readonly kinds: readonly Kind[];
@@ -25,12 +25,12 @@ export type ObjectChoice =
     };
 
 export interface ChoiceOptions extends ManifestOptions {
-  /** Words that name objects; by default all of the command. */
+  /** The arguments that name objects. Defaults to all positional arguments. */
   readonly args?: readonly string[];
-  /** Whether a kind alone means all its objects, as for `get`. */
+  /** Whether a resource type without names selects all its objects, as in `get`. */
   readonly kindMeansAll?: boolean;
   readonly allNamespaces?: boolean;
-  /** Whether --selector and --all choose objects; by default they do. */
+  /** Whether --selector and --all select objects. Defaults to true. */
   readonly selects?: boolean;
   readonly subresource?: string | undefined;
 }
@@ -47,7 +47,7 @@ Example resource specifications include:
    '-f rsrc.yaml'
    '--filename=rsrc.json'`;
 
-/** The rules for `rejectIf` of commands that have --all. */
+/** Returns the `rejectIf` rules for commands that have --all. */
 export function allWithSelector({ flags }: Call): readonly (readonly [boolean, string])[] {
   return ['selector', 'field-selector'].map((name) => [
     flags.on('all') && flags.has(name),
@@ -55,7 +55,7 @@ export function allWithSelector({ flags }: Call): readonly (readonly [boolean, s
   ]);
 }
 
-/** Throws Failure, in upstream's words, for words that do not name objects. */
+/** Throws Failure with upstream's message if the arguments are invalid. */
 export async function chooseObjects(call: Call, options: ChoiceOptions = {}): Promise<ObjectChoice> {
   const { flags } = call;
   const args = multiplied(options.args ?? flags.args);
@@ -72,22 +72,22 @@ export async function chooseObjects(call: Call, options: ChoiceOptions = {}): Pr
   if (selects || (options.kindMeansAll === true && pairs === undefined && args.length === 1))
     return byList(call, args, pairs, { labelSelector: selector, fieldSelector }, options);
   const namespace = options.allNamespaces === true ? undefined : call.namespace;
-  const place = (kind: Kind, name: string): NamedPlace => {
+  const location = (kind: Kind, name: string): NamedLocation => {
     if (kind.namespaced && namespace === undefined)
       throw new Failure('error: a resource cannot be retrieved by name across all namespaces');
     return { kind, name, namespace: kind.namespaced ? namespace : undefined };
   };
   if (pairs !== undefined) {
-    const places: NamedPlace[] = [];
-    for (const [type, name] of pairs) places.push(place(await call.server.kind(type), name));
-    return { by: 'name', places };
+    const locations: NamedLocation[] = [];
+    for (const [type, name] of pairs) locations.push(location(await call.server.kind(type), name));
+    return { by: 'name', locations };
   }
   const [type, ...names] = args;
   if (type === undefined) throw new Failure(nothingNamed);
   const kinds = await kindsNamed(call, type);
   if (names.length === 0) throw new Failure('error: resource(s) were provided, but no name was specified');
   if (kinds.length > 1) throw new Failure('error: you must specify only one resource');
-  return { by: 'name', places: kinds.flatMap((kind) => names.map((name) => place(kind, name))) };
+  return { by: 'name', locations: kinds.flatMap((kind) => names.map((name) => location(kind, name))) };
 }
 
 async function byFile(
@@ -130,7 +130,7 @@ async function byList(
   return { by: 'list', kinds, namespace: allNamespaces === true ? undefined : call.namespace, query };
 }
 
-/** `pods,svc`, or `all`: the kinds of a category. Each once. */
+/** Resolves a list such as `pods,svc`, or a category such as `all`, without duplicates. */
 export async function kindsNamed({ server }: Pick<Call, 'server'>, types: string): Promise<readonly Kind[]> {
   const found: Kind[] = [];
   for (const type of types.split(',')) {
@@ -146,14 +146,14 @@ export async function kindsNamed({ server }: Pick<Call, 'server'>, types: string
 
 type Pairs = readonly (readonly [type: string, name: string])[];
 
-/** `pods,svc web` means pods/web and svc/web. */
+/** Expands `pods,svc web` to pods/web and svc/web. */
 function multiplied(args: readonly string[]): readonly string[] {
   const [first = '', ...names] = args;
   const types = [...new Set(first.split(','))];
   return names.length > 0 && types.length > 1 ? types.flatMap((type) => names.map((name) => `${type}/${name}`)) : args;
 }
 
-/** `pod/a svc/b`; undefined when no word has a slash. */
+/** Parses `pod/a svc/b`. Returns undefined if no argument has a slash. */
 function pairsOf(args: readonly string[]): Pairs | undefined {
   const slashes = args.filter((word) => word.includes('/')).length;
   if (slashes === 0) return undefined;

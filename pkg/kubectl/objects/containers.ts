@@ -4,7 +4,7 @@ import type { Terminal } from '../terminal.ts';
 
 const defaultAnnotation = 'kubectl.kubernetes.io/default-container';
 
-/** All kinds of containers, in the order in which their logs are read. */
+/** Returns the containers of all types, in the order in which their logs are read. */
 export function containerNames({ spec }: Pod): readonly string[] {
   return [spec.initContainers, spec.containers, spec.ephemeralContainers].flatMap((containers = []) =>
     containers.map(({ name }) => name),
@@ -19,8 +19,8 @@ function listText({ spec }: Pod): string {
   ].join(', ');
 }
 
-/** The named one, else the pod's default, else its first, with a hint when there was a choice. */
-export function chooseContainer(pod: Pod, wanted: string, tell: Terminal['err'] | undefined): string {
+/** Returns the named container, or the pod's default or first one. Prints a hint if there were several. */
+export function chooseContainer(pod: Pod, wanted: string, report: Terminal['err'] | undefined): string {
   const name = wanted === '' ? (pod.metadata.annotations?.[defaultAnnotation] ?? '') : wanted;
   const names = containerNames(pod);
   if (name !== '') {
@@ -29,6 +29,6 @@ export function chooseContainer(pod: Pod, wanted: string, tell: Terminal['err'] 
     return name;
   }
   const first = pod.spec.containers[0]?.name ?? '';
-  if (names.length > 1) tell?.(`Defaulted container ${JSON.stringify(first)} out of: ${listText(pod)}\n`);
+  if (names.length > 1) report?.(`Defaulted container ${JSON.stringify(first)} out of: ${listText(pod)}\n`);
   return first;
 }

@@ -2,8 +2,9 @@ import { decodeText } from '../../base/decode-text.ts';
 
 export interface EnvFileOptions {
   readonly file: string;
-  /** Returns the value of a name that stands alone. */
+  /** Returns the value for a line that has only a name. */
   readonly lookUp?: (name: string) => string | undefined;
+  readonly allowsAnyName?: boolean;
   readonly reject: (message: string) => Error;
 }
 
@@ -25,7 +26,7 @@ function textOf(bytes: Uint8Array, { file, reject }: EnvFileOptions): string {
   }
 }
 
-/** Reads KEY=VALUE lines, as --from-env-file and kustomize's `envs` have them. */
+/** Reads KEY=VALUE lines, for --from-env-file and kustomize's `envs`. */
 export function readEnvLines(bytes: Uint8Array, options: EnvFileOptions): readonly (readonly [string, string])[] {
   return textOf(bytes, options)
     .split(/\r?\n|\r$/)
@@ -34,7 +35,7 @@ export function readEnvLines(bytes: Uint8Array, options: EnvFileOptions): readon
     .map((line) => {
       const at = line.indexOf('=');
       const key = at < 0 ? line : line.slice(0, at);
-      if (!isEnvName(key)) throw options.reject(invalidEnvName(key));
+      if (options.allowsAnyName !== true && !isEnvName(key)) throw options.reject(invalidEnvName(key));
       return [key, at < 0 ? (options.lookUp?.(key) ?? '') : line.slice(at + 1)];
     });
 }

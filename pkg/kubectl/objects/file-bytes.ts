@@ -6,7 +6,7 @@ export async function readBytes(terminal: ExtendedTerminal, path: string): Promi
   return terminal.readBytes?.(path) ?? new TextEncoder().encode(await terminal.readFile(path));
 }
 
-/** Returns the reason of a file error in Go's words. */
+/** Returns Go's message for a file error. */
 export function fileErrorReason(err: unknown): string {
   const reasons: Readonly<Record<string, string>> = {
     ENOENT: 'no such file or directory',

@@ -1,16 +1,15 @@
-import { readJson } from '../../api/decode/json-text.ts';
 import { splitLines } from '../../client/watch-stream.ts';
 import { StatusError } from '../failure.ts';
-import type { KubeList, KubeObject } from '../server/object.ts';
-import { type ObjectPlace, pathOf, type Server } from '../server/server.ts';
+import { asTyped, readWatchEvent, type KubeList, type KubeObject } from '../server/object.ts';
+import { type ObjectLocation, pathOf, type Server } from '../server/server.ts';
 
 /**
- * The states of one object: as it is now, then after each change; undefined while it is not there. Ends only when the
- * caller leaves the loop, or throws the reason of the signal.
+ * Yields the current state of an object, then each change. Undefined means that it does not exist. Runs until the
+ * caller leaves the loop, or throws when the signal aborts.
  */
 export async function* followObject(
   server: Server,
-  { kind, namespace, name }: ObjectPlace,
+  { kind, namespace, name }: ObjectLocation,
   signal: AbortSignal,
 ): AsyncGenerator<KubeObject | undefined> {
   const query = { fieldSelector: `metadata.name=${name ?? ''}` };
@@ -24,12 +23,12 @@ export async function* followObject(
     const resourceVersion = list.metadata?.resourceVersion;
     const response = await server.open('GET', path, { query: { ...query, watch: true, resourceVersion }, signal });
     for await (const line of splitLines(response.body)) {
-      const event = readJson(line) as unknown as { readonly type: string; readonly object: KubeObject };
+      const event = readWatchEvent(line);
       if (event.type === 'ERROR') {
-        const refusal = new StatusError(event.object as unknown as StatusError['status']);
-        // The server has forgotten that state: list again.
-        if (refusal.status.code === 410) break;
-        throw refusal;
+        const statusError = new StatusError(asTyped(event.object));
+        // The resource version has expired, so list again.
+        if (statusError.status.code === 410) break;
+        throw statusError;
       }
       if (event.type !== 'BOOKMARK') yield event.type === 'DELETED' ? undefined : event.object;
     }

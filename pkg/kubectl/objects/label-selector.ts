@@ -11,7 +11,7 @@ const operators: Readonly<Record<string, string>> = {
   '!=': 'NotIn',
 };
 
-/** `a=b,c in (d,e)` as the selector of an object. */
+/** Parses a selector such as `a=b,c in (d,e)` into a LabelSelector. */
 export function selectorOf(text: string): LabelSelector {
   let requirements: ReturnType<typeof parseLabelSelector>;
   try {

@@ -11,12 +11,12 @@ import { jsonText } from '../../base/json-text.ts';
 import { validationOf } from '../changes/write-requests.ts';
 import type { Call } from '../command.ts';
 import { Failure } from '../failure.ts';
-import { sorted } from '../../api/jsonpath/template.ts';
 import type { Kind } from '../server/kind.ts';
 import { asJson, fromJson, type KubeObject, objectName } from '../server/object.ts';
 import { type InputFile, readFiles } from './read-files.ts';
+import { withSortedKeys } from '../../base/sort-keys.ts';
 
-/** An object of a file, and where it belongs on the server. */
+/** An object from a file, with its resource type and namespace. */
 export interface Manifest {
   readonly file: string;
   readonly object: KubeObject;
@@ -32,11 +32,15 @@ export interface ManifestOptions {
   readonly typed?: boolean;
 }
 
+/** Built-in groups for which upstream's kubectl has no Go types. */
+const groupsOutsideScheme = ['apiextensions.k8s.io', 'apiregistration.k8s.io'];
+
 /** Returns the object in the form of upstream's Go type, without defaults, or undefined for a custom resource. */
 export function typedObject(object: KubeObject): KubeObject | undefined {
   const { group, version } = splitApiVersion(object.apiVersion);
   const typeName = typeNameOf(group, version, object.kind);
   if (object.kind === 'List') return object;
+  if (groupsOutsideScheme.includes(group)) return undefined;
   return typeName === undefined ? undefined : fromJson(orderFields(typeName, asJson(object)));
 }
 
@@ -44,12 +48,14 @@ export function typedObject(object: KubeObject): KubeObject | undefined {
 function checkTypes(object: KubeObject): void {
   const { group, version } = splitApiVersion(object.apiVersion);
   const typeName = typeNameOf(group, version, object.kind);
-  if (typeName !== undefined) decodeTyped(typeName, parsedValue(sorted(asJson(object))));
+  if (typeName !== undefined) decodeTyped(typeName, parsedValue(withSortedKeys(asJson(object))));
 }
 
 export function notRegistered({ kind, apiVersion }: Pick<KubeObject, 'kind' | 'apiVersion'>): string {
   return `no kind "${kind}" is registered for version "${apiVersion}" in scheme "pkg/scheme/scheme.go:28"`;
 }
+
+class ValidationFailure extends Failure {}
 
 function validate(document: JsonValue, file: string): void {
   const problems = isJsonObject(document)
@@ -60,7 +66,7 @@ function validate(document: JsonValue, file: string): void {
     : ['invalid object to validate'];
   if (problems.length === 0) return;
   const listed = problems.length === 1 ? problems.join() : `[${problems.join(', ')}]`;
-  throw new Failure(
+  throw new ValidationFailure(
     `error: error validating ${JSON.stringify(file)}: error validating data: ${listed}; if you choose to ignore these errors, turn validation off with --validate=false`,
   );
 }
@@ -83,9 +89,12 @@ function decode(document: JsonValue, { typed }: ManifestOptions): readonly KubeO
     throw new DecodeError('type', `json: cannot unmarshal ${type} into Go value of type unstructured.detector`);
   }
   if (typeof document['kind'] !== 'string' || document['kind'] === '')
-    throw new DecodeError('value', `Object 'Kind' is missing in '${jsonText(sorted(document))}'`);
+    throw new DecodeError('value', `Object 'Kind' is missing in '${jsonText(withSortedKeys(document))}'`);
   if (document['items'] === undefined)
-    decodeTyped(typeNameOf('', 'v1', 'Namespace') ?? '', parsedValue({ metadata: sorted(document['metadata']) }));
+    decodeTyped(
+      typeNameOf('', 'v1', 'Namespace') ?? '',
+      parsedValue({ metadata: withSortedKeys(document['metadata']) }),
+    );
   return objectsOf(document).map((given) => {
     const object = {
       ...given,
@@ -98,7 +107,7 @@ function decode(document: JsonValue, { typed }: ManifestOptions): readonly KubeO
   });
 }
 
-/** With --local there is no server to ask for the kind. */
+/** With --local, discovery is not available. */
 function localKind({ apiVersion, kind, metadata }: KubeObject): Kind {
   const names = { plural: kind.toLowerCase(), singular: kind.toLowerCase(), shortNames: [], categories: [] };
   return {
@@ -130,8 +139,14 @@ async function locate(
         ? `error: error when deleting ${JSON.stringify(file)}: an empty namespace may not be set when a resource name is provided`
         : `error: no namespace set on resource ${kind.group}/${kind.version}, Resource=${kind.plural} "${name}"`,
     );
-  const place = own === '' ? namespace : own;
-  return { file, kind, name, namespace: place, object: { ...object, metadata: { ...metadata, namespace: place } } };
+  const location = own === '' ? namespace : own;
+  return {
+    file,
+    kind,
+    name,
+    namespace: location,
+    object: { ...object, metadata: { ...metadata, namespace: location } },
+  };
 }
 
 /** Yields the objects of a file. After a syntax or validation error, the rest of the file is skipped. */
@@ -159,13 +174,13 @@ async function* manifestsOf(
     }
   } catch (err) {
     if (err instanceof YamlError) yield new Failure(`error: error parsing ${path}: ${err.kubectlMessage}`);
-    else if (err instanceof Failure && err.message.startsWith('error: error validating ')) yield err;
+    else if (err instanceof ValidationFailure) yield err;
     else throw err;
   }
 }
 
 export interface Manifests {
-  /** For each file its objects, each at its turn, and the errors among them. */
+  /** For each file, its objects and errors, read lazily. */
   readonly files: readonly AsyncIterable<Manifest | Failure>[];
   readonly isSingle: boolean;
 }

@@ -1,13 +1,13 @@
 import { Failure } from '../failure.ts';
 
 export interface ResourcesAndPairs {
-  /** Words that name objects. */
+  /** The arguments that name objects. */
   readonly resources: readonly string[];
-  /** `key=value`, and `key-` that takes it away. */
+  /** `key=value` to set a key, or `key-` to remove it. */
   readonly pairs: readonly string[];
 }
 
-/** Tells `deploy web` from `a=b c-`. `what` is for the message when they are mixed. */
+/** Separates resources (`deploy web`) from pairs (`a=b c-`). `what` names the pairs in the error for a mixed order. */
 export function splitPairs(args: readonly string[], what: string): ResourcesAndPairs {
   const isPair = (word: string): boolean => word.indexOf('=') > 0 || (word.endsWith('-') && word !== '-');
   const first = args.findIndex(isPair);

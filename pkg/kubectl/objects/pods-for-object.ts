@@ -6,14 +6,14 @@ import type { Pod } from '../../generated/types/core-v1.ts';
 import type { LabelSelector } from '../../generated/types/meta-v1.ts';
 import type { Call } from '../command.ts';
 import { Failure } from '../failure.ts';
-import { objectName } from '../server/object.ts';
+import { objectName, asTyped, itemsOf } from '../server/object.ts';
 import { allObjects, type FoundObject } from './read-objects.ts';
 
 const selecting = ['ReplicationController', 'ReplicaSet', 'StatefulSet', 'DaemonSet', 'Deployment', 'Job', 'Service'];
 const pollMs = 500;
 const phases = ['Running', 'Unknown', 'Pending'];
 
-/** The most useful first: placed, running, ready, and for the longest time. */
+/** Sorts the most useful pods first: scheduled, running, ready, and ready for longest. */
 function compare(a: Pod, b: Pod): number {
   const rank = (pod: Pod): readonly number[] => [
     (pod.spec.nodeName ?? '') === '' ? 1 : 0,
@@ -27,13 +27,15 @@ function compare(a: Pod, b: Pod): number {
   return at === -1 ? 0 : (left[at] ?? 0) - (right[at] ?? 0);
 }
 
-/** The pods that a workload or service selects. Throws Failure for kinds without pods, or when none appears in time. */
-export async function podsOf(
+/**
+ * Returns the pods that a workload or Service selects. Throws Failure for other kinds, or if no pod appears in time.
+ */
+export async function podsForObject(
   call: Call,
   { kind, object, namespace }: FoundObject,
   action: 'attach to' | 'get the logs from' = 'attach to',
 ): Promise<readonly Pod[]> {
-  if (kind.kind === 'Pod') return [object as unknown as Pod];
+  if (kind.kind === 'Pod') return [asTyped<Pod>(object)];
   const { selector } = (object['spec'] ?? {}) as { readonly selector?: LabelSelector };
   const fail = (why: string): Failure => new Failure(`error: cannot ${action} *v1.${kind.kind}: ${why}`);
   if (!selecting.includes(kind.kind)) throw fail(`selector for *v1.${kind.kind} not implemented`);
@@ -51,14 +53,14 @@ export async function podsOf(
       { kind: await server.kind('pods'), namespace },
       { labelSelector: formatSelector(requirements) },
     );
-    const pods = [...((list.items ?? []) as unknown as readonly Pod[])].sort(compare);
+    const pods = [...itemsOf<Pod>(list)].sort(compare);
     if (pods.length > 0) return pods;
     if (terminal.clock.monotonicMs() >= endMs) throw new Failure('error: timed out waiting for the condition');
     await sleep(terminal.clock, pollMs, { signal });
   }
 }
 
-/** `web`, `pod/web` or `deploy/web`: one object, a pod unless it says otherwise. */
+/** Resolves `web`, `pod/web` or `deploy/web` to one object. The default type is pod. */
 export async function podOwner(call: Call, word: string | undefined): Promise<FoundObject> {
   const args = word === undefined ? [] : word.includes('/') ? [word] : ['pods', word];
   const [found, ...more] = await allObjects(call, { args, typed: true, stopsAtError: true });

@@ -6,7 +6,7 @@ import { failedRead, readBytes } from './file-bytes.ts';
 import { expandPattern } from './file-pattern.ts';
 
 export interface InputFile {
-  /** The name in messages. */
+  /** The path as it appears in messages. */
   readonly path: string;
   readonly content: Uint8Array | string;
 }
@@ -29,12 +29,12 @@ async function manifestsIn(
   if (names === undefined) return undefined;
   const found: string[] = [];
   for (const name of names) {
-    const place = `${path.replace(/\/+$/, '')}/${name}`.replace(/^(\.\/)+/, '');
+    const location = `${path.replace(/\/+$/, '')}/${name}`.replace(/^(\.\/)+/, '');
     // Links to directories are not followed: they may form a loop.
-    const isDirectory = (await terminal.listDirectory?.(place)) !== undefined;
-    if (!isDirectory && /\.(json|yaml|yml)$/.test(name)) found.push(place);
-    else if (isDirectory && deep && (await terminal.isLink?.(place)) !== true)
-      found.push(...((await manifestsIn(terminal, place, deep)) ?? []));
+    const isDirectory = (await terminal.listDirectory?.(location)) !== undefined;
+    if (!isDirectory && /\.(json|yaml|yml)$/.test(name)) found.push(location);
+    else if (isDirectory && deep && (await terminal.isLink?.(location)) !== true)
+      found.push(...((await manifestsIn(terminal, location, deep)) ?? []));
   }
   return found;
 }

@@ -3,37 +3,37 @@ import type { Call } from '../command.ts';
 import { Failure, Failures, isExpected, StatusError, throwAll } from '../failure.ts';
 import { type Kind, versionOf } from '../server/kind.ts';
 import { type KubeObject, objectName } from '../server/object.ts';
-import { type ObjectPlace, type Query } from '../server/server.ts';
+import { type ObjectLocation, type Query } from '../server/server.ts';
 import { type ObjectChoice, chooseObjects, type ChoiceOptions } from './choose.ts';
 import { notRegistered, typedObject, type Manifests } from './manifests.ts';
 
-/** An object as it is on the server now. */
+/** An object that a command line selects. */
 export interface FoundObject {
   readonly kind: Kind;
   readonly namespace: string | undefined;
   readonly name: string;
   readonly object: KubeObject;
-  /** The file that named it. */
+  /** The file that the object came from. */
   readonly file?: string;
 }
 
 export interface VisitOptions extends ChoiceOptions {
-  /** Whether objects of files are used as they are written. By default they are read from the server. */
+  /** Whether to use objects from files as written. By default they are fetched from the server. */
   readonly asWritten?: boolean;
-  /** Whether objects that are named are used without being read. They then have only a type and a name. */
+  /** Whether to skip fetching named objects, which then have only a type and a name. */
   readonly byNameOnly?: boolean;
   /** Whether objects that do not exist are skipped. */
   readonly ignoresMissing?: boolean;
-  /** Whether the first error ends the command. By default it goes on with the other objects. */
+  /** Whether the first error ends the command. By default it continues with the other objects. */
   readonly stopsAtError?: boolean;
-  /** Reads one object, or the objects of a list, in another form. */
-  readonly read?: (place: ObjectPlace) => Promise<KubeObject>;
-  readonly list?: (place: ObjectPlace, query: Query) => Promise<readonly KubeObject[]>;
+  /** Overrides how one object or a list is fetched. */
+  readonly read?: (location: ObjectLocation) => Promise<KubeObject>;
+  readonly list?: (location: ObjectLocation, query: Query) => Promise<readonly KubeObject[]>;
 }
 
 export interface CollectedObjects {
   readonly objects: readonly FoundObject[];
-  /** What went wrong with other objects. */
+  /** The errors for the other objects. */
   readonly errors: readonly unknown[];
   /** Whether the command line names one object, and not a list that may have one item. */
   readonly isSingle: boolean;
@@ -44,7 +44,7 @@ export function isNotFoundStatus(err: unknown): err is StatusError {
 }
 
 export function isSingleChoice(choice: ObjectChoice): boolean {
-  return choice.by === 'file' ? choice.isSingle : choice.by === 'name' && choice.places.length === 1;
+  return choice.by === 'file' ? choice.isSingle : choice.by === 'name' && choice.locations.length === 1;
 }
 
 function checkNamespace({ flags, namespace: wanted }: Call, { namespace }: FoundObject): void {
@@ -55,8 +55,8 @@ function checkNamespace({ flags, namespace: wanted }: Call, { namespace }: Found
 }
 
 /**
- * Calls `use` for each chosen object. Returns at most one error, in the shape that upstream gives it and prints it in:
- * the errors of single objects, then those of files and lists as one.
+ * Calls `use` for each selected object. Returns at most one error, nested as upstream prints it: the errors of single
+ * objects, then one aggregate for files and lists.
  */
 export async function visitChoice(
   call: Call,
@@ -80,21 +80,28 @@ export async function visitChoice(
     if (converted === undefined) throw new Failure(`error: ${notRegistered(object)}`);
     return converted;
   };
-  const read = options.read ?? (async (place: ObjectPlace) => checked(await server.get(place, options.subresource)));
-  const listAll = async (place: ObjectPlace, query: Query): Promise<readonly KubeObject[]> =>
-    ((await server.list(place, query, flags.int('chunk-size'))).items ?? []).map(checked);
+  const read =
+    options.read ?? (async (location: ObjectLocation) => checked(await server.get(location, options.subresource)));
+  const listAll = async (location: ObjectLocation, query: Query): Promise<readonly KubeObject[]> => {
+    const list = await server.list(location, query, flags.int('chunk-size'));
+    // Upstream decodes the list first, so an unknown kind is an error even if the list is empty.
+    checked({ apiVersion: list.apiVersion, kind: list.kind, metadata: {} });
+    return (list.items ?? []).map(checked);
+  };
   if (choice.by === 'name')
-    for (const place of choice.places)
+    for (const location of choice.locations)
       await attempt(ofObjects, async () => {
-        const { kind, name } = place;
+        const { kind, name } = location;
         const named = { apiVersion: versionOf(kind), kind: kind.kind, metadata: { name } };
-        await use({ ...place, object: options.byNameOnly === true ? named : await read(place) });
+        await use({ ...location, object: options.byNameOnly === true ? named : await read(location) });
       });
   else if (choice.by === 'list')
     for (const kind of choice.kinds)
       await attempt(ofSources, async () => {
         const { namespace, query } = choice;
-        for (const object of await (options.list ?? listAll)({ kind, namespace }, query).catch(saying(kind, query)))
+        for (const object of await (options.list ?? listAll)({ kind, namespace }, query).catch(
+          withListContext(kind, query),
+        ))
           await attempt(ofObjects, () =>
             use({ kind, object, name: objectName(object), namespace: object.metadata.namespace }),
           );
@@ -135,7 +142,7 @@ export async function forEachObject(
   return count;
 }
 
-/** Reads all objects that the command line names, before anything is done with them. */
+/** Fetches all selected objects before any of them is processed. */
 export async function collectObjects(call: Call, options: VisitOptions = {}): Promise<CollectedObjects> {
   const choice = await chooseObjects(call, options);
   const objects: FoundObject[] = [];
@@ -143,7 +150,7 @@ export async function collectObjects(call: Call, options: VisitOptions = {}): Pr
   return { objects, errors, isSingle: isSingleChoice(choice) };
 }
 
-/** As `collectObjects`, for commands that do nothing unless every object can be read. */
+/** Like `collectObjects`, but throws unless every object can be read. */
 export async function allObjects(call: Call, options: VisitOptions = {}): Promise<readonly FoundObject[]> {
   const { objects, errors } = await collectObjects(call, options);
   throwAll(errors);
@@ -164,8 +171,11 @@ export async function errorsOfEach<T>(
   return errors;
 }
 
-/** Names the list that a server refused, as upstream's client does. */
-export function saying(kind: Kind, { labelSelector = '', fieldSelector = '' }: Query): (err: unknown) => never {
+/** Returns an error handler that names the failed list request, as upstream's client does. */
+export function withListContext(
+  kind: Kind,
+  { labelSelector = '', fieldSelector = '' }: Query,
+): (err: unknown) => never {
   return (err) => {
     if (!(err instanceof StatusError) || !(err.is('BadRequest') || err.is('NotFound'))) throw err;
     const subject = JSON.stringify(`${kind.group}/${kind.version}, Resource=${kind.plural}`);

@@ -1,14 +1,14 @@
 export interface ColumnLayout {
-  /** Narrower columns are widened to this, blanks between columns included. */
+  /** The minimum column width, including padding. */
   readonly widthMin: number;
   readonly blanks: number;
-  /** Widths of earlier texts: a column never gets narrower. Changed by each call. */
+  /** The column widths of earlier calls, so that a column never shrinks. Each call updates them. */
   readonly remembered?: number[];
 }
 
-/** Of `get` and all that print like it. */
+/** The layout of `get` and similar commands. */
 export const tableLayout: ColumnLayout = { widthMin: 6, blanks: 3 };
-/** Of `describe`. */
+/** The layout of `describe`. */
 export const describeLayout: ColumnLayout = { widthMin: 0, blanks: 2 };
 
 /**
@@ -45,7 +45,7 @@ export function alignColumns(text: string, layout: ColumnLayout): string {
     .join('\n');
 }
 
-/** In characters, not in UTF-16 units. */
+/** Counts code points, not UTF-16 units. */
 function lengthOf(text: string): number {
   return [...text].length;
 }

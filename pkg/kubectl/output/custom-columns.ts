@@ -6,7 +6,7 @@ import { alignColumns, type ColumnLayout } from './align-columns.ts';
 import { escapeTerminal } from './escape-terminal.ts';
 import { goValue } from './go-values.ts';
 import { type JsonPathTemplate, relaxedPath } from '../../api/jsonpath/template.ts';
-import { PathSyntaxError } from '../../api/jsonpath/parse.ts';
+import { JsonPathSyntaxError } from '../../api/jsonpath/parse.ts';
 
 interface Column {
   readonly header: string;
@@ -14,8 +14,8 @@ interface Column {
 }
 
 /**
- * `custom-columns=NAME:.metadata.name,...`, or a file with a line of headers and one of paths; undefined for another
- * format. The headers come with the first call.
+ * Returns a printer for `custom-columns=NAME:.metadata.name,...` or a columns file, or undefined for other formats. The
+ * first call prints the headers.
  */
 export async function customColumns(
   output: string,
@@ -63,7 +63,7 @@ function pathOf(text: string): JsonPathTemplate {
   try {
     return relaxedPath(text);
   } catch (err) {
-    if (err instanceof PathSyntaxError) throw new Failure(`error: ${err.message}`);
+    if (err instanceof JsonPathSyntaxError) throw new Failure(`error: ${err.message}`);
     throw err;
   }
 }

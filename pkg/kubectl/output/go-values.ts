@@ -8,7 +8,7 @@ function floatText(value: number): string {
   return size >= 1e-4 && size < 1e21 ? String(value) : value.toExponential().replace(/(e[-+])(\d)$/, '$10$2');
 }
 
-/** As Go's %v prints a value that is no text: map[a:b], [a b]. */
+/** Formats a value as Go's %v does: map[a:b], [a b]. */
 export function goValue(value: unknown): string {
   if (value === null) return '<nil>';
   if (Array.isArray(value)) return `[${value.map(goValue).join(' ')}]`;
@@ -18,7 +18,7 @@ export function goValue(value: unknown): string {
   return `map[${members.map((key) => `${key}:${goValue((value as Fields)[key])}`).join(' ')}]`;
 }
 
-/** As Go's %#v does: map[string]interface {}{"a":"b"}. */
+/** Formats a value as Go's %#v does: map[string]interface {}{"a":"b"}. */
 export function goSyntax(value: unknown): string {
   if (value === null) return 'interface {}(nil)';
   if (Array.isArray(value)) return `[]interface {}{${value.map(goSyntax).join(', ')}}`;

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { kyamlText } from './kyaml.ts';
 
-test('looks as upstream writes it', () => {
+test("matches upstream's output", () => {
   const value = {
     data: { on: 'x', 'a.b': '1', '1.5': '', script: 'echo\n  a "b"\n' },
     empty: [[], {}],

@@ -1,6 +1,6 @@
 /**
- * KYAML: the YAML that looks like JSON with comments allowed. Texts are quoted, keys only where they could be taken for
- * something else, and nothing depends on indentation:
+ * KYAML is a JSON-like subset of YAML that allows comments. Strings are always quoted, keys only if they are ambiguous,
+ * and indentation is not significant:
  *
  *   {
  *     kind: "ConfigMap",
@@ -19,7 +19,7 @@ import { isJsonObject, type JsonValue } from '../../base/json.ts';
 
 const step = '  ';
 
-/** Without a line break at the end. */
+/** The result has no trailing newline. */
 export function kyamlText(value: JsonValue | undefined, indent = ''): string {
   if (typeof value === 'string') return quoted(value, `${indent}${step}`);
   const inner = `${indent}${step}`;
@@ -38,7 +38,7 @@ export function kyamlText(value: JsonValue | undefined, indent = ''): string {
   return `{\n${members.map(([key, member]) => `${inner}${keyText(key)}: ${kyamlText(member, inner)},\n`).join('')}${indent}}`;
 }
 
-/** Texts that some parser of YAML takes for null, a boolean, a number, an hour or a date. */
+/** Strings that some YAML parser would read as null, a boolean, a number, a time or a date. */
 const guessedWrong =
   /^(?:null|~|t|f|true|false|y|yes|on|n|no|off|[-+]?\.?(?:inf|infinity|nan)|[-+]?0x[\da-f]+(?:\.?[\da-f]*p[-+]?\d+)?|[-+]?0b[01]+|[-+]?0o?[0-7]+|[-+]?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?|\d{4}-\d{1,2}-\d{1,2})$/i;
 
@@ -74,11 +74,11 @@ function escaped(character: string): string {
   return `\\${sign}${code.toString(16).padStart(digits, '0')}`;
 }
 
-/** A text of several lines has one line for each of them; a backslash at the end of a line joins it with the next. */
+/** A multi-line string keeps its lines. A trailing backslash joins each line with the next. */
 function quoted(text: string, indent: string): string {
   if (!text.includes('\n')) return `"${Array.from(text, escaped).join('')}"`;
   const lines = text.split(/(?<=\n)/).map((line) => {
-    // Blanks at the start of a line would be lost.
+    // Leading whitespace would be lost without an escape.
     const lead = /^[^\S\n]/.test(line) ? '\\' : ' ';
     return `${indent}${lead}${Array.from(line, escaped).join('')}\\\n`;
   });

@@ -1,7 +1,7 @@
 import { formatMicroTime } from '../../api/meta/time.ts';
 import type { Terminal } from '../terminal.ts';
 
-/** Returns a line in the format of upstream's logger; only the message if the terminal is not a process. */
+/** Formats a line as klog does. In the browser, returns only the message. */
 export function logLine(
   { clock, processId }: Terminal,
   level: 'I' | 'W' | 'E',

@@ -7,10 +7,12 @@ import { asJson, type KubeList, type KubeObject } from '../server/object.ts';
 import { failedRead } from '../objects/file-bytes.ts';
 import type { ExtendedTerminal } from '../terminal.ts';
 import { goSyntax } from './go-values.ts';
-import { JsonPathTemplate, PathError, sorted } from '../../api/jsonpath/template.ts';
-import { PathSyntaxError } from '../../api/jsonpath/parse.ts';
+import { JsonPathTemplate } from '../../api/jsonpath/template.ts';
+import { JsonPathSyntaxError } from '../../api/jsonpath/parse.ts';
+import { withSortedKeys } from '../../base/sort-keys.ts';
+import { JsonPathError } from '../../api/jsonpath/evaluate.ts';
 
-/** Turns an object, or a list, into the text that --output asks for. */
+/** Formats an object or a list as --output specifies. */
 export type Printer = (object: KubeObject | KubeList) => string;
 
 const templates = ['go-template', 'go-template-file', 'template', 'templatefile'];
@@ -29,13 +31,13 @@ export const formats: readonly string[] = [
 ];
 
 export interface PrinterOptions {
-  /** For the message about a format that is none of them. */
+  /** The formats to list in the error for an unknown format. */
   readonly allowed?: readonly string[];
-  /** Whether JSON has the fields as they stand, as for upstream's Go types, and not sorted. */
+  /** Whether JSON keeps the field order, as for upstream's Go types, instead of sorting keys. */
   readonly keepsOrder?: boolean;
 }
 
-/** Undefined when --output is not given. Throws Failure for one that it does not know. */
+/** Returns undefined if --output is not set. Throws Failure for an unknown format. */
 export async function printerOf(
   flags: Flags,
   terminal: ExtendedTerminal,
@@ -49,7 +51,7 @@ export async function printerOf(
   const format = isPlain ? output.toLowerCase() : word;
   const argument = flags.text('template') ?? rest.join('=');
   const ordered = (object: KubeObject | KubeList): JsonValue | undefined =>
-    keepsOrder ? clean(asJson(object)) : sorted(clean(asJson(object)));
+    keepsOrder ? clean(asJson(object)) : withSortedKeys(clean(asJson(object)));
   if (templates.includes(format)) {
     const { templatePrinter } = await import('./template-printer.ts');
     return templatePrinter({ text: argument, isFile: format.endsWith('file') }, flags, terminal);
@@ -90,12 +92,12 @@ function pathPrinter(text: string, asJsonList: boolean, allowsMissing: boolean):
       if (!asJsonList) return template.text(value);
       return template
         .find(value)
-        .map((results) => `${jsonText(sorted(results), 4)}\n`)
+        .map((results) => `${jsonText(withSortedKeys(results), 4)}\n`)
         .join('');
     } catch (err) {
-      if (!(err instanceof PathError)) throw err;
+      if (!(err instanceof JsonPathError)) throw err;
       throw new Failure(
-        `error: error executing jsonpath ${JSON.stringify(text)}: Error executing template: ${err.message}. Printing more information for debugging the template:\n\ttemplate was:\n\t\t${text}\n\tobject given to jsonpath engine was:\n\t\t${goSyntax(value)}\n\n`,
+        `error: error executing jsonpath ${JSON.stringify(text)}: Error executing template: ${err.message}. Printing more information for debugging the template:\n\ttemplate was:\n\t\t${text}\n\tobject given to jsonpath engine was:\n\t\t${goSyntax(value)}\n\n\n`,
       );
     }
   };
@@ -105,7 +107,7 @@ function parsePath(text: string, allowsMissing: boolean): JsonPathTemplate {
   try {
     return new JsonPathTemplate(text, { allowsMissing });
   } catch (err) {
-    if (err instanceof PathSyntaxError) throw new Failure(`error: error parsing jsonpath ${text}, ${err.message}`);
+    if (err instanceof JsonPathSyntaxError) throw new Failure(`error: error parsing jsonpath ${text}, ${err.message}`);
     throw err;
   }
 }
@@ -116,7 +118,7 @@ function nameText(object: KubeObject | KubeList): string {
   return `${kindLabel(object)}/${(object as Partial<KubeObject>).metadata?.name || '<unknown>'}\n`;
 }
 
-/** deployment.apps, from the object alone. */
+/** Returns a label such as deployment.apps, without using discovery. */
 export function kindLabel({ apiVersion, kind }: Pick<KubeObject, 'apiVersion' | 'kind'>): string {
   const [group = ''] = apiVersion.includes('/') ? apiVersion.split('/') : [''];
   return group === '' ? kind.toLowerCase() : `${kind.toLowerCase()}.${group}`;

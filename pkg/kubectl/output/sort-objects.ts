@@ -3,19 +3,19 @@ import { compareUtf8 } from '../../base/bytes.ts';
 import { isJsonNumber, type JsonValue } from '../../base/json.ts';
 import { Failure } from '../failure.ts';
 import { type JsonPathTemplate, relaxedPath } from '../../api/jsonpath/template.ts';
-import { PathSyntaxError } from '../../api/jsonpath/parse.ts';
+import { JsonPathSyntaxError } from '../../api/jsonpath/parse.ts';
 
-/** Throws Failure for a path that cannot be read. */
+/** Throws Failure for an invalid path. */
 export function sortPath(text: string): JsonPathTemplate {
   try {
     return relaxedPath(text);
   } catch (err) {
-    if (err instanceof PathSyntaxError) throw new Failure(`error: ${err.message}`);
+    if (err instanceof JsonPathSyntaxError) throw new Failure(`error: ${err.message}`);
     throw err;
   }
 }
 
-/** In the order of the path's values, those without one first; undefined when none has one. */
+/** Sorts by the value at the path, with missing values first. Returns undefined if no item has a value. */
 export function sortedBy<T>(
   items: readonly T[],
   path: JsonPathTemplate,
@@ -36,6 +36,6 @@ function compare(a: JsonValue | undefined, b: JsonValue | undefined): number {
     typeof b === 'object' ||
     (typeof a !== typeof b && !(isJsonNumber(a) && isJsonNumber(b)))
   )
-    throw new Failure('error: the field to sort by is neither a text nor a number');
+    throw new Failure('error: the field to sort by is neither a string nor a number');
   return a < b ? -1 : Number(a > b);
 }

@@ -8,14 +8,14 @@ export interface TableStyle {
   readonly noHeaders?: boolean;
   readonly wide?: boolean;
   readonly withNamespace?: boolean;
-  /** Put before each name: deployment.apps/web. */
+  /** The prefix of each name, as in deployment.apps/web. */
   readonly kindLabel?: string | undefined;
-  /** Keys of labels that get a column. */
+  /** The label keys to show as columns. */
   readonly labels?: readonly string[];
   readonly showLabels?: boolean;
 }
 
-/** What is needed of a server's Table; the rows of a made one have cells only. */
+/** The parts of a Table that are printed. Rows built on the client have only cells. */
 export type TableRows = Pick<Table, 'rows'> & { readonly columnDefinitions?: Table['columnDefinitions'] | null };
 
 const eventNames: Readonly<Record<string, string>> = {
@@ -25,7 +25,7 @@ const eventNames: Readonly<Record<string, string>> = {
   ERROR: 'ERROR   ',
 };
 
-/** Lines with tabs between cells, for one kind: the headers come once, with the first rows. */
+/** Formats the tab-separated rows of one kind. The headers are printed once, with the first rows. */
 export class TableLines {
   readonly #style: TableStyle;
   #columns: readonly TableColumnDefinition[] = [];
@@ -34,7 +34,7 @@ export class TableLines {
     this.#style = style;
   }
 
-  /** A table without column definitions has those of the one before it, as in the events of a watch. */
+  /** A table without column definitions reuses the previous ones, as in watch events. */
   add(table: TableRows, event?: string): string {
     const { noHeaders = false, wide = false } = this.#style;
     if ((table.columnDefinitions ?? []).length > 0) {
@@ -79,7 +79,7 @@ export class TableLines {
   }
 }
 
-/** A cell is one line: what follows the first is cut off. */
+/** Truncates a cell to its first line. */
 function cellText(cell: unknown): string {
   if (cell === null || cell === undefined) return '';
   const text = goValue(cell);

@@ -7,7 +7,7 @@ import type { ExtendedTerminal } from '../terminal.ts';
 import { GoTemplate, TemplateError } from './go-template/go-template.ts';
 import { printedValue } from './go-template/go-text.ts';
 import { TemplateSyntaxError } from './go-template/parse.ts';
-import { sorted } from '../../api/jsonpath/template.ts';
+import { withSortedKeys } from '../../base/sort-keys.ts';
 
 interface Source {
   /** The template, or the name of its file. */
@@ -15,7 +15,10 @@ interface Source {
   readonly isFile: boolean;
 }
 
-/** -o go-template. When an object does not fit, what was written until then is printed, with what helps to mend it. */
+/**
+ * Returns the printer for -o go-template. On an execution error, it prints the partial output and debugging
+ * information.
+ */
 export async function templatePrinter(
   source: Source,
   flags: Flags,
@@ -33,7 +36,7 @@ export async function templatePrinter(
       terminal.out(
         `${err.written}Error executing template: ${err.message}. Printing more information for debugging the template:\n` +
           `\ttemplate was:\n\t\t${text}\n` +
-          `\traw data was:\n\t\t${markupSafe(jsonText(sorted(value)))}\n` +
+          `\traw data was:\n\t\t${markupSafe(jsonText(withSortedKeys(value)))}\n` +
           `\tobject given to template engine was:\n\t\t${printedValue(value)}\n\n`,
       );
       throw new Failure(`error: error executing template ${JSON.stringify(text)}: ${err.message}`);

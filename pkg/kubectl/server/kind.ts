@@ -1,6 +1,6 @@
 import type { APIGroupDiscoveryList } from '../../generated/types/apidiscovery-v2.ts';
 
-/** A collection that the server has, with all the names that people call it by. */
+/** A resource type from discovery, with all its names. */
 export interface Kind {
   readonly group: string;
   readonly version: string;
@@ -33,22 +33,25 @@ export function kindsOf(list: APIGroupDiscoveryList): readonly Kind[] {
   );
 }
 
-/** apps/v1, or v1 for the core group. */
+/** Returns the API version, such as apps/v1, or v1 for the core group. */
 export function versionOf({ group, version }: Pick<Kind, 'group' | 'version'>): string {
   return group === '' ? version : `${group}/${version}`;
 }
 
-/** deployments.apps */
+/** Returns the qualified plural name, such as deployments.apps. */
 export function pluralOf({ group, plural }: Kind): string {
   return group === '' ? plural : `${plural}.${group}`;
 }
 
-/** deployment.apps, as results name it: of the kind, not of its singular name. */
+/** Returns the name used in results, such as deployment.apps. It derives from the kind, not the singular name. */
 export function labelOf({ group, kind }: Pick<Kind, 'group' | 'kind'>): string {
   return group === '' ? kind.toLowerCase() : `${kind.toLowerCase()}.${group}`;
 }
 
-/** The first whose name fits: `deploy`, `deployments.apps`, `deployments.v1.apps`, `Deployment`. */
+/**
+ * Returns the first type that matches a name such as `deploy`, `deployments.apps`, `deployments.v1.apps` or
+ * `Deployment`.
+ */
 export function findKind(kinds: readonly Kind[], wanted: string): Kind | undefined {
   const [word = '', ...rest] = wanted.toLowerCase().split('.');
   const named = kinds.filter((kind) => kind.plural === word || kind.singular === word);

@@ -9,7 +9,7 @@ import { escapeTerminal } from '../output/escape-terminal.ts';
 import type { Terminal } from '../terminal.ts';
 import { findKind, type Kind, kindsOf } from './kind.ts';
 import type { KubeList, KubeObject } from './object.ts';
-import { refusedLine } from './connection-refused-log.ts';
+import { connectionRefusedLog } from './connection-refused.ts';
 
 export type Query = Readonly<Record<string, string | number | boolean | undefined>>;
 
@@ -18,14 +18,14 @@ export interface ServerRequest {
   readonly body?: unknown;
   readonly contentType?: string;
   readonly accept?: string;
-  /** Asks for the body as it is, and not as text. */
+  /** Requests the body as bytes instead of text. */
   readonly binary?: true;
-  /** Ends this request alone; by default the command's. */
+  /** Aborts only this request. Defaults to the command's signal. */
   readonly signal?: AbortSignal;
 }
 
-/** Where an object is, or a collection when the name is absent. */
-export interface ObjectPlace {
+/** Identifies an object, or a collection if the name is unset. */
+export interface ObjectLocation {
   readonly kind: Kind;
   readonly namespace?: string | undefined;
   readonly name?: string | undefined;
@@ -34,21 +34,21 @@ export interface ObjectPlace {
 const discoveriesMax = 5;
 const discovery = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,application/json';
 
-/** One server for the length of one command: what it serves is asked once, and each warning shown once. */
+/** The API client for one command. It runs discovery once and prints each warning once. */
 export class Server {
   readonly #terminal: Terminal;
   readonly #headers: Readonly<Record<string, string>>;
   readonly #signal: AbortSignal;
   readonly #warnings = new Set<string>();
   #kinds: Promise<readonly Kind[]> | undefined;
-  /** The signal ends every request. */
+  /** The signal aborts every request. */
   constructor(terminal: Terminal, headers: Readonly<Record<string, string>>, signal: AbortSignal) {
     this.#terminal = terminal;
     this.#headers = headers;
     this.#signal = signal;
   }
 
-  /** Rejects with Refusal for anything but 2xx. The body is still to be read. */
+  /** Rejects with StatusError unless the status is 2xx. The caller must read the body. */
   async open(method: string, path: string, options: ServerRequest = {}): Promise<TransportResponse> {
     const { body, query = {}, accept = 'application/json', contentType = 'application/json' } = options;
     const text = body === undefined || typeof body === 'string' ? body : jsonText(body);
@@ -81,18 +81,18 @@ export class Server {
   }
 
   /**
-   * An object that is not there: when its namespace is missing too, the refusal names the namespace, as upstream's does
-   * for the commands that read what they change.
+   * If both the object and its namespace are missing, the error names the namespace, as in upstream's read-modify-write
+   * commands.
    */
-  async get(place: ObjectPlace, subresource?: string, options?: ServerRequest): Promise<KubeObject> {
-    const { namespace } = place;
+  async get(location: ObjectLocation, subresource?: string, options?: ServerRequest): Promise<KubeObject> {
+    const { namespace } = location;
     try {
-      return await this.json<KubeObject>('GET', pathOf(place, subresource), options);
+      return await this.json<KubeObject>('GET', pathOf(location, subresource), options);
     } catch (err) {
       if (
         err instanceof StatusError &&
         err.is('NotFound') &&
-        place.kind.namespaced &&
+        location.kind.namespaced &&
         namespace !== undefined &&
         namespace !== 'default'
       )
@@ -103,8 +103,8 @@ export class Server {
     }
   }
 
-  /** All pages. Items have their apiVersion and kind. */
-  async list({ kind, namespace }: ObjectPlace, query: Query = {}, chunkSize = 500): Promise<KubeList> {
+  /** Fetches all pages, and sets apiVersion and kind on each item. */
+  async list({ kind, namespace }: ObjectLocation, query: Query = {}, chunkSize = 500): Promise<KubeList> {
     const items: KubeObject[] = [];
     for (let token: string | undefined; ; ) {
       const page = await this.json<KubeList>('GET', pathOf({ kind, namespace }), {
@@ -122,7 +122,7 @@ export class Server {
     return this.#kinds;
   }
 
-  /** A server that refuses the connection may be about to start: upstream's client asks it five times, too. */
+  /** A server that refuses the connection may be starting, so try five times, as upstream's client does. */
   async #discover(): Promise<readonly Kind[]> {
     for (let attempt = 1; ; attempt++)
       try {
@@ -131,14 +131,14 @@ export class Server {
         );
         return lists.flatMap(kindsOf);
       } catch (err) {
-        const line = refusedLine(err, this.#terminal);
+        const line = connectionRefusedLog(err, this.#terminal);
         if (line === undefined) throw err;
         this.#terminal.err(line);
         if (attempt === discoveriesMax) throw err;
       }
   }
 
-  /** Throws Failure when the server has no such kind. */
+  /** Throws Failure if the server has no such resource type. */
   async kind(name: string): Promise<Kind> {
     const found = findKind(await this.kinds(), name);
     if (found === undefined)
@@ -156,7 +156,7 @@ export class Server {
     return this.#warnings.size;
   }
 
-  /** Warnings come as: 299 - "text with \"quotes\"", and several with commas between them. */
+  /** Parses a comma-separated list of warnings in the form: 299 - "text with \"quotes\"". */
   #warn(header: string): void {
     for (const [, quoted = ''] of header.matchAll(/299 \S+ "((?:[^"\\]|\\.)*)"/g)) {
       const warning = quoted.replace(/\\(.)/g, '$1');
@@ -167,8 +167,8 @@ export class Server {
   }
 }
 
-/** Throws Failure for a name that would make the path that of another object, or of the whole collection. */
-export function pathOf({ kind, namespace, name }: ObjectPlace, subresource?: string): string {
+/** Throws Failure for a name that would turn the path into that of another object or of the whole collection. */
+export function pathOf({ kind, namespace, name }: ObjectLocation, subresource?: string): string {
   if (name === '') throw new Failure('error: resource name may not be empty');
   for (const [what, segment] of [
     ['namespace', namespace],
@@ -202,7 +202,7 @@ async function readAll({ body, isBinary }: TransportResponse): Promise<string> {
   return isBinary === true ? new TextDecoder().decode(bytesOf(text)) : text;
 }
 
-/** Of a binary body, in which each character stands for one. */
+/** Converts a chunk of a binary body, in which each character is one byte. */
 export function bytesOf(chunk: string): Uint8Array {
   return Uint8Array.from(chunk, (character) => character.charCodeAt(0));
 }
@@ -212,7 +212,7 @@ function statusOf(text: string, code: number): Partial<Status> {
     const status = JSON.parse(text) as Partial<Status>;
     if (status.kind === 'Status') return status;
   } catch {
-    // Not every server in between answers with a Status.
+    // A proxy may respond with something other than a Status.
   }
   return code === 404
     ? { code, reason: 'NotFound', message: 'the server could not find the requested resource' }

@@ -1,6 +1,6 @@
 import type { Call } from '../command.ts';
 import type { Query } from '../server/server.ts';
-import { copyAnswer } from './copy-response.ts';
+import { copyResponse } from './copy-response.ts';
 
 export interface LoggedContainer {
   readonly namespace: string;
@@ -8,7 +8,7 @@ export interface LoggedContainer {
   readonly container: string;
 }
 
-/** Prints a container's log. With a prefix it goes line by line. */
+/** Prints a container's log. With a prefix, it is printed line by line. */
 export async function copyLog(
   call: Call,
   { namespace, pod, container }: LoggedContainer,
@@ -17,7 +17,7 @@ export async function copyLog(
 ): Promise<void> {
   const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods/${encodeURIComponent(pod)}/log`;
   const request = { query: { container, ...options }, accept: '*/*' };
-  if (prefix === '') return copyAnswer(call, 'GET', path, request);
+  if (prefix === '') return copyResponse(call, 'GET', path, request);
   const { body } = await call.server.open('GET', path, request);
   let rest = '';
   for await (const chunk of body) {

@@ -4,8 +4,8 @@ import { unsupported } from '../failure.ts';
 import { readRawBody } from '../objects/read-files.ts';
 import { bytesOf, type ServerRequest } from '../server/server.ts';
 
-/** Prints what the server answers while it comes, byte for byte where the terminal can. */
-export async function copyAnswer(
+/** Streams a response to the terminal, as raw bytes if the terminal supports it. */
+export async function copyResponse(
   { server, terminal }: Call,
   method: string,
   path: string,
@@ -18,10 +18,10 @@ export async function copyAnswer(
     else terminal.out(chunk);
 }
 
-/** --raw: sends the file of --filename, and prints the answer. */
+/** Implements --raw: sends the file of --filename and prints the response. */
 export async function sendRaw(call: Call, method: string, path: string): Promise<void> {
-  // Upstream ignores --dry-run here, and writes.
+  // Upstream ignores --dry-run here and performs the write.
   if (dryRunOf(call) !== 'none') throw unsupported('--dry-run with --raw', 'add "?dryRun=All" to the path');
   const hasBody = method !== 'DELETE' || call.flags.has('filename');
-  await copyAnswer(call, method, path, hasBody ? { body: await readRawBody(call) } : {});
+  await copyResponse(call, method, path, hasBody ? { body: await readRawBody(call) } : {});
 }

@@ -6,6 +6,7 @@ import { Failure } from '../failure.ts';
 import { followObject } from '../objects/follow-object.ts';
 import { copyLog } from './copy-log.ts';
 import { runRemotely, wantsTty } from './remote-command.ts';
+import { asTyped } from '../server/object.ts';
 
 const isEnded = ({ status }: Pod): boolean => status.phase === 'Succeeded' || status.phase === 'Failed';
 
@@ -14,9 +15,9 @@ async function waitFor(call: Call, name: string, isReached: (pod: Pod) => boolea
   const late = new Failure('error: timed out waiting for the condition');
   const deadline = startDeadline(call.signal, terminal.clock, flags.ms('pod-running-timeout', 60_000), late);
   try {
-    const place = { kind: await server.kind('pods'), namespace, name };
-    for await (const object of followObject(server, place, deadline.signal)) {
-      const pod = object as unknown as Pod | undefined;
+    const location = { kind: await server.kind('pods'), namespace, name };
+    for await (const object of followObject(server, location, deadline.signal)) {
+      const pod = object && asTyped<Pod>(object);
       if (pod === undefined) throw new Failure('Error from server (NotFound): pods "" not found');
       if (isReached(pod)) return pod;
     }
@@ -26,7 +27,7 @@ async function waitFor(call: Call, name: string, isReached: (pod: Pod) => boolea
   }
 }
 
-/** Joins a pod that was just created, and answers the exit code of its only container. */
+/** Attaches to a newly created pod, and returns the exit code of its only container. */
 export async function followPod(call: Call, name: string): Promise<number | undefined> {
   const { flags, terminal, namespace } = call;
   const pod = await waitFor(call, name, (state) => isEnded(state) || isPodReady(state));

@@ -3,7 +3,7 @@ import { Failure, unsupported } from '../failure.ts';
 import type { Status } from '../../generated/types/meta-v1.ts';
 import type { MessageSocket } from '../terminal.ts';
 
-/** Each message begins with the number of its stream. */
+/** In this protocol, each message starts with its stream number. */
 const protocol = 'v5.channel.k8s.io';
 const channels = { stdin: 0, stdout: 1, stderr: 2, status: 3, size: 4, closed: 255 } as const;
 
@@ -15,7 +15,7 @@ export interface RemoteCommand {
   readonly namespace: string;
   readonly pod: string;
   readonly container: string;
-  /** Undefined joins the container's own process. */
+  /** Undefined attaches to the container's main process. */
   readonly command?: readonly string[];
   readonly stdin: boolean;
   readonly tty: boolean;
@@ -37,7 +37,7 @@ function message(channel: number, bytes: Uint8Array): Uint8Array {
   return whole;
 }
 
-/** Until the input or the command ends. */
+/** Sends input until the input or the command ends. */
 async function sendInput(input: AsyncIterator<Uint8Array>, socket: MessageSocket): Promise<void> {
   for (;;) {
     const { done, value } = await input.next();
@@ -47,7 +47,7 @@ async function sendInput(input: AsyncIterator<Uint8Array>, socket: MessageSocket
   socket.send(Uint8Array.of(channels.closed, channels.stdin));
 }
 
-/** The exit code in the status. Throws Failure for a command that could not run. */
+/** Returns the exit code in a Status. Throws Failure if the command could not run. */
 function exitCodeOf(text: string): number {
   if (text === '') return 0;
   const status = JSON.parse(text) as Partial<Status>;
@@ -57,7 +57,7 @@ function exitCodeOf(text: string): number {
   throw new Failure(`command terminated with exit code ${code}`, Number(code));
 }
 
-/** A terminal that cannot pass on single keys runs the command without a TTY. */
+/** A terminal without raw mode runs the command without a TTY. */
 export function wantsTty({ flags, terminal }: Call): boolean {
   if (!flags.on('tty') || !flags.on('stdin')) return false;
   if (terminal.takeOver !== undefined) return true;
@@ -65,13 +65,13 @@ export function wantsTty({ flags, terminal }: Call): boolean {
   return false;
 }
 
-/** Joins this terminal with a process in a container until that ends. */
+/** Connects the terminal to a process in a container until the process exits. */
 export async function runRemotely(
   { command: verb, terminal, signal, flags }: Call,
   remote: RemoteCommand,
 ): Promise<number> {
   if (terminal.openSocket === undefined)
-    throw new Failure(`error: ${verb} needs a connection that stays open both ways, and this terminal has none`);
+    throw new Failure(`error: ${verb} requires a streaming connection, which this terminal does not support`);
   if (flags.isSet('as') && terminal.configureRequests === undefined) throw unsupported(`${verb} with --as`);
   if (remote.command === undefined && !flags.on('quiet')) terminal.err(attachNote);
   const socket = await terminal.openSocket(pathOf(remote), protocol, signal);
@@ -83,7 +83,7 @@ export async function runRemotely(
   const write = { [channels.stdout]: terminal.out, [channels.stderr]: terminal.err };
   let status = '';
   try {
-    // A socket that closes meanwhile ends the command below.
+    // If the socket closes, the loop below ends the command.
     if (input !== undefined) sendInput(input, socket).catch(() => undefined);
     for await (const bytes of socket.messages) {
       const [channel] = bytes;

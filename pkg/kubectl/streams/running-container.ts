@@ -3,7 +3,7 @@ import { Failure } from '../failure.ts';
 import { fileFlags } from '../flags/flag-sets.ts';
 import { duration, on, text } from '../flags/flag.ts';
 import { chooseContainer } from '../objects/containers.ts';
-import { podOwner, podsOf } from '../objects/pods-for-object.ts';
+import { podOwner, podsForObject } from '../objects/pods-for-object.ts';
 
 /** Flags of the commands that connect to a running container. */
 export const containerFlags = {
@@ -15,14 +15,14 @@ export const containerFlags = {
   tty: on('t'),
 };
 
-/** The container that a command line names. Throws Failure for a pod that has ended. */
+/** Returns the container that the command line selects. Throws Failure for a completed pod. */
 export async function runningContainer(
   call: Call,
   word: string | undefined,
   action: 'attach' | 'exec into',
 ): Promise<{ readonly namespace: string; readonly pod: string; readonly container: string }> {
   const { flags, terminal } = call;
-  const [pod] = await podsOf(call, await podOwner(call, word));
+  const [pod] = await podsForObject(call, await podOwner(call, word));
   if (pod === undefined) throw new Failure('error: expected a resource');
   const { phase } = pod.status;
   if (phase === 'Succeeded' || phase === 'Failed')

@@ -13,8 +13,8 @@ async function run(call: Call): Promise<number> {
       command,
       `expected POD, TYPE/NAME, or TYPE NAME, (at most 2 arguments) saw ${flags.args.length}: [${flags.args.join(' ')}]`,
     );
-  const place = await runningContainer(call, word === undefined ? undefined : [word, ...more].join('/'), 'attach');
-  return runRemotely(call, { ...place, stdin: flags.on('stdin'), tty: wantsTty(call) });
+  const location = await runningContainer(call, word === undefined ? undefined : [word, ...more].join('/'), 'attach');
+  return runRemotely(call, { ...location, stdin: flags.on('stdin'), tty: wantsTty(call) });
 }
 
 export const attach: Command = {

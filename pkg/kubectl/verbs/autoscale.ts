@@ -3,13 +3,14 @@ import { createGenerated } from '../changes/create-generated.ts';
 import { dryRunOf } from '../changes/dry-run.ts';
 import { lateResultPrinter } from '../changes/result-printer.ts';
 import type { Call, Command } from '../command.ts';
-import { rejectIf } from '../failure.ts';
+import { isExpected, rejectIf } from '../failure.ts';
 import { fileFlags, printFlags, recordFlags, writeFlags } from '../flags/flag-sets.ts';
 import { int, on, text } from '../flags/flag.ts';
 import { type FoundObject, forEachObject } from '../objects/read-objects.ts';
 import { versionOf } from '../server/kind.ts';
+import { type KubeObject } from '../server/object.ts';
 
-/** `80%` of the request, or an average such as `500m`. A number alone counts millicores or Mi. */
+/** Parses a utilization such as `80%`, or an average value such as `500m`. A bare number is in millicores or Mi. */
 function metric(name: 'cpu' | 'memory', given: string): object {
   const goal = given.trim();
   if (goal.endsWith('%')) {
@@ -32,6 +33,20 @@ function metricsOf({ flags }: Call): readonly object[] {
   return [...(cpu === '' ? [] : [metric('cpu', cpu)]), ...(memory === '' ? [] : [metric('memory', memory)])];
 }
 
+/**
+ * After any error, upstream retries with autoscaling/v1, which supports only a CPU percentage. Returns that percentage,
+ * or throws upstream's error.
+ */
+function v1Target({ flags }: Call): number {
+  const cpu = flags.text('cpu', '').trim();
+  const message = 'failed to create autoscaling/v2 HPA and the configuration is incompatible with autoscaling/v1';
+  rejectIf(
+    [cpu === '', `${message}: empty input`],
+    [flags.isSet('memory') || !cpu.endsWith('%'), `${message}: %!w(<nil>)`],
+  );
+  return Number.parseInt(cpu, 10);
+}
+
 async function run(call: Call): Promise<undefined> {
   const { flags, namespace } = call;
   const [min, max] = [flags.int('min', -1), flags.int('max', -1)];
@@ -41,6 +56,11 @@ async function run(call: Call): Promise<undefined> {
     [max < min, `--max=MAXPODS must be larger or equal to --min=MINPODS, max: ${max}, min: ${min}`],
   );
   const metrics = metricsOf(call);
+  const create = async (autoscaler: KubeObject, version: string): Promise<void> => {
+    const resource = `horizontalpodautoscalers.${version}.autoscaling`;
+    const created = await createGenerated(call, resource, autoscaler, 'kubectl-autoscale');
+    print(created, dryRunOf(call) === 'client' ? 'created' : 'autoscaled');
+  };
   const autoscaleOne = async ({ kind, name }: FoundObject): Promise<void> => {
     const resource = `${kind.group}/${kind.version}, Resource=${kind.plural}`;
     rejectIf([
@@ -58,13 +78,17 @@ async function run(call: Call): Promise<undefined> {
         ...(metrics.length > 0 && { metrics }),
       },
     };
-    const created = await createGenerated(
-      call,
-      'horizontalpodautoscalers.autoscaling',
-      autoscaler,
-      'kubectl-autoscale',
-    );
-    print(created, dryRunOf(call) === 'client' ? 'created' : 'autoscaled');
+    try {
+      await create(autoscaler, 'v2');
+    } catch (err) {
+      if (!isExpected(err)) throw err;
+      const { metrics: _, ...spec } = autoscaler.spec;
+      const targetCPUUtilizationPercentage = v1Target(call);
+      await create(
+        { ...autoscaler, apiVersion: 'autoscaling/v1', spec: { ...spec, targetCPUUtilizationPercentage } },
+        'v1',
+      );
+    }
   };
   const count = await forEachObject(call, autoscaleOne, { asWritten: true });
   rejectIf([count === 0, 'no objects passed to autoscale']);

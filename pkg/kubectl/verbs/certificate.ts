@@ -7,6 +7,7 @@ import { fileFlags, printFlags } from '../flags/flag-sets.ts';
 import { on } from '../flags/flag.ts';
 import { forEachObject, type FoundObject } from '../objects/read-objects.ts';
 import { pathOf } from '../server/server.ts';
+import { asTyped } from '../server/object.ts';
 
 const verdicts = {
   approve: { done: 'approved', type: 'Approved', opposite: 'Denied', reason: 'KubectlApprove' },
@@ -14,13 +15,13 @@ const verdicts = {
 } as const;
 type Verdict = keyof typeof verdicts;
 
-/** Again when somebody else has changed the request meanwhile. */
+/** The maximum number of attempts after update conflicts. */
 const attemptsMax = 10;
 
 async function judge({ server, flags, terminal }: Call, found: FoundObject, verdict: Verdict): Promise<void> {
   const { type, opposite, reason, done } = verdicts[verdict];
   for (let attempt = 1; ; attempt++) {
-    const request = (await server.get(found)) as unknown as CertificateSigningRequest;
+    const request = asTyped<CertificateSigningRequest>(await server.get(found));
     const { metadata, status = {} } = request;
     const conditions = status.conditions ?? [];
     if (conditions.some((condition) => condition.type === opposite))

@@ -1,8 +1,8 @@
 import type { Command } from '../command.ts';
 import { Failure, usageFailure } from '../failure.ts';
 
-/** `__complete` is what the shell asks with. */
-const bash = `# kubectl's words in bash: source <(kubectl completion bash)
+/** The script calls the hidden `__complete` command. */
+const bash = `# Bash completion for kubectl. Load it with: source <(kubectl completion bash)
 __kubectl_words() {
   local IFS=$'\\n'
   COMPREPLY=($("\${COMP_WORDS[0]}" __complete "\${COMP_WORDS[@]:1:COMP_CWORD}" 2>/dev/null))
@@ -19,7 +19,7 @@ export const completion: Command = {
     if (shell === undefined) throw usageFailure(command, 'Shell not specified.');
     if (more.length > 0) throw usageFailure(command, 'Too many arguments. Expected only the shell type.');
     if (['zsh', 'fish', 'powershell'].includes(shell))
-      throw new Failure(`error: this kubectl completes words in bash, not in ${shell}`);
+      throw new Failure(`error: this kubectl supports completion only for bash, not for ${shell}`);
     if (shell !== 'bash') throw usageFailure(command, `Unsupported shell type ${JSON.stringify(shell)}.`);
     terminal.out(bash);
     return undefined;

@@ -12,19 +12,19 @@ interface Place {
   readonly path: string;
 }
 
-const formatFault = 'error: filespec must match the canonical format: [[namespace/]pod:]file/path';
+const formatError = 'error: filespec must match the canonical format: [[namespace/]pod:]file/path';
 
-function placeOf(word: string): Place {
+function checkedIndex(word: string): Place {
   const at = word.indexOf(':');
-  if (at === 0) throw new Failure(formatFault);
+  if (at === 0) throw new Failure(formatError);
   const path = word.slice(at + 1).replace(/(?<=.)\/$/, '');
   if (at < 0) return { path };
   const [first = '', second, ...more] = word.slice(0, at).split('/');
-  if (more.length > 0) throw new Failure(formatFault);
+  if (more.length > 0) throw new Failure(formatError);
   return second === undefined ? { pod: first, path } : { namespace: first, pod: second, path };
 }
 
-/** Without doubled slashes and dots: /a/./b/../c is /a/c. */
+/** Normalizes a path: /a/./b/../c becomes /a/c. */
 function cleaned(path: string): string {
   const parts: string[] = [];
   for (const part of path.split('/'))
@@ -33,9 +33,9 @@ function cleaned(path: string): string {
   return `${path.startsWith('/') ? '/' : ''}${parts.join('/')}` || '.';
 }
 const lastOf = (path: string): string => cleaned(path).split('/').at(-1) ?? '';
-const folderOf = (path: string): string => cleaned(`${cleaned(path)}/..`);
+const directoryOf = (path: string): string => cleaned(`${cleaned(path)}/..`);
 
-/** Runs a command in the container of a place, with other streams than the terminal's. */
+/** Runs a command in the container, with the given streams instead of the terminal's. */
 type Run = (command: readonly string[], streams: Partial<ExtendedTerminal>) => Promise<number>;
 
 async function runnerAt(call: Call, { pod, namespace = call.namespace }: Place): Promise<Run> {
@@ -52,24 +52,24 @@ async function copyToPod(call: Call, archives: Archives, from: Place, to: Place)
   if (archives.pack(from.path, '') === undefined) throw missing;
   const run = await runnerAt(call, to);
   const nothing = (): void => undefined;
-  const isFolder = await run(['test', '-d', to.path], { out: nothing, outBytes: nothing, err: nothing }).then(
+  const isDirectoryPath = await run(['test', '-d', to.path], { out: nothing, outBytes: nothing, err: nothing }).then(
     () => true,
     (err: unknown) => {
       if (err instanceof Failure) return false;
       throw err;
     },
   );
-  const target = isFolder ? `${to.path}/${lastOf(from.path)}` : to.path;
+  const target = isDirectoryPath ? `${to.path}/${lastOf(from.path)}` : to.path;
   const input = archives.pack(from.path, lastOf(target));
   if (input === undefined) throw missing;
   const options = call.flags.on('no-preserve') ? ['--no-same-permissions', '--no-same-owner'] : [];
-  return run(['tar', ...options, '-xmf', '-', '-C', folderOf(target)], { input });
+  return run(['tar', ...options, '-xmf', '-', '-C', directoryOf(target)], { input });
 }
 
 async function copyFromPod(call: Call, archives: Archives, from: Place, to: Place): Promise<number> {
   const { err, out } = call.terminal;
   const run = await runnerAt(call, from);
-  // tar leaves out the slash at the start of names.
+  // tar strips the leading slash from names.
   const prefix = cleaned(from.path.replace(/^\/+/, '')).replace(/^(?:\.\.\/)+/, '');
   const unpacking = archives.unpack(to.path, prefix === '.' ? '' : prefix, err);
   const code = await run(['tar', 'cf', '-', from.path], { outBytes: (bytes) => unpacking.write(bytes), err: out });
@@ -82,15 +82,16 @@ async function run(call: Call): Promise<number> {
   const [first, second, ...more] = flags.args;
   if (first === undefined || second === undefined || more.length > 0)
     throw new Failure('error: source and destination are required');
-  const [from, to] = [placeOf(first), placeOf(second)];
+  const [from, to] = [checkedIndex(first), checkedIndex(second)];
   if (from.pod !== undefined && to.pod !== undefined)
     throw new Failure('error: one of src or dest must be a local file specification');
   if (from.path === '' || to.path === '') throw new Failure('error: filepath can not be empty');
   if (from.pod === undefined && to.pod === undefined)
     throw new Failure('error: one of src or dest must be a remote file specification');
   if (flags.int('retries', 0) !== 0)
-    throw new Failure('error: --retries: this kubectl copies once; repeat the command');
-  if (terminal.archives === undefined) throw new Failure('error: cp needs files, and this terminal has none');
+    throw new Failure('error: this kubectl does not support --retries; run the command again if it fails');
+  if (terminal.archives === undefined)
+    throw new Failure('error: cp requires a file system, which this terminal does not have');
   const archives = await terminal.archives();
   return from.pod === undefined ? copyToPod(call, archives, from, to) : copyFromPod(call, archives, from, to);
 }

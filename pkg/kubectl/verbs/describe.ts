@@ -25,7 +25,7 @@ async function textOf({ server, terminal }: Call, found: FoundObject, withEvents
   return describeObject(object, found.kind, { server, nowMs: terminal.clock.nowMs() }, withEvents);
 }
 
-/** `describe pod web` also means all pods whose names begin so, when none has just this name. */
+/** If no pod is named `web`, `describe pod web` describes all pods with that prefix. */
 async function runForPrefix(call: Call, missing: StatusError, type: string, prefix: string): Promise<void> {
   const objects = (await allObjects(call, { ...optionsOf(call), args: [type] })).filter(({ name }) =>
     name.startsWith(prefix),

@@ -18,10 +18,10 @@ interface Pair {
   readonly merged: KubeObject;
 }
 
-/** Asks the server what the object would become. */
+/** Returns the live object and the result of a server-side dry run. */
 async function pairOf({ server, flags }: Call, { kind, namespace, object }: FoundObject): Promise<Pair> {
-  const place = { kind, namespace, name: objectName(object) };
-  const live = await server.json<KubeObject>('GET', pathOf(place)).catch((err: unknown) => {
+  const location = { kind, namespace, name: objectName(object) };
+  const live = await server.json<KubeObject>('GET', pathOf(location)).catch((err: unknown) => {
     if (err instanceof StatusError && err.is('NotFound')) return undefined;
     throw err;
   });
@@ -30,7 +30,7 @@ async function pairOf({ server, flags }: Call, { kind, namespace, object }: Foun
   if (flags.on('server-side')) {
     const force = flags.on('force-conflicts');
     const options = { body: object, contentType: patchTypes.apply, query: { ...query, force } };
-    return { live, merged: await server.json('PATCH', pathOf(place), options) };
+    return { live, merged: await server.json('PATCH', pathOf(location), options) };
   }
   if (live === undefined)
     return {
@@ -40,7 +40,7 @@ async function pairOf({ server, flags }: Call, { kind, namespace, object }: Foun
         query,
       }),
     };
-  // As `apply` keeps it: an object without annotations has none, which takes none of the others' away.
+  // As in `apply`, omit empty annotations, so that annotations set by other clients are not removed.
   const { [lastApplied]: _, ...annotations } = object.metadata.annotations ?? {};
   const file = { ...object, metadata: { ...object.metadata, annotations } };
   const { type, body } = threeWayPatch(live, file, kind);
@@ -51,13 +51,13 @@ async function pairOf({ server, flags }: Call, { kind, namespace, object }: Foun
   };
   return {
     live,
-    merged: await server.json('PATCH', pathOf(place), { body: locked, contentType: patchTypes[type], query }),
+    merged: await server.json('PATCH', pathOf(location), { body: locked, contentType: patchTypes[type], query }),
   };
 }
 
 const attemptsMax = 4;
 
-/** Asks again if the object has changed between the two requests. */
+/** Retries if the object changes between the two requests. */
 async function currentPair(call: Call, found: FoundObject, attempt = 1): Promise<Pair> {
   return pairOf(call, found).catch((err: unknown) => {
     if (!(err instanceof StatusError && err.is('Conflict')) || attempt === attemptsMax) throw err;
@@ -67,7 +67,7 @@ async function currentPair(call: Call, found: FoundObject, attempt = 1): Promise
 
 type Texts = Readonly<Record<string, string>>;
 
-/** Values of a Secret are not shown, only whether they change. */
+/** Masks the values of a Secret, showing only whether they change. */
 function masked(object: KubeObject | undefined, other: KubeObject | undefined, word: string): KubeObject | undefined {
   if (object?.kind !== 'Secret' || object['data'] === undefined) return object;
   const [own, others] = [object['data'] as Texts, (other?.['data'] ?? {}) as Texts];
@@ -122,7 +122,7 @@ async function compare(call: Call): Promise<number | undefined> {
   return changes === '' ? undefined : 1;
 }
 
-/** Code 1 means that there are differences, and so errors count one more. */
+/** Exit code 1 means that there are differences, so the exit code of an error is increased by one. */
 async function run(call: Call): Promise<number | undefined> {
   try {
     return await compare(call);

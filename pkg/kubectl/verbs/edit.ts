@@ -14,9 +14,9 @@ import { fileFlags, printFlags, recordFlags, validateFlags } from '../flags/flag
 import { on, text } from '../flags/flag.ts';
 import { allObjects, errorsOfEach, type FoundObject } from '../objects/read-objects.ts';
 import { yamlDocuments } from '../objects/yaml-documents.ts';
-import { sorted } from '../../api/jsonpath/template.ts';
 import { pluralOf } from '../server/kind.ts';
 import { asJson, fromJson, type KubeObject } from '../server/object.ts';
+import { withSortedKeys } from '../../base/sort-keys.ts';
 
 const introduction = `# Please edit the object below. Lines beginning with a '#' will be ignored,
 # and an empty file will abort the edit. If an error occurs while saving this file will be
@@ -26,7 +26,7 @@ const introduction = `# Please edit the object below. Lines beginning with a '#'
 
 const withoutComments = (edited: string): string => edited.replace(/^#.*\n?/gm, '');
 
-/** Throws Failure for a text that is no object. */
+/** Throws Failure if the text is not an object. */
 function parsed(edited: string): JsonObject {
   const [value, ...more] = yamlDocuments(edited, 'edited file');
   if (!isJsonObject(value) || more.length > 0) throw new Failure('error: the edited file must hold one object');
@@ -45,7 +45,7 @@ async function save(
   after: JsonObject,
 ): Promise<KubeObject | undefined> {
   const identity = ({ apiVersion, kind, metadata }: JsonObject): string =>
-    jsonText([apiVersion, kind, (metadata as JsonObject | undefined)?.['name']] as never);
+    jsonText([apiVersion, kind, (metadata as JsonObject | undefined)?.['name']]);
   if (identity(before) !== identity(after))
     throw new Failure('error: At least one of apiVersion, kind and name was changed');
   const { flags, terminal } = call;
@@ -53,7 +53,7 @@ async function save(
   const wanted = withChangeCause(call, flags.on('save-config') ? withAppliedAnnotation(edited) : edited);
   const change = twoWayPatch(fromJson(before), wanted, found.kind);
   if (Object.keys(change.body).length === 0) return undefined;
-  if (flags.on('output-patch')) terminal.out(`Patch: ${jsonText(sorted(change.body))}\n`);
+  if (flags.on('output-patch')) terminal.out(`Patch: ${jsonText(withSortedKeys(change.body))}\n`);
   return patchObject(call, found, {
     ...change,
     manager: 'kubectl-edit',
@@ -62,7 +62,7 @@ async function save(
   });
 }
 
-/** Opens the editor until the object is saved or given up. */
+/** Reopens the editor until the object is saved or the user cancels. */
 async function editOne(call: Call, found: FoundObject): Promise<KubeObject | undefined> {
   const { terminal, flags } = call;
   if (terminal.edit === undefined) throw new Failure('error: this terminal has no editor');
@@ -70,16 +70,16 @@ async function editOne(call: Call, found: FoundObject): Promise<KubeObject | und
   if (format !== 'yaml' && format !== 'json') throw new Failure('error: The flag "output" must be one of yaml|json');
   const before = withoutOwners(found.object, flags.on('show-managed-fields'));
   const original = format === 'json' ? `${jsonText(before, 4)}\n` : yamlText(before);
-  let [shown, fault] = [original, ''];
+  let [shown, problem] = [original, ''];
   for (;;) {
-    const page = `${format === 'yaml' ? introduction : ''}${fault}${shown}`;
+    const page = `${format === 'yaml' ? introduction : ''}${problem}${shown}`;
     const edited = await terminal.edit(
       flags.on('windows-line-endings') ? page.replaceAll('\n', '\r\n') : page,
       `.${format}`,
     );
     const content = withoutComments(edited.replaceAll('\r\n', '\n'));
     if (content.trim() === '' || content === shown) {
-      if (fault === '') return undefined;
+      if (problem === '') return undefined;
       const copy = await terminal.keepText?.(shown, `.${format}`);
       if (copy !== undefined) terminal.err(`A copy of your changes has been stored to ${JSON.stringify(copy)}\n`);
       throw new Failure('error: Edit cancelled, no valid changes were saved.');
@@ -89,7 +89,7 @@ async function editOne(call: Call, found: FoundObject): Promise<KubeObject | und
     } catch (err) {
       if (!isExpected(err)) throw err;
       const why = errorText(err).text;
-      fault = `${why
+      problem = `${why
         .split('\n')
         .map((line) => `# ${line}`)
         .join('\n')}\n#\n`;

@@ -1,4 +1,3 @@
-import { readJson } from '../../api/decode/json-text.ts';
 import { parseTime } from '../../api/meta/time.ts';
 import type { Event } from '../../generated/types/core-v1.ts';
 import { splitLines } from '../../client/watch-stream.ts';
@@ -12,7 +11,7 @@ import { alignColumns, tableLayout } from '../output/align-columns.ts';
 import { escapeTerminal } from '../output/escape-terminal.ts';
 import { printerOf } from '../output/printer.ts';
 import { findKind, versionOf } from '../server/kind.ts';
-import type { KubeObject } from '../server/object.ts';
+import { asTyped, readWatchEvent, type KubeObject } from '../server/object.ts';
 import { pathOf, type Query } from '../server/server.ts';
 
 type Print = (events: readonly KubeObject[]) => void;
@@ -20,13 +19,13 @@ type Print = (events: readonly KubeObject[]) => void;
 const lastSeen = ({ series, lastTimestamp, eventTime }: Event): number =>
   parseTime(series?.lastObservedTime ?? lastTimestamp ?? eventTime) ?? 0;
 
-/** Rows of a table; the titles come with the first. */
+/** Prints table rows, with the headers before the first. */
 function tablePrinter({ flags, terminal }: Call): Print {
   const layout = { ...tableLayout, remembered: [] };
   const all = flags.on('all-namespaces');
   let hasTitles = !flags.on('no-headers');
   return (events) => {
-    const rows = (events as unknown as readonly Event[]).map((event) => {
+    const rows = events.map(asTyped<Event>).map((event) => {
       const { type, reason, involvedObject, message = '', metadata } = event;
       const object = `${involvedObject.kind ?? ''}/${involvedObject.name ?? ''}`;
       const cells = [eventAge(event, terminal.clock.nowMs()), type, reason, object, message.trim()];
@@ -45,11 +44,14 @@ async function printOf(call: Call): Promise<Print> {
   return (events) => {
     const items = events.map((event) => typedObject(event) ?? event);
     const list = { kind: 'EventList', apiVersion: 'v1', metadata: {}, items };
-    for (const each of call.flags.on('watch') ? items : [list]) call.terminal.out(print(each));
+    const watches = call.flags.on('watch');
+    // Upstream's name printer rejects typed lists, and this command ignores the errors of its printer.
+    if (!watches && call.flags.text('output') === 'name') return;
+    for (const each of watches ? items : [list]) call.terminal.out(print(each));
   };
 }
 
-/** --for pod/web */
+/** Converts a value such as `--for pod/web` to a field selector. */
 async function queryOf({ flags, server }: Call): Promise<Query> {
   const subject = flags.text('for', '');
   if (subject === '') return {};
@@ -74,31 +76,31 @@ async function run(call: Call): Promise<undefined> {
   if (types.some((type) => type !== 'normal' && type !== 'warning'))
     throw new Failure('error: valid --types are Normal or Warning');
   const isWanted = ({ type }: KubeObject): boolean => types.length === 0 || types.includes(String(type).toLowerCase());
-  const place = {
+  const location = {
     kind: await server.kind('events'),
     namespace: flags.on('all-namespaces') ? undefined : call.namespace,
   };
   if (flags.on('watch')) {
-    const { body } = await server.open('GET', pathOf(place), { query: { ...query, watch: true } });
+    const { body } = await server.open('GET', pathOf(location), { query: { ...query, watch: true } });
     for await (const line of splitLines(body)) {
-      const { type, object } = readJson(line) as unknown as { readonly type: string; readonly object: KubeObject };
+      const { type, object } = readWatchEvent(line);
       if (type !== 'DELETED' && type !== 'BOOKMARK' && isWanted(object)) print([object]);
     }
     return undefined;
   }
-  const events = ((await server.list(place, query, flags.int('chunk-size'))).items ?? []).filter(isWanted);
-  const seen = (event: KubeObject): number => lastSeen(event as unknown as Event);
+  const events = ((await server.list(location, query, flags.int('chunk-size'))).items ?? []).filter(isWanted);
+  const seen = (event: KubeObject): number => lastSeen(asTyped<Event>(event));
   if (events.length > 0) print(events.sort((a, b) => seen(a) - seen(b)));
   else
     terminal.err(
-      place.namespace === undefined ? 'No events found.\n' : `No events found in ${place.namespace} namespace.\n`,
+      location.namespace === undefined ? 'No events found.\n' : `No events found in ${location.namespace} namespace.\n`,
     );
   return undefined;
 }
 
 export const events: Command = {
   summary: 'List events',
-  usage: '[(-o|--output=)json|yaml|name] [--for TYPE/NAME] [--watch] [--types=Normal,Warning]',
+  usage: '[(-o|--output=)json|yaml] [--for TYPE/NAME] [--watch] [--types=Normal,Warning]',
   flags: {
     ...printFlags,
     'all-namespaces': on('A'),

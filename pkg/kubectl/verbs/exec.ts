@@ -12,9 +12,9 @@ async function run(call: Call): Promise<number> {
   if (word === undefined && !flags.has('filename'))
     throw new Failure('error: pod, type/name or --filename must be specified');
   if (words.length === 0) throw new Failure('error: you must specify at least one command for the container');
-  const place = await runningContainer(call, word, 'exec into');
+  const location = await runningContainer(call, word, 'exec into');
   const [stdin, tty] = [flags.on('stdin'), wantsTty(call)];
-  return runRemotely(call, { ...place, command: words, stdin, tty });
+  return runRemotely(call, { ...location, command: words, stdin, tty });
 }
 
 export const exec: Command = {

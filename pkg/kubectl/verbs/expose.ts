@@ -25,7 +25,7 @@ function labelsOf(spec: string): Labels {
   );
 }
 
-/** The labels that its pods have. */
+/** Returns the selector for the object's pods. */
 function selectorOf({ kind, object }: FoundObject): Labels {
   const fail = (why: string): Failure =>
     new Failure(`error: couldn't retrieve selectors via --selector flag or introspection: ${why}`);
@@ -56,7 +56,7 @@ interface KnownPort {
   readonly protocols: readonly string[];
 }
 
-/** Those of the containers, or of the exposed service. */
+/** Returns the ports of the containers, or of the exposed Service. */
 function portsOf({ kind, object }: FoundObject): readonly KnownPort[] {
   const spec = object['spec'] as ServiceSpec & PodSpec & { readonly template?: { readonly spec: PodSpec } };
   const ports =

@@ -1,25 +1,41 @@
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { Call, Command } from '../command.ts';
-import { Failure, StatusError, usageFailure } from '../failure.ts';
+import { rejectIf, Failure, StatusError, usageFailure } from '../failure.ts';
 import { duration, int, on, text } from '../flags/flag.ts';
 import { chooseContainer, containerNames } from '../objects/containers.ts';
-import { podOwner, podsOf } from '../objects/pods-for-object.ts';
+import { podOwner, podsForObject } from '../objects/pods-for-object.ts';
 import type { Query } from '../server/server.ts';
 import { copyLog, type LoggedContainer } from '../streams/copy-log.ts';
+import { itemsOf } from '../server/object.ts';
+import { readTime } from '../../api/decode/scalars.ts';
 
 const usage =
   "expected 'logs [-f] [-p] (POD | TYPE/NAME) [-c CONTAINER]'.\nPOD or TYPE/NAME is a required argument for the logs command";
 const followedMax = 5;
 
+type PodOwner = Awaited<ReturnType<typeof podOwner>>;
+
+function rejectInvalidOptions({ flags }: Call): void {
+  const container = flags.args[1] ?? flags.text('container', '');
+  const sinceMs = flags.ms('since', 0);
+  rejectIf(
+    [flags.isSet('since-time') && sinceMs !== 0, 'at most one of `sinceTime` or `sinceSeconds` may be specified'],
+    [
+      flags.on('all-containers') && container !== '',
+      `--all-containers=true should not be specified with container name ${container}`,
+    ],
+    [flags.has('container') && flags.args.length === 2, 'only one of -c or an inline [CONTAINER] arg is allowed'],
+    [flags.int('limit-bytes', 0) < 0, '--limit-bytes must be greater than 0'],
+    [sinceMs <= -500, '--since must be greater than 0'],
+    [flags.int('tail', -1) < -1, '--tail must be greater than or equal to -1'],
+  );
+}
+
 function optionsOf({ flags }: Call): Query {
   const sinceMs = flags.ms('since', 0);
-  const [limit, sinceTime] = [flags.int('limit-bytes', 0), flags.text('since-time')];
+  const limit = flags.int('limit-bytes', 0);
   const tail = flags.int('tail', flags.has('selector') ? 10 : -1);
-  if (sinceTime !== undefined && sinceMs !== 0)
-    throw new Failure('error: at most one of `sinceTime` or `sinceSeconds` may be specified');
-  if (limit < 0) throw new Failure('error: --limit-bytes must be greater than 0');
-  if (sinceMs < 0) throw new Failure('error: --since must be greater than 0');
-  if (tail < -1) throw new Failure('error: --tail must be greater than or equal to -1');
+  const sinceTime = flags.isSet('since-time') ? readTime(flags.text('since-time', ''), false) : undefined;
   return {
     follow: flags.on('follow') || undefined,
     previous: flags.on('previous') || undefined,
@@ -32,20 +48,26 @@ function optionsOf({ flags }: Call): Query {
   };
 }
 
-async function podsNamed(call: Call): Promise<readonly Pod[]> {
+/** Returns the pods that match --selector, or the object that the first argument names. */
+async function findOwner(call: Call): Promise<Pod[] | PodOwner> {
   const { flags, server, terminal, namespace } = call;
   const labelSelector = flags.text('selector', '');
   if (labelSelector !== '') {
     const list = await server.list({ kind: await server.kind('pods'), namespace }, { labelSelector });
-    const pods = (list.items ?? []) as unknown as readonly Pod[];
+    const pods = itemsOf<Pod>(list);
     if (pods.length === 0) terminal.err(`No resources found in ${namespace} namespace.\n`);
-    return pods;
+    return [...pods];
   }
-  const owner = await podOwner(call, flags.args[0]).catch((err: unknown) => {
+  return podOwner(call, flags.args[0]).catch((err: unknown) => {
     if (!(err instanceof StatusError && err.is('NotFound'))) throw err;
     throw new Failure(`error: error from server (NotFound): ${err.message} in namespace ${JSON.stringify(namespace)}`);
   });
-  const pods = await podsOf(call, owner, 'get the logs from');
+}
+
+async function podsOfOwner(call: Call, owner: Pod[] | PodOwner): Promise<readonly Pod[]> {
+  const { flags, terminal } = call;
+  if (Array.isArray(owner)) return owner;
+  const pods = await podsForObject(call, owner, 'get the logs from');
   const [first] = pods;
   if (flags.on('all-pods') || first === undefined) return pods;
   if (pods.length > 1) terminal.err(`Found ${pods.length} pods, using pod/${first.metadata.name}\n`);
@@ -68,13 +90,9 @@ async function run(call: Call): Promise<undefined> {
   if (args.length === 1 && flags.has('selector'))
     throw usageFailure(command, 'only a selector (-l) or a POD name is allowed');
   const options = optionsOf(call);
-  if (flags.on('all-containers') && (flags.has('container') || args.length === 2))
-    throw new Failure(
-      `error: --all-containers=true should not be specified with container name ${flags.text('container') ?? args[1]}`,
-    );
-  if (flags.has('container') && args.length === 2)
-    throw new Failure('error: only one of -c or an inline [CONTAINER] arg is allowed');
-  const sources = (await podsNamed(call)).flatMap((pod) => sourcesOf(call, pod));
+  const owner = await findOwner(call);
+  rejectInvalidOptions(call);
+  const sources = (await podsOfOwner(call, owner)).flatMap((pod) => sourcesOf(call, pod));
   const max = flags.int('max-log-requests', followedMax);
   if (flags.on('follow') && sources.length > max)
     throw new Failure(

@@ -19,13 +19,13 @@ export interface MetadataChange {
   readonly removed: readonly string[];
 }
 
-/** What `label` and `annotate` do not have in common. */
+/** The differences between `label` and `annotate`. */
 export interface MetadataField {
   readonly field: 'labels' | 'annotations';
   readonly noun: 'label' | 'annotation';
   readonly manager: string;
   parse(pairs: readonly string[]): MetadataChange;
-  /** The message about values that are there already, and would be overwritten. */
+  /** Returns the error for existing values that would be overwritten. */
   overwriting(taken: readonly (readonly [key: string, value: string])[]): readonly string[];
   done(old: Values, change: MetadataChange): string;
 }
@@ -108,9 +108,9 @@ async function run(call: Call, kind: MetadataField): Promise<undefined> {
     const before =
       resourceVersion === undefined ? object : { ...object, metadata: { ...object.metadata, resourceVersion: '' } };
     const body = mergePatchBetween(asJson(before), asJson(next));
-    const answer = await patchObject(call, found, { type: 'merge', body, manager: kind.manager });
+    const reply = await patchObject(call, found, { type: 'merge', body, manager: kind.manager });
     // Upstream's `label` prints its own copy, with the old resourceVersion.
-    print(isLabel ? next : answer, done);
+    print(isLabel ? next : reply, done);
   };
   throwAll(await visitChoice(call, choice, use, options));
   return undefined;

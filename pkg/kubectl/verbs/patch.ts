@@ -19,8 +19,8 @@ import { fileFlags, printFlags, recordFlags, writeFlags } from '../flags/flag-se
 import { on, text } from '../flags/flag.ts';
 import { failedRead } from '../objects/file-bytes.ts';
 import { forEachObject } from '../objects/read-objects.ts';
-import { sorted } from '../../api/jsonpath/template.ts';
 import { asJson, fromJson, type KubeObject } from '../server/object.ts';
+import { withSortedKeys } from '../../base/sort-keys.ts';
 
 type Type = 'strategic' | 'merge' | 'json';
 const manager = 'kubectl-patch';
@@ -32,7 +32,7 @@ function typeOf({ flags }: Call): Type {
   return type;
 }
 
-/** Returns the patch as JSON. Text that begins like JSON is sent as it is, and the server says what is wrong with it. */
+/** Returns the patch as JSON. Text that starts like JSON is sent unchanged for the server to validate. */
 async function patchText({ flags, terminal }: Call): Promise<string> {
   const [patch, file] = [flags.text('patch', ''), flags.text('patch-file', '')];
   const text =
@@ -93,18 +93,20 @@ async function run(call: Call): Promise<undefined> {
   const type = typeOf(call);
   const body = await patchText(call);
   const done = (before: KubeObject, after: KubeObject): string =>
-    jsonText(sorted(asJson(before))) === jsonText(sorted(asJson(after))) ? 'patched (no change)' : 'patched';
+    jsonText(withSortedKeys(asJson(before))) === jsonText(withSortedKeys(asJson(after)))
+      ? 'patched (no change)'
+      : 'patched';
   const subresource = flags.text('subresource');
   const count = await forEachObject(
     call,
-    async ({ kind, object, ...place }) => {
+    async ({ kind, object, ...location }) => {
       if (dryRunOf(call) === 'client' || flags.on('local')) {
         const next = patchedHere(object, type, body);
         print(next, done(object, next));
         return;
       }
       const patch = { type, body, manager, subresource } as const;
-      const answer = await patchObject(call, { kind, ...place }, patch).catch((err: unknown) => {
+      const reply = await patchObject(call, { kind, ...location }, patch).catch((err: unknown) => {
         if (!(err instanceof StatusError) || err.status.code !== 415) throw err;
         const group = `${kind.group}/`;
         throw new Failure(
@@ -115,9 +117,9 @@ async function run(call: Call): Promise<undefined> {
       const reason = { metadata: { annotations: { [changeCause]: cause } } };
       print(
         cause === undefined
-          ? answer
-          : await patchObject(call, { kind, ...place }, { type: 'merge', body: reason, manager, subresource }),
-        done(object, answer),
+          ? reply
+          : await patchObject(call, { kind, ...location }, { type: 'merge', body: reason, manager, subresource }),
+        done(object, reply),
       );
     },
     { subresource, asWritten: true },

@@ -2,12 +2,13 @@ import type { Container, Pod, Service } from '../../generated/types/core-v1.ts';
 import type { Call, Command } from '../command.ts';
 import { Failure, usageFailure } from '../failure.ts';
 import { duration, list } from '../flags/flag.ts';
-import { podOwner, podsOf } from '../objects/pods-for-object.ts';
+import { podOwner, podsForObject } from '../objects/pods-for-object.ts';
 import type { PortPair } from '../terminal.ts';
+import { asTyped } from '../server/object.ts';
 
 const portMax = 65_535;
 
-/** `8080:80`, `80`, `:80`, or with the name of a port behind the colon. */
+/** Parses `8080:80`, `80` or `:80`. The remote port may be a name. */
 function splitPair(text: string): readonly [local: string, remote: string] {
   const [local = '', remote = local, ...more] = text.split(':');
   if (more.length > 0) throw new Failure(`error: invalid port format '${text}'`);
@@ -15,10 +16,10 @@ function splitPair(text: string): readonly [local: string, remote: string] {
 }
 
 function numberOf(text: string, which: 'local' | 'remote'): number {
-  const fault = !/^\d+$/.test(text) ? 'invalid syntax' : Number(text) > portMax ? 'value out of range' : undefined;
-  if (fault === undefined) return Number(text);
+  const problem = !/^\d+$/.test(text) ? 'invalid syntax' : Number(text) > portMax ? 'value out of range' : undefined;
+  if (problem === undefined) return Number(text);
   throw new Failure(
-    `error: error parsing ${which} port '${text}': strconv.ParseUint: parsing ${JSON.stringify(text)}: ${fault}`,
+    `error: error parsing ${which} port '${text}': strconv.ParseUint: parsing ${JSON.stringify(text)}: ${problem}`,
   );
 }
 
@@ -29,7 +30,7 @@ function namedPort({ metadata, spec }: Pod, name: string): number {
   throw new Failure(`error: Pod '${metadata.name ?? ''}' does not have a named port '${name}'`);
 }
 
-/** The port of the pod behind a port of a Service, given by its number or name. */
+/** Resolves a Service port, given by number or name, to the pod's port. */
 function behindService({ metadata: { name = '' }, spec }: Service, pod: Pod, wanted: string): number {
   const isNumber = /^\d+$/.test(wanted);
   const found = spec?.ports?.find((port) => (isNumber ? port.port === Number(wanted) : port.name === wanted));
@@ -55,7 +56,7 @@ function pairOf(text: string, pod: Pod, service: Service | undefined): PortPair 
         : namedPort(pod, wanted);
   if (remote === 0) throw new Failure('error: remote port must be > 0');
   const servicePort = service?.spec?.ports?.find(({ name }) => name === wanted)?.port;
-  // Without a port of its own, a name stands for its number here, too.
+  // Without an explicit local port, a named port uses its number locally too.
   if (!text.includes(':') && !isNumber) return { local: servicePort ?? remote, remote };
   return { local: numberOf(local === '' ? '0' : local, 'local'), remote };
 }
@@ -67,11 +68,11 @@ async function run(call: Call): Promise<undefined> {
   if (word === undefined || ports.length === 0)
     throw usageFailure(command, 'TYPE/NAME and list of ports are required for port-forward');
   if (forwardPorts === undefined)
-    throw new Failure('error: this kubectl has no port-forward: expose the pod with a NodePort service');
+    throw new Failure('error: port-forward is not supported in this terminal: expose the pod with a NodePort Service');
   const owner = await podOwner(call, word);
-  const [pod] = await podsOf(call, owner);
+  const [pod] = await podsForObject(call, owner);
   if (pod === undefined) throw new Failure('error: expected a resource');
-  const service = owner.kind.kind === 'Service' ? (owner.object as unknown as Service) : undefined;
+  const service = owner.kind.kind === 'Service' ? asTyped<Service>(owner.object) : undefined;
   const pairs = ports.map((text) => pairOf(text, pod, service));
   const { phase } = pod.status;
   if (phase !== 'Running')

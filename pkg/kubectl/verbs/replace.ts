@@ -2,9 +2,9 @@ import { withChangeCause } from '../changes/change-cause.ts';
 import { dryRunOf } from '../changes/dry-run.ts';
 import { withSavedConfig } from '../changes/last-applied.ts';
 import { type ResultPrinter, resultPrinter } from '../changes/result-printer.ts';
-import { createObject, replaceObject } from '../changes/write-requests.ts';
+import { validationOf, createObject, replaceObject } from '../changes/write-requests.ts';
 import type { Call, Command } from '../command.ts';
-import { Failure, throwAll, whileDoing } from '../failure.ts';
+import { Failure, throwAll, withOperation } from '../failure.ts';
 import { deleteFlags, fileFlags, printFlags, recordFlags, validateFlags, writeFlags } from '../flags/flag-sets.ts';
 import { on, text } from '../flags/flag.ts';
 import { allObjects, errorsOfEach, forEachObject, type FoundObject } from '../objects/read-objects.ts';
@@ -40,7 +40,9 @@ function prepared(call: Call, { object }: FoundObject): KubeObject {
 async function run(call: Call): Promise<undefined> {
   const { flags } = call;
   const isForced = flags.on('force');
+  validationOf(call);
   const dryRun = dryRunOf(call);
+  const print = await resultPrinter(call);
   if (!flags.hasFiles) throw new Failure('error: must specify one of -f and -k');
   if (!isForced && flags.int('grace-period', -1) >= 0)
     throw new Failure('error: --grace-period must have --force specified');
@@ -51,13 +53,12 @@ async function run(call: Call): Promise<undefined> {
     await sendRaw(call, 'PUT', raw);
     return undefined;
   }
-  const print = await resultPrinter(call);
   const subresource = flags.text('subresource');
   const replaceOne = async (found: FoundObject): Promise<void> => {
     const object = prepared(call, found);
     if (dryRunOf(call) === 'client') return print(object, 'replaced');
     print(
-      await replaceObject(call, found, object, { manager, subresource }).catch(whileDoing('replacing', found.file)),
+      await replaceObject(call, found, object, { manager, subresource }).catch(withOperation('replacing', found.file)),
       'replaced',
     );
   };

@@ -119,15 +119,15 @@ function serviceOf(call: Call, name: string): KubeObject {
   };
 }
 
-/** --rm */
-async function removeMade(call: Call, name: string): Promise<void> {
+/** Implements --rm. */
+async function deleteCreated(call: Call, name: string): Promise<void> {
   const { flags, server, namespace } = call;
   const plurals = flags.on('expose') ? ['pods', 'services'] : ['pods'];
-  const places = await Promise.all(
+  const locations = await Promise.all(
     plurals.map(async (plural) => ({ kind: await server.kind(plural), namespace, name })),
   );
   const plan = { propagationPolicy: propagationOf(call), graceSeconds: undefined, ignoresMissing: true, waits: true };
-  await deleteObjects(call, plan, async (use) => throwAll(await errorsOfEach(places, use)));
+  await deleteObjects(call, plan, async (use) => throwAll(await errorsOfEach(locations, use)));
 }
 
 async function run(call: Call): Promise<number | undefined> {
@@ -139,7 +139,7 @@ async function run(call: Call): Promise<number | undefined> {
   const pod = await createGenerated(call, 'pods', overridden(podOf(call, name), call), 'kubectl-run');
   if (flags.on('expose')) {
     print(await createGenerated(call, 'services', serviceOf(call, name), 'kubectl-run'), 'created');
-    // Upstream separates these two twice.
+    // Upstream prints the document separator twice here.
     if (flags.text('output') === 'yaml') terminal.out('---\n');
   }
   if (!isAttached(call)) {
@@ -149,7 +149,7 @@ async function run(call: Call): Promise<number | undefined> {
   try {
     return await followPod(call, name);
   } finally {
-    if (flags.on('rm')) await removeMade(call, name);
+    if (flags.on('rm')) await deleteCreated(call, name);
   }
 }
 

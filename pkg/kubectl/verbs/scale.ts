@@ -33,14 +33,14 @@ async function run(call: Call): Promise<undefined> {
   );
   for (const found of objects) {
     if (dryRunOf(call) !== 'client') await scaleOne(call, found, replicas);
-    const scaled = { ...found.object, spec: { ...(found.object['spec'] as object | undefined), replicas } };
-    print(scaled, 'scaled');
+    const { spec }: Scale = found.object;
+    print(spec?.replicas === undefined ? found.object : { ...found.object, spec: { ...spec, replicas } }, 'scaled');
   }
   throwAll(errors);
   return undefined;
 }
 
-/** Changes the size only if it is still as expected: the update carries the resourceVersion that was checked. */
+/** Scales only if the preconditions hold. The update carries the resourceVersion that was checked. */
 async function scaleIfUnchanged(call: Call, found: FoundObject, replicas: number): Promise<void> {
   const { flags, server, terminal, signal } = call;
   const [expected, resourceVersion] = [flags.int('current-replicas', -1), flags.text('resource-version')];

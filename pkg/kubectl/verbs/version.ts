@@ -6,7 +6,7 @@ import type { Call, Command } from '../command.ts';
 import { Failure } from '../failure.ts';
 import { on, text } from '../flags/flag.ts';
 
-/** Of upstream's kustomize, which this program does not hold; scripts read the line. */
+/** The kustomize version in upstream's kubectl. Scripts parse this line, although we have our own implementation. */
 const kustomizeVersion = 'v5.8.1';
 
 /** Implements --match-server-version. This kubectl has no commit of its own, so it compares only the version. */
@@ -23,13 +23,13 @@ async function run({ flags, server, terminal }: Call): Promise<undefined> {
   if (!['', 'yaml', 'json'].includes(output)) throw new Failure("error: --output must be 'yaml' or 'json'");
   const [major = '', minor = ''] = serverVersion.replace('v', '').split('.');
   const clientVersion = { gitVersion: serverVersion, major, minor };
-  const answer = flags.on('client') ? undefined : await server.json<JsonObject>('GET', '/version');
-  const versions = { clientVersion, kustomizeVersion, ...(answer && { serverVersion: answer }) };
+  const reply = flags.on('client') ? undefined : await server.json<JsonObject>('GET', '/version');
+  const versions = { clientVersion, kustomizeVersion, ...(reply && { serverVersion: reply }) };
   if (output === 'json') terminal.out(`${jsonText(versions, 2)}\n`);
   else if (output === 'yaml') terminal.out(yamlText(versions));
   else {
     terminal.out(`Client Version: ${serverVersion}\nKustomize Version: ${kustomizeVersion}\n`);
-    if (answer !== undefined) terminal.out(`Server Version: ${String(answer['gitVersion'])}\n`);
+    if (reply !== undefined) terminal.out(`Server Version: ${String(reply['gitVersion'])}\n`);
   }
   return undefined;
 }

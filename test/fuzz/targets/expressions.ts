@@ -1,4 +1,4 @@
-import { JsonPathError, parseJsonPath } from '../../../pkg/api/jsonpath/json-path.ts';
+import { parseJsonPath } from '../../../pkg/api/jsonpath/json-path.ts';
 import { compile, perCallCostLimit } from '../../../pkg/cel/compile.ts';
 import { declareEnvironment } from '../../../pkg/cel/environment.ts';
 import { CelError } from '../../../pkg/cel/errors.ts';
@@ -6,11 +6,12 @@ import { toCel } from '../../../pkg/cel/schema/to-cel.ts';
 import { dynType } from '../../../pkg/cel/types.ts';
 import { GoTemplate, TemplateError } from '../../../pkg/kubectl/output/go-template/go-template.ts';
 import { TemplateSyntaxError } from '../../../pkg/kubectl/output/go-template/parse.ts';
-import { JsonPathTemplate, PathError } from '../../../pkg/api/jsonpath/template.ts';
-import { PathSyntaxError } from '../../../pkg/api/jsonpath/parse.ts';
+import { JsonPathTemplate } from '../../../pkg/api/jsonpath/template.ts';
+import { JsonPathSyntaxError } from '../../../pkg/api/jsonpath/parse.ts';
 import { pick } from '../mutate.ts';
 import { recordedCelRules } from '../recorded-inputs.ts';
 import { rejection, utf8, type Target } from '../target.ts';
+import { JsonPathError } from '../../../pkg/api/jsonpath/evaluate.ts';
 
 const celValues = [
   ...[
@@ -106,7 +107,7 @@ export function columnPath(): Target {
       try {
         return `${parseJsonPath(input.toString()).find(document).length > 0}`;
       } catch (err) {
-        return rejection(err, JsonPathError);
+        return rejection(err, JsonPathSyntaxError);
       }
     },
   };
@@ -120,7 +121,7 @@ export function kubectlPath(): Target {
       try {
         return `${new JsonPathTemplate(input.toString()).text(document) !== ''}`;
       } catch (err) {
-        return rejection(err, PathError, PathSyntaxError);
+        return rejection(err, JsonPathError, JsonPathSyntaxError);
       }
     },
   };

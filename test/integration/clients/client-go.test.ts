@@ -22,7 +22,7 @@ async function ask(line: string, input?: object): Promise<string> {
   return stdout;
 }
 
-/** A node and its pods, as their kubelet would tell that all is well. */
+/** Reports a healthy status for a node or pod, as its kubelet would. */
 async function report(kind: 'node' | 'pod', name: string, status: Node['status'] | Pod['status']): Promise<void> {
   const now = new Date().toISOString();
   const ready = { type: 'Ready', status: 'True', reason: 'Test', message: '', lastTransitionTime: now };
@@ -42,8 +42,8 @@ async function until<T>(what: string, read: () => Promise<T>, isSo: (value: T) =
   throw new Error(`not within 30 s: ${what}`);
 }
 
-// Kubernetes' own controllers and scheduler are client-go with everything in it: informers, typed and dynamic clients,
-// protobuf, leader election, events, patches.
+// Upstream's controllers and scheduler exercise all of client-go: informers, typed and dynamic clients, protobuf,
+// leader election, events and patches.
 (areThere ? test : test.skip)("Kubernetes' own controller manager and scheduler work here", async () => {
   const directory = mkdtempSync(path.join(tmpdir(), 'coxswain-client-go-'));
   server = await startProcesses(directory, programs as Readonly<Record<keyof typeof programs, string>>);
@@ -59,7 +59,7 @@ async function until<T>(what: string, read: () => Promise<T>, isSo: (value: T) =
   for (const name of Object.keys(programs)) expect(holders).toContain(`/${name}\n`);
   expect(await ask('get events -o custom-columns=:.reason')).toMatch(/Scheduled\n[^]*SuccessfulCreate\n/);
 
-  // The garbage collector, and the namespace's controller, which finds all kinds by discovery.
+  // Exercises the garbage collector and the namespace controller, which finds all kinds through discovery.
   await ask('delete deployment web');
   await until(
     'the replica set went too',

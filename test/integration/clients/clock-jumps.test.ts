@@ -13,7 +13,7 @@ const architecture = process.arch === 'arm64' ? 'aarch64' : 'x86_64';
 const library = `/usr/lib/${architecture}-linux-gnu/faketime/libfaketimeMT.so.1`;
 const hourMs = 3_600_000;
 
-/** The wall clock of everything in this test: of the processes by libfaketime, and of the nodes by `clock`. */
+/** The wall clock of this test. Processes read it through libfaketime, and nodes through `clock`. */
 class WallClock {
   readonly #directory = mkdtempSync(path.join(tmpdir(), 'coxswain-clock-'));
   readonly #file = path.join(this.#directory, 'offset');
@@ -27,7 +27,7 @@ class WallClock {
   readonly environment = {
     LD_PRELOAD: library,
     FAKETIME_TIMESTAMP_FILE: this.#file,
-    // Reads the file again after a second.
+    // Reread the time file every second.
     FAKETIME_CACHE_DURATION: '1',
     FAKETIME_DONT_FAKE_MONOTONIC: '1',
   };
@@ -66,7 +66,7 @@ async function deploy(name: string): Promise<void> {
 const podsOf = (name: string): Promise<string> =>
   kubectl('get', 'pods', `--selector=app=${name}`, '--output=jsonpath={.items[*].metadata.uid}');
 
-// A cluster in a container has the clock of its kernel.
+// A cluster in a container uses the kernel's clock.
 const canRun = existsSync(library) && process.env['CLIENTS_SERVER'] !== 'container';
 (canRun ? test : test.skip)('a machine that slept for three days, and a clock that is set back', async () => {
   Object.assign(process.env, wall.environment);
@@ -90,7 +90,7 @@ const canRun = existsSync(library) && process.env['CLIENTS_SERVER'] !== 'contain
   ] as const) {
     wall.set(hours);
     await deploy(name);
-    // Nodes are looked at every five seconds, and would lose their pods then.
+    // Node health is checked every five seconds, and a lost node's pods would be evicted then.
     const lost = kubectl('wait', '--for=condition=Ready=Unknown', 'node', '--all', '--timeout=8s');
     await expect(lost).rejects.toThrow('timed out waiting for the condition');
     expect(await podsOf('before')).toBe(uids);

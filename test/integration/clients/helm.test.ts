@@ -11,7 +11,7 @@ afterAll(async () => {
   await server.stop();
 });
 
-/** Without nodes no pods run, so `helm test` is tested in the lab; everything that only needs the API is here. */
+/** Covers everything that needs only the API. `helm test` needs running pods, so it is tested in a real cluster. */
 (helmProgram === undefined ? describe.skip : describe)('helm 4', () => {
   const helm = async (...args: readonly string[]): Promise<string> => {
     const { code, stdout, stderr } = await run(helmProgram ?? '', args, {

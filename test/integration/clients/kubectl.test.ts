@@ -110,7 +110,7 @@ for (const [name, program] of programs) {
         expect(difference.stdout).toContain('nginx:1.26.0');
       });
 
-      test('errors have the same text as from a real server', async () => {
+      test('errors have the same text as from an upstream server', async () => {
         const bad = await kubectl(
           `apply -n ${namespace} -f -`,
           'apiVersion: v1\nkind: Service\nmetadata: {name: Bad_Name}\nspec: {ports: []}\n',
@@ -123,7 +123,7 @@ for (const [name, program] of programs) {
         expect((await kubectl(`auth can-i create pods -n ${namespace} --as=nobody`)).stdout).toBe('no\n');
       });
 
-      test('delete removes dependents, and a deleted namespace its content', async () => {
+      test('delete removes dependents, and deleting a namespace removes its contents', async () => {
         await ok(`delete deploy web -n ${namespace} --wait`);
         await ok(`wait --for=delete rs -l app=web -n ${namespace} --timeout=60s`).catch(() => undefined);
         expect(await ok(`get rs -n ${namespace} -o name`)).toBe('');

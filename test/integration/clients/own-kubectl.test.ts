@@ -11,7 +11,9 @@ import { normaliseOutput } from '../../parity/replay/command-output.ts';
 import { Placeholders } from '../../parity/replay/placeholders.ts';
 import { fetched, run, type Outcome } from './server.ts';
 
-/** Asks the same of upstream's kubectl and of pkg/kubectl, each in a namespace of its own, and compares all they say. */
+/**
+ * Runs the same commands with upstream's kubectl and pkg/kubectl, each in its own namespace, and compares the output.
+ */
 const program = fetched('kubectl');
 const namespaces = { upstream: 'of-upstream', own: 'of-our-own' };
 const clock = new SystemClock();
@@ -163,7 +165,7 @@ async function own(line: string): Promise<Outcome> {
   return { code, stdout, stderr };
 }
 
-/** Without what differs from run to run, and without what a rollout says on its way. */
+/** Removes output that differs between runs, including the progress lines of a rollout. */
 function comparable({ code, stdout, stderr }: Outcome): Outcome {
   const places = new Map(Object.values(namespaces).map((name) => [name, 'NAMESPACE']));
   const placeholders = new Placeholders([commands, manifests], new Map());

@@ -16,7 +16,9 @@ export interface Server {
   stop(): Promise<void>;
 }
 
-/** What the clients talk to: a cluster in a container with CLIENTS_SERVER=container, or else processes on loopback. */
+/**
+ * Starts the server under test: a cluster in a container with CLIENTS_SERVER=container, or else processes on loopback.
+ */
 export async function startServer(): Promise<Server> {
   const directory = mkdtempSync(path.join(tmpdir(), 'coxswain-clients-'));
   return process.env['CLIENTS_SERVER'] === 'container' ? startContainer(directory) : startProcesses(directory);
@@ -37,7 +39,7 @@ async function startContainer(directory: string): Promise<Server> {
   };
 }
 
-/** The control plane, without a node. `programs` take the place of ours. */
+/** Starts a control plane without nodes. `programs` replace our components. */
 export async function startProcesses(
   directory: string,
   programs: ControlPlaneOptions['programs'] = {},
@@ -82,7 +84,7 @@ export interface Outcome {
   readonly stderr: string;
 }
 
-/** Runs a program until it exits. Never rejects: a failure is part of the outcome. */
+/** Runs a command until it exits. Never rejects, because a failure is part of the outcome. */
 export function run(
   program: string,
   args: readonly string[],

@@ -5,10 +5,11 @@ import { age, columnsOf, nameOf, stringAt } from '../../columns.ts';
 import { invalid, required } from '../../field-errors.ts';
 import { conditionListErrors } from '../../meta/condition-errors.ts';
 import { mapItems, setAbsent, strategy, mapMember } from '../../strategy.ts';
-import { JsonPathError, parseJsonPath } from '../../jsonpath/json-path.ts';
+import { parseJsonPath } from '../../jsonpath/json-path.ts';
 import { compareUtf8 } from '../../../base/bytes.ts';
 import { mutatingPolicyErrors, policyBindingErrors, validatingPolicyErrors } from './policy-errors.ts';
 import { staticNameWarnings } from './static-names.ts';
+import { JsonPathSyntaxError } from '../../jsonpath/parse.ts';
 
 function matchDefaults(match: JsonObject): JsonObject {
   const own = setAbsent(match, { matchPolicy: 'Equivalent', namespaceSelector: {}, objectSelector: {} });
@@ -55,7 +56,7 @@ function fieldRefErrors(text: string, field: string): readonly FieldError[] {
     parseJsonPath(/^\w/.test(text) ? `.${text}` : text);
     return [];
   } catch (err) {
-    if (!(err instanceof JsonPathError)) throw err;
+    if (!(err instanceof JsonPathSyntaxError)) throw err;
     return [invalid(field, text, `invalid JSONPath: ${err.message}`)];
   }
 }

@@ -5,16 +5,16 @@ import { GoInt } from './go-int.ts';
 import { FunctionError, printedValue, goType, sprint, sprintf, type Value } from './go-text.ts';
 
 export interface TemplateFunction {
-  /** How many arguments it wants at least, and whether it takes more. */
-  readonly wants: number;
+  /** The minimum number of arguments, and whether the function accepts more. */
+  readonly minArgs: number;
   readonly takesMore?: boolean;
-  /** Whether its first argument has to be a text. */
+  /** Whether the first argument must be a string. */
   readonly takesText?: boolean;
   /** Throws FunctionError. */
   readonly call: (args: readonly Value[]) => Value;
 }
 
-/** Whether a value counts as true: not when it is nothing, zero or empty. */
+/** Whether a value is truthy. Nil, zero and empty values are not. */
 export function isTrue(value: Value): boolean {
   if (value === undefined || value === null) return false;
   if (value instanceof GoInt) return value.value !== 0;
@@ -45,8 +45,8 @@ function less(left: Value, right: Value): boolean {
   return (left as number | string) < (right as number | string);
 }
 
-/** The place that an index means in a list or text of this length. */
-function placeOf(index: Value, length: number): number {
+/** Validates an index into a list or string of this length. */
+function checkedIndex(index: Value, length: number): number {
   if (index === undefined || index === null) throw new FunctionError('cannot index slice/array with nil');
   if (!(index instanceof GoInt)) throw new FunctionError(`cannot index slice/array with type ${goType(index)}`);
   if (index.value < 0 || index.value > length) throw new FunctionError(`index out of range: ${index.value}`);
@@ -57,7 +57,7 @@ function memberOf(item: Value, index: Value): Value {
   if (item === null || item === undefined) throw new FunctionError('index of nil pointer');
   if (typeof item === 'string' || Array.isArray(item)) {
     const list = typeof item === 'string' ? new TextEncoder().encode(item) : (item as readonly JsonValue[]);
-    const place = placeOf(index, list.length);
+    const place = checkedIndex(index, list.length);
     const found = list[place];
     if (found === undefined)
       throw new FunctionError(`reflect: ${typeof item === 'string' ? 'string' : 'slice'} index out of range`);
@@ -85,7 +85,7 @@ function slice([item, ...indexes]: readonly Value[]): Value {
   if (isText && indexes.length === 3) throw new FunctionError('cannot 3-index slice a string');
   if (!isText && !Array.isArray(item)) throw new FunctionError(`can't slice item of type ${goType(item)}`);
   const list = isText ? new TextEncoder().encode(item) : (item as readonly JsonValue[]);
-  const places = indexes.map((index) => placeOf(index, list.length));
+  const places = indexes.map((index) => checkedIndex(index, list.length));
   const [from = 0, to = list.length, end = to] = places;
   if (from > to) throw new FunctionError(`invalid slice index: ${from} > ${to}`);
   if (to > end) throw new FunctionError(`invalid slice index: ${to} > ${end}`);
@@ -130,66 +130,72 @@ function scriptText(text: string): string {
 
 function base64decode([text]: readonly Value[]): string {
   const encoded = (text as string).replace(/[\r\n]/g, '');
-  const fault =
+  const problem =
     /[^A-Za-z0-9+/=]|=(?!=?$)/.exec(encoded)?.index ??
     (encoded.length % 4 === 0 ? undefined : encoded.length - (encoded.length % 4));
-  if (fault !== undefined) throw new FunctionError(`base64 decode failed: illegal base64 data at input byte ${fault}`);
+  if (problem !== undefined)
+    throw new FunctionError(`base64 decode failed: illegal base64 data at input byte ${problem}`);
   return new TextDecoder().decode(fromBase64(encoded));
 }
 
-/** Those of Go's text/template, and the two that kubectl adds. `and` and `or` stop at the argument that decides. */
+/** The functions of Go's text/template, and the two that kubectl adds. `and` and `or` short-circuit. */
 export const functions: Readonly<Record<string, TemplateFunction>> = {
-  and: { wants: 1, takesMore: true, call: (args) => args.find((value) => !isTrue(value)) ?? args.at(-1) },
-  or: { wants: 1, takesMore: true, call: (args) => args.find(isTrue) ?? args.at(-1) },
-  not: { wants: 1, call: ([value]) => !isTrue(value) },
+  and: { minArgs: 1, takesMore: true, call: (args) => args.find((value) => !isTrue(value)) ?? args.at(-1) },
+  or: { minArgs: 1, takesMore: true, call: (args) => args.find(isTrue) ?? args.at(-1) },
+  not: { minArgs: 1, call: ([value]) => !isTrue(value) },
   eq: {
-    wants: 1,
+    minArgs: 1,
     takesMore: true,
     call: ([left, ...others]) => {
       if (others.length === 0) throw new FunctionError('missing argument for comparison');
       return others.some((right) => equal(left, right));
     },
   },
-  ne: { wants: 2, call: ([left, right]) => !equal(left, right) },
-  lt: { wants: 2, call: ([left, right]) => less(left, right) },
-  le: { wants: 2, call: ([left, right]) => less(left, right) || equal(left, right) },
-  gt: { wants: 2, call: ([left, right]) => !less(left, right) && !equal(left, right) },
-  ge: { wants: 2, call: ([left, right]) => !less(left, right) },
+  ne: { minArgs: 2, call: ([left, right]) => !equal(left, right) },
+  lt: { minArgs: 2, call: ([left, right]) => less(left, right) },
+  le: { minArgs: 2, call: ([left, right]) => less(left, right) || equal(left, right) },
+  gt: { minArgs: 2, call: ([left, right]) => !less(left, right) && !equal(left, right) },
+  ge: { minArgs: 2, call: ([left, right]) => !less(left, right) },
   index: {
-    wants: 1,
+    minArgs: 1,
     takesMore: true,
     call: ([item, ...indexes]) => {
       if (item === undefined || item === null) throw new FunctionError('index of untyped nil');
       return indexes.reduce(memberOf, item);
     },
   },
-  slice: { wants: 1, takesMore: true, call: slice },
-  len: { wants: 1, call: ([value]) => lengthOf(value) },
+  slice: { minArgs: 1, takesMore: true, call: slice },
+  len: { minArgs: 1, call: ([value]) => lengthOf(value) },
   call: {
-    wants: 1,
+    minArgs: 1,
     takesMore: true,
     call: ([value]) => {
       if (value === undefined || value === null) throw new FunctionError('call of nil');
       throw new FunctionError(`non-function of type ${goType(value)}`);
     },
   },
-  print: { wants: 0, takesMore: true, call: sprint },
-  printf: { wants: 1, takesMore: true, takesText: true, call: ([format, ...args]) => sprintf(format as string, args) },
-  println: { wants: 0, takesMore: true, call: (args) => `${args.map(printedValue).join(' ')}\n` },
+  print: { minArgs: 0, takesMore: true, call: sprint },
+  printf: {
+    minArgs: 1,
+    takesMore: true,
+    takesText: true,
+    call: ([format, ...args]) => sprintf(format as string, args),
+  },
+  println: { minArgs: 0, takesMore: true, call: (args) => `${args.map(printedValue).join(' ')}\n` },
   html: {
-    wants: 0,
+    minArgs: 0,
     takesMore: true,
     call: (args) => asText(args).replace(/[\0"'&<>]/g, (sign) => htmlSigns[sign] ?? sign),
   },
-  js: { wants: 0, takesMore: true, call: (args) => scriptText(asText(args)) },
+  js: { minArgs: 0, takesMore: true, call: (args) => scriptText(asText(args)) },
   urlquery: {
-    wants: 0,
+    minArgs: 0,
     takesMore: true,
     call: (args) =>
       encodeURIComponent(asText(args))
         .replaceAll('%20', '+')
         .replace(/[!'()*]/g, (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`),
   },
-  exists: { wants: 1, takesMore: true, call: exists },
-  base64decode: { wants: 1, takesText: true, call: base64decode },
+  exists: { minArgs: 1, takesMore: true, call: exists },
+  base64decode: { minArgs: 1, takesText: true, call: base64decode },
 };

@@ -1,4 +1,4 @@
-/** A whole number of the template itself, such as an index. Those of objects come from JSON and are Go's float64. */
+/** An integer that the template produces, such as an index. Numbers in objects come from JSON and are float64 in Go. */
 export class GoInt {
   readonly value: number;
   constructor(value: number) {

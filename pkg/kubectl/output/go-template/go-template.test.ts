@@ -10,7 +10,7 @@ const list = {
 };
 const fill = (text: string): string => new GoTemplate(text).fill(list);
 
-// What Go's text/template prints for the same template and value.
+// The expected output is that of Go's text/template.
 test.each([
   ['{{range .items}}{{.metadata.name}} {{end}}', 'a b '],
   ['{{range $i, $p := .items}}{{if $i}}, {{end}}{{$p.metadata.name}}{{end}}', 'a, b'],
@@ -46,7 +46,7 @@ test.each([
   ['{{if}}{{end}}', 'template: output:1: missing value for if'],
   ['{{.a | 1}}', 'template: output:1: non executable command in pipeline stage 2'],
   ['{{end}}', 'template: output:1: unexpected {{end}}'],
-])('refuses %s', (text, message) => {
+])('rejects %s', (text, message) => {
   expect(() => new GoTemplate(text)).toThrow(message);
 });
 

@@ -6,7 +6,7 @@ import { FunctionError, printedValue, goType, type Value } from './go-text.ts';
 import type { PipeStep, Node, Operand, Pipe, Templates } from './nodes.ts';
 import { mainTemplate, parseGoTemplate } from './parse.ts';
 
-/** What a template wants of an object that it has not. What was written until then is in `written`. */
+/** A template execution error. `written` holds the output up to the error. */
 export class TemplateError extends Error {
   override readonly name = 'TemplateError';
   readonly written: string;
@@ -19,7 +19,7 @@ export class TemplateError extends Error {
 /** The limit for nested template calls and actions together. */
 const depthMax = 1000;
 
-/** Go's text/template with the functions of kubectl, for values that came as JSON. */
+/** Go's text/template with kubectl's functions, for JSON values. */
 export class GoTemplate {
   readonly #text: string;
   readonly #templates: Templates;
@@ -39,7 +39,7 @@ export class GoTemplate {
   }
 }
 
-/** A value, and whether Go knows it as `interface {}` only, which messages name. */
+/** A value, and whether its static Go type is `interface {}`, which affects error messages. */
 interface Slot {
   readonly value: Value;
   readonly isBoxed: boolean;
@@ -49,7 +49,7 @@ interface Variable {
   slot: Slot;
 }
 type Jump = 'break' | 'continue' | undefined;
-type Placed = Pick<Operand, 'place' | 'text'>;
+type Positioned = Pick<Operand, 'place' | 'text'>;
 
 class Run {
   written = '';
@@ -59,15 +59,15 @@ class Run {
   #variables: Variable[] = [];
   #template = mainTemplate;
   #depth = 0;
-  /** What a message points at. */
-  #node: Placed = { place: 0, text: '' };
+  /** The node that error messages refer to. */
+  #node: Positioned = { place: 0, text: '' };
   constructor(text: string, templates: Templates, allowsMissing: boolean) {
     this.#text = text;
     this.#templates = templates;
     this.#allowsMissing = allowsMissing;
   }
 
-  #fault(message: string): TemplateError {
+  #error(message: string): TemplateError {
     const before = this.#text.slice(0, this.#node.place);
     const line = before.split('\n').length;
     const column = new TextEncoder().encode(before.slice(before.lastIndexOf('\n') + 1)).length;
@@ -75,10 +75,10 @@ class Run {
     return new TemplateError(`${where} at <${this.#node.text}>: ${message}`, this.written);
   }
 
-  /** It knows no variable of its caller. */
+  /** A called template cannot see the variables of its caller. */
   template(name: string, dot: Slot): void {
     const nodes = this.#templates.get(name);
-    if (nodes === undefined) throw this.#fault(`template ${quoteAsGo(name)} not defined`);
+    if (nodes === undefined) throw this.#error(`template ${quoteAsGo(name)} not defined`);
     const [variables, template] = [this.#variables, this.#template];
     [this.#variables, this.#template] = [[{ name: '$', slot: dot }], name];
     this.#walk(dot, nodes);
@@ -86,7 +86,7 @@ class Run {
   }
 
   #walk(dot: Slot, nodes: readonly Node[]): Jump {
-    if (this.#depth === depthMax) throw this.#fault(`exceeded maximum template depth (${depthMax})`);
+    if (this.#depth === depthMax) throw this.#error(`exceeded maximum template depth (${depthMax})`);
     this.#depth++;
     let jump: Jump;
     for (const node of nodes) {
@@ -109,7 +109,7 @@ class Run {
       }
       case 'template':
         this.#node = node;
-        if (!this.#templates.has(node.name)) throw this.#fault(`template ${quoteAsGo(node.name)} not defined`);
+        if (!this.#templates.has(node.name)) throw this.#error(`template ${quoteAsGo(node.name)} not defined`);
         this.template(node.name, {
           value: node.pipe === undefined ? undefined : this.#pipe(dot, node.pipe),
           isBoxed: false,
@@ -164,11 +164,11 @@ class Run {
       ]);
     if (Array.isArray(value))
       return (value as readonly JsonValue[]).map((item, index) => [new GoInt(index), { value: item, isBoxed: true }]);
-    if (!isJsonObject(value)) throw this.#fault(`range can't iterate over ${printedValue(value)}`);
+    if (!isJsonObject(value)) throw this.#error(`range can't iterate over ${printedValue(value)}`);
     return sortedKeys(value).map((key) => [key, { value: value[key], isBoxed: true }]);
   }
 
-  /** Each variable that it declares stays until the end of its block. */
+  /** Declared variables stay in scope until the end of the block. */
   #pipe(dot: Slot, pipe: Pipe): Value {
     this.#node = pipe;
     let value: Value;
@@ -189,13 +189,13 @@ class Run {
     const hasArguments = rest.length > 0 || last.length > 0;
     if (first.kind === 'nil') {
       this.#node = first;
-      throw this.#fault('nil is not a command');
+      throw this.#error('nil is not a command');
     }
     const isPath =
       first.kind === 'field' || first.kind === 'chain' || (first.kind === 'variable' && first.path.length > 0);
     if (hasArguments && !isPath) {
       this.#node = first;
-      throw this.#fault(`can't give argument to non-function ${first.text}`);
+      throw this.#error(`can't give argument to non-function ${first.text}`);
     }
     return this.#operand(dot, first, hasArguments);
   }
@@ -232,30 +232,30 @@ class Run {
 
   #field({ value, isBoxed }: Slot, name: string, hasArguments: boolean): Slot {
     if (value === undefined) {
-      if (!this.#allowsMissing) throw this.#fault(`nil data; no entry for key ${quoteAsGo(name)}`);
+      if (!this.#allowsMissing) throw this.#error(`nil data; no entry for key ${quoteAsGo(name)}`);
       return { value, isBoxed };
     }
-    if (value === null) throw this.#fault(`nil pointer evaluating interface {}.${name}`);
+    if (value === null) throw this.#error(`nil pointer evaluating interface {}.${name}`);
     if (!isJsonObject(value) || value instanceof GoInt)
-      throw this.#fault(`can't evaluate field ${name} in type ${isBoxed ? 'interface {}' : goType(value)}`);
-    if (hasArguments) throw this.#fault(`${name} is not a method but has arguments`);
+      throw this.#error(`can't evaluate field ${name} in type ${isBoxed ? 'interface {}' : goType(value)}`);
+    if (hasArguments) throw this.#error(`${name} is not a method but has arguments`);
     const member = Object.hasOwn(value, name) ? value[name] : undefined;
-    if (member === undefined && !this.#allowsMissing) throw this.#fault(`map has no entry for key ${quoteAsGo(name)}`);
+    if (member === undefined && !this.#allowsMissing) throw this.#error(`map has no entry for key ${quoteAsGo(name)}`);
     return { value: member, isBoxed: true };
   }
 
-  #call(dot: Slot, name: string, node: Placed, args: readonly Operand[], last: readonly Value[]): Slot {
+  #call(dot: Slot, name: string, node: Positioned, args: readonly Operand[], last: readonly Value[]): Slot {
     this.#node = { place: node.place, text: name };
     const called = functions[name];
-    if (called === undefined) throw this.#fault(`${quoteAsGo(name)} is not a defined function`);
-    const { wants, takesMore = false, takesText = false, call } = called;
+    if (called === undefined) throw this.#error(`${quoteAsGo(name)} is not a defined function`);
+    const { minArgs, takesMore = false, takesText = false, call } = called;
     const count = args.length + last.length;
-    if (takesMore ? count < wants : count !== wants)
-      throw this.#fault(
-        `wrong number of args for ${name}: want ${takesMore ? 'at least ' : ''}${wants} got ${takesMore ? args.length : count}`,
+    if (takesMore ? count < minArgs : count !== minArgs)
+      throw this.#error(
+        `wrong number of args for ${name}: want ${takesMore ? 'at least ' : ''}${minArgs} got ${takesMore ? args.length : count}`,
       );
     const values: Value[] = [];
-    // These two look no further than they need.
+    // `and` and `or` short-circuit.
     const decides = (value: Value): boolean => (name === 'and' ? !isTrue(value) : name === 'or' && isTrue(value));
     for (const arg of args) {
       const { value } = this.#operand(dot, arg);
@@ -264,13 +264,13 @@ class Run {
     }
     values.push(...last);
     const [first] = values;
-    if (takesText && typeof first !== 'string') throw this.#fault(wrongText(first, args[0]));
+    if (takesText && typeof first !== 'string') throw this.#error(wrongText(first, args[0]));
     try {
       return { value: call(values), isBoxed: false };
     } catch (err) {
       if (!(err instanceof FunctionError)) throw err;
       this.#node = node;
-      throw this.#fault(`error calling ${name}: ${err.message}`);
+      throw this.#error(`error calling ${name}: ${err.message}`);
     }
   }
 }

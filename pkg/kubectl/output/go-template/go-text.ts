@@ -2,7 +2,7 @@ import { isJsonObject, type JsonValue } from '../../../base/json.ts';
 import { quoteAsGo, sortedKeys } from '../../../api/text.ts';
 import { GoInt } from './go-int.ts';
 
-/** Undefined: there is nothing; null: there is a field, and it is null. */
+/** Undefined is a missing value. Null is a field that is present and null. */
 export type Value = JsonValue | GoInt | undefined;
 
 export class FunctionError extends Error {
@@ -17,7 +17,7 @@ export function goType(value: Value): string {
   return typeof value === 'string' ? 'string' : typeof value === 'boolean' ? 'bool' : 'float64';
 }
 
-/** The shortest text, with an exponent from a million on: 80, 1.5, 1e+06. */
+/** Returns the shortest representation, with an exponent from one million upward: 80, 1.5, 1e+06. */
 function floatText(value: number): string {
   const [digits = '', exponent = '0'] = value.toExponential().split('e');
   const size = Number(exponent);
@@ -25,7 +25,7 @@ function floatText(value: number): string {
   return `${digits}e${size < 0 ? '-' : '+'}${String(Math.abs(size)).padStart(2, '0')}`;
 }
 
-/** As %v shows it. */
+/** Formats a value as %v does. */
 export function printedValue(value: Value): string {
   if (value === undefined || value === null) return '<nil>';
   if (value instanceof GoInt) return String(value.value);
@@ -37,7 +37,7 @@ export function printedValue(value: Value): string {
   return typeof value === 'number' || typeof value === 'bigint' ? floatText(Number(value)) : String(value);
 }
 
-/** As fmt.Sprint: a blank between two operands of which none is a text. */
+/** Implements fmt.Sprint, which adds a space between operands if neither is a string. */
 export function sprint(values: readonly Value[]): string {
   return values
     .map((value, at) => {
@@ -47,15 +47,15 @@ export function sprint(values: readonly Value[]): string {
     .join('');
 }
 
-/** Go gives up on a format with a larger width or precision. */
+/** Go rejects a larger width or precision. */
 const widthMax = 1e6;
 const directive = /%([-+# 0]*)(\d+)?(?:\.(\d*))?([^])/gu;
 
-/** As fmt.Sprintf, without the forms that take a width from an argument or count arguments themselves. */
+/** Implements fmt.Sprintf, except for `*` widths and explicit argument indexes. */
 export function sprintf(format: string, values: readonly Value[]): string {
   let used = 0;
   if (/%[-+# 0]*(?:\d*\.?)?[*[]/.test(format.replaceAll('%%', '')))
-    throw new FunctionError('this kubectl has no "*" and no "[n]" in formats');
+    throw new FunctionError('this kubectl does not support "*" or "[n]" in formats');
   const text = format.replace(
     directive,
     (_, flags: string, width = '', precision: string | undefined, verb: string) => {
@@ -83,19 +83,19 @@ function padded(text: string, flags: string, width: number, isNumber: boolean): 
   return sign + '0'.repeat(missing) + text.slice(sign.length);
 }
 
-/** Undefined for a verb that does not fit the value. */
+/** Returns undefined if the verb does not apply to the value. */
 function withVerb(value: Value, verb: string, flags: string, precision: number | undefined): string | undefined {
   if (verb === 'T') return goType(value);
   if (verb === 'v' && !flags.includes('#') && typeof value !== 'string' && precision === undefined)
     return signed(printedValue(value), value, flags);
   if (value === null || value === undefined) return undefined;
-  if (verb === 'v' && flags.includes('#')) throw new FunctionError('this kubectl has no %#v in formats');
+  if (verb === 'v' && flags.includes('#')) throw new FunctionError('this kubectl does not support %#v in formats');
   if (typeof value === 'string') return textVerb(value, verb, flags, precision);
   if (value instanceof GoInt) return signed(intVerb(value.value, verb, flags), value, flags);
   if (typeof value === 'number' || typeof value === 'bigint')
     return signed(floatVerb(Number(value), verb, precision), value, flags);
   if (typeof value === 'boolean') return verb === 't' ? String(value) : undefined;
-  // The elements take the verb one by one.
+  // The verb applies to each element.
   const inside = (item: Value): string =>
     withVerb(item, verb, flags, precision) ??
     `%!${verb}(${goType(item)}${item === null ? '' : `=${printedValue(item)}`})`;
@@ -166,7 +166,7 @@ function floatVerb(value: number, verb: string, precision: number | undefined): 
   }
 }
 
-/** Go rounds a half to the even digit, and JavaScript up: 2.25 is 2.2. */
+/** Go rounds half to even, unlike JavaScript, so 2.25 becomes 2.2. */
 function fixed(value: number, precision: number): string {
   const rounded = value.toFixed(precision);
   const rest = value.toFixed(Math.min(100, precision + 30)).slice(-30);

@@ -1,31 +1,31 @@
 import type { GoInt } from './go-int.ts';
 
-/** Where a part of a template stands, and its text, for messages. */
-interface Placed {
+/** The position and source text of a node, for error messages. */
+interface Positioned {
   readonly place: number;
   readonly text: string;
 }
 
 export type Operand =
-  | (Placed & { readonly kind: 'dot' | 'nil' })
-  | (Placed & { readonly kind: 'constant'; readonly value: string | boolean | number | GoInt })
-  | (Placed & { readonly kind: 'field'; readonly path: readonly string[] })
-  | (Placed & { readonly kind: 'variable'; readonly name: string; readonly path: readonly string[] })
-  | (Placed & { readonly kind: 'chain'; readonly from: Operand; readonly path: readonly string[] })
-  | (Placed & { readonly kind: 'function'; readonly name: string })
+  | (Positioned & { readonly kind: 'dot' | 'nil' })
+  | (Positioned & { readonly kind: 'constant'; readonly value: string | boolean | number | GoInt })
+  | (Positioned & { readonly kind: 'field'; readonly path: readonly string[] })
+  | (Positioned & { readonly kind: 'variable'; readonly name: string; readonly path: readonly string[] })
+  | (Positioned & { readonly kind: 'chain'; readonly from: Operand; readonly path: readonly string[] })
+  | (Positioned & { readonly kind: 'function'; readonly name: string })
   | Pipe;
 
-/** A function with its arguments, or one value. */
-export interface PipeStep extends Placed {
+/** A function call or a single value. */
+export interface PipeStep extends Positioned {
   readonly first: Operand;
   readonly rest: readonly Operand[];
 }
 
-/** `$x := .a | len`: each command gets the result of the one before as its last argument. */
-export interface Pipe extends Placed {
+/** A pipeline such as `$x := .a | len`. Each command gets the previous result as its last argument. */
+export interface Pipe extends Positioned {
   readonly kind: 'pipe';
   readonly names: readonly string[];
-  /** `=`, not `:=`. */
+  /** True for `=`, and false for `:=`. */
   readonly assigns: boolean;
   readonly commands: readonly PipeStep[];
 }
@@ -39,7 +39,7 @@ export type Node =
       readonly body: readonly Node[];
       readonly otherwise: readonly Node[];
     }
-  | (Placed & { readonly kind: 'template'; readonly name: string; readonly pipe: Pipe | undefined })
+  | (Positioned & { readonly kind: 'template'; readonly name: string; readonly pipe: Pipe | undefined })
   | { readonly kind: 'break' | 'continue' };
 
 export type Templates = ReadonlyMap<string, readonly Node[]>;

@@ -25,7 +25,7 @@ const operands: readonly TokenKind[] = [
   '(',
 ];
 
-/** Reads a template, and those that it defines. Throws TemplateSyntaxError in the words of Go's text/template. */
+/** Parses a template and its nested definitions. Throws TemplateSyntaxError with the message of Go's text/template. */
 export function parseGoTemplate(text: string, functions: ReadonlySet<string>): Templates {
   const parser = new Parser(text, functions);
   parser.main();
@@ -54,7 +54,7 @@ class Parser {
     const nodes: Node[] = [];
     while (this.#peek().kind !== 'end') {
       const node = this.#textOrAction(true);
-      if (node === 'end' || node === 'else') throw this.#fault(`unexpected {{${node}}}`);
+      if (node === 'end' || node === 'else') throw this.#error(`unexpected {{${node}}}`);
       if (node !== undefined) nodes.push(node);
     }
     this.#define(mainTemplate, nodes);
@@ -65,7 +65,7 @@ class Parser {
       list.every((node) => node.kind === 'text' && node.text.trim() === '');
     const earlier = this.templates.get(name);
     if (earlier !== undefined && !isEmpty(earlier)) {
-      if (!isEmpty(nodes)) throw this.#fault(`template: multiple definition of template ${quoteAsGo(name)}`);
+      if (!isEmpty(nodes)) throw this.#error(`template: multiple definition of template ${quoteAsGo(name)}`);
       return;
     }
     this.templates.set(name, nodes);
@@ -88,13 +88,13 @@ class Parser {
     return this.#next();
   }
 
-  #fault(message: string): TemplateSyntaxError {
+  #error(message: string): TemplateSyntaxError {
     const { place } = this.#tokens[Math.min(this.#at, this.#tokens.length) - 1] ?? this.#peek();
     const line = this.#text.slice(0, place).split('\n').length;
     return new TemplateSyntaxError(`template: ${mainTemplate}:${line}: ${message}`);
   }
   #unexpected(token: Token, context: string): TemplateSyntaxError {
-    return this.#fault(token.kind === 'error' ? token.text : `unexpected ${shown(token)} in ${context}`);
+    return this.#error(token.kind === 'error' ? token.text : `unexpected ${shown(token)} in ${context}`);
   }
   #expect(kind: TokenKind, context: string): Token {
     const token = this.#nextWord();
@@ -102,7 +102,7 @@ class Parser {
     return token;
   }
 
-  /** Undefined for a definition, which stands for nothing where it is. */
+  /** Returns undefined for a definition, which produces no output in place. */
   #textOrAction(onTop = false): Node | End | undefined {
     const token = this.#nextWord();
     if (token.kind === 'text') return { kind: 'text', text: token.text };
@@ -119,12 +119,12 @@ class Parser {
         this.#expect('right', 'end');
         return 'end';
       case 'else':
-        // What stands behind it, as in {{else if .a}}, is left for the control that it belongs to.
+        // In {{else if .a}}, the remaining tokens are left for the nested control structure.
         if (!['if', 'with'].includes(this.#peekWord().text)) this.#expect('right', 'else');
         return 'else';
       case 'break':
       case 'continue':
-        if (this.#ranges === 0) throw this.#fault(`{{${text}}} outside {{range}}`);
+        if (this.#ranges === 0) throw this.#error(`{{${text}}} outside {{range}}`);
         this.#expect('right', `{{${text}}}`);
         return { kind: text };
       case 'template':
@@ -132,7 +132,7 @@ class Parser {
       case 'block':
         return this.#nested(() => this.#block());
       default:
-        if (!onTop) throw this.#fault('unexpected {{define}}');
+        if (!onTop) throw this.#error('unexpected {{define}}');
         this.#definition(this.#name('define clause'), 'define clause', true);
         return undefined;
     }
@@ -146,11 +146,11 @@ class Parser {
       if (node !== undefined) nodes.push(node);
     }
     this.#next();
-    throw this.#fault('unexpected EOF');
+    throw this.#error('unexpected EOF');
   }
 
   #nested<T>(parse: () => T): T {
-    if (++this.#depth > nestingMax) throw this.#fault('max expression depth exceeded');
+    if (++this.#depth > nestingMax) throw this.#error('max expression depth exceeded');
     const parsed = parse();
     this.#depth--;
     return parsed;
@@ -172,7 +172,7 @@ class Parser {
       } else if (next.kind === 'keyword') throw this.#unexpected(this.#next(), 'else');
       else {
         const [nodes, last] = this.#list();
-        if (last !== 'end') throw this.#fault('expected end; found {{else}}');
+        if (last !== 'end') throw this.#error('expected end; found {{else}}');
         otherwise = nodes;
       }
     }
@@ -204,18 +204,18 @@ class Parser {
     return { kind: 'template', name, pipe, place, text: `{{template ${quoteAsGo(name)} ${pipe.text}}}` };
   }
 
-  /** Its variables are its own. */
+  /** A definition has its own variable scope. */
   #definition(name: string, context: string, closes: boolean): void {
     if (closes) this.#expect('right', context);
     const [variables, ranges] = [this.#variables, this.#ranges];
     [this.#variables, this.#ranges] = [['$'], 0];
     const [nodes, end] = this.#list();
-    if (end !== 'end') throw this.#fault(`unexpected {{else}} in ${context}`);
+    if (end !== 'end') throw this.#error(`unexpected {{else}} in ${context}`);
     [this.#variables, this.#ranges] = [variables, ranges];
     this.#define(name, nodes);
   }
 
-  /** Takes the }} or leaves the ) behind it. */
+  /** Consumes the closing }}, but not a closing parenthesis. */
   #pipe(context: string): Pipe {
     const { place } = this.#peekWord();
     const [names, assigns] = this.#declarations(context);
@@ -224,11 +224,11 @@ class Parser {
       const token = this.#peekWord();
       if (token.kind === 'right' || token.kind === ')') {
         if (token.kind === 'right') this.#next();
-        if (commands.length === 0) throw this.#fault(`missing value for ${context}`);
+        if (commands.length === 0) throw this.#error(`missing value for ${context}`);
         const fixed = commands.findIndex(
           ({ first }, index) => index > 0 && ['constant', 'dot', 'nil'].includes(first.kind),
         );
-        if (fixed > 0) throw this.#fault(`non executable command in pipeline stage ${fixed + 1}`);
+        if (fixed > 0) throw this.#error(`non executable command in pipeline stage ${fixed + 1}`);
         const declared = names.length === 0 ? '' : `${names.join(', ')} ${assigns ? '=' : ':='} `;
         const text = declared + commands.map((command) => command.text).join(' | ');
         return { kind: 'pipe', place, text, names, assigns, commands };
@@ -252,9 +252,9 @@ class Parser {
       names.push(text);
       this.#variables.push(text);
       if (behind !== ',') return [names, kind === '='];
-      if (context !== 'range' || names.length > 1) throw this.#fault(`too many declarations in ${context}`);
+      if (context !== 'range' || names.length > 1) throw this.#error(`too many declarations in ${context}`);
       if (!['variable', 'right', ')'].includes(this.#peekWord().kind))
-        throw this.#fault('range can only initialize variables');
+        throw this.#error('range can only initialize variables');
     }
     return [names, false];
   }
@@ -268,13 +268,13 @@ class Parser {
       if (operand !== undefined) found.push(operand);
       const token = this.#next();
       if (token.kind === 'space') continue;
-      if (token.kind === 'error') throw this.#fault(token.text);
+      if (token.kind === 'error') throw this.#error(token.text);
       if (token.kind === 'right' || token.kind === ')') this.#at--;
-      else if (token.kind !== '|') throw this.#fault(`unexpected ${shown(token)} in operand`);
+      else if (token.kind !== '|') throw this.#error(`unexpected ${shown(token)} in operand`);
       break;
     }
     const [first, ...rest] = found;
-    if (first === undefined) throw this.#fault('empty command');
+    if (first === undefined) throw this.#error('empty command');
     return { place, text: found.map(operandText).join(' '), first, rest };
   }
 
@@ -288,7 +288,7 @@ class Parser {
     if (from.kind === 'field' || from.kind === 'variable')
       return { ...from, place, text, path: [...from.path, ...more] };
     if (from.kind === 'constant' || from.kind === 'nil' || from.kind === 'dot')
-      throw this.#fault(`unexpected . after term ${quoteAsGo(from.text)}`);
+      throw this.#error(`unexpected . after term ${quoteAsGo(from.text)}`);
     return { kind: 'chain', place, text, from, path: more };
   }
 
@@ -297,15 +297,15 @@ class Parser {
     const { text, place, kind } = token;
     switch (kind) {
       case 'error':
-        throw this.#fault(text);
+        throw this.#error(text);
       case 'identifier':
-        if (!this.#functions.has(text)) throw this.#fault(`function ${quoteAsGo(text)} not defined`);
+        if (!this.#functions.has(text)) throw this.#error(`function ${quoteAsGo(text)} not defined`);
         return { kind: 'function', place, text, name: text };
       case 'dot':
       case 'nil':
         return { kind, place, text };
       case 'variable':
-        if (!this.#variables.includes(text)) throw this.#fault(`undefined variable ${quoteAsGo(text)}`);
+        if (!this.#variables.includes(text)) throw this.#error(`undefined variable ${quoteAsGo(text)}`);
         return { kind, place, text, name: text, path: [] };
       case 'field':
         return { kind, place, text, path: [text.slice(1)] };
@@ -320,7 +320,7 @@ class Parser {
       case '(': {
         const pipe = this.#nested(() => this.#pipe('parenthesized pipeline'));
         const end = this.#next();
-        if (end.kind !== ')') throw this.#fault(`unclosed right paren: unexpected ${shown(end)}`);
+        if (end.kind !== ')') throw this.#error(`unclosed right paren: unexpected ${shown(end)}`);
         return pipe;
       }
       default:
@@ -333,9 +333,9 @@ class Parser {
     const digits = text.replaceAll('_', '').replace(/^([+-]?)0(?=[0-7]+$)/, '$10o');
     const sign = digits.startsWith('-') ? -1 : 1;
     const value = sign * Number(digits.replace(/^[+-]/, ''));
-    if (Number.isNaN(value)) throw this.#fault(`illegal number syntax: ${quoteAsGo(text)}`);
+    if (Number.isNaN(value)) throw this.#error(`illegal number syntax: ${quoteAsGo(text)}`);
     if (/[.eEpP]/.test(text) && !/^[+-]?0[xX]/.test(text)) return value;
-    if (!Number.isSafeInteger(value)) throw this.#fault(`integer overflow: ${quoteAsGo(text)}`);
+    if (!Number.isSafeInteger(value)) throw this.#error(`integer overflow: ${quoteAsGo(text)}`);
     return new GoInt(value);
   }
 
@@ -345,7 +345,7 @@ class Parser {
     return inner.replace(/\\(x[\da-f]{2}|u[\da-f]{4}|U[\da-f]{8}|[0-7]{3}|[^])/gi, (_, code: string) => {
       const plain = escapes[code];
       if (plain !== undefined) return plain;
-      if (code.length === 1) throw this.#fault('invalid syntax');
+      if (code.length === 1) throw this.#error('invalid syntax');
       return String.fromCodePoint(/^\d/.test(code) ? Number.parseInt(code, 8) : Number.parseInt(code.slice(1), 16));
     });
   }
@@ -368,7 +368,7 @@ function operandText(operand: Operand): string {
   return operand.kind === 'pipe' ? `(${operand.text})` : operand.text;
 }
 
-/** As Go shows a token in a message. */
+/** Formats a token as Go does in error messages. */
 function shown({ kind, text }: Token): string {
   if (kind === 'end') return 'EOF';
   if (kind === 'error') return text;

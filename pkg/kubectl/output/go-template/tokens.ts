@@ -24,7 +24,7 @@ export type TokenKind =
   | 'error'
   | 'end';
 
-/** A piece of a template. `place` counts characters from its start. */
+/** A token of a template. `place` is its character offset. */
 export interface Token {
   readonly kind: TokenKind;
   readonly text: string;
@@ -33,10 +33,10 @@ export interface Token {
 
 const keywords = ['block', 'break', 'continue', 'define', 'else', 'end', 'if', 'range', 'template', 'with'];
 
-/** What may follow a name without a blank. */
+/** The characters that may directly follow an identifier. */
 const terminator = /[\s.,|:()}]|$/y;
 
-/** Kinds of tokens inside {{ }}, by what they look like; the first that fits. */
+/** The token patterns inside {{ }}. The first match wins. */
 const shapes: readonly (readonly [RegExp, TokenKind])[] = [
   [/\s+/y, 'space'],
   [/:=/y, ':='],
@@ -60,16 +60,16 @@ const unfinished: Readonly<Record<string, string>> = {
   ':': 'expected :=',
 };
 
-const fits = (shape: RegExp, text: string, at: number): string | undefined => {
+const isMatch = (shape: RegExp, text: string, at: number): string | undefined => {
   shape.lastIndex = at;
   return shape.exec(text)?.[0];
 };
 
-/** U+002B '+', as Go shows a character. */
+/** Formats a character as Go does: U+002B '+'. */
 const shown = (character: string): string =>
   `U+${(character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0')} '${character}'`;
 
-/** Cuts a template into tokens. The last is `end`, or an `error` whose text says what is wrong. */
+/** Splits a template into tokens. The last is `end`, or an `error` whose text is the message. */
 export function tokensOf(text: string): readonly Token[] {
   const tokens: Token[] = [];
   const add = (kind: TokenKind, place: number, piece: string): number => {
@@ -100,12 +100,12 @@ type ActionEnd = readonly [at: number, trims: boolean];
 function skipComment(text: string, from: number): ActionEnd | string {
   const end = text.indexOf('*/', from);
   if (end < 0) return 'unclosed comment';
-  const close = fits(/\s-\}\}|\}\}/y, text, end + 2);
+  const close = isMatch(/\s-\}\}|\}\}/y, text, end + 2);
   if (close === undefined) return 'comment ends before closing delimiter';
   return [end + 2 + close.length, close.length > 2];
 }
 
-/** Up to its }}. Returns what is wrong when there is none. */
+/** Reads up to the closing }}. Returns an error message if there is none. */
 function readAction(
   text: string,
   from: number,
@@ -115,7 +115,7 @@ function readAction(
   add('left', open, '{{');
   let depth = 0;
   for (let at = from; at < text.length; ) {
-    const close = fits(/\s*\s-\}\}|\}\}/y, text, at);
+    const close = isMatch(/\s*\s-\}\}|\}\}/y, text, at);
     if (close !== undefined) {
       if (depth > 0) return 'unclosed left paren';
       return [add('right', at, close), close.length > 2];
@@ -131,7 +131,7 @@ function readAction(
 
 function tokenAt(text: string, at: number): readonly [TokenKind, string] {
   for (const [shape, kind] of shapes) {
-    const piece = fits(shape, text, at);
+    const piece = isMatch(shape, text, at);
     if (piece === undefined) continue;
     if (
       kind === 'number' &&
@@ -139,13 +139,13 @@ function tokenAt(text: string, at: number): readonly [TokenKind, string] {
     )
       return ['error', `bad number syntax: ${quoteAsGo(piece)}`];
     const isName = kind === 'field' || kind === 'variable' || kind === 'identifier';
-    if (isName && fits(terminator, text, at + piece.length) === undefined)
+    if (isName && isMatch(terminator, text, at + piece.length) === undefined)
       return ['error', `bad character ${shown(String.fromCodePoint(text.codePointAt(at + piece.length) ?? 0))}`];
     return [kind === 'identifier' ? wordKind(piece) : kind, piece];
   }
   const character = String.fromCodePoint(text.codePointAt(at) ?? 0);
-  const fault = unfinished[character];
-  if (fault !== undefined) return ['error', fault];
+  const problem = unfinished[character];
+  if (problem !== undefined) return ['error', problem];
   return /^[!-~]$/.test(character)
     ? ['sign', character]
     : ['error', `unrecognized character in action: ${shown(character)}`];

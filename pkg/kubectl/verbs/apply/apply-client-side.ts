@@ -8,13 +8,13 @@ import { lastApplied, withAppliedAnnotation } from '../../changes/last-applied.t
 import { threeWayPatch } from '../../changes/three-way-patch.ts';
 import { createObject, patchObject } from '../../changes/write-requests.ts';
 import type { Call } from '../../command.ts';
-import { Failure, plainMessage, StatusError, whileDoing } from '../../failure.ts';
+import { Failure, plainMessage, StatusError, withOperation } from '../../failure.ts';
 import type { FoundObject } from '../../objects/read-objects.ts';
-import { sorted } from '../../../api/jsonpath/template.ts';
 import { asJson, fromJson, type KubeObject, objectName } from '../../server/object.ts';
-import { type ObjectPlace, pathOf } from '../../server/server.ts';
+import { type ObjectLocation, pathOf } from '../../server/server.ts';
 import { deleteOptionsOf } from '../delete/delete.ts';
 import { overwriteConflict } from './overwrite-conflict.ts';
+import { withSortedKeys } from '../../../base/sort-keys.ts';
 
 export interface AppliedObject {
   readonly object: KubeObject;
@@ -22,11 +22,11 @@ export interface AppliedObject {
 }
 
 const manager = 'kubectl-client-side-apply';
-/** How often a patch is made anew when somebody else wrote meanwhile. */
+/** The maximum number of attempts after update conflicts. */
 const attemptsMax = 5;
 const pauseMs = 1000;
 
-/** Compares the file with the server's object here, and sends the difference. */
+/** Computes the patch on the client and sends it. */
 export async function applyClientSide(call: Call, manifest: FoundObject): Promise<AppliedObject> {
   const { kind, namespace, file = '' } = manifest;
   const name = objectName(manifest.object);
@@ -34,13 +34,13 @@ export async function applyClientSide(call: Call, manifest: FoundObject): Promis
   if (name === '' && generateName !== '')
     throw new Failure(`error: from ${generateName}: cannot use generate name with apply`);
   const object = withAppliedAnnotation(withChangeCause(call, manifest.object));
-  const place: ObjectPlace = { kind, namespace, name };
-  const live = await readLive(call, place, file);
+  const location: ObjectLocation = { kind, namespace, name };
+  const live = await readLive(call, location, file);
   if (live === undefined) {
     const wanted = fromJson(withoutNulls(asJson(object)) as JsonObject);
     if (dryRunOf(call) === 'client') return { object: wanted, done: 'created' };
     return {
-      object: await createObject(call, place, wanted, manager).catch(whileDoing('creating', file)),
+      object: await createObject(call, location, wanted, manager).catch(withOperation('creating', file)),
       done: 'created',
     };
   }
@@ -48,13 +48,13 @@ export async function applyClientSide(call: Call, manifest: FoundObject): Promis
     call.terminal.err(
       `Warning: resource ${kind.plural}/${name} is missing the ${lastApplied} annotation which is required by kubectl apply. kubectl apply should only be used on resources created declaratively by either kubectl create --save-config or kubectl apply. The missing annotation will be patched automatically.\n`,
     );
-  return patchLive(call, place, { live, object, file });
+  return patchLive(call, location, { live, object, file });
 }
 
-async function readLive(call: Call, place: ObjectPlace, file: string): Promise<KubeObject | undefined> {
-  return call.server.get(place).catch((err: unknown) => {
+async function readLive(call: Call, location: ObjectLocation, file: string): Promise<KubeObject | undefined> {
+  return call.server.get(location).catch((err: unknown) => {
     if (err instanceof StatusError && err.is('NotFound')) return undefined;
-    return whileDoing(`retrieving current configuration of:\n${described(place)}\nfrom server for:`, file)(err);
+    return withOperation(`retrieving current configuration of:\n${described(location)}\nfrom server for:`, file)(err);
   });
 }
 
@@ -64,74 +64,85 @@ interface Change {
   readonly file: string;
 }
 
-async function patchLive(call: Call, place: ObjectPlace, { live, object, file }: Change): Promise<AppliedObject> {
+async function patchLive(call: Call, location: ObjectLocation, { live, object, file }: Change): Promise<AppliedObject> {
   let present = live;
   for (let attempt = 1; ; attempt++) {
-    const { type, body, result } = threeWayPatch(present, object, place.kind);
+    const { type, body, result } = threeWayPatch(present, object, location.kind);
     if (Object.keys(body).length === 0) return { object: present, done: 'unchanged' };
-    if (!call.flags.on('overwrite', true)) rejectConflict(call, place, { live: present, object, file }, body);
+    if (!call.flags.on('overwrite', true)) rejectConflict(call, location, { live: present, object, file }, body);
     if (dryRunOf(call) === 'client') return { object: result(), done: 'configured' };
     try {
       return {
-        object: await patchObject(call, place, { type, body, manager, validated: true }),
+        object: await patchObject(call, location, { type, body, manager, validated: true }),
         done: 'configured',
       };
     } catch (err) {
       if (!(err instanceof StatusError)) throw err;
       if (err.is('Conflict') && attempt <= attemptsMax) {
         if (attempt > 1) await sleep(call.terminal.clock, pauseMs, { signal: call.signal });
-        present = await call.server.json<KubeObject>('GET', pathOf(place));
+        present = await call.server.json<KubeObject>('GET', pathOf(location));
         continue;
       }
       if (call.flags.on('force') && (err.is('Conflict') || err.is('Invalid')))
-        return recreate(call, place, object, present).catch(
-          whileDoing(`applying patch:\n${jsonText(sorted(asJson(object)))}\n\nto:\n${described(place)}\nfor:`, file),
+        return recreate(call, location, object, present).catch(
+          withOperation(
+            `applying patch:\n${jsonText(withSortedKeys(asJson(object)))}\n\nto:\n${described(location)}\nfor:`,
+            file,
+          ),
         );
-      const doing = `applying patch:\n${jsonText(sorted(body))}\nto:\n${described(place)}\nfor:`;
-      return whileDoing(doing, file)(new StatusError({ ...err.status, message: patching(err.message, file) }));
+      const operationName = `applying patch:\n${jsonText(withSortedKeys(body))}\nto:\n${described(location)}\nfor:`;
+      return withOperation(
+        operationName,
+        file,
+      )(new StatusError({ ...err.status, message: patching(err.message, file) }));
     }
   }
 }
 
-function rejectConflict(call: Call, place: ObjectPlace, { live, object, file }: Change, patch: JsonObject): void {
-  const conflict = overwriteConflict(live, patch, place.kind);
+function rejectConflict(call: Call, location: ObjectLocation, { live, object, file }: Change, patch: JsonObject): void {
+  const conflict = overwriteConflict(live, patch, location.kind);
   if (conflict === undefined) return;
-  // Upstream tries each of its sources of a schema in turn.
+  // Upstream tries each of its schema sources in turn.
   for (const source of call.flags.on('openapi-patch', true) ? ['openapi v3', 'openapi'] : [])
     call.terminal.err(`warning: error calculating patch from ${source} spec: ${conflict}\n`);
   const original = live.metadata.annotations?.[lastApplied] ?? '';
-  const encoded = (each: KubeObject): string => `${jsonText(sorted(asJson(each)))}\n`;
+  const encoded = (each: KubeObject): string => `${jsonText(withSortedKeys(asJson(each)))}\n`;
   const reason = `creating patch with:\noriginal:\n${original}\nmodified:\n${encoded(object)}\ncurrent:\n${encoded(live)}\nfor: ${conflict}`;
   const message = dryRunOf(call) === 'client' ? reason : patching(reason, file);
-  whileDoing(`applying patch:\n\nto:\n${described(place)}\nfor:`, file)(new Failure(`error: ${message}`));
+  withOperation(`applying patch:\n\nto:\n${described(location)}\nfor:`, file)(new Failure(`error: ${message}`));
 }
 
 const patching = (message: string, file: string): string => `error when patching ${JSON.stringify(file)}: ${message}`;
 
-/** --force: a field that cannot change is changed by a new object. */
-async function recreate(call: Call, place: ObjectPlace, object: KubeObject, live: KubeObject): Promise<AppliedObject> {
-  await call.server.text('DELETE', pathOf(place), {
+/** Implements --force: deletes and recreates the object to change an immutable field. */
+async function recreate(
+  call: Call,
+  location: ObjectLocation,
+  object: KubeObject,
+  live: KubeObject,
+): Promise<AppliedObject> {
+  await call.server.text('DELETE', pathOf(location), {
     body: deleteOptionsOf(call),
   });
   const endMs = call.terminal.clock.monotonicMs() + call.flags.ms('timeout', 0);
   for (;;) {
-    const isThere = await call.server.json('GET', pathOf(place)).then(
+    const alreadyExists = await call.server.json('GET', pathOf(location)).then(
       () => true,
       (err: unknown) => {
         if (err instanceof StatusError && err.is('NotFound')) return false;
         throw err;
       },
     );
-    if (!isThere) break;
+    if (!alreadyExists) break;
     if (call.flags.ms('timeout', 0) > 0 && call.terminal.clock.monotonicMs() > endMs)
       throw new Failure('error: timed out waiting for the condition');
     await sleep(call.terminal.clock, pauseMs, { signal: call.signal });
   }
   try {
-    return { object: await createObject(call, place, object, manager), done: 'configured' };
+    return { object: await createObject(call, location, object, manager), done: 'configured' };
   } catch (err) {
     // The old object is gone, so put it back.
-    await createObject(call, place, live, manager).catch((second: unknown) => {
+    await createObject(call, location, live, manager).catch((second: unknown) => {
       throw new Failure(
         `error: An error occurred force-replacing the existing object with the newly provided one:\n\n${plainMessage(err)}.\n\nAdditionally, an error occurred attempting to restore the original object:\n\n${plainMessage(second)}`,
       );
@@ -140,12 +151,12 @@ async function recreate(call: Call, place: ObjectPlace, object: KubeObject, live
   }
 }
 
-function described({ kind, name, namespace }: ObjectPlace): string {
+function described({ kind, name, namespace }: ObjectLocation): string {
   const group = kind.group === '' ? '' : kind.group;
   return `Resource: ${JSON.stringify(`${group}/${kind.version}, Resource=${kind.plural}`)}, GroupVersionKind: ${JSON.stringify(`${group}/${kind.version}, Kind=${kind.kind}`)}\nName: ${JSON.stringify(name ?? '')}, Namespace: ${JSON.stringify(namespace ?? '')}`;
 }
 
-/** A null in a file takes a field away, which a new object does not have. */
+/** A null in a manifest deletes a field, which has no meaning for a new object. */
 function withoutNulls(value: JsonValue | undefined): JsonValue | undefined {
   if (Array.isArray(value)) return (value as readonly JsonValue[]).map((item) => withoutNulls(item) ?? null);
   if (!isJsonObject(value)) return value;

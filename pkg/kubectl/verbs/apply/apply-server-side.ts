@@ -22,7 +22,7 @@ are the ways you can resolve this warning:
   stop managing the field (remove it from their configuration).
 See https://kubernetes.io/docs/reference/using-api/server-side-apply/#conflicts`;
 
-/** Sends the file as it is; the server compares, and knows the owner of each field. */
+/** Sends the manifest unchanged. The server merges it and tracks field ownership. */
 export async function applyServerSide(call: Call, manifest: FoundObject): Promise<AppliedObject> {
   const { kind, namespace } = manifest;
   const object = withChangeCause(call, manifest.object);
@@ -34,11 +34,11 @@ export async function applyServerSide(call: Call, manifest: FoundObject): Promis
     subresource: call.flags.text('subresource'),
     validated: true,
   } as const;
-  const place = { kind, namespace, name: objectName(object) };
-  const send = (): Promise<KubeObject> => patchObject(call, place, patch);
-  const answer = await send().catch((err: unknown) => {
+  const location = { kind, namespace, name: objectName(object) };
+  const send = (): Promise<KubeObject> => patchObject(call, location, patch);
+  const reply = await send().catch((err: unknown) => {
     if (err instanceof StatusError && err.is('Conflict')) throw new Failure(`error: ${err.message}\n${whatToDo}`);
     throw err;
   });
-  return { object: await migrateFields(call, place, answer, send), done: 'serverside-applied' };
+  return { object: await migrateFields(call, location, reply, send), done: 'serverside-applied' };
 }

@@ -5,7 +5,6 @@ import { Failure, rejectIf, throwAll, usageFailure } from '../../failure.ts';
 import { deleteFlags, fileFlags, printFlags, recordFlags, validateFlags, writeFlags } from '../../flags/flag-sets.ts';
 import { many, on, text } from '../../flags/flag.ts';
 import { collectObjects, errorsOfEach } from '../../objects/read-objects.ts';
-import { sorted } from '../../../api/jsonpath/template.ts';
 import { asJson, type KubeObject } from '../../server/object.ts';
 import { absent } from '../unsupported-commands.ts';
 import { type AppliedObject, applyClientSide } from './apply-client-side.ts';
@@ -13,8 +12,9 @@ import { applyServerSide } from './apply-server-side.ts';
 import { pruneOthers } from './prune.ts';
 import { setLastApplied } from './set-last-applied.ts';
 import { viewLastApplied } from './view-last-applied.ts';
+import { withSortedKeys } from '../../../base/sort-keys.ts';
 
-/** Throws Failure for flags that exclude one another. */
+/** Throws Failure for mutually exclusive flags. */
 function checkFlags(call: Call): void {
   const { flags } = call;
   const dryRun = dryRunOf(call);
@@ -67,11 +67,16 @@ async function run(call: Call): Promise<undefined> {
   return undefined;
 }
 
-/** One object as it is, several as a List. */
+/** Returns a single object as is, and several as a List. */
 function together(objects: readonly KubeObject[]): KubeObject {
   const [first] = objects;
   if (first !== undefined && objects.length === 1) return first;
-  return { kind: 'List', apiVersion: 'v1', metadata: {}, items: objects.map((object) => sorted(asJson(object))) };
+  return {
+    kind: 'List',
+    apiVersion: 'v1',
+    metadata: {},
+    items: objects.map((object) => withSortedKeys(asJson(object))),
+  };
 }
 
 export const apply: Command = {

@@ -7,7 +7,7 @@ import { patchObject, patchTypes, validationOf } from '../../changes/write-reque
 import type { Call } from '../../command.ts';
 import { StatusError } from '../../failure.ts';
 import type { KubeObject } from '../../server/object.ts';
-import { type ObjectPlace, pathOf } from '../../server/server.ts';
+import { type ObjectLocation, pathOf } from '../../server/server.ts';
 
 const fieldsOf = ({ fieldsV1 }: ManagedFieldsEntry): JsonObject => (isJsonObject(fieldsV1) ? fieldsV1 : {});
 
@@ -20,7 +20,7 @@ function annotationOwners({ metadata }: KubeObject, operation: 'Apply' | 'Update
   return (metadata.managedFields ?? []).filter((entry) => entry.operation === operation && owns(entry));
 }
 
-/** In a set of fields, `{}` is a member, and so is a field with children that has ".". */
+/** In a field set, `{}` marks a member, and so does a "." key in a field with children. */
 function union(left: JsonObject, right: JsonObject): JsonObject {
   const joined = Object.entries(right).map(([key, theirs]) => {
     const ours = left[key];
@@ -49,14 +49,14 @@ function migratedEntries(object: KubeObject, manager: string): readonly ManagedF
   );
 }
 
-/** Gives the annotation an owner of its own, so that it stays and client-side apply keeps working. */
+/** Gives the last-applied annotation its own manager, so that it is kept and client-side apply still works. */
 function keepAnnotation(
   call: Call,
-  place: ObjectPlace,
+  location: ObjectLocation,
   { apiVersion, kind, metadata }: KubeObject,
 ): Promise<KubeObject> {
   const { name, namespace, annotations = {} } = metadata;
-  return call.server.json('PATCH', pathOf(place), {
+  return call.server.json('PATCH', pathOf(location), {
     body: jsonText({
       apiVersion,
       kind,
@@ -72,12 +72,12 @@ function keepAnnotation(
 }
 
 /**
- * Moves the fields of an object that was applied client-side to the manager of server-side apply, and applies again.
- * Without this, a field that the manifest no longer has would stay for ever.
+ * Transfers the fields of client-side apply to the server-side apply manager, and applies again. Otherwise a field that
+ * was removed from the manifest would never be deleted.
  */
 export async function migrateFields(
   call: Call,
-  place: ObjectPlace,
+  location: ObjectLocation,
   applied: KubeObject,
   applyAgain: () => Promise<KubeObject>,
 ): Promise<KubeObject> {
@@ -87,7 +87,7 @@ export async function migrateFields(
   try {
     const hasAnnotation = object.metadata.annotations?.[lastApplied] !== undefined;
     if (manager === 'kubectl' && hasAnnotation && annotationOwners(object, 'Apply').length === 0)
-      object = await keepAnnotation(call, place, object);
+      object = await keepAnnotation(call, location, object);
     const entries = migratedEntries(object, manager);
     if (entries === undefined) return object;
     problem = 'server rejected managed fields migration to Server-Side Apply';
@@ -95,7 +95,7 @@ export async function migrateFields(
       { op: 'replace', path: '/metadata/managedFields', value: entries },
       { op: 'replace', path: '/metadata/resourceVersion', value: object.metadata.resourceVersion },
     ];
-    object = await patchObject(call, place, { type: 'json', body, manager, validated: true });
+    object = await patchObject(call, location, { type: 'json', body, manager, validated: true });
     problem = 'failed to re-apply configuration after performing Server-Side Apply migration';
     return await applyAgain();
   } catch (err) {

@@ -10,8 +10,8 @@ import { pathOf } from '../../server/server.ts';
 import { deleteOptionsOf } from '../delete/delete.ts';
 import type { AppliedObject } from './apply-client-side.ts';
 
-/** Of these kinds objects are removed unless --prune-allowlist names others. */
-const usualKinds = [
+/** The kinds that are pruned unless --prune-allowlist is set. */
+const defaultKinds = [
   ...['ConfigMap', 'Endpoints', 'PersistentVolumeClaim', 'Pod', 'ReplicationController', 'Secret', 'Service'].map(
     (kind) => `core/v1/${kind}`,
   ),
@@ -31,7 +31,7 @@ async function kindNamed(call: Call, name: string): Promise<Kind> {
   return found;
 }
 
-/** Removes what an earlier apply made and the files do not have any more. */
+/** Deletes previously applied objects that are no longer in the manifests. */
 export async function pruneOthers(call: Call, applied: readonly AppliedObject[], print: ResultPrinter): Promise<void> {
   const { flags, server } = call;
   const uids = new Set(applied.map(({ object }) => object.metadata.uid));
@@ -47,7 +47,7 @@ export async function pruneOthers(call: Call, applied: readonly AppliedObject[],
       ),
     );
   const query = { labelSelector: flags.text('selector', '') };
-  for (const name of flags.has('prune-allowlist') ? flags.all('prune-allowlist') : usualKinds) {
+  for (const name of flags.has('prune-allowlist') ? flags.all('prune-allowlist') : defaultKinds) {
     const kind = await kindNamed(call, name);
     for (const namespace of kind.namespaced ? namespaces : [undefined])
       for (const object of (await server.list({ kind, namespace }, query)).items ?? []) {

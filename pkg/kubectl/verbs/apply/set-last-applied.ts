@@ -8,8 +8,8 @@ import { rejectIf } from '../../failure.ts';
 import { list, on, text } from '../../flags/flag.ts';
 import { printFlags } from '../../flags/flag-sets.ts';
 import { type FoundObject, forEachObject } from '../../objects/read-objects.ts';
-import { sorted } from '../../../api/jsonpath/template.ts';
 import { asJson } from '../../server/object.ts';
+import { withSortedKeys } from '../../../base/sort-keys.ts';
 
 async function run(call: Call): Promise<undefined> {
   const { flags, server, terminal } = call;
@@ -22,7 +22,7 @@ async function run(call: Call): Promise<undefined> {
       before === undefined && !flags.on('create-annotation'),
       `no last-applied-configuration annotation found on resource: ${found.name}, to create the annotation, run the command with --create-annotation`,
     ]);
-    const applied = `${jsonText(sorted(asJson(found.object)))}\n`;
+    const applied = `${jsonText(withSortedKeys(asJson(found.object)))}\n`;
     if (before?.trim() === applied.trim()) terminal.out(`set-last-applied ${found.name}: no changes required.\n`);
     else changes.push({ live, applied });
   };

@@ -13,10 +13,10 @@ const resourceVerbs =
     ' ',
   );
 const pathVerbs = 'get put post head options delete patch *'.split(' ');
-/** Impersonation names them, and no server lists them. */
+/** Resources that are used for impersonation but are not in discovery. */
 const virtualResources = ['users', 'groups'];
 
-/** What is asked about. Unusual words only earn a warning: the server decides. */
+/** Builds the attributes of the access review. Unknown verbs and resources only cause a warning. */
 async function attributesOf(call: Call, verb: string, subject: string): Promise<object> {
   const { flags, server, terminal, namespace } = call;
   const warn = (warning: string): void => terminal.err(`Warning: ${warning}\n\n`);

@@ -6,54 +6,54 @@ import { fileFlags, printFlags } from '../../flags/flag-sets.ts';
 import { on, text } from '../../flags/flag.ts';
 import { forEachObject, type FoundObject } from '../../objects/read-objects.ts';
 import { asJson, type KubeObject } from '../../server/object.ts';
-import { type ObjectPlace, pathOf } from '../../server/server.ts';
+import { type ObjectLocation, pathOf } from '../../server/server.ts';
 import { creation, isBinding, type RbacObject, type Reconciliation, reconciliation } from './reconciliation.ts';
 
 const group = 'rbac.authorization.k8s.io';
 const attemptsMax = 4;
 
-/** Its own absence, or that of its namespace, is no failure. */
-async function readCurrent({ server }: Call, place: ObjectPlace): Promise<RbacObject | undefined> {
-  return server.json<RbacObject>('GET', pathOf(place)).catch((err: unknown) => {
+/** Returns undefined if the object or its namespace does not exist. */
+async function readCurrent({ server }: Call, location: ObjectLocation): Promise<RbacObject | undefined> {
+  return server.json<RbacObject>('GET', pathOf(location)).catch((err: unknown) => {
     if (err instanceof StatusError && err.is('NotFound')) return undefined;
     throw err;
   });
 }
 
-async function makeNamespace({ server }: Call, name: string): Promise<void> {
+async function ensureNamespace({ server }: Call, name: string): Promise<void> {
   const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name } };
   try {
     await server.text('GET', `/api/v1/namespaces/${encodeURIComponent(name)}`);
   } catch (err) {
-    // Who may not read namespaces may still write in this one.
+    // A user who cannot read namespaces may still be allowed to write in this one.
     if (!(err instanceof StatusError) || !err.is('NotFound')) return;
-    await server.json('POST', '/api/v1/namespaces', { body: namespace }).catch((refusal: unknown) => {
-      if (!(refusal instanceof StatusError) || !refusal.is('AlreadyExists')) throw refusal;
+    await server.json('POST', '/api/v1/namespaces', { body: namespace }).catch((statusError: unknown) => {
+      if (!(statusError instanceof StatusError) || !statusError.is('AlreadyExists')) throw statusError;
     });
   }
 }
 
-async function write(call: Call, place: ObjectPlace, { object, operation }: Reconciliation): Promise<KubeObject> {
+async function write(call: Call, location: ObjectLocation, { object, operation }: Reconciliation): Promise<KubeObject> {
   const { server } = call;
   if (operation === 'none') return object;
-  if (operation === 'update') return server.json('PUT', pathOf(place), { body: asJson(object) });
-  if (operation === 'recreate') await server.text('DELETE', pathOf(place));
-  if (place.namespace !== undefined) await makeNamespace(call, place.namespace);
-  const { kind, namespace } = place;
+  if (operation === 'update') return server.json('PUT', pathOf(location), { body: asJson(object) });
+  if (operation === 'recreate') await server.text('DELETE', pathOf(location));
+  if (location.namespace !== undefined) await ensureNamespace(call, location.namespace);
+  const { kind, namespace } = location;
   return server.json('POST', pathOf({ kind, namespace }), { body: asJson(object) });
 }
 
-/** Again when somebody else has changed the object meanwhile. */
+/** Retries if another client changes the object concurrently. */
 async function reconcileObject(call: Call, manifest: FoundObject): Promise<Reconciliation> {
   const wanted = manifest.object as RbacObject;
-  const place = { kind: manifest.kind, namespace: manifest.namespace, name: wanted.metadata.name };
+  const location = { kind: manifest.kind, namespace: manifest.namespace, name: wanted.metadata.name };
   const removesExtra = call.flags.on(isBinding(wanted) ? 'remove-extra-subjects' : 'remove-extra-permissions');
   for (let attempt = 1; ; attempt++) {
-    const current = await readCurrent(call, place);
+    const current = await readCurrent(call, location);
     const found = current === undefined ? creation(wanted) : reconciliation(current, wanted, removesExtra);
     if (found.isProtected || dryRunOf(call) !== 'none') return found;
     try {
-      return { ...found, object: await write(call, place, found) };
+      return { ...found, object: await write(call, location, found) };
     } catch (err) {
       const isRace = err instanceof StatusError && ['Conflict', 'AlreadyExists'].some((reason) => err.is(reason));
       if (!isRace || attempt === attemptsMax) throw err;
@@ -61,7 +61,7 @@ async function reconcileObject(call: Call, manifest: FoundObject): Promise<Recon
   }
 }
 
-function tell({ terminal }: Call, { operation, isProtected, added, removed }: Reconciliation, parts: string): void {
+function report({ terminal }: Call, { operation, isProtected, added, removed }: Reconciliation, parts: string): void {
   if (operation === 'none') return;
   const caveat = isProtected ? `, but object opted out (rbac.authorization.kubernetes.io/autoupdate: false)` : '';
   terminal.err(`\treconciliation required ${operation}${caveat}\n`);
@@ -96,7 +96,7 @@ async function run(call: Call): Promise<undefined> {
       throw new Failure(`error: only ${group}/v1 is supported: not *${apiVersion.slice(group.length + 1)}.${kind}`);
     const result = await reconcileObject(call, manifest);
     print({ ...result.object, apiVersion, kind }, 'reconciled');
-    tell(call, result, isBinding(manifest.object) ? 'subjects' : 'rules');
+    report(call, result, isBinding(manifest.object) ? 'subjects' : 'rules');
   };
   await forEachObject(call, reconcileOne, { asWritten: true, typed: true });
   return undefined;

@@ -12,12 +12,12 @@ export interface RbacObject extends KubeObject {
   readonly roleRef?: RoleRef;
 }
 
-/** What a reconciliation would do, and the lines that tell of it. */
+/** The planned change, and the lines that report it. */
 export interface Reconciliation {
   readonly object: KubeObject;
-  /** `recreate`: a binding's role cannot be changed. */
+  /** `recreate` is needed because the roleRef of a binding is immutable. */
   readonly operation: 'none' | 'create' | 'update' | 'recreate';
-  /** Somebody forbade changes by an annotation of the object. */
+  /** Whether the object has opted out with the autoupdate annotation. */
   readonly isProtected: boolean;
   readonly added: readonly string[];
   readonly removed: readonly string[];
@@ -35,12 +35,12 @@ export function creation(wanted: RbacObject): Reconciliation {
   return { object: wanted, operation: 'create', isProtected: false, added, removed: [] };
 }
 
-/** Adds what is missing, and takes away the rest only if asked to. */
+/** Adds missing entries, and removes extra entries only on request. */
 export function reconciliation(current: RbacObject, wanted: RbacObject, removesExtra: boolean): Reconciliation {
   const isProtected = current.metadata.annotations?.[autoupdate] === 'false';
   if (isBinding(wanted) && !sameTyped(plain(current.roleRef), plain(wanted.roleRef)))
     return { object: wanted, operation: 'recreate', isProtected, added: [], removed: [] };
-  const labelled = withTexts(current, wanted);
+  const labelled = withMetadataMaps(current, wanted);
   const { changes, added, removed } = isBinding(wanted)
     ? subjectChanges(current, wanted, removesExtra)
     : ruleChanges(current, wanted, removesExtra);
@@ -51,8 +51,8 @@ export function reconciliation(current: RbacObject, wanted: RbacObject, removesE
 
 const plain = (value: unknown): JsonValue => (value ?? null) as JsonValue;
 
-/** The object's own labels and annotations win. */
-function withTexts(current: RbacObject, wanted: RbacObject): RbacObject {
+/** The object's existing labels and annotations take precedence. */
+function withMetadataMaps(current: RbacObject, wanted: RbacObject): RbacObject {
   let { metadata } = current;
   for (const texts of ['labels', 'annotations'] as const) {
     const [own = {}, more = {}] = [current.metadata[texts], wanted.metadata[texts]];
@@ -89,7 +89,7 @@ function subjectChanges(current: RbacObject, wanted: RbacObject, removesExtra: b
 function ruleChanges(current: RbacObject, wanted: RbacObject, removesExtra: boolean): Changes {
   const [own, others] = [current.rules ?? [], wanted.rules ?? []];
   const aggregates = current.aggregationRule !== undefined && wanted.aggregationRule !== undefined;
-  // Rules of a role that collects those of others come from there.
+  // The rules of an aggregated ClusterRole come from other roles.
   const extra = aggregates ? [] : uncoveredRules(others, own);
   const missing = uncoveredRules(own, others);
   const isChanged = missing.length > 0 || (removesExtra && extra.length > 0);

@@ -12,7 +12,7 @@ const listsOf = (rule: PolicyRule): Lists => ({
   nonResourceURLs: rule.nonResourceURLs ?? [],
 });
 
-/** One rule for each verb on one resource, name or URL. */
+/** Splits a rule into one rule for each verb and resource, name or URL. */
 function partsOf(rule: PolicyRule): readonly PolicyRule[] {
   const { verbs, apiGroups, resources, resourceNames, nonResourceURLs } = listsOf(rule);
   const names = resourceNames.length === 0 ? [{}] : resourceNames.map((name) => ({ resourceNames: [name] }));
@@ -32,31 +32,31 @@ const hasAll = (list: readonly string[], items: readonly string[]): boolean =>
   list.includes('*') || items.every((item) => list.includes(item));
 
 function covers(rule: PolicyRule, part: PolicyRule): boolean {
-  const [own, asked] = [listsOf(rule), listsOf(part)];
+  const [own, requested] = [listsOf(rule), listsOf(part)];
   return (
-    hasAll(own.verbs, asked.verbs) &&
-    hasAll(own.apiGroups, asked.apiGroups) &&
-    asked.resources.every(
+    hasAll(own.verbs, requested.verbs) &&
+    hasAll(own.apiGroups, requested.apiGroups) &&
+    requested.resources.every(
       (resource) =>
         hasAll(own.resources, [resource]) ||
         (resource.includes('/') && own.resources.includes(`*${resource.slice(resource.indexOf('/'))}`)),
     ) &&
-    asked.nonResourceURLs.every((url) =>
+    requested.nonResourceURLs.every((url) =>
       own.nonResourceURLs.some(
         (pattern) => pattern === url || (pattern.endsWith('*') && url.startsWith(pattern.replace(/\*+$/, ''))),
       ),
     ) &&
     (own.resourceNames.length === 0 ||
-      (asked.resourceNames.length > 0 && asked.resourceNames.every((name) => own.resourceNames.includes(name))))
+      (requested.resourceNames.length > 0 && requested.resourceNames.every((name) => own.resourceNames.includes(name))))
   );
 }
 
-/** What the wanted rules allow and the owned ones do not, in small parts. */
+/** Returns the parts of the wanted rules that the existing rules do not cover. */
 export function uncoveredRules(owned: readonly PolicyRule[], wanted: readonly PolicyRule[]): readonly PolicyRule[] {
   return wanted.flatMap(partsOf).filter((part) => !owned.some((rule) => covers(rule, part)));
 }
 
-/** As Go prints the struct. */
+/** Formats a rule as Go prints the struct. */
 export function ruleText(rule: PolicyRule): string {
   const { verbs, apiGroups, resources, resourceNames, nonResourceURLs } = listsOf(rule);
   const shown = (list: readonly string[]): string => `[${list.join(' ')}]`;

@@ -5,7 +5,7 @@ import { printFlags } from '../../flags/flag-sets.ts';
 import { goValue } from '../../output/go-values.ts';
 import { printerOf } from '../../output/printer.ts';
 import { tableText } from '../../output/table-text.ts';
-import type { KubeObject } from '../../server/object.ts';
+import { asTyped, type KubeObject } from '../../server/object.ts';
 
 async function run({ flags, server, terminal }: Call): Promise<undefined> {
   const print = await printerOf(flags, terminal, { keepsOrder: true });
@@ -20,7 +20,7 @@ async function run({ flags, server, terminal }: Call): Promise<undefined> {
       throw err.is('NotFound') ? new Failure(missing) : err;
     });
   if (print !== undefined) {
-    terminal.out(print(review as unknown as KubeObject));
+    terminal.out(print(asTyped<KubeObject>(review)));
     return undefined;
   }
   const { username = '', uid = '', groups = [], extra = {} } = review.status?.userInfo ?? {};

@@ -84,6 +84,7 @@ export const apiResources: Command = {
     namespaced: on(),
     'no-headers': on(),
     output: text('o'),
+    'show-managed-fields': on(),
     'sort-by': text(),
     verbs: list(),
   },

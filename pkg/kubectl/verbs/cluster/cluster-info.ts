@@ -1,16 +1,18 @@
 import type { Service } from '../../../generated/types/core-v1.ts';
 import type { Call, Command } from '../../command.ts';
 import { Failure } from '../../failure.ts';
+import { itemsOf } from '../../server/object.ts';
 
 async function run({ flags, server, terminal }: Call): Promise<undefined> {
-  if (flags.args[0] === 'dump') throw new Failure('error: this kubectl has no cluster-info dump; use "kubectl get"');
+  if (flags.args[0] === 'dump')
+    throw new Failure('error: this kubectl does not support cluster-info dump; use "kubectl get"');
   const address = terminal.serverAddress ?? 'this terminal';
   const lines = [`Kubernetes control plane is running at ${address}`];
   const { items } = await server.list(
     { kind: await server.kind('services'), namespace: 'kube-system' },
     { labelSelector: 'kubernetes.io/cluster-service=true' },
   );
-  for (const { metadata, spec } of (items ?? []) as unknown as readonly Service[]) {
+  for (const { metadata, spec } of itemsOf<Service>({ items: items ?? [] })) {
     const [port] = spec.ports ?? [];
     const scheme = port?.name === 'https' || port?.port === 443 ? 'https:' : '';
     const path = `/api/v1/namespaces/${metadata.namespace}/services/${scheme}${metadata.name}:${port?.name ?? ''}/proxy`;

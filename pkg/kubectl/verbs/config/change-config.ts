@@ -5,7 +5,7 @@ import type { ExtendedTerminal } from '../../terminal.ts';
 
 export function kubeconfigOf({ terminal }: Call): NonNullable<ExtendedTerminal['kubeconfig']> {
   if (terminal.kubeconfig === undefined)
-    throw new Failure('error: this terminal has one server and one user, and no kubeconfig');
+    throw new Failure('error: this terminal has no kubeconfig, because its server and user are fixed');
   return terminal.kubeconfig;
 }
 
@@ -13,16 +13,16 @@ export async function currentKubeconfig(call: Call): Promise<Kubeconfig> {
   return readKubeconfig(await kubeconfigOf(call).read());
 }
 
-/** Writes what `change` makes of the kubeconfig. */
+/** Applies `change` to the kubeconfig and writes the result. */
 export async function changeConfig(call: Call, change: (config: Kubeconfig) => Kubeconfig): Promise<void> {
   const before = await currentKubeconfig(call);
   const text = kubeconfigText(change(before));
-  // Writing loses the user's comments.
+  // Write only if something changed, because writing drops the user's comments.
   if (text !== kubeconfigText(before)) await kubeconfigOf(call).write(text);
 }
 
-/** The only word of the command. */
-export function onlyWord({ flags }: Call, what: string): string {
+/** Returns the command's single argument. */
+export function singleArgument({ flags }: Call, what: string): string {
   const [word = '', ...more] = flags.args;
   if (more.length > 0) throw new Failure(`error: Unexpected args: [${flags.args.join(' ')}]`);
   if (word === '') throw new Failure(`error: you must specify a non-empty ${what} name`);

@@ -2,7 +2,7 @@ import type { Call, Command } from '../../command.ts';
 import { Failure, throwAll } from '../../failure.ts';
 import { on, text } from '../../flags/flag.ts';
 import { tableText } from '../../output/table-text.ts';
-import { changeConfig, currentKubeconfig, kubeconfigOf, onlyWord } from './change-config.ts';
+import { changeConfig, currentKubeconfig, kubeconfigOf, singleArgument } from './change-config.ts';
 import { withEntry } from './entries.ts';
 
 const titles = ['CURRENT', 'NAME', 'CLUSTER', 'AUTHINFO', 'NAMESPACE'];
@@ -40,7 +40,7 @@ async function list(call: Call): Promise<undefined> {
 }
 
 async function use(call: Call): Promise<undefined> {
-  const name = onlyWord(call, 'context');
+  const name = singleArgument(call, 'context');
   await changeConfig(call, (config) => {
     if (!config.contexts.has(name))
       throw new Failure(`error: no context exists with the name: ${JSON.stringify(name)}`);
@@ -57,7 +57,7 @@ async function change(call: Call): Promise<undefined> {
     throw new Failure('error: you must specify a non-empty context name or --current');
   if (flags.args.length > 0 && isCurrent)
     throw new Failure('error: you cannot specify both a context name and --current');
-  const name = isCurrent ? (await currentKubeconfig(call)).currentContext : onlyWord(call, 'context');
+  const name = isCurrent ? (await currentKubeconfig(call)).currentContext : singleArgument(call, 'context');
   if (name === '') throw new Failure('error: no current context is set');
   let isNew = false;
   await changeConfig(call, (config) => {
@@ -71,7 +71,8 @@ async function change(call: Call): Promise<undefined> {
 
 async function rename(call: Call): Promise<undefined> {
   const [from = '', to = '', ...more] = call.flags.args;
-  if (to === '' || more.length > 0) throw new Failure('error: two names are needed: CONTEXT_NAME NEW_NAME');
+  if (to === '' || more.length > 0)
+    throw new Failure('error: exactly two arguments are required: CONTEXT_NAME NEW_NAME');
   const { file } = kubeconfigOf(call);
   await changeConfig(call, (config) => {
     const fields = config.contexts.get(from);

@@ -4,10 +4,10 @@ import { type FlagTable, on, text } from '../../flags/flag.ts';
 import { toBase64 } from '../../base64.ts';
 import type { Fields, Kubeconfig, ListName } from '../../kubeconfig/kubeconfig.ts';
 import { fileErrorReason, readBytes } from '../../objects/file-bytes.ts';
-import { changeConfig, currentKubeconfig, kubeconfigOf, onlyWord } from './change-config.ts';
+import { changeConfig, currentKubeconfig, kubeconfigOf, singleArgument } from './change-config.ts';
 import { pluginFields, pluginFlags } from './plugin-fields.ts';
 
-/** Adds the fields to an entry; an undefined one is taken away. */
+/** Sets fields of an entry. An undefined value removes the field. */
 export function withEntry(config: Kubeconfig, list: ListName, name: string, fields: Fields): Kubeconfig {
   const merged = Object.entries({ ...config[list].get(name), ...fields }).filter(([, value]) => value !== undefined);
   return { ...config, [list]: new Map([...config[list], [name, Object.fromEntries(merged)]]) };
@@ -31,7 +31,7 @@ export const deleteCommand = (list: ListName): Command => ({
   flags: {},
   run: async (call) => {
     const word = words[list];
-    const name = onlyWord(call, word);
+    const name = singleArgument(call, word);
     const { file } = kubeconfigOf(call);
     await changeConfig(call, (config) => {
       if (!config[list].has(name)) throw new Failure(`error: cannot delete ${word} ${name}, not in ${file}`);
@@ -46,7 +46,7 @@ export const deleteCommand = (list: ListName): Command => ({
   },
 });
 
-/** Flags that name a file; with --embed-certs its content is kept instead. */
+/** Converts flags to fields. With --embed-certs, a file's content is stored instead of its path. */
 async function fieldsOf(call: Call, texts: FlagTable, files: FlagTable): Promise<Fields> {
   const { flags, terminal } = call;
   const isEmbedded = flags.on('embed-certs');
@@ -80,15 +80,12 @@ export const setCluster: Command = {
   flags: { ...clusterTexts, ...clusterFiles, 'embed-certs': on(), 'insecure-skip-tls-verify': on() },
   run: async (call) => {
     const { flags, terminal } = call;
-    const name = onlyWord(call, 'cluster');
-    const [isInsecure, hasAuthority] = [flags.on('insecure-skip-tls-verify'), flags.isSet('certificate-authority')];
-    rejectIf([
-      isInsecure && hasAuthority,
-      'you cannot specify a certificate authority and insecure mode at the same time',
-    ]);
+    const name = singleArgument(call, 'cluster');
+    const [isInsecure, hasCa] = [flags.on('insecure-skip-tls-verify'), flags.isSet('certificate-authority')];
+    rejectIf([isInsecure && hasCa, 'you cannot specify a certificate authority and insecure mode at the same time']);
     const fields = {
       ...(flags.has('server') && { 'tls-server-name': undefined }),
-      ...((hasAuthority || flags.has('insecure-skip-tls-verify')) && { 'insecure-skip-tls-verify': isInsecure }),
+      ...((hasCa || flags.has('insecure-skip-tls-verify')) && { 'insecure-skip-tls-verify': isInsecure }),
       ...(isInsecure && { 'certificate-authority': undefined, 'certificate-authority-data': undefined }),
       ...(await fieldsOf(call, clusterTexts, clusterFiles)),
     };
@@ -104,7 +101,7 @@ export const setCredentials: Command = {
   flags: { ...userTexts, ...userFiles, ...pluginFlags, 'embed-certs': on() },
   run: async (call) => {
     const { flags, terminal } = call;
-    const name = onlyWord(call, 'user');
+    const name = singleArgument(call, 'user');
     const [hasToken, hasPassword] = [flags.isSet('token'), flags.isSet('username') || flags.isSet('password')];
     rejectIf([
       hasToken && hasPassword,

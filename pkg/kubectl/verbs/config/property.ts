@@ -18,7 +18,7 @@ function typedValue({ flags }: Call, path: string, type: EntryFieldType | undefi
     ]);
     return truth(value);
   }
-  if (type !== 'bytes') throw unsupported(`setting ${path}`, 'name a text, boolean or data field, or edit the file');
+  if (type !== 'bytes') throw unsupported(`setting ${path}`, 'use a string, boolean or data field, or edit the file');
   if (flags.on('set-raw-bytes')) return toBase64(value);
   const wrong = value.search(/[^A-Za-z\d+/=\r\n]/);
   const joined = value.replace(/[\r\n]/g, '');
@@ -30,7 +30,13 @@ function typedValue({ flags }: Call, path: string, type: EntryFieldType | undefi
   return joined;
 }
 
-/** `contexts.NAME.FIELD`, whose name may have dots, or `current-context`. Undefined removes the value. */
+/** Upstream prints its Go map of pointers. Their addresses differ on every run, so we print a placeholder. */
+function mapText(config: Kubeconfig, list: ListName): string {
+  const entries = [...config[list].keys()].sort().map((name) => `${name}:0x0`);
+  return `map[${entries.join(' ')}]`;
+}
+
+/** Sets `current-context` or a path such as `contexts.NAME.FIELD`, where NAME may contain dots. Undefined unsets it. */
 function withProperty(call: Call, config: Kubeconfig, path: string, value: string | undefined): Kubeconfig {
   if (path === 'current-context') return { ...config, currentContext: value ?? '' };
   const [first = '', ...rest] = path.split('.');
@@ -41,6 +47,8 @@ function withProperty(call: Call, config: Kubeconfig, path: string, value: strin
   const name = (at < 0 ? rest : rest.slice(0, at)).join('.');
   if (at < 0 && value === undefined)
     return { ...config, [list]: new Map([...config[list]].filter(([other]) => name !== '' && other !== name)) };
+  // Without a known field, the whole rest of the path is the name of an entry.
+  rejectIf([at < 0, `can't set a map to a value: ${mapText(config, list)}`]);
   const field = rest[at] ?? '';
   if (at >= 0 && at < rest.length - 1) throw unsupported(`changing ${path}`, 'use set-credentials, or edit the file');
   rejectIf([value === undefined && !config[list].has(name), `current map key \`${name}\` is invalid`]);
@@ -61,7 +69,8 @@ export const setProperty: Command = {
   flags: { 'set-raw-bytes': on() },
   run: (call) => {
     const [, value, ...more] = call.flags.args;
-    if (value === undefined || more.length > 0) throw new Failure('error: a property and its value are needed');
+    if (value === undefined || more.length > 0)
+      throw new Failure('error: exactly two arguments are required: PROPERTY_NAME PROPERTY_VALUE');
     return write(call, value);
   },
 };
@@ -71,7 +80,7 @@ export const unsetProperty: Command = {
   usage: 'PROPERTY_NAME',
   flags: {},
   run: (call) => {
-    if (call.flags.args.length !== 1) throw new Failure('error: one property is needed');
+    if (call.flags.args.length !== 1) throw new Failure('error: exactly one argument is required: PROPERTY_NAME');
     return write(call, undefined);
   },
 };

@@ -35,7 +35,7 @@ function hidden(entries: Entries): Entries {
   );
 }
 
-/** With the content of files in place of their paths. */
+/** Replaces file paths with the content of the files. */
 async function flat({ terminal }: Call, entries: Entries): Promise<Entries> {
   const result = new Map<string, Fields>();
   for (const [name, fields] of entries) {
@@ -49,7 +49,7 @@ async function flat({ terminal }: Call, entries: Entries): Promise<Entries> {
   return result;
 }
 
-/** What one context uses, and nothing else. */
+/** Keeps only the entries that one context uses. */
 function minified(config: Kubeconfig, currentContext: string): Kubeconfig {
   if (currentContext === '') throw new Failure('error: current-context must exist in order to minify');
   const context = config.contexts.get(currentContext);

@@ -3,8 +3,8 @@ import { withChangeCause } from '../../changes/change-cause.ts';
 import { dryRunOf } from '../../changes/dry-run.ts';
 import { withSavedConfig } from '../../changes/last-applied.ts';
 import { resultPrinter } from '../../changes/result-printer.ts';
-import { createObject } from '../../changes/write-requests.ts';
-import { Failure, unsupported, usageFailure, whileDoing } from '../../failure.ts';
+import { validationOf, createObject } from '../../changes/write-requests.ts';
+import { Failure, unsupported, usageFailure, withOperation } from '../../failure.ts';
 import { fileFlags, printFlags, recordFlags, validateFlags, writeFlags } from '../../flags/flag-sets.ts';
 import { on, text } from '../../flags/flag.ts';
 import { forEachObject } from '../../objects/read-objects.ts';
@@ -29,6 +29,9 @@ import { token } from './token.ts';
 async function run(call: Call): Promise<undefined> {
   const { flags } = call;
   if (flags.args.length > 0) throw usageFailure('create', `Unexpected args: [${flags.args.join(' ')}]`);
+  dryRunOf(call);
+  validationOf(call);
+  const print = await resultPrinter(call);
   if (!flags.hasFiles) throw new Failure('error: must specify one of -f and -k');
   if (flags.on('edit')) throw unsupported('--edit', 'edit the file, or create the object and use "kubectl edit"');
   const raw = flags.text('raw');
@@ -36,16 +39,15 @@ async function run(call: Call): Promise<undefined> {
     await sendRaw(call, 'POST', raw);
     return undefined;
   }
-  const print = await resultPrinter(call);
   const count = await forEachObject(
     call,
-    async ({ kind, namespace: place, object, file }) => {
+    async ({ kind, namespace: location, object, file }) => {
       const wanted = withChangeCause(call, withSavedConfig(object, flags.on('save-config')));
       const created =
         dryRunOf(call) === 'client'
           ? wanted
-          : await createObject(call, { kind, namespace: place }, wanted, 'kubectl-create').catch(
-              whileDoing('creating', file),
+          : await createObject(call, { kind, namespace: location }, wanted, 'kubectl-create').catch(
+              withOperation('creating', file),
             );
       print(created, 'created');
     },

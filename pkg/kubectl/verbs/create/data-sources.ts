@@ -7,8 +7,8 @@ import { Failure, rejectIf } from '../../failure.ts';
 import { list, many, on } from '../../flags/flag.ts';
 import { readEnvLines } from '../../objects/env-lines.ts';
 import { fileErrorReason, readBytes } from '../../objects/file-bytes.ts';
-import { sorted } from '../../../api/jsonpath/template.ts';
 import type { Draft } from './generator.ts';
+import { withSortedKeys } from '../../../base/sort-keys.ts';
 
 export const sourceFlags = {
   'from-file': list(),
@@ -19,7 +19,7 @@ export const sourceFlags = {
 
 type DataEntry = readonly [key: string, value: Uint8Array];
 
-/** Returns the keys and values of a ConfigMap or Secret from flags and files. Throws Failure, in upstream's words. */
+/** Returns the data of a ConfigMap or Secret from flags and files. Throws Failure with upstream's message. */
 export async function dataFromSources(
   call: Call,
   kind: 'ConfigMap' | 'Secret',
@@ -104,6 +104,6 @@ export async function withHashedName({ flags }: Call, draft: Draft): Promise<Dra
   const { kind, metadata, data = {}, binaryData, type = '' } = draft;
   const content = { kind, name: metadata['name'], data, binaryData, ...(kind === 'Secret' && { type }) };
   const { nameHash } = await import('../../kustomize/generate.ts');
-  const hash = await nameHash(jsonText(sorted(content as JsonObject)));
+  const hash = await nameHash(jsonText(withSortedKeys(content as JsonObject)));
   return { ...draft, metadata: { ...metadata, name: `${String(metadata['name'])}-${hash}` } };
 }

@@ -4,7 +4,9 @@ import { Failure } from '../../failure.ts';
 import { int, list } from '../../flags/flag.ts';
 import { type Draft, generatorCommand } from './generator.ts';
 
-/** The last part of an image's name without tag and digest; a name may hold no dots or underlines. */
+/**
+ * Returns the last part of an image name, without tag and digest. A container name cannot contain dots or underscores.
+ */
 function containerName(image: string): string {
   const last = image.split('/').at(-1) ?? '';
   const name = last.split(':')[0]?.split('@')[0] ?? '';

@@ -8,7 +8,7 @@ import { printFlags, validateFlags, writeFlags } from '../../flags/flag-sets.ts'
 import { type FlagTable, on } from '../../flags/flag.ts';
 import type { KubeObject } from '../../server/object.ts';
 
-/** An object before it has a place; its fields stand in the order in which upstream prints them. */
+/** A generated object without a namespace. Its fields are in the order in which upstream prints them. */
 export interface Draft {
   readonly kind: string;
   readonly apiVersion: string;
@@ -21,15 +21,17 @@ export interface Generator {
   readonly usage: string;
   readonly aliases?: readonly string[];
   readonly flags: FlagTable;
-  /** Flags without which there is nothing to make. */
+  /** The names of required flags. */
   readonly required?: readonly string[];
+  /** Upstream accepts --save-config for this command, but does not use it. */
+  readonly ignoresSaveConfig?: boolean;
   readonly isClusterScoped?: boolean;
-  /** How a refusal begins, such as "failed to create job:"; without it the server's own words stand alone. */
+  /** A prefix for server errors, such as "failed to create job:". */
   readonly failure?: string;
   draft(call: Call, name: string): Promise<Draft> | Draft;
 }
 
-/** A command of `create` that makes an object from flags. */
+/** Returns a `create` subcommand that builds an object from flags. */
 export function generatorCommand(generator: Generator): Command {
   const { summary, usage, aliases = [], flags, required = [] } = generator;
   return {
@@ -44,7 +46,7 @@ export function generatorCommand(generator: Generator): Command {
   };
 }
 
-/** The one word of the command. Words behind `--` are no names. */
+/** Returns the single NAME argument. Arguments after `--` are not counted. */
 export function onlyName({ flags, command }: Call): string {
   const [name, ...more] = flags.args;
   if (name === undefined || more.length > 0)
@@ -58,9 +60,12 @@ async function generate(call: Call, generator: Generator): Promise<undefined> {
   const print = await resultPrinter(call, { typed: true });
   validationOf(call);
   const draft = await generator.draft(call, name);
-  const isPlaced = flags.isSet('namespace') && generator.isClusterScoped !== true;
-  const metadata = isPlaced ? { ...draft.metadata, namespace } : draft.metadata;
-  const object = withSavedTypedConfig({ ...draft, metadata } as KubeObject, flags.on('save-config'));
+  const hasExplicitNamespace = flags.isSet('namespace') && generator.isClusterScoped !== true;
+  const metadata = hasExplicitNamespace ? { ...draft.metadata, namespace } : draft.metadata;
+  const object = withSavedTypedConfig(
+    { ...draft, metadata } as KubeObject,
+    flags.on('save-config') && generator.ignoresSaveConfig !== true,
+  );
   if (dryRunOf(call) === 'client') {
     print(object, 'created');
     return undefined;
@@ -70,8 +75,8 @@ async function generate(call: Call, generator: Generator): Promise<undefined> {
     throw new Failure(
       `error: no matches for kind ${JSON.stringify(object.kind)} in version ${JSON.stringify(object.apiVersion)}`,
     );
-  const place = { kind, namespace: kind.namespaced ? namespace : undefined };
-  const created = await createObject(call, place, object, 'kubectl-create').catch((err: unknown) => {
+  const location = { kind, namespace: kind.namespaced ? namespace : undefined };
+  const created = await createObject(call, location, object, 'kubectl-create').catch((err: unknown) => {
     if (generator.failure === undefined || !(err instanceof StatusError)) throw err;
     throw new Failure(`error: ${generator.failure} ${err.message}`);
   });

@@ -12,11 +12,11 @@ const backend = (service: string, port: string): object => ({
 interface Rule {
   readonly host: string;
   readonly path: object;
-  /** The secret's name, empty when tls has none; undefined without tls. */
+  /** The TLS Secret's name. Empty for a bare `tls`, and undefined without `tls`. */
   readonly secret: string | undefined;
 }
 
-/** `host/path*=service:port,tls=secret` */
+/** Parses `host/path*=service:port,tls=secret`. */
 function ruleOf(rule: string): Rule {
   const match = rulePattern.exec(rule);
   if (match === null)

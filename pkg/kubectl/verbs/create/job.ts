@@ -3,8 +3,9 @@ import type { Call } from '../../command.ts';
 import { Failure } from '../../failure.ts';
 import { text } from '../../flags/flag.ts';
 import { type Draft, generatorCommand } from './generator.ts';
+import { asTyped } from '../../server/object.ts';
 
-/** A pod's template with one container, for a job. */
+/** Returns a Job spec with one container. */
 export function jobSpec({ flags }: Call, name: string, restartPolicy: string): object {
   const command = flags.rest ?? [];
   const container = {
@@ -28,7 +29,7 @@ async function draft(call: Call, name: string): Promise<Draft> {
   if (source === undefined) throw new Failure('error: from must be an existing cronjob');
   const owner = await server.get({ kind, namespace, name: source });
   if (owner.kind !== 'CronJob') throw new Failure(`error: unknown object type *v1.${owner.kind}`);
-  const { jobTemplate } = (owner as unknown as CronJob).spec;
+  const { jobTemplate } = asTyped<CronJob>(owner).spec;
   const metadata = {
     name,
     ...(jobTemplate.metadata?.labels !== undefined && { labels: jobTemplate.metadata.labels }),

@@ -5,10 +5,10 @@ import type { Kind } from '../../server/kind.ts';
 
 export const ruleFlags = { verb: list(), resource: list(), 'resource-name': many() };
 
-const usualVerbs =
+const standardVerbs =
   '* get delete list create update patch watch proxy deletecollection use bind escalate impersonate'.split(' ');
 const roles = ['roles.rbac.authorization.k8s.io', 'clusterroles.rbac.authorization.k8s.io'];
-/** Verbs that make sense for these alone. */
+/** Verbs that apply only to specific resources. */
 const ownerOfVerb: Readonly<Record<string, readonly string[]>> = {
   use: ['podsecuritypolicies.policy', 'podsecuritypolicies.extensions'],
   bind: roles,
@@ -32,11 +32,7 @@ async function targetOf(call: Call, word: string, verbs: readonly string[]): Pro
   const [resource = '', ...groups] = named.split('.');
   if (resource === '') throw new Failure('error: resource must be specified if apiGroup/subresource specified');
   const subresource = below.length > 0 ? `/${below.join('/')}` : '';
-  if (resource === '*')
-    return {
-      group: groups.join('.') || (subresource === '' && groups.length === 0 ? '*' : ''),
-      resource: `*${subresource}`,
-    };
+  if (resource === '*') return { group: groups.join('.'), resource: `*${subresource}` };
   const kind: Kind | undefined = await call.server.kind(named).catch(() => undefined);
   const target = { group: kind?.group ?? groups.join('.'), resource: kind?.plural ?? resource };
   let isSpecial = false;
@@ -54,13 +50,14 @@ async function targetOf(call: Call, word: string, verbs: readonly string[]): Pro
   return { ...target, resource: `${target.resource}${subresource}` };
 }
 
-/** One rule for each API group. */
+/** Returns one rule for each API group. */
 export async function resourceRules(call: Call, verbs: readonly string[]): Promise<readonly object[]> {
   const { flags, terminal } = call;
   for (const verb of verbs)
-    if (!usualVerbs.includes(verb)) terminal.err(`Warning: '${verb}' is not a standard resource verb\n`);
+    if (!standardVerbs.includes(verb)) terminal.err(`Warning: '${verb}' is not a standard resource verb\n`);
   const targets: Target[] = [];
-  for (const word of flags.all('resource')) targets.push(await targetOf(call, word, verbs));
+  const resources = flags.all('resource');
+  for (const word of resources.includes('*') ? ['*'] : resources) targets.push(await targetOf(call, word, verbs));
   const resourceNames = [...new Set(flags.all('resource-name'))];
   return [...new Set(targets.map(({ group }) => group))].sort().map((group) => ({
     verbs,

@@ -6,7 +6,7 @@ import { generatorCommand } from './generator.ts';
 export const badQuantity =
   "error: quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'";
 
-/** `cpu=1,memory=2Gi` */
+/** Parses a list such as `cpu=1,memory=2Gi`. */
 export function parseResourceList(spec: string): Readonly<Record<string, string>> {
   if (spec === '') return {};
   return Object.fromEntries(

@@ -6,7 +6,7 @@ import { generatorCommand } from './generator.ts';
 const apiGroup = 'rbac.authorization.k8s.io';
 export const subjectFlags = { user: many(), group: many(), serviceaccount: many() };
 
-/** Who --user, --group and --serviceaccount name. */
+/** Returns the subjects from --user, --group and --serviceaccount. */
 export function subjectsOf(all: (flag: string) => readonly string[]): readonly object[] {
   return [
     ...all('user').map((name) => ({ kind: 'User', apiGroup, name })),

@@ -11,7 +11,7 @@ function portOf(word: string): number {
   return port;
 }
 
-/** `80:8080` or `80:http`. */
+/** Parses `80:8080` or `80:http`. */
 function servicePort(pair: string, nodePort: number): object {
   const [first = '', target] = pair.split(':');
   const port = portOf(first);
@@ -49,6 +49,7 @@ const ofType = (type: string, flags: FlagTable, required: readonly string[] = []
     usage: 'NAME [--tcp=<port>:<targetPort>]',
     flags: { tcp: list(), ...flags },
     required,
+    ignoresSaveConfig: true,
     failure: `failed to create ${type} service:`,
     draft: (call, name) => serviceDraft(call, name, type),
   });

@@ -30,16 +30,16 @@ async function run(call: Call): Promise<undefined> {
     expirationSeconds: seconds > 0 ? seconds : null,
     boundObjectRef: kind === '' ? null : { kind, apiVersion: 'v1', name: bound, ...(uid !== '' && { uid }) },
   };
-  const place = { kind: await server.kind('serviceaccounts'), namespace, name };
+  const location = { kind: await server.kind('serviceaccounts'), namespace, name };
   const body = { kind: 'TokenRequest', apiVersion: 'authentication.k8s.io/v1', metadata: {}, spec, status: {} };
-  const answer = await server
-    .json<KubeObject & { readonly status: { readonly token: string } }>('POST', pathOf(place, 'token'), { body })
+  const reply = await server
+    .json<KubeObject & { readonly status: { readonly token: string } }>('POST', pathOf(location, 'token'), { body })
     .catch((err: unknown) => {
       if (err instanceof StatusError) throw new Failure(`error: failed to create token: ${err.message}`);
       throw err;
     });
   terminal.out(
-    print === undefined ? `${answer.status.token}${terminal.columns === undefined ? '' : '\n'}` : print(answer),
+    print === undefined ? `${reply.status.token}${terminal.columns === undefined ? '' : '\n'}` : print(reply),
   );
   return undefined;
 }

@@ -1,7 +1,7 @@
 import { typeNameOf } from '../../../api/codec/find-type.ts';
 import { applyStrategicMergePatch } from '../../../api/patch/strategic-merge.ts';
 import { errorMessage } from '../../../base/errors.ts';
-import { isJsonObject, type JsonObject } from '../../../base/json.ts';
+import { isJsonObject } from '../../../base/json.ts';
 import type { Container, EphemeralContainer, Node, Pod } from '../../../generated/types/core-v1.ts';
 import type { Call } from '../../command.ts';
 import { Failure } from '../../failure.ts';
@@ -10,20 +10,21 @@ import { containerNames } from '../../objects/containers.ts';
 import { failedRead, readBytes } from '../../objects/file-bytes.ts';
 import { yamlDocuments } from '../../objects/yaml-documents.ts';
 import { withProfile } from './profiles.ts';
+import { asJson, asTyped } from '../../server/object.ts';
 
 /** A pod with its debugging container. */
 export interface DebugPod {
   readonly pod: Pod;
-  /** Undefined when a copy only has other images. */
+  /** Undefined if a copy only changes images. */
   readonly container: string | undefined;
 }
 
-/** The letters of generated names: none that could make words. */
+/** The alphabet of generated names. It has no vowels, so that they cannot spell words. */
 const letters = 'bcdfghjklmnpqrstvwxz2456789';
 const suffix = (): string =>
   Array.from(crypto.getRandomValues(new Uint8Array(5)), (byte) => letters[byte % letters.length]).join('');
 
-/** `a=b,c=d`. Throws Failure. */
+/** Parses `a=b,c=d`. Throws Failure. */
 export function pairsOf(flags: Flags, name: 'env' | 'set-image'): ReadonlyMap<string, string> {
   return new Map(
     flags.all(name).map((pair) => {
@@ -37,7 +38,7 @@ export function pairsOf(flags: Flags, name: 'env' | 'set-image'): ReadonlyMap<st
   );
 }
 
-/** What the flags say of the debugging container. */
+/** Builds the debug container from the flags. */
 function containerOf({ flags }: Call, name: string): Container {
   const env = [...pairsOf(flags, 'env')].map(([key, value]) => ({ name: key, value }));
   const pull = flags.text('image-pull-policy', '');
@@ -68,7 +69,7 @@ function nameFor({ flags, terminal }: Call, pod: Pod): string {
   return name;
 }
 
-/** --custom: a part of a container that changes the debugging one. */
+/** Applies the partial container spec of --custom to the debug container. */
 async function customized({ flags, terminal }: Call, pod: Pod, name: string, member: string): Promise<Pod> {
   const file = flags.text('custom', '');
   const type = typeNameOf('', 'v1', 'Pod');
@@ -86,13 +87,13 @@ async function customized({ flags, terminal }: Call, pod: Pod, name: string, mem
     );
   try {
     const patch = { spec: { [member]: [{ ...custom, name }] } };
-    return applyStrategicMergePatch(pod as unknown as JsonObject, patch, type) as unknown as Pod;
+    return asTyped<Pod>(applyStrategicMergePatch(asJson(pod), patch, type));
   } catch (err) {
     throw new Failure(`error: ${errorMessage(err)}`);
   }
 }
 
-/** The pod with one more container that lives as long as it is needed. */
+/** Returns the pod with an ephemeral debug container added. */
 export async function withEphemeralContainer(call: Call, pod: Pod): Promise<DebugPod> {
   const { flags } = call;
   const name = nameFor(call, pod);
@@ -107,7 +108,7 @@ export async function withEphemeralContainer(call: Call, pod: Pod): Promise<Debu
   return { pod: await customized(call, profiled, name, 'ephemeralContainers'), container: name };
 }
 
-/** A pod in the namespaces of its node, with its files at /host. */
+/** Returns a pod in the node's host namespaces, with the node's file system at /host. */
 export async function podOnNode(call: Call, node: Node): Promise<DebugPod> {
   const { flags, terminal } = call;
   const container = flags.text('container', 'debugger');
@@ -131,7 +132,7 @@ export async function podOnNode(call: Call, node: Node): Promise<DebugPod> {
   return { pod: await customized(call, profiled, container, 'containers'), container };
 }
 
-/** --copy-to: the same pod under another name, with other images or one more container. */
+/** Implements --copy-to: returns a copy of the pod with different images or an extra container. */
 export async function copyOf(call: Call, original: Pod): Promise<DebugPod> {
   const { flags } = call;
   const images = pairsOf(flags, 'set-image');
@@ -158,13 +159,13 @@ export async function copyOf(call: Call, original: Pod): Promise<DebugPod> {
     status: {},
   };
   const wanted = flags.text('container', '');
-  const isThere = containerNames(copy).includes(wanted);
-  if (!isThere && flags.text('image', '') === '') {
+  const alreadyExists = containerNames(copy).includes(wanted);
+  if (!alreadyExists && flags.text('image', '') === '') {
     if (images.size > 0) return { pod: copy, container: undefined };
     throw new Failure('error: you must specify image when creating new container');
   }
-  const name = isThere ? wanted : nameFor(call, copy);
-  const containers = isThere
+  const name = alreadyExists ? wanted : nameFor(call, copy);
+  const containers = alreadyExists
     ? copy.spec.containers.map((container) => (container.name === name ? changed(call, container) : container))
     : [...copy.spec.containers, containerOf(call, name)];
   const whole = { ...copy, spec: { ...copy.spec, containers } };
@@ -172,7 +173,7 @@ export async function copyOf(call: Call, original: Pod): Promise<DebugPod> {
   return { pod: await customized(call, profiled, name, 'containers'), container: name };
 }
 
-/** A container of the original keeps what no flag names. */
+/** Updates an existing container. Fields without a flag keep their values. */
 function changed(call: Call, container: Container): Container {
   const { image, terminationMessagePolicy: _, ...given } = containerOf(call, container.name);
   const { args, stdin: _stdin, tty: _tty, ...rest } = container;

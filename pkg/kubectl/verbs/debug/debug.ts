@@ -7,7 +7,7 @@ import { duration, list, on, text } from '../../flags/flag.ts';
 import { followObject } from '../../objects/follow-object.ts';
 import { typedObject } from '../../objects/manifests.ts';
 import { forEachObject, type FoundObject } from '../../objects/read-objects.ts';
-import type { KubeObject } from '../../server/object.ts';
+import { asTyped, type KubeObject } from '../../server/object.ts';
 import { pathOf } from '../../server/server.ts';
 import { copyLog } from '../../streams/copy-log.ts';
 import { runRemotely, wantsTty } from '../../streams/remote-command.ts';
@@ -21,59 +21,62 @@ const imageName =
 const nonRootWarning =
   'Warning: Non-root user is configured for the entire target Pod, and some capabilities granted by debug profile may not work. Please consider using "--custom" with a custom profile that specifies "securityContext.runAsUser: 0".\n';
 
-/** Throws Failure for flags that do not go together. */
+/** Throws Failure for incompatible flags. */
 function check({ flags, terminal }: Call): void {
-  const refuse = (isWrong: boolean, why: string): void => {
+  const credentialError = (isWrong: boolean, why: string): void => {
     if (isWrong) throw new Failure(`error: ${why}`);
   };
   const [image, container, copyTo] = [flags.text('image', ''), flags.text('container', ''), flags.text('copy-to', '')];
   const images = pairsOf(flags, 'set-image');
   const hasWords = (flags.rest ?? []).length > 0;
   const profile = profileOf(flags);
-  refuse(
+  credentialError(
     flags.on('attach') && image === '' && container === '',
     'you must specify --container or create a new container using --image in order to attach.',
   );
   if (copyTo === '') {
-    refuse(flags.on('replace'), '--replace may only be used with --copy-to.');
-    refuse(flags.on('same-node'), '--same-node may only be used with --copy-to.');
-    refuse(images.size > 0, '--set-image may only be used with --copy-to.');
-    refuse(image === '', 'you must specify --image when not using --copy-to.');
+    credentialError(flags.on('replace'), '--replace may only be used with --copy-to.');
+    credentialError(flags.on('same-node'), '--same-node may only be used with --copy-to.');
+    credentialError(images.size > 0, '--set-image may only be used with --copy-to.');
+    credentialError(image === '', 'you must specify --image when not using --copy-to.');
   }
-  refuse(
+  credentialError(
     copyTo !== '' && image === '' && images.size === 0 && !hasWords,
     'you must specify --image, --set-image or command arguments.',
   );
-  refuse(
+  credentialError(
     copyTo !== '' && hasWords && container === '' && image === '',
     'you must specify an existing container or a new image when specifying args.',
   );
-  refuse(
+  credentialError(
     image !== '' && !imageName.test(image),
     `invalid image name ${JSON.stringify(image)}: invalid reference format`,
   );
-  refuse(flags.args.length === 0 && !flags.has('filename'), 'NAME or filename is required for debug');
+  credentialError(flags.args.length === 0 && !flags.has('filename'), 'NAME or filename is required for debug');
   const pull = flags.text('image-pull-policy', '');
-  refuse(!pullPolicies.includes(pull), `invalid image pull policy: ${pull}`);
+  credentialError(!pullPolicies.includes(pull), `invalid image pull policy: ${pull}`);
   for (const [name, each] of images)
-    refuse(
+    credentialError(
       !imageName.test(each),
       `invalid image name ${JSON.stringify(each)} for container ${JSON.stringify(name)}: invalid reference format`,
     );
   const target = flags.text('target', '');
-  refuse(target !== '' && copyTo !== '', '--target is incompatible with --copy-to. Use --share-processes instead.');
+  credentialError(
+    target !== '' && copyTo !== '',
+    '--target is incompatible with --copy-to. Use --share-processes instead.',
+  );
   if (target !== '' && !flags.on('quiet'))
     terminal.out(
       `Targeting container ${JSON.stringify(target)}. If you don't see processes from this container it may be because the container runtime doesn't support this feature.\n`,
     );
-  refuse(flags.on('tty') && !flags.on('stdin'), '-i/--stdin is required for containers with -t/--tty=true');
+  credentialError(flags.on('tty') && !flags.on('stdin'), '-i/--stdin is required for containers with -t/--tty=true');
   if (profile === 'legacy')
     terminal.err(
       '--profile=legacy is deprecated and planned to be removed in v1.39. It is recommended to specify other profile, for example "--profile=general".\n',
     );
 }
 
-/** Capabilities are without effect for a user that is not root. */
+/** Warns that added capabilities have no effect for a non-root user. */
 function warn({ terminal }: Call, { pod, container }: DebugPod): void {
   const all: readonly Container[] = [...pod.spec.containers, ...(pod.spec.ephemeralContainers ?? [])];
   const context = all.find(({ name }) => name === container)?.securityContext;
@@ -83,20 +86,20 @@ function warn({ terminal }: Call, { pod, container }: DebugPod): void {
 }
 
 async function create(call: Call, pod: Pod): Promise<Pod> {
-  const place = { kind: await call.server.kind('pods'), namespace: pod.metadata.namespace ?? call.namespace };
-  return call.server.json<Pod>('POST', pathOf(place), { body: pod });
+  const location = { kind: await call.server.kind('pods'), namespace: pod.metadata.namespace ?? call.namespace };
+  return call.server.json<Pod>('POST', pathOf(location), { body: pod });
 }
 
 async function debugPod(call: Call, found: FoundObject): Promise<DebugPod> {
-  const original = found.object as unknown as Pod;
+  const original = asTyped<Pod>(found.object);
   const { flags, server } = call;
   if (flags.text('copy-to', '') === '') {
     const wanted = await withEphemeralContainer(call, original);
     warn(call, wanted);
-    const after = wanted.pod as unknown as KubeObject;
+    const after = asTyped<KubeObject>(wanted.pod);
     const change = twoWayPatch(typedObject(found.object) ?? found.object, typedObject(after) ?? after, found.kind);
     const patch = { ...change, manager: undefined, subresource: 'ephemeralcontainers' };
-    return { ...wanted, pod: (await patchObject(call, found, patch)) as unknown as Pod };
+    return { ...wanted, pod: asTyped<Pod>(await patchObject(call, found, patch)) };
   }
   const copy = await copyOf(call, original);
   warn(call, copy);
@@ -111,15 +114,15 @@ function statusOf({ status }: Pod, container: string): ContainerStatus | undefin
     .find(({ name }) => name === container);
 }
 
-/** Joins the container when it runs, or shows what it wrote when it has ended. */
+/** Attaches to the container once it runs, or prints its logs if it has terminated. */
 async function join(call: Call, { metadata }: Pod, container: string): Promise<number | undefined> {
   const { server, flags, terminal, signal } = call;
   const { name = '', namespace = call.namespace } = metadata;
   const source = { namespace, pod: name, container };
-  const place = { kind: await server.kind('pods'), namespace, name };
-  let told = '';
-  for await (const object of followObject(server, place, signal)) {
-    const pod = object as unknown as Pod | undefined;
+  const location = { kind: await server.kind('pods'), namespace, name };
+  let reported = '';
+  for await (const object of followObject(server, location, signal)) {
+    const pod = object && asTyped<Pod>(object);
     if (pod === undefined) throw new Failure('Error from server (NotFound): pods "" not found');
     const state = statusOf(pod, container)?.state;
     if (state?.terminated !== undefined) break;
@@ -134,9 +137,9 @@ async function join(call: Call, { metadata }: Pod, container: string): Promise<n
       }
     }
     const waiting = state?.waiting?.message ?? '';
-    if (waiting !== '' && waiting !== told && !flags.on('quiet'))
+    if (waiting !== '' && waiting !== reported && !flags.on('quiet'))
       terminal.err(`Warning: container ${container}: ${waiting}\n`);
-    told = waiting;
+    reported = waiting;
   }
   await copyLog(call, source, {});
   return undefined;
@@ -154,14 +157,14 @@ async function run(call: Call): Promise<number | undefined> {
       const isCore = group === '';
       if (!isCore || (kind !== 'Pod' && kind !== 'Node'))
         throw new Failure(`error: ${JSON.stringify(`${group}/${version}, Kind=${kind}`)} not supported by debug`);
-      let made: DebugPod;
-      if (kind === 'Pod') made = await debugPod(call, found);
+      let generated: DebugPod;
+      if (kind === 'Pod') generated = await debugPod(call, found);
       else {
-        const wanted = await podOnNode(call, found.object as unknown as Node);
-        made = { ...wanted, pod: await create(call, wanted.pod) };
+        const wanted = await podOnNode(call, asTyped<Node>(found.object));
+        generated = { ...wanted, pod: await create(call, wanted.pod) };
       }
-      if (made.container !== undefined && flags.on('attach', flags.on('stdin')))
-        code = await join(call, made.pod, made.container);
+      if (generated.container !== undefined && flags.on('attach', flags.on('stdin')))
+        code = await join(call, generated.pod, generated.container);
     },
     { args },
   );

@@ -2,14 +2,14 @@ import type { Capabilities, Container, Pod, SecurityContext } from '../../../gen
 import { Failure } from '../../failure.ts';
 import type { Flags } from '../../flags/flags.ts';
 
-/** How a pod is debugged: by a container in it, by a copy of it, or by a pod on its node. */
+/** How to debug: with an ephemeral container, a copy of the pod, or a pod on a node. */
 export type Style = 'ephemeral' | 'copy' | 'node';
 
 type Change = (pod: Pod) => Pod;
 
 const withSpec = (pod: Pod, changes: Partial<Pod['spec']>): Pod => ({ ...pod, spec: { ...pod.spec, ...changes } });
 
-/** Changes a container of any kind. */
+/** Changes a regular, init or ephemeral container. */
 function changeContainer(pod: Pod, name: string, change: (container: Container) => Container): Pod {
   const changed = <T extends Container>(list: readonly T[] | undefined): readonly T[] | undefined =>
     list?.map((container) => (container.name === name ? (change(container) as T) : container));
@@ -57,8 +57,8 @@ const withHostFiles =
 const sharingProcesses: Change = (pod) =>
   withSpec(pod, { shareProcessNamespace: pod.spec.shareProcessNamespace ?? true });
 
-/** A copy is nobody's: no selector finds it, and no probe ends it. */
-const alone =
+/** The debug copy has no labels or probes, so no controller adopts it and no probe restarts it. */
+const impliedValue =
   (flags: Flags): Change =>
   (pod) => {
     const { labels, annotations, ...metadata } = pod.metadata;
@@ -93,7 +93,7 @@ const restricted = (name: string): Change =>
 
 const withoutLabels: Change = ({ metadata: { labels: _, ...metadata }, ...pod }) => ({ ...pod, metadata });
 
-/** What each profile changes, by the style of debugging. */
+/** The changes that each profile makes, for each debug style. */
 const profiles: Readonly<Record<string, (name: string, style: Style) => readonly Change[]>> = {
   legacy: (name, style) => (style === 'node' ? [withHostFiles(name), onHost] : style === 'copy' ? [withoutLabels] : []),
   general: (name, style) =>
@@ -107,11 +107,11 @@ const profiles: Readonly<Record<string, (name: string, style: Style) => readonly
   ],
 };
 
-/** Applies --profile. Throws Failure for one that there is not. */
+/** Applies --profile. Throws Failure for an unknown profile. */
 export function withProfile(pod: Pod, container: string, style: Style, flags: Flags): Pod {
   const name = profileOf(flags);
   const changes = [
-    ...(style === 'copy' && name !== 'legacy' ? [alone(flags), sharingProcesses] : []),
+    ...(style === 'copy' && name !== 'legacy' ? [impliedValue(flags), sharingProcesses] : []),
     ...(profiles[name]?.(container, style) ?? []),
   ];
   return changes.reduce((changed, change) => change(changed), pod);

@@ -1,18 +1,19 @@
 import type { Call } from '../../command.ts';
 import { Failure } from '../../failure.ts';
 import { labelOf } from '../../server/kind.ts';
-import type { ObjectPlace } from '../../server/server.ts';
+import type { ObjectLocation } from '../../server/server.ts';
 
-/** Asks for each line of --interactive; anything but y is a no. */
-export async function isConfirmed({ terminal }: Call, places: readonly ObjectPlace[]): Promise<boolean> {
-  if (terminal.input === undefined) throw new Failure('error: --interactive: this terminal cannot be asked');
-  terminal.out(`You are about to delete the following ${places.length} resource(s):\n`);
-  for (const { kind, name } of places) terminal.out(`${labelOf(kind)}/${name}\n`);
+/** Prompts for --interactive. Any input other than y declines. */
+export async function isConfirmed({ terminal }: Call, locations: readonly ObjectLocation[]): Promise<boolean> {
+  if (terminal.input === undefined)
+    throw new Failure('error: --interactive requires standard input, which this terminal does not have');
+  terminal.out(`You are about to delete the following ${locations.length} resource(s):\n`);
+  for (const { kind, name } of locations) terminal.out(`${labelOf(kind)}/${name}\n`);
   terminal.out('Do you want to continue? (y/N): ');
-  let answer = '';
+  let reply = '';
   for await (const chunk of terminal.input) {
-    answer += new TextDecoder().decode(chunk);
-    if (answer.includes('\n')) break;
+    reply += new TextDecoder().decode(chunk);
+    if (reply.includes('\n')) break;
   }
-  return answer.trim().toLowerCase() === 'y';
+  return reply.trim().toLowerCase() === 'y';
 }

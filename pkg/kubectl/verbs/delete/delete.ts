@@ -1,6 +1,6 @@
-import { type DryRun, dryRunNote, dryRunOf, warnOfDryRun } from '../../changes/dry-run.ts';
+import { type DryRun, dryRunNote, dryRunOf } from '../../changes/dry-run.ts';
 import type { Call, Command } from '../../command.ts';
-import { Failure, rejectIf, throwAll, whileDoing } from '../../failure.ts';
+import { Failure, rejectIf, throwAll, withOperation } from '../../failure.ts';
 import { choiceFlags, deleteFlags, fileFlags } from '../../flags/flag-sets.ts';
 import { on, text } from '../../flags/flag.ts';
 import { truth } from '../../flags/flags.ts';
@@ -8,14 +8,14 @@ import { allWithSelector, chooseObjects } from '../../objects/choose.ts';
 import { errorsOfEach, isNotFoundStatus, visitChoice } from '../../objects/read-objects.ts';
 import { labelOf } from '../../server/kind.ts';
 import type { KubeObject } from '../../server/object.ts';
-import { type ObjectPlace, pathOf } from '../../server/server.ts';
+import { type ObjectLocation, pathOf } from '../../server/server.ts';
 import { sendRaw } from '../../streams/copy-response.ts';
 import { isConfirmed } from './confirm.ts';
-import { type Gone, waitUntilGone } from './wait-for-deletion.ts';
+import { type DeletedObject, waitForDeletion } from './wait-for-deletion.ts';
 
 export interface DeletePlan {
   readonly propagationPolicy: string;
-  /** Undefined: the object's own. */
+  /** Undefined uses the object's own grace period. */
   readonly graceSeconds: number | undefined;
   readonly ignoresMissing: boolean;
   readonly waits: boolean;
@@ -75,7 +75,6 @@ async function run(call: Call): Promise<undefined> {
   const { flags, terminal } = call;
   const output = flags.text('output', '');
   const plan = planOf(call);
-  warnOfDryRun(flags, terminal);
   dryRunOf(call);
   const raw = flags.text('raw');
   const options = {
@@ -104,30 +103,30 @@ async function run(call: Call): Promise<undefined> {
     );
   if (choice === undefined) await sendRaw(call, 'DELETE', raw ?? '');
   else if (flags.on('interactive')) {
-    const places: DeletedPlace[] = [];
-    throwAll(await visitChoice(call, choice, (found) => void places.push(found), options));
-    if (places.length > 0 && !(await isConfirmed(call, places))) terminal.out('deletion is cancelled\n');
-    else await deleteObjects(call, plan, async (use) => throwAll(await errorsOfEach(places, use)));
+    const locations: DeletedLocation[] = [];
+    throwAll(await visitChoice(call, choice, (found) => void locations.push(found), options));
+    if (locations.length > 0 && !(await isConfirmed(call, locations))) terminal.out('deletion is cancelled\n');
+    else await deleteObjects(call, plan, async (use) => throwAll(await errorsOfEach(locations, use)));
   } else await deleteObjects(call, plan, async (use) => throwAll(await visitChoice(call, choice, use, options)));
   return undefined;
 }
 
-type DeletedPlace = ObjectPlace & { readonly file?: string };
+type DeletedLocation = ObjectLocation & { readonly file?: string };
 
 /** Deletes each object that `visit` passes on, and waits until they are gone. */
 export async function deleteObjects(
   call: Call,
   plan: DeletePlan,
-  visit: (use: (place: DeletedPlace) => Promise<void>) => Promise<void>,
+  visit: (use: (location: DeletedLocation) => Promise<void>) => Promise<void>,
 ): Promise<void> {
   const { flags, terminal } = call;
   const dryRun = dryRunOf(call);
-  const gone: Gone[] = [];
+  const gone: DeletedObject[] = [];
   let count = 0;
   let warns = flags.isSet('namespace') && !flags.on('all-namespaces');
-  await visit(async (place) => {
+  await visit(async (location) => {
     count++;
-    if (warns && !place.kind.namespaced) {
+    if (warns && !location.kind.namespaced) {
       terminal.err('Warning: deleting cluster-scoped resources, not scoped to the provided namespace\n');
       warns = false;
     }
@@ -135,26 +134,26 @@ export async function deleteObjects(
       const uid =
         dryRun === 'client'
           ? undefined
-          : await deleteOne(call, place, plan, dryRun).catch(whileDoing('deleting', place.file));
-      if (!flags.on('quiet')) terminal.out(doneText(call, place, plan, dryRun));
-      gone.push({ place, uid });
+          : await deleteOne(call, location, plan, dryRun).catch(withOperation('deleting', location.file));
+      if (!flags.on('quiet')) terminal.out(doneText(call, location, plan, dryRun));
+      gone.push({ location, uid });
     } catch (err) {
       if (!(plan.ignoresMissing && isNotFoundStatus(err))) throw err;
     }
   });
   if (count === 0) terminal.out('No resources found\n');
-  else if (plan.waits && dryRun === 'none') await waitUntilGone(call, gone);
+  else if (plan.waits && dryRun === 'none') await waitForDeletion(call, gone);
 }
 
 async function deleteOne(
   { server }: Call,
-  place: ObjectPlace,
+  location: ObjectLocation,
   { propagationPolicy, graceSeconds }: DeletePlan,
   dryRun: DryRun,
 ): Promise<string | undefined> {
-  const answer = await server.json<KubeObject & { readonly details?: { readonly uid?: string } }>(
+  const reply = await server.json<KubeObject & { readonly details?: { readonly uid?: string } }>(
     'DELETE',
-    pathOf(place),
+    pathOf(location),
     {
       body: {
         kind: 'DeleteOptions',
@@ -165,10 +164,15 @@ async function deleteOne(
       },
     },
   );
-  return answer.kind === 'Status' ? answer.details?.uid : answer.metadata.uid;
+  return reply.kind === 'Status' ? reply.details?.uid : reply.metadata.uid;
 }
 
-function doneText({ flags }: Call, { kind, name, namespace }: ObjectPlace, plan: DeletePlan, dryRun: DryRun): string {
+function doneText(
+  { flags }: Call,
+  { kind, name, namespace }: ObjectLocation,
+  plan: DeletePlan,
+  dryRun: DryRun,
+): string {
   if (flags.text('output') === 'name') return `${labelOf(kind)}/${name}\n`;
   const done = plan.graceSeconds === 0 ? 'force deleted' : 'deleted';
   const from = kind.namespaced ? ` from ${namespace} namespace` : '';

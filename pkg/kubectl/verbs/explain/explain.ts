@@ -10,7 +10,7 @@ const shownValuesMax = 4;
 
 const valueText = (value: unknown): string => (value === '' ? '""' : String(value));
 
-/** The values a field may have, of which a list shows the first few. */
+/** Formats the enum values of a field. A field list shows only the first few. */
 function valuesLine({ enum: values = [] }: ExplainedSchema, indent: number): string {
   if (values.length === 0) return '';
   const shown = values.slice(0, shownValuesMax).map(valueText).join(', ');
@@ -20,7 +20,7 @@ function valuesLine({ enum: values = [] }: ExplainedSchema, indent: number): str
 interface FieldOptions {
   readonly level: number;
   readonly isRecursive: boolean;
-  /** Types around this one: each is shown once. */
+  /** The enclosing types, used to stop recursion. */
   readonly seen: readonly string[];
 }
 
@@ -53,7 +53,7 @@ interface Subject {
   readonly path: readonly string[];
 }
 
-/** `pods.spec.containers` and `deployments.apps.spec`. */
+/** Resolves a path such as `pods.spec.containers` or `deployments.apps.spec`. */
 async function subjectOf({ server, flags }: Call, word: string): Promise<Subject> {
   const kinds = await server.kinds();
   const grouped = kinds.find(({ group, plural }) => group !== '' && `${word}.`.startsWith(`${plural}.${group}.`));
@@ -95,7 +95,7 @@ async function run(call: Call): Promise<undefined> {
     );
   if (more.length > 0) throw usageFailure(command, 'We accept only this format: explain RESOURCE');
   if (!['', 'plaintext'].includes(flags.text('output', '')))
-    throw new Failure(`error: -o ${flags.text('output')}: this kubectl explains in plaintext`);
+    throw new Failure(`error: this kubectl does not support -o ${flags.text('output')} for explain; use plaintext`);
   const { kind, path } = await subjectOf(call, word);
   const document = await documentOf(call, kind);
   let schema = document.ofKind(kind);
@@ -121,6 +121,6 @@ export const explain: Command = {
   summary: 'Get documentation for a resource',
   names: 'kinds',
   usage: 'TYPE [--recursive=FALSE|TRUE] [--api-version=api-version-group] [-o|--output=plaintext]',
-  flags: { 'api-version': text(), output: text('o'), recursive: on() },
+  flags: { 'api-version': text(), output: text('o'), recursive: on('R') },
   run,
 };

@@ -1,4 +1,4 @@
-/** What `explain` reads of an OpenAPI v3 document. */
+/** The parts of an OpenAPI v3 schema that `explain` reads. */
 export interface ExplainedSchema {
   readonly $ref?: string;
   readonly type?: string;
@@ -36,13 +36,13 @@ export class Document {
     return schema.$ref === undefined ? schema : (this.#schemas[schema.$ref.split('/').at(-1) ?? ''] ?? schema);
   }
 
-  /** What a field's value may hold: the item of a list, the member of a map, or a part of the whole. */
+  /** Returns the nested schemas: list items, map values and allOf parts. */
   inner(schema: ExplainedSchema): readonly ExplainedSchema[] {
     const { items, additionalProperties: member, allOf = [] } = this.resolved(schema);
     return [...allOf, ...(items ? [items] : []), ...(typeof member === 'object' ? [member] : [])];
   }
 
-  /** Undefined when there is no such field. */
+  /** Returns undefined if the field does not exist. */
   field(schema: ExplainedSchema, name: string): ExplainedSchema | undefined {
     const own = this.resolved(schema).properties?.[name];
     if (own !== undefined) return own;
@@ -53,14 +53,14 @@ export class Document {
     return undefined;
   }
 
-  /** Its own text, and those of what it holds. */
+  /** Returns the description of a schema, followed by those of its nested schemas. */
   description(schema: ExplainedSchema): string {
     const { description = '' } = this.resolved(schema);
     const inner = this.inner(schema).map((part) => this.description(part));
     return `${description === '' ? '' : `${description}\n`}${inner.join('')}`;
   }
 
-  /** string, Object, []Container, map[string]string */
+  /** Returns a type name such as string, Object, []Container or map[string]string. */
   typeText(schema: ExplainedSchema): string {
     const { items, additionalProperties: member, allOf = [], properties, $ref, type = 'Object' } = schema;
     if (items) return `[]${this.typeText(items)}`;

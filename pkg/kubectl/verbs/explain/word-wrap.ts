@@ -1,4 +1,4 @@
-/** Breaks lines at blanks. A longer word stays whole. */
+/** Wraps lines at spaces. A word longer than the width is not split. */
 export function wrapped(text: string, width: number): string {
   return text
     .split('\n')
@@ -20,7 +20,7 @@ function wrappedLine(line: string, width: number): string {
   return done;
 }
 
-/** Also the last, empty line is indented. */
+/** Also indents the last, empty line. */
 export function indented(text: string, blanks: number): string {
   const indent = ' '.repeat(blanks);
   return indent + text.replaceAll('\n', `\n${indent}`);

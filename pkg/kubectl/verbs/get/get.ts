@@ -5,7 +5,7 @@ import { fileFlags, printFlags } from '../../flags/flag-sets.ts';
 import { int, list, on, text } from '../../flags/flag.ts';
 import { customColumns } from '../../output/custom-columns.ts';
 import { formats, type Printer, printerOf } from '../../output/printer.ts';
-import { copyAnswer } from '../../streams/copy-response.ts';
+import { copyResponse } from '../../streams/copy-response.ts';
 import { printObjects } from './print-objects.ts';
 import { printTables } from './print-tables.ts';
 import { watchObjects } from './watch-objects.ts';
@@ -20,7 +20,7 @@ async function run(call: Call): Promise<undefined> {
         'error: --raw may not be specified with other flags that filter the server request or alter the output',
       );
     if (flags.has('output')) throw new Failure('error: --raw and --output are mutually exclusive');
-    await copyAnswer(call, 'GET', raw);
+    await copyResponse(call, 'GET', raw);
     return undefined;
   }
   const watches = flags.on('watch') || flags.on('watch-only');

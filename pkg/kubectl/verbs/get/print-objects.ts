@@ -4,8 +4,9 @@ import { collectObjects, type VisitOptions } from '../../objects/read-objects.ts
 import type { Printer } from '../../output/printer.ts';
 import { sortedBy, sortPath } from '../../output/sort-objects.ts';
 import { asJson, type KubeObject } from '../../server/object.ts';
+import { subresourceOf } from './table-requests.ts';
 
-/** `get -o yaml` and the like: one object alone, or a List of them. */
+/** Prints one object, or a List of several, for formats such as `get -o yaml`. */
 export async function printObjects(call: Call, printer: () => Promise<Printer>): Promise<void> {
   const { flags, terminal } = call;
   const { objects: found, errors, isSingle } = await collectObjects(call, getOptions(call));
@@ -36,7 +37,7 @@ export function getOptions({ flags }: Call): VisitOptions {
     kindMeansAll: true,
     allNamespaces: flags.on('all-namespaces'),
     ignoresMissing: flags.on('ignore-not-found'),
-    subresource: flags.text('subresource'),
+    subresource: subresourceOf(flags),
   };
 }
 

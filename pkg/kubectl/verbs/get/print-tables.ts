@@ -1,5 +1,3 @@
-import type { Table } from '../../../generated/types/meta-v1.ts';
-import type { JsonValue } from '../../../base/json.ts';
 import type { Call } from '../../command.ts';
 import { Failures } from '../../failure.ts';
 import { collectObjects } from '../../objects/read-objects.ts';
@@ -16,14 +14,14 @@ interface Part {
   readonly table: TableRows;
 }
 
-/** `get` without -o, and with -o wide: a table for each kind, with a blank line between them. */
+/** Prints one table for each kind, separated by blank lines, for the default format and -o wide. */
 export async function printTables(call: Call): Promise<void> {
   const { flags, terminal, namespace } = call;
   const asObject = (table: TableRows): KubeObject => ({ apiVersion: '', kind: 'Table', metadata: {}, table });
   const { objects, errors } = await collectObjects(call, {
     ...getOptions(call),
-    read: async (place) => asObject(await oneTable(call, place)),
-    list: async (place, query) => (await listTables(call, place, query)).map(asObject),
+    read: async (location) => asObject(await oneTable(call, location)),
+    list: async (location, query) => (await listTables(call, location, query)).map(asObject),
   });
   const parts = objects.map(({ kind, object }) => ({ kind, table: object['table'] as TableRows }));
   const text = tablesText(call, parts);
@@ -72,10 +70,6 @@ function tablesText(call: Call, parts: readonly Part[]): string {
 export function sortedTable({ flags }: Call, table: TableRows): TableRows {
   const by = flags.text('sort-by', '');
   if (by === '' || table.rows.length < 2) return table;
-  const rows = sortedBy(
-    table.rows,
-    sortPath(by),
-    ({ object }: Table['rows'][number]) => object as unknown as JsonValue,
-  );
+  const rows = sortedBy(table.rows, sortPath(by), ({ object }) => object ?? null);
   return { ...table, rows: rows ?? [] };
 }

@@ -2,12 +2,13 @@ import type { Node } from '../../../generated/types/core-v1.ts';
 import type { Call } from '../../command.ts';
 import { Failure, usageFailure } from '../../failure.ts';
 import { allObjects, type FoundObject } from '../../objects/read-objects.ts';
+import { asTyped } from '../../server/object.ts';
 
 export interface FoundNode extends FoundObject {
   readonly node: Node;
 }
 
-/** The nodes that the words or --selector name. */
+/** Returns the nodes selected by the arguments or --selector. */
 export async function chooseNodes(call: Call, usage: string): Promise<readonly FoundNode[]> {
   const { flags, command } = call;
   const names = flags.args.map((word) => word.replace(/^(nodes?|no)\//, ''));
@@ -23,5 +24,5 @@ export async function chooseNodes(call: Call, usage: string): Promise<readonly F
     throw new Failure(
       `error: expected resource of type node, got "${other.group}/${other.version}, Resource=${other.plural}"`,
     );
-  return found.map((each) => ({ ...each, node: each.object as unknown as Node }));
+  return found.map((each) => ({ ...each, node: asTyped<Node>(each.object) }));
 }

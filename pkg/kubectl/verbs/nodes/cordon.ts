@@ -6,7 +6,7 @@ import { StatusError } from '../../failure.ts';
 import { text } from '../../flags/flag.ts';
 import { chooseNodes, type FoundNode } from './choose-nodes.ts';
 
-/** Lets pods come to the nodes, or keeps new ones away. A node that refuses does not stop the others. */
+/** Cordons or uncordons nodes. An error on one node does not stop the others. */
 export async function markNodes(
   call: Call,
   nodes: readonly FoundNode[],
@@ -14,19 +14,20 @@ export async function markNodes(
   print: ResultPrinter,
 ): Promise<void> {
   const done = isClosed ? 'cordoned' : 'uncordoned';
-  for (const { node, object, ...place } of nodes) {
+  for (const { node, object, ...location } of nodes) {
     if ((node.spec.unschedulable ?? false) === isClosed) {
       print(object, `already ${done}`);
       continue;
     }
     try {
       const body = { spec: { unschedulable: isClosed ? true : null } };
-      if (dryRunOf(call) !== 'client') await patchObject(call, place, { type: 'strategic', body, manager: undefined });
+      if (dryRunOf(call) !== 'client')
+        await patchObject(call, location, { type: 'strategic', body, manager: undefined });
       print(object, done);
     } catch (err) {
       if (!(err instanceof StatusError)) throw err;
       const verb = isClosed ? 'cordon' : 'uncordon';
-      call.terminal.err(`error: unable to ${verb} node ${JSON.stringify(place.name)}: ${err.message}\n`);
+      call.terminal.err(`error: unable to ${verb} node ${JSON.stringify(location.name)}: ${err.message}\n`);
     }
   }
 }

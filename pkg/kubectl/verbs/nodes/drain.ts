@@ -6,11 +6,11 @@ import { duration, int, on, text } from '../../flags/flag.ts';
 import { chooseNodes } from './choose-nodes.ts';
 import { markNodes } from './cordon.ts';
 import { evictPods } from './evict.ts';
-import { podsToMove, qualifiedPodName } from './pods-to-evict.ts';
+import { podsToEvict, qualifiedPodName } from './pods-to-evict.ts';
 
 async function drainOne(call: Call, node: string): Promise<void> {
   const { terminal } = call;
-  const { pods, warnings } = await podsToMove(call, node);
+  const { pods, warnings } = await podsToEvict(call, node);
   if (warnings !== '') terminal.err(`Warning: ${warnings}\n`);
   if (dryRunOf(call) === 'client') {
     for (const pod of pods) terminal.out(`evicting pod ${qualifiedPodName(pod)} (dry run)\n`);

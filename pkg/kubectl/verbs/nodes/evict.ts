@@ -15,21 +15,21 @@ async function ask(call: Call, pod: Pod, signal: AbortSignal): Promise<void> {
   const { server, flags, terminal } = call;
   const { name = '', namespace = '' } = pod.metadata;
   const grace = flags.int('grace-period', -1);
-  const isTrial = dryRunOf(call) === 'server';
+  const isServerDryRun = dryRunOf(call) === 'server';
   const deleteOptions = {
     ...(grace >= 0 && { gracePeriodSeconds: grace }),
-    ...(isTrial && { dryRun: ['All'] }),
+    ...(isServerDryRun && { dryRun: ['All'] }),
   };
-  const place = { kind: await server.kind('pods'), namespace, name };
+  const location = { kind: await server.kind('pods'), namespace, name };
   if (flags.on('disable-eviction')) {
-    await server.text('DELETE', pathOf(place), { body: deleteOptions, signal });
+    await server.text('DELETE', pathOf(location), { body: deleteOptions, signal });
     return;
   }
   for (;;) {
-    terminal.out(`evicting pod ${qualifiedPodName(pod)}${isTrial ? ' (server dry run)' : ''}\n`);
+    terminal.out(`evicting pod ${qualifiedPodName(pod)}${isServerDryRun ? ' (server dry run)' : ''}\n`);
     try {
       const body = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name, namespace }, deleteOptions };
-      await server.text('POST', pathOf(place, 'eviction'), { body, signal });
+      await server.text('POST', pathOf(location, 'eviction'), { body, signal });
       return;
     } catch (err) {
       if (!(err instanceof StatusError)) throw err;
@@ -41,13 +41,13 @@ async function ask(call: Call, pod: Pod, signal: AbortSignal): Promise<void> {
   }
 }
 
-/** Asks each pod to go, and waits until it has. A disruption budget may delay that. */
+/** Evicts each pod and waits for its deletion. A PodDisruptionBudget may delay an eviction. */
 export async function evictPods(call: Call, pods: readonly Pod[]): Promise<void> {
   const { server, flags, terminal } = call;
   const limitMs = flags.ms('timeout', 0);
   const late = new Failure(`error: global timeout reached: ${flags.text('timeout')}`);
   const deadline = startDeadline(call.signal, terminal.clock, limitMs, late);
-  const asked = pods.map(async (pod) => {
+  const requested = pods.map(async (pod) => {
     try {
       await ask(call, pod, deadline.signal);
     } catch (err) {
@@ -56,15 +56,15 @@ export async function evictPods(call: Call, pods: readonly Pod[]): Promise<void>
     }
     if (dryRunOf(call) !== 'none') return;
     const { name, namespace, uid } = pod.metadata;
-    const place = { kind: await server.kind('pods'), namespace, name };
-    for await (const state of followObject(server, place, deadline.signal))
+    const location = { kind: await server.kind('pods'), namespace, name };
+    for await (const state of followObject(server, location, deadline.signal))
       if (state === undefined || state.metadata.uid !== uid) break;
     terminal.out(`pod/${name} ${flags.on('disable-eviction') ? 'deleted' : 'evicted'}\n`);
   });
   try {
-    // All are asked at once; the loop only gathers what went wrong.
-    await Promise.allSettled(asked);
-    throwAll(await errorsOfEach(asked, (one) => one));
+    // Evictions run concurrently. The loop only collects their errors.
+    await Promise.allSettled(requested);
+    throwAll(await errorsOfEach(requested, (one) => one));
   } finally {
     deadline.end();
   }

@@ -4,13 +4,14 @@ import { isMirrorPod, isPodTerminal } from '../../../api/pod.ts';
 import type { Pod } from '../../../generated/types/core-v1.ts';
 import type { Call } from '../../command.ts';
 import { Failure, StatusError, throwAll } from '../../failure.ts';
+import { itemsOf } from '../../server/object.ts';
 
-/** What a drain does with one pod. */
+/** The drain decision for one pod. */
 interface Verdict {
   readonly pod: Pod;
   readonly moves: boolean;
   readonly warning?: string;
-  readonly refusal?: string;
+  readonly error?: string;
 }
 
 export const qualifiedPodName = ({ metadata }: Pod): string => `${metadata.namespace}/${metadata.name}`;
@@ -23,11 +24,11 @@ async function ofDaemonSet({ server, flags }: Call, pod: Pod, set: string): Prom
     if (!(err instanceof StatusError)) throw err;
     return err.is('NotFound') && flags.on('force')
       ? { moves: true, warning: err.message }
-      : { moves: false, refusal: err.message };
+      : { moves: false, error: err.message };
   }
   return flags.on('ignore-daemonsets')
     ? { moves: false, warning: 'ignoring DaemonSet-managed Pods' }
-    : { moves: false, refusal: 'DaemonSet-managed Pods (use --ignore-daemonsets to ignore)' };
+    : { moves: false, error: 'DaemonSet-managed Pods (use --ignore-daemonsets to ignore)' };
 }
 
 async function verdictOn(call: Call, pod: Pod): Promise<Omit<Verdict, 'pod'>> {
@@ -45,15 +46,15 @@ async function verdictOn(call: Call, pod: Pod): Promise<Omit<Verdict, 'pod'>> {
   if (isMirrorPod(pod)) return { moves: false };
   if (isEnded) return { moves: true };
   if (pod.spec.volumes?.some(({ emptyDir }) => emptyDir) === true && !flags.on('delete-emptydir-data'))
-    return { moves: false, refusal: 'Pods with local storage (use --delete-emptydir-data to override)' };
+    return { moves: false, error: 'Pods with local storage (use --delete-emptydir-data to override)' };
   if (owner !== undefined) return { moves: true };
   return flags.on('force')
     ? { moves: true, warning: 'deleting Pods that declare no controller' }
-    : { moves: false, refusal: 'Pods that declare no controller (use --force to override)' };
+    : { moves: false, error: 'Pods that declare no controller (use --force to override)' };
 }
 
-/** The pods by their warning, or by the reason against moving them. */
-function grouped(verdicts: readonly Verdict[], part: 'warning' | 'refusal'): readonly string[] {
+/** Groups pods by their warning or error. */
+function grouped(verdicts: readonly Verdict[], part: 'warning' | 'error'): readonly string[] {
   const groups = new Map<string, string[]>();
   for (const verdict of verdicts) {
     const text = verdict[part];
@@ -62,21 +63,20 @@ function grouped(verdicts: readonly Verdict[], part: 'warning' | 'refusal'): rea
   return [...groups].map(([text, names]) => `${text}: ${names.join(', ')}`);
 }
 
-export interface PodsToMove {
+export interface PodsToEvict {
   readonly pods: readonly Pod[];
   readonly warnings: string;
 }
 
-/** Throws Failure or Failures when a pod stands in the way. */
-export async function podsToMove(call: Call, node: string): Promise<PodsToMove> {
+/** Throws Failure or Failures if a pod blocks the drain. */
+export async function podsToEvict(call: Call, node: string): Promise<PodsToEvict> {
   const { server, flags } = call;
   const query = { labelSelector: flags.text('pod-selector'), fieldSelector: `spec.nodeName=${node}` };
   const list = await server.list({ kind: await server.kind('pods') }, query, flags.int('chunk-size'));
   const verdicts: Verdict[] = [];
-  for (const pod of (list.items ?? []) as unknown as readonly Pod[])
-    verdicts.push({ pod, ...(await verdictOn(call, pod)) });
-  const refusals = grouped(verdicts, 'refusal').map((text) => new Failure(`error: cannot delete ${text}`));
-  throwAll(refusals);
+  for (const pod of itemsOf<Pod>(list)) verdicts.push({ pod, ...(await verdictOn(call, pod)) });
+  const rejections = grouped(verdicts, 'error').map((text) => new Failure(`error: cannot delete ${text}`));
+  throwAll(rejections);
   return {
     pods: verdicts.filter(({ moves }) => moves).map(({ pod }) => pod),
     warnings: grouped(verdicts, 'warning').join('; '),

@@ -1,7 +1,7 @@
 import { sameTaint } from '../../../api/tolerations.ts';
 import type { Taint } from '../../../generated/types/core-v1.ts';
 import { dryRunOf } from '../../changes/dry-run.ts';
-import { lateResultPrinter } from '../../changes/result-printer.ts';
+import { resultPrinter } from '../../changes/result-printer.ts';
 import { formatTaint } from '../../changes/taint-text.ts';
 import { patchObject } from '../../changes/write-requests.ts';
 import type { Call, Command } from '../../command.ts';
@@ -10,12 +10,14 @@ import { printFlags, validateFlags, writeFlags } from '../../flags/flag-sets.ts'
 import { on, text } from '../../flags/flag.ts';
 import { forEachObject } from '../../objects/read-objects.ts';
 import { findKind } from '../../server/kind.ts';
-import type { KubeObject } from '../../server/object.ts';
+import { asJson, type KubeObject } from '../../server/object.ts';
+import { twoWayStrategicPatch } from '../../changes/strategic-patch.ts';
+import { typeNameOf } from '../../../api/codec/find-type.ts';
 
 const effects = ['NoSchedule', 'PreferNoSchedule', 'NoExecute'];
 const keyForm = /^([a-z0-9]([-a-z0-9.]*[a-z0-9])?\/)?[a-z0-9]([-\w.]{0,61}[a-z0-9])?$/i;
 
-/** `key=value:effect`; an empty effect means all of them, to take them away. */
+/** `key=value:effect`. For a removal, an empty effect matches all effects. */
 interface TaintSpec {
   readonly key: string;
   readonly value?: string;
@@ -90,8 +92,8 @@ function changed(before: readonly Taint[], { added, removed }: TaintChanges, ove
   return { taints, done: (grew && shrank) || overwrites ? 'modified' : grew ? 'tainted' : 'untainted' };
 }
 
-/** Tells `node a b` from `k=v:NoSchedule k-`. */
-function splitWords(args: readonly string[]): readonly [resources: readonly string[], specs: readonly string[]] {
+/** Separates resources (`node a b`) from taints (`k=v:NoSchedule k-`). */
+function splitArguments(args: readonly string[]): readonly [resources: readonly string[], specs: readonly string[]] {
   const isTaint = (word: string): boolean => /[=:]|-$/.test(word);
   const first = args.findIndex(isTaint);
   const at = first < 0 ? args.length : first;
@@ -102,8 +104,8 @@ function splitWords(args: readonly string[]): readonly [resources: readonly stri
 
 async function run(call: Call): Promise<undefined> {
   const { flags, server } = call;
-  const print = await lateResultPrinter(call, true);
-  const [[type = '', ...names], specs] = splitWords(flags.args);
+  dryRunOf(call);
+  const [[type = '', ...names], specs] = splitArguments(flags.args);
   if (type === '') throw new Failure('error: one or more resources must be specified as <resource> <name>');
   if (specs.length === 0) throw new Failure('error: at least one taint update is required');
   const changes = changesOf(call, specs);
@@ -129,11 +131,14 @@ async function run(call: Call): Promise<undefined> {
           `error: node ${found.name} already has ${taken.map(({ key }) => key).join(',')} taint(s) with same effect(s) and --overwrite is false`,
         );
       const { taints, done } = changed(before, changes, overwrites);
-      const body = { spec: { taints: taints.length === 0 ? null : taints } };
-      const after: KubeObject =
-        dryRunOf(call) === 'client'
-          ? { ...found.object, spec: { ...(found.object['spec'] as object), taints } }
-          : await patchObject(call, found, { type: 'strategic', body, manager: 'kubectl-taint', validated: true });
+      const isLocal = dryRunOf(call) === 'client';
+      const print = await resultPrinter(call, { typed: !isLocal, separates: false });
+      const spec = { ...(found.object['spec'] as object), taints: taints.length === 0 ? undefined : taints };
+      const wanted: KubeObject = { ...found.object, spec };
+      const body = twoWayStrategicPatch(asJson(found.object), asJson(wanted), typeNameOf('', 'v1', 'Node') ?? '');
+      const after = isLocal
+        ? wanted
+        : await patchObject(call, found, { type: 'strategic', body, manager: 'kubectl-taint', validated: true });
       print(after, done);
     },
     { args: ['nodes', ...(selects ? [] : names)], typed: true },

@@ -34,8 +34,8 @@ async function run(call: Call): Promise<undefined> {
   await forEachRollout(call, async (found) => {
     const revisions = await revisionsOf(call, found);
     const wanted = revisions.find((revision) => revision.number === number);
-    const saysEmpty = print === undefined && revisions.length === 0;
-    if (number > 0 && wanted === undefined && !saysEmpty)
+    const reportsEmpty = print === undefined && revisions.length === 0;
+    if (number > 0 && wanted === undefined && !reportsEmpty)
       throw new Failure('error: unable to find the specified revision');
     if (print !== undefined) {
       for (const { source } of wanted === undefined ? revisions : [wanted]) print(source, '');

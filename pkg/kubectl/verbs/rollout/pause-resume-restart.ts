@@ -11,7 +11,7 @@ import type { KubeObject } from '../../server/object.ts';
 
 interface Switch {
   readonly done: string;
-  /** The patch, or what is wrong with the object. */
+  /** Returns the patch, or the reason why the object cannot be changed. */
   readonly patch: (object: KubeObject, nowMs: number) => object | string;
 }
 
@@ -26,12 +26,12 @@ async function run(call: Call, { done, patch }: Switch): Promise<undefined> {
   const failed = await errorsOfEach(objects, async (found) => {
     const body = patch(found.object, call.terminal.clock.nowMs());
     if (typeof body === 'string') throw new PrefixedFailure(`error: ${pluralOf(found.kind)} "${found.name}" ${body}`);
-    const answer = await patchObject(call, found, { type: 'strategic', body, manager: 'kubectl-rollout' }).catch(
+    const reply = await patchObject(call, found, { type: 'strategic', body, manager: 'kubectl-rollout' }).catch(
       (err: unknown) => {
         throw err instanceof StatusError ? new Failure(`error: failed to patch: ${err.message}`) : err;
       },
     );
-    print(answer, done);
+    print(reply, done);
   });
   if (errors.length + failed.length > 0) throw new Failures([...errors, ...failed]);
   return undefined;

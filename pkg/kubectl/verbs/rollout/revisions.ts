@@ -9,19 +9,19 @@ import { changeCause } from '../../changes/change-cause.ts';
 import type { Call } from '../../command.ts';
 import { Failure } from '../../failure.ts';
 import type { FoundObject } from '../../objects/read-objects.ts';
-import { asJson, type KubeObject } from '../../server/object.ts';
+import { asTyped, asJson, type KubeObject } from '../../server/object.ts';
 import { revisionAnnotation } from './status.ts';
 
-/** An earlier or the present template of a workload. */
+/** A current or previous pod template of a workload. */
 export interface Revision {
   readonly number: number;
   readonly cause: string | undefined;
   readonly template: PodTemplateSpec;
-  /** The ReplicaSet or ControllerRevision that keeps it. */
+  /** The ReplicaSet or ControllerRevision that stores it. */
   readonly source: KubeObject;
 }
 
-/** The oldest first. Throws Failure for kinds without a history. */
+/** Returns the revisions, oldest first. Throws Failure for kinds without a history. */
 export async function revisionsOf(call: Call, { kind, object, namespace }: FoundObject): Promise<readonly Revision[]> {
   const name = kind.group === '' ? kind.kind : `${kind.kind}.${kind.group}`;
   const isDeployment = kind.kind === 'Deployment';
@@ -45,7 +45,7 @@ export async function revisionsOf(call: Call, { kind, object, namespace }: Found
 }
 
 function ofReplicaSet(source: KubeObject): Revision {
-  const { metadata, spec } = source as unknown as ReplicaSet;
+  const { metadata, spec } = asTyped<ReplicaSet>(source);
   return {
     number: Number(metadata.annotations?.[revisionAnnotation] ?? 0),
     cause: metadata.annotations?.[changeCause],
@@ -55,11 +55,11 @@ function ofReplicaSet(source: KubeObject): Revision {
 }
 
 function ofControllerRevision(source: KubeObject, owner: KubeObject): Revision {
-  const { metadata, revision, data } = source as unknown as ControllerRevision;
+  const { metadata, revision, data } = asTyped<ControllerRevision>(source);
   const typeName = typeNameOf('apps', 'v1', owner.kind) ?? '';
-  const before = applyStrategicMergePatch(asJson(owner), (data ?? {}) as JsonObject, typeName) as unknown as {
+  const before = asTyped<{
     readonly spec: { readonly template: PodTemplateSpec };
-  };
+  }>(applyStrategicMergePatch(asJson(owner), (data ?? {}) as JsonObject, typeName));
   return {
     number: revision,
     cause: metadata.annotations?.[changeCause],

@@ -2,7 +2,7 @@ import type { Call } from '../../command.ts';
 import { Failure } from '../../failure.ts';
 import { type FoundObject, forEachObject } from '../../objects/read-objects.ts';
 
-/** Calls `use` for each named object; a kind alone means all of them. */
+/** Calls `use` for each named object. A resource type without names selects all its objects. */
 export async function forEachRollout(
   call: Call,
   use: (found: FoundObject) => Promise<void>,

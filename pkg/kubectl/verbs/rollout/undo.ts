@@ -15,7 +15,7 @@ import { forEachRollout } from './rollout-objects.ts';
 import { type Revision, revisionsOf } from './revisions.ts';
 import { revisionAnnotation } from './status.ts';
 
-/** Annotations of a Deployment that are not its ReplicaSets'. */
+/** Deployment annotations that are not copied from a ReplicaSet. */
 const ownAnnotations = [
   lastApplied,
   revisionAnnotation,

@@ -17,11 +17,11 @@ export const setFlags = { ...withoutRecord, ...recordFlags };
 
 interface Change {
   readonly done: string;
-  /** What the message of a rejected patch begins with. */
+  /** The prefix of the error for a rejected patch. */
   readonly failure: string;
-  /** Whether an object that stays the same is patched and printed all the same. */
+  /** Whether unchanged objects are still patched and printed. */
   readonly includesUnchanged?: boolean;
-  /** Returns undefined to leave the object out. Problems that do not stop the change go to `complain`. */
+  /** Returns undefined to skip the object. Non-fatal errors are passed to `complain`. */
   readonly change: (object: KubeObject, complain: (message: string) => void) => KubeObject | undefined;
 }
 
@@ -30,7 +30,7 @@ export function objectsToSet(call: Call, args: readonly string[]): Promise<reado
   return allObjects(call, { args, typed: true, selects: !call.flags.on('local') });
 }
 
-/** Changes each object, on the server or, with --local, only in what is printed. */
+/** Changes each object on the server, or with --local only prints the result. */
 export async function changeObjects(
   call: Call,
   objects: readonly FoundObject[],
@@ -55,10 +55,10 @@ export async function changeObjects(
     const patch = { ...twoWayPatch(found.object, wanted, found.kind), manager: 'kubectl-set' };
     if (Object.keys(patch.body).length === 0 && !includesUnchanged) return;
     if (call.flags.on('local') || dryRunOf(call) === 'client') return print(wanted, done);
-    const answer = await patchObject(call, found, patch).catch((err: unknown) => {
+    const reply = await patchObject(call, found, patch).catch((err: unknown) => {
       throw isExpected(err) ? new Failure(`error: ${failure} ${plainMessage(err)}`) : err;
     });
-    print(answer, done);
+    print(reply, done);
   });
   throwAll([...complaints, ...errors]);
 }

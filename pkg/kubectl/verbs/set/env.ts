@@ -45,12 +45,14 @@ async function parse(call: Call, words: readonly string[]): Promise<EnvChange> {
   };
 }
 
-/** --from: a variable for each key of a ConfigMap or Secret. */
+/** Implements --from: returns a variable for each key of a ConfigMap or Secret. */
 async function fromObject(call: Call): Promise<readonly EnvVar[]> {
   const { flags, terminal } = call;
   const [from, keys] = [flags.text('from', ''), flags.all('keys')];
   if (from === '') return [];
   const found: EnvVar[] = [];
+  if (flags.isSet('selector') && !flags.on('local'))
+    throw new Failure('error: selectors and the all flag cannot be used when passing resource/name arguments');
   // --local must not contact the server, so upstream takes the objects of the files as the source.
   const sources = flags.on('local')
     ? await objectsToSet(call, [])

@@ -4,12 +4,12 @@ import { resultPrinter } from '../../changes/result-printer.ts';
 import type { Call, Command } from '../../command.ts';
 import { Failure, rejectIf } from '../../failure.ts';
 import { allWithSelector } from '../../objects/choose.ts';
-import { sorted } from '../../../api/jsonpath/template.ts';
 import type { JsonValue } from '../../../base/json.ts';
 import { subjectFlags, subjectsOf } from '../create/role-binding.ts';
 import { changeObjects, objectsToSet, withoutRecord } from './change-objects.ts';
+import { withSortedKeys } from '../../../base/sort-keys.ts';
 
-const keyOf = (subject: object): string => jsonText(sorted(subject as JsonValue));
+const keyOf = (subject: object): string => jsonText(withSortedKeys(subject as JsonValue));
 
 async function run(call: Call): Promise<undefined> {
   const print = await resultPrinter(call, { typed: true });

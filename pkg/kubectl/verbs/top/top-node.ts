@@ -1,28 +1,37 @@
-import { quantityToInteger, quantityToMilli } from '../../../api/quantity.ts';
+import { quantityToMilli } from '../../../api/quantity.ts';
 import type { ResourceList } from '../../../api/resources.ts';
 import type { Node } from '../../../generated/types/core-v1.ts';
 import type { Call, Command } from '../../command.ts';
 import { Failure, usageFailure } from '../../failure.ts';
 import { on, text } from '../../flags/flag.ts';
-import { objectName } from '../../server/object.ts';
-import { amountCells, metricsOf, orderOf, type NodeMetrics, sortByUse, topText } from './top-table.ts';
+import { asTyped, objectName } from '../../server/object.ts';
+import {
+  measuredResources,
+  usageCell,
+  usageTitle,
+  metricsOf,
+  orderOf,
+  type NodeMetrics,
+  sortByUsage,
+  topText,
+} from './top-table.ts';
 
-const titles = ['NAME', 'CPU(cores)', 'CPU(%)', 'MEMORY(bytes)', 'MEMORY(%)'];
 const unknown = '<unknown>';
 
-function shareText(used: bigint, whole: bigint): string {
-  return whole === 0n ? unknown : `${Math.trunc((Number(used) / Number(whole)) * 100)}%`;
+/** Returns the cells of one resource. As in upstream, a node that lacks the resource has no percentage cell. */
+function resourceCells(usage: ResourceList, available: ResourceList, resource: string): readonly string[] {
+  const total = available[resource];
+  if (total === undefined) return resource === 'swap' ? [unknown, unknown] : [usageCell(usage, resource)];
+  const [used, whole] = [Number(quantityToMilli(usage[resource] ?? '0')), Number(quantityToMilli(total))];
+  return [usageCell(usage, resource), `${whole === 0 ? 0 : Math.trunc((used / whole) * 100)}%`];
 }
 
-function rowOf(name: string, usage: ResourceList, whole: ResourceList): readonly string[] {
-  const [cpu = '', memory = ''] = amountCells(usage);
-  return [
-    name,
-    cpu,
-    shareText(quantityToMilli(usage['cpu'] ?? '0'), quantityToMilli(whole['cpu'] ?? '0')),
-    memory,
-    shareText(quantityToInteger(usage['memory'] ?? '0'), quantityToInteger(whole['memory'] ?? '0')),
-  ];
+function availableResources({ status }: Node, showsCapacity: boolean): ResourceList {
+  const swap = status.nodeInfo?.swap?.capacity;
+  return {
+    ...(showsCapacity ? status.capacity : status.allocatable),
+    ...(swap !== undefined && swap !== null && { swap: String(swap) }),
+  };
 }
 
 async function run({ flags, server, terminal, command }: Call): Promise<undefined> {
@@ -39,19 +48,21 @@ async function run({ flags, server, terminal, command }: Call): Promise<undefine
     name === undefined
       ? ((await server.list({ kind }, { labelSelector })).items ?? [])
       : [await server.get({ kind, name })];
-  const wholes = new Map(
-    (found as unknown as readonly Node[]).map(({ metadata, status }) => [
-      metadata.name ?? '',
-      ((flags.on('show-capacity') ? status.capacity : status.allocatable) ?? {}) as ResourceList,
-    ]),
+  const available = new Map(
+    found.map((node) => [objectName(node), availableResources(asTyped<Node>(node), flags.on('show-capacity'))]),
   );
-  const rows = sortByUse(metrics, order, (node) => ({ name: objectName(node), usage: node.usage }));
-  const silent = [...wholes.keys()].filter((node) => !metrics.some((other) => objectName(other) === node)).sort();
+  const resources = measuredResources(flags);
+  const titles = ['NAME', ...resources.flatMap((resource) => [usageTitle(resource), `${resource.toUpperCase()}(%)`])];
+  const rows = sortByUsage(metrics, order, (node) => ({ name: objectName(node), usage: node.usage })).map((node) => [
+    objectName(node),
+    ...resources.flatMap((resource) => resourceCells(node.usage, available.get(objectName(node)) ?? {}, resource)),
+  ]);
+  const missing = [...available.keys()].filter((node) => !metrics.some((other) => objectName(other) === node)).sort();
   terminal.out(
     topText([
       ...(flags.on('no-headers') ? [] : [titles]),
-      ...rows.map((node) => rowOf(objectName(node), node.usage, wholes.get(objectName(node)) ?? {})),
-      ...silent.map((node) => [node, unknown, unknown, unknown, unknown]),
+      ...rows,
+      ...missing.map((node) => [node, ...titles.slice(1).map(() => unknown)]),
     ]),
   );
   return undefined;
@@ -66,6 +77,7 @@ export const topNode: Command = {
     'no-headers': on(),
     selector: text('l'),
     'show-capacity': on(),
+    'show-swap': on(),
     'sort-by': text(),
     'use-protocol-buffers': on(),
   },

@@ -1,34 +1,46 @@
 import { addQuantities, quantityToInteger, quantityToMilli } from '../../../api/quantity.ts';
 import type { ResourceList } from '../../../api/resources.ts';
-import { Failure, StatusError } from '../../failure.ts';
+import { Failure } from '../../failure.ts';
 import type { Flags } from '../../flags/flags.ts';
 import type { Query, Server } from '../../server/server.ts';
 import type { KubeObject } from '../../server/object.ts';
 import { alignColumns, tableLayout } from '../../output/align-columns.ts';
+import { parseLabelSelector } from '../../../api/selectors/parse-label-selector.ts';
 
-const measured = ['cpu', 'memory'];
+const sortable = ['cpu', 'memory'];
 
-/** `250m` and `64Mi`, whatever the size. */
-export function amountCells(usage: ResourceList): readonly string[] {
-  const { cpu = '0', memory = '0' } = usage;
-  return [`${quantityToMilli(cpu)}m`, `${quantityToInteger(memory) / 1048576n}Mi`];
+/** Returns the resources that the table shows. */
+export function measuredResources(flags: Flags): readonly string[] {
+  return flags.on('show-swap') ? [...sortable, 'swap'] : sortable;
+}
+
+export const usageTitle = (resource: string): string =>
+  resource === 'cpu' ? 'CPU(cores)' : `${resource.toUpperCase()}(bytes)`;
+
+/** Formats CPU as millicores and the other resources as Mi, whatever the amount. */
+export function usageCell(usage: ResourceList, resource: string): string {
+  const amount = usage[resource] ?? '0';
+  return resource === 'cpu' ? `${quantityToMilli(amount)}m` : `${quantityToInteger(amount) / 1048576n}Mi`;
 }
 
 export function totalOf(lists: readonly ResourceList[]): ResourceList {
   return Object.fromEntries(
-    measured.map((name) => [name, lists.reduce((sum, list) => addQuantities(sum, list[name] ?? '0'), '0')]),
+    [...sortable, 'swap'].map((name) => [
+      name,
+      lists.reduce((sum, list) => addQuantities(sum, list[name] ?? '0'), '0'),
+    ]),
   );
 }
 
-/** --sort-by; empty for the names. */
+/** Returns --sort-by. An empty string means sorting by name. */
 export function orderOf(flags: Flags): string {
   const order = flags.text('sort-by', '');
-  if (order !== '' && !measured.includes(order)) throw new Failure('error: --sort-by accepts only cpu or memory');
+  if (order !== '' && !sortable.includes(order)) throw new Failure('error: --sort-by accepts only cpu or memory');
   return order;
 }
 
-/** By name, or the hungriest first. */
-export function sortByUse<T>(
+/** Sorts by name, or by descending usage. */
+export function sortByUsage<T>(
   rows: readonly T[],
   order: string,
   of: (row: T) => { name: string; usage: ResourceList },
@@ -41,28 +53,24 @@ export function sortByUse<T>(
   });
 }
 
-/** Each cell ends with a tab, also the last. */
+/** Every cell ends with a tab, including the last. */
 export function topText(rows: readonly (readonly string[])[]): string {
   return alignColumns(rows.map((row) => `${row.map((cell) => `${cell}\t`).join('')}\n`).join(''), tableLayout);
 }
 
-/** Throws Failure when no metrics server runs. */
+/** Throws Failure if the Metrics API is not available. */
 export async function metricsOf<T>(
   server: Server,
   path: string,
   name: string | undefined,
   query: Query,
 ): Promise<readonly T[]> {
+  parseLabelSelector(String(query['labelSelector'] ?? ''));
   if (!(await server.kinds()).some(({ group }) => group === 'metrics.k8s.io'))
     throw new Failure('error: Metrics API not available');
   const root = `/apis/metrics.k8s.io/v1beta1/${path}`;
-  try {
-    if (name !== undefined) return [await server.json<T>('GET', `${root}/${encodeURIComponent(name)}`)];
-    return (await server.json<{ readonly items?: readonly T[] }>('GET', root, { query })).items ?? [];
-  } catch (err) {
-    if (err instanceof StatusError && err.status.code === 503) throw new Failure('error: Metrics API not available');
-    throw err;
-  }
+  if (name !== undefined) return [await server.json<T>('GET', `${root}/${encodeURIComponent(name)}`)];
+  return (await server.json<{ readonly items?: readonly T[] }>('GET', root, { query })).items ?? [];
 }
 
 export interface NodeMetrics extends KubeObject {

@@ -2,11 +2,11 @@ import type { JsonValue } from '../../../base/json.ts';
 import { Failure } from '../../failure.ts';
 import type { JsonPathTemplate } from '../../../api/jsonpath/template.ts';
 import { relaxedPath } from '../../../api/jsonpath/template.ts';
-import { PathSyntaxError } from '../../../api/jsonpath/parse.ts';
+import { JsonPathSyntaxError } from '../../../api/jsonpath/parse.ts';
 import { asJson, type KubeObject } from '../../server/object.ts';
 
-/** What --for waits for. */
-export type Goal =
+/** The condition given by --for. */
+export type WaitCondition =
   | { readonly for: 'create' }
   | { readonly for: 'delete' }
   | { readonly for: 'state'; readonly isReached: (object: KubeObject) => boolean };
@@ -17,10 +17,10 @@ interface ShownCondition {
   readonly observedGeneration?: number;
 }
 
-const sameWord = (a: string, b: string): boolean => a.toLowerCase() === b.toLowerCase();
+const equalFold = (a: string, b: string): boolean => a.toLowerCase() === b.toLowerCase();
 
-/** `Ready` or `Ready=false`. A condition of an older generation does not count. */
-function conditionGoal(text: string): Goal {
+/** Parses `Ready` or `Ready=false`. A condition from an older generation does not match. */
+function parseCondition(text: string): WaitCondition {
   const at = text.indexOf('=');
   const [name, wanted] = at < 0 ? [text, 'true'] : [text.slice(0, at), text.slice(at + 1)];
   return {
@@ -29,11 +29,11 @@ function conditionGoal(text: string): Goal {
       const status = object['status'] as
         | { readonly conditions?: readonly ShownCondition[]; readonly observedGeneration?: number }
         | undefined;
-      const found = status?.conditions?.find(({ type = '' }) => sameWord(type, name));
+      const found = status?.conditions?.find(({ type = '' }) => equalFold(type, name));
       if (found?.status === undefined) return false;
       const observed = found.observedGeneration ?? status?.observedGeneration;
       if (observed !== undefined && observed < (metadata.generation ?? 0)) return false;
-      return sameWord(found.status, wanted);
+      return equalFold(found.status, wanted);
     },
   };
 }
@@ -42,13 +42,13 @@ function pathOf(text: string): JsonPathTemplate {
   try {
     return relaxedPath(text);
   } catch (err) {
-    if (err instanceof PathSyntaxError) throw new Failure(`error: ${err.message}`);
+    if (err instanceof JsonPathSyntaxError) throw new Failure(`error: ${err.message}`);
     throw err;
   }
 }
 
-/** `{.status.phase}=Running`, or the path alone for any value. */
-function pathGoal(text: string): Goal {
+/** Parses `{.status.phase}=Running`. A path without a value matches any value. */
+function parseJsonPathCondition(text: string): WaitCondition {
   const parts = text.split(/(?<!=)=(?!=)/);
   const [path = '', value] = parts;
   if (parts.length > 2)
@@ -77,10 +77,10 @@ function pathGoal(text: string): Goal {
   };
 }
 
-export function goalOf(text: string): Goal {
+export function parseWaitCondition(text: string): WaitCondition {
   const word = text.toLowerCase();
   if (word === 'create' || word === 'delete') return { for: word };
-  if (text.startsWith('condition=')) return conditionGoal(text.slice('condition='.length));
-  if (text.startsWith('jsonpath=')) return pathGoal(text.slice('jsonpath='.length));
+  if (text.startsWith('condition=')) return parseCondition(text.slice('condition='.length));
+  if (text.startsWith('jsonpath=')) return parseJsonPathCondition(text.slice('jsonpath='.length));
   throw new Failure(`error: unrecognized condition: ${JSON.stringify(text)}`);
 }

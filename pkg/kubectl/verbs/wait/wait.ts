@@ -7,7 +7,7 @@ import { choiceFlags, printFlags } from '../../flags/flag-sets.ts';
 import { duration, list, many, on, text } from '../../flags/flag.ts';
 import { followObject } from '../../objects/follow-object.ts';
 import { type FoundObject, forEachObject } from '../../objects/read-objects.ts';
-import { type Goal, goalOf } from './conditions.ts';
+import { type WaitCondition, parseWaitCondition } from './conditions.ts';
 
 const defaultMs = 30_000;
 const weekMs = 7 * 24 * 3_600_000;
@@ -16,7 +16,7 @@ const timedOut = 'timed out waiting for the condition';
 
 const noResources = 'error: no matching resources found';
 
-/** Calls `use` for each named object and answers how many there are; deleted ones are none. */
+/** Calls `use` for each named object and returns their number, not counting deleted ones. */
 async function forEachNamed(
   call: Call,
   ignoresMissing: boolean,
@@ -30,7 +30,12 @@ async function untilCreated(call: Call, signal: AbortSignal): Promise<void> {
     await sleep(call.terminal.clock, pollMs, { signal });
 }
 
-async function untilReached({ server }: Call, found: FoundObject, goal: Goal, signal: AbortSignal): Promise<void> {
+async function untilReached(
+  { server }: Call,
+  found: FoundObject,
+  goal: WaitCondition,
+  signal: AbortSignal,
+): Promise<void> {
   if (goal.for === 'create') return;
   const { uid } = found.object.metadata;
   for await (const object of followObject(server, found, signal)) {
@@ -41,7 +46,7 @@ async function untilReached({ server }: Call, found: FoundObject, goal: Goal, si
 
 async function run(call: Call): Promise<undefined> {
   const { flags, terminal, signal } = call;
-  const goals = flags.all('for').map(goalOf);
+  const goals = flags.all('for').map(parseWaitCondition);
   if (goals.length === 0) throw new Failure('error: unrecognized condition: []');
   if (flags.on('local')) throw unsupported('--local with wait');
   const print = await resultPrinter(call);

@@ -11,6 +11,7 @@ import { fixedFiles, generatedManifest } from './files.ts';
 import { Grammar } from './grammar.ts';
 import { randomObjects } from './random-objects.ts';
 import { startRecordedServer } from './recorded-server.ts';
+import { generatedKustomization } from './kustomizations.ts';
 
 export interface Result {
   readonly code: number;
@@ -21,7 +22,7 @@ export interface Result {
   readonly kubeconfig: string;
 }
 
-/** rejected: ours says that it lacks a feature. unusable: upstream crashed or did not finish. */
+/** rejected: our kubectl reports an unsupported feature. unusable: upstream crashed or timed out. */
 export type Verdict = 'same' | 'different' | 'rejected' | 'unusable';
 
 export interface Comparison {
@@ -39,7 +40,7 @@ export interface DifferentialOptions {
   readonly count: number;
   /** Runs only the generated commands that match. */
   readonly only?: RegExp | undefined;
-  /** Upstream's results by the number of the command. Missing ones are added. */
+  /** Upstream's results by command number. Missing results are added. */
   readonly known?: Map<number, Result>;
 }
 
@@ -92,6 +93,7 @@ function normalize(text: string, directory: string): string {
     .replace(/\S*kubectl-edit-[\w/]+\.\w+/g, 'EDITED')
     .replace(/\b(10\.(?!1\.0)\d+\.\d+\.\d+|3[0-2]\d{3})\b/g, 'ALLOCATED')
     .replace(/(kube-api-access-|a-b-c-|debugger-(n1-)?)[a-z\d]{5}\b/g, '$1SUFFIX')
+    .replace(/(?<=can't set a map to a value: .*)0x[\da-f]+/g, 'POINTER')
     .replace(/\beyJ[\w.-]{100,}/g, 'TOKEN');
 }
 
@@ -100,6 +102,13 @@ const youngAge = / {2}(\d+m\d+s|\d+[ms])\b/;
 /** Upstream prints these in the order of a Go map, or of goroutines. */
 const unordered =
   /^(label|annotate) .*--list|^drain |^logs .*(-l|--all-|-f)|^set image .*c=a|^set env .*--from|config get-clusters|^describe .*LimitRange/;
+
+/** Sorts the parts of a text that upstream takes from a Go map: rows of limits, variables of --from, and drain errors. */
+function withSortedMaps(text: string, command: string): string {
+  if (/^set env .*--from/.test(command)) return text.replace(/,(?=\{"name")|[[\]]/g, '\n');
+  if (command.startsWith('drain ')) return text.replace(/(, |\[)(?=cannot delete)|\](?=, continuing)/g, '\n');
+  return text.replace(/(?<=Max Limit\/Request Ratio\n.*\n)(.+\n)+/g, (rows) => rows.split('\n').sort().join('\n'));
+}
 
 function verdictOf(upstream: Result, own: Result): Verdict {
   if (upstream.code === -1 || upstream.stderr.includes('goroutine ')) return 'unusable';
@@ -149,18 +158,19 @@ export async function* compareKubectls(options: DifferentialOptions): AsyncGener
   try {
     for (let number = 0; number < count; number++) {
       const [args, manifest] = [grammar.generate('command', random), generatedManifest(random)];
+      const kustomization = args[0] === 'kustomize' ? generatedKustomization(random) : {};
       if (only?.test(args.join(' ')) === false) continue;
       const comparable = (text: string): string => {
-        // The objects that the server creates by itself get older, and their ages change the width of a column.
+        // Objects that the server creates keep aging, which changes the width of a column.
         const aged =
           args[0] === 'get' && youngAge.test(text)
             ? text.replace(new RegExp(youngAge, 'g'), ' AGE').replace(/ +/g, ' ')
             : text;
-        const lines = normalize(aged, directory).split('\n');
+        const lines = withSortedMaps(normalize(aged, directory), args.join(' ')).split('\n');
         return (unordered.test(args.join(' ')) ? lines.sort() : lines).join('\n');
       };
       const observe = async (run: () => Promise<Output>): Promise<Result> => {
-        writeFiles({ 'generated.yaml': manifest, 'kube/config': fixedFiles['kube/config'] ?? '' });
+        writeFiles({ ...kustomization, 'generated.yaml': manifest, 'kube/config': fixedFiles['kube/config'] ?? '' });
         const { code, stdout, stderr } = await run();
         const requests = comparable((await server.finishCommand()).join('\n'));
         const kubeconfig = normalize(readFileSync('kube/config', 'utf8'), directory);

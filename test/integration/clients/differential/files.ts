@@ -46,8 +46,8 @@ export const fixedFiles: Readonly<Record<string, string | Uint8Array>> = {
   'invalid.yaml': `${deployment('web', '{name: C_}')}---\n${configMap('Bad_')}`,
   'foreign.yaml': configMap('cfg', 'data: {}', ', namespace: other'),
   'nons.yaml': configMap('cfg', 'data: {}', ', namespace: nope'),
-  'rbac.yaml': `${rbac}\nkind: Role\nmetadata: {name: reader}\nrules: [{apiGroups: [""], resources: [pods], verbs: [watch]}]
----\n${rbac}\nkind: RoleBinding\nmetadata: {name: readers}\nroleRef: {kind: Role, name: reader, apiGroup: rbac.authorization.k8s.io}
+  'rbac.yaml': `${rbac}\nkind: Role\nmetadata: {name: reader, namespace: default}\nrules: [{apiGroups: [""], resources: [pods], verbs: [watch]}]
+---\n${rbac}\nkind: RoleBinding\nmetadata: {name: readers, namespace: default}\nroleRef: {kind: Role, name: reader, apiGroup: rbac.authorization.k8s.io}
 subjects: [{kind: Group, name: g, apiGroup: rbac.authorization.k8s.io}]\n`,
   'kustom/kustomization.yaml':
     'namePrefix: k-\nresources: [a.yaml]\nconfigMapGenerator: [{name: g, literals: [a=b]}]\n',

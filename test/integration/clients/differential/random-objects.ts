@@ -24,7 +24,7 @@ const kinds: Readonly<Record<string, string>> = {
 };
 
 const words = ['a', 'b', 'web', 'x-1', 'Long.Name/with-parts'];
-/** Values that describers treat specially, by the name of the field. */
+/** Values that describers treat specially, by field name. */
 const wordsOfField: Readonly<Record<string, readonly string[]>> = {
   operator: ['In', 'NotIn'],
   key: ['a', 'b'],

@@ -21,7 +21,7 @@ export interface RecordedServer {
   stop(): Promise<void>;
 }
 
-/** Returns a body as JSON with sorted keys. A whole object gets the form in which protobuf and JSON are the same. */
+/** Returns a body as JSON with sorted keys. Whole objects are normalized, so that protobuf and JSON compare equal. */
 function bodyText(method: string, body: Buffer): string {
   try {
     let value = isEnvelope(body) ? decodeObject(body) : readYaml(body);
@@ -37,7 +37,7 @@ function bodyText(method: string, body: Buffer): string {
   }
 }
 
-/** The API server reports the invalid addresses and ports of random Services, at times of its own. */
+/** The API server's repair loops report the invalid IPs and ports of random Services at unpredictable times. */
 const withoutRepairEvents = 'source!=ipallocator-repair-controller,source!=portallocator-repair-controller';
 
 /**

@@ -9,13 +9,13 @@ import { missing, type Client, type Environment } from './client.ts';
 import { started } from './started.ts';
 
 const folder = path.join(root, 'test/integration/clients/walks');
-/** Not those in /usr/bin: they are scripts, which end without the browser. */
+/** The files in /usr/bin are wrapper scripts, and killing them would leave the browser running. */
 const chromium = ['chromium-headless-shell', 'chromium']
   .map((name) => path.join('/usr/lib/chromium', name))
   .find((file) => existsSync(file));
 const pageMsMax = 120_000;
 
-/** A page of another origin, with a token; and one that `kubectl proxy` serves beside the API. */
+/** Returns two clients: a cross-origin page with a token, and a page that `kubectl proxy` serves next to the API. */
 export function browserClients(): readonly Client[] {
   const says = { 'watch-over-websocket': 'ADDED MODIFIED MODIFIED MODIFIED MODIFIED DELETED' };
   return [
@@ -27,7 +27,7 @@ export function browserClients(): readonly Client[] {
           const settings = { server: env['SERVER'], token: env['TOKEN'], runs: true };
           return browse(`${origin}/page.html`, settings, origin, report, env);
         }),
-      // The answer tells other origins nothing of its encoding.
+      // A cross-origin page cannot read the Content-Encoding header.
       says: { ...says, encoding: '', exec: 'hello 3' },
     },
     {
@@ -38,7 +38,7 @@ export function browserClients(): readonly Client[] {
           const proxy = started(fetched('kubectl') ?? '', ['proxy', '--port=0', `--www=${folder}`], env);
           try {
             const address = /127\.0\.0\.1:\d+/.exec(await proxy.next())?.[0] ?? '';
-            // It lets no commands through.
+            // The proxy rejects exec requests.
             const settings = { server: '', runs: false };
             return await browse(`http://${address}/static/page.html`, settings, origin, report, env);
           } finally {
@@ -50,7 +50,7 @@ export function browserClients(): readonly Client[] {
   ];
 }
 
-/** Serves the page, and takes its report. */
+/** Serves the page and receives its report. */
 async function withServer(work: (origin: string, report: Promise<string>) => Promise<Outcome>): Promise<Outcome> {
   let server: Server | undefined;
   const report = new Promise<string>((resolve) => {
@@ -99,7 +99,7 @@ async function browse(
       '--disable-background-networking',
       '--disable-component-update',
       '--disable-sync',
-      // Chromium does not start as root otherwise.
+      // Chromium needs this flag to run as root.
       ...(process.getuid?.() === 0 ? ['--no-sandbox'] : []),
       `--user-data-dir=${profile}`,
       `--ignore-certificate-errors-spki-list=${keyDigest(env['SERVING_CERTIFICATE'] ?? '')}`,
@@ -121,7 +121,7 @@ async function browse(
   }
 }
 
-/** Stands for a certificate whose authority the browser does not know. */
+/** Returns the key digest that makes the browser trust a certificate from an unknown CA. */
 function keyDigest(certificateFile: string): string {
   const { publicKey } = new X509Certificate(readFileSync(certificateFile));
   return createHash('sha256')

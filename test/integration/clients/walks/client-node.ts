@@ -4,8 +4,8 @@ import type * as ClientNode from '@kubernetes/client-node';
 import type { V1ConfigMap } from '@kubernetes/client-node';
 
 /**
- * The walk with the official JavaScript client, whose entry file is the argument. Needs KUBECONFIG, FORWARD_PORT and WALK,
- * the name of the namespace to work in.
+ * Runs the scenario with the official JavaScript client, whose entry file is the argument. Needs KUBECONFIG,
+ * FORWARD_PORT and WALK, the namespace to use.
  */
 async function walk(): Promise<void> {
   const client = (await import(process.argv[2] ?? '')) as typeof ClientNode;

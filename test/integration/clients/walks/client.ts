@@ -5,15 +5,15 @@ export type Environment = Readonly<Record<string, string>>;
 
 export interface Client {
   readonly name: string;
-  /** What this machine lacks to run it. */
+  /** The prerequisites that this host lacks. */
   readonly missing: readonly string[];
-  /** Walks with the client. It prints one line for each step. */
+  /** Runs the scenario with the client, which prints one line for each step. */
   readonly walk: (env: Environment) => Promise<Outcome>;
-  /** What it prints beyond the steps that all take, or in other words than most. */
+  /** Expected output that is additional to, or differs from, that of the common steps. */
   readonly says: Readonly<Record<string, string>>;
 }
 
-/** Names those whose file is not there. */
+/** Returns the names of the missing files. */
 export const missing = (files: Readonly<Record<string, string | undefined>>): readonly string[] =>
   Object.entries(files)
     .filter(([, file]) => file === undefined || !existsSync(file))

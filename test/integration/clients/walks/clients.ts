@@ -23,7 +23,7 @@ const kubectl = (name: string): Client => ({
   name,
   missing: missing({ [name]: fetched(name) }),
   walk: (env) => kubectlWalk(fetched(name) ?? '', env),
-  // It tells reasons, not numbers, and requests, not what is in them.
+  // kubectl reports reasons instead of status codes, and request counts instead of page sizes.
   says: { ...streams, pages: '4 requests', conflict: 'Conflict', absent: 'NotFound' },
 });
 

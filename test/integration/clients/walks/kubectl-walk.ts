@@ -4,7 +4,7 @@ import { run, type Outcome } from '../server.ts';
 import type { Environment } from './client.ts';
 import { started } from './started.ts';
 
-/** The walk with kubectl, whose kubeconfig is in `env`. */
+/** Runs the scenario with kubectl, using the kubeconfig in `env`. */
 export async function kubectlWalk(program: string, env: Environment): Promise<Outcome> {
   const walk = env['WALK'] ?? '';
   const lines: string[] = [];
@@ -66,7 +66,7 @@ export async function kubectlWalk(program: string, env: Environment): Promise<Ou
   return { code: 0, stdout: lines.join('\n'), stderr: '' };
 }
 
-/** Sends a line to the pod through `kubectl port-forward`, and returns the answer. */
+/** Sends a line to the pod through `kubectl port-forward`, and returns the response. */
 async function forwarded(program: string, env: Environment): Promise<string> {
   const forward = started(program, ['port-forward', 'pod/shell', `:${env['FORWARD_PORT'] ?? ''}`], env);
   try {

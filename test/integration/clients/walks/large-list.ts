@@ -6,7 +6,7 @@ const charactersEach = 12_000;
 export const largeCharacters = largeItems * charactersEach;
 const atOnce = 16;
 
-/** Creates ConfigMaps whose list is some megabytes long, compressed too. */
+/** Creates ConfigMaps whose list is several megabytes long, even when compressed. */
 export async function fillLargeNamespace(client: WireClient): Promise<void> {
   const random = new SeededRandom(1);
   const text = (): string => random.bytes(charactersEach * 0.75).toString('base64');

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { run, type Outcome } from '../server.ts';
 
-/** Compiles the program and runs it. */
+/** Compiles and runs the Java client. */
 export async function okHttpWalk(
   source: string,
   jars: string,

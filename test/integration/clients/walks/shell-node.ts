@@ -22,8 +22,8 @@ const nodeName = 'w1-k8s';
 const frameHeadBytes = 8;
 
 /**
- * A node on loopback with one pod, `shell`, in the namespace default. The kubelet's server and the runtime's streaming
- * server are those of the product; a command runs as a process of this machine, and ports are its loopback's.
+ * A node on loopback with one pod, `shell`, in the default namespace. It uses the real kubelet server and streaming
+ * server. Commands run as host processes, and ports are on the host's loopback interface.
  */
 export class ShellNode {
   readonly #stop: AbortController;
@@ -90,7 +90,7 @@ export class ShellNode {
       metadata: { name: 'shell' },
       spec: { nodeName, containers: [{ name: 'c', image: 'i', ports: [{ containerPort: 80 }] }] },
     });
-    // kubectl forwards ports of running pods alone.
+    // kubectl forwards ports only for running pods.
     await client.patch(`${pods}/shell/status`, 'merge-patch', { status: { phase: 'Running' } });
     return new ShellNode(stop, running);
   }

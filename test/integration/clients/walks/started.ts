@@ -4,16 +4,16 @@ import { createInterface } from 'node:readline';
 import { endWithParent } from '../../../support/control-plane/end-with-parent.ts';
 import type { Environment } from './client.ts';
 
-/** Of what a program writes about its failure. */
+/** The maximum length of the error output that is kept. */
 const errorCharactersMax = 1_000;
 
 export interface Started {
-  /** Returns the next line of output; throws when the program has ended. */
+  /** Returns the next line of output. Throws if the process has exited. */
   next(): Promise<string>;
   stop(): Promise<void>;
 }
 
-/** Starts a program that runs until it is stopped. */
+/** Starts a process that runs until it is stopped. */
 export function started(program: string, args: readonly string[], env: Environment): Started {
   const child = endWithParent(
     spawn(program, args, { env: { ...process.env, ...env }, stdio: ['ignore', 'pipe', 'pipe'] }),

@@ -46,7 +46,7 @@ afterAll(async () => {
   await server.stop();
 });
 
-/** What every client says that can do all of the walk. */
+/** The expected output of a client that supports every step. */
 const everything: Readonly<Record<string, string>> = {
   list: `${largeItems} ${largeCharacters}`,
   pages: '100 100 100 5',
