@@ -30,8 +30,8 @@ describe('finds a command wherever its flags are placed', () => {
 
 describe('rejects invalid input and lists the valid choices', () => {
   test.each([
-    ['inti', 'unknown command "inti" for "kubeadm"; there are init, join, reset'],
-    ['token make', 'unknown command "make" for "kubeadm token"; there are create, list, delete, generate'],
+    ['inti', 'unknown command "inti" for "kubeadm"; valid subcommands: init, join, reset'],
+    ['token make', 'unknown command "make" for "kubeadm token"; valid subcommands: create, list, delete, generate'],
     ['certs', 'missing subcommand; "certs" is not meant to be run on its own; valid subcommands: check-expiration'],
     ['init --fro 1', 'unknown flag: --fro'],
     ['reset --token a', 'unknown flag: --token; run "kubeadm reset --help" for usage'],

@@ -57,7 +57,7 @@ test('a control plane grows by a machine and shrinks again, with kubeadm killed 
   const init = [...first.split(' '), `--apiserver-advertise-address=${address}`];
   await killAt('m-k8s', '[wait-control-plane]', init);
   const said = await run('m-k8s', ...init);
-  expect(said).toContain('Going on with the init that was ended in the middle');
+  expect(said).toContain('Resuming an interrupted init');
   const join =
     /kubeadm join .*\\\n.*\\\n.*--certificate-key \w+/.exec(said)?.[0].replaceAll('\\\n', '').split(/\s+/) ?? [];
   expect(join.join(' ')).toMatch(new RegExp(`^${others.replaceAll('.', '\\.').replaceAll('\\.\\.\\.', '\\S+')}$`));
