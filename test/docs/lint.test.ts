@@ -103,6 +103,18 @@ test('source paths in inline code exist', () => {
   expect(missing).toEqual([]);
 });
 
+test('each insertion point of a developer guide matches one line of its file', () => {
+  const steps = handwritten.flatMap((document) => [
+    ...read(document).matchAll(/^`([^`]+)`, (?:above|below) `([^`]+)`:$/gm),
+  ]);
+  expect(steps.length).toBeGreaterThan(10);
+  const unmatched = steps.filter(([, file = '', marker = '']) => {
+    const lines = read(file).split('\n');
+    return lines.filter((line) => line.includes(marker)).length !== 1;
+  });
+  expect(unmatched.map(([step]) => step)).toEqual([]);
+});
+
 test('Make targets, Make variables and Jest paths exist', () => {
   const makefile = read('Makefile');
   const testFiles = files.filter((file) => /\.test\.ts$|jest\.config/.test(file));
