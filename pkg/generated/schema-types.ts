@@ -1,4 +1,4 @@
-/** What the tables in schema.ts hold; see README.md for the meaning of every key. Absent means false, null or empty. */
+/** The types of the tables in schema.ts. An absent key means false, null or empty. */
 export interface FieldRow {
   /** JSON name. */
   readonly name: string;

@@ -1,4 +1,4 @@
-/** Runs the fuzz targets. See README.md. */
+/** Runs the fuzz targets. See test/README.md. */
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
