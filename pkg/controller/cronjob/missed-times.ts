@@ -1,4 +1,5 @@
-import { nextTime, ScheduleError, type Schedule } from './schedule.ts';
+import { ScheduleError } from '../../api/cron.ts';
+import { nextTime, type Schedule } from './schedule.ts';
 
 export interface MissedTimes {
   /** The latest scheduled time up to now; undefined when there is none, or none was found. */
