@@ -43,6 +43,8 @@ export interface ForwarderDependencies {
 
 /** Total time limit for all upstreams: clients retry after five seconds. */
 const queryMs = 5000;
+/** Applies without `max_concurrent`, where CoreDNS has no limit. Each query in flight holds a socket. */
+const defaultConcurrentMax = 1000;
 /**
  * The longest time between two checks of an upstream that does not answer: on a machine without a network none ever does.
  * Queries try it meanwhile, after all others.
@@ -62,11 +64,12 @@ export class Forwarder {
   }
 
   readonly plugin: Plugin = (next) => (query) => {
-    const { from, to, except, concurrentMax } = this.#options;
+    const { from, to, except } = this.#options;
+    const concurrentMax = this.#options.concurrentMax || defaultConcurrentMax;
     const isOurs =
       from.some((zone) => isInZone(query.name, zone)) && !except.some((zone) => isInZone(query.name, zone));
     if (!isOurs) return next(query);
-    if (concurrentMax > 0 && this.#inFlight >= concurrentMax) {
+    if (this.#inFlight >= concurrentMax) {
       this.#deps.reportFailure(query, `more than ${concurrentMax} concurrent queries (max_concurrent)`);
       return failedReply('REFUSED');
     }

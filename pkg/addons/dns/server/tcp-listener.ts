@@ -9,6 +9,8 @@ const idleMs = 10_000;
  * Maximum size of the answers that a client has not received yet. Above it, no more queries are read from that client.
  */
 const backlogBytesMax = 256 * 1024;
+/** After this many pipelined queries of one connection, other clients get a turn. */
+const queriesPerTurn = 16;
 
 /** A TCP listener: messages are preceded by their length, and several can be in progress on one connection. */
 export class TcpListener {
@@ -42,13 +44,29 @@ export class TcpListener {
     socket.setTimeout(idleMs, () => socket.destroy());
     const client = socket.remoteAddress ?? '';
     let received: Buffer = Buffer.alloc(0);
-    socket.on('data', (chunk: Buffer) => {
-      received = received.length === 0 ? chunk : Buffer.concat([received, chunk]);
-      while (received.length >= 2 && received.length >= 2 + received.readUInt16BE(0)) {
+    let isScheduled = false;
+    const hasQuery = (): boolean => received.length >= 2 && received.length >= 2 + received.readUInt16BE(0);
+    // One chunk holds thousands of queries, so the backlog is checked before each of them.
+    const respond = (): void => {
+      isScheduled = false;
+      for (let count = 0; hasQuery() && !socket.destroyed; count++) {
+        const isBacklogged = socket.writableLength > backlogBytesMax;
+        if (isBacklogged || count === queriesPerTurn) {
+          isScheduled = true;
+          socket.pause();
+          if (isBacklogged) socket.once('drain', respond);
+          else setImmediate(respond);
+          return;
+        }
         const end = 2 + received.readUInt16BE(0);
-        this.responder.respond(received.subarray(2, end), 'tcp', client, (response) => write(socket, response));
+        this.responder.respond(received.subarray(2, end), 'tcp', client, (answer) => write(socket, answer));
         received = received.subarray(end);
       }
+      socket.resume();
+    };
+    socket.on('data', (chunk: Buffer) => {
+      received = received.length === 0 ? chunk : Buffer.concat([received, chunk]);
+      if (!isScheduled) respond();
     });
   }
 
@@ -70,7 +88,4 @@ function write(socket: Socket, response: Buffer): void {
   framed.writeUInt16BE(response.length);
   response.copy(framed, 2);
   socket.write(framed);
-  if (socket.writableLength <= backlogBytesMax || socket.isPaused()) return;
-  socket.pause();
-  socket.once('drain', () => socket.resume());
 }
