@@ -12,6 +12,8 @@ export interface LogLine {
 /** Parses a record with its newline; undefined for another format. */
 export type LogFormat = (line: Buffer) => LogLine | undefined;
 
+/** How much of an unreadable line an error message quotes. */
+const quotedBytesMax = 1024;
 const space = 0x20;
 const newline = 0x0a;
 const timePattern = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)$/;
@@ -54,9 +56,14 @@ const parseDockerLine: LogFormat = (line) => {
 export function logFormatOf(line: Buffer): LogFormat {
   const format = [parseCriLine, parseDockerLine].find((parse) => parse(line) !== undefined);
   if (format === undefined)
-    throw new Error(`failed to get parse function: unsupported log format: ${quoteAsGo(line.toString())}`);
+    throw new Error(
+      `failed to get parse function: unsupported log format: ${quoteAsGo(line.toString('utf8', 0, quotedBytesMax))}`,
+    );
   return format;
 }
+
+/** A longer line is split. Runtimes write lines of 16 KiB, so only a corrupt log has one. */
+const lineBytesMax = 1024 * 1024;
 
 /** Splits a byte stream into lines with their newlines; an incomplete last line is kept until more data arrives. */
 export class LineSplitter {
@@ -68,6 +75,10 @@ export class LineSplitter {
     for (let at = bytes.indexOf(newline); at >= 0; at = bytes.indexOf(newline, from)) {
       lines.push(bytes.subarray(from, at + 1));
       from = at + 1;
+    }
+    if (bytes.length - from > lineBytesMax) {
+      lines.push(bytes.subarray(from));
+      from = bytes.length;
     }
     this.#rest = Buffer.from(bytes.subarray(from));
     return lines;

@@ -30,7 +30,8 @@ export async function tailOffset(handle: FileHandle, count: number): Promise<num
   for (let end = size; end > 0; ) {
     const begin = Math.max(0, end - chunkBytes);
     const { bytesRead } = await handle.read(buffer, 0, end - begin, begin);
-    for (let at = bytesRead - 1; at >= 0; at--) {
+    const last = buffer.subarray(0, bytesRead).lastIndexOf(newline);
+    for (let at = last; at >= 0; at--) {
       // Before the first of the lines stands the newline of another one.
       if (buffer[at] === newline && left-- === 0) return begin + at + 1;
     }

@@ -15,6 +15,8 @@ import { KubeletError } from '../contracts/kubelet-error.ts';
 import { configHashAnnotation, configSeenAnnotation, configSourceAnnotation } from '../contracts/labels.ts';
 
 const manifestBytesMax = 10 * 1024 * 1024;
+/** A manifest is parsed in one step, so these limits bound how long it blocks probes and pod workers. */
+const manifestLimits = { bytesMax: manifestBytesMax, tokensMax: 200_000, quotedLengthMax: 1536 * 1024 };
 /** The delay after a file event, so that the manifest is completely written. */
 const settleMs = 50;
 
@@ -124,7 +126,12 @@ export class StaticPods implements Runnable {
     let content: Buffer;
     try {
       // Reading a pipe would not end.
-      if (!(await stat(file)).isFile()) return true;
+      const found = await stat(file);
+      if (!found.isFile()) return true;
+      if (found.size > manifestBytesMax) {
+        this.#logger.error({ file, limit: manifestBytesMax }, 'static pod manifest is too large');
+        return true;
+      }
       content = await readFile(file);
     } catch (err) {
       if (isNotFound(err)) this.#files.delete(name);
@@ -135,8 +142,6 @@ export class StaticPods implements Runnable {
       // One character for each byte: the text only shows whether the file has changed.
       const text = content.toString('latin1');
       if (known?.text === text) return true;
-      if (text.length > manifestBytesMax)
-        throw new KubeletError('badManifest', `manifest is longer than ${manifestBytesMax} bytes`);
       const pods = parseManifest(content).map((pod) => this.#complete(pod, file));
       this.#files.set(name, { text, pods });
     } catch (err) {
@@ -162,7 +167,7 @@ export class StaticPods implements Runnable {
 export function parseManifest(content: Uint8Array | string): readonly JsonObject[] {
   let documents: readonly unknown[];
   try {
-    documents = [...readYamlDocuments(content)];
+    documents = [...readYamlDocuments(content, { limits: manifestLimits })];
   } catch (err) {
     throw new KubeletError('badManifest', errorMessage(err));
   }
