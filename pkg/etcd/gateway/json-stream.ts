@@ -4,7 +4,6 @@ const valueBytesMax = 2 * 1024 * 1024;
 /** Splits a stream of JSON objects, with or without whitespace between them, into the text of each. */
 export class JsonSplitter {
   #text = '';
-  #scanned = 0;
   #depth = 0;
   #quoted = false;
   #escaped = false;
@@ -12,13 +11,15 @@ export class JsonSplitter {
   /** Returns the objects that are now complete. Throws RangeError when one is too long. */
   push(chunk: string): string[] {
     const whole: string[] = [];
-    this.#text += chunk;
-    for (; this.#scanned < this.#text.length; this.#scanned++) {
-      if (!this.#endsAt(this.#text[this.#scanned] as string)) continue;
-      whole.push(this.#text.slice(0, this.#scanned + 1));
-      this.#text = this.#text.slice(this.#scanned + 1);
-      this.#scanned = -1;
+    // Only the chunk is indexed: indexing the growing text would flatten it each time.
+    let start = 0;
+    for (let at = 0; at < chunk.length; at++) {
+      if (!this.#endsAt(chunk.charAt(at))) continue;
+      whole.push(this.#text + chunk.slice(start, at + 1));
+      this.#text = '';
+      start = at + 1;
     }
+    this.#text += chunk.slice(start);
     if (this.#text.length > valueBytesMax) throw new RangeError(`a request of more than ${valueBytesMax} bytes`);
     return whole;
   }
