@@ -252,8 +252,9 @@ bench-etcd: node_modules dist/coxswain.cjs ## Compare etcd with ETCD_BIN (BENCH_
 bench-apiserver: node_modules dist/coxswain.cjs ## Measure kube-apiserver (KUBE_APISERVER_BIN, BENCH_PODS, BENCH_CALLS, BENCH_ROUNDS)
 	@npx tsx test/bench/apiserver/main.ts
 
-bench-stalls: node_modules dist/coxswain.cjs ## Measure the API server's longest event-loop stalls (ONLY, BENCH_PODS)
+bench-stalls: node_modules dist/coxswain.cjs ## Measure the longest event-loop stalls for the worst inputs (ONLY, ETCD=1, BENCH_PODS)
 	@npx tsx test/integration/limits/stalls.ts
+	@STALLS=1 npx jest -i test/integration/limits/{etcd,dns,kubelet}.integration
 	@npx tsx test/bench/apiserver/stalls.ts
 
 bench-memory: node_modules dist/coxswain.cjs ## Measure the API server's retained memory (BENCH_SHARE, BENCH_SNAPSHOTS)

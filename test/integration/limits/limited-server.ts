@@ -1,53 +1,69 @@
-import { spawn, type ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
 import { request } from 'node:https';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { bundledBinary } from '../../../pkg/base/testing/bundled-binary.ts';
 import { CredentialFiles } from '../../../pkg/client/credentials.ts';
 import { loadKubeconfig } from '../../../pkg/client/kubeconfig.ts';
 import { SystemClock } from '../../../pkg/base/clock.ts';
+import { eventually } from '../../../cmd/etcd/test-cluster.ts';
+import { freePort } from '../../../pkg/base/testing/free-ports.ts';
+import { writeCredentials } from '../../support/control-plane/credentials.ts';
+import { startLimitedEtcd } from './limited-etcd.ts';
+import { LimitedProcess } from './limited-process.ts';
 import type { Request } from './worst-inputs.ts';
 
-/** What kube-apiserver has in a cluster. */
-const heapMb = 512;
+/** An API server with limits on its heap and CPU time. */
+export class LimitedServer extends LimitedProcess {
+  #kubeconfig = path.join(this.directory, 'kubeconfig');
+  #etcd: LimitedProcess | undefined;
 
-/** An API server in a process that the system ends when it exceeds its heap or its CPU time. */
-export class LimitedServer {
-  readonly #folder = mkdtempSync(path.join(tmpdir(), 'limits-'));
-  readonly #kubeconfig = path.join(this.#folder, 'kubeconfig');
-  readonly #child: ChildProcess;
-  #log = '';
-  constructor(cpuSeconds: number) {
-    const node = [
-      process.execPath,
-      `--max-old-space-size=${heapMb}`,
-      '--require',
-      path.join(__dirname, 'stall-probe.cjs'),
-    ];
-    const flags = [
-      `--kubeconfig=${this.#kubeconfig}`,
+  /** Starts the embedded control plane, which stores objects in memory. */
+  static async inMemory(cpuSeconds: number): Promise<LimitedServer> {
+    const server = new LimitedServer(cpuSeconds, (directory) => [
+      bundledBinary('control-plane'),
+      `--kubeconfig=${path.join(directory, 'kubeconfig')}`,
       '--controllers=serviceaccount-controller',
       '--scheduler=false',
       '--exit-with-parent',
-    ];
-    const command = [...node, bundledBinary('control-plane'), ...flags];
-    this.#child = spawn('sh', ['-c', `ulimit -t ${cpuSeconds}; exec "$@"`, 'sh', ...command], {
-      stdio: ['pipe', 'pipe', 'pipe', 'ipc'],
-    });
-    this.#child.stderr?.on('data', (chunk: Buffer) => (this.#log = `${this.#log}${chunk.toString()}`.slice(-2000)));
+    ]);
+    await server.output();
+    return server;
   }
 
-  async ready(): Promise<this> {
-    await new Promise((resolve, reject) => {
-      this.#child.stdout?.once('data', resolve);
-      this.#child.once('close', () => reject(new Error(`the server has ended: ${this.#log}`)));
+  /** Starts kube-apiserver and etcd. */
+  static async withEtcd(cpuSeconds: number): Promise<LimitedServer> {
+    const { etcd, clientPort } = await startLimitedEtcd(cpuSeconds);
+    const port = await freePort();
+    const files = await writeCredentials(path.join(etcd.directory, 'pki'), `https://127.0.0.1:${port}`, Date.now());
+    const server = new LimitedServer(cpuSeconds, () => [
+      bundledBinary('kube-apiserver'),
+      `--etcd-servers=http://127.0.0.1:${clientPort}`,
+      '--bind-address=127.0.0.1',
+      `--secure-port=${port}`,
+      `--client-ca-file=${files.caFile}`,
+      `--token-auth-file=${files.tokenFile}`,
+      `--tls-cert-file=${files.servingCertFile}`,
+      `--tls-private-key-file=${files.servingKeyFile}`,
+      `--service-account-key-file=${files.serviceAccountPublicFile}`,
+      `--service-account-signing-key-file=${files.serviceAccountKeyFile}`,
+      '--service-account-issuer=https://kubernetes.default.svc',
+      '--authorization-mode=RBAC',
+      '--disable-admission-plugins=ServiceAccount',
+    ]);
+    server.#kubeconfig = files.adminKubeconfig;
+    server.#etcd = etcd;
+    await eventually(async () => {
+      const { status, text } = await server.send({ method: 'GET', path: '/readyz' });
+      if (status !== 200) throw new Error(text);
     });
-    return this;
+    return server;
   }
 
-  /** Rejects when the server has ended. */
+  override async stop(): Promise<void> {
+    await super.stop();
+    await this.#etcd?.stop();
+  }
+
+  /** Rejects if the server has exited. */
   send({ method, path: target, body, headers }: Request): Promise<{ readonly status: number; readonly text: string }> {
     const config = loadKubeconfig(this.#kubeconfig);
     const options = {
@@ -63,19 +79,8 @@ export class LimitedServer {
         response.on('data', (chunk: Buffer) => (text ||= chunk.toString('utf8', 0, 300)));
         response.on('end', () => resolve({ status: response.statusCode ?? 0, text })).on('error', reject);
       })
-        .on('error', (cause) => reject(new Error(`no answer: ${cause.message}\n${this.#log}`)))
+        .on('error', (cause) => reject(new Error(`no response: ${cause.message}\n${this.log}`)))
         .end(body);
     });
-  }
-
-  /** Returns CPU times since the last call. */
-  async stalls(): Promise<{ readonly stallMs: number; readonly totalMs: number }> {
-    this.#child.send('stalls');
-    return (await once(this.#child, 'message'))[0] as { stallMs: number; totalMs: number };
-  }
-
-  async stop(): Promise<void> {
-    if (this.#child.kill('SIGKILL')) await once(this.#child, 'exit');
-    rmSync(this.#folder, { recursive: true, force: true });
   }
 }

@@ -1,5 +1,5 @@
-// Loaded into the server. Answers each message of its parent with the longest time for which the event loop was held
-// since the last one, and with the sum, both in CPU time of the main thread, which does not depend on other load.
+// Preloaded into a component. Replies to each message from its parent with the usage since the last one: see Usage in
+// limited-process.ts. The CPU time of the main thread does not depend on other load on the host.
 'use strict';
 /* global setInterval */
 const fs = require('node:fs');
@@ -10,15 +10,20 @@ const cpuMs = () =>
   stat === undefined
     ? process.cpuUsage().user / 1000
     : Number(bytes.toString('latin1', 0, fs.readSync(stat, bytes, 0, 64, 0)).split(' ')[0]) / 1e6;
+// On Linux, maxRSS starts at the parent's size. VmHWM does not.
+const peakKb = () =>
+  stat === undefined
+    ? process.resourceUsage().maxRSS
+    : Number(/VmHWM:\s*(\d+)/.exec(fs.readFileSync('/proc/self/status', 'utf8'))[1]);
 let [last, first, stallMs] = [cpuMs(), cpuMs(), 0];
-function look() {
+function sample() {
   const now = cpuMs();
   stallMs = Math.max(stallMs, now - last);
   last = now;
 }
-setInterval(look, 1).unref();
+setInterval(sample, 1).unref();
 process.on('message', () => {
-  look();
-  process.send({ stallMs, totalMs: last - first });
+  sample();
+  process.send({ stallMs, totalMs: last - first, peakMb: peakKb() / 1024 });
   [first, stallMs] = [last, 0];
 });

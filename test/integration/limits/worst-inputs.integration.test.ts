@@ -6,7 +6,9 @@ const cpuSeconds = 90;
 
 describe.each([...new Set(worstInputs.map(({ kind }) => kind))])('%s', (kind) => {
   let server: LimitedServer;
-  beforeAll(() => (server = new LimitedServer(cpuSeconds)).ready(), 300_000);
+  beforeAll(async () => {
+    server = await LimitedServer.inMemory(cpuSeconds);
+  }, 300_000);
   afterAll(() => server.stop());
 
   test.each(worstInputs.filter((input) => input.kind === kind))(
