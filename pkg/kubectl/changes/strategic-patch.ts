@@ -6,7 +6,7 @@ import { PatchError } from '../../api/patch/errors.ts';
 import { type MemberSchema, type PatchSchema, patchSchemaOf } from '../../api/patch/patch-schema.ts';
 import { isJsonObject, type JsonObject, jsonObjects, type JsonValue } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
-import { goValue } from '../output/go-values.ts';
+import { goValue } from '../../api/jsonpath/go-values.ts';
 import { withSortedKeys } from '../../base/sort-keys.ts';
 
 /** The kinds of differences to include in a patch. */

@@ -1,6 +1,6 @@
 import { formatLabels } from '../../api/selectors/label-selector.ts';
 import type { CSINode, VolumeAttributesClass } from '../../generated/types/storage-v1.ts';
-import { goValue } from '../output/go-values.ts';
+import { goValue } from '../../api/jsonpath/go-values.ts';
 import { dateText } from './dates.ts';
 import { withEvents } from './describer.ts';
 import { labelsAndAnnotations } from './metadata.ts';

@@ -1,5 +1,5 @@
 import type { ObjectMeta } from '../../generated/types/meta-v1.ts';
-import { goValue } from '../output/go-values.ts';
+import { goValue } from '../../api/jsonpath/go-values.ts';
 import { withEvents } from './describer.ts';
 import type { Lines } from './lines.ts';
 import { labelsAndAnnotations, nameLines } from './metadata.ts';

@@ -1,7 +1,7 @@
 import { ageOf } from '../../api/meta/time.ts';
 import type { PersistentVolumeClaim, PersistentVolumeClaimTemplate, Pod } from '../../generated/types/core-v1.ts';
 import type { ObjectMeta } from '../../generated/types/meta-v1.ts';
-import { goValue } from '../output/go-values.ts';
+import { goValue } from '../../api/jsonpath/go-values.ts';
 import { dateText } from './dates.ts';
 import { withEvents } from './describer.ts';
 import type { Lines } from './lines.ts';

@@ -1,6 +1,6 @@
 import { ageOf } from '../../api/meta/time.ts';
 import type { NodeSelectorTerm, PersistentVolume } from '../../generated/types/core-v1.ts';
-import { goValue } from '../output/go-values.ts';
+import { goValue } from '../../api/jsonpath/go-values.ts';
 import { withEvents } from './describer.ts';
 import type { Lines } from './lines.ts';
 import { labelsAndAnnotations } from './metadata.ts';

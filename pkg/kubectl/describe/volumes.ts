@@ -5,7 +5,7 @@ import type {
   Volume,
   VolumeProjection,
 } from '../../generated/types/core-v1.ts';
-import { goValue } from '../output/go-values.ts';
+import { goValue } from '../../api/jsonpath/go-values.ts';
 import { claimLines } from './persistent-volume-claim.ts';
 import type { Lines } from './lines.ts';
 

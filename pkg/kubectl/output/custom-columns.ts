@@ -4,7 +4,7 @@ import { asJson, type KubeList, type KubeObject } from '../server/object.ts';
 import type { ExtendedTerminal } from '../terminal.ts';
 import { alignColumns, type ColumnLayout } from './align-columns.ts';
 import { escapeTerminal } from './escape-terminal.ts';
-import { goValue } from './go-values.ts';
+import { goValue } from '../../api/jsonpath/go-values.ts';
 import { type JsonPathTemplate, relaxedPath } from '../../api/jsonpath/template.ts';
 import { JsonPathSyntaxError } from '../../api/jsonpath/parse.ts';
 

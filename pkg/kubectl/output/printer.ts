@@ -6,7 +6,7 @@ import type { Flags } from '../flags/flags.ts';
 import { asJson, type KubeList, type KubeObject } from '../server/object.ts';
 import { failedRead } from '../objects/file-bytes.ts';
 import type { ExtendedTerminal } from '../terminal.ts';
-import { goSyntax } from './go-values.ts';
+import { goSyntax } from '../../api/jsonpath/go-values.ts';
 import { JsonPathTemplate } from '../../api/jsonpath/template.ts';
 import { JsonPathSyntaxError } from '../../api/jsonpath/parse.ts';
 import { withSortedKeys } from '../../base/sort-keys.ts';

@@ -2,7 +2,7 @@ import { formatLabels } from '../../api/selectors/label-selector.ts';
 import type { Table, TableColumnDefinition } from '../../generated/types/meta-v1.ts';
 import type { KubeObject } from '../server/object.ts';
 import { escapeTerminal } from './escape-terminal.ts';
-import { goValue } from './go-values.ts';
+import { goValue } from '../../api/jsonpath/go-values.ts';
 
 export interface TableStyle {
   readonly noHeaders?: boolean;

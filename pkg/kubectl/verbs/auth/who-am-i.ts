@@ -2,7 +2,7 @@ import type { SelfSubjectReview } from '../../../generated/types/authentication-
 import type { Call, Command } from '../../command.ts';
 import { Failure, StatusError } from '../../failure.ts';
 import { printFlags } from '../../flags/flag-sets.ts';
-import { goValue } from '../../output/go-values.ts';
+import { goValue } from '../../../api/jsonpath/go-values.ts';
 import { printerOf } from '../../output/printer.ts';
 import { tableText } from '../../output/table-text.ts';
 import { asTyped, type KubeObject } from '../../server/object.ts';

@@ -14,7 +14,7 @@ import {
 import { kubeadmPaths } from '../config/constants.ts';
 import { initContextOf } from '../testing/initialized-node.ts';
 import { SimulatedNode } from '../testing/simulated-node.ts';
-import { testPhaseIdempotence, type PhaseExpectation } from '../testing/phases-twice.ts';
+import { testPhaseIdempotence, type PhaseExpectation } from '../testing/phase-idempotence.ts';
 import {
   edited,
   editYaml,

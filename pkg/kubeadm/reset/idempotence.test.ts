@@ -2,7 +2,7 @@ import { completeReset } from '../config/defaults.ts';
 import { kubeadmPaths } from '../config/constants.ts';
 import { initializedNode } from '../testing/initialized-node.ts';
 import type { SimulatedNode } from '../testing/simulated-node.ts';
-import { testPhaseIdempotence } from '../testing/phases-twice.ts';
+import { testPhaseIdempotence } from '../testing/phase-idempotence.ts';
 import { settingsOf } from '../testing/fixture.ts';
 import { resetPhases } from './reset-phases.ts';
 

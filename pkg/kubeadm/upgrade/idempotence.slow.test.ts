@@ -25,7 +25,7 @@ import { leafLifetime, readCa, writePair } from '../pki/certificates.ts';
 import { kubeadmPaths } from '../config/constants.ts';
 import { initializedNode } from '../testing/initialized-node.ts';
 import type { SimulatedNode } from '../testing/simulated-node.ts';
-import { testPhaseIdempotence, type PhaseExpectation } from '../testing/phases-twice.ts';
+import { testPhaseIdempotence, type PhaseExpectation } from '../testing/phase-idempotence.ts';
 import { edited, editFile, moveEtcdData } from '../testing/user-changes.ts';
 import { currentEndpoint, currentNodeName, type UpgradeContext } from './upgrade-context.ts';
 import { upgradeApplyPhases, upgradeNodePhases } from './upgrade-phases.ts';

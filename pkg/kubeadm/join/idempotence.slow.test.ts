@@ -7,7 +7,7 @@ import { readDocuments } from '../config/read-documents.ts';
 import { kubeadmPaths } from '../config/constants.ts';
 import { initializedNode } from '../testing/initialized-node.ts';
 import { SimulatedNode } from '../testing/simulated-node.ts';
-import { testPhaseIdempotence } from '../testing/phases-twice.ts';
+import { testPhaseIdempotence } from '../testing/phase-idempotence.ts';
 import { testHostDefaults as defaults, settingsOf } from '../testing/fixture.ts';
 import {
   edited,

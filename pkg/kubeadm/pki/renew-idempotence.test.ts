@@ -1,5 +1,5 @@
 import { initializedNode } from '../testing/initialized-node.ts';
-import { testPhaseIdempotence, type PhaseExpectation } from '../testing/phases-twice.ts';
+import { testPhaseIdempotence, type PhaseExpectation } from '../testing/phase-idempotence.ts';
 import { nodeOf } from '../testing/fixture.ts';
 import { otherServer, customCertificate, secondCluster } from '../testing/user-changes.ts';
 import { caSpecs } from './certificates.ts';
