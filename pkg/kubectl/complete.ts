@@ -15,7 +15,7 @@ import { readKubeconfig } from './kubeconfig/kubeconfig.ts';
 import type { ExtendedTerminal } from './terminal.ts';
 import { ClientError } from '../client/client-error.ts';
 
-interface Place {
+interface CompletionContext {
   readonly server: Server;
   readonly terminal: ExtendedTerminal;
   readonly namespace: string;
@@ -51,7 +51,11 @@ function namespaceOf(words: readonly string[], { namespace }: ExtendedTerminal):
 
 const tableOf = (list: CommandTable | undefined): readonly string[] => Object.keys(list ?? {});
 
-async function candidates(before: readonly string[], last: string, place: Place): Promise<readonly string[]> {
+async function candidates(
+  before: readonly string[],
+  last: string,
+  context: CompletionContext,
+): Promise<readonly string[]> {
   const { words, command, rest } = before.length === 0 ? top : findCommand(before, commands);
   const table = { ...connectionFlags, ...globalFlags, ...command.flags };
   const flagNamed = (word: string): readonly [string, Flag] | undefined =>
@@ -61,35 +65,39 @@ async function candidates(before: readonly string[], last: string, place: Place)
     const previous = flagNamed(rest[at - 1] ?? '');
     return !word.startsWith('-') && (previous === undefined || previous[1].impliedValue !== undefined);
   });
-  if (open !== undefined && open[1].impliedValue === undefined) return valuesOf(open[0], positional, place);
+  if (open !== undefined && open[1].impliedValue === undefined) return valuesOf(open[0], positional, context);
   if (last.startsWith('-')) return Object.keys(table).map((name) => `--${name}`);
   if (positional.length === 0 && command.commands !== undefined) {
     const below = tableOf(command.commands);
     return words.length === 0 || command.names === undefined
       ? below
-      : [...below, ...(await named(command, [], last, place))];
+      : [...below, ...(await named(command, [], last, context))];
   }
-  return named(command, positional, last, place);
+  return named(command, positional, last, context);
 }
 
 const top = { words: [], command: { summary: '', flags: {}, commands } satisfies Command as Command, rest: [] };
 
-async function valuesOf(flag: string, words: readonly string[], place: Place): Promise<readonly string[]> {
-  if (flag === 'namespace') return namesOf('namespaces', place);
+async function valuesOf(
+  flag: string,
+  words: readonly string[],
+  context: CompletionContext,
+): Promise<readonly string[]> {
+  if (flag === 'namespace') return namesOf('namespaces', context);
   if (flag === 'output') return [...formats, 'wide', 'custom-columns'];
-  if (flag === 'context') return contextsOf(place);
+  if (flag === 'context') return contextsOf(context);
   if (flag !== 'container' || words[0] === undefined) return [];
-  const { server, namespace } = place;
+  const { server, namespace } = context;
   const pod = await server.get({ kind: await server.kind('pods'), namespace, name: words[0].replace(/^pods?\//, '') });
   return containerNames(asTyped<Pod>(pod));
 }
 
-async function contextsOf({ terminal }: Place): Promise<readonly string[]> {
+async function contextsOf({ terminal }: CompletionContext): Promise<readonly string[]> {
   if (terminal.kubeconfig === undefined) return [];
   return [...readKubeconfig(await terminal.kubeconfig.read()).contexts.keys()];
 }
 
-async function namesOf(type: string, { server, namespace }: Place): Promise<readonly string[]> {
+async function namesOf(type: string, { server, namespace }: CompletionContext): Promise<readonly string[]> {
   const names: string[] = [];
   for (const kind of await kindsNamed({ server }, type))
     names.push(...((await server.list({ kind, namespace })).items ?? []).map(objectName));
@@ -103,20 +111,20 @@ async function named(
   { names }: Command,
   words: readonly string[],
   last: string,
-  place: Place,
+  context: CompletionContext,
 ): Promise<readonly string[]> {
   if (names === undefined) return [];
-  if (names === 'contexts') return contextsOf(place);
+  if (names === 'contexts') return contextsOf(context);
   const [type, ...given] = words;
   const slash = last.indexOf('/');
   if (slash > 0) {
     const prefix = last.slice(0, slash);
-    return (await namesOf(prefix, place)).map((name) => `${prefix}/${name}`);
+    return (await namesOf(prefix, context)).map((name) => `${prefix}/${name}`);
   }
   const fixed = fixedKinds[names];
-  if (fixed !== undefined) return (await namesOf(fixed, place)).filter((name) => !words.includes(name));
+  if (fixed !== undefined) return (await namesOf(fixed, context)).filter((name) => !words.includes(name));
   if (type !== undefined)
-    return names === 'kinds' ? [] : (await namesOf(type, place)).filter((name) => !given.includes(name));
-  const kinds = await place.server.kinds();
+    return names === 'kinds' ? [] : (await namesOf(type, context)).filter((name) => !given.includes(name));
+  const kinds = await context.server.kinds();
   return kinds.filter(({ verbs }) => verbs.includes('get') || names === 'kinds').map(pluralOf);
 }

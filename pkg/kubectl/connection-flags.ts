@@ -19,15 +19,15 @@ export function splitConnectionFlags(args: readonly string[]): {
   const end = args.indexOf('--');
   const before = end < 0 ? args : args.slice(0, end);
   for (let at = 0; at < before.length; at++) {
-    const word = before[at] ?? '';
-    const flag = flagOf(word, table);
+    const arg = before[at] ?? '';
+    const flag = flagOf(arg, table);
     if (flag === undefined) {
-      rest.push(word);
+      rest.push(arg);
       continue;
     }
-    own.push(word);
+    own.push(arg);
     const next = before[at + 1];
-    if (flag.impliedValue === undefined && !word.includes('=') && next !== undefined) {
+    if (flag.impliedValue === undefined && !arg.includes('=') && next !== undefined) {
       own.push(next);
       at++;
     }
@@ -50,12 +50,12 @@ function ownFlags(args: readonly string[]): FlagTable {
   }
 }
 
-function flagOf(word: string, table: FlagTable): FlagTable[string] | undefined {
-  if (word.startsWith('--')) {
-    const name = word.slice(2).split('=')[0] ?? '';
+function flagOf(arg: string, table: FlagTable): FlagTable[string] | undefined {
+  if (arg.startsWith('--')) {
+    const name = arg.slice(2).split('=')[0] ?? '';
     return Object.hasOwn(table, name) ? table[name] : undefined;
   }
   return Object.values(table).find(
-    ({ short }) => short !== undefined && (word === `-${short}` || word.startsWith(`-${short}=`)),
+    ({ short }) => short !== undefined && (arg === `-${short}` || arg.startsWith(`-${short}=`)),
   );
 }

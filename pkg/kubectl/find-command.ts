@@ -14,13 +14,13 @@ export interface FoundCommand {
 /** Returns the index of the first positional argument before `--`, or -1 if there is none. */
 function firstPositional(args: readonly string[], table: FlagTable): number {
   for (let at = 0; at < args.length; at++) {
-    const word = args[at] ?? '';
-    if (word === '--') return -1;
-    if (!word.startsWith('-') || word === '-') return at;
-    if (word.includes('=')) continue;
-    const flag = word.startsWith('--')
-      ? table[word.slice(2)]
-      : Object.values(table).find(({ short }) => word.length === 2 && short === word[1]);
+    const arg = args[at] ?? '';
+    if (arg === '--') return -1;
+    if (!arg.startsWith('-') || arg === '-') return at;
+    if (arg.includes('=')) continue;
+    const flag = arg.startsWith('--')
+      ? table[arg.slice(2)]
+      : Object.values(table).find(({ short }) => arg.length === 2 && short === arg[1]);
     if (flag !== undefined && flag.impliedValue === undefined) at++;
   }
   return -1;
@@ -33,11 +33,11 @@ export function findCommand(args: readonly string[], commands: CommandTable): Fo
   let rest = args;
   while (command.commands !== undefined) {
     const at = firstPositional(rest, { ...connectionFlags, ...globalFlags, ...command.flags });
-    const word = at < 0 ? undefined : rest[at];
-    if (word === undefined) break;
-    const found = named(command.commands, word);
+    const arg = at < 0 ? undefined : rest[at];
+    if (arg === undefined) break;
+    const found = named(command.commands, arg);
     if (found === undefined) {
-      if (words.length === 0) throw new Failure(unknownCommand(word, commands));
+      if (words.length === 0) throw new Failure(unknownCommand(arg, commands));
       if (command.run === undefined)
         throw usageFailure(
           words.join(' '),
@@ -56,14 +56,14 @@ export function findCommand(args: readonly string[], commands: CommandTable): Fo
   return { words, command, rest };
 }
 
-export function named(commands: CommandTable, word: string): readonly [string, Command] | undefined {
-  return Object.entries(commands).find(([name, { aliases = [] }]) => name === word || aliases.includes(word));
+export function named(commands: CommandTable, arg: string): readonly [string, Command] | undefined {
+  return Object.entries(commands).find(([name, { aliases = [] }]) => name === arg || aliases.includes(arg));
 }
 
-function unknownCommand(word: string, commands: CommandTable): string {
-  const near = Object.keys(commands).filter((name) => distance(word, name) <= 2 || name.startsWith(word));
+function unknownCommand(arg: string, commands: CommandTable): string {
+  const near = Object.keys(commands).filter((name) => distance(arg, name) <= 2 || name.startsWith(arg));
   const hint = near.length === 0 ? '' : `\n\nDid you mean this?\n${near.map((name) => `\t${name}\n`).join('')}`;
-  return `error: unknown command ${JSON.stringify(word)} for "kubectl"${hint}`;
+  return `error: unknown command ${JSON.stringify(arg)} for "kubectl"${hint}`;
 }
 
 /** Returns the Levenshtein distance, ignoring case. */

@@ -1,5 +1,6 @@
 import { isJsonNumber, isJsonObject, type JsonValue } from '../../base/json.ts';
 import type { PathNode } from './parse.ts';
+import { goValue } from './go-values.ts';
 
 /** A valid path cannot be evaluated against this value, for example because an index is out of bounds. */
 export class JsonPathError extends Error {
@@ -64,11 +65,17 @@ function step(values: readonly JsonValue[], node: PathNode, budget: StepBudget):
       return node.branches.flatMap((branch) => evaluate(values, branch, { allowsMissing: true, budget }));
     case 'filter':
       return expand((value) => {
-        if (!Array.isArray(value))
-          throw new JsonPathError(`${typeName(value)} is not array or slice and cannot be filtered`);
+        if (!Array.isArray(value)) {
+          // The message holds the whole value, so its size counts against the budget.
+          const shown = goValue(value);
+          spend(budget, shown.length);
+          throw new JsonPathError(`${shown} is not array or slice and cannot be filtered`);
+        }
         spend(budget, value.length);
         return (value as readonly JsonValue[]).filter((item) => passes(item, node, budget));
       });
+    case 'identifier':
+      throw new JsonPathError(`unrecognized identifier ${node.name}`);
     case 'range':
     case 'end':
       return values;
@@ -76,7 +83,8 @@ function step(values: readonly JsonValue[], node: PathNode, budget: StepBudget):
 }
 
 function typeName(value: JsonValue): string {
-  return isJsonObject(value) ? 'map[string]interface {}' : typeof value === 'string' ? 'string' : typeof value;
+  if (isJsonNumber(value)) return typeof value === 'bigint' || Number.isInteger(value) ? 'int64' : 'float64';
+  return isJsonObject(value) ? 'map[string]interface {}' : typeof value === 'boolean' ? 'bool' : 'string';
 }
 
 function slice(value: JsonValue, node: Extract<PathNode, { readonly kind: 'slice' }>): readonly JsonValue[] {

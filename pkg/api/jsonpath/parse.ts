@@ -3,7 +3,7 @@ import type { JsonValue } from '../../base/json.ts';
 export type PathNode =
   | { readonly kind: 'text'; readonly text: string }
   | { readonly kind: 'value'; readonly value: JsonValue }
-  | { readonly kind: 'field'; readonly name: string }
+  | { readonly kind: 'field' | 'identifier'; readonly name: string }
   | {
       readonly kind: 'slice';
       readonly from?: number | undefined;
@@ -102,7 +102,7 @@ class ActionReader {
     const word = this.#take(/[^\s.,[\]$@{}]+/y);
     if (word === 'true' || word === 'false') return { kind: 'value', value: word === 'true' };
     if (word === 'range' || word === 'end') return { kind: word };
-    throw new JsonPathSyntaxError(`unrecognized identifier ${word}`);
+    return { kind: 'identifier', name: word };
   }
 
   #number(): PathNode {

@@ -90,7 +90,7 @@ const unsetWhenEmpty = [
 ];
 
 /** Parses a command line. Throws Failure with upstream's message for an unknown flag or a missing value. */
-export function parseFlags(words: readonly string[], table: FlagTable, command: string): Flags {
+export function parseFlags(argv: readonly string[], table: FlagTable, command: string): Flags {
   const help =
     command === 'options'
       ? "Run 'kubectl options' without flags."
@@ -110,18 +110,18 @@ export function parseFlags(words: readonly string[], table: FlagTable, command: 
     if (value === '' && unsetWhenEmpty.includes(name)) return void values.delete(name);
     values.set(name, [...(values.get(name) ?? []), ...(flag.type === 'list' ? (splitList(value) ?? []) : [value])]);
   };
-  for (let at = 0; at < words.length; at++) {
-    const word = words[at] ?? '';
-    if (word === '--') return new Flags(args, words.slice(at + 1), given, values);
-    if (word.startsWith('--')) {
-      const [name = '', ...inline] = word.slice(2).split('=');
+  for (let at = 0; at < argv.length; at++) {
+    const arg = argv[at] ?? '';
+    if (arg === '--') return new Flags(args, argv.slice(at + 1), given, values);
+    if (arg.startsWith('--')) {
+      const [name = '', ...inline] = arg.slice(2).split('=');
       const flag = Object.hasOwn(table, name) ? table[name] : undefined;
       if (flag === undefined) throw fail(`unknown flag: --${name}`);
-      const value = inline.length > 0 ? inline.join('=') : (flag.impliedValue ?? words[++at]);
+      const value = inline.length > 0 ? inline.join('=') : (flag.impliedValue ?? argv[++at]);
       if (value === undefined) throw fail(`flag needs an argument: --${name}`);
       put(name, flag, value);
-    } else if (word.startsWith('-') && word !== '-') {
-      for (let letters = word.slice(1); letters !== ''; ) {
+    } else if (arg.startsWith('-') && arg !== '-') {
+      for (let letters = arg.slice(1); letters !== ''; ) {
         const letter = letters[0] ?? '';
         const name = shorts.get(letter);
         const flag = name === undefined ? undefined : table[name];
@@ -133,13 +133,13 @@ export function parseFlags(words: readonly string[], table: FlagTable, command: 
           letters = behind;
           continue;
         } else {
-          const value = behind === '' ? words[++at] : behind;
+          const value = behind === '' ? argv[++at] : behind;
           if (value === undefined) throw fail(`flag needs an argument: '${letter}' in -${letters}`);
           put(name, flag, value);
         }
         break;
       }
-    } else args.push(word);
+    } else args.push(arg);
   }
   return new Flags(args, undefined, given, values);
 }

@@ -155,14 +155,14 @@ function multiplied(args: readonly string[]): readonly string[] {
 
 /** Parses `pod/a svc/b`. Returns undefined if no argument has a slash. */
 function pairsOf(args: readonly string[]): Pairs | undefined {
-  const slashes = args.filter((word) => word.includes('/')).length;
+  const slashes = args.filter((arg) => arg.includes('/')).length;
   if (slashes === 0) return undefined;
   if (slashes !== args.length)
     throw new Failure(
       "error: there is no need to specify a resource type as a separate argument when passing arguments in resource/name form (e.g. 'kubectl get resource/<resource_name>' instead of 'kubectl get resource resource/<resource_name>'",
     );
-  return args.map((word) => {
-    const [type = '', name = '', ...more] = word.split('/');
+  return args.map((arg) => {
+    const [type = '', name = '', ...more] = arg.split('/');
     if (more.length > 0) throw new Failure('error: arguments in resource/name form may not have more than one slash');
     if (type === '' || name === '' || type.includes(','))
       throw new Failure('error: arguments in resource/name form must have a single resource and name');

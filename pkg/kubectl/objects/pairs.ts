@@ -9,10 +9,10 @@ export interface ResourcesAndPairs {
 
 /** Separates resources (`deploy web`) from pairs (`a=b c-`). `what` names the pairs in the error for a mixed order. */
 export function splitPairs(args: readonly string[], what: string): ResourcesAndPairs {
-  const isPair = (word: string): boolean => word.indexOf('=') > 0 || (word.endsWith('-') && word !== '-');
+  const isPair = (arg: string): boolean => arg.indexOf('=') > 0 || (arg.endsWith('-') && arg !== '-');
   const first = args.findIndex(isPair);
   const at = first < 0 ? args.length : first;
-  const mixed = args.slice(at).find((word) => !isPair(word));
+  const mixed = args.slice(at).find((arg) => !isPair(arg));
   if (mixed !== undefined) throw new Failure(`error: all resources must be specified before ${what} changes: ${mixed}`);
   return { resources: args.slice(0, at), pairs: args.slice(at) };
 }

@@ -1,15 +1,15 @@
 export interface ColumnLayout {
   /** The minimum column width, including padding. */
   readonly widthMin: number;
-  readonly blanks: number;
+  readonly padding: number;
   /** The column widths of earlier calls, so that a column never shrinks. Each call updates them. */
   readonly remembered?: number[];
 }
 
 /** The layout of `get` and similar commands. */
-export const tableLayout: ColumnLayout = { widthMin: 6, blanks: 3 };
+export const tableLayout: ColumnLayout = { widthMin: 6, padding: 3 };
 /** The layout of `describe`. */
-export const describeLayout: ColumnLayout = { widthMin: 0, blanks: 2 };
+export const describeLayout: ColumnLayout = { widthMin: 0, padding: 2 };
 
 /**
  * Aligns cells that end with a tab. A column is as wide as its widest cell in neighbouring lines; a line without a cell
@@ -29,7 +29,7 @@ export function alignColumns(text: string, layout: ColumnLayout): string {
       let end = at;
       let width = layout.widthMin;
       for (; end < to && column < (lines[end]?.length ?? 0) - 1; end++)
-        width = Math.max(width, lengthOf(lines[end]?.[column] ?? '') + layout.blanks);
+        width = Math.max(width, lengthOf(lines[end]?.[column] ?? '') + layout.padding);
       if (layout.remembered !== undefined) {
         width = Math.max(width, layout.remembered[column] ?? 0);
         layout.remembered[column] = width;

@@ -26,7 +26,7 @@ export async function customColumns(
   if (format === undefined) return undefined;
   if (argument === '') throw new Failure(`error: custom-columns format specified but no custom columns given`);
   const columns = format === 'custom-columns' ? columnsOf(argument) : columnsOfFile(await template(terminal, argument));
-  const layout: ColumnLayout = { widthMin: 6, blanks: 3, remembered: [] };
+  const layout: ColumnLayout = { widthMin: 6, padding: 3, remembered: [] };
   let headers = noHeaders ? '' : `${columns.map(({ header }) => header).join('\t')}\n`;
   return (object) => {
     const list = object as KubeList;

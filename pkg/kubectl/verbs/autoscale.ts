@@ -33,18 +33,14 @@ function metricsOf({ flags }: Call): readonly object[] {
   return [...(cpu === '' ? [] : [metric('cpu', cpu)]), ...(memory === '' ? [] : [metric('memory', memory)])];
 }
 
-/**
- * After any error, upstream retries with autoscaling/v1, which supports only a CPU percentage. Returns that percentage,
- * or throws upstream's error.
- */
-function v1Target({ flags }: Call): number {
+/** After any error, upstream retries with autoscaling/v1 if the only metric is a CPU percentage. */
+function rejectUnlessV1Compatible({ flags }: Call): void {
   const cpu = flags.text('cpu', '').trim();
   const message = 'failed to create autoscaling/v2 HPA and the configuration is incompatible with autoscaling/v1';
   rejectIf(
     [cpu === '', `${message}: empty input`],
     [flags.isSet('memory') || !cpu.endsWith('%'), `${message}: %!w(<nil>)`],
   );
-  return Number.parseInt(cpu, 10);
 }
 
 async function run(call: Call): Promise<undefined> {
@@ -83,11 +79,8 @@ async function run(call: Call): Promise<undefined> {
     } catch (err) {
       if (!isExpected(err)) throw err;
       const { metrics: _, ...spec } = autoscaler.spec;
-      const targetCPUUtilizationPercentage = v1Target(call);
-      await create(
-        { ...autoscaler, apiVersion: 'autoscaling/v1', spec: { ...spec, targetCPUUtilizationPercentage } },
-        'v1',
-      );
+      rejectUnlessV1Compatible(call);
+      await create({ ...autoscaler, apiVersion: 'autoscaling/v1', spec }, 'v1');
     }
   };
   const count = await forEachObject(call, autoscaleOne, { asWritten: true });

@@ -6,7 +6,7 @@ import { runningContainer } from '../streams/running-container.ts';
 import type { Archives, ExtendedTerminal } from '../terminal.ts';
 
 /** `PATH`, `POD:PATH` or `NAMESPACE/POD:PATH`. */
-interface Place {
+interface FileSpec {
   readonly pod?: string;
   readonly namespace?: string;
   readonly path: string;
@@ -14,12 +14,12 @@ interface Place {
 
 const formatError = 'error: filespec must match the canonical format: [[namespace/]pod:]file/path';
 
-function checkedIndex(word: string): Place {
-  const at = word.indexOf(':');
+function checkedIndex(arg: string): FileSpec {
+  const at = arg.indexOf(':');
   if (at === 0) throw new Failure(formatError);
-  const path = word.slice(at + 1).replace(/(?<=.)\/$/, '');
+  const path = arg.slice(at + 1).replace(/(?<=.)\/$/, '');
   if (at < 0) return { path };
-  const [first = '', second, ...more] = word.slice(0, at).split('/');
+  const [first = '', second, ...more] = arg.slice(0, at).split('/');
   if (more.length > 0) throw new Failure(formatError);
   return second === undefined ? { pod: first, path } : { namespace: first, pod: second, path };
 }
@@ -38,7 +38,7 @@ const directoryOf = (path: string): string => cleaned(`${cleaned(path)}/..`);
 /** Runs a command in the container, with the given streams instead of the terminal's. */
 type Run = (command: readonly string[], streams: Partial<ExtendedTerminal>) => Promise<number>;
 
-async function runnerAt(call: Call, { pod, namespace = call.namespace }: Place): Promise<Run> {
+async function runnerAt(call: Call, { pod, namespace = call.namespace }: FileSpec): Promise<Run> {
   const container = await runningContainer({ ...call, namespace }, pod, 'exec into');
   return (command, streams) =>
     runRemotely(
@@ -47,7 +47,7 @@ async function runnerAt(call: Call, { pod, namespace = call.namespace }: Place):
     );
 }
 
-async function copyToPod(call: Call, archives: Archives, from: Place, to: Place): Promise<number> {
+async function copyToPod(call: Call, archives: Archives, from: FileSpec, to: FileSpec): Promise<number> {
   const missing = new Failure(`error: ${from.path} doesn't exist in local filesystem`);
   if (archives.pack(from.path, '') === undefined) throw missing;
   const run = await runnerAt(call, to);
@@ -66,7 +66,7 @@ async function copyToPod(call: Call, archives: Archives, from: Place, to: Place)
   return run(['tar', ...options, '-xmf', '-', '-C', directoryOf(target)], { input });
 }
 
-async function copyFromPod(call: Call, archives: Archives, from: Place, to: Place): Promise<number> {
+async function copyFromPod(call: Call, archives: Archives, from: FileSpec, to: FileSpec): Promise<number> {
   const { err, out } = call.terminal;
   const run = await runnerAt(call, from);
   // tar strips the leading slash from names.

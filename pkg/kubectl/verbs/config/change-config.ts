@@ -23,8 +23,8 @@ export async function changeConfig(call: Call, change: (config: Kubeconfig) => K
 
 /** Returns the command's single argument. */
 export function singleArgument({ flags }: Call, what: string): string {
-  const [word = '', ...more] = flags.args;
+  const [arg = '', ...more] = flags.args;
   if (more.length > 0) throw new Failure(`error: Unexpected args: [${flags.args.join(' ')}]`);
-  if (word === '') throw new Failure(`error: you must specify a non-empty ${what} name`);
-  return word;
+  if (arg === '') throw new Failure(`error: you must specify a non-empty ${what} name`);
+  return arg;
 }

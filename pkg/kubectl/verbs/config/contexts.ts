@@ -71,8 +71,7 @@ async function change(call: Call): Promise<undefined> {
 
 async function rename(call: Call): Promise<undefined> {
   const [from = '', to = '', ...more] = call.flags.args;
-  if (to === '' || more.length > 0)
-    throw new Failure('error: exactly two arguments are required: CONTEXT_NAME NEW_NAME');
+  if (to === '' || more.length > 0) throw new Failure(`error: Unexpected args: [${call.flags.args.join(' ')}]`);
   const { file } = kubeconfigOf(call);
   await changeConfig(call, (config) => {
     const fields = config.contexts.get(from);

@@ -70,7 +70,7 @@ export const setProperty: Command = {
   run: (call) => {
     const [, value, ...more] = call.flags.args;
     if (value === undefined || more.length > 0)
-      throw new Failure('error: exactly two arguments are required: PROPERTY_NAME PROPERTY_VALUE');
+      throw new Failure(`error: Unexpected args: [${call.flags.args.join(' ')}]`);
     return write(call, value);
   },
 };
@@ -80,7 +80,7 @@ export const unsetProperty: Command = {
   usage: 'PROPERTY_NAME',
   flags: {},
   run: (call) => {
-    if (call.flags.args.length !== 1) throw new Failure('error: exactly one argument is required: PROPERTY_NAME');
+    if (call.flags.args.length !== 1) throw new Failure(`error: Unexpected args: [${call.flags.args.join(' ')}]`);
     return write(call, undefined);
   },
 };

@@ -27,8 +27,8 @@ interface Target {
   readonly resource: string;
 }
 
-async function targetOf(call: Call, word: string, verbs: readonly string[]): Promise<Target> {
-  const [named = '', ...below] = word.split('/');
+async function targetOf(call: Call, arg: string, verbs: readonly string[]): Promise<Target> {
+  const [named = '', ...below] = arg.split('/');
   const [resource = '', ...groups] = named.split('.');
   if (resource === '') throw new Failure('error: resource must be specified if apiGroup/subresource specified');
   const subresource = below.length > 0 ? `/${below.join('/')}` : '';
@@ -57,7 +57,7 @@ export async function resourceRules(call: Call, verbs: readonly string[]): Promi
     if (!standardVerbs.includes(verb)) terminal.err(`Warning: '${verb}' is not a standard resource verb\n`);
   const targets: Target[] = [];
   const resources = flags.all('resource');
-  for (const word of resources.includes('*') ? ['*'] : resources) targets.push(await targetOf(call, word, verbs));
+  for (const arg of resources.includes('*') ? ['*'] : resources) targets.push(await targetOf(call, arg, verbs));
   const resourceNames = [...new Set(flags.all('resource-name'))];
   return [...new Set(targets.map(({ group }) => group))].sort().map((group) => ({
     verbs,

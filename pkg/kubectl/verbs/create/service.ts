@@ -3,11 +3,10 @@ import { Failure } from '../../failure.ts';
 import { type FlagTable, int, list, text } from '../../flags/flag.ts';
 import { type Draft, generatorCommand } from './generator.ts';
 
-function portOf(word: string): number {
-  if (!/^\d+$/.test(word))
-    throw new Failure(`error: strconv.ParseUint: parsing ${JSON.stringify(word)}: invalid syntax`);
-  const port = Number(word);
-  if (port > 65535) throw new Failure(`error: strconv.ParseUint: parsing ${JSON.stringify(word)}: value out of range`);
+function portOf(arg: string): number {
+  if (!/^\d+$/.test(arg)) throw new Failure(`error: strconv.ParseUint: parsing ${JSON.stringify(arg)}: invalid syntax`);
+  const port = Number(arg);
+  if (port > 65535) throw new Failure(`error: strconv.ParseUint: parsing ${JSON.stringify(arg)}: value out of range`);
   return port;
 }
 

@@ -1,5 +1,5 @@
 import type { Call, Command } from '../../command.ts';
-import { Failure, StatusError, usageFailure } from '../../failure.ts';
+import { unsupported, Failure, StatusError, usageFailure } from '../../failure.ts';
 import { on, text } from '../../flags/flag.ts';
 import { findKind, type Kind, versionOf } from '../../server/kind.ts';
 import { Document, type ExplainedSchema } from './schema.ts';
@@ -54,10 +54,10 @@ interface Subject {
 }
 
 /** Resolves a path such as `pods.spec.containers` or `deployments.apps.spec`. */
-async function subjectOf({ server, flags }: Call, word: string): Promise<Subject> {
+async function subjectOf({ server, flags }: Call, arg: string): Promise<Subject> {
   const kinds = await server.kinds();
-  const grouped = kinds.find(({ group, plural }) => group !== '' && `${word}.`.startsWith(`${plural}.${group}.`));
-  const [type = '', ...path] = word.split('.');
+  const grouped = kinds.find(({ group, plural }) => group !== '' && `${arg}.`.startsWith(`${plural}.${group}.`));
+  const [type = '', ...path] = arg.replace(/\.$/, '').split('.');
   const kind = grouped ?? findKind(kinds, type);
   if (kind === undefined) throw new Failure(`the server doesn't have a resource type ${JSON.stringify(type)}`);
   const rest = grouped === undefined ? path : path.slice(grouped.group.split('.').length);
@@ -88,15 +88,16 @@ async function documentOf({ server }: Call, kind: Kind): Promise<Document> {
 
 async function run(call: Call): Promise<undefined> {
   const { flags, terminal, command } = call;
-  const [word, ...more] = flags.args;
-  if (word === undefined)
+  const [arg, ...more] = flags.args;
+  if (arg === undefined)
     throw new Failure(
       'error: You must specify the type of resource to explain. Use "kubectl api-resources" for a complete list of supported resources.',
     );
   if (more.length > 0) throw usageFailure(command, 'We accept only this format: explain RESOURCE');
-  if (!['', 'plaintext'].includes(flags.text('output', '')))
-    throw new Failure(`error: this kubectl does not support -o ${flags.text('output')} for explain; use plaintext`);
-  const { kind, path } = await subjectOf(call, word);
+  const format = flags.text('output', 'plaintext');
+  if (format === 'plaintext-openapiv2') throw unsupported(`-o ${format}`, 'use plaintext');
+  if (!['', 'plaintext'].includes(format)) throw new Failure(`error: unrecognized format: ${format}`);
+  const { kind, path } = await subjectOf(call, arg);
   const document = await documentOf(call, kind);
   let schema = document.ofKind(kind);
   const group = kind.group === '' ? '' : `GROUP:      ${kind.group}\n`;

@@ -11,7 +11,7 @@ export interface FoundNode extends FoundObject {
 /** Returns the nodes selected by the arguments or --selector. */
 export async function chooseNodes(call: Call, usage: string): Promise<readonly FoundNode[]> {
   const { flags, command } = call;
-  const names = flags.args.map((word) => word.replace(/^(nodes?|no)\//, ''));
+  const names = flags.args.map((arg) => arg.replace(/^(nodes?|no)\//, ''));
   if (names.length === 0 && !flags.has('selector')) throw usageFailure(command, `USAGE: ${usage} [flags]`);
   if (names.length > 0 && flags.text('selector', '') !== '')
     throw usageFailure(command, 'error: cannot specify both a node name and a --selector option');

@@ -94,10 +94,10 @@ function changed(before: readonly Taint[], { added, removed }: TaintChanges, ove
 
 /** Separates resources (`node a b`) from taints (`k=v:NoSchedule k-`). */
 function splitArguments(args: readonly string[]): readonly [resources: readonly string[], specs: readonly string[]] {
-  const isTaint = (word: string): boolean => /[=:]|-$/.test(word);
+  const isTaint = (arg: string): boolean => /[=:]|-$/.test(arg);
   const first = args.findIndex(isTaint);
   const at = first < 0 ? args.length : first;
-  const mixed = args.slice(at).find((word) => !isTaint(word));
+  const mixed = args.slice(at).find((arg) => !isTaint(arg));
   if (mixed !== undefined) throw new Failure(`error: all resources must be specified before taint changes: ${mixed}`);
   return [args.slice(0, at), args.slice(at)];
 }
