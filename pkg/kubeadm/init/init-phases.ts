@@ -323,7 +323,7 @@ const addon: InitPhase = {
     },
     ...addOns.map(({ name, description, objects }) => ({
       name,
-      description: `Install ${name}: ${description}`,
+      description,
       run: async (context: InitContext) => {
         const { node, session, printLine } = context;
         await session.apply(await keepChanges(liveSession(context), objects(node)));

@@ -147,7 +147,8 @@ async function replacePod(
     );
   } catch (cause) {
     if (before !== undefined) await files.write(manifestFile(component), before);
-    // Restoring loses the writes since the backup, so it is only for an old etcd that cannot open what the new one wrote.
+    // Restoring loses the writes since the backup, so it is only for an old etcd that cannot open what the new one
+    // wrote.
     if (before !== undefined && data !== undefined) {
       const isBack = async (): Promise<true | undefined> => {
         const { hash, isReady } = await runningPod(component, context);

@@ -10,7 +10,9 @@ export type DryRun = 'none' | 'client' | 'server';
 const bare = 'unchanged';
 const warned = new WeakSet<Flags>();
 
-/** Parses --dry-run. As in upstream, a deprecated value causes a warning at the point where a command first reads it. */
+/**
+ * Parses --dry-run. As in upstream, a deprecated value causes a warning at the point where a command first reads it.
+ */
 export function dryRunOf({ flags, terminal }: Pick<Call, 'flags' | 'terminal'>): DryRun {
   const value = flags.text('dry-run', 'none');
   if (value === 'none' || value === 'client' || value === 'server') return value;

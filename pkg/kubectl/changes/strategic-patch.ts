@@ -162,7 +162,9 @@ function listsConflict(left: readonly JsonValue[], right: readonly JsonValue[], 
   return items.some((item, at) => patchesConflict(item, others[at] ?? item, schema));
 }
 
-/** Returns the patch that gives `live` everything in `wanted`, and removes what only `before` has. Throws PatchError. */
+/**
+ * Returns the patch that gives `live` everything in `wanted`, and removes what only `before` has. Throws PatchError.
+ */
 export function threeWayStrategicPatch(
   before: JsonObject,
   wanted: JsonObject,

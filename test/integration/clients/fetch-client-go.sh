@@ -1,6 +1,6 @@
 #!/bin/bash
-# fetch-client-go.sh   Downloads Kubernetes' own kubelet, controller manager and scheduler into .cache/clients, from conda-forge: 200 MB. Does nothing if they are
-#                      there, or where there is no micromamba to fetch them with.
+# Downloads upstream's kubelet, controller manager and scheduler from conda-forge into .cache/clients (200 MB).
+# Does nothing if they already exist or if micromamba is not installed.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../../.."
 folder=$PWD/.cache/clients

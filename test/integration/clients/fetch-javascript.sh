@@ -1,6 +1,6 @@
 #!/bin/bash
-# fetch-javascript.sh   Downloads version 2 of the official JavaScript client into .cache/clients, and Node.js 24 if the installed one is older than that
-#                       client needs (22.19): 80 and 50 MB. Does nothing if they are there.
+# Downloads version 2 of the official JavaScript client into .cache/clients (80 MB), and Node.js 24 (50 MB) if the
+# installed version is older than the 22.19 that the client needs. Does nothing if they already exist.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../../.."
 client=@kubernetes/client-node@2.0.2

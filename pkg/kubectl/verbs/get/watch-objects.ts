@@ -55,7 +55,7 @@ function printerFor(call: Call, kind: Kind, printer: Printer | undefined): Print
       return printer(isEvent ? asTyped<KubeObject>({ type, object: reply }) : (reply as KubeObject));
     };
   const lines = new TableLines(styleOf(call, kind, false));
-  const layout: ColumnLayout = { widthMin: 6, blanks: 3, remembered: [] };
+  const layout: ColumnLayout = { widthMin: 6, padding: 3, remembered: [] };
   return (reply, type) =>
     alignColumns(lines.add(tableOfResponse(reply, call.terminal.clock.nowMs()), withEvents ? type : undefined), layout);
 }

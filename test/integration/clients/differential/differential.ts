@@ -103,7 +103,9 @@ const youngAge = / {2}(\d+m\d+s|\d+[ms])\b/;
 const unordered =
   /^(label|annotate) .*--list|^drain |^logs .*(-l|--all-|-f)|^set image .*c=a|^set env .*--from|config get-clusters|^describe .*LimitRange/;
 
-/** Sorts the parts of a text that upstream takes from a Go map: rows of limits, variables of --from, and drain errors. */
+/**
+ * Sorts the parts of a text that upstream takes from a Go map: rows of limits, variables of --from, and drain errors.
+ */
 function withSortedMaps(text: string, command: string): string {
   if (/^set env .*--from/.test(command)) return text.replace(/,(?=\{"name")|[[\]]/g, '\n');
   if (command.startsWith('drain ')) return text.replace(/(, |\[)(?=cannot delete)|\](?=, continuing)/g, '\n');

@@ -26,7 +26,10 @@ import okhttp3.WebSocketListener;
 import okio.BufferedSource;
 import okio.ByteString;
 
-/** The walk with OkHttp and Gson, as in the official Java client. Needs SERVER, CA, TOKEN and WALK, the name of the namespace to work in. */
+/**
+ * Runs the scenario with OkHttp and Gson, as in the official Java client. Needs SERVER, CA, TOKEN and WALK, the name of the
+ * namespace to work in.
+ */
 public final class OkHttpWalk {
   private static final String SERVER = System.getenv("SERVER");
   private static final String MAPS = "/api/v1/namespaces/" + System.getenv("WALK") + "/configmaps";

@@ -1,5 +1,6 @@
 #!/bin/bash
-# curl.sh --http1.1|--http2   The walk with curl and jq. Needs SERVER, CA, TOKEN and WALK, the name of the namespace to work in.
+# Usage: curl.sh --http1.1|--http2
+# Runs the scenario with curl and jq. Needs SERVER, CA, TOKEN and WALK, the namespace to use.
 set -euo pipefail
 ask() { curl -sS --compressed "$version" --cacert "$CA" -H "Authorization: Bearer $TOKEN" "$@"; }
 send() { local method=$1 path=$2 type=$3; ask -X "$method" -H "Content-Type: $type" --data-binary @- "$SERVER$path"; }

@@ -1,4 +1,4 @@
-"""The walk with httpx over HTTP/2. Needs SERVER, CA, TOKEN and WALK, the name of the namespace to work in."""
+"""Runs the scenario with httpx over HTTP/2. Needs SERVER, CA, TOKEN and WALK, the namespace to use."""
 import json
 import os
 

@@ -1,4 +1,4 @@
-"""The walk with the official Python client. Needs KUBECONFIG, FORWARD_PORT and WALK, the name of the namespace to work in."""
+"""Runs the scenario with the official Python client. Needs KUBECONFIG, FORWARD_PORT and WALK, the namespace to use."""
 import json
 import os
 
