@@ -3,28 +3,30 @@ import { splitComponents } from './split-components.ts';
 
 type Main = (argv: readonly string[]) => Promise<void>;
 
-const programs: Readonly<Record<string, () => Promise<{ readonly main: Main }>>> = {
+const components: Readonly<Record<string, () => Promise<{ readonly main: Main }>>> = {
   etcd: () => import('../etcd/main.ts'),
   'kube-apiserver': () => import('../kube-apiserver/main.ts'),
   'kube-controller-manager': () => import('../kube-controller-manager/main.ts'),
   'kube-scheduler': () => import('../kube-scheduler/main.ts'),
 };
 
-const usage = `usage: coxswain all-in-one PROGRAM [flags] -- PROGRAM [flags] ...
+const usage = `Usage: coxswain all-in-one COMPONENT [flags] -- COMPONENT [flags] ...
 
-Runs several programs of the control plane in one process, each with its own flags and ports: ${Object.keys(programs).join(', ')}.
-They take less memory and start sooner than processes of their own, but share one processor, and end together.
+Run several control-plane components in one process, each with its own flags and ports. They use less
+memory and start faster than separate processes, but share one CPU core and exit together.
+
+Components: ${Object.keys(components).join(', ')}
 `;
 
-/** Runs programs of the control plane in this process. When one ends, the others are stopped and the process ends. */
-export async function main(words: readonly string[]): Promise<void> {
-  if (words.length === 0 || words[0] === '--help') {
+/** Runs control-plane components in this process. If one exits, the others are stopped and the process exits. */
+export async function main(args: readonly string[]): Promise<void> {
+  if (args.length === 0 || args[0] === '--help') {
     process.stdout.write(usage);
     return;
   }
   await Promise.all(
-    splitComponents(words, Object.keys(programs)).map(async ({ program, argv }) => {
-      const { main: run } = must(await programs[program]?.(), `${program} is one of the programs`);
+    splitComponents(args, Object.keys(components)).map(async ({ component, argv }) => {
+      const { main: run } = must(await components[component]?.(), `${component} is a known component`);
       await run(argv);
     }),
   );

@@ -3,7 +3,7 @@ import { acceptedRows, checkAccepted, type AcceptedFlags } from '../../pkg/base/
 import { errorMessage } from '../../pkg/base/errors.ts';
 import { OptionError, type OptionRow, type Options } from '../../pkg/base/options.ts';
 import type { ClusterSpec } from '../../pkg/cluster/named/cluster-spec.ts';
-import { withPlace } from '../../pkg/cluster/named/spec-values.ts';
+import { withSource } from '../../pkg/cluster/named/spec-values.ts';
 import { componentNames, type ComponentName } from '../../pkg/cluster/config/component-settings.ts';
 import { acceptedFlags as acceptedByEtcd } from '../etcd/accepted-options.ts';
 import { etcdOptions } from '../etcd/options.ts';
@@ -64,15 +64,15 @@ function checkArgs(spec: ClusterSpec, component: ComponentName): readonly string
 }
 
 /**
- * Checks feature gates and extra flags against the components' own tables, and returns warnings about those without
- * effect. Otherwise a typing error would show only as a control plane that does not start.
+ * Validates feature gates and extra flags against each component's option table, and returns warnings about those that
+ * have no effect. Without this check, a typo would only show up as a control plane that does not start.
  */
 export function checkComponents(spec: ClusterSpec): readonly string[] {
   const gates = new Map(Object.entries(spec.featureGates ?? {}).map(([name, isOn]) => [name, String(isOn)]));
   const warnings = [
     ...readFeatureGates(gates).warnings,
     ...componentNames.flatMap((component) =>
-      withPlace(component, () => checkArgs(spec, component)).map((warning) => `${component}: ${warning}`),
+      withSource(component, () => checkArgs(spec, component)).map((warning) => `${component}: ${warning}`),
     ),
   ];
   if (spec.quick === true) checkQuickArgs(spec.extraArgs ?? []);

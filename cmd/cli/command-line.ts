@@ -1,17 +1,17 @@
 import { OptionError } from '../../pkg/base/option-error.ts';
 
-/** What shell completion offers: fixed words, or a kind of name. */
-export type Completes = readonly string[] | 'cluster' | 'node' | 'file' | 'command';
+/** The shell completions of a value: a fixed list, or a kind of name. */
+export type Completions = readonly string[] | 'cluster' | 'node' | 'file' | 'command';
 
 export interface FlagRow {
   readonly name: string;
   readonly short?: string;
-  /** The placeholder in the help. A flag without one is a switch. */
+  /** The placeholder in the help. A flag without one is boolean. */
   readonly value?: string;
-  /** Makes the value, which is a number, optional: this is the value of the flag alone. */
+  /** Makes a numeric value optional. This is the value when the flag is given alone. */
   readonly bare?: string;
   readonly repeats?: boolean;
-  readonly completes?: Completes;
+  readonly completes?: Completions;
   readonly hidden?: boolean;
   readonly prose: string;
 }
@@ -23,16 +23,16 @@ export interface CommandRow {
   /** The arguments, as the help shows them. */
   readonly usage?: string;
   readonly argumentsMax?: number;
-  readonly completes?: Completes;
-  /** The words from the second argument on are another command line. */
-  readonly passesOn?: boolean;
+  readonly completes?: Completions;
+  /** Everything after the first argument is a command to pass through. */
+  readonly passesThrough?: boolean;
   readonly flags: readonly FlagRow[];
 }
 
 /** A parsed command line. */
 export class CommandLine {
   readonly args: readonly string[];
-  /** The other command line, for a command that has one. */
+  /** The command to pass through, if any. */
   readonly passed: readonly string[];
   readonly #values: ReadonlyMap<string, readonly string[]>;
   constructor(args: readonly string[], passed: readonly string[], values: ReadonlyMap<string, readonly string[]>) {
@@ -43,7 +43,7 @@ export class CommandLine {
   all(name: string): readonly string[] | undefined {
     return this.#values.get(name);
   }
-  /** The values of a flag that repeats, split at commas. */
+  /** Returns the values of a repeatable flag, split at commas. */
   list(name: string): readonly string[] | undefined {
     return this.all(name)?.flatMap((text) => text.split(',').filter((part) => part !== ''));
   }
@@ -52,8 +52,7 @@ export class CommandLine {
   }
   integer(name: string): number | undefined {
     const text = this.text(name);
-    if (text !== undefined && !/^-?\d+$/.test(text))
-      throw new OptionError(`--${name}: "${text}" is not a whole number`);
+    if (text !== undefined && !/^-?\d+$/.test(text)) throw new OptionError(`--${name}: "${text}" is not an integer`);
     return text === undefined ? undefined : Number(text);
   }
   boolean(name: string): boolean | undefined {
@@ -70,7 +69,7 @@ export function flagOf(command: CommandRow, word: string): FlagRow | undefined {
 function valueOf(flag: FlagRow, attached: string | undefined, rest: string[]): string {
   if (flag.value === undefined) {
     if (attached === undefined || attached === 'true' || attached === 'false') return attached ?? 'true';
-    throw new OptionError(`--${flag.name}: "${attached}" is neither true nor false`);
+    throw new OptionError(`--${flag.name}: must be true or false, not "${attached}"`);
   }
   if (attached === undefined && flag.bare !== undefined && !/^\d+$/.test(rest[0] ?? '')) return flag.bare;
   const value = attached ?? (rest[0]?.startsWith('--') === true ? undefined : rest.shift());
@@ -78,13 +77,13 @@ function valueOf(flag: FlagRow, attached: string | undefined, rest: string[]): s
   return value;
 }
 
-/** Parses the words after the command's name. Returns 'help' when they ask for it. */
+/** Parses the arguments after the command name. Returns 'help' for --help or -h. */
 export function parseCommandLine(command: CommandRow, words: readonly string[]): CommandLine | 'help' {
   const [rest, args, values] = [[...words], [] as string[], new Map<string, readonly string[]>()];
   for (let word = rest.shift(); word !== undefined && word !== '--'; word = rest.shift()) {
     if (word === '--help' || word === '-h') return 'help';
     if (word === '-' || !word.startsWith('-')) {
-      if (command.passesOn === true && args.length > 0) return new CommandLine(args, [word, ...rest], values);
+      if (command.passesThrough === true && args.length > 0) return new CommandLine(args, [word, ...rest], values);
       args.push(word);
       continue;
     }
@@ -94,7 +93,7 @@ export function parseCommandLine(command: CommandRow, words: readonly string[]):
     const value = valueOf(flag, word === name ? undefined : (attached ?? ''), rest);
     values.set(flag.name, [...(flag.repeats === true ? (values.get(flag.name) ?? []) : []), value]);
   }
-  if (command.passesOn === true) return new CommandLine(args, rest, values);
+  if (command.passesThrough === true) return new CommandLine(args, rest, values);
   const all = [...args, ...rest];
   const surplus = all[command.argumentsMax ?? Infinity];
   if (surplus !== undefined) throw new OptionError(`unexpected argument "${surplus}"`);

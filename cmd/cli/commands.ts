@@ -6,16 +6,21 @@ import type { CommandName } from './command-names.ts';
 
 const name: FlagRow = { name: 'name', short: 'n', value: 'NAME', completes: 'cluster', prose: 'Select the cluster.' };
 
-/** The Makefile and "coxswain cluster" keep a cluster in a directory, without a name. */
+/** --state-dir selects an unnamed cluster, as created by the Makefile and "coxswain cluster". */
 const selection: readonly FlagRow[] = [
   name,
   {
     name: 'state-dir',
     value: 'DIR',
     completes: 'file',
-    prose: 'Select the cluster of a directory, such as .coxswain.',
+    prose: 'Select the cluster in a state directory, such as .coxswain.',
   },
-  { name: 'driver', value: 'NAME', hidden: true, prose: 'Name the driver of a directory that does not record it.' },
+  {
+    name: 'driver',
+    value: 'NAME',
+    hidden: true,
+    prose: 'Specify the driver of a state directory that does not record it.',
+  },
 ];
 
 const workers: FlagRow = {
@@ -26,7 +31,7 @@ const workers: FlagRow = {
 const apiPort: FlagRow = {
   name: 'api-port',
   value: 'PORT',
-  prose: 'Publish the API server at this port of 127.0.0.1 (default: a free one).',
+  prose: 'Publish the API server on this port of 127.0.0.1 (default: a free port).',
 };
 const kubeconfig: FlagRow = {
   name: 'kubeconfig',
@@ -34,7 +39,7 @@ const kubeconfig: FlagRow = {
   completes: 'file',
   prose: 'Add the context to this file instead of $KUBECONFIG or ~/.kube/config.',
 };
-const retain: FlagRow = { name: 'retain', prose: 'Keep the nodes when the creation fails, for debugging.' };
+const retain: FlagRow = { name: 'retain', prose: 'Keep the nodes for debugging if the creation fails.' };
 
 const hostAccess: readonly FlagRow[] = [
   {
@@ -43,9 +48,9 @@ const hostAccess: readonly FlagRow[] = [
     value: 'HOST:NODE[:ro]',
     repeats: true,
     completes: 'file',
-    prose: 'Share a directory of the host with all nodes, in both directions.',
+    prose: 'Mount a host directory on all nodes.',
   },
-  { name: 'offline', prose: 'Give nodes and pods no outbound access (default: $COXSWAIN_OFFLINE).' },
+  { name: 'offline', prose: 'Block outbound network access from nodes and pods (default: $COXSWAIN_OFFLINE).' },
   {
     name: 'registry',
     value: 'PORT',
@@ -57,7 +62,7 @@ const hostAccess: readonly FlagRow[] = [
 ];
 
 const createFlags: readonly FlagRow[] = [
-  { ...name, prose: 'Name the cluster; the same as the argument.' },
+  { ...name, prose: 'Set the cluster name; equivalent to the NAME argument.' },
   {
     name: 'config',
     short: 'f',
@@ -68,14 +73,14 @@ const createFlags: readonly FlagRow[] = [
   workers,
   { name: 'control-planes', value: 'N', completes: ['1', '3', '5'], prose: 'Run 1, 3 or 5 control-plane nodes.' },
   { name: 'quick', prose: 'Run each node as one process, without kubeadm. Starts faster; intended for tests.' },
-  { name: 'from', value: 'FILE', completes: 'file', prose: 'Restore a file that "coxswain save" wrote.' },
+  { name: 'from', value: 'FILE', completes: 'file', prose: 'Restore a snapshot from "coxswain save".' },
   ...hostAccess,
   {
     name: 'disable',
     value: 'ADD-ONS',
     repeats: true,
     completes: addOnNames,
-    prose: `Leave out add-ons: ${addOnNames.join(', ')}.`,
+    prose: `Disable add-ons: ${addOnNames.join(', ')}.`,
   },
   { name: 'feature-gates', value: 'NAME=BOOL,...', repeats: true, prose: 'Set feature gates of the control plane.' },
   {
@@ -91,7 +96,7 @@ const createFlags: readonly FlagRow[] = [
     prose: 'Run nodes with the namespaces, docker or vagrant driver (default: the first that works).',
   },
   apiPort,
-  { name: 'pod-network-cidr', value: 'CIDR', prose: 'Set the address range of pods (default 172.16.0.0/16).' },
+  { name: 'pod-network-cidr', value: 'CIDR', prose: 'Set the pod CIDR (default 172.16.0.0/16).' },
   { name: 'all-in-one', hidden: true, prose: 'Run the control plane in two processes, to save memory.' },
   {
     name: 'runtime',
@@ -116,7 +121,7 @@ const [clusters, working, installation] = ['Manage clusters', 'Work with a clust
 
 export const shells = ['bash', 'zsh', 'fish', 'powershell'] as const;
 
-/** Feeds the parser, --help, shell completion and docs/reference/cli.md. */
+/** The source of the parser, --help, shell completion and docs/reference/cli.md. */
 export const commands = {
   create: {
     group: clusters,
@@ -139,7 +144,7 @@ export const commands = {
   start: {
     group: clusters,
     summary: 'Start a stopped cluster, or repair a running one',
-    details: 'The cluster keeps its settings. A flag replaces the setting of its name, which can restart the nodes.',
+    details: 'The cluster keeps its settings unless a flag overrides them. Changing a setting can restart the nodes.',
     ...byName,
     flags: [
       ...selection,
@@ -162,9 +167,9 @@ export const commands = {
   },
   save: {
     group: clusters,
-    summary: 'Write a running cluster to a file',
+    summary: 'Save a snapshot of a running cluster to a file',
     details:
-      'The file has the objects, volumes, loaded images and private keys. "coxswain create --from FILE" restores it.',
+      'The snapshot contains the objects, volumes, loaded images and private keys. Restore it with "coxswain create --from FILE".',
     usage: '[NAME] FILE',
     completes: 'file',
     argumentsMax: 2,
@@ -180,7 +185,7 @@ export const commands = {
   },
   reset: {
     group: clusters,
-    summary: 'Return a cluster to the state it was created with',
+    summary: 'Restore a cluster to its initial state',
     ...byName,
     flags: selection,
   },
@@ -208,10 +213,10 @@ export const commands = {
   shell: {
     group: working,
     summary: 'Open a shell, or run a command, on a node',
-    details: 'NODE is m-k8s unless you name another one. Everything after it belongs to the command.',
+    details: 'NODE defaults to m-k8s. All arguments after NODE are passed to the command.',
     usage: '[NODE] [--] [COMMAND...]',
     completes: 'node',
-    passesOn: true,
+    passesThrough: true,
     flags: selection,
   },
   logs: {
@@ -226,15 +231,15 @@ export const commands = {
   dashboard: {
     group: working,
     summary: 'Print the URL of the web dashboard',
-    details: 'With --kubeconfig, --context or a recording, it serves that cluster until you press Ctrl+C.',
+    details: 'With --kubeconfig, --context or a recording, the command serves the dashboard until you press Ctrl+C.',
     ...byName,
     usage: '[NAME | RECORDING]',
     flags: [
       ...selection,
       { name: 'open', prose: 'Open the URL in your browser.' },
-      { ...kubeconfig, prose: 'Show any Kubernetes cluster, as the user of this kubeconfig.' },
-      { name: 'context', value: 'NAME', prose: 'Show this context of the kubeconfig.' },
-      { name: 'port', value: 'PORT', prose: 'Serve the dashboard at this port of 127.0.0.1.' },
+      { ...kubeconfig, prose: 'Show any Kubernetes cluster, using this kubeconfig.' },
+      { name: 'context', value: 'NAME', prose: 'Use this context of the kubeconfig.' },
+      { name: 'port', value: 'PORT', prose: 'Serve the dashboard on this port of 127.0.0.1.' },
     ],
   },
   disconnect: {
@@ -256,7 +261,7 @@ export const commands = {
   },
   doctor: {
     group: installation,
-    summary: 'Check this host, and explain how to fix what is missing',
+    summary: "Check the host's requirements and suggest fixes",
     details: 'The exit code is 1 when no driver can create a cluster.',
     argumentsMax: 0,
     flags: [
@@ -278,7 +283,7 @@ export const commands = {
     group: installation,
     summary: 'Remove cached images and incomplete clusters',
     details:
-      'Existing clusters keep working. The next new cluster downloads and builds its images again. Images in Docker stay.',
+      'Existing clusters keep working. The next new cluster downloads and builds its images again. Docker images are kept.',
     argumentsMax: 0,
     flags: [{ name: 'all', prose: 'Delete all your clusters too, for example before you uninstall Coxswain.' }],
   },

@@ -1,5 +1,5 @@
 import { components, tools } from '../coxswain/subcommands.ts';
-import { flagOf, type CommandRow, type Completes } from './command-line.ts';
+import { flagOf, type CommandRow, type Completions } from './command-line.ts';
 import { commands, type shells } from './commands.ts';
 import { visibleFlags } from './help.ts';
 import { isCommand } from './command-names.ts';
@@ -33,7 +33,7 @@ if [ "$funcstack[1]" = _coxswain ]; then _coxswain; else compdef _coxswain coxsw
 end
 complete -c coxswain -f -a '(__coxswain_complete)'
 `,
-  // Windows PowerShell drops an empty argument, so an empty word goes as a space.
+  // Windows PowerShell drops empty arguments, so an empty word is passed as a space.
   powershell: `Register-ArgumentCompleter -Native -CommandName coxswain -ScriptBlock {
   param($word, $ast, $cursor)
   $words = @($ast.CommandElements | Select-Object -Skip 1 | Where-Object { $_.Extent.EndOffset -le $cursor } | ForEach-Object { "$_" })
@@ -45,12 +45,12 @@ complete -c coxswain -f -a '(__coxswain_complete)'
 
 export interface KnownNames {
   readonly clusters: () => readonly string[];
-  /** The nodes of a cluster, or of the one that a command without a name means. */
+  /** Returns the node names of a cluster, or of the default cluster. */
   readonly nodes: (cluster: string | undefined) => Promise<readonly string[]>;
 }
 
 async function namesOf(
-  kind: Completes | undefined,
+  kind: Completions | undefined,
   words: readonly string[],
   known: KnownNames,
 ): Promise<readonly string[]> {
@@ -61,7 +61,7 @@ async function namesOf(
   return kind;
 }
 
-/** The candidates for the last of the words after `coxswain`. */
+/** Returns the completions for the last argument. */
 export async function complete(words: readonly string[], known: KnownNames): Promise<readonly string[]> {
   const typed = (words.at(-1) ?? '').trim();
   const matching = (names: readonly string[], start = typed): readonly string[] =>
@@ -77,7 +77,7 @@ export async function complete(words: readonly string[], known: KnownNames): Pro
   const command: CommandRow = commands[name];
   const values = (flag: string): Promise<readonly string[]> => namesOf(flagOf(command, flag)?.completes, words, known);
   const [before = '', previous = ''] = [words.at(-3), words.at(-2)];
-  // bash makes a word of the "=" in --driver=docker. Other shells do not.
+  // bash treats the "=" in --driver=docker as a separate word. Other shells do not.
   if (typed === '=') return values(previous);
   if (previous === '=') return matching(await values(before));
   const [, flag] = /^(--[^=]+)=/.exec(typed) ?? [];

@@ -1,7 +1,7 @@
 import { OptionError, Options, type OptionRow } from '../../pkg/base/options.ts';
 import type { ComponentArg } from '../../pkg/cluster/config/component-settings.ts';
 
-/** What a component would parse from these flags. Throws an OptionError for an unknown flag or a value of another type. */
+/** Parses flags as the component would. Throws an OptionError for an unknown flag or a value of the wrong type. */
 export function optionsOfArgs(
   rows: readonly OptionRow[],
   args: readonly Pick<ComponentArg, 'name' | 'value'>[],

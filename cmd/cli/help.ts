@@ -4,7 +4,7 @@ import { commands } from './commands.ts';
 
 const width = 100;
 
-/** Breaks a text into lines; all but the first start with `indent` spaces. */
+/** Wraps text, indenting every line but the first by `indent` spaces. */
 export function wrapped(text: string, indent: number, columns = width): string {
   const lines = text.match(new RegExp(`\\S.{0,${columns - indent - 1}}(?=\\s|$)|\\S+`, 'g')) ?? [];
   return lines.join(`\n${' '.repeat(indent)}`);
@@ -20,7 +20,7 @@ export function flagSyntax({ name, short, value, bare }: FlagRow): string {
   return `${short === undefined ? '' : `-${short}, `}--${name}${placeholder}`;
 }
 
-export function flagProse({ prose, repeats }: FlagRow): string {
+export function flagDescription({ prose, repeats }: FlagRow): string {
   return repeats === true ? `${prose} Repeatable.` : prose;
 }
 
@@ -36,7 +36,7 @@ export function usageLine(name: string, { usage, flags }: CommandRow): string {
 
 export function commandHelp(name: string, command: CommandRow): string {
   const flags = visibleFlags(command).map(
-    (flag) => [`${flag.short === undefined ? '    ' : ''}${flagSyntax(flag)}`, flagProse(flag)] as const,
+    (flag) => [`${flag.short === undefined ? '    ' : ''}${flagSyntax(flag)}`, flagDescription(flag)] as const,
   );
   const about = wrapped(`${command.summary}. ${command.details ?? ''}`.trim(), 0);
   return `${about}\n\nUsage: ${usageLine(name, command)}\n${flags.length === 0 ? '' : `\nFlags:\n${twoColumns(flags)}`}`;

@@ -1,4 +1,4 @@
-/** The commands that work with a cluster and leave its nodes as they are. */
+/** Commands that inspect or use a running cluster. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, statSync } from 'node:fs';
@@ -12,7 +12,7 @@ import { entryNames } from '../../pkg/cluster/named/kubeconfig-text.ts';
 import { loadClusterImages } from '../../pkg/cluster/named/load-images.ts';
 import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
 import { isNodeName, runningNode, setNodeLink } from '../../pkg/cluster/named/running-node.ts';
-import { withPlace, hostPathOf, choiceOf } from '../../pkg/cluster/named/spec-values.ts';
+import { withSource, hostPathOf, choiceOf } from '../../pkg/cluster/named/spec-values.ts';
 import { describeLoaded } from '../../pkg/cluster/images/load-images.ts';
 import { ClusterError } from '../../pkg/cluster/cluster-error.ts';
 import { printStatus } from '../../pkg/cluster/print-status.ts';
@@ -22,7 +22,7 @@ import type { Session } from './session.ts';
 
 export function outputFormat<T extends string>(line: CommandLine, formats: readonly T[]): T | undefined {
   const text = line.text('output');
-  return text === undefined ? undefined : withPlace('--output', () => choiceOf(text, formats));
+  return text === undefined ? undefined : withSource('--output', () => choiceOf(text, formats));
 }
 
 function table(rows: readonly (readonly string[])[]): string {
@@ -38,7 +38,7 @@ export async function list(line: CommandLine, session: Session): Promise<void> {
   const summaries = await clusters.list();
   if (format === 'json') return session.write(`${JSON.stringify(summaries, undefined, 2)}\n`);
   if (summaries.length === 0)
-    return void process.stderr.write('You have no clusters. "coxswain create" creates one.\n');
+    return void process.stderr.write('No clusters found. Run "coxswain create" to create one.\n');
   const rows = summaries.map(({ name, status, nodes, nodesUp, driver = '-', server = '-' }) => [
     ...[name, status, nodes === undefined ? '-' : `${nodesUp}/${nodes}`, driver, server],
   ]);
@@ -48,7 +48,7 @@ export async function list(line: CommandLine, session: Session): Promise<void> {
 
 export async function status(line: CommandLine, session: Session): Promise<void> {
   const cluster = selectCluster(line, session, line.args[0]).cluster.open();
-  const write = (text: string): void => session.say(text.replace(/\n$/, ''));
+  const write = (text: string): void => session.print(text.replace(/\n$/, ''));
   if (!(await printStatus(cluster, write))) process.exitCode = 1;
 }
 
@@ -57,13 +57,13 @@ export async function kubeconfig(line: CommandLine, session: Session): Promise<v
   const file = line.text('kubeconfig');
   if (line.boolean('merge') !== true && file === undefined) return session.write(clusters.kubeconfig(name));
   const files = await clusters.mergeKubeconfig(name, file === undefined ? undefined : hostPathOf(file, process.cwd()));
-  session.say(`The current context of ${files.join(' and ')} is ${entryNames(name).context}.`);
+  session.print(`The current context of ${files.join(' and ')} is ${entryNames(name).context}.`);
 }
 
 export async function load(line: CommandLine, session: Session): Promise<void> {
-  // As kind spells it: "load docker-image app:1".
+  // Accept kind's syntax: "load docker-image app:1".
   const sources = line.args.slice(/^(docker-image|image-archive)$/.test(line.args[0] ?? '') ? 1 : 0);
-  if (sources.length === 0) throw new OptionError('name an image, for example "coxswain load app:1"');
+  if (sources.length === 0) throw new OptionError('specify an image, for example "coxswain load app:1"');
   session.write(describeLoaded(await loadClusterImages(selectCluster(line, session).cluster, sources)));
 }
 
@@ -71,14 +71,14 @@ export async function shell(line: CommandLine, session: Session): Promise<void> 
   const [name = 'm-k8s'] = line.args;
   if (!isNodeName(name))
     throw new OptionError(
-      `"${name}" is not a node, such as w1-k8s; select a cluster with --name, and put -- before a command`,
+      `"${name}" is not a node name such as w1-k8s; use --name to select a cluster, and -- before a command`,
     );
   const node = await runningNode(selectCluster(line, session).cluster.open().driver, name);
   if (node.shell !== undefined) {
     process.exitCode = await node.shell(line.passed);
     return;
   }
-  if (line.passed.length === 0) throw new OptionError('this driver has no interactive shell; name a command');
+  if (line.passed.length === 0) throw new OptionError('this driver has no interactive shell; specify a command');
   const { code, stdout, stderr } = await node.exec(line.passed);
   session.write(stdout);
   process.stderr.write(stderr);
@@ -97,21 +97,21 @@ export async function logs(line: CommandLine, session: Session): Promise<void> {
     exportLogs({ stateDirectory: cluster.stateDirectory, nodes, kubectl: builtInKubectl(cluster) }, directory),
   );
   for (const problem of problems) session.warn(problem);
-  session.say(`The logs are in ${directory}`);
+  session.print(`Exported logs to ${directory}`);
 }
 
 export function setLink(isUp: boolean): (line: CommandLine, session: Session) => Promise<void> {
   return async (line, session) => {
     const [node] = line.args;
-    if (node === undefined) throw new OptionError('name a node, such as w1-k8s');
-    session.say(await setNodeLink(selectCluster(line, session).cluster.open().driver, node, isUp));
+    if (node === undefined) throw new OptionError('specify a node, such as w1-k8s');
+    session.print(await setNodeLink(selectCluster(line, session).cluster.open().driver, node, isUp));
   };
 }
 
 function openBrowser(url: string, session: Session): void {
   const opener = process.platform === 'darwin' ? 'open' : process.platform === 'win32' ? 'explorer.exe' : 'xdg-open';
   spawn(opener, [url], { detached: true, stdio: 'ignore' })
-    .on('error', () => session.warn(`cannot run ${opener}; open the URL yourself`))
+    .on('error', () => session.warn(`cannot run ${opener}; open the URL manually`))
     .unref();
 }
 

@@ -1,10 +1,10 @@
-/** The commands about this host and this installation. */
+/** Commands that report on the host and the installation. */
 import { version as coxswainVersion } from '../../package.json';
 import { gitVersion } from '../../pkg/apiserver/site/version.ts';
 import { automaticDrivers, checkDriver } from '../../pkg/cluster/named/drivers.ts';
 import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
 import { pruneCache } from '../../pkg/cluster/named/prune-cache.ts';
-import { withPlace } from '../../pkg/cluster/named/spec-values.ts';
+import { withSource } from '../../pkg/cluster/named/spec-values.ts';
 import { isUsable, type HostCheck } from '../../pkg/cluster/host/host-check.ts';
 import { cacheDirectory } from '../../pkg/cluster/images/host-user.ts';
 import type { CommandLine } from './command-line.ts';
@@ -16,7 +16,7 @@ import { parseDriver } from '../../pkg/cluster/config/driver-features.ts';
 export function version(line: CommandLine, session: Session): void {
   const platform = `${process.platform}/${process.arch}`;
   const parts = { coxswain: coxswainVersion, kubernetes: gitVersion, node: process.version, platform };
-  session.say(
+  session.print(
     outputFormat(line, ['json']) === 'json'
       ? JSON.stringify(parts, undefined, 2)
       : `coxswain ${coxswainVersion} (Kubernetes ${gitVersion}, Node.js ${process.version}, ${platform})`,
@@ -28,16 +28,16 @@ function checkLines({ name, status, detail, fix }: HostCheck): string {
 }
 
 export async function doctor(line: CommandLine, session: Session): Promise<void> {
-  const [asked, format] = [line.text('driver'), outputFormat(line, ['json'])];
-  const names = asked === undefined ? automaticDrivers : [withPlace('--driver', () => parseDriver(asked))];
+  const [requested, format] = [line.text('driver'), outputFormat(line, ['json'])];
+  const names = requested === undefined ? automaticDrivers : [withSource('--driver', () => parseDriver(requested))];
   const drivers = await Promise.all(names.map(async (name) => ({ name, checks: await checkDriver(name) })));
   const chosen = drivers.find(({ checks }) => isUsable(checks))?.name;
   if (chosen === undefined) process.exitCode = 1;
-  if (format === 'json') return session.say(JSON.stringify({ driver: chosen ?? null, drivers }, undefined, 2));
+  if (format === 'json') return session.print(JSON.stringify({ driver: chosen ?? null, drivers }, undefined, 2));
   for (const { name, checks } of drivers)
-    session.say(`Driver ${driverTitle(name)}\n${checks.map(checkLines).join('')}`);
-  const flag = asked === undefined ? '' : ` --driver=${asked}`;
-  session.say(
+    session.print(`Driver ${driverTitle(name)}\n${checks.map(checkLines).join('')}`);
+  const flag = requested === undefined ? '' : ` --driver=${requested}`;
+  session.print(
     chosen === undefined
       ? `"coxswain create${flag}" cannot work until you fix the failed checks of one driver.`
       : `"coxswain create${flag}" will use the ${chosen} driver.`,
@@ -49,12 +49,12 @@ export async function prune(line: CommandLine, session: Session): Promise<void> 
   const clusters = new NamedClusters(host);
   for (const name of clusters.names({ leftovers: true }))
     if (line.boolean('all') === true ? await clusters.delete(name) : await clusters.deleteIfIncomplete(name))
-      session.say(`Deleted the cluster "${name}".`);
+      session.print(`Deleted the cluster "${name}".`);
   const cache = cacheDirectory(process.env);
   const removed = await host.progress.phase('cache emptied', () =>
     pruneCache(cache, host.bundle, line.boolean('all') === true),
   );
-  session.say(
-    removed.length === 0 ? `${cache} has nothing to remove.` : `Removed from ${cache}: ${removed.join(', ')}`,
+  session.print(
+    removed.length === 0 ? `Nothing to remove in ${cache}.` : `Removed from ${cache}: ${removed.join(', ')}`,
   );
 }

@@ -3,7 +3,10 @@ import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { lockHolderVariable } from '../../pkg/cluster/named/cluster-lock.ts';
 
-/** Until the returned function is called, a signal runs `cleanUp` and ends the process, unless that returns 'ignore'. */
+/**
+ * Runs `cleanUp` on a termination signal, then exits unless it returned 'ignore'. Returns a function that removes the
+ * handlers.
+ */
 export function onInterruption(cleanUp: () => 'ignore' | undefined): () => void {
   const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
   const handle = (signal: NodeJS.Signals): void => {
@@ -13,19 +16,19 @@ export function onInterruption(cleanUp: () => 'ignore' | undefined): () => void 
   return () => signals.forEach((signal) => process.off(signal, handle));
 }
 
-/** A signal from `kill` does not reach child processes, as Ctrl+C does. Linux only. */
+/** Terminates child processes, which a signal from `kill` does not reach, unlike Ctrl+C. Linux only. */
 function endChildren(): void {
   try {
     const children = readFileSync(`/proc/self/task/${process.pid}/children`, 'utf8').match(/\d+/g) ?? [];
     for (const pid of children) process.kill(Number(pid), 'SIGTERM');
   } catch {
-    // The deletion that follows ends the processes of the nodes anyway.
+    // The deletion that follows terminates the nodes' processes anyway.
   }
 }
 
 /**
- * Deletes a cluster that this process is creating. The creation cannot be cancelled, so another process deletes while
- * this one is blocked, and borrows its lock.
+ * Deletes the cluster that this process is creating. Creation cannot be cancelled, so this process blocks while a child
+ * process borrows its lock and deletes the cluster.
  */
 export function deleteUnfinished(name: string): void {
   endChildren();

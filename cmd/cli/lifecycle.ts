@@ -1,4 +1,4 @@
-/** The commands that create, change and delete clusters. */
+/** Commands that create, change and delete clusters. */
 import path from 'node:path';
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { shellArgument } from '../../pkg/cluster/named/fix-commands.ts';
@@ -28,11 +28,13 @@ const pathFlag = (line: CommandLine, flag: string): string | undefined => {
 function reportRunning(session: Session, name: string | undefined, running: RunningCluster): void {
   const { driver, progress } = running.options;
   reportNotices(session, running);
-  session.say(`The cluster${name === undefined ? '' : ` "${name}"`} is ready (${progress.totalSeconds.toFixed(1)} s).`);
-  if (driver.pageAddress !== undefined) session.say(`Dashboard: ${driver.pageAddress}`);
+  session.print(
+    `The cluster${name === undefined ? '' : ` "${name}"`} is ready (${progress.totalSeconds.toFixed(1)} s).`,
+  );
+  if (driver.pageAddress !== undefined) session.print(`Dashboard: ${driver.pageAddress}`);
 }
 
-/** Runs a creation, and deletes the unfinished cluster when the user interrupts it. */
+/** Creates a cluster, and deletes it if the user interrupts the creation. */
 async function creating(
   session: Session,
   clusters: NamedClusters,
@@ -56,38 +58,38 @@ async function creating(
   const file = options.kubeconfig === undefined ? '' : ` --kubeconfig=${shellArgument(options.kubeconfig)}`;
   const kubectl =
     (findExecutable('kubectl') ?? findExecutable('kubectl.exe')) === undefined ? 'coxswain kubectl' : 'kubectl';
-  session.say(`The current context is ${entryNames(name).context}. Try: ${kubectl}${file} get nodes`);
+  session.print(`The current context is ${entryNames(name).context}. Try: ${kubectl}${file} get nodes`);
 }
 
 export async function create(line: CommandLine, session: Session): Promise<void> {
   const file = line.text('config');
   const config = file === undefined ? undefined : readConfigFile(file);
   for (const warning of config?.warnings ?? []) session.warn(warning);
-  const asked = specOfFlags(line, process.cwd(), config?.spec);
+  const requested = specOfFlags(line, process.cwd(), config?.spec);
   const from = pathFlag(line, 'from') ?? config?.from;
   const name = givenName(line, line.args[0]) ?? config?.name ?? environmentName() ?? defaultName;
-  checkSpec(asked);
-  if (from !== undefined) checkRestorable(asked);
-  if (asked.featureGates !== undefined || asked.extraArgs !== undefined) {
-    // Loaded only here: it brings the option tables of all components.
+  checkSpec(requested);
+  if (from !== undefined) checkRestorable(requested);
+  if (requested.featureGates !== undefined || requested.extraArgs !== undefined) {
+    // Loaded on demand: it imports the option tables of all components.
     const { checkComponents } = await import('./check-components.ts');
-    for (const warning of checkComponents(asked)) session.warn(warning);
+    for (const warning of checkComponents(requested)) session.warn(warning);
   }
   const clusters = new NamedClusters(session.host());
   clusters.checkFree(name);
   if (from !== undefined) await readManifest(from);
-  const choice = await chooseDriver({ ...asked, from });
-  session.say(`Creating the cluster "${name}"`);
+  const choice = await chooseDriver({ ...requested, from });
+  session.print(`Creating the cluster "${name}"`);
   reportDriver(session, choice);
   const kubeconfig = pathFlag(line, 'kubeconfig') ?? config?.kubeconfig;
   await creating(session, clusters, name, { from, kubeconfig, retain: line.boolean('retain') === true }, (options) =>
-    clusters.create(name, { ...asked, driver: choice.driver }, options),
+    clusters.create(name, { ...requested, driver: choice.driver }, options),
   );
 }
 
 export async function fork(line: CommandLine, session: Session): Promise<void> {
   const target = line.args.at(-1);
-  if (target === undefined) throw new OptionError('name the copy, for example "coxswain fork second"');
+  if (target === undefined) throw new OptionError('specify a name for the copy, for example "coxswain fork second"');
   const { cluster, clusters } = selectCluster(line, session, line.args.at(-2));
   const port = line.integer('api-port');
   checkSpec({ apiPort: port });
@@ -110,20 +112,20 @@ export async function reset(line: CommandLine, session: Session): Promise<void> 
 
 export async function stop(line: CommandLine, session: Session): Promise<void> {
   await selectCluster(line, session, line.args[0]).cluster.stop();
-  session.say('The cluster is stopped, and keeps its data. "coxswain start" starts it again.');
+  session.print('Stopped the cluster and kept its data. Run "coxswain start" to start it again.');
 }
 
 export async function upgrade(line: CommandLine, session: Session): Promise<void> {
   const { cluster, host } = selectCluster(line, session, line.args[0]);
   await cluster.upgrade();
-  session.say(`The cluster is upgraded (${host.progress.totalSeconds.toFixed(1)} s).`);
+  session.print(`Upgraded the cluster (${host.progress.totalSeconds.toFixed(1)} s).`);
 }
 
 export async function save(line: CommandLine, session: Session): Promise<void> {
   const file = line.args.at(-1);
-  if (file === undefined) throw new OptionError('name the file, for example "coxswain save cluster.tar"');
+  if (file === undefined) throw new OptionError('specify a file, for example "coxswain save cluster.tar"');
   await saveAndReport(session, selectCluster(line, session, line.args.at(-2)).cluster, file);
-  session.write(`"coxswain create NAME --from ${shellArgument(file)}" restores it, also on another host.\n`);
+  session.write(`To restore it on any host, run "coxswain create NAME --from ${shellArgument(file)}".\n`);
 }
 
 export async function deleteClusters(line: CommandLine, session: Session): Promise<void> {
@@ -131,7 +133,7 @@ export async function deleteClusters(line: CommandLine, session: Session): Promi
   const named = [...new Set([...line.args, ...(flag === undefined ? [] : [flag])])];
   const isAll = line.boolean('all') === true;
   if (isAll && (named.length > 0 || line.text('state-dir') !== undefined))
-    throw new OptionError('--all: selects every cluster, so it takes no name or directory');
+    throw new OptionError('--all cannot be combined with a cluster name or --state-dir');
   if (line.text('state-dir') !== undefined) return selectCluster(line, session, named[0]).cluster.delete();
   const clusters = new NamedClusters(session.host());
   const names = isAll
@@ -147,7 +149,7 @@ export async function deleteClusters(line: CommandLine, session: Session): Promi
       session.selector = { name };
       const existed = await clusters.delete(name, kubeconfig === undefined ? undefined : path.resolve(kubeconfig));
       const others = clusters.names().length === 0 ? '' : ` Your clusters: ${clusters.names().join(', ')}`;
-      if (existed) session.say(`Deleted the cluster "${name}".`);
-      else if (!isAll) session.say(`There is no cluster named "${name}".${others}`);
+      if (existed) session.print(`Deleted the cluster "${name}".`);
+      else if (!isAll) session.print(`There is no cluster named "${name}".${others}`);
     });
 }

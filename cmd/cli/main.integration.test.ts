@@ -25,7 +25,7 @@ function bash(script: string, variables: Readonly<Record<string, string>> = {}) 
   return { status, stdout, stderr };
 }
 
-/** The files of a cluster that is not running. */
+/** Writes the state directory of a stopped cluster. */
 function stoppedCluster(name: string): void {
   const directory = path.join(state, 'coxswain/clusters', name);
   const names = { context: 'admin', cluster: 'kubernetes', user: 'admin' };
@@ -49,9 +49,9 @@ test('the version names Coxswain and Kubernetes', () => {
 
 test.each([
   ['get clusters', 2, 'Did you mean "coxswain list"?'],
-  ['create cluster --name dev', 1, 'a cluster named "dev" exists already'],
+  ['create cluster --name dev', 1, 'a cluster named "dev" already exists'],
   ['create --quick --arg etcd:--snapshot-count=1', 2, 'needs a cluster without --quick'],
-  ['status', 1, 'name one of your clusters with --name: dev, test, third'],
+  ['status', 1, 'select one of your clusters with --name: dev, test, third'],
 ])('"coxswain %s" fails with code %d and creates nothing', (words, status, message) => {
   expect(bash(`coxswain ${words}`)).toMatchObject({ status, stderr: expect.stringContaining(message) as string });
   expect(readdirSync(path.join(state, 'coxswain/clusters'))).toEqual(['dev', 'test', 'third']);

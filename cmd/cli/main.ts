@@ -1,6 +1,6 @@
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
-import { withPlace, choiceOf } from '../../pkg/cluster/named/spec-values.ts';
+import { withSource, choiceOf } from '../../pkg/cluster/named/spec-values.ts';
 import { parseCommandLine, type CommandLine } from './command-line.ts';
 import { commands, shells } from './commands.ts';
 import { complete, completionScripts } from './completion.ts';
@@ -24,7 +24,7 @@ const actions: Readonly<Record<CommandName, (line: CommandLine, session: Session
   ...{ load, kubeconfig, shell, logs, dashboard, disconnect: setLink(false), connect: setLink(true) },
   ...{ doctor, version, prune, help },
   completion: ({ args: [name = ''] }, session) =>
-    session.write(completionScripts[withPlace('SHELL', () => choiceOf(name, shells))]),
+    session.write(completionScripts[withSource('SHELL', () => choiceOf(name, shells))]),
 };
 
 async function printCompletions(words: readonly string[], session: Session): Promise<void> {
@@ -35,7 +35,7 @@ async function printCompletions(words: readonly string[], session: Session): Pro
   for (const word of found) session.write(`${word}\n`);
 }
 
-/** Users of kind type "create cluster" and "delete clusters --all". */
+/** Accepts kind's syntax: "create cluster" and "delete clusters --all". */
 function withoutNoun(name: string, words: readonly string[]): readonly string[] {
   const isNoun = words[0] === 'cluster' || (words[0] === 'clusters' && (name === 'list' || words.length > 1));
   return isNoun && /^(create|delete|list|start|stop)$/.test(name) ? words.slice(1) : words;

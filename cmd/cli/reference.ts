@@ -2,10 +2,10 @@ import { clusterFlags } from '../cluster/flags.ts';
 import { components, tools } from '../coxswain/subcommands.ts';
 import type { CommandRow } from './command-line.ts';
 import { commands } from './commands.ts';
-import { flagProse, flagSyntax, nameRule, usageLine, visibleFlags, wrapped } from './help.ts';
+import { flagDescription, flagSyntax, nameRule, usageLine, visibleFlags, wrapped } from './help.ts';
 
 const variables = {
-  COXSWAIN_CLUSTER: 'Names the cluster for commands that name none.',
+  COXSWAIN_CLUSTER: 'Selects the cluster when a command has no NAME.',
   COXSWAIN_OFFLINE: 'With `1`, makes `--offline` the default.',
   KUBECONFIG: 'Lists the kubeconfig files. The first one that exists gets the context, or else the last one.',
   XDG_STATE_HOME: 'Holds the clusters, in `coxswain/clusters`. The default is `~/.local/state`.',
@@ -13,7 +13,7 @@ const variables = {
     'Holds the images that clusters share, in `coxswain`. The default is `~/.cache`, or `/var/cache` for root.',
 };
 
-/** Quoted commands become code. */
+/** Formats quoted commands as code. */
 const markdown = (prose: string): string => prose.replace(/"([^"]{2,})"/g, '`$1`');
 const paragraph = (prose: string): string => wrapped(markdown(prose), 0, 120);
 
@@ -29,7 +29,7 @@ function section(name: string, command: CommandRow): readonly string[] {
     `Usage: \`${usageLine(name, command)}\``,
     ...table(
       'Flag',
-      visibleFlags(command).map((flag) => [flagSyntax(flag), flagProse(flag)]),
+      visibleFlags(command).map((flag) => [flagSyntax(flag), flagDescription(flag)]),
     ),
   ];
 }

@@ -18,25 +18,25 @@ export function driverTitle(driver: DriverChoice['driver']): string {
 }
 
 export function reportDriver(session: Session, { driver, checks, skipped }: DriverChoice): void {
-  for (const reason of skipped) session.say(`Skipping driver ${reason}`);
-  session.say(`Using driver ${driverTitle(driver)}`);
+  for (const reason of skipped) session.print(`Skipping driver ${reason}`);
+  session.print(`Using driver ${driverTitle(driver)}`);
   for (const { name, status, detail } of checks)
     if (status === 'warning') session.warn(`${name}: ${detail} ("coxswain doctor" explains the fix)`);
 }
 
-/** What the user should know about a cluster that has started. */
+/** Prints the limitations and the registry address of a cluster that has started. */
 export function reportNotices(session: Session, { nodes, spec, options }: RunningCluster): void {
   session.write(notices(nodes));
   const notice = driverTraits[options.driver.name].isSelfContained ? networkNotice(options.stateDirectory) : undefined;
   if (notice !== undefined) session.warn(notice);
   if (settingsOf(spec, process.env).network.offline)
-    session.say(
-      'The cluster is offline: it has nginx, busybox and the images of "coxswain load IMAGE".\n"coxswain start --offline=false" lets it pull from registries.',
+    session.print(
+      'The cluster is offline. Only nginx, busybox and images from "coxswain load IMAGE" are available.\nTo pull from registries, run "coxswain start --offline=false".',
     );
-  if (spec.registryPort !== undefined) session.say(`Registry: localhost:${spec.registryPort}`);
+  if (spec.registryPort !== undefined) session.print(`Registry: localhost:${spec.registryPort}`);
 }
 
-/** Under sudo, gives a file to the user who typed the command. Only its owner can read it. */
+/** Under sudo, makes the invoking user the owner of a file, which only its owner can read. */
 export function giveToUser(file: string): void {
   const { ids } = invokingUser(process.env);
   if (ids !== undefined) chownSync(file, ids.uid, ids.gid);
@@ -52,7 +52,7 @@ export async function saveAndReport(session: Session, cluster: LocalCluster, nam
     return cluster.save(file).finally(release);
   });
   giveToUser(file);
-  session.say(
-    `${name} has ${(bytes / 2 ** 20).toFixed(1)} MB, and the keys of the cluster; it stood still for ${pausedMs} ms`,
+  session.print(
+    `Saved ${name} (${(bytes / 2 ** 20).toFixed(1)} MB, cluster paused for ${pausedMs} ms). It contains the cluster's private keys.`,
   );
 }

@@ -3,20 +3,20 @@ import { OptionError } from '../../pkg/base/option-error.ts';
 import { nearestStateDirectory } from '../../pkg/cluster/named/home-directories.ts';
 import { LocalCluster, type ClusterHost } from '../../pkg/cluster/named/local-cluster.ts';
 import { defaultName, NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
-import { withPlace } from '../../pkg/cluster/named/spec-values.ts';
+import { withSource } from '../../pkg/cluster/named/spec-values.ts';
 import type { CommandLine } from './command-line.ts';
 import type { Session } from './session.ts';
 import { parseDriver } from '../../pkg/cluster/config/driver-features.ts';
 
 export interface Selected {
-  /** Undefined for the cluster of a directory. */
+  /** Undefined for a cluster that was selected by its state directory. */
   readonly name: string | undefined;
   readonly cluster: LocalCluster;
   readonly clusters: NamedClusters;
   readonly host: ClusterHost;
 }
 
-/** The name that the command line gives, as an argument or with --name. */
+/** Returns the cluster name from the argument or from --name. */
 export function givenName(line: CommandLine, argument: string | undefined): string | undefined {
   const flag = line.text('name');
   if (flag !== undefined && argument !== undefined && flag !== argument)
@@ -30,8 +30,8 @@ export function environmentName(): string | undefined {
 }
 
 /**
- * Returns the existing cluster that a command is about. A user without named clusters may mean that of the Makefile.
- * A command that loses data never guesses.
+ * Returns the existing cluster that a command applies to. If the user has no named clusters, it falls back to the one
+ * in .coxswain. Destructive commands never fall back.
  */
 export function selectCluster(
   line: CommandLine,
@@ -50,10 +50,10 @@ export function selectCluster(
   if (directory !== undefined) {
     if (given !== undefined) throw new OptionError('--state-dir: select the cluster either by name or by directory');
     session.selector = { stateDirectory: directory };
-    const driver = driverName === undefined ? undefined : withPlace('--driver', () => parseDriver(driverName));
+    const driver = driverName === undefined ? undefined : withSource('--driver', () => parseDriver(driverName));
     return { name: undefined, cluster: new LocalCluster(path.resolve(directory), host, { driver }), clusters, host };
   }
-  if (driverName !== undefined) throw new OptionError('--driver: a cluster keeps the driver that created it');
+  if (driverName !== undefined) throw new OptionError('--driver: the driver of an existing cluster cannot be changed');
   const name = given ?? environmentName() ?? (losesData ? defaultName : clusters.impliedName());
   const cluster = clusters.get(name);
   session.selector = { name };

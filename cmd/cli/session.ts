@@ -11,7 +11,7 @@ export interface Installation {
   readonly deployDirectory?: string | undefined;
 }
 
-/** The output of one command. Advice in it names the cluster that the command is about. */
+/** The output of one command. Suggested commands in it are rewritten to select the same cluster. */
 export class Session {
   selector: ClusterSelector | undefined;
 
@@ -19,15 +19,15 @@ export class Session {
     process.stdout.write(text);
   };
 
-  readonly say = (line: string): void => this.write(`${withClusterSelector(this.selector, line)}\n`);
+  readonly print = (line: string): void => this.write(`${withClusterSelector(this.selector, line)}\n`);
 
   readonly warn = (line: string): void => {
     process.stderr.write(`Warning: ${withClusterSelector(this.selector, line)}\n`);
   };
 
-  /** The installation that this process belongs to, unless flags name another one. */
+  /** Describes the running installation, or the one that `installation` points to. */
   host(installation: Installation = {}): ClusterHost {
-    // Images and nodes have files for users other than root. Secrets are written with a mode of their own.
+    // Files in images and on nodes must be readable by non-root users. Secrets are written with an explicit mode.
     process.umask(0o022);
     const bundle = path.resolve(installation.bundle ?? realpathSync(process.argv[1] ?? ''));
     const deployDirectory = path.resolve(
@@ -36,11 +36,11 @@ export class Session {
     if (!existsSync(path.join(deployDirectory, 'images')))
       throw new ClusterError(
         'missing-program',
-        `${deployDirectory} does not exist: this installation has the components of a node only`,
+        `${deployDirectory} does not exist: this installation contains only the node components`,
         'run the command from a checkout of the project, or install it with "npm install -g"',
       );
     const progress = new Progress(this.write, () => performance.now(), process.stdout.isTTY === true);
-    return { bundle, deployDirectory, driverOf: driverOfSpec, env: process.env, progress, say: this.say };
+    return { bundle, deployDirectory, driverOf: driverOfSpec, env: process.env, progress, print: this.print };
   }
 
   /** Prints the cause and the fix of a ClusterError, and sets the exit code. */

@@ -1,6 +1,6 @@
 import { withChanges, type ClusterSpec } from '../../pkg/cluster/named/cluster-spec.ts';
 import {
-  withPlace,
+  withSource,
   caFile,
   choiceOf,
   parseComponentArg,
@@ -11,19 +11,19 @@ import {
 import type { CommandLine } from './command-line.ts';
 import { parseDriver } from '../../pkg/cluster/config/driver-features.ts';
 
-/** The settings of a config file with those of the flags. A flag replaces a value, and adds to a list. */
+/** Merges flags into the settings of a config file. Flags override values and extend lists. */
 export function specOfFlags(line: CommandLine, directory: string, file: ClusterSpec = {}): ClusterSpec {
   const added = <T>(flag: string, listed: readonly T[] | undefined, parse: (text: string) => T) => {
-    const given = line.all(flag)?.map((text) => withPlace(`--${flag}`, () => parse(text)));
+    const given = line.all(flag)?.map((text) => withSource(`--${flag}`, () => parse(text)));
     return given === undefined ? undefined : [...(listed ?? []), ...given];
   };
   const choice = <T extends string>(flag: string, choices: readonly T[]): T | undefined => {
     const text = line.text(flag);
-    return text === undefined ? undefined : withPlace(`--${flag}`, () => choiceOf(text, choices));
+    return text === undefined ? undefined : withSource(`--${flag}`, () => choiceOf(text, choices));
   };
   const [driver, gates, disable] = [line.text('driver'), line.list('feature-gates'), line.list('disable')];
   return withChanges(file, {
-    driver: driver === undefined ? undefined : withPlace('--driver', () => parseDriver(driver)),
+    driver: driver === undefined ? undefined : withSource('--driver', () => parseDriver(driver)),
     controlPlanes: line.integer('control-planes'),
     workers: line.integer('workers'),
     quick: line.boolean('quick'),
@@ -32,7 +32,7 @@ export function specOfFlags(line: CommandLine, directory: string, file: ClusterS
     apiPort: line.integer('api-port'),
     podNetworkCidr: line.text('pod-network-cidr'),
     disable: disable && [...new Set([...(file.disable ?? []), ...disable])],
-    featureGates: gates && { ...file.featureGates, ...withPlace('--feature-gates', () => parseFeatureGates(gates)) },
+    featureGates: gates && { ...file.featureGates, ...withSource('--feature-gates', () => parseFeatureGates(gates)) },
     extraArgs: added('arg', file.extraArgs, parseComponentArg),
     mounts: added('mount', file.mounts, (text) => parseMount(text, directory)),
     offline: line.boolean('offline'),

@@ -28,7 +28,7 @@ export function forward(stateDirectory: string): Promise<void> {
   });
 }
 
-/** Runs in the control plane's container, which publishes its port: the registry of `--registry`. */
+/** Serves the registry for `--registry`. It runs in the control-plane container, which publishes its port. */
 export function localRegistry(): Promise<void> {
   const registry = new LocalRegistry('/var/lib/coxswain/pushed', { host: '0.0.0.0', port: pushPort });
   return runMain(createLogger('local-registry'), (signal) => registry.run(signal));

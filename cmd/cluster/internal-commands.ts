@@ -58,8 +58,8 @@ function serviceForwarders(options: Options, logger: Logger): readonly ServiceFo
   ];
 }
 
-/** A file descriptor is a socket that listens on this machine's network; the cluster is on the lab's. */
-function pageServers(options: Options, fd: number): readonly Runnable[] {
+/** `fd` is a socket that listens in the host's network namespace, while this process runs in the cluster's. */
+function dashboardServers(options: Options, fd: number): readonly Runnable[] {
   const [page, files] = [options.optional('page-file'), findDashboardBundle(__dirname)];
   if (page === undefined || files === undefined) return [];
   const backend = new KubeconfigBackend(options.required('kubeconfig'), undefined, new SystemClock());
@@ -67,7 +67,7 @@ function pageServers(options: Options, fd: number): readonly Runnable[] {
   return [new DashboardServer({ files: new StaticFiles(files), token, backend, socket: { fd } })];
 }
 
-/** The forwarder's share of the registries. An offline cluster needs no other process for its images. */
+/** Returns the registries that the forwarder serves. An offline cluster needs no other process for its images. */
 function forwardedRegistries(root: string): readonly Runnable[] {
   const config = must(readRegistryConfig(root), 'the driver writes the registry configuration first');
   const { network, layout } = config;
@@ -81,7 +81,7 @@ function forwardedRegistries(root: string): readonly Runnable[] {
   ];
 }
 
-/** The registry of nodes that are Docker containers. It runs on one of them, and probes from there. */
+/** Returns the registry for Docker nodes. It runs on one of them, and checks reachability from there. */
 function layoutRegistry(options: Options): Runnable {
   const [host = '', port = ''] = options.required('listen').split(':');
   const mirrors = options.list('mirrors').map((text) => {
@@ -95,13 +95,13 @@ function layoutRegistry(options: Options): Runnable {
 }
 
 function servicesOf(name: string, options: Options, logger: Logger): readonly Runnable[] {
-  if (name === 'page') return pageServers(options, 3);
+  if (name === 'page') return dashboardServers(options, 3);
   if (name === 'forward') {
     const [host = '', port = ''] = options.required('target').split(':');
     return [
       new SocketForwarder(3, host, Number(port)),
       ...serviceForwarders(options, logger),
-      ...pageServers(options, hostNetworkFd + 1),
+      ...dashboardServers(options, hostNetworkFd + 1),
       ...(options.optional('lab-dir') === undefined ? [] : forwardedRegistries(options.required('lab-dir'))),
     ];
   }

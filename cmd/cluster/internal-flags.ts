@@ -1,6 +1,6 @@
 import type { OptionRow } from '../../pkg/base/options.ts';
 
-/** Of the processes that a cluster starts itself. */
+/** Flags of the processes that a cluster starts itself. */
 export const internalFlags: readonly OptionRow[] = [
   {
     name: 'target',
@@ -13,8 +13,8 @@ export const internalFlags: readonly OptionRow[] = [
     prose: 'forward: kubeconfig of the cluster whose Services get ports on the host; it may appear later.',
   },
   { name: 'state-file', type: 'string', prose: 'forward: file to write these ports to.' },
-  { name: 'page-file', type: 'string', prose: 'forward, page: file with the token of the page.' },
-  { name: 'machines', type: 'list', prose: 'forward: addresses of the machines, to which node ports lead.' },
+  { name: 'page-file', type: 'string', prose: "forward, page: file that contains the dashboard's token." },
+  { name: 'machines', type: 'list', prose: 'forward: addresses of the nodes, to which node ports are forwarded.' },
   { name: 'layout', type: 'string', prose: 'registry: OCI layout directory to serve.' },
   { name: 'listen', type: 'string', prose: 'registry: address:port to listen on. uplink: path of a socket.' },
   { name: 'mirrors', type: 'list', prose: 'registry: REGISTRY=URL of each mirror that the nodes use.' },

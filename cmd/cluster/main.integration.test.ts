@@ -9,7 +9,7 @@ function cluster(...words: readonly string[]): string {
   return `${stdout.toString()}${stderr.toString()}`;
 }
 
-test('--help has a word on each command, and nothing that only a cluster itself calls', () => {
+test('--help describes each command and omits internal flags', () => {
   const help = cluster('--help');
   const listed = help.split('\nOptions:')[0]?.match(/^ {2}[a-z-]+ {2,}\S.*$/gm) ?? [];
   expect(listed.map((line) => line.trim().split(' ')[0])).toEqual(
@@ -20,7 +20,7 @@ test('--help has a word on each command, and nothing that only a cluster itself 
 });
 
 test.each(['disconnect', 'cut'])('"%s" needs the name of a running node', (command) => {
-  expect(cluster(command)).toContain(`${command}: name a node, for example "${command} m-k8s"`);
+  expect(cluster(command)).toContain(`${command}: specify a node, for example "${command} m-k8s"`);
   const empty = mkdtempSync(path.join(tmpdir(), 'cluster-disconnect-'));
   try {
     const paths = ['--state-dir', empty, '--deploy-dir', path.join(__dirname, '../../deploy')];
@@ -30,7 +30,7 @@ test.each(['disconnect', 'cut'])('"%s" needs the name of a running node', (comma
   }
 });
 
-test("exec passes a command's flags on, and keeps its own", () => {
+test("exec passes the command's flags through and parses its own", () => {
   const nowhere = path.join(tmpdir(), 'no-such-cluster');
   expect(cluster('exec', 'm-k8s', `--state-dir=${nowhere}`, 'crictl', 'ps', '-q')).toContain(
     `run "coxswain cluster up --state-dir=${nowhere}"`,

@@ -28,7 +28,7 @@ interface Invocation {
   readonly cluster: LocalCluster;
 }
 
-/** Scripts read this line and the next one, so their wording stays. */
+/** Scripts parse the "up in" line, so do not reword it. */
 function reportUp(session: Session, running: RunningCluster): void {
   const { stateDirectory, progress } = running.options;
   const kubeconfig = path.join(stateDirectory, 'kubeconfig');
@@ -36,20 +36,20 @@ function reportUp(session: Session, running: RunningCluster): void {
   reportNotices(session, running);
   const builtIn = builtInCommand(running.options.bundle, ['kubectl']).map(shellArgument).join(' ');
   const kubectl = findExecutable('kubectl') === undefined ? builtIn : 'kubectl';
-  session.say(
+  session.print(
     `up in ${progress.totalSeconds.toFixed(1)} s; try: export KUBECONFIG=${shellArgument(kubeconfig)}; ${kubectl} get pods -A`,
   );
 }
 
 function reportDashboard(session: Session, { options }: RunningCluster): void {
-  session.say(`the cluster in a browser: ${options.driver.pageAddress ?? 'run "coxswain dashboard"'}`);
+  session.print(`Dashboard: ${options.driver.pageAddress ?? 'run "coxswain dashboard"'}`);
 }
 
 async function start({ options, session, cluster }: Invocation): Promise<RunningCluster> {
   const file = options.optional('from');
   const from = file === undefined ? undefined : path.resolve(file);
-  const asked = specOfOptions(options);
-  const choice = cluster.record?.isComplete === true ? undefined : await chooseDriver({ ...asked, from });
+  const requested = specOfOptions(options);
+  const choice = cluster.record?.isComplete === true ? undefined : await chooseDriver({ ...requested, from });
   if (choice !== undefined) reportDriver(session, choice);
   const running = await cluster.start({ from, hasImages: options.bool('has-images') }, { driver: choice?.driver });
   reportUp(session, running);
@@ -64,9 +64,9 @@ async function demo(invocation: Invocation): Promise<void> {
 
 async function save({ options, session, cluster }: Invocation): Promise<void> {
   const [, file] = options.args;
-  if (file === undefined) throw new OptionError('save: name the file, for example "save cluster.tar"');
+  if (file === undefined) throw new OptionError('save: specify a file, for example "save cluster.tar"');
   await saveAndReport(session, cluster, file);
-  session.say(`"coxswain cluster up --from ${file}" restores it, also on another host`);
+  session.print(`To restore it on any host, run "coxswain cluster up --from ${file}".`);
 }
 
 async function reset({ session, cluster }: Invocation): Promise<void> {
@@ -77,18 +77,18 @@ async function reset({ session, cluster }: Invocation): Promise<void> {
 
 async function fork({ options, session, host, cluster }: Invocation): Promise<void> {
   const [, name] = options.args;
-  if (name === undefined) throw new OptionError('fork: name a directory for the copy, for example "fork second"');
+  if (name === undefined) throw new OptionError('fork: specify a directory for the copy, for example "fork second"');
   const copy = new LocalCluster(path.resolve(name), host);
   if (existsSync(path.join(copy.stateDirectory, 'lab')))
     throw new ClusterError(
       'boot-failed',
-      `there is a cluster in ${name} already`,
-      `name another directory, or remove that one: "coxswain cluster down --state-dir=${name}"`,
+      `a cluster already exists in ${name}`,
+      `choose another directory, or delete that cluster with "coxswain cluster down --state-dir=${name}"`,
     );
-  const asked = specOfOptions(options);
+  const requested = specOfOptions(options);
   const running = await cluster.fork(copy.stateDirectory, async (spec, saved) => {
     session.selector = { stateDirectory: name };
-    const [apiPort, offline] = [asked.apiPort ?? (await freePort()), asked.offline ?? spec.offline];
+    const [apiPort, offline] = [requested.apiPort ?? (await freePort()), requested.offline ?? spec.offline];
     return copy.start(saved, { ...spec, apiPort, offline });
   });
   reportUp(session, running);
@@ -97,8 +97,8 @@ async function fork({ options, session, host, cluster }: Invocation): Promise<vo
 
 async function setLink({ options, session, cluster }: Invocation, isUp: boolean): Promise<void> {
   const [command = '', name] = options.args;
-  if (name === undefined) throw new OptionError(`${command}: name a node, for example "${command} m-k8s"`);
-  session.say(await setNodeLink(cluster.open().driver, name, isUp));
+  if (name === undefined) throw new OptionError(`${command}: specify a node, for example "${command} m-k8s"`);
+  session.print(await setNodeLink(cluster.open().driver, name, isUp));
 }
 
 async function exec({ options, session, cluster }: Invocation): Promise<void> {
@@ -119,13 +119,13 @@ async function images({ cluster }: Invocation): Promise<void> {
 async function nodeArchive({ session, cluster }: Invocation): Promise<void> {
   const parts = cluster.open();
   const layout = await buildImages(parts);
-  const file = await parts.progress.phase('image of a node', (detail) =>
+  const file = await parts.progress.phase('node image built', (detail) =>
     buildNodeArchive(
       { ...parts, cacheDirectory: path.join(parts.stateDirectory, 'cache'), layout: () => Promise.resolve(layout) },
       detail,
     ),
   );
-  session.say(`for "docker load": ${file}`);
+  session.print(`for "docker load": ${file}`);
 }
 
 interface ClusterCommand {
@@ -142,18 +142,18 @@ const commands: Readonly<Record<string, ClusterCommand>> = {
     prose: 'Upgrade the running cluster to this release; pods keep running',
     run: async ({ session, host, cluster }) => {
       await cluster.upgrade();
-      session.say(`upgraded in ${host.progress.totalSeconds.toFixed(1)} s`);
+      session.print(`upgraded in ${host.progress.totalSeconds.toFixed(1)} s`);
     },
   },
-  demo: { prose: 'Run "up", deploy nginx, and fetch its page through a Service', run: demo },
-  save: { prose: 'Write the running cluster to a file, for "up --from FILE": save FILE', run: save },
-  reset: { prose: 'Return the cluster to the state it was created with', run: reset },
+  demo: { prose: 'Run "up", deploy nginx, and request it through a Service', run: demo },
+  save: { prose: 'Save a snapshot of the running cluster, for "up --from FILE": save FILE', run: save },
+  reset: { prose: 'Restore the cluster to its initial state', run: reset },
   fork: { prose: 'Start a copy of the running cluster in another directory: fork DIR', run: fork },
   stop: {
     prose: 'Stop the cluster and keep its data',
     run: async ({ session, cluster }) => {
       await cluster.stop();
-      session.say('"coxswain start" starts the cluster again, with its data');
+      session.print('Stopped the cluster and kept its data. Run "coxswain start" to start it again.');
     },
   },
   down: {
@@ -168,7 +168,7 @@ const commands: Readonly<Record<string, ClusterCommand>> = {
   status: {
     prose: 'Show nodes, pods and published ports',
     run: async ({ session, cluster }) => {
-      if (!(await printStatus(cluster.open(), (text) => session.say(text.replace(/\n$/, ''))))) process.exitCode = 1;
+      if (!(await printStatus(cluster.open(), (text) => session.print(text.replace(/\n$/, ''))))) process.exitCode = 1;
     },
   },
   exec: { prose: 'Run a command on a node: exec m-k8s -- crictl ps -q', run: exec },
@@ -182,7 +182,7 @@ function listing(): string {
     .join('\n');
 }
 
-/** In `exec NODE COMMAND...`, the first flag after COMMAND that is not ours starts the flags of COMMAND. */
+/** In `exec NODE COMMAND...`, inserts "--" before the first unknown flag, which belongs to COMMAND. */
 function withCommandSeparated(argv: readonly string[]): readonly string[] {
   const isOwn = (word: string): boolean => clusterFlags.some(({ name }) => word.split('=')[0] === `--${name}`);
   const first = argv.findIndex((word, index) => index > 2 && word.startsWith('-') && !isOwn(word));

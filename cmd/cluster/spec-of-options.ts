@@ -2,7 +2,7 @@ import { OptionError, type Options } from '../../pkg/base/options.ts';
 import { addOnsOfPhases } from '../../pkg/cluster/named/cluster-record.ts';
 import { checkSpec, type ClusterSpec } from '../../pkg/cluster/named/cluster-spec.ts';
 import { defaultStateDirectory, nearestStateDirectory } from '../../pkg/cluster/named/home-directories.ts';
-import { withPlace, choiceOf } from '../../pkg/cluster/named/spec-values.ts';
+import { withSource, choiceOf } from '../../pkg/cluster/named/spec-values.ts';
 import { parseDriver } from '../../pkg/cluster/config/driver-features.ts';
 
 /** Only add-ons can be skipped: nodes would not join without the other phases. */
@@ -10,23 +10,25 @@ function skippedAddOns(options: Options): readonly string[] | undefined {
   const phases = options.list('skip-phases');
   const other = phases.find((phase) => !/^addon(\/|$)/.test(phase));
   if (other !== undefined)
-    throw new OptionError(`--skip-phases: only add-ons, such as addon/node-network, not "${other}"`);
+    throw new OptionError(
+      `--skip-phases: only add-on phases such as addon/node-network can be skipped, not "${other}"`,
+    );
   return phases.length === 0 ? undefined : addOnsOfPhases(phases);
 }
 
-/** What the flags of `coxswain cluster` say about the cluster. */
+/** Converts the flags of `coxswain cluster` to a cluster spec. */
 export function specOfOptions(options: Options): ClusterSpec {
   const integer = (name: string): number | undefined =>
     options.optional(name) === undefined ? undefined : options.int(name);
   const choice = <T extends string>(name: string, choices: readonly T[]): T | undefined => {
     const text = options.optional(name);
-    return text === undefined ? undefined : withPlace(`--${name}`, () => choiceOf(text, choices));
+    return text === undefined ? undefined : withSource(`--${name}`, () => choiceOf(text, choices));
   };
   if (options.bool('uplink') && options.bool('offline'))
-    throw new OptionError('--uplink and --offline exclude each other');
+    throw new OptionError('--uplink and --offline are mutually exclusive');
   const [driver, controlPlanes] = [options.optional('driver'), integer('control-planes')];
   const spec: ClusterSpec = {
-    driver: driver === undefined ? undefined : withPlace('--driver', () => parseDriver(driver)),
+    driver: driver === undefined ? undefined : withSource('--driver', () => parseDriver(driver)),
     controlPlanes: controlPlanes === 1 && !options.has('workers') ? undefined : controlPlanes,
     workers: integer('workers'),
     quick: options.bool('quick') || undefined,

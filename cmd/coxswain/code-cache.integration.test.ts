@@ -16,7 +16,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-/** Runs a script of this folder in a node of its own, with these flags of V8. */
+/** Runs a script from this directory in a new Node.js process with these V8 flags. */
 function run(script: string, flags: readonly string[] = []): readonly string[] {
   const file = path.join(folder, 'script.cjs');
   buildSync({
@@ -30,12 +30,12 @@ function run(script: string, flags: readonly string[] = []): readonly string[] {
     .split('\n');
 }
 
-const load = `import { compileProgram } from './code-cache.ts';
+const load = `import { compileBundle } from './code-cache.ts';
 import { setHeapFlagsAside } from './heap-flags.ts';
 import { getHeapStatistics } from 'node:v8';
-const program = compileProgram(process.argv[2]);`;
+const program = compileBundle(process.argv[2]);`;
 
-test('compiled code is used under any size of the heap, and the heap keeps its size', () => {
+test('the code cache is accepted with any heap size, and the heap keeps its size', () => {
   expect(run(`${load} program.run(); program.writeCache();`)).toEqual(['runs program.cjs']);
   const tell = 'console.log(program.fromCache, getHeapStatistics().heap_size_limit < 200e6); program.run();';
   expect(run(`${load} ${tell}`, heapFlags)).toEqual(['false true', 'runs program.cjs']);
@@ -43,7 +43,7 @@ test('compiled code is used under any size of the heap, and the heap keeps its s
   expect(run(`${aside} ${tell}`, heapFlags)).toEqual(['true true', 'runs program.cjs']);
 });
 
-test('a program whose text has another length than the compiled one is compiled again', () => {
+test('the code cache is rejected if the length of the source has changed', () => {
   run(`${load} program.writeCache();`);
   writeFileSync(program, 'console.log("changed");');
   expect(run(`${load} console.log(program.fromCache); program.run();`)).toEqual(['false', 'changed']);

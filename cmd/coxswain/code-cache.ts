@@ -7,7 +7,9 @@ import { Script } from 'node:vm';
 const head = Buffer.from('(function(exports,require,module,__filename,__dirname){');
 const tail = Buffer.from('\n})');
 
-/** A file between `head` and `tail`. Each copy of a text of megabytes costs a start milliseconds, so it is read into its place. */
+/**
+ * Reads a file directly between `head` and `tail`. Copying megabytes of source would add milliseconds to every start.
+ */
 function readWrapped(file: string): Buffer {
   const fd = openSync(file, 'r');
   try {
@@ -23,21 +25,21 @@ function readWrapped(file: string): Buffer {
   }
 }
 
-/** A program's file, NAME.cjs, compiled with the help of what V8 kept of it in NAME.cache. */
-export interface CompiledProgram {
-  /** False when there is no cache, or when it is of another V8, of other V8 flags or of another text. */
+/** A bundle, NAME.cjs, compiled with the V8 code cache in NAME.cache. */
+export interface CompiledBundle {
+  /** False if there is no cache, or if it was written for another V8 version, other V8 flags or other source. */
   readonly fromCache: boolean;
-  /** Runs the program as node runs its main module. */
+  /** Runs the bundle as the main module. */
   run(): void;
-  /** Writes the cache anew, with every function that has been called so far. */
+  /** Rewrites the cache to include every function that has been called so far. */
   writeCache(): void;
 }
 
-export function compileProgram(file: string): CompiledProgram {
+export function compileBundle(file: string): CompiledBundle {
   const cache = file.replace(/\.cjs$/, '.cache');
   const cachedData = existsSync(cache) ? readFileSync(cache) : undefined;
-  // Node.js keeps an ASCII file outside V8's heap when it is read as Latin-1.
-  // A comment takes the place of the first line's "#!", which is none inside of a function.
+  // Node.js keeps an ASCII string outside the V8 heap if it is decoded as Latin-1. A shebang is not valid inside a
+  // function, so it is turned into a comment.
   const text = readWrapped(file);
   if (text.toString('latin1', head.length, head.length + 2) === '#!') text.write('//', head.length, 'latin1');
   const script = new Script(text.toString(isAscii(text) ? 'latin1' : 'utf8'), {

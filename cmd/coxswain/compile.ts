@@ -1,9 +1,11 @@
 import path from 'node:path';
-import { compileProgram } from './code-cache.ts';
+import { compileBundle } from './code-cache.ts';
 
 /**
- * compile.cjs PROGRAM [FLAGS]   Runs a program of this directory, without flags its --help, and when it ends writes what
- * V8 compiled for it to PROGRAM.cache, for this version of node.
+ * Usage: compile.cjs NAME [FLAGS]
+ *
+ * Runs a bundle in this directory, with --help by default, and writes its V8 code cache to NAME.cache on exit. The
+ * cache is valid only for this version of Node.js.
  */
 const [name = '', ...flags] = process.argv.slice(2);
 process.argv = [
@@ -12,6 +14,6 @@ process.argv = [
   name,
   ...(flags.length > 0 ? flags : ['--help']),
 ];
-const program = compileProgram(path.join(__dirname, `${name}.cjs`));
+const program = compileBundle(path.join(__dirname, `${name}.cjs`));
 process.on('exit', () => program.writeCache());
 program.run();

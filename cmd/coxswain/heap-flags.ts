@@ -1,9 +1,11 @@
 import { setFlagsFromString } from 'node:v8';
 
 /**
- * Takes the sizes of the heap out of V8's flags, and returns what puts the growth of the heap back. V8 refuses code that
- * was compiled under other flags, that of node's own modules too, which then costs each start 50 ms more. The heap keeps
- * its sizes: V8 reads them when it makes the heap, and the growth at each collection.
+ * Clears V8's heap flags, and returns a function that restores the heap growth flag.
+ *
+ * V8 rejects a code cache that was written under different flags, including that of Node's own modules, which adds 50
+ * ms to every start. The heap keeps its limits, because V8 reads them only when it creates the heap. It reads the
+ * growth flag at each collection.
  */
 export function suspendHeapFlags(): () => void {
   const given = process.execArgv.filter((flag) =>

@@ -1,26 +1,26 @@
 import { setFlagsFromString } from 'node:v8';
 
 /**
- * How much bytecode a function runs before V8 looks whether to optimise it: V8's own figure, and those for programs that
- * start. The API server has the most to do meanwhile.
+ * How much bytecode a function runs before V8 considers optimizing it: V8's default, and the values during startup. The
+ * API server does the most work during startup, so its value is lower.
  */
 const budgetBytes = { later: 66 * 1024, whileStarting: 660 * 1024, ofApiServer: 264 * 1024 };
-/** A process has started after this time, or when it has used this much of the processor: it is busy with real work. */
+/** Startup is over after this much wall-clock time or CPU time, whichever comes first. */
 const startSeconds = { time: 30, processor: 2 };
 const checkMs = 500;
 
 /**
- * Whether this V8 decides by such a budget. From version 12 on it counts calls: it has no such flag, prints an error for it,
- * and putting its optimising off saves no processor time that could be measured.
+ * Reports whether this V8 has the --interrupt-budget flag. From version 12 on, V8 counts calls instead and prints an
+ * error for the flag, and deferring optimization saves no measurable CPU time.
  */
 export function hasInterruptBudget(v8Version: string): boolean {
   return Number.parseInt(v8Version, 10) < 12;
 }
 
 /**
- * Leaves most optimising for later. While a cluster starts, a dozen programs run much code some hundred times and never
- * again; compiling it took a tenth of their processor time. An API server that went on like this would need half as much
- * again for a request.
+ * Defers most JIT optimization until startup is over. While a cluster starts, a dozen processes run a lot of code a few
+ * hundred times and never again, and optimizing it took a tenth of their CPU time. The budget must be restored, or API
+ * requests would take 50% more CPU time.
  */
 export function deferOptimization(program: string | undefined): void {
   if (!hasInterruptBudget(process.versions.v8)) return;

@@ -37,7 +37,7 @@ const programs: Readonly<Record<EntryPoint, Load>> = {
   cli: () => import('../cli/main.ts'),
 };
 
-/** The commands of kind, k3d, minikube and the Makefile that have another name here. */
+/** Commands of kind, k3d, minikube and the Makefile that have another name in Coxswain. */
 const otherNames: Readonly<Record<string, string>> = {
   up: 'create',
   down: 'delete',

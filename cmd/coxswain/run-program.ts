@@ -1,9 +1,9 @@
 import { errorMessage } from '../../pkg/base/errors.ts';
 import { OptionError } from '../../pkg/base/options.ts';
 
-/** Runs to the end. An error becomes one line and exit code 1, a wrong option 2. */
+/** Runs a subcommand. An error is printed as one line, with exit code 1, or 2 for an invalid flag. */
 export function runProgram(name: string, main: () => Promise<void>): void {
-  // A reader that has seen enough (`| head`) is no failure.
+  // A closed pipe, as with `| head`, is not a failure.
   process.stdout.on('error', (err: NodeJS.ErrnoException) => process.exit(err.code === 'EPIPE' ? 0 : 1));
   main().catch((err: unknown) => {
     process.stderr.write(`${name}: ${errorMessage(err)}\n`);

@@ -2,28 +2,29 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { withEntryPoint } from '../cli/command-names.ts';
-import { compileProgram } from './code-cache.ts';
+import { compileBundle } from './code-cache.ts';
 import { suspendHeapFlags } from './heap-flags.ts';
 import { deferOptimization } from './jit-flags.ts';
 
 /**
- * start.cjs PROGRAM [FLAGS]   Starts a program from the file that holds it alone and with its compiled code, or from the
- * bundle of all programs.
+ * Usage: start.cjs SUBCOMMAND [FLAGS]
+ *
+ * Runs a subcommand from its own bundle with its code cache, or else from the combined bundle.
  */
 const restoreHeapFlags = suspendHeapFlags();
 process.argv.push(...withEntryPoint(process.argv.splice(2)));
 const bundle = path.join(__dirname, '../coxswain.cjs');
 const program = path.join(__dirname, `${path.basename(process.argv[2] ?? '')}.cjs`);
-// "pgrep kubelet" and "top" go by this name; the command line stays as it is.
+// Sets the process name that pgrep and top show. The command line is unchanged.
 try {
   writeFileSync('/proc/self/comm', process.argv[2] === 'cli' ? 'coxswain' : path.basename(process.argv[2] ?? ''));
 } catch {
-  // Another system than Linux.
+  // Only Linux has this file.
 }
-// "coxswain cluster" gives this file to the machines.
+// "coxswain cluster" installs this file on the nodes.
 process.argv[1] = bundle;
 // Only the complete bundle has a source map.
-if (!process.sourceMapsEnabled && existsSync(program.replace(/\.cjs$/, '.cache'))) compileProgram(program).run();
+if (!process.sourceMapsEnabled && existsSync(program.replace(/\.cjs$/, '.cache'))) compileBundle(program).run();
 else createRequire(__filename)(bundle);
 restoreHeapFlags();
 deferOptimization(process.argv[2]);

@@ -1,4 +1,4 @@
-/** The subcommands for users, besides those of cmd/cli. */
+/** The user-facing subcommands that are not part of cmd/cli. */
 export const tools = {
   kubectl: 'Run the built-in kubectl',
   'what-if': 'Predict the effect of a drain, a resize or an upgrade',
@@ -15,7 +15,7 @@ export const components = {
   etcdutl: 'Inspect and restore etcd snapshots offline',
   'kube-apiserver': 'Serve the Kubernetes API',
   'kube-controller-manager': 'Run the controllers',
-  'cloud-controller-manager': "Run a cloud provider's controllers, when kube-controller-manager does not",
+  'cloud-controller-manager': "Run the cloud provider's controllers separately from kube-controller-manager",
   'kube-scheduler': 'Assign pods to nodes',
   kubelet: 'Run the pods of a node',
   'cri-docker': 'Serve the Container Runtime Interface with a Docker Engine',

@@ -35,7 +35,7 @@ test("the API server's flags take effect in a control plane in this process", as
   }
 });
 
-test('the controllers and the scheduler get only what was given', () => {
+test('the controller manager and the scheduler get only the specified flags', () => {
   expect(
     settingsOf(
       'controller-manager:terminated-pod-gc-threshold=5',

@@ -1,4 +1,4 @@
-/** Applies the extra flags of `coxswain create --quick` to the control plane, which has no command line of its own here. */
+/** Applies the extra flags of `coxswain create --quick` to the embedded control plane, which has no command line. */
 import type { ApiServerConfig } from '../../pkg/apiserver/config.ts';
 import { OptionError, type Options } from '../../pkg/base/options.ts';
 import type { ControllerOptions } from '../../pkg/controller/registry.ts';
@@ -21,7 +21,7 @@ import { optionRows as schedulerRows } from '../kube-scheduler/options.ts';
 
 const gatesOf = (options: Options): ReadonlySet<string> => readFeatureGates(options.map('feature-gates')).enabled;
 
-/** The part of the configuration that these flags decide. Storage, certificates and ports belong to the process. */
+/** Maps flags to the API server settings that they control. Storage, certificates and ports cannot be changed. */
 const apiserverParts: readonly (readonly [
   RegExp,
   (options: Options, own: ApiServerConfig) => Partial<ApiServerConfig>,
@@ -122,7 +122,7 @@ export function checkQuickArgs(args: readonly ComponentArg[]): void {
   const other = args.find((arg) => !isSupported(arg));
   if (other !== undefined)
     throw new OptionError(
-      `${other.component}: --${other.name} needs a cluster without --quick, in which ${other.component} is a process of its own`,
+      `${other.component}: --${other.name} needs a cluster without --quick, where ${other.component} runs as a separate process`,
     );
 }
 

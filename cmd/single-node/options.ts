@@ -6,8 +6,7 @@ export const apiPort = 6443;
 export const singleNodeOptions: CommandOptions = {
   name: 'coxswain single-node',
   version: '1.36.0',
-  prose:
-    'Runs a cluster of one node in one process, with its objects in memory: for tests. Needs containerd on this machine.',
+  prose: 'Run a single-node cluster for tests in one process, with its objects in memory. Requires containerd.',
   rows: [
     { name: 'node-name', type: 'string', default: 'node-1', prose: 'Name of the node.' },
     { name: 'api-port', type: 'int', default: String(apiPort), prose: 'Port of the API server.' },
@@ -15,41 +14,42 @@ export const singleNodeOptions: CommandOptions = {
       name: 'control-port',
       type: 'int',
       default: '6444',
-      prose: 'Port for resets, snapshots and images; takes the certificate of an administrator.',
+      prose:
+        "Port of the control API for resets, snapshots and images. Requires an administrator's client certificate.",
     },
     {
       name: 'join',
       type: 'string',
       prose:
-        'Kubeconfig with which this machine joins such a cluster as a further node, instead of starting one: what POST /nodes/NAME gave at the control port. Waits until the file is there.',
+        'Join an existing cluster as a worker, using this kubeconfig from POST /nodes/NAME of its control API. Waits until the file exists.',
     },
     {
       name: 'state',
       type: 'string',
-      prose: 'File with objects and keys to begin with, if it is there. It is written within ten seconds of a change.',
+      prose: 'File that persists objects and keys between starts. It is written within ten seconds of a change.',
     },
     {
       name: 'control-socket',
       type: 'string',
-      prose: 'Path of a socket for the same, instead of the port.',
+      prose: 'Serve the control API on this Unix socket instead of a port.',
     },
     {
       name: 'from',
       type: 'string',
-      prose: 'File with a saved cluster to begin with: what GET /saved gave at the control port of another one.',
+      prose: 'Restore this snapshot, from GET /saved of a control API.',
     },
-    { name: 'tls-san', type: 'list', prose: 'Further names and addresses by which clients call this machine.' },
+    { name: 'tls-san', type: 'list', prose: "Additional names and addresses for the API server's certificate." },
     {
       name: 'load-balancer-addresses',
       type: 'string',
       prose:
-        "Addresses on the machine's network that nobody has, for Services of type LoadBalancer, such as 192.168.1.200-192.168.1.250. Default: these get none.",
+        "Unused addresses on the node's network for Services of type LoadBalancer, such as 192.168.1.200-192.168.1.250. By default, they get no address.",
     },
     {
       name: 'pod-network-cidr',
       type: 'string',
       default: '172.16.0.0/16',
-      prose: 'Addresses of pods. Must not contain addresses that pods call outside of the cluster.',
+      prose: 'Pod CIDR. It must not overlap with external addresses that pods connect to.',
     },
     {
       name: 'extra-args',

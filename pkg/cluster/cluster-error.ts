@@ -1,3 +1,4 @@
+/** The kind of a ClusterError. */
 export type ClusterErrorCode =
   | 'missing-program'
   | 'not-root'
@@ -9,11 +10,12 @@ export type ClusterErrorCode =
   | 'bad-file'
   | 'disk-full';
 
-/** `message` names the cause, `fix` what the user can do about it. */
+/** An error from starting or managing a cluster. `message` describes the cause, and `fix` suggests what to do. */
 export class ClusterError extends Error {
-  /** The former name of the class, which released versions report and callers may compare with. */
+  /** The former class name, kept because callers may compare with it. Prefer `instanceof ClusterError`. */
   override readonly name = 'MachineError';
   readonly code: ClusterErrorCode;
+  /** What the user can do about the error. */
   readonly fix: string;
   constructor(code: ClusterErrorCode, message: string, fix: string, options?: ErrorOptions) {
     super(message, options);

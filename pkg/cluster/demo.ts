@@ -14,18 +14,18 @@ export interface DemoOptions {
   readonly write: (text: string) => void;
 }
 
-/** Deploys the course's nginx Deployment, exposes it, and fetches its page from a worker through the Service. */
+/** Deploys nginx, exposes it, and requests its welcome page from a worker through the Service. */
 export async function runDemo(options: DemoOptions): Promise<void> {
   const { driver, deployDirectory, progress, write } = options;
   const run = builtInKubectl(options);
   const mustRun = async (args: readonly string[], input?: string): Promise<string> => {
     const { code, stdout, stderr } = await run(args, input === undefined ? {} : { input });
     if (code === 0) return stdout;
-    const cause = `kubectl ${args.join(' ')} ended with code ${code}: ${stderr.trim()}`;
-    throw new ClusterError('command-failed', cause, '"coxswain status" shows the nodes and pods');
+    const cause = `kubectl ${args.join(' ')} exited with code ${code}: ${stderr.trim()}`;
+    throw new ClusterError('command-failed', cause, 'check the nodes and pods with "coxswain status"');
   };
   const kubectl = (...args: string[]): Promise<string> => mustRun(args);
-  // By its content: kubectl takes a path with a comma for two files.
+  // Passed on stdin, because kubectl would split a path that contains a comma.
   const input = readFileSync(path.join(deployDirectory, 'demo', 'nginx-deployment.yaml'), 'utf8');
   await progress.phase('kubectl apply -f deploy/demo/nginx-deployment.yaml', () =>
     mustRun(['apply', '-f', '-'], input),
@@ -41,13 +41,15 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   const title = await progress.phase(`page title through the Service (${ip})`, () => fetchTitle(driver, ip));
   write(`\n$ kubectl get nodes -o wide\n${await kubectl('get', 'nodes', '-o', 'wide')}`);
   write(`\n$ kubectl get pods -A -o wide\n${await kubectl('get', 'pods', '-A', '-o', 'wide')}`);
-  write(`\n${(await localPage(driver, title)) ?? `http://${ip}/, on its nodes,`} says: ${title}\n`);
+  write(
+    `\nResponse from ${(await publishedUrl(driver, title)) ?? `http://${ip}/ (reachable from the nodes)`}: ${title}\n`,
+  );
 }
 
-/** Where this machine's own clients find the page; undefined where they do not. */
-async function localPage(driver: NodeDriver, title: string): Promise<string | undefined> {
+/** Returns the URL of the Service on the host, or undefined if it is not published. */
+async function publishedUrl(driver: NodeDriver, title: string): Promise<string | undefined> {
   if (driver.hostPorts === undefined) return undefined;
-  // The port is there a moment after its Service.
+  // The port is published shortly after the Service is created.
   for (let tries = 0; tries < 25; tries++) {
     const port = driver.hostPorts().find(({ service }) => service === 'default/nginx-deployment')?.port;
     const url = `http://localhost:${port}/`;
@@ -77,8 +79,8 @@ async function fetchTitle(driver: NodeDriver, ip: string): Promise<string> {
     if (Date.now() > deadline)
       throw new ClusterError(
         'timeout',
-        `http://${ip}/ does not answer from ${worker.name}: ${page.stderr.trim()}`,
-        '"coxswain status" shows the pods; kube-proxy\'s log names failed rules',
+        `cannot reach http://${ip}/ from ${worker.name}: ${page.stderr.trim()}`,
+        'check the pods with "coxswain status", and the kube-proxy log for rules that failed',
       );
     await new Promise((resolve) => {
       setTimeout(resolve, 100);

@@ -1,7 +1,7 @@
 import type { DriverName } from './config/driver-features.ts';
 import type { LoadedImage } from './images/load-images.ts';
 
-/** What came of a command on a machine. Output is text; `code` is the exit code, 128 + n for signal n. */
+/** The result of a command. `code` is the exit code, or 128 + n if signal n terminated it. */
 export interface CommandResult {
   readonly code: number;
   readonly stdout: string;
@@ -9,81 +9,86 @@ export interface CommandResult {
 }
 
 export interface CommandOptions {
+  /** Text to write to the command's stdin. */
   readonly input?: string;
-  /** Added to the environment, or with undefined taken out of it. */
+  /** Environment variables to set. A value of undefined unsets the variable. */
   readonly env?: Readonly<Record<string, string | undefined>>;
   /** Called with each complete line of stdout while the command runs. */
   readonly onLine?: (line: string) => void;
   readonly signal?: AbortSignal;
 }
 
-/** One Linux machine of a cluster, however it came to be. */
+/** A node of a cluster: a set of Linux namespaces, a container or a virtual machine. */
 export interface ClusterNode {
   readonly name: string;
   readonly ip: string;
   readonly isUp: boolean;
-  /** How its kubelet's log is read, as an advice in an error. */
+  /** Instructions for reading the kubelet's log, for use in error messages. */
   readonly kubeletLog: string;
-  /** The socket of its container runtime, if that is not containerd's. */
+  /** The CRI socket, if the container runtime is not containerd. */
   readonly criSocket?: string;
-  /** Whether its disk is that of this machine. */
+  /** Whether the node stores its files on the host's disk. */
   readonly sharesDisk?: boolean;
-  /** What this machine could not have and others have, as a person should know it. */
+  /** Describes a feature that this node lacks, for display to the user. */
   readonly notice?: string | undefined;
-  /** How long what runs on it may take to answer: an emulated machine is ten times slower than a real one. */
+  /** How long to wait for the node's components. An emulated virtual machine is ten times slower than a real one. */
   readonly readyTimeoutMs: number;
-  /** Runs to the end; a non-zero exit is a result, not an error. */
+  /** Runs a command on the node and waits for it to exit. It does not reject on a non-zero exit code. */
   exec(command: readonly string[], options?: CommandOptions): Promise<CommandResult>;
-  /** Runs a command, or else an interactive shell, with the standard streams of this process. Returns its exit code. */
+  /**
+   * Runs a command, or an interactive shell, attached to the standard streams of this process. Returns its exit code.
+   */
   shell?(command?: readonly string[]): Promise<number>;
+  /** Writes a text file on the node. */
   writeFile(path: string, content: string, mode?: number): Promise<void>;
+  /** Reads a text file on the node. */
   readFile(path: string): Promise<string>;
-  /** Names of all files below a folder, from there on. Absent where that takes a process on the machine. */
-  listFiles?(folder: string): Promise<readonly string[]>;
-  /** As if the cord were pulled: nothing on it gets a chance to say goodbye. Its disk stays. */
+  /** Lists a directory recursively, as relative paths. Absent if the driver would have to run a command to do so. */
+  listFiles?(directory: string): Promise<readonly string[]>;
+  /** Powers the node off without a graceful shutdown, as in a power failure. Its disk is kept. */
   powerOff(): Promise<void>;
   /**
-   * Takes its network cable out, or puts it back. All that runs on it goes on, and so do others' connections to it until
-   * they find out. Absent where machines cannot be cut off alone.
+   * Disconnects the node from the network, or reconnects it. Its processes keep running, and connections to it stay
+   * open until they time out. Absent if the driver cannot disconnect a node.
    */
   setLink?(isUp: boolean): Promise<void>;
-  /** Boots it and starts its services; returns once the services are started, not once they are ready. */
+  /** Boots the node and starts its services. It does not wait until they are ready. */
   powerOn(): Promise<void>;
 }
 
-/** A port of a Service that answers at 127.0.0.1 of this machine. */
+/** A Service port that is published on 127.0.0.1 of the host. */
 export interface ForwardedPort {
-  /** NAMESPACE/NAME */
+  /** The Service, as NAMESPACE/NAME. */
   readonly service: string;
   readonly servicePort: number;
   readonly protocol: 'TCP' | 'UDP';
   readonly kind: 'NodePort' | 'LoadBalancer';
-  /** The port that it would have if that were free. */
+  /** The preferred host port. */
   readonly wanted: number;
-  /** Undefined when no port could be had. */
+  /** The actual host port. Undefined if no port was free. */
   readonly port?: number;
 }
 
 /**
- * Makes the machines: the lab (network namespaces), Docker containers or Vagrant. All bring-up above it is the same.
+ * Creates and runs nodes as Linux namespaces, Docker containers or Vagrant machines. Bootstrapping is the same for all.
  */
 export interface NodeDriver {
   readonly name: DriverName;
-  /** Where this machine's own clients reach the API, when it is not where the nodes do. */
+  /** The API server's URL on the host, if it differs from the URL that the nodes use. */
   readonly apiServer?: string;
-  /** Ports of Services that answer at 127.0.0.1, for drivers whose machines this one cannot reach. */
+  /** The Service ports that are published on 127.0.0.1, for drivers whose nodes the host cannot reach directly. */
   hostPorts?(): readonly ForwardedPort[];
-  /** Opens the page that shows the cluster, signed in; undefined for whoever may not know its token. */
+  /** The dashboard's URL, including its token. Undefined if the current user cannot read the token. */
   readonly pageAddress?: string | undefined;
-  /** Moves between the machines of a control plane that has several; absent where one is all of it. */
+  /** The virtual IP of a highly available control plane. Absent with a single control-plane node. */
   readonly sharedAddress?: string | undefined;
-  /** Whether the machines come with the images of this build, so that none need be built. */
+  /** Reports whether the nodes already include this build's images, so that none need to be built. */
   hasImages?(): Promise<boolean>;
-  /** Does ahead of time what `up` would do first with these images. */
+  /** Unpacks the images in advance, which `up` would otherwise do first. */
   prepare?(images: string, progress: (detail: string) => void): Promise<void>;
   /**
-   * Makes what is missing and boots what is off; idempotent. `images` is an OCI layout that every machine's runtime
-   * gets. Workers may still be booting when it resolves: they answer once they are up.
+   * Creates missing nodes and boots stopped ones. It is idempotent. `images` is an OCI layout for every node's runtime.
+   * Workers may still be booting when it resolves; commands on them wait until they are up.
    */
   up(images: string, progress: (detail: string) => void): Promise<readonly ClusterNode[]>;
   /** Copies images to all nodes. Absent if the nodes pull loaded images from the layout in the state directory. */
@@ -92,32 +97,35 @@ export interface NodeDriver {
   readonly surplus?: readonly ClusterNode[];
   /** Powers a node off and deletes its disk. */
   remove?(node: ClusterNode): Promise<void>;
-  /** Whether there are machines, and all of them are off. */
+  /** Whether nodes exist and all of them are stopped. */
   readonly isHalted?: boolean;
-  /** The machines as they are now; empty when the driver is down. */
+  /** Returns the current nodes, or none if the cluster is down. */
   nodes(): readonly ClusterNode[] | Promise<readonly ClusterNode[]>;
-  /** Switches all machines off, as if the cord were pulled. Their disks stay, and `up` boots them again. */
+  /** Powers all nodes off without a graceful shutdown. Their disks are kept, and `up` boots them again. */
   halt(): Promise<void>;
-  /** Leaves no process, mount, namespace, interface or cgroup. With `purge` the machines' disks go too. */
+  /**
+   * Removes the nodes with their processes, mounts, namespaces, interfaces and cgroups. `purge` also removes images.
+   */
   down(options: { readonly purge: boolean }): Promise<void>;
 }
 
 export interface StopOptions {
-  /** Removes built images and downloaded packages too; the next start takes minutes instead of seconds. */
+  /** Also removes the built images and downloaded packages, so the next start has to build them again. */
   readonly purge?: boolean;
 }
 
 /** A running cluster. */
 export interface Cluster {
-  /** The text of an administrator's kubeconfig, for clients on this machine. */
+  /** The content of an administrator's kubeconfig, for clients on the host. */
   readonly kubeconfig: string;
-  /** The file that holds it, for KUBECONFIG. */
+  /** The path of that kubeconfig, for the KUBECONFIG variable. */
   readonly kubeconfigFile: string;
+  /** The nodes, to run commands on or to power off. */
   readonly nodes: readonly ClusterNode[];
   /** @deprecated Use `nodes`. */
   readonly machines: readonly ClusterNode[];
-  /** Ends every process of the cluster and removes its disks, mounts and network interfaces. */
+  /** Deletes the cluster: terminates its processes and removes its disks, mounts and network interfaces. */
   stop(options?: StopOptions): Promise<void>;
-  /** `stop`, for `await using cluster = await startCluster()`. */
+  /** Calls `stop`, to support `await using cluster = await startCluster()`. */
   [Symbol.asyncDispose](): Promise<void>;
 }

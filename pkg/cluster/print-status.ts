@@ -25,8 +25,8 @@ export async function printStatus(
   if (!nodes.some(({ isUp }) => isUp)) {
     write(
       nodes.length > 0 || driver.isHalted === true
-        ? 'the cluster is stopped; "coxswain start" starts it, with its data\n'
-        : 'no cluster is up; "coxswain create" creates one\n',
+        ? 'the cluster is stopped; run "coxswain start" to start it with its data\n'
+        : 'no cluster is up; run "coxswain create" to create one\n',
     );
     return false;
   }
@@ -35,7 +35,7 @@ export async function printStatus(
     [
       ...nodes.map(({ name, ip, isUp }) => `${name.padEnd(8)} ${ip.padEnd(15)} ${isUp ? 'on' : 'off'}\n`),
       notices(nodes),
-      driver.pageAddress === undefined ? '' : `\nThe cluster in a browser: ${driver.pageAddress}\n`,
+      driver.pageAddress === undefined ? '' : `\nDashboard: ${driver.pageAddress}\n`,
       ports.length === 0 ? '' : '\nPublished at 127.0.0.1:\n',
       ...ports.map(portLine),
       quorumWarning(nodes),

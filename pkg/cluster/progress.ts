@@ -1,4 +1,4 @@
-/** Prints one line a phase, with the seconds it took, to a stream that a person reads. */
+/** Prints one line for each phase of a command, with its duration. */
 export class Progress {
   readonly #write: (text: string) => void;
   readonly #nowMs: () => number;
@@ -11,29 +11,29 @@ export class Progress {
     this.#terminal = terminal;
   }
 
-  /** Runs `work`; `detail` says what it is at, shown only on a terminal. */
+  /** Runs `work` as a phase. The status that it passes to `detail` is shown only on a terminal. */
   async phase<T>(title: string, work: (detail: (text: string) => void) => Promise<T>): Promise<T> {
-    const begunMs = this.#nowMs();
+    const startedMs = this.#nowMs();
     const detail = (text: string): void => {
       if (this.#terminal) this.#write(`\r\x1b[2K  .. ${title}: ${text}`);
     };
     detail('');
     try {
       const result = await work(detail);
-      this.#line('ok', title, begunMs);
+      this.#line('ok', title, startedMs);
       return result;
     } catch (err) {
-      this.#line('!!', title, begunMs);
+      this.#line('!!', title, startedMs);
       throw err;
     }
   }
 
-  #line(mark: string, title: string, begunMs: number): void {
-    const seconds = ((this.#nowMs() - begunMs) / 1000).toFixed(1);
+  #line(mark: string, title: string, startedMs: number): void {
+    const seconds = ((this.#nowMs() - startedMs) / 1000).toFixed(1);
     this.#write(`${this.#terminal ? '\r\x1b[2K' : ''}  ${mark} ${title.padEnd(56)} ${seconds.padStart(6)} s\n`);
   }
 
-  /** Seconds since this progress began. */
+  /** The seconds since this object was created. */
   get totalSeconds(): number {
     return (this.#nowMs() - this.#startMs) / 1000;
   }

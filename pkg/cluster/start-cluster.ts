@@ -9,52 +9,64 @@ import { packageDirectory } from './host/package-directory.ts';
 import { Progress } from './progress.ts';
 import { driverOfSpec, platformDriver } from './named/drivers.ts';
 
-/** Most options are the fields of a config file for `coxswain create`. Relative paths start at the working directory. */
+/**
+ * Options for `startCluster()`. Most match the fields of a config file for `coxswain create`. Relative paths are
+ * resolved against the working directory.
+ */
 export interface ClusterOptions {
   /**
    * Runs nodes as Linux namespaces, Docker containers or Vagrant virtual machines. Default: `namespaces` on Linux, and
    * `docker` elsewhere. `quick`, `controlPlanes` and `from` need `namespaces`.
    */
   readonly driver?: 'namespaces' | 'docker' | 'vagrant';
-  /** Holds the nodes' disks, the images and the kubeconfig. Default: `.coxswain` in the working directory. */
+  /** The directory for node disks, images and the kubeconfig. Default: `.coxswain` in the working directory. */
   readonly stateDirectory?: string;
-  /** The port of 127.0.0.1 at which the API server is published. Default: 6443. Each cluster needs its own. */
+  /** The port of 127.0.0.1 on which the API server is published. Each cluster needs its own. Default: 6443. */
   readonly apiPort?: number;
-  /** Runs the control plane in two processes. It needs less memory and starts faster, but its parts fail together. */
+  /** Runs the control plane in two processes, to save memory. Prefer `quick`. */
   readonly allInOne?: boolean;
-  /** Runs each node as one process, without kubeadm. It starts faster, and has one node unless `workers` is set. */
+  /**
+   * Runs each node as one process, without kubeadm. The cluster starts faster, and has one node unless `workers` is
+   * set.
+   */
   readonly quick?: boolean;
+  /** The number of workers. Default: 2, or 0 with `quick` or several control planes. */
   readonly workers?: number;
+  /** The number of control-plane nodes. Default: 1. */
   readonly controlPlanes?: 1 | 3 | 5;
-  /** A file that `coxswain save` wrote. The cluster starts with its objects, pods and volumes. */
+  /** A snapshot from `coxswain save` to restore, with its objects, pods and volumes. */
   readonly from?: string;
+  /** The address range of pods. Default: 172.16.0.0/16. */
   readonly podNetworkCidr?: string;
-  /** Add-ons to leave out, such as `ingress`. */
+  /** Add-ons to disable, such as `ingress`. */
   readonly disable?: readonly string[];
+  /** Feature gates of the control plane. */
   readonly featureGates?: Readonly<Record<string, boolean>>;
   /** Extra flags by component, such as `{ 'kube-apiserver': ['--event-ttl=10m'] }`. */
   readonly extraArgs?: Readonly<Record<string, readonly string[] | Readonly<Record<string, string>>>>;
-  /** Host directories that all nodes see, as objects or as `HOST:NODE[:ro]`. */
+  /** Host directories to mount on all nodes, as objects or as `HOST:NODE[:ro]`. */
   readonly mounts?: readonly (
     | string
     | { readonly hostPath: string; readonly nodePath: string; readonly readOnly?: boolean }
   )[];
-  /** Gives nodes and pods no outbound access. Default: whether COXSWAIN_OFFLINE is set. */
+  /** Blocks outbound network access from nodes and pods. Default: true if COXSWAIN_OFFLINE is set. */
   readonly offline?: boolean;
   /** The URL of a mirror for each registry, such as `{ 'docker.io': 'https://mirror.example.com' }`. */
   readonly mirrors?: Readonly<Record<string, string>>;
   /** PEM files with CAs that nodes trust in addition to the host's. */
   readonly caFiles?: readonly string[];
-  /** Runs a registry that accepts pushes at this port of localhost, or with `true` at 5001. */
+  /** Runs a registry that accepts pushes on this port of localhost. `true` selects port 5001. */
   readonly registry?: boolean | number;
-  /** Gets a line for each phase of the start, with its duration. */
+  /** Receives a line for each startup phase, with its duration. */
   readonly onProgress?: (text: string) => void;
 }
 
 /**
- * Starts a cluster of three nodes in Linux namespaces, and returns when every node is Ready. A cluster that runs in the
- * state directory already is used as it is. The user's kubeconfig is not changed. Rejects with a ClusterError whose
- * `fix` says what to do.
+ * Starts a cluster, by default with three nodes, and resolves when every node is Ready. An existing cluster in the
+ * state directory is started or reused. Your own kubeconfig is not changed.
+ *
+ * Rejects with a ClusterError whose `fix` suggests what to do. If pods that were ready before a stop or a save do not
+ * recover, it rejects and leaves the cluster running; call it again to get the cluster.
  */
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
   const { stateDirectory = '.coxswain', from, onProgress = (): void => undefined, ...fields } = options;
@@ -66,7 +78,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
     driverOf: driverOfSpec,
     env: process.env,
     progress: new Progress(onProgress, () => performance.now(), false),
-    say: (line: string) => onProgress(`${line}\n`),
+    print: (line: string) => onProgress(`${line}\n`),
   };
   const cluster = new LocalCluster(path.resolve(stateDirectory), host, {
     ...spec,

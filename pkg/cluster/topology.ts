@@ -1,4 +1,4 @@
-/** The course's three machines and its address ranges. */
+/** The name, address and role of a node. */
 export interface NodeSpec {
   readonly name: string;
   readonly ip: string;
@@ -11,12 +11,12 @@ export const defaultNodeSpecs: readonly NodeSpec[] = [
   { name: 'w2-k8s', ip: '192.168.1.102', role: 'worker' },
 ];
 
-/** Control-plane machines are called m-k8s, m2-k8s, m3-k8s. */
+/** Control-plane nodes are named m-k8s, m2-k8s, m3-k8s and so on. */
 export function isControlPlane({ name }: { readonly name: string }): boolean {
   return /^m\d*-/.test(name);
 }
 
-/** The course's machines, with more of either kind. Addresses from .11 on are left to load balancers. */
+/** Returns the nodes of a cluster. Addresses from .11 to .19 are left free for load balancers. */
 export function nodeSpecsOf(controlPlanes: number, workers: number): readonly NodeSpec[] {
   const numbers = (count: number): readonly number[] => Array.from({ length: count }, (_, index) => index + 1);
   return [
@@ -27,16 +27,16 @@ export function nodeSpecsOf(controlPlanes: number, workers: number): readonly No
   ];
 }
 
-/** Moves between the machines of a control plane that has several. */
+/** The virtual IP of a highly available control plane. */
 export const sharedAddress = '192.168.1.100';
 
 export const podNetworkCidr = '172.16.0.0/16';
-/** Addresses on the machines' network that no machine has, for load balancers. */
+/** Returns a range of unused addresses on the node network, for load balancers. */
 export const balancerPool = (nodeIp: string): string =>
   `${nodeIp.replace(/\d+$/, '')}200-${nodeIp.replace(/\d+$/, '')}250`;
 export const apiPort = 6443;
-/** As in the course: fixed and without an end, so that a worker can join by a command known beforehand. */
+/** A fixed token that never expires, so that a worker can join with a command that is known in advance. */
 export const joinToken = '123456.1234567890123456';
 export const pauseImage = 'registry.k8s.io/pause:3.10.1';
-/** One node of a cluster as a Docker image; built on this machine. */
+/** The Docker image of a node. It is built locally. */
 export const nodeImage = 'coxswain/node:1.36.0';

@@ -10,7 +10,7 @@ import { createApiPoller, startOn, type BringUpOptions, type BringUpDependencies
 import { defaultNodeSpecs } from '../topology.ts';
 import { FakeNode, taintedNodes, type CommandHandler } from '../testing/fake-node.ts';
 
-/** An API server that has these nodes, all Ready, and the images. */
+/** Returns dependencies whose API server lists these nodes as Ready. */
 function parts(...names: readonly string[]): BringUpDependencies {
   const status = { conditions: [{ type: 'Ready', status: 'True' }] };
   const list = { items: names.map((name) => ({ metadata: { name }, status })) };
@@ -29,13 +29,13 @@ interface Rig {
 
 const folders: string[] = [];
 
-function rig(answer: CommandHandler = () => undefined): Rig {
+function rig(response: CommandHandler = () => undefined): Rig {
   const folder = mkdtempSync(path.join(tmpdir(), 'coxswain-start-'));
   folders.push(folder);
-  // Nobody has made it where the machines bring their images.
+  // The directory does not exist yet if the nodes come with their images.
   const stateDirectory = path.join(folder, '.coxswain');
-  // The driver may name the workers first.
-  const nodes = [...defaultNodeSpecs].reverse().map(({ name, ip }) => new FakeNode(name, answer, ip));
+  // A driver may list the workers first.
+  const nodes = [...defaultNodeSpecs].reverse().map(({ name, ip }) => new FakeNode(name, response, ip));
   const [downs, lines]: [{ readonly purge: boolean }[], string[]] = [[], []];
   const clock = new VirtualClock();
   const driver: NodeDriver = {
@@ -58,7 +58,7 @@ function rig(answer: CommandHandler = () => undefined): Rig {
   return { options, nodes, clock, downs, lines };
 }
 
-test('a machine that needs five seconds for an answer is given them', async () => {
+test('the request timeout grows until a slow API server responds', async () => {
   const clock = new VirtualClock();
   const raw = <T>(_method: string, _path: string, _body: unknown, { deadlineMs = 0 } = {}): Promise<T> =>
     new Promise((resolve, reject) => {
@@ -66,14 +66,14 @@ test('a machine that needs five seconds for an answer is given them', async () =
         deadlineMs < 5000 ? reject(new Error('late')) : resolve('ok' as T),
       );
     });
-  const ask = createApiPoller({ raw }, clock);
-  const answers: unknown[] = [];
-  const asking = (async () => {
-    for (let i = 0; i < 3; i++) answers.push(await ask('/readyz'));
+  const poll = createApiPoller({ raw }, clock);
+  const responses: unknown[] = [];
+  const polling = (async () => {
+    for (let i = 0; i < 3; i++) responses.push(await poll('/readyz'));
   })();
   await clock.advanceAsync(30_000);
-  await asking;
-  expect(answers).toEqual([undefined, undefined, 'ok']);
+  await polling;
+  expect(responses).toEqual([undefined, undefined, 'ok']);
 });
 
 const all = parts(...defaultNodeSpecs.map(({ name }) => name));
@@ -82,7 +82,7 @@ afterAll(() => {
   for (const folder of folders) rmSync(folder, { recursive: true });
 });
 
-test('the control plane comes first, then the workers join; the kubeconfig is for this machine and its owner', async () => {
+test("init runs before the workers join, and the kubeconfig is private and points to the host's port", async () => {
   const { options, nodes, downs, lines } = rig();
   const cluster = await startOn(options, all);
   const [w2, w1, control] = nodes;
@@ -102,7 +102,7 @@ test('the control plane comes first, then the workers join; the kubeconfig is fo
   expect(downs).toEqual([{ purge: false }]);
 });
 
-test('a cluster that is up is left as it is; a worker that never joined joins', async () => {
+test('a running cluster is left unchanged, and a worker that never joined is joined', async () => {
   const { options, nodes } = rig();
   await startOn(options, all);
   for (const node of nodes) node.commands.length = 0;
@@ -113,7 +113,7 @@ test('a cluster that is up is left as it is; a worker that never joined joins', 
   ]);
 });
 
-test('the pool of load-balancer addresses is written once: a user who deletes it has another load balancer', async () => {
+test('the load balancer address pool is created once, and not recreated after the user deletes it', async () => {
   const { options } = rig();
   const posts: string[] = [];
   const api = all.api(options.stateDirectory, options.clock);
@@ -127,7 +127,7 @@ test('the pool of load-balancer addresses is written once: a user who deletes it
   expect(posts).toEqual(['/api/v1/namespaces/kube-system/configmaps']);
 });
 
-test('without a pod network nodes need not be Ready: the user installs one', async () => {
+test('nodes need not be Ready if the pod network add-on is skipped', async () => {
   const { options, nodes, lines } = rig();
   const items = defaultNodeSpecs.map(({ name }) => ({ metadata: { name }, status: {} }));
   const raw = <T>(): Promise<T> => Promise.resolve({ items } as T);
@@ -141,7 +141,7 @@ test('without a pod network nodes need not be Ready: the user installs one', asy
   expect(lines.at(-1)).toContain('nodes registered');
 });
 
-test('an init that was interrupted is run again, which finishes it', async () => {
+test('an interrupted init is resumed', async () => {
   const { options, nodes } = rig();
   await startOn(options, all);
   const control = nodes[2];
@@ -151,7 +151,7 @@ test('an init that was interrupted is run again, which finishes it', async () =>
   expect(control?.commands[0]).toMatch(/^kubeadm init/);
 });
 
-test('a join that was interrupted is run again, too', async () => {
+test('an interrupted join is resumed', async () => {
   const { options, nodes } = rig();
   await startOn(options, all);
   const worker = nodes[0];
@@ -161,7 +161,7 @@ test('a join that was interrupted is run again, too', async () => {
   expect(worker?.commands).toEqual([expect.stringMatching(/^kubeadm join/)]);
 });
 
-test('a cluster of one machine loses its taint when it is new, and not again', async () => {
+test('the node of a single-node cluster is untainted only on creation', async () => {
   const { options, nodes } = rig(() => taintedNodes);
   const control = nodes.filter(({ name }) => name === 'm-k8s');
   const driver = { ...options.driver, up: () => Promise.resolve(control) };
@@ -172,7 +172,7 @@ test('a cluster of one machine loses its taint when it is new, and not again', a
   expect(taints()).toBe(1);
 });
 
-test('a start that fails says on which machine, with the last lines of the program and the fix', async () => {
+test("a failed start reports the node, the command's last lines and the fix", async () => {
   const { options } = rig((command) =>
     command.startsWith('kubeadm join') ? { code: 1, stderr: 'error: the token has expired\n' } : undefined,
   );
@@ -186,7 +186,7 @@ test('a start that fails says on which machine, with the last lines of the progr
   });
 });
 
-test('workers join while the control plane starts; when it does not, they are told to stop', async () => {
+test('workers join while the control plane starts, and are cancelled if it fails', async () => {
   const { options, nodes } = rig((command) =>
     command.startsWith('kubeadm init') ? { code: 1, stderr: 'no room' } : undefined,
   );
@@ -202,7 +202,7 @@ test('nodes that do not become Ready within two minutes are named', async () => 
     failure = err;
   });
   while (failure === undefined) {
-    // The kubeconfig is written to a real disk in between.
+    // Let the real write of the kubeconfig finish.
     await new Promise(setImmediate);
     await clock.advanceAsync(1_000);
   }
@@ -210,7 +210,7 @@ test('nodes that do not become Ready within two minutes are named', async () => 
   expect(failure).toMatchObject({ code: 'timeout', message: 'not Ready: w2-k8s: it is not registered' });
 });
 
-test('certificates that end within a month are renewed when the cluster is started again; a failure names the machine', async () => {
+test('certificates that expire within a month are renewed on restart, and a failure names the node', async () => {
   const { options, nodes } = rig((command) =>
     command.includes('kubeadm certs renew all') ? { code: 1, stderr: 'no authority' } : undefined,
   );
@@ -223,7 +223,7 @@ test('certificates that end within a month are renewed when the cluster is start
   });
 });
 
-test('after a boot, neither a Ready status from before it nor another Node counts', async () => {
+test('after a boot, a stale Ready status and unrelated Nodes are ignored', async () => {
   const { options, clock } = rig();
   await startOn(options, all);
   clock.advance(60_000);

@@ -34,16 +34,16 @@ export interface BringUpOptions extends KubeadmOptions {
   readonly bundle: string;
   readonly progress: Progress;
   readonly clock: Clock;
-  /** Takes the images that are there, without a look at whether they are up to date. */
+  /** Uses the existing images without checking that they are up to date. */
   readonly hasImages?: boolean;
 }
 
-/** Whether nodes get a pod network by themselves. */
+/** Reports whether kubeadm installs the pod network add-on. */
 function installsPodNetwork({ skipPhases = [] }: Pick<BringUpOptions, 'skipPhases'>): boolean {
   return !skipPhases.includes('addon') && !skipPhases.includes('addon/node-network');
 }
 
-/** Where a bring-up gets its images, and how it asks the API server; tests bring their own. */
+/** The image builder and the API client, which tests replace. */
 export interface BringUpDependencies {
   /** Returns an OCI layout with the images of all control-plane components. */
   readonly images: (options: BringUpOptions) => Promise<string>;
@@ -53,53 +53,53 @@ export interface BringUpDependencies {
 
 const defaultDependencies: BringUpDependencies = {
   images: buildImages,
-  // Not kubectl, which takes a tenth of a second of processor time each, while the nodes are starting.
+  // An in-process client: each run of kubectl would take 100 ms of CPU time away from the starting nodes.
   api: (file, clock) =>
     connectClient(loadKubeconfig(file), { clock, random: new SystemRandom(), logger: silentLogger }),
 };
 
-/** Returns the OCI layout with the images of this build, which is made where nobody says that it is there. */
+/** Returns the OCI layout with this build's images, and builds it unless the caller or the driver has them. */
 export async function ensureImages(options: BringUpOptions, parts = defaultDependencies): Promise<string> {
   return options.hasImages === true || (await options.driver.hasImages?.()) === true
     ? path.join(options.stateDirectory, 'cache', 'layout')
     : parts.images(options);
 }
 
-const answerMs = { first: 2_000, most: 60_000 };
+const requestTimeoutMs = { first: 2_000, most: 60_000 };
 
 /**
- * Reads from an API server that may not be up yet; undefined when it does not answer. A slow machine gets twice the time
- * after each silence.
+ * Returns a function that reads from an API server that may not be up yet. The timeout doubles each time it expires, to
+ * accommodate slow hosts.
  */
 export function createApiPoller(client: Pick<ApiClient, 'raw'>, clock: Clock): ApiPoller {
-  let [deadlineMs, pauseMs] = [answerMs.first, 0];
+  let [deadlineMs, pauseMs] = [requestTimeoutMs.first, 0];
   return async <T>(path: string) => {
     if (pauseMs > 0) await pause(clock, pauseMs);
     const startMs = clock.monotonicMs();
-    const answer = await client.raw<T>('GET', path, undefined, { deadlineMs }).catch(() => undefined);
+    const response = await client.raw<T>('GET', path, undefined, { deadlineMs }).catch(() => undefined);
     const tookMs = clock.monotonicMs() - startMs;
-    if (answer === undefined && tookMs >= deadlineMs) deadlineMs = Math.min(2 * deadlineMs, answerMs.most);
+    if (response === undefined && tookMs >= deadlineMs) deadlineMs = Math.min(2 * deadlineMs, requestTimeoutMs.most);
     pauseMs = pollDelayMs(tookMs);
-    return answer;
+    return response;
   };
 }
 
-/** Waits for the nodes of a cluster that is up, as its administrator. */
+/** Connects to a running cluster as its administrator, to wait for its nodes. */
 export function connectNodeWaiter({ stateDirectory, clock }: BringUpOptions): {
   readonly ready: (nodes: readonly ClusterNode[], detail: (text: string) => void, boots?: BootTimes) => Promise<void>;
   readonly close: () => void;
 } {
   const client = defaultDependencies.api(path.join(stateDirectory, 'kubeconfig'), clock);
-  const ask = createApiPoller(client, clock);
+  const poll = createApiPoller(client, clock);
   return {
-    ready: (nodes, detail, boots = new Map()) => waitForNodes(nodes, { ask, clock, detail, boots }),
+    ready: (nodes, detail, boots = new Map()) => waitForNodes(nodes, { poll, clock, detail, boots }),
     close: () => client.close(),
   };
 }
 
 /**
- * Builds images, starts the nodes, runs kubeadm init and join, and returns when every node has reported Ready since its boot. A second call does what
- * is missing.
+ * Builds images, starts the nodes, runs kubeadm init and join, and returns when every node has reported Ready since its
+ * boot. It is idempotent: a second call completes whatever is missing.
  */
 export async function bringUp(options: BringUpOptions, parts = defaultDependencies): Promise<readonly ClusterNode[]> {
   const { progress, driver, clock } = options;
@@ -116,21 +116,21 @@ export async function bringUp(options: BringUpOptions, parts = defaultDependenci
       'there is no control-plane node',
       'run "coxswain delete", then "coxswain create"',
     );
-  let isOld = false;
+  let isExisting = false;
   const joining = new WorkerJoiner(workers, (worker) => join(worker, endpoint, options));
   const client = await progress.phase('control plane (kubeadm init)', async (detail) => {
-    const hear = (line: string): void => {
+    const onInitLine = (line: string): void => {
       detail(line);
-      // Several machines take their places in the control plane first.
+      // Additional control-plane nodes must join before the workers.
       if (line.startsWith('[wait-control-plane]') && others.length === 0) joining.start();
     };
     try {
-      isOld = await initControlPlane(control, options, hear);
+      isExisting = await initControlPlane(control, options, onInitLine);
     } catch (err) {
       await joining.cancel();
       throw err;
     }
-    if (isOld) await Promise.all([renewControlPlanes(others), renewKubelets(nodes, control, clock.nowMs())]);
+    if (isExisting) await Promise.all([renewControlPlanes(others), renewKubelets(nodes, control, clock.nowMs())]);
     const connected = parts.api(await writeKubeconfig(control, options), clock);
     await waitForApi(control, createApiPoller(connected, clock), clock).catch((err: unknown) => {
       connected.close();
@@ -138,23 +138,23 @@ export async function bringUp(options: BringUpOptions, parts = defaultDependenci
     });
     return connected;
   });
-  const ask = createApiPoller(client, clock);
+  const poll = createApiPoller(client, clock);
   const listPods = async (): Promise<readonly PodRow[] | undefined> =>
-    (await ask<{ readonly items: readonly PodRow[] }>('/api/v1/pods'))?.items;
+    (await poll<{ readonly items: readonly PodRow[] }>('/api/v1/pods'))?.items;
   try {
-    const initialPods = isOld ? await listPods() : undefined;
+    const initialPods = isExisting ? await listPods() : undefined;
     const released = offMs === 0 ? undefined : releaseLeases(client, offMs).catch(() => undefined);
     if (others.length > 0)
-      await progress.phase('more control planes (kubeadm join --control-plane)', (detail) =>
+      await progress.phase('control planes (kubeadm join --control-plane)', (detail) =>
         joinControlPlanes(others, control, endpoint, (node, args) => kubeadm(node, args, detail), options),
       );
     if (workers.length > 0) await progress.phase('workers (kubeadm join)', () => joining.finish());
-    // Once: somebody may have given the taint back.
-    else if (!(await hasFile(control, poolMark))) await untaintControlPlanes(control);
+    // Only once, because the user may have restored the taint.
+    else if (!(await hasFile(control, setupMarker))) await untaintControlPlanes(control);
     await ensureAddressPool(client, control);
-    const boots: BootTimes = isOld ? await bootTimesOf(nodes) : new Map();
+    const boots: BootTimes = isExisting ? await bootTimesOf(nodes) : new Map();
     await progress.phase(installsPodNetwork(options) ? 'nodes ready' : 'nodes registered', (detail) =>
-      waitForNodes(nodes, { ask, clock, detail, boots, needsReady: installsPodNetwork(options) }),
+      waitForNodes(nodes, { poll, clock, detail, boots, needsReady: installsPodNetwork(options) }),
     );
     if (boots.size > 0)
       await progress.phase('pods ready', (detail) => waitForPods({ listPods, clock, detail, boots, initialPods }));
@@ -165,7 +165,7 @@ export async function bringUp(options: BringUpOptions, parts = defaultDependenci
   return nodes;
 }
 
-/** Brings a cluster up on the machines of any driver. */
+/** Starts a cluster with any driver. */
 export async function startOn(options: BringUpOptions, parts?: BringUpDependencies): Promise<Cluster> {
   return runningCluster(options, await bringUp(options, parts));
 }
@@ -186,39 +186,39 @@ export async function runningCluster(
   };
 }
 
-/** On the first control-plane machine, until `kubeadm reset`: the cluster has had all that only a new one gets. */
-const poolMark = '/var/lib/kubelet/load-balancer-addresses';
+/** Marks one-time setup as done. It stays on the first control-plane node until `kubeadm reset`. */
+const setupMarker = '/var/lib/kubelet/load-balancer-addresses';
 
 /**
- * Addresses for Services of type LoadBalancer. The user's own pool stays, and one that the user has deleted, to install
- * another load balancer, does not come back.
+ * Creates the address pool for Services of type LoadBalancer. An existing pool is kept, and a pool that the user has
+ * deleted, for example to install another load balancer, is not recreated.
  */
 async function ensureAddressPool(client: Pick<ApiClient, 'raw'>, control: ClusterNode): Promise<void> {
-  if (await hasFile(control, poolMark)) return;
+  if (await hasFile(control, setupMarker)) return;
   const addresses = balancerPool(control.ip);
   const metadata = { name: 'load-balancer-addresses', namespace: 'kube-system' };
   const pool = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { addresses } };
   await client.raw('POST', '/api/v1/namespaces/kube-system/configmaps', pool).catch((err: unknown) => {
     if (!hasCode(err, 'alreadyExists')) throw err;
   });
-  await control.writeFile(poolMark, `${addresses}\n`);
+  await control.writeFile(setupMarker, `${addresses}\n`);
 }
 
-async function waitForApi(control: ClusterNode, ask: ApiPoller, clock: Clock): Promise<void> {
+async function waitForApi(control: ClusterNode, poll: ApiPoller, clock: Clock): Promise<void> {
   const deadline = clock.monotonicMs() + control.readyTimeoutMs;
   for (;;) {
-    if ((await ask('/readyz')) !== undefined) return;
+    if ((await poll('/readyz')) !== undefined) return;
     if (clock.monotonicMs() > deadline)
       throw new ClusterError(
         'timeout',
-        `the API server on ${control.name} does not answer`,
+        `timed out waiting for the API server on ${control.name}`,
         `${control.kubeletLog}; ${resumeHint}`,
       );
     await pause(clock, 200);
   }
 }
 
-/** Writes the administrator's kubeconfig for this machine, and returns its path. */
+/** Writes the administrator's kubeconfig for clients on the host, and returns its path. */
 export async function writeKubeconfig(
   control: ClusterNode,
   { stateDirectory, driver }: Pick<BringUpOptions, 'stateDirectory' | 'driver'>,
@@ -232,7 +232,7 @@ export async function writeKubeconfig(
     throw new ClusterError(
       'boot-failed',
       `${file} is the kubeconfig of another cluster`,
-      'move it, or keep this cluster in a directory of its own (--state-dir=DIR)',
+      'move that file, or use another state directory (--state-dir=DIR)',
     );
   await mkdir(stateDirectory, { recursive: true });
   const whole = present === undefined ? text : refreshedKubeconfig(present, text);

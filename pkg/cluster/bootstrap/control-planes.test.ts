@@ -5,7 +5,7 @@ import { FakeNode, listResult, taintedNodes } from '../testing/fake-node.ts';
 
 const node = (name: string, isUp = true): FakeNode => Object.assign(new FakeNode(name), { isUp });
 
-test('three control-plane machines leave the addresses of load balancers free, and workers are as in the course', () => {
+test('three control-plane nodes and a worker get fixed names and addresses', () => {
   expect(nodeSpecsOf(3, 1).map(({ name, ip }) => `${name} ${ip}`)).toEqual([
     'm-k8s 192.168.1.10',
     'm2-k8s 192.168.1.20',
@@ -14,17 +14,17 @@ test('three control-plane machines leave the addresses of load balancers free, a
   ]);
 });
 
-test('machines that are not whole join one after the other, with the certificates of the first', async () => {
-  const said: string[] = [];
+test("nodes that have not joined yet join one at a time, with the first node's certificates", async () => {
+  const output: string[] = [];
   const whole = node('m2-k8s');
   whole.files.set('/var/lib/kubelet/config.yaml', '');
   const missing = node('m3-k8s');
   await joinControlPlanes([whole, missing], node('m-k8s'), '192.168.1.100:6443', ({ name }, args) => {
-    said.push(`${name} ${args.join(' ')}`);
+    output.push(`${name} ${args.join(' ')}`);
     return Promise.resolve();
   });
-  const key = /--certificate-key=([0-9a-f]{64})$/.exec(said[0] ?? '')?.[1];
-  expect(said).toEqual([
+  const key = /--certificate-key=([0-9a-f]{64})$/.exec(output[0] ?? '')?.[1];
+  expect(output).toEqual([
     `m-k8s init phase upload-certs --upload-certs --certificate-key=${key}`,
     expect.stringMatching(new RegExp(`^m3-k8s join 192.168.1.100:6443 .* --control-plane .*${key} `)),
   ]);
@@ -34,7 +34,7 @@ test.each([
   [[true, true, true], ''],
   [[true, false, true], ''],
   [[true, false, false], /needs 2 of its 3 members, and m2-k8s, m3-k8s are down/],
-])('the status of machines that are on %j says what is missing', (on, message) => {
+])('the quorum warning for nodes with power states %j', (on, message) => {
   const names = ['m-k8s', 'm2-k8s', 'm3-k8s'];
   const text = quorumWarning([...on.map((isUp, index) => node(names[index] ?? '', isUp)), node('w1-k8s', false)]);
   if (message === '') expect(text).toBe('');
@@ -50,7 +50,7 @@ test('the taint is removed from the nodes that have it, and a failure to list th
   await expect(untaintControlPlanes(forbidden)).rejects.toMatchObject({ code: 'command-failed' });
 });
 
-test('keepalived prefers a machine whose API server is ready, and lets a machine that comes back take nothing', () => {
+test('keepalived prefers a node whose API server is ready, and a returning node does not preempt', () => {
   const text = keepalivedConfig({ name: 'm2-k8s', address: '192.168.1.100', device: 'eth0' });
   expect(text).toMatch(/192\.168\.1\.100\/24/);
   expect(text.match(/priority \d+/g)).toEqual(['priority 100']);

@@ -9,8 +9,8 @@ import { hasJoined } from './run-kubeadm.ts';
 type Kubeadm = (node: ClusterNode, args: readonly string[]) => Promise<void>;
 
 /**
- * Makes machines part of the control plane, one after the other: etcd takes one new member at a time. `first` hands out
- * the certificates that all of them share, under a key of this run.
+ * Joins control-plane nodes one at a time, because etcd adds only one member at a time. `first` uploads the shared
+ * certificates, encrypted with a one-time key.
  */
 export async function joinControlPlanes(
   nodes: readonly ClusterNode[],
@@ -27,7 +27,9 @@ export async function joinControlPlanes(
   for (const node of missing) await kubeadm(node, await joinArguments(node, endpoint, settings, key));
 }
 
-/** Empty while etcd, which has one member on each machine of a control plane, can take writes. */
+/**
+ * Returns a warning if etcd, which has a member on each control-plane node, has lost quorum, or else an empty string.
+ */
 export function quorumWarning(nodes: readonly ClusterNode[]): string {
   const members = nodes.filter(isControlPlane);
   const off = members.filter(({ isUp }) => !isUp).map(({ name }) => name);
@@ -39,7 +41,7 @@ export function quorumWarning(nodes: readonly ClusterNode[]): string {
 
 const taint = 'node-role.kubernetes.io/control-plane';
 
-/** A cluster without workers runs its pods beside the control plane. */
+/** Lets pods run on the control-plane nodes, for a cluster without workers. */
 export async function untaintControlPlanes(control: ClusterNode): Promise<void> {
   const fix = `run "kubectl taint nodes --all ${taint}-"`;
   const tainted = (await listObjects<Node>(control, ['nodes'], fix))

@@ -21,7 +21,7 @@ const settings: KubeadmSettings = {
   mounts: ['/audit', '/aud'].map((nodePath) => ({ hostPath: '/home', nodePath, readOnly: true })),
 };
 
-test('init gets the gates, their API versions, the flags, and the mounts that flags name', async () => {
+test('init gets feature gates, their API versions, extra flags, and the mounts that the flags refer to', async () => {
   const { node, fieldsOf } = fakeNode('m-k8s');
   const gates = { name: 'feature-gates', value: 'DRADeviceTaintRules=true,MemoryQoS=false' };
   expect(await initArguments(node, undefined, settings)).toContainEqual(expect.stringMatching(/^--config=/));

@@ -8,12 +8,14 @@ import { apiPort, joinToken, podNetworkCidr } from '../topology.ts';
 
 /** What `kubeadm init` and `kubeadm join` need to know about a new cluster. */
 export interface KubeadmSettings extends ComponentSettings {
-  /** Runs the control plane in two processes. It needs less memory and starts faster, but its parts fail together. */
+  /**
+   * Runs the control plane in two processes. This uses less memory and starts faster, but its components fail together.
+   */
   readonly allInOne?: boolean;
   /** Phases that `kubeadm init` skips. Without addon/node-network, nodes stay NotReady until the user installs a CNI. */
   readonly skipPhases?: readonly string[];
   readonly podNetworkCidr?: string | undefined;
-  /** A control-plane pod gets those that its extra flags refer to. */
+  /** Host mounts. A control-plane pod gets those that its extra flags refer to. */
   readonly mounts?: readonly HostMount[] | undefined;
 }
 
@@ -21,13 +23,13 @@ const apiVersion = 'kubeadm.k8s.io/v1beta4';
 const configFile = '/etc/kubernetes/kubeadm-config.yaml';
 const extraSans = ['127.0.0.1', 'localhost'];
 
-/** kubeadm's flags cannot express these settings: a comma in a value splits it, and the kubelet has no such flag. */
+/** kubeadm's flags cannot express these settings: they split values at commas, and none configures the kubelet. */
 function needsConfigFile({ featureGates = {}, extraArgs = [] }: ComponentSettings): boolean {
   return Object.keys(featureGates).length > 0 || extraArgs.length > 0;
 }
 
 async function configFlag(node: ClusterNode, documents: readonly object[]): Promise<string> {
-  // Through JSON, which drops undefined fields.
+  // The round trip through JSON drops undefined fields.
   const plain = (document: object): JsonValue => JSON.parse(JSON.stringify({ apiVersion, ...document })) as JsonValue;
   const text = documents.map((document) => yamlText(plain(document))).join('---\n');
   await node.writeFile(configFile, text, 0o600);
@@ -54,7 +56,7 @@ function staticPod(settings: KubeadmSettings, component: ComponentName): object 
   return { extraArgs, extraVolumes };
 }
 
-/** Returns the arguments of `kubeadm init`, and writes the files that they name to the node. */
+/** Returns the arguments of `kubeadm init`, and writes the files that they refer to on the node. */
 export async function initArguments(
   control: ClusterNode,
   sharedAddress: string | undefined,
@@ -97,7 +99,7 @@ export async function initArguments(
   return ['init', ...cluster, ...skipped, ...(await nodeFlags(control))];
 }
 
-/** The same for `kubeadm join`. With `certificateKey`, the node joins the control plane. */
+/** Returns the arguments of `kubeadm join`. With `certificateKey`, the node joins the control plane. */
 export async function joinArguments(
   node: ClusterNode,
   endpoint: string,

@@ -1,6 +1,6 @@
 import { releaseLeases } from './release-leases.ts';
 
-test('after a boot of all machines, only leaders of before lose their Leases', async () => {
+test('after all nodes have rebooted, only Leases from before the boot are released', async () => {
   const lease = (name: string, holderIdentity: string, renewTime: string, namespace = 'kube-system'): object => ({
     metadata: { name, namespace, resourceVersion: '7' },
     spec: { holderIdentity, renewTime },

@@ -5,13 +5,13 @@ interface LeaseRow {
   readonly spec?: { readonly holderIdentity?: string; readonly renewTime?: string };
 }
 
-/** Nodes renew theirs by themselves, and nobody waits for one. */
+/** Kubelets renew these Leases themselves, and no leader election waits for them. */
 const nodeLeases = 'kube-node-lease';
 
 /**
- * Ends the leadership of processes that were switched off with their machines: others would wait for 15 seconds before
- * they took over, and until then no Deployment of a cluster that comes back gets a pod. Only for a cluster of which every
- * machine was off at `offMs`. Who has renewed a Lease since then keeps it.
+ * Releases the leader election Leases of processes that were stopped with their nodes. Otherwise their successors would
+ * wait 15 seconds, during which no controller runs. Call this only if every node was down at `offMs`. Leases that were
+ * renewed since then are kept.
  */
 export async function releaseLeases(client: Pick<ApiClient, 'raw'>, offMs: number): Promise<void> {
   const { items } = await client.raw<{ readonly items: readonly LeaseRow[] }>(
@@ -33,7 +33,7 @@ export async function releaseLeases(client: Pick<ApiClient, 'raw'>, offMs: numbe
           { metadata: { resourceVersion }, spec: { holderIdentity: '' } },
           { contentType: 'application/merge-patch+json' },
         )
-        // Somebody has taken or removed it meanwhile.
+        // Another process has acquired or deleted the Lease in the meantime.
         .catch(() => undefined),
     ),
   );

@@ -43,7 +43,9 @@ export async function renewIfExpiring(control: ClusterNode): Promise<void> {
   }
 }
 
-/** Renews the certificates of further control-plane nodes. Until then etcd has no quorum, and no API server answers. */
+/**
+ * Renews the certificates of additional control-plane nodes. Until then, etcd has no quorum and no API server is ready.
+ */
 export async function renewControlPlanes(nodes: readonly ClusterNode[]): Promise<void> {
   await Promise.all(
     nodes.map(async (node) => {
@@ -65,13 +67,13 @@ function expiryMs(pem: string): number {
 }
 
 /**
- * Issues new client certificates to kubelets whose own expire within 30 days, and restarts those kubelets. A kubelet
- * rotates its certificate only while that is still valid.
+ * Issues new client certificates to kubelets whose certificate expires within 30 days, and restarts them. A kubelet can
+ * rotate its certificate only while it is still valid.
  */
 export async function renewKubelets(nodes: readonly ClusterNode[], control: ClusterNode, nowMs: number): Promise<void> {
   await Promise.all(
     nodes.map(async (node) => {
-      // A node that has not joined yet has none.
+      // A node that has not joined yet has no certificate.
       const current = await readFileIfExists(node, kubeletPair);
       if (current === undefined || expiryMs(current) >= nowMs + renewBeforeDays * dayMs) return;
       await renewKubelet(node, control, nowMs).catch((cause: unknown) => {
@@ -80,7 +82,7 @@ export async function renewKubelets(nodes: readonly ClusterNode[], control: Clus
         throw new ClusterError(
           'command-failed',
           `the kubelet's certificate on ${node.name} has expired and could not be renewed: ${errorMessage(cause)}`,
-          `write a new /etc/kubernetes/kubelet.conf there with "kubeadm kubeconfig user --org system:nodes --client-name system:node:${node.name}"`,
+          `create a new /etc/kubernetes/kubelet.conf on the node with "kubeadm kubeconfig user --org system:nodes --client-name system:node:${node.name}"`,
           { cause },
         );
       });

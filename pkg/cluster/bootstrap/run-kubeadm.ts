@@ -9,7 +9,7 @@ export interface KubeadmOptions extends KubeadmSettings {
 }
 
 /** Deleting the cluster loses its data, so it is never the first suggestion. */
-export const resumeHint = '"coxswain start" resumes, and "coxswain delete" deletes the cluster';
+export const resumeHint = 'run "coxswain start" to resume, or "coxswain delete" to delete the cluster';
 
 /** Exists while an init or a join is unfinished. */
 const progressFile = '/etc/kubernetes/tmp/kubeadm-progress.json';

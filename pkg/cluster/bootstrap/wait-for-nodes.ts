@@ -3,7 +3,7 @@ import { type BootTimes, isBefore } from './boot-times.ts';
 import { ClusterError } from '../cluster-error.ts';
 import type { ClusterNode } from '../node.ts';
 
-/** Reads a path of the API; undefined when the server does not answer. */
+/** Sends a GET request to the API server. Resolves with undefined if the request fails. */
 export type ApiPoller = <T>(path: string) => Promise<T | undefined>;
 
 interface NodeRow {
@@ -19,7 +19,7 @@ interface NodeRow {
 }
 
 export interface NodeWait {
-  readonly ask: ApiPoller;
+  readonly poll: ApiPoller;
   readonly clock: Clock;
   readonly detail: (text: string) => void;
   readonly boots: BootTimes;
@@ -27,11 +27,11 @@ export interface NodeWait {
   readonly needsReady?: boolean;
 }
 
-/** Returns why the wait for this node goes on, or undefined. */
+/** Returns why a node is not ready yet, or undefined if it is. */
 function problemOf(node: NodeRow | undefined, { boots, needsReady = true }: NodeWait): string | undefined {
   if (node === undefined) return 'it is not registered';
   const ready = node.status?.conditions?.find(({ type }) => type === 'Ready');
-  // A stopped or saved cluster has every node Ready until the node controller notices the silence.
+  // In a stopped or saved cluster, every node stays Ready until the node controller notices the missing heartbeats.
   if (isBefore(ready?.lastHeartbeatTime, boots.get(node.metadata.name) ?? 0))
     return 'its kubelet has not reported since the boot';
   return !needsReady || ready?.status === 'True' ? undefined : (ready?.message ?? 'its kubelet has not reported');
@@ -39,13 +39,13 @@ function problemOf(node: NodeRow | undefined, { boots, needsReady = true }: Node
 
 /** Waits until the kubelet of each of these nodes has reported Ready since its boot. Other Nodes do not count. */
 export async function waitForNodes(nodes: readonly ClusterNode[], wait: NodeWait): Promise<void> {
-  const { ask, clock, detail } = wait;
+  const { poll, clock, detail } = wait;
   const deadline = clock.monotonicMs() + Math.max(...nodes.map(({ readyTimeoutMs }) => readyTimeoutMs));
   for (;;) {
-    const rows = (await ask<{ readonly items: readonly NodeRow[] }>('/api/v1/nodes'))?.items;
+    const rows = (await poll<{ readonly items: readonly NodeRow[] }>('/api/v1/nodes'))?.items;
     const problem = ({ name }: ClusterNode): string | undefined =>
       rows === undefined
-        ? 'the API server does not answer'
+        ? 'the API server does not respond'
         : problemOf(
             rows.find(({ metadata }) => metadata.name === name),
             wait,

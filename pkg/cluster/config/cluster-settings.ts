@@ -1,15 +1,15 @@
 /** A host directory that every node sees. Changes are visible in both directions while the cluster runs. */
 export interface HostMount {
-  /** Absolute. */
+  /** An absolute path on the host. */
   readonly hostPath: string;
-  /** Absolute. */
+  /** An absolute path on the host. */
   readonly nodePath: string;
   readonly readOnly: boolean;
 }
 
-/** Nodes ask `url` for the images of `registry` first. */
+/** Nodes try `url` first when they pull images from `registry`. */
 export interface RegistryMirror {
-  /** The registry as image names spell it, such as docker.io or localhost:5001. */
+  /** The registry as it appears in image names, such as docker.io or localhost:5001. */
   readonly registry: string;
   readonly url: string;
 }
@@ -33,7 +33,7 @@ export interface ClusterSettings {
   readonly mounts: readonly HostMount[];
 }
 
-/** The settings of a cluster for which the user chose none. */
+/** Returns the settings that apply if the user specifies none. */
 export function defaultSettings(env: Readonly<Record<string, string | undefined>>): ClusterSettings {
   const offline = !['', '0', 'false'].includes(env['COXSWAIN_OFFLINE'] ?? '');
   return { network: { offline, mirrors: [], caFiles: [] }, mounts: [] };

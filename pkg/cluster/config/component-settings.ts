@@ -13,7 +13,7 @@ export type ComponentName = (typeof componentNames)[number];
 /** An extra command-line flag of a component. */
 export interface ComponentArg {
   readonly component: ComponentName;
-  /** Without dashes. */
+  /** The flag name, without dashes. */
   readonly name: string;
   readonly value: string;
   /** Limits a flag of the kubelet to one node. */
@@ -26,7 +26,7 @@ export interface ComponentSettings {
   readonly extraArgs?: readonly ComponentArg[] | undefined;
 }
 
-/** The components that have switchable features. The kubelet and kube-proxy have none. */
+/** The components that take feature gates. The kubelet and kube-proxy have none. */
 const withGates: readonly ComponentName[] = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
 
 /** API versions that a gate needs. Without them, the scheduler would wait forever for a resource that is not served. */
@@ -53,7 +53,7 @@ export function argsOf(
   ];
 }
 
-/** The mounts that hold a file named by one of these flags. A static pod needs them as volumes. */
+/** Returns the mounts that contain a file that one of these flags refers to. A static pod needs them as volumes. */
 export function mountsNamedBy(
   args: readonly Pick<ComponentArg, 'value'>[],
   mounts: readonly HostMount[],

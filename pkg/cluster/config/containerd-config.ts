@@ -3,26 +3,30 @@ import path from 'node:path';
 import { pauseImage } from '../topology.ts';
 
 export interface ContainerdConfigOptions {
-  /** A machine that may not raise its own OOM score (no CAP_SYS_RESOURCE) must not ask containers to either. */
+  /** Set this if the node lacks CAP_SYS_RESOURCE, and so cannot lower the OOM score of containers. */
   readonly restrictOomScoreAdjust: boolean;
   readonly root?: string;
   readonly state?: string;
-  /** The program that makes containers; runc unless said. */
+  /** The OCI runtime binary. Default: runc. */
   readonly ociRuntime?: string;
   /** For a node that cannot create cgroups. */
   readonly disableCgroups?: boolean;
 }
 
-/** crun where it is installed: it is smaller than runc, and a start of three machines calls it a hundred times. */
+/**
+ * Prefers crun if it is installed: it is smaller than runc, and a three-node cluster calls it a hundred times on start.
+ */
 export function installedOciRuntime(): string {
-  const folders = (process.env['PATH'] ?? '').split(':');
-  return folders.some((folder) => existsSync(path.join(folder, 'crun'))) ? 'crun' : 'runc';
+  const directories = (process.env['PATH'] ?? '').split(':');
+  return directories.some((directory) => existsSync(path.join(directory, 'crun'))) ? 'crun' : 'runc';
 }
 
 /**
- * /etc/containerd/config.toml (containerd 1.6 or newer, cgroupfs driver). Most of what an idle containerd does is to
- * count the files that containers have written, every ten seconds, and to see four times a second whether it has garbage
- * to collect: both are made rarer here. The plugin `restart` looks for containers that are not a kubelet's.
+ * Returns /etc/containerd/config.toml for containerd 1.6 or later with the cgroupfs driver.
+ *
+ * An idle containerd spends most of its time measuring containers' disk usage every ten seconds, and checking for
+ * garbage four times a second. Both are made less frequent. The `restart` plugin is disabled because it handles only
+ * containers that the kubelet does not manage.
  */
 export function containerdConfig(options: ContainerdConfigOptions): string {
   const state = options.state ?? '/run/containerd';

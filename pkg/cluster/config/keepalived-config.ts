@@ -1,9 +1,9 @@
 import { apiPort } from '../topology.ts';
 
 /**
- * /etc/keepalived/keepalived.conf for a machine of a control plane that has several: they agree by VRRP on who has the
- * shared address, without asking etcd. Whose API server is ready goes before who has none; with none ready somebody has
- * it all the same. A machine that comes back takes nothing from the one that has it.
+ * Returns /etc/keepalived/keepalived.conf for a node of a highly available control plane. The nodes use VRRP, not etcd,
+ * to decide which one holds the virtual IP. A node with a ready API server is preferred, but some node always holds the
+ * address. A node that returns does not preempt the holder.
  */
 export function keepalivedConfig({
   name,

@@ -1,7 +1,7 @@
 import type { ClusterNode } from '../node.ts';
 import { sharedDiskFlags } from './shared-disk.ts';
 
-test('the kubelet of a machine without a disk of its own gets thresholds for memory alone', async () => {
+test("a kubelet that shares the host's disk gets only a memory eviction threshold", async () => {
   const written = new Map<string, string>();
   const node = (sharesDisk: boolean): ClusterNode =>
     ({

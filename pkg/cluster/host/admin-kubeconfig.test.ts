@@ -17,7 +17,7 @@ interface Config {
   'current-context': string;
 }
 
-test('a namespace, a context and a cluster that somebody has added stay when credentials are written again', () => {
+test('refreshing the credentials keeps the namespace, contexts and clusters that the user added', () => {
   const present = parse(written('old')) as Config;
   present.contexts[0]!.context = { cluster: 'kubernetes', user: 'kubernetes-admin', namespace: 'shop' };
   present.contexts.push({ name: 'jane', context: { cluster: 'kubernetes', user: 'jane' } });
@@ -31,7 +31,7 @@ test('a namespace, a context and a cluster that somebody has added stay when cre
   });
 });
 
-test('the file leads to its own cluster, whatever it was used for', () => {
+test('the current context points to this cluster, even if the user had selected another one', () => {
   const present = parse(written('old')) as Config;
   present.contexts.push({ name: 'other', context: { cluster: 'other', user: 'jane' } });
   present['current-context'] = 'other';

@@ -10,7 +10,7 @@ interface Entry {
 type List = 'clusters' | 'users' | 'contexts';
 type Kubeconfig = { readonly 'current-context'?: string } & { readonly [K in List]?: readonly Entry[] | null };
 
-/** The same kubeconfig for clients that reach the API server elsewhere. */
+/** Returns the kubeconfig with another server URL. */
 export function withServer(kubeconfig: string, url: string): string {
   return kubeconfig.replace(/server: .*/, `server: ${url}`);
 }
@@ -18,7 +18,7 @@ export function withServer(kubeconfig: string, url: string): string {
 /** The contexts that kubeadm and a quick cluster write. */
 const ownContexts = ['kubernetes-admin@kubernetes', 'admin@embedded'];
 
-/** A state directory may have had a cluster of the other kind before, whose context no longer works. */
+/** Removes the stale context that a quick cluster or a kubeadm cluster left in the same state directory. */
 function withoutOtherKind(old: Kubeconfig | null, own: Kubeconfig): Kubeconfig | null {
   const stale = old?.contexts?.find(({ name = '' }) => ownContexts.includes(name) && name !== own.contexts?.[0]?.name);
   const { cluster, user } = stale?.context ?? {};
@@ -36,9 +36,9 @@ function withoutOtherKind(old: Kubeconfig | null, own: Kubeconfig): Kubeconfig |
 }
 
 /**
- * Returns an administrator's kubeconfig with the present credentials of the cluster. What somebody has added stays: the
- * default namespace of a context, other contexts, other clusters. Its own context is one of this cluster, since whoever
- * starts the cluster asks the API server that the file names.
+ * Returns an administrator's kubeconfig with the cluster's current credentials. The user's additions are kept: a
+ * context's default namespace, other contexts and other clusters. The current context always points to this cluster,
+ * because startup connects to the API server that the file selects.
  */
 export function refreshedKubeconfig(present: string, fresh: string): string {
   const own = readYaml(fresh) as Kubeconfig;

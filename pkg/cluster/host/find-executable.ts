@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 
-/** Returns the path of one of the host's programs, or undefined when it is not on PATH. */
+/** Returns the path of an executable on the host, or undefined if it is not on PATH. */
 export function findExecutable(name: string): string | undefined {
   return (process.env['PATH'] ?? '')
     .split(path.delimiter)

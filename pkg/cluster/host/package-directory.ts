@@ -3,18 +3,18 @@ import { createRequire } from 'node:module';
 import path from 'node:path';
 
 /**
- * The folder that holds deploy/ and dist/: two above this file in a checkout, one above the bundle. The programs of an npm
- * package are unpacked first.
+ * Returns the directory that contains deploy/ and dist/, by searching the parents of this file. In an npm package, the
+ * bundles are unpacked first.
  */
 export function packageDirectory(): string {
-  let folder = __dirname;
-  while (!existsSync(path.join(folder, 'deploy', 'node'))) {
-    const parent = path.dirname(folder);
-    if (parent === folder) throw new Error(`deploy/ is missing beside ${__dirname}: install the package again`);
-    folder = parent;
+  let directory = __dirname;
+  while (!existsSync(path.join(directory, 'deploy', 'node'))) {
+    const parent = path.dirname(directory);
+    if (parent === directory) throw new Error(`cannot find deploy/ above ${__dirname}; reinstall the package`);
+    directory = parent;
   }
-  const holds = (name: string): boolean => existsSync(path.join(folder, 'dist', name));
-  if (holds('coxswain.cjs') || !holds('programs.br')) return folder;
-  const unpack = path.join(folder, 'deploy', 'package', 'unpack.cjs');
+  const holds = (name: string): boolean => existsSync(path.join(directory, 'dist', name));
+  if (holds('coxswain.cjs') || !holds('programs.br')) return directory;
+  const unpack = path.join(directory, 'deploy', 'package', 'unpack.cjs');
   return (createRequire(__filename)(unpack) as { readonly installation: () => string }).installation();
 }

@@ -7,7 +7,7 @@ import type { CommandOptions, CommandResult } from '../node.ts';
 
 type Outputs = Readonly<Record<'stdout' | 'stderr', Readable>>;
 
-/** Runs a program of this machine to its end. Throws only when it cannot be started. */
+/** Runs a command on the host and waits for it to exit. Throws only if it cannot be started. */
 export function runCommand(
   program: string,
   args: readonly string[],
@@ -16,7 +16,7 @@ export function runCommand(
   return new Promise((resolve, reject) => {
     const child = spawn(program, args, {
       env: { ...process.env, ...options.env },
-      // Not a pipe, which is a socket here: bash would take itself for a remote shell, and run its user's ~/.bashrc first.
+      // Node.js implements pipes as sockets. With a socket on stdin, bash assumes a remote shell and sources ~/.bashrc.
       stdio: [options.input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
       ...(options.signal && { signal: options.signal }),
     }) as ChildProcess & Outputs;
@@ -47,7 +47,7 @@ export function runCommand(
   });
 }
 
-/** The command's stdout; throws with its last words when it fails. */
+/** Runs a command and returns its stdout. Throws with its last lines of output if it fails. */
 export async function mustRun(
   program: string,
   args: readonly string[],
@@ -59,11 +59,11 @@ export async function mustRun(
 /** Returns the output of a command that has succeeded, and throws with the last lines of one that has failed. */
 export function checkResult(command: readonly string[], result: CommandResult, fix?: string): string {
   if (result.code !== 0) {
-    const words = (result.stderr.trim() || result.stdout.trim()).split('\n').slice(-6).join('\n');
+    const output = (result.stderr.trim() || result.stdout.trim()).split('\n').slice(-6).join('\n');
     throw new ClusterError(
       'command-failed',
-      `${command.join(' ')} ended with code ${result.code}: ${words}`,
-      fix ?? 'the message above names the cause',
+      `${command.join(' ')} exited with code ${result.code}: ${output}`,
+      fix ?? 'see the error above',
     );
   }
   return result.stdout;

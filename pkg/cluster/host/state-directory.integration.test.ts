@@ -26,21 +26,21 @@ const ofLab = [
   ...['bin/coxswain.cjs', 'bin/docker', 'cache/debs/a.deb', ...tools],
 ];
 
-test('a purge leaves a directory that held nothing else than the cluster no trace', async () => {
+test('a purge removes a state directory that held only the cluster', async () => {
   for (const file of ofLab) write(file);
   write('kubeconfig', 'server: https://127.0.0.1:7443\nuser: kubernetes-admin\n');
   await purge();
   expect(existsSync(home)).toBe(false);
 });
 
-test('what a purge by an earlier release has left does not keep a new cluster out', async () => {
+test("leftovers from an earlier release's purge do not block a new cluster", async () => {
   for (const file of ['bin/sudo', 'bin/etcdctl']) write(file);
   await claimDirectories(home, 'bin', 'cache');
   write('bin/backup');
-  await expect(claimDirectories(home, 'bin')).rejects.toThrow("has files that are not the cluster's");
+  await expect(claimDirectories(home, 'bin')).rejects.toThrow('contains files that do not belong to the cluster');
 });
 
-test("a purge removes the cluster's files from a directory of a person's own, and nothing else", async () => {
+test("a purge removes only the cluster's files from a shared directory", async () => {
   const kept = ['thesis.tex', 'bin/backup', 'cache/photos/1.jpg', 'lab/notes.txt'];
   for (const file of [...ofLab, ...kept]) write(file);
   write('kubeconfig', 'server: https://k8s.example.com:6443\nuser: kubernetes-admin\n');
@@ -51,19 +51,19 @@ test("a purge removes the cluster's files from a directory of a person's own, an
   );
 });
 
-test("folders that are a person's are neither written to nor removed, whatever is in them", async () => {
+test("the user's directories are neither written to nor removed, whatever they contain", async () => {
   write('bin/docker', 'my own');
   write('lab/nodes/1', 'a measurement');
   for (const folder of ['bin', 'lab'] as const)
     await expect(claimDirectories(home, 'cache', folder)).rejects.toMatchObject({
-      message: expect.stringContaining(`${home}/${folder} has files that are not the cluster's`) as string,
+      message: expect.stringContaining(`${home}/${folder} contains files that do not belong to the cluster`) as string,
     });
   await purge();
   expect(readFileSync(path.join(home, 'bin/docker'), 'utf8')).toBe('my own');
   expect(existsSync(path.join(home, 'lab/nodes/1'))).toBe(true);
 });
 
-test('kubeconfigs of other clusters are told from those that "up" wrote', () => {
+test('kubeconfigs that "up" wrote are distinguished from those of other clusters', () => {
   const admin = (server: string): string => `clusters: [a]\n    server: ${server}\nuser: kubernetes-admin\n`;
   expect(isOwnKubeconfig(admin('https://127.0.0.1:6443'))).toBe(true);
   expect(isOwnKubeconfig(admin('https://192.168.1.10:6443'), 'https://192.168.1.10:6443')).toBe(true);

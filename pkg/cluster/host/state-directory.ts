@@ -5,63 +5,63 @@ import { toolboxFor } from '../drivers/namespaces/toolbox.ts';
 import { ClusterError } from '../cluster-error.ts';
 
 interface OwnedDirectory {
-  /** What is written there. */
+  /** The entries that the cluster writes. */
   readonly names: RegExp;
-  /** Those of them that nobody else has: a folder with one of them is the cluster's. They are written first. */
-  readonly proof: RegExp;
-  /** What a purge by earlier releases has left of the cluster's. */
+  /** Entries that only a cluster creates, and that mark the directory as its own. They are written first. */
+  readonly markers: RegExp;
+  /** Entries that a purge by an earlier release left behind. */
   readonly leftBehind?: RegExp;
 }
 
 /**
- * Folders of the state directory. That may be any directory, also one where a person keeps a `bin`, a `cache` or a `lab`,
- * so that everything in them is written and removed by name.
+ * The subdirectories of a state directory. It can be any directory, including one in which the user has a `bin`,
+ * `cache` or `lab`, so entries are written and removed only by name.
  */
-const folders = {
+const directories = {
   bin: {
     names:
       /^(coxswain\.cjs|programs|node|coxswain|kubeadm|kubelet|etcdutl|crictl|systemctl|service|journalctl|poweroff|halt|shutdown|sudo|etcdctl|crun-rootless|dockerd|docker|docker-proxy|docker-init)(\.new)?$/,
-    proof: /^coxswain\.cjs(\.new)?$/,
+    markers: /^coxswain\.cjs(\.new)?$/,
     leftBehind: /^(sudo|etcdctl)$/,
   },
   cache: {
     names:
       /^(debs|layout|containerd|rootfs(-\w+)?(\.new)?|images\.new|node-docker(\.new)?|pulled|state|.+\.inputs|coxswain-base\.tar(\.gz|\.new)?|busybox-.+|docker|docker-images|node|node\.tar(\.new)?|node-layout|\.(docker|node)\.\w{6})$/,
-    proof: /^(debs|layout)$/,
+    markers: /^(debs|layout)$/,
   },
   lab: {
     names:
       /^(cgroup|pid|mounts\.json|ready|fstab|hosts|host-port|(begun|quick|machines|registry)\.json|runtime|registry\.key|local-registry|network-notice|nodes(\.new|\.former)?|saved(\.new)?|saving|ports\.json(\.new)?|page\.json|uplink\.(pid|ready|sock)|(lab|forward|page|uplink)\.log)$/,
-    proof: /^(cgroup|host-port)$/,
+    markers: /^(cgroup|host-port)$/,
   },
 } as const satisfies Readonly<Record<string, OwnedDirectory>>;
 
-export type DirectoryName = keyof typeof folders;
+export type DirectoryName = keyof typeof directories;
 
-async function namesIn(folder: string): Promise<readonly string[]> {
+async function namesIn(directory: string): Promise<readonly string[]> {
   try {
-    return await readdir(folder);
+    return await readdir(directory);
   } catch (err) {
     if ((err as NodeJS.ErrnoException).code === 'ENOENT') return [];
     throw err;
   }
 }
 
-/** Throws when a folder that the cluster would write to is somebody else's. */
+/** Throws if a directory that the cluster would write to contains the user's files. */
 export async function claimDirectories(stateDirectory: string, ...wanted: readonly DirectoryName[]): Promise<void> {
   for (const name of wanted) {
     const present = await namesIn(path.join(stateDirectory, name));
-    const { proof, leftBehind }: OwnedDirectory = folders[name];
-    if (present.some((entry) => proof.test(entry)) || present.every((entry) => leftBehind?.test(entry))) continue;
+    const { markers, leftBehind }: OwnedDirectory = directories[name];
+    if (present.some((entry) => markers.test(entry)) || present.every((entry) => leftBehind?.test(entry))) continue;
     throw new ClusterError(
       'boot-failed',
-      `${path.join(stateDirectory, name)} has files that are not the cluster's, such as ${present[0]}`,
-      'keep the cluster in a directory of its own (--state-dir=DIR)',
+      `${path.join(stateDirectory, name)} contains files that do not belong to the cluster, such as ${present[0]}`,
+      'use a dedicated state directory (--state-dir=DIR)',
     );
   }
 }
 
-/** Where file systems are mounted, as this process sees it. */
+/** Returns the mount points in this process's mount namespace. */
 function mountPoints(): readonly string[] {
   if (!existsSync('/proc/self/mounts')) return [];
   const decode = (text: string): string =>
@@ -72,38 +72,38 @@ function mountPoints(): readonly string[] {
 }
 
 /**
- * Removes what the cluster has written to one of its folders, and the folder if nothing else is in it. Throws, before
- * anything is removed, when a file system is mounted in it: its files would go, too.
+ * Removes the cluster's entries from a subdirectory, and then the subdirectory if it is empty. Throws before removing
+ * anything if a file system is mounted below it, because its files would be deleted too.
  */
 export async function removeOwnedFiles(stateDirectory: string, name: DirectoryName): Promise<void> {
-  const folder = path.join(stateDirectory, name);
-  const { names, proof } = folders[name];
-  const present = await namesIn(folder);
-  if (present.length > 0 && !present.some((entry) => proof.test(entry))) return;
-  const mounted = mountPoints().find((place) => place.startsWith(`${folder}/`));
+  const directory = path.join(stateDirectory, name);
+  const { names, markers } = directories[name];
+  const present = await namesIn(directory);
+  if (present.length > 0 && !present.some((entry) => markers.test(entry))) return;
+  const mounted = mountPoints().find((place) => place.startsWith(`${directory}/`));
   if (mounted !== undefined)
     throw new ClusterError(
       'command-failed',
-      `${folder} is not removed: a file system is mounted at ${mounted}`,
-      `run "umount ${mounted}" and the command again`,
+      `cannot remove ${directory}: a file system is mounted at ${mounted}`,
+      `run "umount ${mounted}", then run the command again`,
     );
-  // The root filesystem has the tools that remove the others.
+  // The root filesystem is removed last, because it has the tools that remove the other entries.
   const isTools = (entry: string): number => Number(entry.startsWith('rootfs')) + Number(entry === 'rootfs');
   const own = present.filter((entry) => names.test(entry)).sort((a, b) => isTools(a) - isTools(b));
-  // Without its proof, what is left after an interruption would be a stranger's.
-  for (const entry of [...own.filter((row) => !proof.test(row)), ...own.filter((row) => proof.test(row))])
-    await toolboxFor(folder).remove(path.join(folder, entry));
-  await removeEmpty(folder);
+  // The marker entries are removed last, so that an interrupted removal can be resumed.
+  for (const entry of [...own.filter((row) => !markers.test(row)), ...own.filter((row) => markers.test(row))])
+    await toolboxFor(directory).remove(path.join(directory, entry));
+  await removeEmpty(directory);
 }
 
-/** Leaves a directory that has files. */
-export async function removeEmpty(folder: string): Promise<void> {
-  await rmdir(folder).catch((err: NodeJS.ErrnoException) => {
+/** Removes a directory only if it is empty. */
+export async function removeEmpty(directory: string): Promise<void> {
+  await rmdir(directory).catch((err: NodeJS.ErrnoException) => {
     if (!['ENOENT', 'ENOTEMPTY', 'EEXIST', 'ENOTDIR'].includes(err.code ?? '')) throw err;
   });
 }
 
-/** Whether a kubeconfig is one that "up" wrote: for this server, or of kubeadm's administrator at 127.0.0.1. */
+/** Reports whether "up" wrote a kubeconfig: it is for this server, or for a cluster administrator at 127.0.0.1. */
 export function isOwnKubeconfig(text: string, server?: string): boolean {
   const found = /^ *server: *(\S+)/m.exec(text)?.[1];
   if (found === undefined) return text.trim() === '';
@@ -112,7 +112,7 @@ export function isOwnKubeconfig(text: string, server?: string): boolean {
   );
 }
 
-/** For kubectl on this machine: the cluster's own kubeconfig, and what it remembers of the API, which lies in ~/.kube otherwise. */
+/** Returns the environment for kubectl on the host: the cluster's kubeconfig, and a discovery cache outside ~/.kube. */
 export function kubectlEnvironment(stateDirectory: string): Readonly<Record<string, string>> {
   return { KUBECONFIG: path.join(stateDirectory, 'kubeconfig'), KUBECACHEDIR: kubectlCache(stateDirectory) };
 }

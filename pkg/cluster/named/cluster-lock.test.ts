@@ -21,7 +21,7 @@ test('holders take turns, and a failure releases the lock', async () => {
   expect(readdirSync(directory)).toEqual([]);
 });
 
-test('the lock of a killed process does not count, also when its pid is in use again', async () => {
+test('the lock of a killed process is ignored, even if its pid has been reused', async () => {
   writeFileSync(path.join(directory, `.coxswain-lock-${process.pid}-earlierboot1-0`), '');
   expect(lockHolder(directory)).toBeUndefined();
   const holder = await withClusterLock(

@@ -16,7 +16,7 @@ export const lockHolderVariable = 'COXSWAIN_LOCK_HOLDER';
 
 let attempts = 0;
 
-/** Tells a process from a later one with the same pid. Empty where there is no /proc, and for a zombie. */
+/** Distinguishes a process from a later one with the same pid. It is empty without /proc, and for a zombie. */
 function startToken(pid: number): string {
   try {
     const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ').at(-1)?.split(' ') ?? [];
@@ -79,11 +79,11 @@ export async function withClusterLock<T>(
   const own = `.coxswain-lock-${process.pid}-${startToken(process.pid)}-${attempts++}`;
   const file = path.join(directory, own);
   const lender = Number(process.env[lockHolderVariable]);
-  let hasTold = false;
+  let hasNotified = false;
   for (let round = 0; ; round++) {
     if (announce(file)) {
       const others = contenders(directory).filter(({ name }) => name !== own);
-      // The lender holds the lock, so the files of others are those of commands that wait.
+      // The parent process holds the lock, so any other lock files belong to commands that are waiting.
       const isLent = others.some((row) => row.isAlive && row.pid === lender);
       const holder = isLent ? undefined : others.find((row) => row.isAlive);
       if (holder === undefined) {
@@ -92,10 +92,10 @@ export async function withClusterLock<T>(
         break;
       }
       rmSync(file, { force: true });
-      if (round > 0 && !hasTold) onWait(holder.pid);
-      hasTold = round > 0;
+      if (round > 0 && !hasNotified) onWait(holder.pid);
+      hasNotified = round > 0;
     }
-    // Random, so that two contenders that saw each other do not meet again.
+    // Jitter keeps two contenders from colliding again.
     await delay(20 + Math.random() * 100);
   }
   try {

@@ -8,16 +8,16 @@ import { addOnNames, type ClusterSpec } from './cluster-spec.ts';
 import { findDriver } from '../config/driver-features.ts';
 import { pathExists } from '../host/path-exists.ts';
 
-/** What a state directory says about its cluster. */
+/** The cluster metadata that is stored in a state directory. */
 export interface ClusterRecord {
-  /** Raised when an earlier release could no longer use the record. */
+  /** Increment this when an earlier release could no longer use the record. */
   readonly version: 1;
   readonly spec: ClusterSpec;
   /** False until the first start has succeeded. */
   readonly isComplete: boolean;
   /** The user did not choose the API port, so it may move when it is taken. */
   readonly hasAnyPort?: boolean;
-  /** The user's kubeconfig files that got the cluster's context. */
+  /** The user's kubeconfig files to which the cluster's context was added. */
   readonly kubeconfigs?: readonly string[];
 }
 
@@ -65,7 +65,10 @@ export function addOnsOfPhases(phases: readonly string[]): readonly string[] {
   return phases.flatMap((phase) => (['addon', 'addon/all'].includes(phase) ? addOnNames : phase.replace('addon/', '')));
 }
 
-/** Releases without records kept the flags of a lab's first start in lab/begun.json, and had no outbound access. */
+/**
+ * Reconstructs the record of a cluster from a release without records. Those releases kept the flags of the first start
+ * in lab/begun.json, and were offline by default.
+ */
 export function recordOfEarlierRelease(stateDirectory: string): ClusterRecord | undefined {
   const lab = (name: string): string => path.join(stateDirectory, 'lab', name);
   if (!pathExists(lab('machines.json'))) return undefined;

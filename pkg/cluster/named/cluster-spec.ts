@@ -22,7 +22,7 @@ export const addOnNames = [
   'ingress',
 ] as const;
 
-/** What the user chose for a cluster, by flags, in a config file or through the library. Paths are absolute. */
+/** The user's settings for a cluster, from flags, a config file or the library. Paths are absolute. */
 export interface ClusterSpec extends ComponentSettings {
   readonly driver?: DriverName | undefined;
   readonly controlPlanes?: number | undefined;
@@ -34,7 +34,7 @@ export interface ClusterSpec extends ComponentSettings {
   readonly podNetworkCidr?: string | undefined;
   /** Add-ons to leave out. */
   readonly disable?: readonly string[] | undefined;
-  /** Undefined leaves it to COXSWAIN_OFFLINE. */
+  /** If undefined, COXSWAIN_OFFLINE decides. */
   readonly offline?: boolean | undefined;
   readonly mirrors?: readonly RegistryMirror[] | undefined;
   readonly caFiles?: readonly string[] | undefined;
@@ -42,7 +42,7 @@ export interface ClusterSpec extends ComponentSettings {
   readonly mounts?: readonly HostMount[] | undefined;
   /** docker: where the node image is built. */
   readonly build?: 'host' | 'container' | undefined;
-  /** vagrant: the first three numbers of the nodes' addresses. */
+  /** vagrant: the first three octets of the nodes' addresses. */
   readonly vagrantNetwork?: string | undefined;
 }
 
@@ -67,7 +67,7 @@ export function settingsOf(spec: ClusterSpec, env: Environment): ClusterSettings
   return { network: { offline, mirrors, caFiles, ...registry, ...ranges }, mounts };
 }
 
-/** Undefined leaves the choice to the driver: an existing cluster keeps its nodes, and a new one gets the default. */
+/** Returns undefined if the driver decides: an existing cluster keeps its nodes, and a new one gets the default. */
 export function nodesOf({ controlPlanes = 1, workers }: ClusterSpec): readonly NodeSpec[] | undefined {
   return controlPlanes === 1 && workers === undefined ? undefined : nodeSpecsOf(controlPlanes, workers ?? 0);
 }
@@ -83,7 +83,7 @@ function checkPodNetwork(cidr: string): void {
     throw new OptionError(`--pod-network-cidr: "${cidr}" is not an IPv4 range of at least /24, such as 10.244.0.0/16`);
 }
 
-/** The flags behind the settings that only kubeadm implements. */
+/** Returns the flags in `spec` that only kubeadm clusters support. */
 function kubeadmFlags(spec: ClusterSpec): readonly string[] {
   return [
     ...((spec.controlPlanes ?? 1) === 1 ? [] : ['control-planes']),
@@ -126,7 +126,7 @@ export function checkSpec(spec: ClusterSpec): void {
   if (spec.podNetworkCidr !== undefined) checkPodNetwork(spec.podNetworkCidr);
   const unknown = disable.find((name) => !(addOnNames as readonly string[]).includes(name));
   if (unknown !== undefined)
-    throw new OptionError(`there is no add-on "${unknown}"; the add-ons are ${addOnNames.join(', ')}`);
+    throw new OptionError(`unknown add-on "${unknown}"; valid add-ons are ${addOnNames.join(', ')}`);
   if (disable.includes('kube-proxy') && extraArgs.some(({ component }) => component === 'kube-proxy'))
     throw new OptionError('--arg: kube-proxy is disabled, so it takes no flags');
   // kubeadm passes the kubelet's flags through a shell variable.
@@ -135,11 +135,11 @@ export function checkSpec(spec: ClusterSpec): void {
     throw new OptionError(`--arg: the value of the kubelet's --${unsafe.name} cannot contain spaces, quotes, $ or \\`);
   const [ofKubeadm] = spec.quick === true ? kubeadmFlags(spec) : [];
   if (ofKubeadm !== undefined)
-    throw new OptionError(`--${ofKubeadm}: a quick cluster has one process on each node; omit this flag or --quick`);
+    throw new OptionError(`--${ofKubeadm}: a quick cluster does not support this; omit this flag or --quick`);
   if (spec.driver !== undefined) requireFeatures(spec.driver, ...featuresOf(spec));
 }
 
-/** A saved cluster brings its own control plane. Throws when `spec` would change it. */
+/** Throws if `spec` has a setting that a snapshot determines. */
 export function checkRestorable(spec: ClusterSpec): void {
   const fixed = {
     'control-planes': spec.controlPlanes,
@@ -152,5 +152,6 @@ export function checkRestorable(spec: ClusterSpec): void {
     arg: spec.extraArgs,
   };
   const [flag] = Object.entries(fixed).find(([, value]) => value !== undefined) ?? [];
-  if (flag !== undefined) throw new OptionError(`--${flag}: a saved cluster keeps its own; omit this flag or --from`);
+  if (flag !== undefined)
+    throw new OptionError(`--${flag}: the snapshot determines this setting; omit this flag or --from`);
 }

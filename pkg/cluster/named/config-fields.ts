@@ -1,16 +1,16 @@
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { OptionError } from '../../base/option-error.ts';
 import type { ClusterSpec } from './cluster-spec.ts';
-import { withPlace } from './spec-values.ts';
+import { withSource } from './spec-values.ts';
 
-/** What a config file says. */
+/** The content of a config file. */
 export interface ClusterConfig {
   readonly name?: string | undefined;
   readonly spec: ClusterSpec;
-  /** A saved cluster to begin with. */
+  /** A snapshot to restore. */
   readonly from?: string | undefined;
   readonly kubeconfig?: string | undefined;
-  /** One line for each field that has no effect, or another one than the user may expect. */
+  /** One warning for each field that is ignored or behaves differently than the user may expect. */
   readonly warnings: readonly string[];
 }
 
@@ -27,7 +27,7 @@ export class Fields {
     this.#path = path;
     const unknown = known === 'any' ? undefined : this.names.find((name) => !known.includes(name));
     if (unknown !== undefined && known !== 'any')
-      throw new OptionError(`${this.pathOf(unknown)}: unknown field; the fields here are ${known.join(', ')}`);
+      throw new OptionError(`${this.pathOf(unknown)}: unknown field; valid fields are ${known.join(', ')}`);
   }
 
   /** The fields that have a value. */
@@ -62,7 +62,7 @@ export class Fields {
   /** A string, converted by `parse`. */
   parsed<T>(name: string, parse: (text: string) => T): T | undefined {
     const text = this.string(name);
-    return text === undefined ? undefined : withPlace(this.pathOf(name), () => parse(text));
+    return text === undefined ? undefined : withSource(this.pathOf(name), () => parse(text));
   }
 
   number(name: string): number | undefined {
@@ -102,7 +102,7 @@ export class Fields {
   strings<T>(name: string, parse: (text: string, path: string) => T): readonly T[] | undefined {
     return this.list(name, (item, path) => {
       if (typeof item !== 'string') throw new OptionError(`${path}: must be a string`);
-      return withPlace(path, () => parse(item, path));
+      return withSource(path, () => parse(item, path));
     });
   }
 }

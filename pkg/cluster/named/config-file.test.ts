@@ -6,7 +6,7 @@ const parent = path.dirname(__dirname);
 const parse = (text: string) => parseConfig(text, __dirname, parent);
 const kind = (text: string) => parse(`kind: Cluster\napiVersion: kind.x-k8s.io/v1alpha4\n${text}`);
 
-test('our file has the settings of the flags, with paths relative to the file', () => {
+test('a Coxswain config file sets what the flags set, with paths relative to the file', () => {
   const { name, spec, kubeconfig } = parse(`
 name: dev
 workers: 1
@@ -54,7 +54,7 @@ test.each([
   ['mirrors: {docker.io: mirror}', 'must be an http:// or https:// URL'],
   ['extraArgs: {coredns: [--v]}', 'extraArgs.coredns: unknown field'],
   ['extraArgs: {kubelet: ["--node-labels=a=$(b)"]}', 'cannot contain'],
-  ['disable: [traefik]', 'there is no add-on "traefik"'],
+  ['disable: [traefik]', 'unknown add-on "traefik"'],
   ['podNetworkCidr: 10.0.0.0', 'is not an IPv4 range'],
   ['quick: true\ncontrolPlanes: 3', '--control-planes: a quick cluster'],
   ['quick: true\ndriver: docker', '--quick: not supported by the docker driver'],

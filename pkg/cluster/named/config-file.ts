@@ -11,7 +11,7 @@ import type { ClusterSpec } from './cluster-spec.ts';
 import { Fields, type ClusterConfig } from './config-fields.ts';
 import { kindApiVersion, kindConfig } from './kind-config.ts';
 import {
-  withPlace,
+  withSource,
   caFile,
   componentArg,
   defaultRegistryPort,
@@ -30,12 +30,12 @@ const specFields = [
   ...['featureGates', 'extraArgs', 'mounts', 'offline', 'mirrors', 'caFiles', 'registry'],
 ];
 
-function mountOf(item: JsonValue, place: string, directory: string): HostMount {
-  if (typeof item === 'string') return withPlace(place, () => parseMount(item, directory));
-  const fields = new Fields(item, ['hostPath', 'nodePath', 'readOnly'], place);
+function mountOf(item: JsonValue, source: string, directory: string): HostMount {
+  if (typeof item === 'string') return withSource(source, () => parseMount(item, directory));
+  const fields = new Fields(item, ['hostPath', 'nodePath', 'readOnly'], source);
   const [hostPath, nodePath] = [fields.required('hostPath'), fields.required('nodePath')];
   const readOnly = fields.boolean('readOnly') ?? false;
-  return withPlace(place, () => hostMount({ hostPath, nodePath, readOnly }, directory));
+  return withSource(source, () => hostMount({ hostPath, nodePath, readOnly }, directory));
 }
 
 /** For each component, a list of flags or a mapping of their names to values. */
@@ -46,7 +46,7 @@ function extraArgsOf(components: Fields): readonly ComponentArg[] {
     const flags = components.mapping(component);
     return flags.names.map((name) => {
       const flag = `${name}=${flags.scalar(name)}`;
-      return withPlace(flags.pathOf(name), () => componentArg(component, flag));
+      return withSource(flags.pathOf(name), () => componentArg(component, flag));
     });
   });
 }
@@ -68,7 +68,7 @@ export function specOfFields(fields: Fields, directory: string): ClusterSpec {
     disable: fields.strings('disable', (name) => name),
     featureGates: fields.switches('featureGates'),
     extraArgs: extraArgs.length === 0 ? undefined : extraArgs,
-    mounts: fields.list('mounts', (item, place) => mountOf(item, place, directory)),
+    mounts: fields.list('mounts', (item, source) => mountOf(item, source, directory)),
     offline: fields.boolean('offline'),
     mirrors: mirrors.names.length === 0 ? undefined : mirrors.names.flatMap(mirror),
     caFiles: fields.strings('caFiles', (name) => caFile(name, directory)),
@@ -77,8 +77,8 @@ export function specOfFields(fields: Fields, directory: string): ClusterSpec {
 }
 
 /**
- * Reads a config file of Coxswain or of kind. Relative paths start at `directory` in ours, and at the working directory
- * in kind's, as they do for kind.
+ * Parses a Coxswain or kind config file. Relative paths start at `directory` in a Coxswain file, and at the working
+ * directory in a kind file, as they do in kind.
  */
 export function parseConfig(content: Uint8Array | string, directory: string, workingDirectory: string): ClusterConfig {
   const [document, ...others] = [...readYamlDocuments(content, rejectRepeatedKeys)].filter((row) => row !== null);
@@ -101,7 +101,7 @@ export function parseConfig(content: Uint8Array | string, directory: string, wor
 
 /** "-" is the standard input. */
 export function readConfigFile(file: string): ClusterConfig {
-  return withPlace(file === '-' ? 'standard input' : file, () => {
+  return withSource(file === '-' ? 'standard input' : file, () => {
     let content: Buffer;
     try {
       content = readFileSync(file === '-' ? 0 : file);

@@ -9,7 +9,7 @@ import type { NodeDriver } from '../node.ts';
 import { apiPort } from '../topology.ts';
 import { VagrantDriver } from '../drivers/vagrant/vagrant-driver.ts';
 import { nodesOf, settingsOf, featuresOf, type ClusterSpec } from './cluster-spec.ts';
-import { namespaceDriverOf, type ClusterPaths } from './lab-of-spec.ts';
+import { namespaceDriverOf, type ClusterPaths } from './namespaces-options.ts';
 import { requireFeatures, supports, type DriverName } from '../config/driver-features.ts';
 
 export function driverOfSpec(spec: ClusterSpec, paths: ClusterPaths, env: Environment): NodeDriver {
@@ -39,7 +39,7 @@ export function driverOfSpec(spec: ClusterSpec, paths: ClusterPaths, env: Enviro
 /** The driver for a cluster that names none, without checking the host. */
 export const platformDriver: DriverName = process.platform === 'linux' ? 'namespaces' : 'docker';
 
-/** The drivers that `coxswain create` tries, best first. Vagrant takes minutes, so the user has to ask for it. */
+/** The drivers that `coxswain create` tries, in order. Vagrant is slow, so it is used only on request. */
 export const automaticDrivers = ['namespaces', 'docker'] as const;
 
 export type DriverChecks = (driver: DriverName) => Promise<readonly HostCheck[]>;
@@ -50,9 +50,9 @@ export const checkDriver: DriverChecks = async (driver) =>
 
 export interface DriverChoice {
   readonly driver: DriverName;
-  /** Its own results. None has failed. */
+  /** The chosen driver's host checks, none of which has failed. */
   readonly checks: readonly HostCheck[];
-  /** Why each better driver was passed over. */
+  /** Why each preferred driver was skipped. */
   readonly skipped: readonly string[];
 }
 
@@ -77,6 +77,6 @@ export async function chooseDriver(
   throw new ClusterError(
     'missing-program',
     [`no driver can create this cluster on this host`, ...skipped].join('\n        '),
-    [...fixes, '"coxswain doctor" shows all checks'].join('\n        '),
+    [...fixes, 'run "coxswain doctor" to see all checks'].join('\n        '),
   );
 }

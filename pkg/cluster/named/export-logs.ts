@@ -4,7 +4,7 @@ import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
 import type { CommandResult, ClusterNode } from '../node.ts';
 
-/** Longer logs lose their beginning. One file is in memory at a time. */
+/** Longer logs are truncated at the start. Only one file is in memory at a time. */
 const logBytesMax = 32 * 2 ** 20;
 
 /** The logs of the node's services, and those of its containers. */
@@ -23,8 +23,8 @@ export interface LogSources {
 }
 
 /**
- * Writes NODE/SERVICE.log, NODE/pods/NAMESPACE_POD_UID/CONTAINER/N.log and some reports of kubectl to a directory.
- * A broken cluster is the usual reason to ask, so it collects what it can and returns what it could not.
+ * Writes NODE/SERVICE.log, NODE/pods/NAMESPACE_POD_UID/CONTAINER/N.log and some kubectl reports to a directory. The
+ * cluster is often broken, so it collects what it can and returns the failures.
  */
 export async function exportLogs(
   { stateDirectory, nodes, kubectl }: LogSources,
@@ -49,7 +49,7 @@ export async function exportLogs(
     await save(path.join(node.name, 'containers.txt'), await node.exec(['crictl', 'ps', '--all']));
   };
   await mkdir(directory, { recursive: true, mode: 0o700 });
-  // The lab's own processes: the port forwarder, the registry and the outbound network.
+  // The logs of the namespaces driver's own processes: the port forwarder, the registry and outbound networking.
   const lab = path.join(stateDirectory, 'lab');
   for (const name of existsSync(lab) ? await readdir(lab) : [])
     if (name.endsWith('.log')) await cp(path.join(lab, name), path.join(directory, 'host', name));

@@ -5,14 +5,14 @@ export type ClusterSelector = { readonly name: string } | { readonly stateDirect
 
 const commands = 'create|start|stop|delete|status|reset|shell|logs|load|save|fork|upgrade|dashboard|connect|disconnect';
 
-/** Quotes a word only when a shell needs that. */
+/** Quotes an argument only if a shell requires it. */
 export function shellArgument(word: string): string {
   return /^[\w./=:@+-]+$/.test(word) ? word : shellQuote(word);
 }
 
 /**
- * Drivers do not know how the user selected their cluster, and suggest commands such as "coxswain delete". Copied as it
- * is, that would act on the default cluster. This adds the flag that selects the right one.
+ * Adds the flag that selects this cluster to suggested commands such as "coxswain delete". Drivers do not know how the
+ * user selected the cluster, and without the flag the command would act on the default cluster.
  */
 export function withClusterSelector(selector: ClusterSelector | undefined, text: string): string {
   if (selector === undefined || ('name' in selector && selector.name === 'default')) return text;

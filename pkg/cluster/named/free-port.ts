@@ -1,7 +1,10 @@
 import { createServer } from 'node:net';
 import { ClusterError } from '../cluster-error.ts';
 
-/** Below the node ports, and below the ports that the kernel gives to outgoing connections while a cluster is stopped. */
+/**
+ * Below the NodePort range, and below the ephemeral ports that outgoing connections could take while a cluster is
+ * stopped.
+ */
 const range = { first: 20_000, count: 10_000 };
 
 export function isFreePort(port: number): Promise<boolean> {
@@ -12,7 +15,7 @@ export function isFreePort(port: number): Promise<boolean> {
   });
 }
 
-/** Returns a port of 127.0.0.1 that is free and not reserved. It is random, so that concurrent commands get their own. */
+/** Returns a free, unreserved port of 127.0.0.1. It is random, so that concurrent commands are unlikely to collide. */
 export async function freePort(reserved: readonly number[] = []): Promise<number> {
   for (let attempt = 0; attempt < 100; attempt++) {
     const port = range.first + Math.floor(Math.random() * range.count);

@@ -3,13 +3,15 @@ import { homedir, userInfo } from 'node:os';
 import path from 'node:path';
 import { invokingUser, type Environment, type HostUser } from '../images/host-user.ts';
 
-/** The user who typed `sudo coxswain`. A shell or a script that sudo started is root's own session. */
+/** Returns the user who ran `sudo coxswain`. A shell or script that sudo started counts as root's own session. */
 export function sudoUser(env: Environment): HostUser | undefined {
   const user = invokingUser(env);
   return user.ids !== undefined && (env['SUDO_COMMAND'] ?? 'coxswain').includes('coxswain') ? user : undefined;
 }
 
-/** `sudo -E` keeps HOME. Files of root in that directory would break the user's own commands. */
+/**
+ * Returns the effective user's home. `sudo -E` keeps HOME, where root-owned files would break the user's own commands.
+ */
 export function ownHome(env: Environment): string {
   const [home, { ids }] = [env['HOME'] ?? homedir(), invokingUser(env)];
   return ids !== undefined && statSync(home, { throwIfNoEntry: false })?.uid === ids.uid ? userInfo().homedir : home;

@@ -8,7 +8,7 @@ import type { ComponentArg, ComponentName } from '../config/component-settings.t
 import { nodeSpecsOf } from '../topology.ts';
 import type { ClusterSpec } from './cluster-spec.ts';
 import { Fields, type ClusterConfig } from './config-fields.ts';
-import { withPlace, hostMount, choiceOf } from './spec-values.ts';
+import { withSource, hostMount, choiceOf } from './spec-values.ts';
 
 export const kindApiVersion = 'kind.x-k8s.io/v1alpha4';
 
@@ -46,7 +46,7 @@ class Translation {
   readonly extraArgs: ComponentArg[] = [];
   readonly mounts = new Map<string, HostMount>();
 
-  /** Warns about a field that is set to anything but one of the values that Coxswain has anyway. */
+  /** Warns about a field unless it is unset or has one of the `honored` values. */
   ignore(fields: Fields, name: string, reason: string, ...honored: readonly JsonValue[]): void {
     const value = fields.value(name);
     if (value === undefined || honored.includes(value) || (Array.isArray(value) && value.length === 0)) return;
@@ -59,8 +59,8 @@ class Translation {
 
   /** kubeadm's v1beta3 has a mapping, and v1beta4 a list of names and values. */
   addArgs(parent: Fields, field: string, component: ComponentName, nodes?: readonly KindNode[]): void {
-    const listed = (item: JsonValue, place: string): readonly [string, string] => {
-      const arg = new Fields(item, ['name', 'value'], place);
+    const listed = (item: JsonValue, source: string): readonly [string, string] => {
+      const arg = new Fields(item, ['name', 'value'], source);
       return [arg.required('name'), arg.scalar('value')];
     };
     const mapped = (flags: Fields) => flags.names.map((name) => [name, flags.scalar(name)] as const);
@@ -74,17 +74,13 @@ class Translation {
   }
 }
 
-const onlyFlags = 'of a kubeadm patch, only extraArgs and kubeletExtraArgs apply';
+const onlyFlags = 'only extraArgs and kubeletExtraArgs of a kubeadm patch are supported';
 
 function clusterPatch(patch: Fields, result: Translation): void {
   for (const [field, component] of Object.entries(controlPlaneParts)) {
     const part = patch.mapping(field);
     result.addArgs(part, 'extraArgs', component);
-    result.ignore(
-      part,
-      'extraVolumes',
-      'a control-plane pod gets each mount that one of its flags names, at its path on the node',
-    );
+    result.ignore(part, 'extraVolumes', 'control-plane pods automatically get the mounts that their flags refer to');
     result.ignoreOthers(part, ['extraArgs', 'extraVolumes'], onlyFlags);
   }
   const etcd = patch.mapping('etcd');
@@ -98,13 +94,13 @@ function clusterPatch(patch: Fields, result: Translation): void {
 function applyPatches(parent: Fields, nodes: readonly KindNode[], result: Translation): void {
   result.ignore(parent, 'kubeadmConfigPatchesJSON6902', 'set flags in kubeadmConfigPatches, or with --arg');
   const isFirst = ({ name }: KindNode): boolean => name === 'm-k8s';
-  for (const [text, place] of parent.strings('kubeadmConfigPatches', (...row) => row) ?? []) {
-    const patch = new Fields(readPatch(text, place), 'any', place);
+  for (const [text, source] of parent.strings('kubeadmConfigPatches', (...row) => row) ?? []) {
+    const patch = new Fields(readPatch(text, source), 'any', source);
     const kind = patch.required('kind');
     const targets = nodes.filter((node) => isFirst(node) === (kind !== 'JoinConfiguration'));
     if (!/^(Cluster|Init|Join)Configuration$/.test(kind))
-      result.warnings.push(`${place} is ignored: a ${kind} cannot be patched; set the component's flags with --arg`);
-    else if (targets.length === 0) result.warnings.push(`${place} is ignored: no node here uses a ${kind}`);
+      result.warnings.push(`${source} is ignored: a ${kind} cannot be patched; set the component's flags with --arg`);
+    else if (targets.length === 0) result.warnings.push(`${source} is ignored: none of its nodes uses a ${kind}`);
     else if (kind === 'ClusterConfiguration') clusterPatch(patch, result);
     else {
       result.addArgs(patch.mapping('nodeRegistration'), 'kubeletExtraArgs', 'kubelet', targets);
@@ -114,34 +110,34 @@ function applyPatches(parent: Fields, nodes: readonly KindNode[], result: Transl
   }
 }
 
-function readPatch(text: string, place: string): JsonValue {
+function readPatch(text: string, source: string): JsonValue {
   try {
     return readYaml(text);
   } catch (cause) {
-    throw cause instanceof YamlError ? new OptionError(`${place}: ${cause.message}`, { cause }) : cause;
+    throw cause instanceof YamlError ? new OptionError(`${source}: ${cause.message}`, { cause }) : cause;
   }
 }
 
 function applyMounts(nodes: readonly KindNode[], directory: string, result: Translation): void {
   const ofNodes = nodes.flatMap(
     ({ fields }) =>
-      fields.list('extraMounts', (item, place) => {
-        const mount = new Fields(item, known.mount, place);
+      fields.list('extraMounts', (item, source) => {
+        const mount = new Fields(item, known.mount, source);
         result.ignore(mount, 'selinuxRelabel', 'mounts keep their SELinux labels', false);
         result.ignore(mount, 'propagation', 'mount propagation cannot be chosen', 'None');
         const [hostPath, nodePath] = [mount.required('hostPath'), mount.required('containerPath')];
         const readOnly = mount.boolean('readOnly') ?? false;
-        return { place, mount: withPlace(place, () => hostMount({ hostPath, nodePath, readOnly }, directory)) };
+        return { source, mount: withSource(source, () => hostMount({ hostPath, nodePath, readOnly }, directory)) };
       }) ?? [],
   );
-  for (const { place, mount } of ofNodes) {
+  for (const { source, mount } of ofNodes) {
     const first = result.mounts.get(mount.nodePath);
     if (first === undefined) {
       result.mounts.set(mount.nodePath, mount);
       if (ofNodes.filter((row) => row.mount.nodePath === mount.nodePath).length < nodes.length)
-        result.warnings.push(`${place} applies to all nodes: mounts cannot be limited to one node`);
+        result.warnings.push(`${source} applies to all nodes: mounts cannot be limited to one node`);
     } else if (first.hostPath !== mount.hostPath || first.readOnly !== mount.readOnly)
-      result.warnings.push(`${place} is ignored: all nodes have the same mounts, and get ${first.hostPath} there`);
+      result.warnings.push(`${source} is ignored: all nodes have the same mounts, and get ${first.hostPath} there`);
   }
 }
 
@@ -149,15 +145,15 @@ function applyNode(node: KindNode, result: Translation): void {
   const { fields, name } = node;
   result.ignore(fields, 'image', "nodes always run this release's Kubernetes version");
   result.ignore(fields, 'gpus', 'nodes have no GPUs');
-  fields.list('extraPortMappings', (item, place) => {
-    const port = new Fields(item, known.port, place);
+  fields.list('extraPortMappings', (item, source) => {
+    const port = new Fields(item, known.port, source);
     const [inside = 0, outside] = [port.number('containerPort'), port.number('hostPort')];
     const isNodePort = inside >= 30000 && inside <= 32767;
     if (isNodePort && outside === inside && (port.string('listenAddress') ?? '127.0.0.1') === '127.0.0.1') return;
     result.warnings.push(
       isNodePort
-        ? `${place} is ignored: the node port ${inside} is published at 127.0.0.1:${inside} once a Service has it`
-        : `${place} is ignored: host ports of pods are not published; node ports, load balancers and the Ingress controller are, at 127.0.0.1`,
+        ? `${source} is ignored: the node port ${inside} is published at 127.0.0.1:${inside} once a Service has it`
+        : `${source} is ignored: host ports of pods are not published; use a NodePort, a LoadBalancer or an Ingress`,
     );
   });
   const labels = fields.mapping('labels');
@@ -190,9 +186,9 @@ function networkingOf(fields: Fields, result: Translation): ClusterSpec {
   };
 }
 
-/** The nodes of the file under the names that they get, control plane first. Without any, kind creates one. */
+/** Returns the file's nodes with their Coxswain names, control plane first. Like kind, it defaults to one node. */
 function nodesOf(cluster: Fields): readonly KindNode[] {
-  const listed = cluster.list('nodes', (item, place) => new Fields(item, known.node, place)) ?? [];
+  const listed = cluster.list('nodes', (item, source) => new Fields(item, known.node, source)) ?? [];
   const all = listed.length === 0 ? [new Fields({}, [], 'nodes[0]')] : listed;
   const isWorker = (node: Fields): boolean =>
     node.parsed('role', (role) => choiceOf(role, ['control-plane', 'worker'])) === 'worker';

@@ -3,7 +3,7 @@ import { isMap, isScalar, isSeq, parseDocument, YAMLSeq, type Document, type YAM
 import { readYaml } from '../../api/yaml/read-yaml.ts';
 import { isJsonObject, jsonObjects, type JsonObject } from '../../base/json.ts';
 
-/** The three entries by which clients reach one cluster. */
+/** The context, cluster and user entries for one cluster. */
 export interface ContextEntries {
   readonly names: EntryNames;
   readonly cluster: JsonObject;
@@ -106,7 +106,7 @@ function removeEntry(document: Document, kind: string, name: string): void {
   if (!isSeq(list) || entry === undefined) return;
   const index = list.items.indexOf(entry);
   list.items.splice(index, 1);
-  // A comment above the entry may be about the entries around it.
+  // A comment above the entry may also apply to its neighbors, so it is kept.
   const next = list.items[index];
   const joined = (below?: string | null): string => [entry.commentBefore, below].filter(Boolean).join('\n');
   if (typeof entry.commentBefore !== 'string') return;
@@ -127,7 +127,7 @@ export function withContext(text: string, { names, cluster, user }: ContextEntri
   setEntry(document, 'user', names.user, user);
   if (select) {
     const current = document.get('current-context', true);
-    // Without the quotes of an empty value.
+    // Drop the quotes that the empty value had.
     if (isScalar(current) && current.value === '') current.type = 'PLAIN';
     document.set('current-context', names.context);
   }
@@ -135,8 +135,8 @@ export function withContext(text: string, { names, cluster, user }: ContextEntri
 }
 
 /**
- * Removes the entries, unless they lead to another server than `server`: root and a user can each have a cluster of
- * one name. No other context becomes current, since the next command would then reach a cluster that it was not meant for.
+ * Removes the entries, unless they point to a server other than `server`: root and a user can each have a cluster with
+ * the same name. No other context is selected, because the next command would then reach the wrong cluster.
  */
 export function withoutContext(text: string, names: EntryNames, server: string | undefined): string {
   const document = parse(text);

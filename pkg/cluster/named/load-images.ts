@@ -10,7 +10,7 @@ export function loadClusterImages(cluster: LocalCluster, sources: readonly strin
     const { driver, progress, stateDirectory } = cluster.open();
     requireFeatures(driver.name, 'load');
     const nodes = await driver.nodes();
-    // Its nodes would keep the image that they have under that name.
+    // Stopped nodes would keep their old image of the same name.
     if (driver.isHalted === true) throw new ClusterError('not-up', 'the cluster is stopped', 'run "coxswain start"');
     const delivery = { layout: path.join(stateDirectory, 'cache', 'layout') };
     return progress.phase(

@@ -25,25 +25,25 @@ import {
 } from './cluster-record.ts';
 import { changeableFields, checkSpec, settingsOf, withChanges, type ClusterSpec } from './cluster-spec.ts';
 import { freePort, isFreePort } from './free-port.ts';
-import type { ClusterPaths } from './lab-of-spec.ts';
+import type { ClusterPaths } from './namespaces-options.ts';
 import { resetNodes, restoreCluster, saveCluster, withForkFile, type SaveResult } from './snapshots.ts';
 import { driverTraits, supports } from '../config/driver-features.ts';
 import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
 import { platformDriver } from './drivers.ts';
 
-/** What all clusters of one command or program share. */
+/** The environment that all clusters of one process share. */
 export interface ClusterHost extends Omit<ClusterPaths, 'stateDirectory'> {
   readonly driverOf: (spec: ClusterSpec, paths: ClusterPaths, env: Environment) => NodeDriver;
-  /** Boots the nodes and waits until they are Ready. Tests bring their own. */
+  /** Boots the nodes and waits until they are Ready. Tests replace it. */
   readonly bringUp?: (options: BringUpOptions) => Promise<readonly ClusterNode[]>;
   readonly env: Environment;
   readonly progress: Progress;
   /** Prints a line for the user. */
-  readonly say: (line: string) => void;
+  readonly print: (line: string) => void;
 }
 
 export interface StartOptions {
-  /** A saved cluster to begin with. */
+  /** A snapshot to restore. */
   readonly from?: string | undefined;
   /** Uses the images in the state directory without checking that they are up to date. */
   readonly hasImages?: boolean;
@@ -64,41 +64,41 @@ export interface RunningCluster {
 export class LocalCluster {
   readonly stateDirectory: string;
   readonly #host: ClusterHost;
-  readonly #asked: ClusterSpec;
+  readonly #requested: ClusterSpec;
   #isLocked = false;
 
-  /** `asked` is what this command says about the cluster. It wins over what the cluster remembers. */
-  constructor(stateDirectory: string, host: ClusterHost, asked: ClusterSpec = {}) {
+  /** `asked` holds the settings of this command. They override the stored settings. */
+  constructor(stateDirectory: string, host: ClusterHost, requested: ClusterSpec = {}) {
     this.stateDirectory = stateDirectory;
     this.#host = host;
-    this.#asked = asked;
+    this.#requested = requested;
   }
 
   get kubeconfigFile(): string {
     return path.join(this.stateDirectory, 'kubeconfig');
   }
 
-  /** Undefined also when the record is that of another driver: each driver can have a cluster in one directory. */
+  /** The stored record, unless it belongs to another driver: each driver can have a cluster in the same directory. */
   get record(): ClusterRecord | undefined {
-    const { driver } = this.#asked;
-    const isAsked = (record?: ClusterRecord): boolean => driver === undefined || record?.spec.driver === driver;
+    const { driver } = this.#requested;
+    const isRequested = (record?: ClusterRecord): boolean => driver === undefined || record?.spec.driver === driver;
     const own = readRecord(this.stateDirectory);
-    if (own !== undefined && isAsked(own)) return own;
+    if (own !== undefined && isRequested(own)) return own;
     const earlier = recordOfEarlierRelease(this.stateDirectory);
-    return isAsked(earlier) ? earlier : undefined;
+    return isRequested(earlier) ? earlier : undefined;
   }
 
-  /** The driver and the settings for a command that adds or removes no node. */
+  /** Returns the driver and the settings for a command that does not add or remove nodes. */
   open(): BringUpOptions {
     return this.#options(this.#specOf(this.record, {}));
   }
 
   #specOf(record: ClusterRecord | undefined, changes: ClusterSpec): ClusterSpec {
-    const asked = withChanges(this.#asked, changes);
-    const spec = withChanges(record?.spec ?? {}, asked);
-    // The lab knows its nodes best: a reset or an earlier release may have changed them.
+    const requested = withChanges(this.#requested, changes);
+    const spec = withChanges(record?.spec ?? {}, requested);
+    // The driver's own node list is authoritative: a reset or an earlier release may have changed it.
     const keepsNodes = record?.isComplete === true && driverTraits[spec.driver ?? platformDriver].isSelfContained;
-    return keepsNodes && asked.workers === undefined && asked.controlPlanes === undefined
+    return keepsNodes && requested.workers === undefined && requested.controlPlanes === undefined
       ? { ...spec, workers: undefined, controlPlanes: undefined }
       : spec;
   }
@@ -119,7 +119,7 @@ export class LocalCluster {
   async locked<T>(work: () => Promise<T>): Promise<T> {
     if (this.#isLocked) return work();
     const existed = existsSync(this.stateDirectory);
-    const onWait = (pid: number): void => this.#host.say(`Waiting for another command on this cluster (pid ${pid})`);
+    const onWait = (pid: number): void => this.#host.print(`Waiting for another command on this cluster (pid ${pid})`);
     try {
       return await withClusterLock(this.stateDirectory, onWait, () => {
         this.#isLocked = true;
@@ -130,7 +130,7 @@ export class LocalCluster {
     }
   }
 
-  /** Creates the cluster, or starts and repairs what is there, and returns when every node is Ready. */
+  /** Creates the cluster, or starts and repairs an existing one, and returns when every node is Ready. */
   start(options: StartOptions = {}, changes: ClusterSpec = {}): Promise<RunningCluster> {
     return this.locked(() => this.#start(options, changes));
   }
@@ -138,11 +138,11 @@ export class LocalCluster {
   async #start({ from, hasImages, hasAnyPort }: StartOptions, given: ClusterSpec): Promise<RunningCluster> {
     const { driver: present } = this.open();
     const existing = await present.nodes();
-    // Without nodes, a record is that of a start that failed early, perhaps because of its settings, or of a lab whose
-    // files were removed. Containers and virtual machines that were removed are created again with the same settings.
+    // A record without nodes is ignored: the start failed early, perhaps because of its settings, or the node files
+    // were removed. Only containers and virtual machines that were removed are recreated with the same settings.
     const outlivesNodes = !driverTraits[present.name].isSelfContained && this.record?.isComplete === true;
     const stored = existing.length > 0 || present.isHalted === true || outlivesNodes ? this.record : undefined;
-    const changes = withChanges(this.#asked, withChanges(given, await this.#movedPort(stored, present, given)));
+    const changes = withChanges(this.#requested, withChanges(given, await this.#movedPort(stored, present, given)));
     const spec = this.#specOf(stored, changes);
     checkSpec(spec);
     const manifest = from === undefined ? undefined : await readManifest(from);
@@ -150,7 +150,7 @@ export class LocalCluster {
     const first: ClusterSpec = {
       ...spec,
       driver: options.driver.name,
-      // A cluster that was created offline stays so in a shell without the variable.
+      // A cluster that was created offline stays offline in a shell without COXSWAIN_OFFLINE.
       offline: spec.offline ?? (settingsOf(spec, this.#host.env).network.offline || undefined),
       ...(manifest !== undefined && { controlPlanes: manifest.machines.filter(isControlPlane).length }),
     };
@@ -159,25 +159,25 @@ export class LocalCluster {
         ? {
             ...stored,
             spec: withChanges(stored.spec, changeableFields(changes)),
-            ...((given.apiPort ?? this.#asked.apiPort) !== undefined && { hasAnyPort: false }),
+            ...((given.apiPort ?? this.#requested.apiPort) !== undefined && { hasAnyPort: false }),
           }
         : { ...stored, version: 1, spec: first, isComplete: false, ...(hasAnyPort === true && { hasAnyPort }) };
     if (!record.isComplete) await this.write(record);
     if (from !== undefined && !(await restoreCluster(options, from)))
-      this.#host.say(`The cluster of ${from} is here already, and keeps its changes`);
+      this.#host.print(`The cluster was already restored from ${from}; keeping its changes`);
     const { nodes, notReady } = await this.#bringUp(options);
     const canUpgrade = !isQuick(options) && supports(options.driver.name, 'upgrade');
     if (canUpgrade && existing.some(({ isUp }) => isUp) && (await runsOtherRelease(nodes)))
-      this.#host.say('The cluster runs another release of Coxswain; "coxswain upgrade" upgrades it');
+      this.#host.print('The cluster runs another release of Coxswain. Run "coxswain upgrade" to upgrade it.');
     await removeSurplus(options, nodes);
     if (spec.registryPort !== undefined) await announceRegistry(this.kubeconfigFile, spec.registryPort);
     const { apiServer } = options.driver;
     const port = apiServer === undefined ? undefined : Number(apiServer.split(':').at(-1));
     if (changes.apiPort !== undefined && port !== undefined && port !== changes.apiPort)
-      this.#host.say(`Keeping API server port ${port}: it can change only while a namespaces cluster is stopped`);
+      this.#host.print(`Keeping API server port ${port}: it can change only while a namespaces cluster is stopped`);
     const workers = nodes.filter((node) => !isControlPlane(node)).length;
     if (options.driver.surplus === undefined && workers > (changes.workers ?? workers))
-      this.#host.say(`Keeping all ${workers} workers: the ${options.driver.name} driver cannot remove nodes`);
+      this.#host.print(`Keeping all ${workers} workers: the ${options.driver.name} driver cannot remove nodes`);
     const kept = withChanges(record.spec, { apiPort: port });
     await this.write({ ...record, spec: kept, isComplete: true });
     if (notReady !== undefined) throw notReady;
@@ -196,15 +196,15 @@ export class LocalCluster {
     }
   }
 
-  /** A stopped lab whose port was chosen for it takes another one when that port is in use. */
+  /** Picks a new API port for a stopped cluster if its automatically chosen port is now in use. */
   async #movedPort(record: ClusterRecord | undefined, driver: NodeDriver, given: ClusterSpec): Promise<ClusterSpec> {
     const port = record?.hasAnyPort === true ? record.spec.apiPort : undefined;
-    if (port === undefined || (given.apiPort ?? this.#asked.apiPort) !== undefined) return {};
+    if (port === undefined || (given.apiPort ?? this.#requested.apiPort) !== undefined) return {};
     if (!driverTraits[driver.name].isSelfContained || driver.isHalted !== true || (await isFreePort(port))) return {};
     return { apiPort: await freePort() };
   }
 
-  /** Writes the record, unless the directory has that of another driver's cluster. */
+  /** Writes the record, unless the directory holds the record of another driver's cluster. */
   async write(record: ClusterRecord): Promise<void> {
     const present = readRecord(this.stateDirectory);
     if (present?.isComplete !== true || present.spec.driver === record.spec.driver)
@@ -221,7 +221,7 @@ export class LocalCluster {
     });
   }
 
-  /** Removes the nodes and their data. With `purge`, the built images and the kubeconfig file go too. */
+  /** Removes the nodes and their data. With `purge`, it also removes the built images and the kubeconfig file. */
   async delete({ purge = false } = {}): Promise<void> {
     await this.locked(async () => {
       const { driver, progress } = this.open();
@@ -239,7 +239,7 @@ export class LocalCluster {
       if (isQuick(options))
         throw new ClusterError(
           'command-failed',
-          'a quick cluster is one process, which cannot be replaced while it runs',
+          'a quick cluster cannot be upgraded while it is running',
           'run "coxswain stop" and "coxswain start": the cluster then runs this release, and its pods restart',
         );
       return upgradeCluster(options);
@@ -250,7 +250,7 @@ export class LocalCluster {
     return this.locked(() => saveCluster(this.open(), file));
   }
 
-  /** Returns the cluster to its first state: that of the file it was created from, or that of a new cluster. */
+  /** Restores the initial state: the snapshot that the cluster was created from, or an empty cluster. */
   reset(): Promise<RunningCluster> {
     return this.locked(async () => {
       const lab = path.join(this.stateDirectory, 'lab');
@@ -269,8 +269,8 @@ export class LocalCluster {
   }
 
   /**
-   * Calls `create` with what a copy of this running cluster in `stateDirectory` needs: its settings, apart from the
-   * ports, and its saved state.
+   * Snapshots this running cluster for a copy in `stateDirectory`, and calls `create` with the snapshot and with the
+   * cluster's settings, except its ports.
    */
   fork<T>(stateDirectory: string, create: (spec: ClusterSpec, options: StartOptions) => Promise<T>): Promise<T> {
     return this.locked(async () => {

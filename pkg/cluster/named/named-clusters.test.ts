@@ -56,7 +56,7 @@ function rig(env: Readonly<Record<string, string>> = {}) {
     bringUp,
     env: { HOME: home, ...env },
     progress,
-    say: quiet,
+    print: quiet,
   };
   return { clusters: new NamedClusters(host), isUp, state };
 }
@@ -200,7 +200,7 @@ test('the best driver that works and supports the settings is chosen', async () 
     });
 });
 
-test('advice names the cluster that it is about', () => {
+test('suggested commands select the right cluster', () => {
   const advice = '"coxswain start" or "coxswain shell w1-k8s", not "coxswain delete other" or "coxswain doctor"';
   expect(withClusterSelector({ name: 'default' }, advice)).toBe(advice);
   expect(withClusterSelector({ name: 'dev' }, advice)).toBe(

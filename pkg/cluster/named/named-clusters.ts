@@ -25,7 +25,7 @@ const nodeFailures: readonly ClusterErrorCode[] = ['boot-failed', 'command-faile
 const namePattern = /^[a-z0-9]([a-z0-9.-]{0,48}[a-z0-9])?$/;
 
 export interface CreateOptions extends StartOptions {
-  /** The file that gets the context, instead of the user's kubeconfig. */
+  /** The file to add the context to, instead of the user's kubeconfig. */
   readonly kubeconfig?: string | undefined;
   /** Keeps the nodes when the creation fails. */
   readonly retain?: boolean;
@@ -49,7 +49,7 @@ const serverOf = (record?: ClusterRecord): string | undefined =>
     ? undefined
     : `https://127.0.0.1:${record.spec.apiPort}`;
 
-/** The clusters of the current user, each in a directory of its name, with their contexts in the user's kubeconfig. */
+/** The current user's named clusters. Each has its own state directory and a context in the user's kubeconfig. */
 export class NamedClusters {
   readonly #host: ClusterHost;
   readonly #directory: string;
@@ -66,13 +66,13 @@ export class NamedClusters {
     return path.join(this.#directory, name);
   }
 
-  /** With `leftovers`, also the directories that an interrupted command left without a record. */
+  /** With `leftovers`, includes the directories that an interrupted command left without a record. */
   names({ leftovers = false } = {}): readonly string[] {
     const names = existsSync(this.#directory) ? readdirSync(this.#directory).sort() : [];
     return names.filter((name) => namePattern.test(name) && (leftovers || hasRecord(this.directoryOf(name))));
   }
 
-  /** The cluster that a command without a name means: "default", or else the only one. */
+  /** Returns the cluster for a command without a name: the only cluster, or else "default". */
   impliedName(): string {
     const [only, ...others] = this.names();
     return only !== undefined && others.length === 0 ? only : defaultName;
@@ -88,7 +88,7 @@ export class NamedClusters {
       `there is no cluster named "${name}"`,
       names.length === 0
         ? `run "coxswain create${name === defaultName ? '' : ` ${name}`}"; clusters that were created with sudo need sudo`
-        : `name one of your clusters with --name: ${names.join(', ')}`,
+        : `select one of your clusters with --name: ${names.join(', ')}`,
     );
   }
 
@@ -129,14 +129,14 @@ export class NamedClusters {
     );
   }
 
-  /** Throws when a cluster has this name. What an unfinished creation has left does not count. */
+  /** Throws if a cluster has this name. An incomplete cluster does not count. */
   checkFree(name: string): void {
     // "coxswain delete cluster" means the default cluster, as it does for kind.
     if (/^clusters?$/.test(name)) throw new OptionError(`"${name}" is reserved; choose another cluster name`);
     if (readRecord(this.directoryOf(name))?.isComplete === true)
       throw new ClusterError(
         'boot-failed',
-        `a cluster named "${name}" exists already`,
+        `a cluster named "${name}" already exists`,
         `choose another name, start it with "coxswain start ${name}", or delete it with "coxswain delete ${name}"`,
       );
   }
@@ -178,7 +178,7 @@ export class NamedClusters {
       if (options.retain === true || err instanceof WorkloadsNotReadyError) throw err;
       const hadNodes = hasRecord(cluster.stateDirectory);
       await this.#remove(cluster).catch((cause: unknown) =>
-        this.#host.say(`Cannot remove the incomplete cluster: ${errorMessage(cause)}`),
+        this.#host.print(`Cannot remove the incomplete cluster: ${errorMessage(cause)}`),
       );
       if (!(err instanceof ClusterError) || !hadNodes || !nodeFailures.includes(err.code)) throw err;
       const fix = `${err.fix}\n        The incomplete cluster was deleted. To inspect it, create it again with --retain.`;
@@ -207,7 +207,7 @@ export class NamedClusters {
     const cluster = this.get(name);
     try {
       return await cluster.locked(async () => {
-        // The command that held the lock may have deleted it.
+        // The previous lock holder may have deleted the cluster.
         this.get(name);
         return withContextUpdate(work(cluster), () => {
           const known = cluster.record?.kubeconfigs;
@@ -234,7 +234,7 @@ export class NamedClusters {
     );
   }
 
-  /** A kubeconfig that has only this cluster. */
+  /** Returns a kubeconfig that contains only this cluster. */
   kubeconfig(name: string): string {
     return withContext('', entriesOf(readOwnKubeconfig(this.get(name)), name), true);
   }
@@ -249,7 +249,7 @@ export class NamedClusters {
   async #addContext(name: string, cluster: LocalCluster, files: readonly string[], select: boolean): Promise<void> {
     const entries = entriesOf(readOwnKubeconfig(cluster), name);
     const { record } = cluster;
-    // First, so that no file has a context that a deletion would miss.
+    // Record the files first, so that a deletion never misses a context.
     if (record !== undefined)
       await cluster.write({ ...record, kubeconfigs: [...new Set([...(record.kubeconfigs ?? []), ...files])] });
     for (const file of files)
@@ -276,7 +276,7 @@ export class NamedClusters {
     return existed;
   }
 
-  /** Deletes what a creation has left that no longer runs. */
+  /** Deletes an incomplete cluster, unless it is still being created. */
   async deleteIfIncomplete(name: string): Promise<boolean> {
     const directory = this.directoryOf(name);
     const isIncomplete = (): boolean => !hasRecord(directory) || this.#readableRecord(name)?.isComplete === false;
@@ -285,15 +285,15 @@ export class NamedClusters {
   }
 
   async #removeContext(name: string, record: ClusterRecord | undefined, extra: readonly string[]): Promise<void> {
-    const { env, say } = this.#host;
+    const { env, print } = this.#host;
     const files = new Set([...(record?.kubeconfigs ?? []), ...kubeconfigFiles(env), ...extra]);
     const without = (text: string): string => withoutContext(text, entryNames(name), serverOf(record));
     for (const file of files)
       if (existsSync(file))
-        await updateKubeconfig(file, without, env).catch((err: unknown) => say(`Warning: ${errorMessage(err)}`));
+        await updateKubeconfig(file, without, env).catch((err: unknown) => print(`Warning: ${errorMessage(err)}`));
   }
 
-  /** Empties the state directory, apart from locks. The images stay in the user's cache, and in Docker. */
+  /** Empties the state directory, except for lock files. Images in the user's cache and in Docker are kept. */
   async #remove(cluster: LocalCluster): Promise<void> {
     const { stateDirectory, record } = cluster;
     if (record !== undefined)
@@ -323,6 +323,6 @@ async function requireFree(flag: string, port: number | undefined): Promise<void
   throw new ClusterError(
     'port-taken',
     `cannot listen on 127.0.0.1:${port}`,
-    `choose another port with --${flag}=PORT, or stop the program that uses this one`,
+    `choose another port with --${flag}=PORT, or stop the process that uses this one`,
   );
 }

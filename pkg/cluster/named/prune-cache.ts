@@ -4,8 +4,9 @@ import path from 'node:path';
 import { removeEmpty } from '../host/state-directory.ts';
 
 /**
- * Empties the user's cache, and returns the names of what it removed. Clusters have hard links to the files that they
- * need. A read-only installation unpacks itself in the cache; the one that runs stays, unless `withInstallation` is set.
+ * Empties the user's cache, and returns the names of the removed entries. Clusters keep hard links to the files that
+ * they need. A read-only installation unpacks itself into the cache; the running one is kept unless `withInstallation`
+ * is set.
  */
 export async function pruneCache(cache: string, bundle: string, withInstallation: boolean): Promise<readonly string[]> {
   const isKept = (name: string): boolean =>

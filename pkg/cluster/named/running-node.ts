@@ -7,7 +7,7 @@ export function isNodeName(word: string): boolean {
   return /^[mw]\d*-k8s$/.test(word);
 }
 
-/** Returns the node of this name, or without a name any node. Throws unless it is running. */
+/** Returns the named node, or any node if no name is given. Throws unless it is running. */
 export async function runningNode(driver: NodeDriver, name?: string): Promise<ClusterNode> {
   const nodes = await driver.nodes();
   const found = nodes.find((node) => (name === undefined ? node.isUp : node.name === name));
@@ -16,7 +16,7 @@ export async function runningNode(driver: NodeDriver, name?: string): Promise<Cl
     throw new ClusterError(
       'not-up',
       `the cluster has no node ${name}`,
-      `name one of ${nodes.map((node) => node.name).join(', ')}`,
+      `choose one of ${nodes.map((node) => node.name).join(', ')}`,
     );
   throw new ClusterError(
     'not-up',
@@ -31,5 +31,5 @@ export async function setNodeLink(driver: NodeDriver, name: string, isUp: boolea
   const node = await runningNode(driver, name);
   assert(node.setLink !== undefined, 'a driver that supports disconnect implements setLink');
   await node.setLink(isUp);
-  return isUp ? `${name} is connected again` : `${name} is disconnected; "coxswain connect ${name}" reconnects it`;
+  return isUp ? `Reconnected ${name}.` : `Disconnected ${name}. Run "coxswain connect ${name}" to reconnect it.`;
 }

@@ -30,7 +30,7 @@ function snapshotDriver({ driver }: BringUpOptions, command: DriverFeature): Nam
   if (driver.runtime === 'docker')
     throw new ClusterError(
       'command-failed',
-      `${command}: the images of nodes that run Docker cannot be saved`,
+      `${command}: not supported with --runtime=docker, because Docker's images cannot be saved`,
       'create a cluster without --runtime=docker',
     );
   return driver;
@@ -51,20 +51,20 @@ async function copyOf(cluster: BringUpOptions, driver: NamespaceDriver): Promise
 
 /** Fails before the cluster is copied, which can take minutes. */
 function requireWritable(file: string): void {
-  const folder = path.dirname(file);
-  if (!existsSync(folder))
+  const directory = path.dirname(file);
+  if (!existsSync(directory))
     throw new ClusterError(
       'bad-file',
-      `${folder} does not exist`,
-      `create it ("mkdir -p ${folder}"), or name another file`,
+      `${directory} does not exist`,
+      `create it with "mkdir -p ${directory}", or choose another path`,
     );
   if (existsSync(file) && !statSync(file).isFile())
-    throw new ClusterError('bad-file', `${file} is not a file`, 'name a file, which may be a new one');
+    throw new ClusterError('bad-file', `${file} is not a file`, 'specify the path of a regular file');
 }
 
 export interface SaveResult {
   readonly bytes: number;
-  /** For how long the cluster was paused. */
+  /** How long the cluster was paused. */
   readonly pausedMs: number;
 }
 
@@ -114,7 +114,7 @@ export async function withForkFile<T>(
   }
 }
 
-/** Creates stopped nodes from a saved cluster. Returns false when the state directory has that cluster already. */
+/** Creates stopped nodes from a snapshot. Returns false if the cluster was already restored from that snapshot. */
 export async function restoreCluster(cluster: BringUpOptions, file: string): Promise<boolean> {
   const { hostPort } = snapshotDriver(cluster, '--from');
   // Otherwise the disks are extracted with the root filesystem's tools, in a user namespace.
@@ -124,7 +124,7 @@ export async function restoreCluster(cluster: BringUpOptions, file: string): Pro
   return openCluster(file, cluster.stateDirectory, hostPort, cluster.progress);
 }
 
-/** Stops the nodes and gives them their first disks. Returns whether those came from a saved cluster. */
+/** Stops the nodes and restores their initial disks. Returns whether the disks came from a snapshot. */
 export async function resetNodes(cluster: BringUpOptions): Promise<boolean> {
   const driver = snapshotDriver(cluster, 'reset');
   const { root } = pathsOf(cluster);

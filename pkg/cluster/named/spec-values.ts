@@ -1,4 +1,4 @@
-/** Parses the values that flags, config files and the library share. Errors name the value; callers add its place. */
+/** Parses the values that flags, config files and the library share. Errors name the value; callers add its source. */
 import { X509Certificate } from 'node:crypto';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
@@ -9,13 +9,13 @@ import { componentNames, type ComponentArg, type ComponentName } from '../config
 
 export const defaultRegistryPort = 5001;
 
-/** Runs `parse`, and puts the flag or field in front of its error. */
-export function withPlace<T>(place: string, parse: () => T): T {
+/** Runs `parse`, and prefixes its error with the flag or field name. */
+export function withSource<T>(source: string, parse: () => T): T {
   try {
     return parse();
   } catch (cause) {
     if (!(cause instanceof OptionError)) throw cause;
-    throw new OptionError(`${place}: ${cause.message}`, { cause });
+    throw new OptionError(`${source}: ${cause.message}`, { cause });
   }
 }
 
@@ -25,7 +25,7 @@ export function choiceOf<T extends string>(value: string, choices: readonly T[])
   return found;
 }
 
-/** Shells leave the tilde in `--mount=~/src:/src` alone, and config files have no shell. */
+/** Resolves a path and expands "~", which shells do not expand in `--mount=~/src:/src` or in a config file. */
 export function hostPathOf(text: string, directory: string): string {
   return path.resolve(directory, text.replace(/^~(?=$|[/\\])/, homedir()));
 }
@@ -39,7 +39,7 @@ export function hostMount({ hostPath, nodePath, readOnly }: HostMount, directory
   return { hostPath: absolute, nodePath: target, readOnly };
 }
 
-/** HOST[:NODE][:ro|rw]. Without NODE, nodes see the directory under its own path. */
+/** Parses HOST[:NODE][:ro|rw]. NODE defaults to the host path. */
 export function parseMount(text: string, directory: string): HostMount {
   const [, host, node, mode] = /^((?:[A-Za-z]:\\)?[^:]+)(?::(?!r[ow]$)([^:]+))?(?::(r[ow]))?$/.exec(text) ?? [];
   if (host === undefined) throw new OptionError(`"${text}" is not HOST:NODE or HOST:NODE:ro`);
@@ -57,7 +57,7 @@ export function registryMirror(registry: string, url: string): RegistryMirror {
   return { registry, url };
 }
 
-/** REGISTRY=URL */
+/** Parses REGISTRY=URL. */
 export function parseMirror(text: string): RegistryMirror {
   const [, registry, url] = /^([^=]+)=(.+)$/.exec(text) ?? [];
   if (registry === undefined || url === undefined)
@@ -79,13 +79,13 @@ export function caFile(name: string, directory: string): string {
 /** `flag` is --NAME=VALUE. The dashes are optional, and so is the value of a boolean flag. */
 export function componentArg(component: string, flag: string): ComponentArg {
   const short = componentNames.find((name) => name === `kube-${component}`);
-  const known: ComponentName = short ?? withPlace('the component', () => choiceOf(component, componentNames));
+  const known: ComponentName = short ?? withSource('the component', () => choiceOf(component, componentNames));
   const [, name, value = 'true'] = /^-{0,2}([a-z][a-z0-9_-]*)(?:=(.*))?$/is.exec(flag) ?? [];
   if (name === undefined) throw new OptionError(`"${flag}" is not a flag such as --v=4`);
   return { component: known, name, value };
 }
 
-/** COMPONENT:--NAME=VALUE */
+/** Parses COMPONENT:--NAME=VALUE. */
 export function parseComponentArg(text: string): ComponentArg {
   const [, component, flag] = /^([a-z-]+):(.+)$/s.exec(text) ?? [];
   if (component === undefined || flag === undefined)
@@ -93,7 +93,7 @@ export function parseComponentArg(text: string): ComponentArg {
   return componentArg(component, flag);
 }
 
-/** NAME=true or NAME=false, each. */
+/** Parses pairs of the form NAME=true or NAME=false. */
 export function parseFeatureGates(pairs: readonly string[]): Readonly<Record<string, boolean>> {
   return Object.fromEntries(
     pairs.map((pair) => {

@@ -26,7 +26,7 @@ test('a new file is private, and an existing one keeps its mode', async () => {
   expect([fs.statSync(file).mode & 0o777, fs.readdirSync(inside('.kube'))]).toEqual([0o640, ['config']]);
 });
 
-test('links stay links, also when their target is missing', async () => {
+test('symbolic links are kept, even if their target is missing', async () => {
   fs.symlinkSync('dotfiles/kube', inside('config'));
   await updateKubeconfig(inside('config'), append('a: 1'), {});
   fs.linkSync(inside('dotfiles', 'kube'), inside('hard'));

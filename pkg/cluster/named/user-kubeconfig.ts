@@ -10,7 +10,7 @@ import { ClusterError } from '../cluster-error.ts';
 import { ownHome, sudoUser } from './home-directories.ts';
 import { checkKubeconfig, KubeconfigTextError } from './kubeconfig-text.ts';
 
-/** The files that kubectl reads. Under sudo, those of root and of the user who typed the command. */
+/** Returns the files that kubectl reads. Under sudo, these are root's and the invoking user's. */
 export function kubeconfigFiles(env: Environment): readonly string[] {
   const listed = (env['KUBECONFIG'] ?? '').split(path.delimiter).filter((file) => file !== '');
   const homes = [sudoUser(env)?.home ?? env['HOME'] ?? homedir(), ownHome(env)];
@@ -18,7 +18,10 @@ export function kubeconfigFiles(env: Environment): readonly string[] {
   return [...new Set(files.map((file) => path.resolve(file)))];
 }
 
-/** The files that get a new context. Of a KUBECONFIG list, kubectl writes to the first that exists, or else the last. */
+/**
+ * Returns the files to add a context to. Like kubectl, it picks the first existing file in KUBECONFIG, or else the
+ * last.
+ */
 export function kubeconfigTargets(env: Environment): readonly string[] {
   const files = kubeconfigFiles(env);
   if ((env['KUBECONFIG'] ?? '').replaceAll(path.delimiter, '') === '') return files;
@@ -26,7 +29,7 @@ export function kubeconfigTargets(env: Environment): readonly string[] {
   return first === undefined ? files.slice(-1) : [first];
 }
 
-/** Follows symbolic links, also one whose target does not exist yet. */
+/** Resolves symbolic links, including one whose target does not exist yet. */
 function realFile(file: string): string {
   try {
     return fs.realpathSync(file);
@@ -49,7 +52,7 @@ function failure(file: string, cause: unknown): ClusterError {
   return new ClusterError(
     'bad-file',
     `cannot update the kubeconfig ${file}: ${errorMessage(cause)}`,
-    'repair that file, or name another one with --kubeconfig',
+    'fix that file, or specify another one with --kubeconfig',
     { cause },
   );
 }
@@ -69,7 +72,7 @@ export function checkUpdatable(file: string): void {
   }
 }
 
-/** Under sudo, a new file belongs to the user who typed the command, unless it is in root's home directory. */
+/** Under sudo, a new file belongs to the invoking user, unless it is in root's home directory. */
 function ownerOfNew(file: string, env: Environment): HostUser['ids'] {
   return file.startsWith(`${ownHome(env)}${path.sep}`) ? undefined : sudoUser(env)?.ids;
 }
@@ -94,7 +97,7 @@ async function lock(file: string, timeoutMs: number): Promise<void> {
       throw new ClusterError(
         'timeout',
         `the kubeconfig ${file} is locked`,
-        `if no other program is changing it, remove ${file}.lock`,
+        `if no other process is changing it, remove ${file}.lock`,
       );
     await delay(10 + Math.random() * 40);
   }
@@ -103,7 +106,7 @@ async function lock(file: string, timeoutMs: number): Promise<void> {
 async function writeText(file: string, text: string, newOwner: HostUser['ids']): Promise<void> {
   const before = fs.statSync(file, { throwIfNoEntry: false });
   if (before !== undefined) fs.accessSync(file, fs.constants.W_OK);
-  // A rename would separate the file from its other names.
+  // A rename would break the file's hard links.
   if (before !== undefined && before.nlink > 1) return fs.promises.writeFile(file, text);
   const owner = before ?? newOwner;
   const write = async (handle: fs.promises.FileHandle): Promise<void> => {
@@ -119,7 +122,7 @@ async function writeText(file: string, text: string, newOwner: HostUser['ids']):
   });
 }
 
-/** Changes a kubeconfig under kubectl's lock. Its mode, its owner and a symbolic link to it stay. */
+/** Updates a kubeconfig under kubectl's lock. Its mode, its owner and symbolic links to it are preserved. */
 export async function updateKubeconfig(
   file: string,
   change: (text: string) => string,

@@ -11,10 +11,10 @@ import type { ClientConfig, TextSource } from '../../client/kubeconfig.ts';
 const textOf = (source: TextSource | undefined): string | undefined =>
   source?.kind === 'inline' ? source.text : undefined;
 
-/** Where the control server of a cluster of one node listens. */
+/** The address of a quick cluster's control API. */
 export type ControlAddress = { readonly host: string; readonly port: number } | { readonly socketPath: string };
 
-/** Asks a cluster of one node for what Kubernetes has no API for. One connection serves all calls. */
+/** A client for a quick cluster's control API. It keeps its connection alive between calls. */
 export class ControlClient {
   readonly #agent: Agent;
   readonly #address: ControlAddress;
@@ -23,10 +23,10 @@ export class ControlClient {
     this.#agent = new Agent({ keepAlive: true, ca: textOf(ca), cert: textOf(cert), key: textOf(key) });
   }
 
-  /** Resolves with the answer's text; rejects when the cluster refuses. */
+  /** Resolves with the response body. Rejects on an error status. */
   async call(method: 'GET' | 'POST' | 'DELETE', path: string, body?: Readable): Promise<string> {
     const sent = request({ ...this.#address, path, method, agent: this.#agent });
-    const answered = new Promise<string>((resolve, reject) => {
+    const responded = new Promise<string>((resolve, reject) => {
       sent.on('error', reject);
       sent.on('response', (response) => {
         let text = '';
@@ -35,22 +35,24 @@ export class ControlClient {
         response.on('end', () => {
           const status = response.statusCode ?? 0;
           if (status < 300) resolve(text);
-          else reject(new Error(`the cluster answers ${method} ${path} with ${status}: ${text}`));
+          else reject(new Error(`${method} ${path} on the control API failed with status ${status}: ${text}`));
         });
       });
     });
     if (body === undefined) sent.end();
-    // An answer may come before the whole body is read; it says more than the broken pipe.
+    // The server may respond before it has read the whole body. Its response is more useful than the broken pipe.
     else void pipeline(body, sent).catch(() => undefined);
-    return answered;
+    return responded;
   }
 
-  /** Writes an answer to a file, which is replaced once it is whole. */
+  /** Writes a response to a file, which is replaced atomically. */
   async download(path: string, file: string): Promise<void> {
     const sent = request({ ...this.#address, path, agent: this.#agent }).end();
     const [response] = (await once(sent, 'response')) as [IncomingMessage];
     if (response.statusCode !== 200)
-      throw new Error(`the cluster answers GET ${path} with ${response.statusCode}: ${await text(response)}`);
+      throw new Error(
+        `GET ${path} on the control API failed with status ${response.statusCode}: ${await text(response)}`,
+      );
     const write = async (handle: FileHandle): Promise<void> => {
       for await (const chunk of response) await handle.writeFile(chunk as Buffer);
     };

@@ -5,6 +5,6 @@ test.each([
   ['{"msg":"failed","err":{"message":"no IPv4 address","stack":"Error: ..."}}\n', 'failed: no IPv4 address'],
   ['{"msg":"x"}\nsingle-node: --from: a.tar has no saved cluster\n', 'single-node: --from: a.tar has no saved cluster'],
   ['', ''],
-])('what a program said last: %j', (log, words) => {
+])('the exit reason is the last log message: %j', (log, words) => {
   expect(exitReasonFromLog(log)).toBe(words);
 });

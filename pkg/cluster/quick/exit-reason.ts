@@ -4,7 +4,9 @@ interface Line {
   readonly err?: { readonly message?: string };
 }
 
-/** The reason why a program ended, from its log: lines of JSON, and of text where it never came to log. */
+/**
+ * Returns the reason why a process exited. Its log has JSON lines, or plain text if it failed before logging started.
+ */
 export function exitReasonFromLog(log: string): string {
   const lines = log.trim().split('\n');
   const last = lines.findLast((line) => !line.startsWith('supervise: ')) ?? '';

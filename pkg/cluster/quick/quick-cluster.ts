@@ -17,20 +17,20 @@ import { adminFile, controlSocket, joinFile, externalAdminFile, logFile } from '
 
 export type QuickOptions = Omit<BringUpOptions, 'driver'> & { readonly driver: NamespaceDriver };
 
-/** Whether the cluster of a lab is, or will be, one process. */
+/** Reports whether a cluster is, or will be, a quick cluster. */
 export function isQuick(options: BringUpOptions): options is BringUpOptions & QuickOptions {
   return options.driver instanceof NamespaceDriver && options.driver.quick !== undefined;
 }
 
-const askEveryMs = 10;
-const endNotedMs = 300;
-/** A slow machine may have to unpack images first. */
+const pollMs = 10;
+const exitRecordedMs = 300;
+/** A slow host may have to unpack images first. */
 const startMs = 300_000;
 
-/** Why the cluster's process has ended since then; undefined while it runs. */
-async function endSince(begunMs: number, node: NamespaceNode): Promise<ClusterError | undefined> {
+/** Returns an error if the cluster's process has exited since the given time. */
+async function exitErrorSince(startedMs: number, node: NamespaceNode): Promise<ClusterError | undefined> {
   const ended = statSync(node.pathFromHere('/run/services/single-node/ended'), { throwIfNoEntry: false });
-  return ended === undefined || ended.mtimeMs <= begunMs ? undefined : failure('boot-failed', 'ended', node);
+  return ended === undefined || ended.mtimeMs <= startedMs ? undefined : failure('boot-failed', 'exited', node);
 }
 
 async function failure(code: ClusterErrorCode, what: string, node: NamespaceNode): Promise<ClusterError> {
@@ -41,21 +41,21 @@ async function failure(code: ClusterErrorCode, what: string, node: NamespaceNode
   );
 }
 
-async function waitForControl(begunMs: number, node: NamespaceNode): Promise<void> {
+async function waitForControl(startedMs: number, node: NamespaceNode): Promise<void> {
   const deadline = performance.now() + startMs;
   while (!(await canConnect({ path: node.pathFromHere(controlSocket) }))) {
-    const end = await endSince(begunMs, node);
+    const end = await exitErrorSince(startedMs, node);
     if (end !== undefined) throw end;
-    if (performance.now() > deadline) throw await failure('timeout', 'does not answer', node);
-    await delay(askEveryMs);
+    if (performance.now() > deadline) throw await failure('timeout', 'does not respond', node);
+    await delay(pollMs);
   }
 }
 
-/** Starts a cluster with one process on each machine, or what of it is missing, and returns when its pods run. */
+/** Starts or repairs a cluster that has one process on each node, and returns when its pods are ready. */
 export async function bringUpQuick(options: QuickOptions): Promise<readonly ClusterNode[]> {
   const { driver, progress } = options;
   const images = await ensureImages(options);
-  // The machines boot again, and what their processes have in memory must outlive that.
+  // The nodes are about to reboot, so the in-memory state must be written first.
   if (driver.lacksUplink) await flushState(options);
   const bootTimesOf = await trackBoots(driver, options.clock);
   const nodes = await progress.phase('nodes started', (detail) => driver.up(images, detail));
@@ -63,20 +63,20 @@ export async function bringUpQuick(options: QuickOptions): Promise<readonly Clus
   if (control === undefined) throw new Error('a quick cluster must have a node');
   const notReady = await progress.phase('control plane', async (detail) => {
     detail('starting');
-    const begunMs = Date.now();
-    await waitForControl(begunMs, control);
+    const startedMs = Date.now();
+    await waitForControl(startedMs, control);
     const outside = (text: string): string => withServer(text, `https://${control.ip}:${apiPort}`);
     await control.writeFile(externalAdminFile, outside(await control.readFile(adminFile)), 0o600);
-    return askControl(control, async (client) => {
+    return callControlApi(control, async (client) => {
       const admit = async (worker: NamespaceNode): Promise<void> =>
         worker.writeFile(joinFile, outside(await client.call('POST', `/nodes/${worker.name}`)), 0o600);
       await Promise.all(workers.map(admit));
-      detail('nodes and pods');
+      detail('waiting for nodes and pods');
       return (await client.call('GET', '/ready')).split('\n').filter((line) => line !== '');
     }).catch(async (cause: unknown) => {
-      // Its supervisor notes an end after the connection is gone.
-      await delay(endNotedMs);
-      throw (await endSince(begunMs, control)) ?? cause;
+      // The supervisor records an exit only after the connection has closed.
+      await delay(exitRecordedMs);
+      throw (await exitErrorSince(startedMs, control)) ?? cause;
     });
   });
   await writeKubeconfig(control, options);
@@ -91,22 +91,22 @@ export async function bringUpQuick(options: QuickOptions): Promise<readonly Clus
   return nodes;
 }
 
-/** With the administrator's credentials, which the machine has. */
-async function askControl<T>(node: NamespaceNode, ask: (client: ControlClient) => Promise<T>): Promise<T> {
+/** Calls the control API with the administrator's credentials from the node. */
+async function callControlApi<T>(node: NamespaceNode, poll: (client: ControlClient) => Promise<T>): Promise<T> {
   const credentials = parseKubeconfig(await node.readFile(adminFile), { file: adminFile });
   const client = new ControlClient({ socketPath: node.pathFromHere(controlSocket) }, credentials);
-  return ask(client).finally(() => client.close());
+  return poll(client).finally(() => client.close());
 }
 
-/** Writes what the cluster's process has in memory to its machine's disk, unless that is off. */
+/** Writes the cluster's in-memory state to the node's disk. Does nothing if the cluster is stopped. */
 export async function flushState({ driver }: Pick<QuickOptions, 'driver'>): Promise<void> {
   const [node] = driver.nodes();
   if (node === undefined) return;
-  await askControl(node, (client) => client.call('POST', '/kept')).catch((cause: unknown) => {
+  await callControlApi(node, (client) => client.call('POST', '/kept')).catch((cause: unknown) => {
     throw new ClusterError(
       'command-failed',
       `the cluster cannot write its state: ${(cause as Error).message}`,
-      `"coxswain start" starts its process again; see ${logFile} on ${node.name}`,
+      `check ${logFile} on ${node.name}; run "coxswain start" to restart the process`,
       { cause },
     );
   });

@@ -5,15 +5,15 @@ import type { NodeService } from '../drivers/namespaces/services.ts';
 import { balancerPool, isControlPlane, type NodeSpec } from '../topology.ts';
 import { pathExists } from '../host/path-exists.ts';
 
-/** On the machine's disk: the objects and keys with which the process begins. */
+/** The file on the node that persists objects and keys between starts. */
 const stateFile = '/var/lib/coxswain/state.tar';
 export const adminFile = '/etc/kubernetes/admin.conf';
-/** The administrator's kubeconfig for processes of the lab outside of the machine: `adminFile` names its loopback. */
+/** The administrator's kubeconfig for processes outside the node. `adminFile` points to the node's loopback address. */
 export const externalAdminFile = '/etc/kubernetes/lab-admin.conf';
 export const controlSocket = '/run/coxswain.sock';
 export const logFile = '/var/log/single-node.log';
 
-/** Below a lab: flags of `coxswain single-node`, when its cluster is that one process. */
+/** Holds the flags of `coxswain single-node`. It exists only for a quick cluster. */
 const quickFile = 'quick.json';
 
 export function quickFlags(root: string): readonly string[] | undefined {
@@ -25,10 +25,10 @@ export async function saveQuickFlags(root: string, flags: readonly string[]): Pr
   await replaceFile(path.join(root, quickFile), JSON.stringify(flags));
 }
 
-/** What a worker's process waits for. Not kubelet.conf, in which earlier releases left an administrator's certificate. */
+/** The kubeconfig that a worker waits for. It is not kubelet.conf, where earlier releases left an admin certificate. */
 export const joinFile = '/etc/kubernetes/node.conf';
 
-/** The one service of a machine beside its container runtime. */
+/** Returns the only service of a quick node apart from its container runtime. */
 export function singleNodeService(flags: readonly string[], node: NodeSpec): NodeService {
   const controls = [
     `--state=${stateFile}`,

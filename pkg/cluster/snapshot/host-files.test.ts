@@ -1,6 +1,6 @@
 import { hasOnlyHostLines, writtenAtBoot } from './host-files.ts';
 
-test("a machine's copy of a file of its host stays behind unless somebody has added to it", () => {
+test("a node's copy of a host file is omitted from a snapshot unless the user changed it", () => {
   const { passwd, hosts } = writtenAtBoot;
   expect(
     hasOnlyHostLines(

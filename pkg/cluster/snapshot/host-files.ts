@@ -1,13 +1,13 @@
 /**
- * Whether a machine's copy of a file of its host, such as /etc/passwd, has nothing but the host's lines and what each boot
- * writes. A machine on another host gets that one's lines then.
+ * Reports whether a node's copy of a file such as /etc/passwd has only the host's lines and those that each boot
+ * writes. Such a file is not saved, so that a node on another host gets that host's lines.
  */
-export function hasOnlyHostLines(own: string, host: string, written: RegExp): boolean {
+export function hasOnlyHostLines(copy: string, host: string, written: RegExp): boolean {
   const lines = new Set(host.split('\n'));
-  return own.split('\n').every((line) => lines.has(line) || written.test(line));
+  return copy.split('\n').every((line) => lines.has(line) || written.test(line));
 }
 
-/** What `deploy/node/inside.sh` writes to these files of each machine. */
+/** The lines that each boot writes to these files of a node. */
 export const writtenAtBoot = {
   passwd: /^root:.*:\/var\/lib\/root:/,
   hosts: /^192\.168\.1\.\d+ [mw]\d*-k8s$/,

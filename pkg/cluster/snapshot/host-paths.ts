@@ -2,9 +2,9 @@ import { walkTree } from '../../base/file-tree.ts';
 import { ClusterError } from '../cluster-error.ts';
 
 /**
- * Paths in a node's directory that the host creates, replaces, removes, reads or mounts by name, from outside the node.
- * A link there would lead to the host's own files. Add to this list when a driver starts to use another path; the parent
- * of each path must match too.
+ * Paths in a node's directory that the host creates, replaces, removes, reads or mounts from outside the node. A
+ * symbolic link there could point to the host's own files. Extend this list when a driver starts to use another path.
+ * The parent of each path must match too.
  */
 const usedByHost: readonly RegExp[] = [
   /^[^/]*$/,
@@ -16,10 +16,10 @@ const usedByHost: readonly RegExp[] = [
   /^var-lib\/((containerd|docker)(\.images)?|cni|root|kubelet(\/(config\.yaml|saved-at))?)$/,
   /^var-log\/pods$/,
 ];
-/** A save leaves the runtime's data out, and a later save reads images from it. */
+/** Snapshots omit the runtime's data, but a later save reads images from it. */
 const runtimeData = /^var-lib\/(containerd|docker)\//;
 
-/** Whether the host uses this path below `lab/nodes`, so that a saved cluster may only have a file or directory there. */
+/** Reports whether the host uses this path below `lab/nodes`. A snapshot may have only a file or directory there. */
 export function isUsedByHost(path: string): boolean {
   const inNode = path.split('/').slice(1).join('/');
   return runtimeData.test(inNode) || usedByHost.some((pattern) => pattern.test(inNode));
@@ -35,8 +35,8 @@ export async function rejectHostLinks(disk: string): Promise<void> {
       if (stats.isSymbolicLink())
         throw new ClusterError(
           'boot-failed',
-          `${file} is a symbolic link, and the host does not write through one`,
-          'replace it by a file or directory',
+          `${file} is a symbolic link, which the host will not write through`,
+          'replace it with a regular file or directory',
         );
       // An ordinary user can neither read nor write an overlay's work directory, or a private one of a subordinate ID.
       const isOpen =

@@ -6,7 +6,7 @@ import { userImages, isBuiltImage, parseImageList, writeLayout } from './node-im
 const folder = mkdtempSync(path.join(tmpdir(), 'machine-images-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test('images are read from the list of containerd, without the names that it makes by itself', () => {
+test("containerd's image list is parsed without the names that it generates", () => {
   const list = `REF TYPE DIGEST SIZE PLATFORMS LABELS
 docker.io/own/app:1 application/vnd.oci.image.manifest.v1+json sha256:aa 1.2 MiB linux/amd64 io.cri-containerd.image=managed
 sha256:bb           application/vnd.oci.image.manifest.v1+json sha256:aa 1.2 MiB linux/amd64 -
@@ -18,7 +18,7 @@ sha256:bb           application/vnd.oci.image.manifest.v1+json sha256:aa 1.2 MiB
 
 const row = (name: string, digest: string): object => ({ digest, annotations: { 'io.containerd.image.name': name } });
 
-test('only what every installation builds is left out of a file', () => {
+test('only the images that every installation builds are omitted from a snapshot', () => {
   const layout = path.join(folder, 'layout');
   mkdirSync(layout);
   const manifests = [row('docker.io/library/nginx:1.22', 'sha256:n'), row('docker.io/own/app:1', 'sha256:a')];
@@ -29,21 +29,21 @@ test('only what every installation builds is left out of a file', () => {
   expect(isBuilt({ name: 'docker.io/library/nginx@sha256:n', digest: 'sha256:n' })).toBe(true);
   expect(isBuilt({ name: 'docker.io/library/nginx:1.22', digest: 'sha256:other' })).toBe(false);
   expect(isBuilt({ name: 'docker.io/own/app:1', digest: 'sha256:a' })).toBe(false);
-  // Of the release that a machine was first started with.
+  // The image of the release that first started the node.
   expect(isBuilt({ name: 'docker.io/library/coxswain:1.36.0-7b74a416f0', digest: 'sha256:old' })).toBe(true);
-  // An earlier release did not write names.
+  // Earlier releases did not record names.
   writeFileSync(path.join(layout, 'loaded'), '');
   expect(isBuiltImage(layout)({ name: 'docker.io/library/nginx:1.22', digest: 'sha256:n' })).toBe(false);
 });
 
-test('images that were brought are known before a machine has fetched them, with those of the file before', () => {
+test('loaded images are saved before any node has pulled them, including those of a restored snapshot', () => {
   const [layout, saved] = [path.join(folder, 'brought'), path.join(folder, 'opened')];
   const type = 'application/vnd.oci.image.manifest.v1+json';
   mkdirSync(layout);
   const manifests = [row('docker.io/library/nginx:1.22', 'sha256:n'), row('docker.io/own/app:1', 'sha256:a')];
   writeFileSync(path.join(layout, 'index.json'), JSON.stringify({ manifests }));
   expect(userImages(layout, saved)).toEqual([]);
-  // A copy of this folder may share the list, and lack the images that were loaded later.
+  // A copy of this directory may share the list but lack the images that were loaded later.
   writeFileSync(path.join(layout, 'loaded'), 'docker.io/own/app:1\ndocker.io/own/app:2\n');
   expect(userImages(layout, saved)).toEqual([{ name: 'docker.io/own/app:1', digest: 'sha256:a', type }]);
   mkdirSync(saved);
@@ -56,7 +56,7 @@ test('images that were brought are known before a machine has fetched them, with
   });
 });
 
-test('a layout has all parts of its images, and of one for many processors those that its machine has', async () => {
+test('a layout has all blobs of its images, and of a multi-platform image those that the node has', async () => {
   const [store, layout] = [path.join(folder, 'store'), path.join(folder, 'own')];
   mkdirSync(store);
   const parts = {
@@ -74,7 +74,7 @@ test('a layout has all parts of its images, and of one for many processors those
       { digest: 'sha256:index', mediaType: 'index', annotations: { 'io.containerd.image.name': 'own/app:1' } },
     ],
   });
-  // Its machine had that layer unpacked already, and has not fetched it.
+  // The node had already unpacked that layer, so it did not download it.
   const built = path.join(folder, 'built');
   mkdirSync(built);
   renameSync(path.join(store, 'layer'), path.join(built, 'layer'));
@@ -83,5 +83,5 @@ test('a layout has all parts of its images, and of one for many processors those
   expect(readdirSync(path.join(folder, 'shared/blobs/sha256'))).toContain('layer');
   await expect(
     writeLayout(path.join(folder, 'half'), [{ name: 'own/app:1', type: 'index', digest: 'sha256:index' }], [store]),
-  ).rejects.toThrow('a part of the image own/app:1 is missing');
+  ).rejects.toThrow('of the image own/app:1 is missing');
 });

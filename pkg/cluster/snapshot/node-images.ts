@@ -5,21 +5,21 @@ import { imageName, layoutImages, loadedNames } from '../images/layout-index.ts'
 import { ClusterError } from '../cluster-error.ts';
 import type { ClusterNode } from '../node.ts';
 
-/** A name that a machine's containerd has for an image, and what it means. */
+/** An image reference in a node's containerd, and its target. */
 export interface ImageName {
   readonly name: string;
   readonly digest: string;
   readonly type: string;
 }
 
-/** Of a line of "ctr images ls": REF TYPE DIGEST SIZE PLATFORMS LABELS. */
+/** Parses the output of "ctr images ls", whose columns are REF TYPE DIGEST SIZE PLATFORMS LABELS. */
 export function parseImageList(text: string): readonly ImageName[] {
   return text
     .split('\n')
     .slice(1)
     .flatMap((line) => {
       const [name = '', type = '', digest = ''] = line.split(/\s+/);
-      // The runtime makes such a name for each image by itself.
+      // The runtime generates a sha256: name for every image.
       return digest.startsWith('sha256:') && !name.startsWith('sha256:') ? [{ name, type, digest }] : [];
     });
 }
@@ -29,8 +29,8 @@ export async function imagesOf(node: ClusterNode): Promise<readonly ImageName[]>
   if (code === 0) return parseImageList(stdout);
   throw new ClusterError(
     'command-failed',
-    `the container runtime of ${node.name} does not list its images: ${stderr.trim()}`,
-    `see /var/log/containerd.log there ("coxswain shell ${node.name}"); "coxswain start" restarts stopped services`,
+    `cannot list the images on ${node.name}: ${stderr.trim()}`,
+    `check /var/log/containerd.log ("coxswain shell ${node.name}"); run "coxswain start" to restart stopped services`,
   );
 }
 
@@ -38,12 +38,12 @@ interface Descriptor {
   readonly digest: string;
 }
 
-/** Programs of the cluster itself; the end of the tag is that of the release. */
+/** The images of the cluster's own components. Their tags end with the release. */
 const programs = /^(docker\.io\/library\/coxswain(-ingress)?|registry\.k8s\.io\/(coredns\/coredns|pause)):/;
 
 /**
- * Tells the images that every installation builds from those that somebody has brought. `layout` has both; see
- * `loadedNames`.
+ * Returns a predicate for the images that every installation builds, as opposed to those that the user loaded. `layout`
+ * contains both; see `loadedNames`.
  */
 export function isBuiltImage(layout: string): (image: Pick<ImageName, 'name' | 'digest'>) => boolean {
   const digests = new Map(layoutImages(layout).map((image) => [imageName(image), image.digest]));
@@ -52,13 +52,13 @@ export function isBuiltImage(layout: string): (image: Pick<ImageName, 'name' | '
     programs.test(name) ||
     (digests.get(name) === digest && (loaded === undefined || (loaded.size > 0 && !loaded.has(name))));
   const builtDigests = new Set([...digests].flatMap(([name, digest]) => (isBuilt(name, digest) ? digest : [])));
-  // A name with a digest in place of the tag comes with each pull.
+  // Each pull also adds a digest reference.
   return ({ name, digest }) => isBuilt(name, digest) || (name.includes('@') && builtDigests.has(digest));
 }
 
 /**
- * Images that somebody has brought, and that a pod may ask for although no machine has fetched them yet. `saved` is the
- * layout that came with the cluster, if one did.
+ * Returns the images that the user loaded, which pods may need even if no node has pulled them yet. `saved` is the
+ * layout of the snapshot that the cluster was restored from, if any.
  */
 export function userImages(layout: string, saved: string): readonly ImageName[] {
   const loaded = loadedNames(layout);
@@ -81,12 +81,14 @@ interface Content {
 
 const nameIn = (folder: string, digest: string): string => path.join(folder, digest.replace('sha256:', ''));
 
-/** In the first folder that has it. */
+/** Returns the blob's path in the first directory that has it. */
 function findBlob(folders: readonly string[], digest: string): string | undefined {
   return folders.map((folder) => nameIn(folder, digest)).find((file) => existsSync(file));
 }
 
-/** Digests of an image and its parts. Of one for many processors, it has the parts that are there. */
+/**
+ * Returns the digests of an image and its blobs. For a multi-platform image, it skips the platforms that are absent.
+ */
 function partsOf(folders: readonly string[], digest: string): readonly string[] {
   const file = findBlob(folders, digest);
   if (file === undefined) return [];
@@ -96,8 +98,8 @@ function partsOf(folders: readonly string[], digest: string): readonly string[] 
 }
 
 /**
- * Writes an OCI layout with these images. `folders` have their parts: a machine that had unpacked a layer with another image
- * has not fetched it again. Parts are links if possible: nobody writes to them again.
+ * Writes an OCI layout with these images. Blobs are searched in all `folders`, because a node does not download a layer
+ * that it has already unpacked. Blobs are immutable, so they are hard-linked if possible.
  */
 export async function writeLayout(
   layout: string,
@@ -113,8 +115,8 @@ export async function writeLayout(
       if (from === undefined)
         throw new ClusterError(
           'command-failed',
-          `a part of the image ${name} is missing on its machine (${part})`,
-          `remove the image there ("crictl rmi ${name}"), or bring it again`,
+          `blob ${part} of the image ${name} is missing on its node`,
+          `remove the image from the node ("crictl rmi ${name}"), or load it again`,
         );
       await link(from, to).catch(() => copyFile(from, to));
     }

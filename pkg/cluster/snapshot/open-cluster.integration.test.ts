@@ -63,7 +63,7 @@ async function contentOf(root: string): Promise<readonly string[]> {
   return lines.sort();
 }
 
-test('a save and a volume copy keep odd names, deep trees, links and sparse files', async () => {
+test('a save and a volume copy preserve unusual names, deep trees, links and sparse files', async () => {
   const volume = path.join(node, 'mnt/volume');
   makeDeepTree(volume, 90);
   fs.writeFileSync(latin1File(volume), 'Latin-1', { mode: 0o640 });
@@ -117,11 +117,14 @@ test('rejects disks that exceed their manifest or the free space', async () => {
   await expect(open()).rejects.toMatchObject({ code: 'disk-full' });
 });
 
-test.each(['tar: Wrote only 2048 of 10240 bytes', 'ENOSPC: no space left'])('"%s" is a full disk', async (message) => {
-  await expect(reportFullDisk('/x', Promise.reject(new Error(message)))).rejects.toMatchObject({ code: 'disk-full' });
-});
+test.each(['tar: Wrote only 2048 of 10240 bytes', 'ENOSPC: no space left'])(
+  '"%s" is reported as a full disk',
+  async (message) => {
+    await expect(reportFullDisk('/x', Promise.reject(new Error(message)))).rejects.toMatchObject({ code: 'disk-full' });
+  },
+);
 
-test('a save in which any I/O call fails leaves a whole file and nothing else', async () => {
+test('a save in which any I/O call fails leaves a complete file and no temporary files', async () => {
   await save();
   for (let failedCall = 0; ; failedCall++) {
     const life = new FaultyRun(work, { failedCall });
@@ -135,7 +138,7 @@ test('a save in which any I/O call fails leaves a whole file and nothing else', 
   }
 });
 
-test('opening gives the same cluster when any I/O call fails once and it is repeated', async () => {
+test('a restore that is repeated after any failed I/O call gives the same cluster', async () => {
   fs.writeFileSync(path.join(node, 'data'), 'kept');
   await save();
   const labOf = async (state: string): Promise<readonly string[]> => contentOf(path.join(work, state, 'lab'));

@@ -21,7 +21,7 @@ import { openSavedFile } from '../../embedded/saved-file/open-saved-file.ts';
 import { damaged, SavedFileError } from '../../embedded/saved-file/saved-file-error.ts';
 import { pathExists } from '../host/path-exists.ts';
 
-/** Below a lab: the state that it was opened with. */
+/** The subdirectory that holds the snapshot that the cluster was restored from. */
 export const savedDirectory = 'saved';
 
 /** Reports the SavedFileError of `work` as a ClusterError, which is what the CLI and the library's callers handle. */
@@ -50,8 +50,8 @@ export async function openedManifest(root: string): Promise<ClusterManifest | un
 }
 
 /**
- * Makes a lab of a file, with its machines off: `up` boots them. Returns false when there is that lab already: it keeps
- * what has changed in it. What an interruption has left is begun again.
+ * Creates stopped nodes from a snapshot; `up` boots them. Returns false, and keeps all changes, if the cluster was
+ * already restored from that snapshot. An interrupted restore starts over.
  */
 export async function openCluster(
   file: string,
@@ -67,11 +67,11 @@ export async function openCluster(
     throw new ClusterError(
       'boot-failed',
       `there is another cluster in ${stateDirectory}`,
-      'delete it with "coxswain delete", or open the file as a second cluster with its own name or --state-dir',
+      'delete it with "coxswain delete", or restore the file under another name or --state-dir',
     );
   }
   await mkdir(root, { recursive: true });
-  // First: with it, the folder is known as a lab's.
+  // Written first, because it marks the directory as the cluster's.
   await writeFile(path.join(root, 'host-port'), String(hostPort));
   await progress.phase('snapshot extracted', () =>
     withClusterErrors(() => reportFullDisk(root, unpack(file, root, manifest))),
@@ -80,8 +80,8 @@ export async function openCluster(
 }
 
 /**
- * Gives the machines of a lab the disks that they began with, and leaves them off. The cluster runs until these are ready.
- * Returns false for a lab that began as a new one: its machines have empty disks then.
+ * Stops the nodes and restores their initial disks. The cluster keeps running until the disks are extracted. Returns
+ * false if the cluster was not restored from a snapshot, in which case the nodes get empty disks.
  */
 export async function resetDisks(root: string, halt: () => Promise<void>, progress: Progress): Promise<boolean> {
   const manifest = await openedManifest(root);
@@ -95,14 +95,14 @@ export async function resetDisks(root: string, halt: () => Promise<void>, progre
       withClusterErrors(() => unpackDisks(root, manifest, path.join(root, savedDirectory))),
     );
   await progress.phase('nodes stopped', halt);
-  // At once: an interruption must not leave a cluster without disks, which would start as a new one.
+  // Swap the directories by renaming: after an interruption, a cluster without disks would start as a new one.
   await toolboxFor(root).remove(former);
   if (pathExists(nodes)) await rename(nodes, former);
   if (manifest !== undefined) {
     await rename(fresh, nodes);
     await replaceFile(path.join(root, 'machines.json'), JSON.stringify(manifest.machines));
   }
-  // Each image has thousands of files on each machine: nobody waits for their end, and the next reset removes what is left.
+  // Each node has thousands of image files, so they are deleted in the background. The next reset removes any rest.
   const [program, ...args] = toolboxFor(root).command(['nice', '-n', '19', 'rm', '-rf', former]);
   spawn(program, args, { detached: true, stdio: 'ignore' }).unref();
   return manifest !== undefined;
@@ -118,13 +118,13 @@ async function unpack(file: string, root: string, manifest: ClusterManifest): Pr
     await unpackDisks(root, manifest, file);
     await rename(`${nodes}.new`, nodes);
   } catch (err) {
-    // A new cluster in this directory must not take it for its origin.
+    // A new cluster in this directory must not mistake this snapshot for its initial state.
     await toolboxFor(root).remove(saved);
     throw err;
   }
   await writeFile(path.join(root, 'runtime'), 'containerd');
   if (manifest.quick !== undefined) await saveQuickFlags(root, manifest.quick);
-  // Last: with it, there is a cluster.
+  // Written last, because it marks the cluster as existing.
   await replaceFile(path.join(root, 'machines.json'), JSON.stringify(manifest.machines));
 }
 
@@ -145,13 +145,13 @@ async function copyMembers(file: string, folder: string): Promise<void> {
 }
 
 /**
- * The manifest has the disk usage at the time of the save. That is less than the content on a file system that compresses,
- * or that stores small files in their inodes.
+ * The manifest records the disk usage at the time of the save. That can be less than the content size on a file system
+ * that compresses data or stores small files in their inodes.
  */
 const unpackedBytesMax = (diskBytes: number, packedBytes: number): number =>
   2 * diskBytes + 20 * packedBytes + 16 * 2 ** 20;
 
-/** Unpacks the disks with which a cluster was opened to `nodes.new`. `origin` names them in errors. */
+/** Extracts the disks of the cluster's snapshot to `nodes.new`. `origin` is the name to use in errors. */
 async function unpackDisks(root: string, manifest: ClusterManifest, origin: string): Promise<void> {
   const { compression, diskBytes, machines: nodes, savedAt } = manifest;
   const [fresh, disks] = [path.join(root, 'nodes.new'), path.join(root, savedDirectory, 'disks')];

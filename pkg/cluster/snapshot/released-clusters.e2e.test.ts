@@ -11,7 +11,7 @@ import { mustRun } from '../host/run-command.ts';
 import { startCluster } from '../start-cluster.ts';
 import { openCluster } from './open-cluster.ts';
 
-/** The clusters that release 29933703 saved start with all their data, also a year later. */
+/** Clusters that release 29933703 saved start with all their data, even a year later. */
 jest.setTimeout(600_000);
 
 const project = path.resolve(__dirname, '../../..');
@@ -93,7 +93,7 @@ test.each([
         false,
       ),
     );
-    // Seven of the control plane, four kubeconfigs and three kubelets.
+    // Seven control-plane certificates, four kubeconfigs and three kubelets.
     expect(await expireCertificates(path.join(stateDirectory, 'lab/nodes'))).toBe(14);
   }
   let output = '';

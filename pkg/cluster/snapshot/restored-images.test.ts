@@ -1,6 +1,6 @@
 import { imageAliases } from './restored-images.ts';
 
-test('pods of another release find the images of this one under the names that they know', () => {
+test("pods from another release find this release's images under their old names", () => {
   const present = [
     'docker.io/library/coxswain:1.37.0-bbbbbbbbbb',
     'docker.io/library/coxswain:1.37.0',

@@ -9,8 +9,8 @@ import type { ClusterManifest } from '../../embedded/saved-file/cluster-file.ts'
 import { pathExists } from '../host/path-exists.ts';
 
 /**
- * Names that pods of a saved cluster have for images that another release builds under other names. The tag of the
- * cluster's own programs ends with the release: 1.36.0-7b74a416f0.
+ * Maps the image names in a snapshot to the images that this release builds. The tags of the cluster's own components
+ * end with the release, as in 1.36.0-7b74a416f0.
  */
 export function imageAliases(wanted: readonly string[], present: readonly string[]): readonly Alias[] {
   const parts = (name: string): readonly [repository: string, version: string] => {
@@ -27,46 +27,46 @@ export function imageAliases(wanted: readonly string[], present: readonly string
 }
 
 /**
- * The images of a lab that comes from a file: those that this installation builds, and beside them what the file has. They
- * are unpacked once, in `saved/containerd`, and only machines that need some of them wait for that.
+ * The images of a restored cluster: those that this installation builds, and those in the snapshot. They are unpacked
+ * once, into `saved/containerd`, and only the nodes that need them wait for that.
  */
 export class RestoredImages {
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #base: string;
   readonly #layout: string;
-  #making: Promise<string> | undefined;
-  /** `base` is the containerd root of new machines, with the images of `layout`. */
+  #building: Promise<string> | undefined;
+  /** `base` is the containerd root of new nodes, with the images of `layout`. */
   constructor(folder: string, base: string, layout: string) {
-    this.#folder = folder;
+    this.#directory = folder;
     this.#base = base;
     this.#layout = layout;
   }
 
-  /** The containerd root that this machine starts from. */
+  /** Returns the containerd root that a node starts from. */
   async templateFor(node: string, digest: string): Promise<string> {
-    const file = path.join(this.#folder, 'manifest.json');
+    const file = path.join(this.#directory, 'manifest.json');
     if (!pathExists(file)) return this.#base;
     const { builtImages, ownImages } = JSON.parse(await readFile(file, 'utf8')) as ClusterManifest;
     const aliases = imageAliases(builtImages, layoutImages(this.#layout).map(imageName));
     const hasOwn = Object.values(ownImages).some((names) => names.length > 0);
     if (aliases.length === 0 && (ownImages[node] ?? []).length === 0) return this.#base;
-    return (this.#making ??= this.#make(digest, aliases, hasOwn));
+    return (this.#building ??= this.#build(digest, aliases, hasOwn));
   }
 
-  async #make(digest: string, aliases: readonly Alias[], hasOwn: boolean): Promise<string> {
-    const [target, fresh] = ['containerd', 'containerd.new'].map((name) => path.join(this.#folder, name)) as [
+  async #build(digest: string, aliases: readonly Alias[], hasOwn: boolean): Promise<string> {
+    const [target, fresh] = ['containerd', 'containerd.new'].map((name) => path.join(this.#directory, name)) as [
       string,
       string,
     ];
     const [root, stamp] = [path.join(target, 'root'), path.join(target, 'digest')];
     if (existsSync(stamp) && (await readFile(stamp, 'utf8')) === digest) return root;
-    await toolboxFor(this.#folder).remove(fresh);
+    await toolboxFor(this.#directory).remove(fresh);
     await mkdir(fresh, { recursive: true });
     await seedImages(this.#base, path.join(fresh, 'root'), digest);
-    const images = hasOwn ? { layout: path.join(this.#folder, 'images') } : {};
+    const images = hasOwn ? { layout: path.join(this.#directory, 'images') } : {};
     await importImages(fresh, { ...images, aliases, onlyOwnPlatform: true });
     await writeFile(path.join(fresh, 'digest'), digest);
-    await toolboxFor(this.#folder).remove(target);
+    await toolboxFor(this.#directory).remove(target);
     await rename(fresh, target);
     return root;
   }

@@ -19,28 +19,28 @@ import { savedDirectory } from './open-cluster.ts';
 import { formatVersion, type Compression, type ClusterManifest } from '../../embedded/saved-file/cluster-file.ts';
 
 export interface SnapshotPaths {
-  /** .coxswain/lab */
+  /** The driver's directory, such as .coxswain/lab. */
   readonly root: string;
-  /** deploy/node */
+  /** The directory of the node scripts, deploy/node. */
   readonly scripts: string;
   /** The OCI layout with the images that this installation has built. */
   readonly layout: string;
 }
 
-/** A cluster as it was at one moment, in a folder: `manifest.json`, `nodes` and `images`. */
+/** A point-in-time copy of a cluster: a directory with `manifest.json`, `nodes` and `images`. */
 export interface ClusterCopy {
   readonly folder: string;
   readonly manifest: ClusterManifest;
-  /** For how long the cluster stood still. */
+  /** How long the cluster was paused. */
   readonly pausedMs: number;
 }
 
-/** Below a lab; what an interrupted copy has left there goes with the next one. */
+/** The subdirectory for a copy. The next copy removes what an interrupted one left there. */
 export const copyDirectory = 'saving';
 
 const contentStore = 'var-lib/containerd/io.containerd.content.v1.content/blobs/sha256';
 
-/** Removes a node's copies of files in `rootfs` that have only what a boot adds: another release has other ones. */
+/** Removes a node's copies of `rootfs` files that only the boot has changed, because another release has its own. */
 async function dropHostFiles(nodes: string, rootfs: string): Promise<void> {
   for (const node of await readdir(nodes)) {
     const etc = path.join(nodes, node, 'etc/upper');
@@ -54,7 +54,7 @@ async function dropHostFiles(nodes: string, rootfs: string): Promise<void> {
   }
 }
 
-/** Returns for how many milliseconds the cluster stood still. */
+/** Returns how many milliseconds the cluster was paused. */
 async function copyDisks(scripts: string, root: string, nodes: string): Promise<number> {
   const toolbox = toolboxFor(root);
   const pausedMs = Number(await toolbox.mustRun([path.join(scripts, 'save-disks.sh'), root, nodes]));
@@ -67,7 +67,7 @@ async function copyDisks(scripts: string, root: string, nodes: string): Promise<
   return pausedMs;
 }
 
-/** Copies a running cluster of the lab. It goes on; only while its disks are copied does it stand still. */
+/** Copies a running cluster. It is paused only while its disks are copied. */
 export async function copyCluster(
   { root, scripts, layout }: SnapshotPaths,
   nodes: readonly ClusterNode[],
@@ -77,7 +77,7 @@ export async function copyCluster(
   if (nodes.length === 0 || off.length > 0)
     throw new ClusterError(
       'not-up',
-      nodes.length === 0 ? 'no cluster is up' : `${off.join(', ')} is off`,
+      nodes.length === 0 ? 'no cluster is up' : `not all nodes are running: ${off.join(', ')}`,
       'run "coxswain start", then save the cluster',
     );
   const folder = path.join(root, copyDirectory);
@@ -88,15 +88,15 @@ export async function copyCluster(
     reportFullDisk(root, copyDisks(scripts, root, disks)),
   );
   const rootfs = currentRootfs(path.join(root, '../cache'));
-  // Nodes that an earlier release has booted lie over the host's files.
+  // Nodes that an earlier release booted are overlays on the host's root directory.
   await dropHostFiles(disks, existsSync(rootfs) ? rootfs : '/');
   return progress.phase('images collected', async () => {
-    // After the disks: an image that a pod had by then is still there.
+    // List the images after the disks are copied, so that every image that a pod used is included.
     const lists = await Promise.all(nodes.map(imagesOf));
     const isBuilt = isBuiltImage(layout);
     const onNodes = lists.flat();
     const opened = path.join(root, savedDirectory, 'images');
-    // Later ones replace earlier ones: pods run with what the machines have.
+    // Later entries win, because pods run with the images that the nodes have.
     const all = [...userImages(layout, opened), ...onNodes.filter((image) => !isBuilt(image))];
     const own = new Map(all.map((image): [string, ImageName] => [image.name, image]));
     const stores = nodes.map(({ name }) => path.join(root, 'nodes', name, contentStore));
@@ -105,7 +105,7 @@ export async function copyCluster(
     const quick = quickFlags(root);
     const manifest: ClusterManifest = {
       format: 'coxswain-cluster',
-      // Earlier releases open the others.
+      // Use version 1 where possible, so that earlier releases can open the file.
       version: quick === undefined ? 1 : formatVersion,
       id: randomUUID(),
       savedAt: new Date().toISOString(),
@@ -138,28 +138,27 @@ async function compression(root: string): Promise<Compression> {
   return (await toolboxFor(root).run(['env', 'zstd', '--version'])).code === 0 ? 'zstd' : 'gzip';
 }
 
-/** The three members of etcd have the same entries: a window that spans all of them stores these once. */
+/**
+ * The three etcd members have the same entries. A compression window that spans all of them stores the entries once.
+ */
 const packers: Readonly<Record<Compression, string>> = { zstd: 'zstd -q -T0 --long=27', gzip: 'gzip' };
 
-/**
- * Writes a copy to `file`, which is replaced at the end, whole: an archive of `manifest.json`, which any tar shows,
- * `images`, and the packed disks.
- */
+/** Writes a copy to `file` atomically, as a tar archive of `manifest.json`, `images` and the compressed disks. */
 export async function packCopy({ folder, manifest }: ClusterCopy, file: string, progress: Progress): Promise<number> {
   const tar = [
     ...['env', 'LC_ALL=C', 'tar', '-C', folder, ...tarCreateFlags, '--xattrs-exclude=trusted.overlay.origin'],
     ...[`--use-compress-program=${packers[manifest.compression]}`, `--file=${path.join(folder, 'disks')}`, 'nodes'],
   ];
   await progress.phase('disks compressed', (detail) =>
-    showingSize(path.join(folder, 'disks'), detail, () => reportFullDisk(folder, toolboxFor(folder).mustRun(tar))),
+    withSizeProgress(path.join(folder, 'disks'), detail, () => reportFullDisk(folder, toolboxFor(folder).mustRun(tar))),
   );
   await progress.phase('file written', (detail) =>
-    showingSize(partialName(file), detail, () => reportFullDisk(path.dirname(file), writeSavedFile(folder, file))),
+    withSizeProgress(partialName(file), detail, () => reportFullDisk(path.dirname(file), writeSavedFile(folder, file))),
   );
   return (await stat(file)).size;
 }
 
-/** As `replaceFile`, under a temporary name that a signal handler knows. */
+/** Like `replaceFile`, but with a fixed temporary name that a signal handler can remove. */
 async function writeSavedFile(folder: string, file: string): Promise<void> {
   const images = (await readdir(path.join(folder, 'images'), { recursive: true })).sort();
   const members: NewMember[] = [];
@@ -188,13 +187,13 @@ async function writeSavedFile(folder: string, file: string): Promise<void> {
   await syncDirectory(path.dirname(file));
 }
 
-/** Where a file is written before it is whole. */
+/** Returns the temporary name of a file that is being saved. */
 export function partialName(file: string): string {
   return path.join(path.dirname(file), `.${path.basename(file)}.partial`);
 }
 
-/** Tells how large a file has become while somebody writes it. */
-async function showingSize<T>(file: string, detail: (text: string) => void, work: () => Promise<T>): Promise<T> {
+/** Reports the size of a file while `work` writes it. */
+async function withSizeProgress<T>(file: string, detail: (text: string) => void, work: () => Promise<T>): Promise<T> {
   const timer = setInterval(() => {
     stat(file).then(
       ({ size }) => detail(`${(size / 2 ** 20).toFixed(0)} MB`),

@@ -8,12 +8,12 @@ function archive(text: string): Buffer {
   return block;
 }
 
-test('the file of an archive, whatever its characters', () => {
+test('the file of an archive is decoded as UTF-8', () => {
   expect(fileOfArchive(archive('a: ü\n'))).toBe('a: ü\n');
   expect(() => fileOfArchive(archive('x'.repeat(100)).subarray(0, 520))).toThrow('truncated archive');
 });
 
-test('a container that did not start: its own words on cause and fix, or its last ones', () => {
+test("a failed start reports the container's cause and fix, or its last lines", () => {
   expect(startFailure('x\nfailed: no mounts\nfix: add capabilities\n', 0).message).toBe(
     'the cluster did not start: no mounts; add capabilities',
   );

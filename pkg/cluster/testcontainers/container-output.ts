@@ -9,7 +9,9 @@ export function fileOfArchive(archive: Buffer): string {
   return archive.toString('utf8', headerBytes, headerBytes + size);
 }
 
-/** What a container that did not start said of the cause and its fix, or the last that it said. */
+/**
+ * Returns the error for a container that failed to start, with the cause and fix that it printed, or its last lines.
+ */
 export function startFailure(output: string, cause: unknown): Error {
   const own = /^failed: (.*)\nfix: (.*)/m.exec(output);
   const last = output.trimEnd().split('\n').slice(-8).join('\n');

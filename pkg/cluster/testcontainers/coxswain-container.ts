@@ -29,12 +29,12 @@ const kubeconfigFile = '/etc/kubernetes/admin.conf';
 const savedFile = '/var/lib/coxswain/saved.tar';
 const startupMs = 120_000;
 
-/** A whole cluster of one node in one container, with real pods. */
+/** A single-node Kubernetes cluster in one container, which runs real pods. */
 export class CoxswainContainer extends GenericContainer {
   readonly #image: string;
   #flags: readonly string[] = [];
   #saved: string | undefined;
-  /** Default: the image that this package builds on this machine, at the first start. */
+  /** By default, uses the node image that this package builds locally on the first start. */
   constructor(image: string = nodeImage) {
     super(image);
     this.#image = image;
@@ -48,28 +48,28 @@ export class CoxswainContainer extends GenericContainer {
       .withStartupTimeout(startupMs);
   }
 
-  /** Flags of `coxswain single-node`. */
+  /** Sets extra flags for `coxswain single-node`. */
   override withCommand(flags: string[]): this {
     this.#flags = flags;
     return this;
   }
 
   /**
-   * Begins with the cluster of a file that `saveTo` has written: its objects, keys, images and volumes. `start` then
-   * resolves when the pods that were ready are so again, and `reset` brings this state back. The file stays as it is.
+   * Restores a snapshot from `saveTo`, with its objects, keys, images and volumes. `start` then waits for the pods that
+   * were ready when it was saved, and `reset` returns to this state. The file is not modified.
    */
   withSavedCluster(file: string): this {
     this.#saved = path.resolve(file);
     return this;
   }
 
-  /** Resolves when a pod that is created now runs, and finds Services by name. */
+  /** Starts the container, and resolves when pods can run and resolve Service names. */
   override async start(): Promise<StartedCoxswainContainer> {
-    // First: what is wrong with the file is known at once.
-    const savedFlags = this.#saved === undefined ? [] : await this.#bringSaved(this.#saved);
+    // Validate the file first, so that a bad one fails immediately.
+    const savedFlags = this.#saved === undefined ? [] : await this.#copySavedCluster(this.#saved);
     const runtime = await getContainerRuntimeClient();
     const { dockerode } = runtime.container;
-    // Its name must not be looked for in a public registry.
+    // Build the image locally. It must never be pulled from a public registry.
     if (this.#image === nodeImage) await ensurePackagedNodeImage(dockerode, (text) => log.info(text.trim()));
     await this.#applyHostSettings(await engineFacts(dockerode));
     const names = [runtime.info.containerRuntime.host, ...this.networkAliases];
@@ -88,7 +88,9 @@ export class CoxswainContainer extends GenericContainer {
     );
   }
 
-  /** Gives the node the host's CAs, proxy and registry logins. Files that the user copies to the same paths win. */
+  /**
+   * Gives the node the host's CAs, proxy and registry credentials. Files that the user copies to the same paths win.
+   */
   async #applyHostSettings(engine: EngineFacts): Promise<void> {
     const { SecurityOpt, ExtraHosts = [], ...others } = engineSettings(engine);
     const union = (given: unknown, own: readonly string[]): string[] => [
@@ -115,7 +117,7 @@ export class CoxswainContainer extends GenericContainer {
     this.withCopyContentToContainer(files.filter(({ target }) => !taken.has(target)));
   }
 
-  async #bringSaved(source: string): Promise<readonly string[]> {
+  async #copySavedCluster(source: string): Promise<readonly string[]> {
     const { manifest } = await openSavedFile(source, 'node').catch((cause: Error) => {
       throw new Error(`the saved cluster cannot be opened: ${describeFailure(cause)}`, { cause });
     });
@@ -124,12 +126,12 @@ export class CoxswainContainer extends GenericContainer {
   }
 }
 
-/** A state of the cluster, for `restore`. */
+/** A snapshot from `snapshot()`, to pass to `restore()`. */
 export interface ClusterState {
   readonly name: string;
 }
 
-/** What differs after a restart. */
+/** The state that changes when the container restarts. */
 interface Connection {
   /** The kubeconfig as the cluster wrote it. */
   readonly inside: string;
@@ -138,7 +140,7 @@ interface Connection {
   readonly noted: ReturnType<typeof noteCluster>;
 }
 
-/** A cluster that is ready. */
+/** A running cluster in a container. */
 export class StartedCoxswainContainer extends AbstractStartedContainer {
   readonly #save: (image: string) => Promise<NodeJS.ReadableStream>;
   #connection: Connection;
@@ -159,24 +161,24 @@ export class StartedCoxswainContainer extends AbstractStartedContainer {
     return { inside, kubeConfig, control, noted: noteCluster({ kubeconfig: kubeConfig }) };
   }
 
-  /** For an administrator on this machine; any client reads it. */
+  /** The content of an administrator's kubeconfig, for clients on the host. */
   get kubeConfig(): string {
     return this.#connection.kubeConfig;
   }
 
-  /** The same text as `kubeConfig`, by the name that the ecosystem's other modules use. */
+  /** Returns `kubeConfig`. The name matches that of other Testcontainers modules. */
   getKubeConfig(): string {
     return this.kubeConfig;
   }
 
-  /** For clients in other containers of the same Docker network. */
+  /** Returns a kubeconfig for clients in other containers on the same Docker network. */
   getAliasedKubeConfig(networkAlias: string): string {
     return withServer(this.#connection.inside, `https://${networkAlias}:${apiPort}`);
   }
 
   /**
-   * Brings images of the local Docker Engine into the cluster: pods use them by the same names, whatever their pull
-   * policy. No registry is involved.
+   * Loads images from the local Docker Engine into the cluster, without a registry. Pods can use them under the same
+   * names, with any pull policy.
    */
   async use(...images: readonly string[]): Promise<void> {
     for (const image of images)
@@ -184,22 +186,26 @@ export class StartedCoxswainContainer extends AbstractStartedContainer {
   }
 
   /**
-   * Brings the state back in which `start` returned. Objects that came since are deleted, and the processes of their pods
-   * are gone when this resolves; watchers see ordinary changes. Images stay.
+   * Restores the state that the cluster had when `start` returned. Objects that were created since are deleted, and
+   * their pods' processes have exited when this resolves. Watchers see ordinary events. Images are kept.
    */
   async reset(): Promise<void> {
     await this.restore({ name: 'initial' });
   }
 
-  /** Writes what the cluster did, in its last minutes or since a revision. `coxswain page FILE` shows it in a browser. */
+  /**
+   * Writes a recording of the cluster's recent changes, or of those since a revision. View it with `coxswain dashboard
+   * FILE`.
+   */
   async record(file: string, options?: RecordOptions): Promise<void> {
     await recordCluster({ kubeconfig: this.kubeConfig }, file, options);
   }
 
   /**
-   * Writes the cluster to a file, for `withSavedCluster` in this run or another: objects, keys, volumes, and the images that
-   * `use` and pods brought. Its pods stand still while their volumes are copied. Resolves with what the file has not, one
-   * line each, which is a warning of the process, too. The file holds the cluster's Secrets: only its owner can read it.
+   * Saves the cluster to a file for `withSavedCluster`: its objects, keys, volumes, and loaded and pulled images. Pods
+   * are paused while their volumes are copied. The file contains the cluster's Secrets, so only its owner can read it.
+   *
+   * Resolves with one line for each item that could not be saved, and also emits these as a process warning.
    */
   async saveTo(file: string): Promise<readonly string[]> {
     await this.#connection.control.download('/saved', file);
@@ -208,18 +214,18 @@ export class StartedCoxswainContainer extends AbstractStartedContainer {
     return leftOut;
   }
 
-  /** Remembers all objects as they are. */
+  /** Takes an in-memory snapshot of all objects. */
   async snapshot(): Promise<ClusterState> {
     return { name: await this.#connection.control.call('POST', '/snapshots') };
   }
 
-  /** As `reset`, to a state of `snapshot`. Pods that have ended since are started again. */
+  /** Like `reset`, but restores a snapshot from `snapshot()`. Pods that have terminated since are started again. */
   async restore({ name }: ClusterState): Promise<void> {
     await this.#connection.noted.beforeLoss(false);
     await this.#connection.control.call('POST', `/snapshots/${name}/restore`);
   }
 
-  /** Begins anew, as `start` did: as a new cluster or with that of the file. `kubeConfig` is another one then. */
+  /** Restarts the container with a new cluster, or with the saved cluster if there is one. `kubeConfig` changes. */
   override async restart(options?: Parameters<StartedTestContainer['restart']>[0]): Promise<void> {
     await this.containerStopping();
     await super.restart(options);

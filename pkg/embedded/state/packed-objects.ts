@@ -128,7 +128,7 @@ function itemsOf(list: Buffer): readonly JsonObject[] {
   return jsonObjects(items);
 }
 
-/** Keeps webhooks and APIServices, because their pods are restored too. */
+/** With `keepsWebhooks`, webhooks and APIServices are kept, because their pods are restored too. */
 export function unpackObjects(packed: Buffer, nowMs: number, keepsWebhooks = true): SavedState {
   // Larger output would not fit in memory.
   const maxOutputLength = Math.min(getHeapStatistics().heap_size_limit, 2 ** 32);

@@ -178,11 +178,11 @@ test('a cluster stays what it was made as', () => {
     1,
   ]);
   expect(cluster('upgrade', `--state-dir=${state}`)).toEqual([
-    expect.stringContaining('a quick cluster is one process'),
+    expect.stringContaining('a quick cluster cannot be upgraded'),
     1,
   ]);
   expect(cluster('up', '--quick', '--all-in-one')).toEqual([
-    expect.stringContaining('has one process on each node'),
+    expect.stringContaining('a quick cluster does not support this'),
     2,
   ]);
 });

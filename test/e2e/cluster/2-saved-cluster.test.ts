@@ -60,7 +60,7 @@ afterAll(async () => {
 }, 120_000);
 
 test('a cluster comes back from its file in another folder, while the first goes on', async () => {
-  expect(must('save', file, `--state-dir=${stateDirectory}`)).toMatch(/has \d+\.\d MB.*stood still for \d+ ms/);
+  expect(must('save', file, `--state-dir=${stateDirectory}`)).toMatch(/\d+\.\d MB, cluster paused for \d+ ms/);
   await kubectl('-n', namespace, 'patch', 'configmap', 'words', '-p', '{"data":{"greeting":"changed"}}');
   await kubectl('-n', namespace, ...inPod('echo changed > /data/file'));
   must('up', `--from=${file}`, `--state-dir=${other}`, `--api-port=${port}`);
@@ -90,7 +90,7 @@ test('an image that no pod had when the cluster was saved is there for those tha
 
 test('the same file opened twice leaves what has changed alone, and a reset brings it back', async () => {
   await there('patch', 'configmap', 'words', '-p', '{"data":{"greeting":"mine"}}');
-  expect(must('up', `--from=${file}`, `--state-dir=${other}`)).toContain('keeps its changes');
+  expect(must('up', `--from=${file}`, `--state-dir=${other}`)).toContain('keeping its changes');
   expect(await there(...greeting)).toBe('mine');
   must('reset', `--state-dir=${other}`);
   expect(await there(...greeting)).toBe('saved');

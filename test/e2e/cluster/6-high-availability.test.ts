@@ -103,7 +103,7 @@ test('two machines are lost: pods and reads go on, writes say what is missing, a
   expect(write.stderr).toMatch(/etcdserver: (request timed out|no leader)|timed? ?out/i);
   let said = '';
   await printStatus({ driver, stateDirectory, bundle: path.resolve('dist/coxswain.cjs') }, (text) => (said += text));
-  expect(said).toContain('etcd needs 2 of its 3 members, and m-k8s, m2-k8s are off');
+  expect(said).toContain('it needs 2 of its 3 members, and m-k8s, m2-k8s are down');
 
   for (const name of names) await machine(name).powerOn();
   await healthy();

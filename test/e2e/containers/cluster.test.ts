@@ -154,7 +154,7 @@ test('a state comes back with its objects, again and again', async () => {
     await cluster.restore(state);
     expect(await read()).toEqual({ k: '1' });
   }
-  await expect(cluster.restore({ name: 'absent' })).rejects.toThrow('there is no state absent');
+  await expect(cluster.restore({ name: 'absent' })).rejects.toThrow('snapshot absent not found');
 });
 
 (existsSync(prometheus) ? test : test.skip)('a Prometheus beside it scrapes the API server', async () => {

@@ -175,7 +175,7 @@ test('a new container begins with a saved cluster: its pods, their volumes and i
   const name = await keeperWith(config, 1);
   expect(await until(() => labelOfNew(config, 'first'))).toBe('yes');
   const leftOut = await cluster.saveTo(file);
-  expect(leftOut).toEqual([`volume memory of pod ${namespace}/${name}: it is in memory, and begins empty`]);
+  expect(leftOut).toEqual([`volume memory of pod ${namespace}/${name}: it is in memory, and is restored empty`]);
   expect(statSync(file).mode & 0o777).toBe(0o600);
   await cluster.stop();
 

@@ -22,7 +22,7 @@ for host in "$@"; do
   # Of a cluster that ended with its host, these stay.
   bash -c '. deploy/node/cgroups.sh; sweep_cgroups'
   faults=
-  grep -q 'says: Welcome to nginx' "$log" || faults+=', no page'
+  grep -q 'Response from .*: Welcome to nginx' "$log" || faults+=', no page'
   ! grep -n -i -E 'error|warn|not found|cannot' "$log" || faults+=', errors in the output'
   [ "$code" = 0 ] || faults+=", code $code"
   summary+=("$host: ${faults:-, ok}, $((SECONDS - began)) s, $(sed -n 's/^takes //p' "$log")"); summary[-1]=${summary[-1]/: , /: }

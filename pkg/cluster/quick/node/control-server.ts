@@ -11,27 +11,27 @@ import type { Identity } from '../../../embedded/identity.ts';
 import type { ImageIndex } from './image-index.ts';
 import type { SnapshotStore } from './snapshot-store.ts';
 
-interface Answer {
+interface Reply {
   readonly status: number;
   readonly text: string;
 }
 
-/** What there is from the moment when the API server answers. */
+/** What the control server needs as soon as the API server is up. */
 export interface ControlCredentials {
   readonly identity: Pick<Identity, 'authority' | 'serving'>;
-  /** Makes the kubeconfig with which a machine joins as this node. */
+  /** Returns the kubeconfig with which a worker joins under this name. */
   readonly admitNode: (name: string) => Promise<string>;
 }
 
-/** What there is once the cluster is ready. */
+/** The handlers that become available when the cluster is ready. */
 export interface ControlHandlers {
   readonly states: Pick<SnapshotStore, 'take' | 'restore' | 'forget'>;
   readonly images: Pick<ImageIndex, 'add'>;
   /** Pods and Services of the saved state that did not become ready again. */
   readonly notReady?: readonly string[];
-  /** Absent without a file to keep the state in. */
+  /** Writes the state file. Absent without --state. */
   readonly keep?: (() => Promise<void>) | undefined;
-  /** Writes the cluster to files in a folder, which the caller removes. */
+  /** Saves the cluster to files in a directory, which the caller removes. */
   readonly save: () => Promise<{ readonly folder: string; readonly files: readonly string[] }>;
 }
 
@@ -42,33 +42,34 @@ function isAdministrator(request: IncomingMessage): boolean {
 }
 
 /**
- * What Kubernetes has no API for, for the administrator's certificate:
+ * The control API of a quick cluster. It requires an administrator's client certificate. Every request except the first
+ * waits until the cluster is ready.
  *
- *     POST /nodes/NAME           -> the kubeconfig of a further node
- *     GET /ready                 -> what did not come back, one line each; it and all calls below wait until the cluster is ready
- *     POST /snapshots            -> the name of the state
- *     DELETE /snapshots/NAME
- *     POST /snapshots/NAME/restore    ("initial": as the cluster started)
- *     GET /saved                 -> an archive with the whole cluster, for the flag --from
- *     POST /kept                 writes objects and keys to the file of --state
- *     POST /images               an archive of "docker save" -> the names of its images
+ *     POST /nodes/NAME              returns the kubeconfig for a worker
+ *     GET /ready                    returns the workloads that did not recover, one per line
+ *     POST /snapshots               takes a snapshot and returns its name
+ *     DELETE /snapshots/NAME        deletes a snapshot
+ *     POST /snapshots/NAME/restore  restores a snapshot; "initial" is the state at startup
+ *     GET /saved                    returns an archive of the whole cluster, for --from
+ *     POST /kept                    writes objects and keys to the --state file
+ *     POST /images                  imports a "docker save" archive and returns the image names
  */
 export class ControlServer implements Runnable {
   readonly name = 'control server';
-  readonly #place: number | string;
-  readonly #basis: ControlCredentials;
+  readonly #address: number | string;
+  readonly #credentials: ControlCredentials;
   readonly #ready: Promise<ControlHandlers>;
-  /** One copy after the other: each lets the pods stand still. */
+  /** Serializes saves, because each one pauses the pods. */
   #lastSave: Promise<unknown> = Promise.resolve();
-  /** Listens at a port, or at a socket in the file system. */
-  constructor(place: number | string, basis: ControlCredentials, ready: Promise<ControlHandlers>) {
-    this.#place = place;
-    this.#basis = basis;
+  /** Listens on a port or on a Unix socket. */
+  constructor(address: number | string, credentials: ControlCredentials, ready: Promise<ControlHandlers>) {
+    this.#address = address;
+    this.#credentials = credentials;
     this.#ready = ready;
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const { authority, serving } = this.#basis.identity;
+    const { authority, serving } = this.#credentials.identity;
     const server = createServer(
       {
         cert: serving.certPem,
@@ -79,12 +80,12 @@ export class ControlServer implements Runnable {
       },
       (request, response) => void this.#respond(request, response),
     );
-    // Images take as long as they take.
+    // An image upload can take arbitrarily long.
     server.requestTimeout = 0;
-    // Left by a process that was killed.
-    if (typeof this.#place === 'string') await rm(this.#place, { force: true });
+    // A killed process leaves its socket behind.
+    if (typeof this.#address === 'string') await rm(this.#address, { force: true });
     await new Promise<void>((resolve, reject) => {
-      server.once('error', reject).listen(this.#place, resolve);
+      server.once('error', reject).listen(this.#address, resolve);
     });
     await aborted(signal);
     server.closeAllConnections();
@@ -99,7 +100,7 @@ export class ControlServer implements Runnable {
       });
       return;
     }
-    const { status, text } = await this.#answer(request).catch((err: unknown) => ({
+    const { status, text } = await this.#handle(request).catch((err: unknown) => ({
       status: 500,
       text: errorMessage(err),
     }));
@@ -120,14 +121,14 @@ export class ControlServer implements Runnable {
     }
   }
 
-  async #answer(request: IncomingMessage): Promise<Answer> {
-    if (!isAdministrator(request)) return { status: 403, text: `only the group ${administrators} may do this` };
+  async #handle(request: IncomingMessage): Promise<Reply> {
+    if (!isAdministrator(request)) return { status: 403, text: `forbidden: requires the group ${administrators}` };
     const [, what, name = '', verb] = (request.url ?? '').split('/');
     const call = [request.method, what, name === '' ? '' : 'NAME', verb ?? ''].join(' ').trim();
-    if (call === 'POST nodes NAME') return { status: 201, text: await this.#basis.admitNode(name) };
+    if (call === 'POST nodes NAME') return { status: 201, text: await this.#credentials.admitNode(name) };
     const { states, images, keep, notReady = [] } = await this.#ready;
     if (call === 'GET ready') return { status: 200, text: notReady.join('\n') };
-    const unknownState = { status: 404, text: `there is no state ${name}` };
+    const unknownState = { status: 404, text: `snapshot ${name} not found` };
     if (call === 'POST snapshots') return { status: 201, text: states.take() };
     if (call === 'POST snapshots NAME restore')
       return (await states.restore(name)) ? { status: 200, text: '' } : unknownState;
@@ -140,6 +141,6 @@ export class ControlServer implements Runnable {
       const { ok, text } = await images.add(request);
       return { status: ok ? 201 : 422, text };
     }
-    return { status: 404, text: `there is no ${request.method ?? ''} ${request.url ?? ''}` };
+    return { status: 404, text: `not found: ${request.method ?? ''} ${request.url ?? ''}` };
   }
 }

@@ -11,8 +11,8 @@ const ports = [
 ];
 
 /**
- * kubeadm's Corefile for a DNS server that runs outside of a pod. It listens on the node's own address: an answer from a
- * socket for all addresses would reach pods from that of their bridge, which they did not ask.
+ * Adapts kubeadm's Corefile for a DNS server outside a pod. It binds to the node's address: a wildcard socket would
+ * reply from the bridge's address, and pods would drop those replies.
  */
 export function dnsCorefile(domain: string, kubeconfig: string, address: string): string {
   return corefile(domain)
@@ -22,7 +22,7 @@ export function dnsCorefile(domain: string, kubeconfig: string, address: string)
 
 export const dnsServiceName = 'kube-dns';
 
-/** The Service kube-dns, which leads to the DNS server on the node's own address. */
+/** Returns the kube-dns Service and an EndpointSlice that points to the node's address. */
 export function dnsObjects(address: string): readonly (readonly [path: string, object: JsonObject])[] {
   const metadata = { name: dnsServiceName, namespace: 'kube-system' };
   return [

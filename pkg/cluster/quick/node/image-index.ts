@@ -12,7 +12,7 @@ import { imageName, layoutImages, loadedAnnotation, type LayoutImage } from '../
 const blobs = '/var/lib/containerd/io.containerd.content.v1.content/blobs';
 
 const containerdStartMs = 30_000;
-const askEveryMs = 50;
+const pollMs = 50;
 
 interface Outcome {
   readonly ok: boolean;
@@ -20,26 +20,26 @@ interface Outcome {
 }
 
 /**
- * The built-in and loaded images that containerd holds, as an OCI layout. A registry on this node serves it, so that a
- * pod whose pull policy is Always gets them too. Pulled images are not in it: their tags move, and they may need a login.
+ * An OCI layout of the built-in and loaded images in containerd. A registry on this node serves it, so that pods with
+ * pull policy Always can use them. Pulled images are excluded: their tags can move, and they may require credentials.
  */
 export class ImageIndex {
   #builtIn: readonly LayoutImage[] = [];
-  /** Names and digests. */
+  /** Keyed by name and digest. */
   readonly #loaded = new Set<string>();
   readonly layout: string;
   constructor(layout: string) {
     this.layout = layout;
   }
 
-  /** Lists what is there, and takes it for part of the container's own image. containerd may still be starting. */
+  /** Waits for containerd and lists its images. On the first start, they are recorded as built in. */
   async start(): Promise<void> {
     const [link, noted] = [path.join(this.layout, 'blobs'), path.join(this.layout, 'built-in.json')];
     await mkdir(this.layout, { recursive: true });
-    // This container may have run before, with images of others since.
+    // The link exists if this container has run before.
     await rm(link, { force: true });
     await symlink(blobs, link);
-    // Images of an earlier run of this container.
+    // Keep the images that were loaded in an earlier run of this container.
     if (existsSync(path.join(this.layout, 'index.json')))
       for (const row of layoutImages(this.layout))
         if (row.annotations?.[loadedAnnotation]) this.#loaded.add(keyOf(row));
@@ -48,7 +48,7 @@ export class ImageIndex {
     while (found.length === 0)
       found = await list().catch(async (err: unknown) => {
         if (Date.now() > deadline) throw err;
-        await delay(askEveryMs);
+        await delay(pollMs);
         return [];
       });
     if (!existsSync(noted)) await writeFile(noted, JSON.stringify(found));
@@ -56,42 +56,42 @@ export class ImageIndex {
     await this.#publish(found);
   }
 
-  /** Names of the images that are part of the container's own. */
+  /** Returns the names of the images that come with the node image. */
   builtIn(): readonly string[] {
     return this.#builtIn.map(imageName);
   }
 
-  /** Names of all others: `add` and pods have brought them. */
+  /** Returns the names of all other images, which were loaded or pulled. */
   async own(): Promise<readonly string[]> {
     const builtIn = new Set(this.#builtIn.flatMap((row) => [keyOf(row), row.digest]));
-    // Of each image that a pod asks for, the runtime notes the digest as a further name.
+    // The runtime adds a digest reference for each image that a pod uses.
     const isBuiltIn = (row: LayoutImage): boolean =>
       builtIn.has(keyOf(row)) || (imageName(row).includes('@') && builtIn.has(row.digest));
     return (await list()).filter((row) => !isBuiltIn(row)).map(imageName);
   }
 
-  /** Takes an archive of `docker save` or of `export`, and unpacks its images. `text` names them, or says what is wrong. */
+  /** Imports an archive from `docker save` or `export`. `text` lists the images, or describes the error. */
   async add(archive: Readable): Promise<Outcome> {
     const outcome = await ctr(['import', '-'], archive);
-    const words = outcome.text.split(/\s+/);
-    if (outcome.ok) await this.#load((name) => words.includes(name));
+    const args = outcome.text.split(/\s+/);
+    if (outcome.ok) await this.#load((name) => args.includes(name));
     return outcome;
   }
 
-  /** Gives images further names. */
+  /** Adds tags to images. */
   async name(aliases: readonly { readonly from: string; readonly to: string }[]): Promise<void> {
-    for (const { from, to } of aliases) await asked(['tag', from, to]);
+    for (const { from, to } of aliases) await mustCtr(['tag', from, to]);
     if (aliases.length > 0) await this.#load((name) => aliases.some(({ to }) => to === name));
   }
 
   /**
-   * Writes images to an archive for `add`. Returns the names of those that are not in it: the runtime does not fetch layers
-   * that it has unpacked with another image.
+   * Exports images to an archive for `add`, and returns those that are incomplete and were skipped. The runtime does
+   * not download layers that it has already unpacked for another image.
    */
   async export(file: string, names: readonly string[]): Promise<readonly string[]> {
-    const partial = partialImages(await asked(['check']));
+    const partial = partialImages(await mustCtr(['check']));
     const whole = names.filter((name) => !partial.includes(name));
-    if (whole.length > 0) await asked(['export', file, ...whole]);
+    if (whole.length > 0) await mustCtr(['export', file, ...whole]);
     return names.filter((name) => partial.includes(name));
   }
 
@@ -113,10 +113,10 @@ export class ImageIndex {
 const keyOf = (row: LayoutImage): string => `${imageName(row)} ${row.digest}`;
 
 async function list(): Promise<readonly LayoutImage[]> {
-  return listedImages(await asked(['ls']));
+  return listedImages(await mustCtr(['ls']));
 }
 
-/** From the table of `ctr images check`: REF TYPE DIGEST STATUS ..., where the status is `complete (4/4)` or another word. */
+/** Returns the incomplete images in the output of `ctr images check`, whose columns are REF TYPE DIGEST STATUS. */
 export function partialImages(table: string): readonly string[] {
   return table
     .split('\n')
@@ -126,21 +126,21 @@ export function partialImages(table: string): readonly string[] {
     .map(([name = '']) => name);
 }
 
-/** Returns what it says; throws with that when it fails. */
-async function asked(words: readonly string[]): Promise<string> {
-  const { ok, text } = await ctr(words);
-  if (!ok) throw new Error(`containerd: "ctr images ${words[0] ?? ''}" failed: ${text}`);
+/** Runs `ctr images` and returns its output. Throws with the output if it fails. */
+async function mustCtr(args: readonly string[]): Promise<string> {
+  const { ok, text } = await ctr(args);
+  if (!ok) throw new Error(`containerd: "ctr images ${args[0] ?? ''}" failed: ${text}`);
   return text;
 }
 
-function ctr(words: readonly string[], input?: Readable): Promise<Outcome> {
+function ctr(args: readonly string[], input?: Readable): Promise<Outcome> {
   return new Promise((resolve) => {
-    const child = spawn('ctr', ['--namespace', 'k8s.io', 'images', ...words], { stdio: ['pipe', 'pipe', 'pipe'] });
+    const child = spawn('ctr', ['--namespace', 'k8s.io', 'images', ...args], { stdio: ['pipe', 'pipe', 'pipe'] });
     let text = '';
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => (text += chunk.toString()));
     child.on('error', (err) => resolve({ ok: false, text: errorMessage(err) }));
     child.on('close', (code) => resolve({ ok: code === 0, text: text.trim() }));
-    // It ends early when the archive is not one, and says why.
+    // ctr exits early with an error message if the input is not an archive.
     child.stdin.on('error', () => input?.resume());
     if (input === undefined) child.stdin.end();
     else input.pipe(child.stdin);

@@ -4,13 +4,13 @@ import { standardClass } from '../../../kubeadm/cluster/local-storage.ts';
 import { dnsObjects } from './dns.ts';
 
 export interface InitialObjectsOptions {
-  /** The node's own. */
+  /** The node's IP address. */
   readonly address: string;
-  /** The pool from which Services of type LoadBalancer get theirs. */
+  /** The address pool for Services of type LoadBalancer. */
   readonly balancerAddresses: string | undefined;
 }
 
-/** What a new cluster has beside what every API server writes: collections, and an object for each. */
+/** Returns the objects to create in a new cluster, each with the path of its collection. */
 export function initialObjects({
   address,
   balancerAddresses,

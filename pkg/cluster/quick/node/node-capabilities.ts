@@ -9,7 +9,9 @@ function isWritable(file: string): boolean {
   }
 }
 
-/** What this node can do. It may differ from one start to the next, so it is not a flag that a saved cluster keeps. */
+/**
+ * Detects the node's capabilities. They can differ between starts, so they are not flags that a snapshot would store.
+ */
 export function nodeCapabilities(): { readonly inUserNamespace: boolean; readonly hasCgroups: boolean } {
   const inUserNamespace = !readFileSync('/proc/self/uid_map', 'utf8').includes('4294967295');
   const files = ['/sys/fs/cgroup/cgroup.procs', '/sys/fs/cgroup/memory/tasks'];

@@ -30,11 +30,11 @@ export interface NodeSettings {
 export function nodeAddress(): string {
   const address = nodeAddresses([]).find((each) => !each.includes(':'));
   if (address === undefined)
-    throw new OptionError('this machine has no IPv4 address; give the container a network other than "none"');
+    throw new OptionError('this node has no IPv4 address; give the container a network other than "none"');
   return address;
 }
 
-/** Writes what a kubelet is configured by. It takes requests of whom this authority has signed. */
+/** Writes the kubelet's configuration. The kubelet accepts client certificates that this CA has signed. */
 export async function configureNode(authorityPem: string): Promise<void> {
   const cluster = completeCluster({});
   const settings = kubeletConfiguration(cluster, {
@@ -50,7 +50,7 @@ export async function configureNode(authorityPem: string): Promise<void> {
   ]);
 }
 
-/** Starts the node's programs, which are the real ones with their own flags. Each ends the process when it ends. */
+/** Starts the kubelet, node-network and kube-proxy. If one of them exits, it ends the process. */
 export function startNode(
   { nodeName: name, podNetworkCidr, extraArgs }: NodeSettings,
   kubeconfigs: NodeKubeconfigs,
@@ -80,17 +80,17 @@ export function startNode(
 
 const pollMs = 20;
 
-/** A further node of such a cluster: kubelet, node-network and kube-proxy in this process. */
+/** Runs a worker of a quick cluster: the kubelet, node-network and kube-proxy in one process. */
 export async function runWorker(
   kubeconfig: string,
   settings: NodeSettings,
   mains: ComponentMains,
   signal: AbortSignal,
 ): Promise<void> {
-  // Whoever starts the cluster brings it when there is an API server.
+  // The host writes this file once the API server is up.
   while (!pathExists(kubeconfig)) await delay(pollMs, undefined, { signal });
   const { ca, server } = loadKubeconfig(kubeconfig);
-  // The control plane's machine boots at the same time. Each program would wait longer after each attempt.
+  // The control-plane node boots at the same time. Waiting here avoids the components' connection backoff.
   const { hostname: host, port } = new URL(server);
   while (!(await canConnect({ host, port: Number(port) }))) await delay(pollMs, undefined, { signal });
   if (ca?.kind !== 'inline') throw new OptionError(`--join: ${kubeconfig} has no certificate-authority-data`);

@@ -19,7 +19,7 @@ const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
 /**
  * Returns the kubeconfig with which a node joins. It has one context for each component, with the permissions that the
- * component has in a kubeadm cluster. The kubelet's is the current one.
+ * component has in a kubeadm cluster. The kubelet's context is the current one.
  */
 export async function nodeKubeconfig(identity: Identity, server: string, nodeName: string): Promise<string> {
   const pairs = Object.entries({
@@ -45,7 +45,9 @@ ${contexts.join('')}users:
 ${users.join('')}`;
 }
 
-/** Writes one file for each context of a node's kubeconfig. Any other kubeconfig serves all components as it is. */
+/**
+ * Writes one file for each context of a node's kubeconfig. Any other kubeconfig is used by all components unchanged.
+ */
 export async function splitKubeconfig(file: string, disk = new NodeFiles()): Promise<NodeKubeconfigs> {
   const text = await readFile(file, 'utf8');
   const current = /^current-context: kubelet$/m;
@@ -58,7 +60,9 @@ export async function splitKubeconfig(file: string, disk = new NodeFiles()): Pro
   return files;
 }
 
-/** Creates the role of node-network, which clusters saved by earlier releases lack too. The other roles are built in. */
+/**
+ * Creates the RBAC role of node-network, which snapshots from earlier releases also lack. The other roles are built in.
+ */
 export async function grantNodeNetwork(client: Pick<ApiClient, 'raw'>): Promise<void> {
   const apiGroup = 'rbac.authorization.k8s.io';
   const metadata = { name: networkUser };

@@ -11,16 +11,16 @@ import { nodeCapabilities } from './node-capabilities.ts';
 
 /** The processes of pods, found by their cgroups. */
 export interface PodProcesses {
-  /** Process ids; none for a pod without a cgroup. */
+  /** Returns the pids in a pod's cgroup, or none if it does not exist. */
   list(group: string): readonly number[];
-  /** The kubelet removes a pod's cgroup when nothing of the pod can start any more. */
+  /** Reports whether the cgroup exists. The kubelet removes it once none of the pod's containers can start. */
   exists(group: string): boolean;
   kill(pid: number): void;
-  /** Whether it still runs; a process that only waits for its parent does not. */
-  lives(pid: number): boolean;
+  /** Reports whether a process is running. A zombie is not. */
+  isRunning(pid: number): boolean;
 }
 
-/** The cgroups of a state's pods, by uid. */
+/** Returns the cgroups of a snapshot's pods, by UID. */
 export function podGroups(state: Snapshot): ReadonlyMap<string, string> {
   const pods = [...state.values()].find(({ resource }) => resource.name === 'pods');
   return new Map(
@@ -34,10 +34,10 @@ export function podGroups(state: Snapshot): ReadonlyMap<string, string> {
 
 const goneCodes = new Set(['ENOENT', 'ENODEV', 'ESRCH']);
 
-/** `fallback` when what was asked about no longer exists. */
-function unlessGone<T>(ask: () => T, fallback: T): T {
+/** Returns `fallback` if the process or cgroup no longer exists. */
+function unlessGone<T>(read: () => T, fallback: T): T {
   try {
-    return ask();
+    return read();
   } catch (err) {
     if (goneCodes.has(errorCode(err) ?? '')) return fallback;
     throw err;
@@ -54,13 +54,13 @@ function processesOfPod(group: string): readonly number[] {
   return containerProcesses().flatMap(({ podUid, pids }) => (podUid === podUidOf(group) ? pids : []));
 }
 
-const signals: Pick<PodProcesses, 'kill' | 'lives'> = {
+const signals: Pick<PodProcesses, 'kill' | 'isRunning'> = {
   kill: (pid) => unlessGone(() => void process.kill(pid, 'SIGKILL'), undefined),
   // PID (NAME) STATE ...
-  lives: (pid) => !/\) [ZX] /.test(unlessGone(() => readFileSync(`/proc/${pid}/stat`, 'utf8'), ') X ')),
+  isRunning: (pid) => !/\) [ZX] /.test(unlessGone(() => readFileSync(`/proc/${pid}/stat`, 'utf8'), ') X ')),
 };
 
-/** Reads one hierarchy of the kernel's; the runtime puts each process into all of them. */
+/** Reads a single cgroup hierarchy, because the runtime adds each process to all of them. */
 export function systemPodProcesses(): PodProcesses {
   if (!nodeCapabilities().hasCgroups)
     return { ...signals, list: processesOfPod, exists: (group) => processesOfPod(group).length > 0 };

@@ -1,7 +1,7 @@
 import { sleep, type Clock } from '../../../base/clock.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
 
-export interface Awaited {
+export interface ReadinessChecks {
   readonly client: ApiClient;
   readonly clock: Clock;
   readonly nodeName: string;
@@ -12,11 +12,11 @@ interface NodeStatus {
   readonly status?: { readonly conditions?: readonly { readonly type: string; readonly status: string }[] };
 }
 
-const askEveryMs = 20;
+const pollMs = 20;
 
-/** Resolves when a pod that is created now gets a node, a service account, a network and names. */
+/** Resolves when a new pod would get a node, a service account, networking and DNS. */
 export async function waitUntilUsable(
-  { client, clock, nodeName, dnsReadyUrl }: Awaited,
+  { client, clock, nodeName, dnsReadyUrl }: ReadinessChecks,
   signal: AbortSignal,
 ): Promise<void> {
   const exists = (path: string): Promise<boolean> =>
@@ -37,5 +37,5 @@ export async function waitUntilUsable(
         () => false,
       ),
   ];
-  for (const holds of checks) while (!(await holds())) await sleep(clock, askEveryMs, { signal });
+  for (const holds of checks) while (!(await holds())) await sleep(clock, pollMs, { signal });
 }

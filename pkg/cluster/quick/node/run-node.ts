@@ -25,7 +25,7 @@ import { systemPodProcesses } from './pod-processes.ts';
 import { waitUntilUsable } from './readiness.ts';
 import { waitForExpected } from '../../snapshot/node/expected-workloads.ts';
 import { StateWriter, reserveRevisions } from '../../snapshot/node/state-writer.ts';
-import { fillDisks, openNode } from '../../snapshot/node/open-node.ts';
+import { restoreVolumesAndImages, openNode } from '../../snapshot/node/open-node.ts';
 import { saveNode } from '../../snapshot/node/save-node.ts';
 import { SnapshotStore } from './snapshot-store.ts';
 import type { ControlPlaneSettings } from '../../../embedded/core.ts';
@@ -62,15 +62,15 @@ export async function runFirstNode(
   const bootMs = clock.nowMs();
   const { nodeName, podNetworkCidr, stateFile, balancerAddresses } = options;
   const images = new ImageIndex('/var/lib/coxswain/layout');
-  const place = { node: nodeName, address, podNetworkCidr, clock, logger };
+  const target = { node: nodeName, address, podNetworkCidr, clock, logger };
   const from = options.from ?? (stateFile !== undefined && pathExists(stateFile) ? stateFile : undefined);
-  const saved = from === undefined ? undefined : await openNode(from, place);
-  const disks = saved === undefined ? undefined : fillDisks(saved, images);
+  const saved = from === undefined ? undefined : await openNode(from, target);
+  const disks = saved === undefined ? undefined : restoreVolumesAndImages(saved, images);
   // Awaited below.
   disks?.catch(() => undefined);
   const serviceAccountKeyPem = saved?.keys.serviceAccountKeyPem ?? tokenKeyOf().privateKey;
   const identity = await createIdentity([address, nodeName, ...options.tlsSans], saved?.keys.authority);
-  const after = saved === undefined ? undefined : await reserveRevisions(saved.file, stateFile, place);
+  const after = saved === undefined ? undefined : await reserveRevisions(saved.file, stateFile, target);
   const { controllers, ...settings } = options.settings;
   const controlPlane = await startControlPlane(
     {
@@ -100,7 +100,7 @@ export async function runFirstNode(
     ),
   ]);
   const client = connectClient(loadKubeconfig(kubeadmPaths.adminConf), { clock, random: new SystemRandom(), logger });
-  // A saved cluster has them.
+  // A restored cluster already has these objects.
   const objects = saved === undefined ? initialObjects({ address, balancerAddresses }) : [];
   for (const [path, object] of objects) await client.raw('POST', path, object);
   await grantNodeNetwork(client);
@@ -112,7 +112,7 @@ export async function runFirstNode(
     images,
   };
   const writer = stateFile === undefined ? undefined : new StateWriter(stateFile, parts, { clock, logger });
-  // A pod that starts before its image is there would wait for the next attempt. With --state, all is on this disk.
+  // A pod that starts before its image is imported would back off. With --state, the images are already on disk.
   if (from !== stateFile) await disks;
   const reachability = new Reachability(defaultSettings(process.env).network, process.env);
   const running = [
@@ -132,7 +132,7 @@ export async function runFirstNode(
   ];
   await waitUntilUsable({ client, clock, nodeName, dnsReadyUrl }, signal);
   await (disks ?? images.start());
-  const notReady = saved === undefined ? [] : await waitForExpected(client, saved.expected, place, signal);
+  const notReady = saved === undefined ? [] : await waitForExpected(client, saved.expected, target, signal);
   client.close();
   if (balancerAddresses !== undefined) {
     await files.write(kubeadmPaths.controllerManagerConf, await kubeconfigOf('system:cloud-controller-manager'));
@@ -141,7 +141,7 @@ export async function runFirstNode(
     );
   }
   const states = new SnapshotStore({ controlPlane, processes: systemPodProcesses(), clock });
-  // With its keys, so that kubeconfigs stay good when the machine loses its power.
+  // Persist the keys now, so that kubeconfigs stay valid after a power failure.
   if (saved === undefined) await writer?.write();
   markReady({
     states,

@@ -41,14 +41,14 @@ function rig(): {
           pids.filter((other) => other !== pid),
         );
     },
-    lives: (pid: number) => [...living.values()].flat().includes(pid),
+    isRunning: (pid: number) => [...living.values()].flat().includes(pid),
   };
   const clock = new VirtualClock();
   const states = new SnapshotStore({ controlPlane, processes, clock });
   return { states, living, clock, set: (next) => (now = next) };
 }
 
-test('a reset ends the processes of new pods and leaves those that the state has', async () => {
+test('a reset kills the processes of new pods and keeps those of pods in the snapshot', async () => {
   const { states, living, set } = rig();
   living.set('/kubepods/besteffort/podold', [1]).set('/kubepods/besteffort/podnew', [2, 3]);
   set(state('old', 'new'));
@@ -61,7 +61,7 @@ test('a reset ends the processes of new pods and leaves those that the state has
   expect(states.forget('initial')).toBe(false);
 });
 
-test('a pod that a later state brings back is left alone', async () => {
+test('a pod that a later restore brings back is not killed', async () => {
   const { states, living, clock, set } = rig();
   set(state('old', 'new'));
   const name = states.take();
@@ -72,11 +72,11 @@ test('a pod that a later state brings back is left alone', async () => {
   expect(living.get('/kubepods/besteffort/podnew')).toEqual([2]);
 });
 
-test('a pod is found by the cgroup of its class', () => {
+test('a pod is found in the cgroup of its QoS class', () => {
   expect([...podGroups(state('u'))]).toEqual([['u', '/kubepods/besteffort/podu']]);
 });
 
-test("containerd's table of images becomes an index by names", () => {
+test("containerd's image list is indexed by name", () => {
   const table = `REF TYPE DIGEST SIZE PLATFORMS LABELS
 docker.io/library/hello:latest application/vnd.docker.distribution.manifest.v2+json sha256:aa 1.9 MiB linux/amd64 io.cri-containerd.image=managed
 sha256:bb application/vnd.docker.distribution.manifest.v2+json sha256:aa 1.9 MiB linux/amd64 -`;
@@ -89,7 +89,7 @@ sha256:bb application/vnd.docker.distribution.manifest.v2+json sha256:aa 1.9 MiB
   ]);
 });
 
-test('images of which the runtime has only a part are known', () => {
+test('incomplete images are detected', () => {
   const table = `REF                   TYPE          DIGEST     STATUS           SIZE            UNPACKED
 docker.io/library/a:1 application/x sha256:aa  complete (3/3)   1.1 MiB/1.1 MiB true
 docker.io/library/b:1 application/x sha256:bb  incomplete (2/3) 1.1 MiB/2.0 MiB true`;

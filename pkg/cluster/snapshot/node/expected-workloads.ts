@@ -11,16 +11,16 @@ import type { EndpointSlice } from '../../../generated/types/discovery-v1.ts';
 import { objectsOf } from './relocate-objects.ts';
 import { hasCode } from '../../../client/client-error.ts';
 
-/** Some pods may never come back: those are their owner's business. */
+/** How long to wait without progress. Some pods may never recover. */
 const waitMs = 60_000;
-const askEveryMs = 30;
+const pollMs = 30;
 const connectMs = 1_000;
 
-/** What worked when a cluster was saved, and works again before it is called ready. */
+/** The workloads that were ready when a cluster was saved. A restore waits for them. */
 export interface ExpectedWorkloads {
-  /** Uids of pods that were ready. */
+  /** The UIDs of the pods that were ready. */
   readonly pods: ReadonlySet<string>;
-  /** Services that the API server calls: webhooks, and other API servers. */
+  /** The Services that the API server calls: webhooks and aggregated API servers. */
   readonly services: readonly ServicePort[];
 }
 
@@ -43,7 +43,7 @@ function webhookServices({ webhooks }: JsonObject): readonly (JsonValue | undefi
   return jsonObjects(webhooks).map((row) => at(row, 'clientConfig', 'service'));
 }
 
-/** "NAMESPACE/NAME" of each Service with a pod that is ready. */
+/** Returns NAMESPACE/NAME of each Service that has a ready endpoint. */
 function servedNames(slices: readonly EndpointSlice[]): ReadonlySet<string> {
   const served = slices.filter(({ endpoints }) =>
     (endpoints ?? []).some(({ conditions }) => conditions?.ready !== false),
@@ -72,8 +72,8 @@ export function expectedOf(snapshot: Snapshot): ExpectedWorkloads {
 }
 
 /**
- * Waits until pods are ready again that were, and webhooks take connections. Returns what has not come back after a
- * minute without progress.
+ * Waits until the expected pods are ready and the expected Services accept connections. After a minute without
+ * progress, it returns those that are still missing.
  */
 export async function waitForExpected(
   client: Pick<ApiClient, 'raw'>,
@@ -83,21 +83,21 @@ export async function waitForExpected(
 ): Promise<readonly string[]> {
   let [deadline, fewest] = [Infinity, Infinity];
   for (;;) {
-    const left = await podsToCome(client, expected);
+    const left = await pendingPods(client, expected);
     const missing =
-      left.length > 0 ? left : (await Promise.all(expected.services.map((row) => serviceToCome(client, row)))).flat();
+      left.length > 0 ? left : (await Promise.all(expected.services.map((row) => pendingService(client, row)))).flat();
     if (missing.length === 0) return [];
     if (missing.length < fewest) [deadline, fewest] = [clock.monotonicMs() + waitMs, missing.length];
     if (clock.monotonicMs() > deadline) {
-      logger.warn({ missing }, 'not everything of the saved cluster is ready again');
+      logger.warn({ missing }, 'some workloads of the restored cluster did not become ready');
       return missing;
     }
-    // Listing many pods takes the thread that starts them.
-    await sleep(clock, askEveryMs + expected.pods.size, { signal });
+    // Poll less often in a large cluster: listing pods competes with starting them for the same thread.
+    await sleep(clock, pollMs + expected.pods.size, { signal });
   }
 }
 
-async function podsToCome(client: Pick<ApiClient, 'raw'>, { pods }: ExpectedWorkloads): Promise<readonly string[]> {
+async function pendingPods(client: Pick<ApiClient, 'raw'>, { pods }: ExpectedWorkloads): Promise<readonly string[]> {
   const { items } = await client.raw<{ readonly items: readonly Pod[] }>('GET', '/api/v1/pods');
   return items.flatMap((pod) => {
     const { uid = '', namespace, name, deletionTimestamp } = pod.metadata;
@@ -106,8 +106,8 @@ async function podsToCome(client: Pick<ApiClient, 'raw'>, { pods }: ExpectedWork
   });
 }
 
-/** The Service, unless somebody takes connections there. */
-async function serviceToCome(
+/** Returns the Service's name if it does not accept connections yet. */
+async function pendingService(
   client: Pick<ApiClient, 'raw'>,
   { namespace, name, port }: ServicePort,
 ): Promise<readonly string[]> {

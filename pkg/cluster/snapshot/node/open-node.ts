@@ -24,14 +24,14 @@ import { kubeletRoot } from './volume-paths.ts';
 import { openSavedFile } from '../../../embedded/saved-file/open-saved-file.ts';
 import { describeFailure } from '../../../embedded/saved-file/saved-file-error.ts';
 
-/** Where a cluster begins. */
-export interface Place extends NodeLocation {
+/** The node on which a cluster is restored. */
+export interface RestoreTarget extends NodeLocation {
   readonly node: string;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-/** The bytes of one member of the file. */
+/** Returns a stream of a member, or undefined if it is absent or empty. */
 function partOf({ file, parts }: NodeFile, name: SavedPart): Readable | undefined {
   const member = parts.get(name);
   if (member === undefined || member.bytes === 0) return undefined;
@@ -41,12 +41,12 @@ function partOf({ file, parts }: NodeFile, name: SavedPart): Readable | undefine
 export interface OpenedNode {
   readonly file: NodeFile;
   readonly keys: SavedKeys;
-  /** Before anything of it runs here. */
+  /** The objects, adapted to this node. */
   readonly snapshot: Snapshot;
   readonly expected: ExpectedWorkloads;
 }
 
-/** Reads keys and objects. `nowMs` is for objects without a time. */
+/** Reads the keys and objects. `nowMs` is used for objects that have no creation time. */
 export async function readState(
   file: NodeFile,
   nowMs: number,
@@ -55,9 +55,9 @@ export async function readState(
   return { keys: JSON.parse(keys.toString()) as SavedKeys, state: unpackObjects(objects, nowMs) };
 }
 
-/** Reads all but the disks of a saved cluster. Throws when it cannot begin here. */
-export async function openNode(name: string, place: Place): Promise<OpenedNode> {
-  const { node, clock, logger } = place;
+/** Reads a snapshot except for its volumes and images. Throws if it cannot be restored on this node. */
+export async function openNode(name: string, target: RestoreTarget): Promise<OpenedNode> {
+  const { node, clock, logger } = target;
   let file: NodeFile;
   try {
     file = await openSavedFile(name, 'node');
@@ -73,35 +73,35 @@ export async function openNode(name: string, place: Place): Promise<OpenedNode> 
   const { keys, state } = await readState(file, clock.nowMs()).catch((cause: unknown) => {
     throw new OptionError(`the saved cluster cannot be opened: ${name} is damaged`, { cause });
   });
-  for (const line of [...leftOut, ...state.leftOut]) logger.warn({ what: line }, 'not in the saved cluster');
+  for (const line of [...leftOut, ...state.leftOut]) logger.warn({ what: line }, 'omitted from the snapshot');
   return {
     file,
     keys,
-    snapshot: relocateObjects(state.snapshot, place),
+    snapshot: relocateObjects(state.snapshot, target),
     expected: expectedOf(state.snapshot),
   };
 }
 
-/** Brings the volumes and images back, before any pod starts. */
-export async function fillDisks({ file }: OpenedNode, images: ImageIndex): Promise<void> {
+/** Restores the volumes and images. Call this before any pod starts. */
+export async function restoreVolumesAndImages({ file }: OpenedNode, images: ImageIndex): Promise<void> {
   const unpack = async (): Promise<void> => {
     const volumes = partOf(file, 'volumes.tar');
     if (volumes === undefined) return;
-    // What came since, if this container has run before.
+    // Discard data from an earlier run of this container.
     await removeTree(claimFoldersRoot);
     await extractTar(volumes, '/').catch((cause: unknown) => {
-      throw new Error('the volumes of the saved cluster cannot be unpacked', { cause });
+      throw new Error('cannot extract the volumes of the snapshot', { cause });
     });
     await mkdir(kubeletRoot, { recursive: true });
     await replaceFile(path.join(kubeletRoot, savedAtFile), `${file.manifest.savedAt}\n`);
   };
-  const bring = async (): Promise<void> => {
+  const importImages = async (): Promise<void> => {
     await images.start();
     const { builtImages } = file.manifest;
     const own = partOf(file, 'images.tar');
-    const { ok, text: said } = own === undefined ? { ok: true, text: '' } : await images.add(own);
-    if (!ok) throw new Error(`the images of the saved cluster cannot be unpacked: ${said}`);
+    const { ok, text: output } = own === undefined ? { ok: true, text: '' } : await images.add(own);
+    if (!ok) throw new Error(`cannot import the images of the snapshot: ${output}`);
     await images.name(imageAliases(builtImages, images.builtIn()));
   };
-  await Promise.all([unpack(), bring()]);
+  await Promise.all([unpack(), importImages()]);
 }

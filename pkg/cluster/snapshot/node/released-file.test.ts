@@ -14,7 +14,7 @@ import { relocateObjects } from './relocate-objects.ts';
 
 const recorded = path.resolve(__dirname, '../../../../test/recorded/stores/saved-node-1.tar.gz');
 
-test('a file of format 1 opens whole: who trusted that cluster trusts this one, and its tokens are valid', async () => {
+test('a version 1 file is restored with its CA, and its tokens stay valid', async () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'recorded-file-'));
   const file = path.join(folder, 'app.tar');
   writeFileSync(file, gunzipSync(readFileSync(recorded)));
@@ -43,7 +43,7 @@ test('a file of format 1 opens whole: who trusted that cluster trusts this one, 
         agent: false,
       }).end();
       const [response] = (await once(sent, 'response')) as [IncomingMessage];
-      // 401 is for those whom it does not know.
+      // An unauthenticated request would get 401.
       expect([response.statusCode, await json(response)]).toEqual([
         403,
         expect.objectContaining({

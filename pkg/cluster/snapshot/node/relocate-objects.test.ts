@@ -11,8 +11,8 @@ import type { ApiClient } from '../../../client/api-client.ts';
 import { until } from '../../../client/testing/until.ts';
 import { dnsObjects } from '../../quick/node/dns.ts';
 import { expectedOf, waitForExpected } from './expected-workloads.ts';
-import { relocateObjects, packObjects, unpackObjects } from './relocate-objects.ts';
-import { isInternal, ObjectPacker } from '../../../embedded/state/packed-objects.ts';
+import { relocateObjects } from './relocate-objects.ts';
+import { isInternal, ObjectPacker, packObjects, unpackObjects } from '../../../embedded/state/packed-objects.ts';
 
 const clock = new SystemClock();
 const place = { address: '172.17.0.3', podNetworkCidr: '172.16.0.0/16' };
@@ -21,7 +21,7 @@ afterEach(async () => {
   await Promise.all(planes.splice(0).map((plane) => plane.stop()));
 });
 
-/** Without controllers, which would go on changing things. */
+/** Starts a control plane without controllers, which would keep changing the objects. */
 async function begin<T>(work: (client: ApiClient) => Promise<T>, from?: Snapshot): Promise<[T, Snapshot]> {
   const plane = await startControlPlane({ controllers: [], scheduler: false, ...(from !== undefined && { from }) });
   planes.push(plane);
@@ -55,7 +55,7 @@ const webhook = {
   ],
 };
 
-test('a control plane that begins with a saved cluster has all of its objects, and its own address in the DNS', async () => {
+test('a restored control plane has all objects of the snapshot, and its own address in DNS', async () => {
   const hooks = '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations';
   const [, first] = await begin(async (client) => {
     for (const [path, object] of dnsObjects('172.17.0.2')) await client.raw('POST', path, object);
@@ -68,7 +68,7 @@ test('a control plane that begins with a saved cluster has all of its objects, a
         .filter(({ resource }) => !isInternal(resource.prefix))
         .flatMap(({ items }) => [...items].map(([key, { object }]) => [key, object])),
     );
-  // An absent list and `null` are one to every client.
+  // Clients treat an absent list and `null` alike.
   const text = (snapshot: Snapshot): string =>
     jsonText([...objects(snapshot)]).replaceAll(/,"\w+":null|"\w+":null,?/g, '');
   expect(JSON.parse(text(read))).toEqual(JSON.parse(text(first)));
@@ -107,7 +107,7 @@ const definition = {
   },
 };
 
-test('custom objects stay in the version in which they were stored, for the webhook that converts them', async () => {
+test('custom resources keep their storage version, so that the conversion webhook converts them', async () => {
   const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
   const [, first] = await begin(async (client) => {
     await client.raw('POST', definitions, definition);
@@ -132,7 +132,7 @@ test('custom objects stay in the version in which they were stored, for the webh
   ]);
 });
 
-test('leaders, addresses and readiness of the former container are gone', () => {
+test('leaders, addresses and readiness from the previous container are cleared', () => {
   const lease = (namespace: string): object => ({ metadata: { namespace }, spec: { holderIdentity: 'former' } });
   expect(moved('leases.coordination.k8s.io', lease('kube-node-lease'), lease('shop'))).toEqual([
     { metadata: { namespace: 'shop' }, spec: { holderIdentity: '' } },
@@ -177,7 +177,7 @@ test('leaders, addresses and readiness of the former container are gone', () => 
   ]);
 });
 
-test('pods that were ready are awaited, and webhooks whose Service had such a pod', () => {
+test('a restore waits for pods that were ready, and for webhooks whose Service had a ready pod', () => {
   const pods = ['True', 'False'].map((value) => ({
     metadata: { uid: value },
     status: { conditions: [{ type: 'Ready', status: value }] },

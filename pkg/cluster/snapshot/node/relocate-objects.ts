@@ -5,24 +5,22 @@ import { dnsServiceName } from '../../quick/node/dns.ts';
 
 const part = (value: JsonValue | undefined): JsonObject => (isJsonObject(value) ? value : {});
 
-export { packObjects, unpackObjects } from '../../../embedded/state/packed-objects.ts';
-
 /** All objects of a resource, such as "pods" or "jobs.batch". */
 export const objectsOf = <T>(snapshot: Snapshot, name: string): readonly T[] =>
   [...snapshot.values()].flatMap(({ resource, items }) =>
     resource.name === name ? [...items.values()].map(({ object }) => object as T) : [],
   );
 
-/** The machine on which a saved cluster begins. */
+/** The network of the node on which a snapshot is restored. */
 export interface NodeLocation {
   readonly address: string;
   readonly podNetworkCidr: string;
 }
 
-/** What an object is when it begins there; undefined: it is gone. */
-type Move = (object: JsonObject, place: NodeLocation) => JsonObject | undefined;
+/** Adapts an object to the new node. Returns undefined to drop the object. */
+type Relocation = (object: JsonObject, target: NodeLocation) => JsonObject | undefined;
 
-const isApiServers = ({ metadata }: JsonObject): boolean =>
+const isApiServerEndpoints = ({ metadata }: JsonObject): boolean =>
   part(metadata)['namespace'] === 'default' && part(metadata)['name'] === 'kubernetes';
 
 const notReady = (rows: JsonValue | undefined): readonly JsonObject[] =>
@@ -30,30 +28,31 @@ const notReady = (rows: JsonValue | undefined): readonly JsonObject[] =>
 
 const isReadiness = (type: JsonValue | undefined): boolean => type === 'Ready' || type === 'ContainersReady';
 
-const moves: Readonly<Record<string, Move>> = {
-  // Nobody waits for a leader that is gone. Nodes make theirs anew.
+const relocations: Readonly<Record<string, Relocation>> = {
+  // Release leader election Leases so that no component waits for a former leader. Kubelets recreate node Leases.
   'leases.coordination.k8s.io': (lease) =>
     part(lease['metadata'])['namespace'] === 'kube-node-lease'
       ? undefined
       : { ...lease, spec: { ...part(lease['spec']), holderIdentity: '' } },
-  // Both are the API server's, which writes its address.
-  endpoints: (endpoints) => (isApiServers(endpoints) ? undefined : endpoints),
+  // The API server recreates its own Endpoints and EndpointSlice with its new address.
+  endpoints: (endpoints) => (isApiServerEndpoints(endpoints) ? undefined : endpoints),
   'endpointslices.discovery.k8s.io': (slice, { address }) => {
-    if (isApiServers(slice)) return undefined;
+    if (isApiServerEndpoints(slice)) return undefined;
     const { name, namespace, labels } = part(slice['metadata']);
     if (name === dnsServiceName && namespace === 'kube-system')
       return { ...slice, endpoints: jsonObjects(slice['endpoints']).map((row) => ({ ...row, addresses: [address] })) };
-    const isOfPods = part(labels)['endpointslice.kubernetes.io/managed-by'] === 'endpointslice-controller.k8s.io';
-    return isOfPods ? { ...slice, endpoints: [] } : slice;
+    const isControllerManaged =
+      part(labels)['endpointslice.kubernetes.io/managed-by'] === 'endpointslice-controller.k8s.io';
+    return isControllerManaged ? { ...slice, endpoints: [] } : slice;
   },
-  // Not Ready until the kubelet says so. Its pods may run on, with their addresses.
+  // The node is not Ready until its kubelet reports. It keeps its pod CIDR, because its pods may still be running.
   nodes: ({ spec, ...node }, { podNetworkCidr }) => {
     const { podCIDR, podCIDRs, ...rest } = part(spec);
     const range = parseCidr(podNetworkCidr);
-    const isOfHere = range !== undefined && cidrContains(range, String(podCIDR).replace(/\/.*/, ''));
-    return { ...node, spec: { ...rest, ...(isOfHere && { podCIDR, podCIDRs }) }, status: {} };
+    const isInPodNetwork = range !== undefined && cidrContains(range, String(podCIDR).replace(/\/.*/, ''));
+    return { ...node, spec: { ...rest, ...(isInPodNetwork && { podCIDR, podCIDRs }) }, status: {} };
   },
-  // As after a restart of their machine.
+  // Reset the status as a node reboot would.
   pods: (pod) => {
     const { podIP: _, podIPs: __, hostIP: ___, hostIPs: ____, ...status } = part(pod['status']);
     if (status['phase'] === 'Succeeded' || status['phase'] === 'Failed') return pod;
@@ -69,13 +68,13 @@ const moves: Readonly<Record<string, Move>> = {
   },
 };
 
-/** The objects of a cluster that begins elsewhere, or anew. */
-export function relocateObjects(snapshot: Snapshot, place: NodeLocation): Snapshot {
+/** Adapts the objects of a snapshot to a restart, possibly on another node. */
+export function relocateObjects(snapshot: Snapshot, target: NodeLocation): Snapshot {
   return new Map(
     [...snapshot].map(([prefix, { resource, items }]) => {
-      const move = moves[resource.name];
+      const move = relocations[resource.name];
       const moved = [...items].flatMap(([key, item]) => {
-        const object = move === undefined ? item.object : move(item.object, place);
+        const object = move === undefined ? item.object : move(item.object, target);
         return object === undefined ? [] : [[key, { ...item, object }] as const];
       });
       return [prefix, { resource, items: new Map(moved) }];

@@ -15,9 +15,9 @@ import {
 } from '../../../embedded/saved-file/node-file.ts';
 import type { ImageIndex } from '../../quick/node/image-index.ts';
 import { ObjectPacker } from '../../../embedded/state/packed-objects.ts';
-import { isTakenWhole, volumePaths, writtenSince } from './volume-paths.ts';
+import { isArchivedRecursively, volumePaths, writtenSince } from './volume-paths.ts';
 
-/** What others trust in a cluster. Nobody who has them needs another certificate or token. */
+/** The keys that clients trust. Restoring them keeps existing certificates and tokens valid. */
 export interface SavedKeys {
   readonly authority: KeyPair;
   readonly serviceAccountKeyPem: string;
@@ -29,7 +29,7 @@ export interface SavedParts {
   readonly snapshot: () => Snapshot;
   readonly currentRevision: () => Promise<number>;
   readonly images: Pick<ImageIndex, 'own' | 'builtIn' | 'export'>;
-  /** When this container began. */
+  /** When this container started. */
   readonly bootMs: number;
 }
 
@@ -39,17 +39,17 @@ const work = '/var/lib/coxswain';
 const setPodFreezer = (verb: 'freeze' | 'thaw'): Promise<unknown> =>
   run('bash', ['-c', `set -euo pipefail; . /usr/lib/coxswain/cgroups.sh; ${verb}_cgroup kubepods`]);
 
-/** Of tar: a file changed while it was read. */
+/** tar's exit code if a file changed while it was being read. */
 const changedCode = 1;
 
-/** Without the first slash, each ended by a zero byte. */
+/** Formats paths for tar --null: relative, and each terminated by a zero byte. */
 const listed = (paths: readonly (string | Buffer)[]): Buffer =>
   Buffer.from(
     [...new Set(paths.map((name) => `${path.join('.', Buffer.from(name).toString('latin1'))}\0`))].join(''),
     'latin1',
   );
 
-/** Writes the volumes and returns the objects of the same moment: pods stand still meanwhile. */
+/** Archives the volumes while the pods are frozen, and returns the objects of the same moment. */
 async function copyVolumes(
   folder: string,
   { snapshot, bootMs }: SavedParts,
@@ -61,8 +61,8 @@ async function copyVolumes(
     const written = (await Promise.all(ofNode.map((place) => writtenSince(place, bootMs)))).flat();
     const [all, each] = [path.join(folder, 'whole'), path.join(folder, 'each')];
     const present = await Promise.all(whole.map(async (name) => ((await exists(name)) ? [name] : [])));
-    await writeFile(all, listed([...present.flat(), ...written.filter(isTakenWhole)]));
-    await writeFile(each, listed(written.filter((name) => !isTakenWhole(name))));
+    await writeFile(all, listed([...present.flat(), ...written.filter(isArchivedRecursively)]));
+    await writeFile(each, listed(written.filter((name) => !isArchivedRecursively(name))));
     const copied = run(
       'tar',
       [
@@ -72,7 +72,7 @@ async function copyVolumes(
       { env: tarEnvironment() },
     );
     await copied.catch((err: unknown) => {
-      // The node's own programs do not stand still, and may write to a folder that a pod sees.
+      // The node's own components are not frozen, and may write to a directory that a pod mounts.
       if ((err as { readonly code?: unknown }).code !== changedCode) throw err;
     });
     return { objects, leftOut };
@@ -82,8 +82,8 @@ async function copyVolumes(
 }
 
 /**
- * Writes the cluster to files in a new folder, which the caller removes. An archive of these, in this order, is what
- * `readNodeFile` reads.
+ * Saves the cluster to files in a new directory, which the caller removes. A tar archive of these files, in this order,
+ * is what `readNodeFile` reads.
  */
 export async function saveNode(
   parts: SavedParts,
@@ -100,13 +100,13 @@ export async function saveNode(
 async function writeParts(folder: string, parts: SavedParts): Promise<readonly string[]> {
   const files: SavedPart[] = ['objects.json.gz', 'keys.json', 'volumes.tar'];
   const { objects, leftOut } = await copyVolumes(folder, parts);
-  // After the objects: an image that a pod had by then is still there.
+  // Export the images after the objects, so that every image that a pod used is included.
   const images = path.join(folder, 'images.tar');
   const partial = await parts.images.export(images, await parts.images.own());
   if (await exists(images)) files.push('images.tar');
   const members = await stateMembers(parts, await new ObjectPacker().pack(objects), [
     ...leftOut,
-    ...partial.map((name) => `image ${name}: the node has a part of it only, and pulls it again from its registry`),
+    ...partial.map((name) => `image ${name}: it is incomplete on the node, and will be pulled again from its registry`),
   ]);
   for (const { name, content } of members) await writeFile(path.join(folder, name), content());
   return ['manifest.json', ...files];

@@ -36,7 +36,7 @@ const snapshotOf = (greeting: string, renewals: number): Snapshot =>
     ],
   ]) as unknown as Snapshot;
 
-test('what changes is in the file within ten seconds, with the revision that clients know; signs of life are no change', async () => {
+test('changes and the revision are written within ten seconds, and heartbeats do not count as changes', async () => {
   const clock = new VirtualClock(0);
   let [state, revision] = [snapshotOf('hello', 1), 40];
   const authority = { certPem: 'certificate', keyPem: 'key' };
@@ -82,7 +82,7 @@ const partsOf = (greeting: string): ConstructorParameters<typeof StateWriter>[1]
   images: { builtIn: () => [] },
 });
 
-test('each start gets new revisions, even if it is killed before it writes or its file is set back', async () => {
+test('each start gets new revisions, even if it is killed before its first write or its file is rolled back', async () => {
   await new StateWriter(file, partsOf('hello'), deps).write();
   const start = async (nowMs: number): Promise<number> =>
     reserveRevisions(await readNodeFile(file), file, { ...deps, clock: new VirtualClock(nowMs) });
@@ -93,7 +93,7 @@ test('each start gets new revisions, even if it is killed before it writes or it
   expect(await start(nowMs + 5000)).toBeGreaterThanOrEqual(beforeReset + 1_000_000);
 });
 
-test('a change packs only the objects near it again, into a list that earlier releases read', async () => {
+test('a change recompresses only nearby objects, into a list that earlier releases can read', async () => {
   const plane = await startControlPlane({ controllers: [], scheduler: false });
   const create = (name: string): Promise<unknown> =>
     plane.transport('admin', 'system:masters').send({

@@ -11,7 +11,7 @@ import type { NodeFile } from '../../../embedded/saved-file/node-file.ts';
 import { ObjectPacker } from '../../../embedded/state/packed-objects.ts';
 import { manifestMember, stateMembers, type StateParts } from './save-node.ts';
 
-/** Half of the ten seconds within which a change is on disk. The other half is for the write. */
+/** Changes must be on disk within ten seconds. Half of that time is left for the write. */
 const checkEveryMs = 5_000;
 
 interface Deps {
@@ -23,7 +23,7 @@ function writeStateFile(file: string, members: readonly NewMember[]): Promise<vo
   return replaceFile(file, (handle) => writeArchive(handle, members), { mode: 0o600 });
 }
 
-/** Keeps objects and keys in a file for the next start. Volumes and images are on the node's disk anyway. */
+/** Persists objects and keys for the next start. Volumes and images are already on the node's disk. */
 export class StateWriter implements Runnable {
   readonly name = 'kept state';
   readonly #file: string;
@@ -32,7 +32,7 @@ export class StateWriter implements Runnable {
   readonly #packer = new ObjectPacker();
   /** The revision up to which the file is current; undefined before the first write and after a failed one. */
   #revision: number | undefined;
-  /** One write after the other: each replaces the file. */
+  /** Serializes writes, because each one replaces the file. */
   #last: Promise<unknown> = Promise.resolve();
   constructor(file: string, parts: StateParts, deps: Deps) {
     this.#file = file;
@@ -42,7 +42,7 @@ export class StateWriter implements Runnable {
 
   /** Resolves when the file has the current state. */
   write(): Promise<void> {
-    return this.#inTurn(true);
+    return this.#enqueue(true);
   }
 
   async run(signal: AbortSignal): Promise<void> {
@@ -50,15 +50,15 @@ export class StateWriter implements Runnable {
     for (let tookMs = 0; ; ) {
       await sleep(clock, Math.max(0, checkEveryMs - tookMs), { signal }).catch(() => undefined);
       if (signal.aborted) return;
-      const beganMs = clock.monotonicMs();
-      await this.#inTurn(false).catch((err: unknown) =>
+      const startedMs = clock.monotonicMs();
+      await this.#enqueue(false).catch((err: unknown) =>
         logger.warn({ file: this.#file, cause: errorMessage(err) }, 'cannot write the state to disk'),
       );
-      tookMs = clock.monotonicMs() - beganMs;
+      tookMs = clock.monotonicMs() - startedMs;
     }
   }
 
-  #inTurn(isForced: boolean): Promise<void> {
+  #enqueue(isForced: boolean): Promise<void> {
     const turn = this.#last.then(() => this.#replace(isForced));
     this.#last = turn.catch(() => undefined);
     return turn;
@@ -76,16 +76,16 @@ export class StateWriter implements Runnable {
   }
 }
 
-/** More than a cluster makes between its last write to disk and its end. */
+/** An upper bound on the revisions between a cluster's last write to disk and its exit. */
 const unseenRevisions = 1_000_000;
-/** More than a cluster makes in a millisecond, counted from a fixed day. */
+/** An upper bound on the revisions per millisecond, counted from `epochMs`. */
 const revisionsPerMs = 200;
 const epochMs = Date.UTC(2026, 0, 1);
 
 /**
- * Returns the revision after which a cluster continues from a saved state, so that no client sees a revision twice. The
- * state file gets it before the API server starts, in case this process is killed before its first write. The clock covers
- * a file that goes back in time, as in a reset.
+ * Returns the revision after which a restored cluster continues, so that no client sees a revision twice. It is written
+ * to the state file before the API server starts, in case this process is killed before its first write. The clock term
+ * covers a file that is rolled back, as in a reset.
  */
 export async function reserveRevisions(
   saved: NodeFile,

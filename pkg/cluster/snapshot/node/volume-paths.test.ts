@@ -4,7 +4,7 @@ import path from 'node:path';
 import { removeTree } from '../../../base/file-tree.ts';
 import { latin1File, makeDeepTree } from '../../../base/testing/odd-files.ts';
 import type { Snapshot } from '../../../embedded/control-plane.ts';
-import { isTakenWhole, volumePaths, writtenSince } from './volume-paths.ts';
+import { isArchivedRecursively, volumePaths, writtenSince } from './volume-paths.ts';
 
 const snapshotOf = (name: string, ...objects: readonly object[]): Snapshot =>
   new Map([
@@ -17,7 +17,7 @@ const pod = (phase: string, ...volumes: readonly object[]): object => ({
   status: { phase },
 });
 
-test('folders of claims and pods are saved, and folders of the node that a pod sees; all else is named', () => {
+test('PVC, emptyDir and hostPath directories are saved, and all other volumes are reported', () => {
   const { whole, ofNode, leftOut } = volumePaths(
     snapshotOf(
       'pods',
@@ -40,12 +40,12 @@ test('folders of claims and pods are saved, and folders of the node that a pod s
   ]);
   expect(ofNode).toEqual(['/srv/app']);
   expect(leftOut).toEqual([
-    'volume fast of pod shop/web: it is in memory, and begins empty',
+    'volume fast of pod shop/web: it is in memory, and is restored empty',
     'volume logs of pod shop/web: /var/log/pods/x belongs to the node itself',
   ]);
 });
 
-test('volumes that somebody made by hand are folders of the node; those of claims are saved whole', () => {
+test('manually created volumes are treated as node directories, and provisioned ones are saved in full', () => {
   const volumes = ['/mnt/disk', '/var/lib/coxswain/volumes/pvc-1'].map((place) => ({
     metadata: { name: 'v' },
     spec: { local: { path: place } },
@@ -56,7 +56,7 @@ test('volumes that somebody made by hand are folders of the node; those of claim
   });
 });
 
-test('of a folder, only what was written since is found, each by itself', async () => {
+test('only the entries that were written since the given time are listed, individually', async () => {
   const root = mkdtempSync(path.join(tmpdir(), 'written-since-'));
   try {
     mkdirSync(path.join(root, 'old'));
@@ -80,5 +80,5 @@ test('names that are not UTF-8 are found as bytes, and a directory near PATH_MAX
   const found = await writtenSince(root, 0);
   await removeTree(root);
   expect(found).toContainEqual(latin1File(root));
-  expect(found.filter(isTakenWhole)).toHaveLength(1);
+  expect(found.filter(isArchivedRecursively)).toHaveLength(1);
 });

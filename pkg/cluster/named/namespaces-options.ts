@@ -3,7 +3,7 @@ import type { Environment } from '../images/host-user.ts';
 import { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
 import { nodesOf, settingsOf, type ClusterSpec } from './cluster-spec.ts';
 
-/** Where a cluster keeps its state, and the installation that runs it. */
+/** The paths of a cluster's state and of the installation that runs it. */
 export interface ClusterPaths {
   readonly stateDirectory: string;
   /** deploy/ of this installation. */
@@ -12,7 +12,7 @@ export interface ClusterPaths {
   readonly bundle: string;
 }
 
-/** The flags of `coxswain single-node`. The lab keeps them, and so does a saved cluster. */
+/** Returns the flags of `coxswain single-node`. They are stored in the state directory and in snapshots. */
 function quickFlags(spec: ClusterSpec): readonly string[] {
   const args = [
     ...componentNames.flatMap((component) => argsOf(spec, component).map((arg) => ({ component, ...arg }))),
