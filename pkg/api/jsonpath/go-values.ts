@@ -1,4 +1,5 @@
 import { jsonText } from '../../base/json-text.ts';
+import { quoteAsGo } from '../text.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -22,7 +23,8 @@ export function goValue(value: unknown): string {
 export function goSyntax(value: unknown): string {
   if (value === null) return 'interface {}(nil)';
   if (Array.isArray(value)) return `[]interface {}{${value.map(goSyntax).join(', ')}}`;
+  if (typeof value === 'string') return quoteAsGo(value);
   if (typeof value !== 'object') return jsonText(value);
   const members = Object.keys(value as Fields).sort();
-  return `map[string]interface {}{${members.map((key) => `${jsonText(key)}:${goSyntax((value as Fields)[key])}`).join(', ')}}`;
+  return `map[string]interface {}{${members.map((key) => `${quoteAsGo(key)}:${goSyntax((value as Fields)[key])}`).join(', ')}}`;
 }

@@ -49,8 +49,7 @@ function filled<T extends object>(defaults: T, given: JsonValue | undefined): T 
 
 /**
  * Merges the user's fields of a component's configuration over kubeadm's, at every depth. As in Go, null, an empty
- * string
- * and an empty list do not replace a default.
+ * string and an empty list do not replace a default.
  */
 export function overDefaults(defaults: JsonObject, given: JsonObject): JsonObject {
   const merged = Object.entries(given).map(([name, value]) => {

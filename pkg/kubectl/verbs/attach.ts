@@ -1,5 +1,5 @@
 import type { Call, Command } from '../command.ts';
-import { usageFailure } from '../failure.ts';
+import { Failure, usageFailure } from '../failure.ts';
 import { runRemotely, wantsTty } from '../streams/remote-command.ts';
 import { containerFlags, runningContainer } from '../streams/running-container.ts';
 
@@ -7,7 +7,7 @@ async function run(call: Call): Promise<number> {
   const { flags, command } = call;
   const [word, ...more] = flags.args;
   if (word === undefined && !flags.has('filename'))
-    throw usageFailure(command, 'at least 1 argument is required for attach');
+    throw new Failure('error: at least 1 argument is required for attach');
   if (more.length > 1)
     throw usageFailure(
       command,
